@@ -62,7 +62,12 @@ void audit_waiting(struct audit *audit, uint64_t number, uint64_t arrived_ns, st
     const struct ask *ask = &audit->asks[number];
     uint64_t now_ns = audit->world->now_ns;
     struct contract_answer answer;
-    const char *code = contract_model_probe(audit->model, &ask->command, &answer);
+    struct contract_command waiting = ask->command;
+    waiting.wait_age = now_ns < arrived_ns + LIMIT_TURN_HOLD_MS * SIM_MS ? CONTRACT_WAIT_BRIEF : CONTRACT_WAIT_LONG;
+    const char *code = contract_model_probe(audit->model, &waiting, &answer);
+    if (answer.notes.blocked_by != NULL && strcmp(answer.notes.blocked_by, "order") == 0) {
+        audit->turn_kept_ns = now_ns; /* those behind it in the queue wait too */
+    }
     uint64_t token = newest_grant_beside(audit, ask->command.name);
     /* Of what was asked before, the answer may be lost with the leader that had it: then it is unknown when its time is over. */
     bool is_settled = audit->lives_ns != 0 && arrived_ns >= audit->lives_ns + SETTLED_NS;
@@ -71,7 +76,7 @@ void audit_waiting(struct audit *audit, uint64_t number, uint64_t arrived_ns, st
     bool is_drained = answer.has_freeze && answer.freeze.is_drain;       /* it is refused when its turn comes */
     if (!is_settled || is_named || is_drained || audit_may_be_waited_out(code)) {
         patience->since_ns = 0;
-    } else if (patience->since_ns == 0 || patience->token != token) { /* somebody else was first */
+    } else if (patience->since_ns <= audit->turn_kept_ns || patience->token != token) { /* somebody else was first */
         *patience = (struct audit_patience){.since_ns = now_ns, .index = audit->index, .token = token};
     } else if (now_ns > patience->since_ns + LATE_MS * SIM_MS ||
                (now_ns > patience->since_ns + WAKE_NS && audit->index > patience->index + WAKE_ENTRIES)) {

@@ -174,6 +174,7 @@ struct audit {
     struct followed_drain drains[CONTRACT_DRAINS];
     uint64_t host_written_ns; /* when a command about any agent was last applied */
     uint64_t disagreed_ns;    /* when the cluster last had no agreed time */
+    uint64_t turn_kept_ns;    /* when a waiter last had to leave its turn to a member that had not asked */
     uint64_t leader_index;    /* of the first entry of the newest leader */
     uint64_t leader_ms;       /* … and its cluster time */
     bool clocks_are_sound;

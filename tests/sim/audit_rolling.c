@@ -34,6 +34,11 @@ void audit_follow_rolling(struct audit *audit, const struct contract_command *co
     counts->blocked_by_pause += outcome->notes.obstacle == OBSTACLE_PAUSE;
     counts->blocked_by_halt += outcome->notes.obstacle == OBSTACLE_HALT;
     counts->blocked_by_host_down += outcome->notes.obstacle == OBSTACLE_HOST_DOWN;
+    counts->blocked_by_stage += outcome->notes.obstacle == OBSTACLE_STAGE;
+    counts->blocked_by_stage_report += outcome->notes.obstacle == OBSTACLE_STAGE_REPORT;
+    counts->blocked_by_order += outcome->notes.obstacle == OBSTACLE_ORDER;
+    counts->blocked_by_reboot += outcome->notes.obstacle == OBSTACLE_REBOOT;
+    counts->reboots += command->kind == CONTRACT_RENEW && outcome->has_grant && outcome->grant.phase == PHASE_REBOOTING;
 }
 
 /* The model cannot compute the hash, so the table says whether the facts were current. The instant is not the leader's, but the right one. */

@@ -227,6 +227,7 @@ static struct ask *find_ask(struct audit *audit, const struct command *command, 
     }
     if (asked.kind == COMMAND_ACQUIRE) {
         asked.acquire.parents = (struct parent_facts){0};
+        asked.acquire.wait_age = WAIT_NONE;
     }
     struct declaration declaration;
     bool is_later_try =
@@ -243,6 +244,7 @@ static struct ask *find_ask(struct audit *audit, const struct command *command, 
     ask->command.facts = facts;
     if (asked.kind == COMMAND_ACQUIRE) {
         ask->command.declaration.keeps_existing = is_later_try;
+        ask->command.wait_age = (enum contract_wait_age)command->acquire.wait_age;
         ask->command.parents = audit_parent_facts(&command->acquire.parents, outcome);
     }
     return ask;

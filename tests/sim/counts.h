@@ -171,19 +171,24 @@
 
 /* What rolling runs must reach in place of the above. */
 #define ROLLING_COUNTS_TABLE(X)                                                                                        \
-    X(turns, 70000)                                                                                                    \
+    X(turns, 54000)                                                                                                    \
     X(turns_awaited, 11000)                                                                                            \
     X(turns_of_plain_job, 7000)                                                                                        \
     X(turns_after_parent, 10000)                                                                                       \
-    X(halts, 6000)                                                                                                     \
-    X(halts_recovered, 3500)                                                                                           \
-    X(halts_resumed, 2200)                                                                                             \
+    X(halts, 4500)                                                                                                     \
+    X(halts_recovered, 3000)                                                                                           \
+    X(halts_resumed, 1700)                                                                                             \
     X(firings_stopped, 15000)                                                                                          \
-    X(members_forgotten, 3000)                                                                                         \
-    X(blocked_by_parallel, 30000)                                                                                      \
-    X(blocked_by_pause, 5000)                                                                                          \
-    X(blocked_by_halt, 35000)                                                                                          \
+    X(members_forgotten, 2300)                                                                                         \
+    X(blocked_by_parallel, 14000)                                                                                      \
+    X(blocked_by_pause, 4000)                                                                                          \
+    X(blocked_by_halt, 23000)                                                                                          \
     X(blocked_by_host_down, 600)                                                                                       \
+    X(blocked_by_stage, 30000)                                                                                         \
+    X(blocked_by_stage_report, 5000)                                                                                   \
+    X(blocked_by_order, 12000)                                                                                         \
+    X(blocked_by_reboot, 2000)                                                                                         \
+    X(reboots, 4500)                                                                                                   \
     X(windows_closed, 600)
 
 struct counts {

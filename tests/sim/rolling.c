@@ -2,7 +2,7 @@
  * confirms, runs and reports. It may fail, stall, die or decline. An operator resumes, stops, triggers, drains and forgets.
  *
  * `roll` runs on five hosts and halts on failure; the last host often still has the file without `hosts: each`. `fix` shares its
- * group in some runs, and `tidy` comes after `fix`. */
+ * group in some runs, and `tidy` comes after `fix`. Some runs have stages, tolerate a failure, or reboot hosts. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <string.h>
@@ -12,6 +12,7 @@
 #define PATIENCE_MS 4000u
 #define SENDS       10u /* of one request */
 #define HOSTS       5u
+#define LEADER_MS   7000 /* after which another host reports the highest stage */
 
 #define WRITE(text, ...) ((void)snprintf(text, CONTRACT_TEXT, __VA_ARGS__))
 
@@ -77,6 +78,10 @@ static struct sending *make_ask(const struct runner *runner)
     if (command->has_constraints) {
         command->constraints = runner->constraints;
     }
+    if (command->constraints.staging == CONTRACT_STAGE_REPORTED) {
+        command->has_stage = true;
+        command->stage = true_wall_ms(&cluster->world) / LEADER_MS % HOSTS == roles[runner->client.index].host ? 2 : 1;
+    }
     if (command->has_constraints && rng_chance(&cluster->rng, 50)) {
         command->decline = rng_chance(&cluster->rng, 500) ? "skipped" : "declined";
     } else if (rng_chance(&cluster->rng, 850)) {
@@ -94,7 +99,7 @@ static struct sending *make_policy(const struct runner *runner)
     return sending;
 }
 
-static struct sending *make_confirmation(const struct runner *runner)
+static struct sending *make_renewal(const struct runner *runner)
 {
     struct sending *sending = sending_new(CONTRACT_RENEW);
     WRITE(sending->command.renewals[0].schedule, "%s", runner->schedule);
@@ -118,9 +123,13 @@ static struct sending *make_operation(struct cluster *cluster)
     command->ttl_ms = rng_between(rng, 1, 1500);
     command->slots = (uint32_t)rng_between(rng, 1, 2);
     command->force = command->kind == CONTRACT_REVOKE && rng_chance(rng, 500);
+    command->is_for_remaining = command->kind == CONTRACT_TRIGGER && rng_chance(rng, 400);
+    if (command->kind == CONTRACT_RESUME && rng_chance(rng, 250)) {
+        WRITE(command->body.holder, "host-%u", host);
+    }
     if (command->kind == CONTRACT_PUT_DRAIN || command->kind == CONTRACT_FORGET_HOST) {
         WRITE(command->name, "host-%u", host);
-    } else if (command->kind == CONTRACT_REVOKE) {
+    } else if (command->kind == CONTRACT_REVOKE || (command->kind == CONTRACT_TRIGGER && rng_chance(rng, 200))) {
         WRITE(command->name, "roll@host-%u", host);
     } else {
         WRITE(command->name, "%s", command->kind == CONTRACT_PUT_GROUP ? "ring" : host == 0 ? "fix" : "roll");
@@ -154,6 +163,12 @@ static void run_job(struct runner *runner)
         await_next_round(runner);
         return;
     }
+    if (runner->constraints.reboots && strchr(runner->schedule, '@') != NULL && rng_chance(rng_of(runner), 250)) {
+        struct sending *renewal = make_renewal(runner);
+        renewal->command.renewals[0].phase = rng_chance(rng_of(runner), 700) ? "rebooting" : "verifying";
+        plan(runner, renewal, rng_below(rng_of(runner), 100));
+        return;
+    }
     struct sending *sending = sending_new(CONTRACT_RELEASE);
     WRITE(sending->command.name, "%s", runner->schedule);
     sending->command.token = runner->client.token;
@@ -172,7 +187,7 @@ static void ask_answered(struct runner *runner, const struct outcome *outcome)
     } else if (outcome->code != OUTCOME_DONE || rng_chance(&cluster->rng, 30)) { /* or the response is lost */
         await_next_round(runner);
     } else if (outcome->grant.is_provisional) {
-        plan(runner, make_confirmation(runner), rng_below(&cluster->rng, 40));
+        plan(runner, make_renewal(runner), rng_below(&cluster->rng, 40));
     } else {
         run_job(runner);
     }
@@ -186,7 +201,7 @@ static void runner_answered(struct client *client, enum operation_status status,
         wake_in(runner, rng_between(rng_of(runner), 5, 400));
     } else if (kind == CONTRACT_ACQUIRE) {
         ask_answered(runner, outcome);
-    } else if (kind == CONTRACT_RENEW && outcome->code == OUTCOME_DONE) {
+    } else if (kind == CONTRACT_RENEW && (outcome->code == OUTCOME_DONE || outcome->code == OUTCOME_GROUP_FULL)) {
         run_job(runner);
     } else {
         plan(runner, NULL, rng_below(rng_of(runner), 2000));
@@ -221,6 +236,23 @@ static void runner_wake(void *arg)
 
 /* ---- all of them ---- */
 
+/* The same for all hosts of a run, but for the fixed stage. Half of the runs have no stages. */
+static void add_round_constraints(uint64_t seed, unsigned host, struct contract_constraints *constraints)
+{
+    if (seed % 4 == 1) {
+        constraints->staging = CONTRACT_STAGE_FIXED;
+        constraints->stage = (host + 1) / 2;
+    } else if (seed % 4 == 3) {
+        constraints->staging = CONTRACT_STAGE_REPORTED;
+    }
+    if (seed % 5 == 0) {
+        constraints->parallel *= 25;
+        constraints->parallel_is_percent = true;
+    }
+    constraints->max_failures = constraints->halts && seed % 3 == 1;
+    constraints->reboots = seed % 3 != 2;
+}
+
 void runners_open(struct cluster *cluster)
 {
     struct rng *rng = &cluster->rng;
@@ -236,6 +268,9 @@ void runners_open(struct cluster *cluster)
                                   .constraints = common};
         runner->constraints.parallel += rng_chance(rng, 100);
         runner->constraints.halts = strcmp(job, "roll") == 0;
+        if (!is_child) {
+            add_round_constraints(cluster->world.seed, roles[i].host, &runner->constraints);
+        }
         WRITE(runner->constraints.job, "%s", job);
         WRITE(runner->constraints.group, "%s", has_group && !is_child ? "ring" : "");
         WRITE(runner->constraints.after, "%s", is_child ? "fix\n" : "");
