@@ -2,11 +2,14 @@
  *
  * Every step has a bound, so a service manager needs no time-out of its own.
  *
- * After SIGUSR1 the agent detaches instead: it exits, and each `baton run` continues under its lock. */
+ * After SIGUSR1 the agent detaches instead: it exits, and each `baton run` continues under its lock. A forked process,
+ * baton-detached, follows these runs to their end, and stops them on SIGTERM or SIGINT as the agent would have. */
 #include <errno.h>
+#include <limits.h>
 #include <poll.h>
 #include <signal.h>
 #include <string.h>
+#include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
 #include <sys/wait.h>
@@ -16,6 +19,7 @@
 #include "command/run/clock.h"
 #include "common/run_defaults.h"
 #include "output/log_queue.h"
+#include "output/mail.h"
 
 enum { REPORT_MS = 15000 }; /* for killing what is left, and for the release */
 
@@ -92,39 +96,47 @@ uint64_t stop_tend(struct agent *agent)
     return wake_ms;
 }
 
-static bool has_open_channel(const struct agent *agent)
+/* The runs are not the detached process's children, so a closed channel marks the end of each. */
+static bool has_runs(struct agent *agent)
 {
-    const struct pending *pending = agent->children;
-    while (pending != NULL && pending->child.channel < 0) {
-        pending = pending->child.next;
+    for (struct pending *pending = agent->children, *next; pending != NULL; pending = next) {
+        next = pending->child.next;
+        if (pending->child.channel < 0) {
+            child_forget(agent, pending);
+        }
     }
-    return pending != NULL;
+    return agent->children != NULL;
 }
 
-/* The runs are not this process's children, so a closed channel marks the end of each. */
 static void follow_runs(struct agent *agent)
 {
-    while (has_open_channel(agent) || agent->hooks != NULL) {
+    agent->stops = false;
+    for (uint64_t wake_ms = 0; has_runs(agent) || agent->hooks != NULL;) {
         struct pollfd fds[] = {{.fd = agent->channels, .events = POLLIN}, {.fd = agent->signals, .events = POLLIN}};
-        uint64_t wake_ms = hooks_tend(agent, false);
-        (void)poll(fds, sizeof fds / sizeof fds[0], wake_ms == UINT64_MAX ? -1 : (int)wake_ms);
+        (void)poll(fds, sizeof fds / sizeof fds[0], (int)MIN(wake_ms, INT_MAX));
         agent->now = run_now();
         children_read(agent);
         for (struct signalfd_siginfo info; read(agent->signals, &info, sizeof info) > 0;) {
             if (info.ssi_signo == SIGTERM || info.ssi_signo == SIGINT) {
-                return;
+                stop_begin(agent, (int)info.ssi_signo);
             }
         }
         int status;
         for (pid_t pid; (pid = waitpid(-1, &status, WNOHANG)) > 0;) {
             hooks_reap(agent, pid, status);
         }
+        uint64_t stop_ms = agent->stops && has_runs(agent) ? stop_tend(agent) : UINT64_MAX;
+        uint64_t hooks_ms = hooks_tend(agent, false);
+        wake_ms = MIN(stop_ms, hooks_ms);
+    }
+    if (agent->stops) {
+        (void)mail_await_senders();
     }
 }
 
 void stop_detach(struct agent *agent)
 {
-    if (!has_open_channel(agent)) {
+    if (!has_runs(agent)) {
         return;
     }
     pid_t pid = fork();

@@ -36,23 +36,6 @@ counted() {
     esac
 }
 
-# each HOSTS FUNCTION [ARGUMENT]: calls it for one host after the other.
-each() (
-    for host in $1; do
-        "$2" "$host" ${3:+"$3"} || return 1
-    done
-)
-
-# prints PATTERN COMMAND…: which also has to succeed.
-prints() (
-    pattern=$1
-    shift
-    output=$("$@" 2>&1)
-    status=$?
-    printf '%s\n' "$output"
-    [ "$status" = 0 ] && printf '%s\n' "$output" | grep -qE "$pattern"
-)
-
 copy_bundle() {
     case $1 in
     n*) copy n1 "$cluster/$1.bundle" "$1" ;;
@@ -240,11 +223,6 @@ restores() {
         on n1 'cat baton-*.backup | runuser -u batond -- batond restore --from - --data-dir /var/lib/baton --node n1 --cluster n1=10.0.0.1' &&
         set_up n1 && on admin 'baton bundle replace-node cluster n2' && prints 'has joined as a voter' set_up n2 &&
         prints succeeded on h1 'baton runs by-member'
-}
-
-# Each step needs those before it.
-step() {
-    [ "$failed" -gt 0 ] || check "$@"
 }
 
 step 'five clean hosts boot, without backports' hosts_boot

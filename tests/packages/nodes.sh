@@ -144,35 +144,60 @@ jobs: $1
 END
 }
 
-# One that runs until it may end, in a control group of its own, and may write to nothing but its home.
+# One that runs until it may end, in a control group of its own, and may write to nothing but its home and its own /tmp.
 agent_runs_job() {
-    agent '[{schedule: long, every: 1s, ttl: 1m, drain: 5m, command: [sh, -c, "
-        cat /proc/self/cgroup >>began; ! touch /srv/job && until [ -e end ]; do sleep 0.1; done && echo $BATON_TOKEN >>ended"]}]'
-    on n1 'cd /root/secrets; install -m 640 -g baton-agent agent /etc/baton/agent-token
-        systemctl restart baton-agent' && within 20 on n1 'grep baton-agent.service/baton- /var/lib/baton-agent/began'
+    agent '[{schedule: long, every: 1s, ttl: 1m, drain: 5m, attempts: 2, children: keep, command: [sh, -ec, "
+        cat /proc/self/cgroup >>began; touch /srv/job && exit 1; touch /tmp/own /dev/shm/own; sleep 1234 &
+        until [ -e end ]; do sleep 0.1; done; rm /tmp/own /dev/shm/own; mktemp; echo $BATON_TOKEN >>ended"]}]'
+    on n1 'systemctl restart baton-agent' && within 20 on n1 'grep baton-agent.service/baton- /var/lib/baton-agent/began; ls /dev/shm/own'
+}
+
+# replaces_agent SCRIPT: and the new agent is up.
+replaces_agent() {
+    before=$(property n1 baton-agent MainPID)
+    on n1 "systemctl reset-failed baton-agent; $1" && within 20 on n1 '
+        pid=$(systemctl show -P MainPID baton-agent); [ "$pid" != '"$before"' ]; journalctl -b "_PID=$pid" | grep msg=started' &&
+        within 20 on n1 'baton hosts | grep -E "^n1\s+up"'
 }
 
 upgrade_leaves_job() {
-    before=$(property n1 baton-agent MainPID)
-    on n1 'dpkg -i /newer/baton_*.deb' | tee /dev/stderr | grep -q 'systemctl restart baton-agent' &&
-        [ "$(property n1 baton-agent MainPID)" = "$before" ]
+    replaces_agent 'timeout 60 dpkg -i /newer/baton_*.deb' && replaces_agent 'timeout 30 systemctl restart baton-agent' &&
+        on n1 'baton list | grep "^long"; ! journalctl -b -u baton-agent | grep -E "job ended.*schedule=long|lock released"'
 }
 
-sandbox_waits() {
-    on n1 'systemctl restart --no-block baton-agent' && within 20 on n1 'journalctl -u baton-agent | grep "msg=stopping.*running=1"' &&
-        [ "$(property n1 baton-agent ActiveState)" = deactivating ] && on n1 'touch /var/lib/baton-agent/end' &&
-        within 20 on n1 '[ "$(journalctl -u baton-agent | grep -c msg=started)" = 2 ]' &&
-        on n1 'journalctl -u baton-agent | grep -m 1 "job ended" | grep outcome=succeeded'
+stop_waits() {
+    on n1 'systemctl stop --no-block baton-agent' &&
+        within 20 on n1 'journalctl -b -u baton-agent | grep "msg=stopping signal=SIGTERM running=1"' &&
+        [ "$(property n1 baton-agent ActiveState)" = deactivating ] && on n1 'touch /var/lib/baton-agent/end; systemctl stop baton-agent' &&
+        [ "$(property n1 baton-agent Result)" = success ] && on n1 'cd /var/lib/baton-agent; [ "$(grep -c ^0:: began) $(wc -l <ended)" = "1 1" ]
+            journalctl -u baton-agent | grep "job ended.*schedule=long.*outcome=succeeded"' &&
+        within 10 on n1 '! grep -slxz "123[4]" /proc/[0-9]*/cmdline | grep . && ! ls -d /tmp/systemd-private-*-baton-agent*'
 }
 
-upgrade_restarts_agent() {
+# starts_job NAME: gives n1 one job, which never ends by itself.
+starts_job() {
+    agent "[{schedule: $1, every: 1s, ttl: 10m, drain: 1s, shell: 'touch $1; sleep 1000'}]"
+    on n1 'systemctl reset-failed; systemctl reload-or-restart baton-agent' && within 20 on n1 "ls /var/lib/baton-agent/$1"
+}
+
+# Only a report frees a lock this long before its TTL is over.
+shutdown_reports() {
+    on n1 'cd /root/secrets; install -m 640 -g baton-agent agent /etc/baton/agent-token' &&
+        starts_job restarted && replaces_agent 'systemctl restart baton-agent' &&
+        starts_job crashed && replaces_agent 'kill -KILL "$(systemctl show -P MainPID baton-agent)"' && starts_job own &&
+        [ "$(on n2 'baton list' | tee /dev/stderr | grep -cE '^(restarted|crashed|own)\s+n1')" = 3 ] || return 1
+    on n1 'systemctl poweroff --no-block'
+    within 60 test ! -e "/proc/$(cat "$scratch/n1.leader")/ns/net" || return 1
+    for job in restarted crashed own; do
+        within 20 prints 'failed|abandoned' on n2 "baton runs $job" || return 1
+    done
     agent '[]'
-    before=$(property n1 baton-agent MainPID)
-    on n1 'systemctl reload baton-agent' &&
-        within 20 on n1 '[ "$(wc -l </sys/fs/cgroup/system.slice/baton-agent.service/cgroup.procs)" -le 2 ]' &&
-        on n1 'printf "[Service]\nUMask=0022\n" | install -D -m 644 /dev/stdin /etc/systemd/system/baton-agent.service.d/as-root.conf
-            dpkg -i /newer/baton_*.deb' | tee /dev/stderr | grep 'as-root.conf is outdated' &&
-        [ "$(property n1 baton-agent MainPID)" != "$before" ] &&
+    (power_on n1) && has_booted n1 && within 20 on n1 'baton health'
+}
+
+outdated_copy_is_named() {
+    on n1 'printf "[Service]\nUMask=0022\n" | install -D -m 644 /dev/stdin /etc/systemd/system/baton-agent.service.d/as-root.conf
+        systemctl reset-failed baton-agent; dpkg -i /newer/baton_*.deb' | tee /dev/stderr | grep 'as-root.conf is outdated' &&
         [ "$(property n1 baton-agent ActiveState)" = active ]
 }
 
@@ -318,11 +343,12 @@ check 'reload reads the tokens again, and ends no node' reloads
 check 'a leader is stopped, another one leads, and it comes back' stops_and_starts
 check 'a killed node comes back' comes_back
 check 'a wrong configuration fails once, and says why' fails_once
+check 'a shutdown ends and reports the jobs of a restarted, a crashed and the present agent' shutdown_reports
 check 'the agent runs a job, which may do little' agent_runs_job
 check 'one command on each of two hosts moves lines from cron' adopts
-check 'an upgrade lets the job end' upgrade_leaves_job
-check 'a restart of the sandboxed unit waits for the job' sandbox_waits
-check 'an upgrade restarts an agent without jobs, and points out an old as-root.conf' upgrade_restarts_agent
+check 'an upgrade and a restart replace the agent, and leave the job its lock' upgrade_leaves_job
+check 'a stop waits for that job, which still has its /tmp, and then leaves nothing behind' stop_waits
+check 'an upgrade points out an old as-root.conf' outdated_copy_is_named
 check 'the notifier reports a failed job' notifier_reports
 check 'jobs may be allowed everything' agent_as_root
 check 'the agent runs a crontab' agent_runs_crontab

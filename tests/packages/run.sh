@@ -91,15 +91,6 @@ rpms() {
     done
 }
 
-# The next version of both, for upgrades.
-newer() {
-    mkdir -p "$scratch/versions/newer"
-    for package in batond baton; do
-        dpkg-deb -R "$debs/${package}"_*.deb "$scratch/$package" && sed -i 's/^Version: .*/&.1/' "$scratch/$package/DEBIAN/control" &&
-            dpkg-deb -Znone -b "$scratch/$package" "$scratch/versions/newer/${package}_newer.deb" || return 1
-    done
-}
-
 # scenario NAME: waits for that script, and adds its checks to ours.
 scenario() {
     end "$1" | grep -v '^[0-9]* passed, '
@@ -114,7 +105,7 @@ for each in $suites; do
 done
 check 'packages are made' end packages
 check 'RPMs are made' rpms
-check 'a newer version is made' newer
+check 'a newer version is made' newer_packages "$scratch/versions/newer"
 check 'the packages of 0.4.0 are made' "$here/older.sh" "$scratch/versions/older"
 for each in $suites; do
     check "a stock $each has all that the packages need" end "$each"

@@ -29,6 +29,28 @@ within() (
     done
 )
 
+# each HOSTS FUNCTION [ARGUMENT]: calls it for one host after the other.
+each() (
+    for host in $1; do
+        "$2" "$host" ${3:+"$3"} || return 1
+    done
+)
+
+# prints PATTERN COMMAND…: which also has to succeed.
+prints() (
+    pattern=$1
+    shift
+    output=$("$@" 2>&1)
+    status=$?
+    printf '%s\n' "$output"
+    [ "$status" = 0 ] && printf '%s\n' "$output" | grep -qE "$pattern"
+)
+
+# Each step needs those before it.
+step() {
+    [ "$failed" -gt 0 ] || check "$@"
+}
+
 # begin NAME COMMAND…: beside what follows, until `end NAME`.
 begin() {
     part=$1

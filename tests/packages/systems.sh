@@ -39,6 +39,15 @@ download() (
         apt-get -q install --download-only /packages/batond_*.deb /packages/baton_*.deb $*"
 )
 
+# newer_packages DIR: the next version of batond and baton, for upgrades.
+newer_packages() {
+    mkdir -p "$1"
+    for package in batond baton; do
+        dpkg-deb -R "$debs/${package}"_*.deb "$scratch/$package" && sed -i 's/^Version: .*/&.1/' "$scratch/$package/DEBIAN/control" &&
+            dpkg-deb -Znone -b "$scratch/$package" "$1/${package}_newer.deb" || return 1
+    done
+}
+
 # In a network namespace of its own.
 make_network() {
     ip link set lo up && ip link add hosts type bridge && ip link set hosts up
@@ -51,26 +60,53 @@ control_groups() {
     done
 }
 
-# boot NAME ADDRESS LOWER…: starts a host on top of these folders. Its files are in $scratch/NAME, with the packages in /root.
-boot() (
+# create NAME ADDRESS LOWER…: a host on top of these folders. Its files are in $scratch/NAME, with the packages in /root.
+create() (
     host=$1 address=$2
     shift 2
     layer "$host" "$@" && cp "$debs"/*.deb "$layer/root" || return 1
     echo "$address" >"$layer.address"
     echo "$host" >"$layer/etc/hostname"
+)
+
+# remove_control_groups HOST
+remove_control_groups() {
+    for group in $(control_groups "$1"); do
+        [ ! -d "$group" ] || within 5 find "$group" -depth -type d -exec rmdir {} + >/dev/null
+    done
+}
+
+# power_on HOST: leaves systemd-nspawn in $!. It exits with 133 when the host reboots.
+power_on() {
+    remove_control_groups "$1"
     (
-        for group in $(control_groups "$host"); do
+        for group in $(control_groups "$1"); do
             mkdir -p "$group" && echo 0 >"$group/cgroup.procs"
         done
         # Hosts of one name in two networks would share their files in /run.
-        SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 exec systemd-nspawn -q -D "$layer" -M "$host-$(stat -Lc %i /proc/self/ns/net)" \
+        SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 exec systemd-nspawn -q -D "$scratch/$1" -M "$1-$(stat -Lc %i /proc/self/ns/net)" \
             --boot --register=no --keep-unit --private-network
-    ) >"$layer.console" 2>&1 </dev/null &
-    leader=$(within 60 pgrep -P $! -x systemd) || { cat "$layer.console" && return 1; }
-    echo "$leader" >"$layer.leader"
-    ip link add name "$host" type veth peer name eth0 netns "$leader" && ip link set dev "$host" master hosts up &&
-        nsenter -n -t "$leader" ip link set eth0 up && nsenter -n -t "$leader" ip address add "$address/24" dev eth0 &&
-        within 60 enter "$host" systemctl is-system-running
+    ) >"$scratch/$1.console" 2>&1 </dev/null &
+    within 60 pgrep -P $! -x systemd >"$scratch/$1.leader" || { cat "$scratch/$1.console" && return 1; }
+    connect "$1"
+}
+
+# The MAC address is the same at each boot, as the other hosts' ARP caches expect.
+connect() (
+    leader=$(cat "$scratch/$1.leader") address=$(cat "$scratch/$1.address")
+    ip link delete dev "$1" 2>/dev/null || :
+    ip link add name "$1" type veth peer name eth0 address "$(printf 02:00:00:00:00:%02x "${address##*.}")" netns "$leader" &&
+        ip link set dev "$1" master hosts up && nsenter -n -t "$leader" ip link set eth0 up &&
+        nsenter -n -t "$leader" ip address add "$address/24" dev eth0
+)
+
+has_booted() {
+    within 60 enter "$1" systemctl is-system-running
+}
+
+# boot NAME ADDRESS LOWER…
+boot() (
+    create "$@" && power_on "$1" && has_booted "$1"
 )
 
 # enter HOST [VARIABLE=VALUE…] COMMAND…: as root, in /root.
@@ -93,7 +129,5 @@ property() {
 # Ends all hosts, with all that runs there.
 halt_hosts() {
     cat "$scratch"/*.leader | xargs -r kill -KILL
-    for group in $(control_groups '*'); do
-        [ ! -d "$group" ] || within 5 find "$group" -depth -type d -exec rmdir {} + >/dev/null
-    done
+    remove_control_groups '*'
 }
