@@ -73,7 +73,8 @@ static void end_attempt(struct agent *agent, struct pending *pending, const stru
     pending->was_refused = false;
     firing_log_run(agent, pending, outcome);
     job_state_attempt_ended(pending, outcome, &agent->now);
-    if (outcome->run != RUN_SUCCEEDED && pending->job->spec.on_failure != NULL) {
+    bool is_repeat = outcome->run == RUN_ABANDONED && pending->could_not_start;
+    if (outcome->run != RUN_SUCCEEDED && !is_repeat && pending->job->spec.on_failure != NULL) {
         hook_start(agent, pending, outcome, output);
     }
 }
@@ -176,7 +177,7 @@ void child_forget(struct agent *agent, struct pending *pending)
 }
 
 /* Asking again is safe at any moment, since the service grants an occurrence no more often than its attempts allow. A program
- * that couldn't be started, or was revoked here, is left to other hosts. */
+ * that was revoked here is left to other hosts. */
 static enum firing_event handle_crash(struct agent *agent, struct pending *pending, int wait_status)
 {
     const struct outcome *attempt = &pending->child.attempt;
@@ -212,5 +213,12 @@ enum firing_event child_end(struct agent *agent, struct pending *pending, int wa
         sync_find_orphans(agent->sync);
         return FIRING_FINISHED;
     }
-    return child->farewell != FIRING_NOTHING ? child->farewell : handle_crash(agent, pending, wait_status);
+    enum firing_event event =
+        child->farewell != FIRING_NOTHING ? child->farewell : handle_crash(agent, pending, wait_status);
+    bool is_unstarted = child->attempt.has_run ? child->attempt.run == RUN_ABANDONED : pending->job_state->cannot_start;
+    if (event == FIRING_FINISHED && is_unstarted) {
+        pending->could_not_start = true;
+        return FIRING_CANNOT_START;
+    }
+    return event;
 }

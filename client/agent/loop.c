@@ -71,9 +71,9 @@ static int work(struct agent *agent)
     uint64_t watch_ms = watch_work(agent);
     agent_end_retirements(agent);
     uint64_t survivors_ms = survivors_prune(agent);
+    uint64_t check_ms = obstacles_work(agent);
     uint64_t firings_ms = dispatch_work(agent);
     uint64_t hooks_ms = hooks_tend(agent, false);
-    uint64_t check_ms = obstacles_work(agent);
     uint64_t stop_ms = agent->stops && !agent->detaches ? stop_tend(agent) : UINT64_MAX;
     uint64_t timeout_ms = MIN(MIN(firings_ms, hooks_ms), MIN(stop_ms, LOOK_MOST_MS));
     timeout_ms = MIN(MIN(timeout_ms, watch_ms), MIN(check_ms, survivors_ms));

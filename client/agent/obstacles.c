@@ -175,6 +175,7 @@ static void apply_result(struct agent *agent)
     struct obstacles *obstacles = agent->obstacles;
     for (int i = 0; i < agent->config->job_count; i++) {
         const char *schedule = agent->config->jobs[i].schedule;
+        agent_find_job_state(agent, schedule)->cannot_start = json_object_get(obstacles->result, schedule) != NULL;
         if (json_object_get(obstacles->found, schedule) != NULL) {
             (void)json_object_del(obstacles->failed, schedule);
         }

@@ -70,7 +70,8 @@ static struct firing_host host_of(const struct pending *pending, const struct mo
 {
     return (struct firing_host){.now = *now,
                                 .is_cancelled = pending->cancelled_by != NULL,
-                                .is_held = pending->is_catch_up,
+                                .is_held = pending->is_catch_up ||
+                                           (pending->could_not_start && pending->job_state->cannot_start),
                                 .is_behind = pending_predecessor(pending, now) != NULL,
                                 .slot = pending->slot};
 }

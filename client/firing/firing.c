@@ -586,6 +586,11 @@ static void record_result(struct step *step, const struct firing_response *respo
         reset_standby(firing);
         back_off(step, firing->setbacks++, FOREVER);
         return;
+    case FIRING_CANNOT_START:
+        reset_standby(firing);
+        firing->is_settled = !step->rules->has_window && !step->rules->is_member;
+        ask_after(step, FIRING_RECHECK_MS);
+        return;
     case FIRING_FINISHED:
         firing->is_settled = true;
         return;

@@ -17,7 +17,7 @@
  *                GRANT_LOST, GRANT_LAPSED, FAILED_EARLIER                   back
  *                DECLINED by checks that were repeated under the grant      back
  *   RUNNING      ENDED in the agent                                         ENDING
- *   STARTING,    FAILED, HANDED_BACK, FINISHED                              back
+ *   STARTING,    FAILED, HANDED_BACK, CANNOT_START, FINISHED                back
  *   RUNNING or
  *   ENDING
  *   RETURNING    HANDED_BACK                                                back; `baton run` exits instead
@@ -88,7 +88,8 @@ enum firing_event {
     FIRING_FAILED_EARLIER, /* the same in an earlier process, so the grant was given back */
     FIRING_HANDED_BACK,    /* the lock was given back, and this host may ask again */
     FIRING_ERROR,          /* on this host, such as a process that was killed or could not be started */
-    FIRING_FINISHED,       /* this host has nothing more to do */
+    FIRING_CANNOT_START, /* only in the agent: the job's program, directory or user is missing, so no attempt was used */
+    FIRING_FINISHED,     /* this host has nothing more to do */
 };
 
 struct moment {

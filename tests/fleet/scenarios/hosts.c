@@ -168,3 +168,20 @@ SCENARIO_WITH_NODES(a_drain_waits_through_a_leader_change, 3)
     advance_to("03:11");
     expect_exit(drain, 0, "03:10..03:10:05");
 }
+
+SCENARIO(a_host_whose_program_was_missing_tries_again_within_the_window)
+{
+    program_break("a", "dump");
+    agent_start("a", "defaults: {on_failure: 'false'}\n"
+                     "jobs: [{job: backup, " NIGHTLY ", window: 1h, command: [backup]},\n"
+                     "  {job: dump, " NIGHTLY ", hosts: each, command: [dump]},\n"
+                     "  {job: report, " NIGHTLY ", command: [backup]}]");
+    advance_to("03:10");
+    expect_int(json_array_size(json_object_get(http("GET /schedules/backup/runs"), "runs")), 1);
+    expect_int(execution_count("false"), 3);
+    program_install("a", "backup", MINUTE_MS, 0);
+    advance_to("03:20");
+    program_install("a", "dump", MINUTE_MS, 0);
+    advance_to("03:30");
+    expect_runs("backup 03:00 on a at 03:10..03:10:11", "dump@a 03:00 on a at 03:20..03:20:31");
+}
