@@ -138,7 +138,7 @@ void request_check_policies(const struct config *config);
 /* Both give the request to the link, from which dispatch.c takes it back. */
 void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms);
 void request_return_grant(struct agent *agent, struct pending *pending);
-struct firing_response request_read_refusal(struct pending *pending); /* borrows from the reply */
+struct firing_response request_read_refusal(struct agent *agent, struct pending *pending); /* borrows from the reply */
 void request_log_refusal(struct agent *agent, struct pending *pending);
 /* After a reload: takes the present job if that makes the same request, and else has the firing begin anew. */
 void request_compare(const struct agent *agent, struct pending *pending);

@@ -32,7 +32,7 @@ static void handle_grant(struct agent *agent, struct pending *pending)
 static void handle_refusal(struct agent *agent, struct pending *pending)
 {
     const struct decline decline = pending->firing.decline;
-    const struct firing_response response = request_read_refusal(pending);
+    const struct firing_response response = request_read_refusal(agent, pending);
     const struct firing_decision decision = pending_decide(pending, &response, &agent->now);
     if (response.event == FIRING_REFUSED && !decision.is_silent) {
         if (strcmp(response.result->blocked_by, "declined") == 0) {

@@ -40,6 +40,7 @@ struct job_state {
     int64_t changed_ms;    /* when expression or zone last changed in the service; 0: never */
     bool is_declared;      /* the service has answered its declaration, if only with a refusal */
     bool was_ever_declared;
+    uint64_t trusted_until_ms; /* CLOCK_BOOTTIME; until then no refusal has it declared again */
 
     struct pending *pendings; /* owned */
     unsigned recent_runs;     /* bit N: this host ran the firing N before the newest */

@@ -91,8 +91,7 @@ void outcome_of_result(const struct baton_result *result, struct outcome *outcom
     enum refusal_kind kind = result->status == BATON_UNAVAILABLE ? REFUSAL_UNAVAILABLE : refusal_kind_of(result);
     *outcome = (struct outcome){
         .skip = kind == REFUSAL_SKIP ? skip_of_refusal(result) : skips[kind],
-        .is_conditional =
-            strcmp(result->blocked_by, "dependency") == 0 || strstr(result->blocked_by, "parent_") != NULL,
+        .is_conditional = refusal_is_parent(result),
         .is_other_occurrence = result->status == BATON_HELD && (result->facts & BATON_SAME_OCCURRENCE) == 0,
     };
     memcpy(outcome->endpoint_error, result->endpoint_error, sizeof outcome->endpoint_error);

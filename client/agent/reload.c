@@ -290,7 +290,7 @@ void agent_forget_job_states(struct agent *agent)
         struct job_state *job_state = agent->job_states[i];
         if (job_state->job == NULL && job_state->pendings == NULL) {
             if (job_state->outlives_timetable) {
-                sync_withdraw(agent->sync, job_state->schedule);
+                sync_reconcile(agent->sync, job_state->schedule);
             }
             job_state_free(agent, job_state);
         } else {

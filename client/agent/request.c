@@ -7,13 +7,17 @@
 #include "command/run/run.h"
 #include "common/errors.h"
 #include "common/text.h"
+#include "firing/refusal.h"
 #include "lib/acquire_body.h"
 #include "lib/client.h"
 #include "lib/deadline.h"
 #include "lib/result.h"
 #include "time/duration.h"
 
-enum { START_MS = 1000 }; /* a process takes less to start its command */
+enum {
+    START_MS = 1000,  /* a process takes less to start its command */
+    TRUST_MS = 60000, /* a policy or another host may rightly have set what this one does not know */
+};
 enum { POLICY_TIMEOUT_MS = 3000 };
 
 struct baton *agent_open_client(const struct config *config, struct baton_result *result)
@@ -186,7 +190,20 @@ void request_return_grant(struct agent *agent, struct pending *pending)
 
 /* ---- replies ---- */
 
-struct firing_response request_read_refusal(struct pending *pending)
+/* Whether the refusal names a parent or a group that the job does not have here. */
+static bool is_foreign_constraint(const struct acquire_reply *reply, const struct baton_constraints *own)
+{
+    if (strcmp(reply->result.code, "group_full") == 0) {
+        return reply->result.blocked_by[0] == 0 && !text_is_same(result_string(reply->response, "group"), own->group);
+    }
+    const char *const *parent = own->after;
+    while (parent != NULL && *parent != NULL && !result_has_string(reply->response, "scope", *parent)) {
+        parent++;
+    }
+    return refusal_is_parent(&reply->result) && (parent == NULL || *parent == NULL);
+}
+
+struct firing_response request_read_refusal(struct agent *agent, struct pending *pending)
 {
     struct acquire_reply *reply = &pending->request.item.reply;
     struct request_parts parts;
@@ -195,6 +212,13 @@ struct firing_response request_read_refusal(struct pending *pending)
     if (ttl_adapt(&pending->ttl, &options, reply)) {
         /* It asks again, with the TTL that the policy allows. */
         return (struct firing_response){.event = FIRING_ABORTED};
+    }
+    struct job_state *job_state = pending->job_state;
+    if (agent->now.boot_ms >= job_state->trusted_until_ms && is_foreign_constraint(reply, &parts.constraints)) {
+        /* A clone of this host may have declared it, and gone. The firing asks again after a moment. */
+        job_state->trusted_until_ms = agent->now.boot_ms + TRUST_MS;
+        sync_reconcile(agent->sync, job_state->schedule);
+        return (struct firing_response){.event = FIRING_ERROR};
     }
     acquire_read_facts(&request, reply);
     return (struct firing_response){.event = FIRING_REFUSED, .result = &reply->result, .problem = reply->response};

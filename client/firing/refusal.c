@@ -54,6 +54,11 @@ bool refusal_is_constraint(const struct baton_result *result)
            (result->blocked_by[0] != 0 && !is_blocked_by(result, "declined") && !is_blocked_by(result, "rerun"));
 }
 
+bool refusal_is_parent(const struct baton_result *result)
+{
+    return is_blocked_by(result, "dependency") || strstr(result->blocked_by, "parent_") != NULL;
+}
+
 bool refusal_is_frozen(const struct baton_result *result)
 {
     return has_code(result, "frozen");

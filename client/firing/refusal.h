@@ -27,6 +27,8 @@ bool refusal_is_blocked(const struct baton_result *result);
 /* Whether a constraint is the cause: the slots or pause of the job or its group, a halt, or a parent. */
 bool refusal_is_constraint(const struct baton_result *result);
 
+bool refusal_is_parent(const struct baton_result *result);
+
 /* A freeze, a drain, a halt or a parent. The service lets no request wait for these. */
 bool refusal_is_frozen(const struct baton_result *result);
 

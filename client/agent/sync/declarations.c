@@ -126,13 +126,18 @@ void declarations_replace(struct sync *sync, const char *holder, json_t *timetab
     state_save(sync, holder);
 }
 
-void declarations_withdraw(struct sync *sync, const json_t *schedules)
+void declarations_reconcile(struct sync *sync, const json_t *schedules)
 {
     const char *holder = baton_holder(sync->client);
     for (size_t i = 0; i < json_array_size(schedules); i++) {
         const char *schedule = json_string_value(json_array_get(schedules, i));
         if (json_object_get(sync->timetables, schedule) == NULL) {
             (void)json_array_append_new(sync->declarations.withdrawals, json_pack("[ss]", holder, schedule));
+        }
+        for (size_t k = 0; k < sync->declarations.count; k++) {
+            if (strcmp(sync->declarations.list[k].schedule, schedule) == 0) {
+                sync->declarations.list[k].due_ms = 0;
+            }
         }
     }
     state_save(sync, holder);

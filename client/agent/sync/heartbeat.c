@@ -24,7 +24,7 @@ enum {
     STOP_UNKNOWN_MS = 500, /* for an agent that the service has not accepted, but may be about to */
     FAILURES_LASTING = 16, /* about a minute */
     NAMESAKE_LOSSES = 3,
-    NAMESAKE_QUIET_MS = 120000,
+    NAMESAKE_QUIET_MS = 60000,
     HOME_MS = 600000,
 };
 

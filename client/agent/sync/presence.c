@@ -37,7 +37,8 @@ uint64_t presence_work(struct sync *sync)
     struct heartbeat_news *news = &sync->news;
     *news = heartbeat_read(sync->heartbeat);
     report_changes(sync, &old, news);
-    if (news->declare_round != old.declare_round) {
+    bool has_namesake_left = old.has_namesake && !news->has_namesake; /* it may have had the last word */
+    if (news->declare_round != old.declare_round || has_namesake_left) {
         declarations_confirm(sync);
     }
     if (news->has_response && !old.has_response) {

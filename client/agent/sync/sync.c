@@ -40,20 +40,20 @@ static bool take_over(struct sync *sync)
     (void)eventfd_read(sync->wake, &count);
     struct baton *client = sync->next_client;
     json_t *timetables = sync->next_timetables;
-    json_t *withdrawals = sync->next_withdrawals;
+    json_t *doubted = sync->next_doubted;
     json_t *successes = sync->next_successes;
     bool is_closing = sync->is_closing;
     sync->listing = sync->next_listing;
     sync->next_client = NULL;
-    sync->next_timetables = sync->next_withdrawals = sync->next_successes = NULL;
+    sync->next_timetables = sync->next_doubted = sync->next_successes = NULL;
     (void)pthread_mutex_unlock(&sync->mutex);
     if (client != NULL) {
         reconfigure(sync, client, timetables);
     }
-    if (withdrawals != NULL && sync->client != NULL) {
-        declarations_withdraw(sync, withdrawals);
+    if (doubted != NULL && sync->client != NULL) {
+        declarations_reconcile(sync, doubted);
     }
-    json_decref(withdrawals);
+    json_decref(doubted);
     if (successes != NULL) {
         (void)json_array_extend(sync->successes, successes);
         json_decref(successes);
@@ -104,7 +104,7 @@ static void sync_free(struct sync *sync)
     baton_close(sync->next_client);
     json_decref(sync->timetables);
     json_decref(sync->next_timetables);
-    json_decref(sync->next_withdrawals);
+    json_decref(sync->next_doubted);
     (void)close(sync->wake);
     (void)close(sync->notices[1]);
     json_decref(sync->saved);
@@ -193,11 +193,11 @@ void sync_set_cannot_start(struct sync *sync, json_t *list)
     heartbeat_set_cannot_start(sync->heartbeat, list);
 }
 
-void sync_withdraw(struct sync *sync, const char *schedule)
+void sync_reconcile(struct sync *sync, const char *schedule)
 {
     (void)pthread_mutex_lock(&sync->mutex);
-    sync->next_withdrawals = sync->next_withdrawals != NULL ? sync->next_withdrawals : json_array();
-    (void)json_array_append_new(sync->next_withdrawals, json_string(schedule));
+    sync->next_doubted = sync->next_doubted != NULL ? sync->next_doubted : json_array();
+    (void)json_array_append_new(sync->next_doubted, json_string(schedule));
     (void)pthread_mutex_unlock(&sync->mutex);
     (void)eventfd_write(sync->wake, 1);
 }

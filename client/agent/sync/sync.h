@@ -71,8 +71,8 @@ bool sync_configure(struct sync *sync, struct baton *client, json_t *timetables,
 
 void sync_set_cannot_start(struct sync *sync, json_t *list); /* of the heartbeat; takes over `list` */
 
-/* Withdraws a timetable once more, unless it is configured. */
-void sync_withdraw(struct sync *sync, const char *schedule);
+/* For a schedule of which the service may have something else: declares it again if it is configured, and else withdraws it. */
+void sync_reconcile(struct sync *sync, const char *schedule);
 
 int sync_fd(const struct sync *sync);                          /* readable when there is a notice */
 bool sync_read(struct sync *sync, struct sync_notice *notice); /* false: none; never blocks */

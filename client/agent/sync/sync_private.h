@@ -73,7 +73,7 @@ struct sync {
     struct baton *next_client;
     json_t *next_timetables;
     struct listing next_listing;
-    json_t *next_withdrawals; /* an array of schedules, or NULL */
+    json_t *next_doubted; /* an array of schedules, or NULL */
     json_t *next_successes;   /* an array of [schedule, holder, token, exit code], or NULL */
     bool is_closing;
 
@@ -101,7 +101,7 @@ enum baton_status sync_get(struct sync *sync, const char *path, json_t **answer,
 void declarations_open(struct sync *sync);
 void declarations_replace(struct sync *sync, const char *holder,
                           json_t *timetables); /* before sync's own are replaced */
-void declarations_withdraw(struct sync *sync, const json_t *schedules);
+void declarations_reconcile(struct sync *sync, const json_t *schedules);
 void declarations_repeat(struct sync *sync);  /* as at the start */
 void declarations_confirm(struct sync *sync); /* again, but only a missing or orphaned timetable is replaced */
 uint64_t declarations_work(struct sync *sync);

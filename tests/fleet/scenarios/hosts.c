@@ -185,3 +185,26 @@ SCENARIO(a_host_whose_program_was_missing_tries_again_within_the_window)
     advance_to("03:30");
     expect_runs("backup 03:00 on a at 03:10..03:10:11", "dump@a 03:00 on a at 03:20..03:20:31");
 }
+
+SCENARIO(a_timetable_of_a_clone_with_other_jobs_goes_with_the_clone)
+{
+    agent_start("a", "name: twin\njobs: [{job: backup, cron: '0 12 * * *', shell: work 1m}]");
+    struct agent *clone = agent_start("a", "name: twin\njobs: [{job: other, " MANUAL ", shell: work 1m}]");
+    advance_to("03:05");
+    agent_reload(clone, "name: twin\njobs: [{job: other, " MANUAL ", shell: work 1m}, "
+                        "{job: backup, cron: '0 4 * * *', shell: work 1m}]");
+    advance_to("03:10");
+    expect_json(timetable_of("backup"), "{'cron': '0 4 * * *'}");
+    agent_kill(clone);
+    advance_to("03:12");
+    expect_json(timetable_of("backup"), "{'cron': '0 12 * * *'}");
+}
+
+SCENARIO(a_parent_that_only_a_clone_had_declared_costs_no_firing)
+{
+    agent_start("a", "name: twin\njobs: [{job: backup, " NIGHTLY ", shell: work 1m}]");
+    agent_kill(agent_start("a", "name: twin\njobs: [{job: backup, " NIGHTLY ", after: dump, shell: work 1m}]"));
+    expect_json(timetable_of("backup"), "{'constraints': {'after': ['dump']}}");
+    advance_to("03:02");
+    expect_runs("backup 03:00 on a at 03:00");
+}
