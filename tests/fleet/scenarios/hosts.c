@@ -200,11 +200,12 @@ SCENARIO(a_timetable_of_a_clone_with_other_jobs_goes_with_the_clone)
     expect_json(timetable_of("backup"), "{'cron': '0 12 * * *'}");
 }
 
-SCENARIO(a_parent_that_only_a_clone_had_declared_costs_no_firing)
+SCENARIO(what_a_clone_with_the_same_jobs_had_declared_costs_no_firing)
 {
     agent_start("a", "name: twin\njobs: [{job: backup, " NIGHTLY ", shell: work 1m}]");
-    agent_kill(agent_start("a", "name: twin\njobs: [{job: backup, " NIGHTLY ", after: dump, shell: work 1m}]"));
+    agent_kill(agent_start("a", "name: twin\njobs: [{job: backup, cron: '0 4 * * *', after: dump, shell: work 1m}]"));
     expect_json(timetable_of("backup"), "{'constraints': {'after': ['dump']}}");
     advance_to("03:02");
     expect_runs("backup 03:00 on a at 03:00");
+    expect_json(timetable_of("backup"), "{'cron': '0 3 * * *', 'constraints': null}");
 }

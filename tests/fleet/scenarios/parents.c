@@ -1,0 +1,96 @@
+/* When a parent has succeeded for its child. */
+#include "scenario.h"
+
+SCENARIO(a_child_waits_for_the_run_of_a_drained_host)
+{
+    const char *yaml = "jobs: [{job: backup, " NIGHTLY ", window: 5h, hosts: each, shell: work 20m},\n"
+                       "  {job: prune, after: backup, window: 5h, shell: work 1m}]";
+    agent_start("a", yaml);
+    advance_to("03:00:10");
+    agent_start("b", yaml);
+    advance_to("03:25");
+    baton_ok("drain b");
+    advance_to("03:45");
+    expect_runs("backup@a 03:00 on a at 03:00", "backup@b 03:00 on b next", "prune 03:00 on a at 03:40..03:40:06");
+}
+
+SCENARIO(a_triggered_child_waits_for_an_earlier_trigger_of_its_parent)
+{
+    program_install("a", "canary", MINUTE_MS, 0);
+    agent_start("a", "jobs: [{job: canary, " NIGHTLY ", shell: canary}, {job: patch, after: canary, shell: work 1m}]");
+    advance_to("03:10");
+    expect_int(execution_count("work"), 1);
+    trigger_job("canary");
+    trigger_job("patch");
+    advance_to("03:20");
+    expect_time(execution("work", 1)->started_ms, "03:11..03:11:06");
+    program_install("a", "canary", MINUTE_MS, 1);
+    trigger_job("canary");
+    const char *child = trigger_job("patch");
+    advance_to("04:30");
+    expect_int(execution_count("work"), 2);
+    expect_firing("patch", child, "{'state': 'missed', 'reason': 'dependency'}");
+}
+
+SCENARIO(a_host_that_joined_the_parent_after_its_round_is_not_waited_for)
+{
+    const char *yaml = "jobs: [{job: flush, " NIGHTLY ", window: 10m, hosts: each, shell: 'true'},\n"
+                       "  {job: report, cron: '30 * * * *', after: flush, shell: work 1m}]";
+    agent_start("a", yaml);
+    advance_to("03:20");
+    agent_start("b", yaml);
+    advance_to("03:32");
+    expect_runs("report 03:30 on any at 03:30");
+}
+
+SCENARIO(a_later_success_counts_once_the_record_of_the_parent_is_gone)
+{
+    agent_start("a", "jobs: [{job: sync, every: 5s, shell: 'true'},\n"
+                     "  {job: report, " NIGHTLY ", window: 2h, after: sync, shell: work 1m}]");
+    pause_job("report");
+    advance_to("03:25");
+    expect(firing_of("sync", "03:00") == NULL);
+    resume_job("report");
+    advance_to("03:27");
+    expect_runs("report 03:00 on a at 03:25..03:25:20");
+}
+
+SCENARIO(a_pause_of_the_parent_excuses_only_the_firings_during_it)
+{
+    agent_start("a", "jobs: [{job: full, " NIGHTLY
+                     ", shell: 'true'}, {job: diff, every: 10m, after: full, shell: work 1m}]");
+    baton_ok("pause full --for 18m");
+    advance_to("03:25");
+    expect_firing("diff", "03:10", "{'state': 'missed', 'reason': 'frozen'}");
+    advance_to("03:35");
+    expect_firing("diff", "03:20", "{'state': 'missed', 'reason': 'dependency'}");
+    expect_int(baton("status diff")->exit_code, 1);
+    expect_no_runs();
+}
+
+SCENARIO(a_retry_does_not_wait_for_a_parent_that_its_own_halt_blocks)
+{
+    const char *yaml =
+        "defaults: {hosts: each, group: db}\n"
+        "jobs: [{job: repair, cron: '0 3,4 * * *', shell: work 1m}, {job: compact, after: repair, shell: compact}]";
+    program_install(EVERY_HOST, "compact", MINUTE_MS, 1);
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    advance_to("03:30");
+    expect_int(execution_count("compact"), 1);
+    program_install(EVERY_HOST, "compact", MINUTE_MS, 0);
+    advance_to("04:15");
+    const char *failed = execution("compact", 0)->host;
+    expect_firing(format("compact@%s", failed), "04:00", "{'state': 'succeeded'}");
+    expect_int(execution_count("work"), 4);
+    expect_int(execution_count("compact"), 3);
+}
+
+SCENARIO(the_parent_and_group_of_another_client_bind_only_its_run)
+{
+    agent_start("a", "jobs: [{job: backup, " NIGHTLY ", shell: work 1m}]");
+    process_wait(baton_start("b", "run backup --after typo --group disk --ttl 1m -- work 1m"), MINUTE_MS);
+    expect_json(timetable_of("backup"), "{'constraints': null}");
+    advance_to("03:02");
+    expect_runs("backup 03:00 on a at 03:00");
+}
