@@ -337,6 +337,18 @@ static bool put_timetable(struct sync *sync, const char *path, struct declaratio
     return is_accepted;
 }
 
+static bool is_own_conflict(const struct sync *sync, const json_t *timetable)
+{
+    const json_t *conflicts = json_object_get(timetable, "conflicts");
+    for (size_t i = 0; i < json_array_size(conflicts); i++) {
+        const char *host = json_string_value(json_array_get(conflicts, i));
+        if (host != NULL && strcmp(host, baton_holder(sync->client)) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void report_rejection(struct sync *sync, struct declaration *declaration, const struct baton_result *result)
 {
     char problem[512];
@@ -365,6 +377,10 @@ static void declare(struct sync *sync, struct declaration *declaration)
     }
     json_t *timetable = NULL;
     bool is_accepted = put_timetable(sync, path, declaration, &timetable, &result);
+    /* If the timetable in force is that of a clone of this host, it has only now lost its last declarer. */
+    if (is_accepted && is_own_conflict(sync, timetable)) {
+        is_accepted = put_timetable(sync, path, declaration, &timetable, &result);
+    }
     if (is_accepted || acquire_awaits_upgrade(declaration->body, &result) || !pause_if_general(sync, &result)) {
         clear_failures(&sync->declarations);
         if (is_accepted) {
