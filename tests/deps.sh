@@ -21,7 +21,8 @@ packages() {
     harness) echo python3-jsonschema openssl ca-certificates ;;
     releases) echo git libcyaml-dev ;; # tests/upgrade/build.sh builds earlier releases, which need them
     e2e) # prometheus: promtool. Java: openapi/examples.
-        echo strace faketime prometheus golang-go nginx haproxy exim4-daemon-light bsd-mailx "$(packages releases)" "$(packages harness)" "$(packages node)"
+        echo strace faketime prometheus golang-go nginx haproxy exim4-daemon-light bsd-mailx etcd-server etcd-client \
+            "$(packages releases)" "$(packages harness)" "$(packages node)"
         command -v javac >/dev/null || echo default-jdk-headless
         for_root mount e2fsprogs btrfs-progs xfsprogs iproute2 iptables cron
         ;;
@@ -50,7 +51,7 @@ packages() {
     containers) for_root "$(packages image)" catatonit podman-compose aardvark-dns iproute2 prometheus "$(packages harness)" ;;
     release) echo git python3-venv "$(packages packages)" "$(packages image)" "$(packages node)" ;;
     kubernetes) for_root runc iptables iproute2 openssl curl git procps python3 ;; # the rest: tests/kubernetes/tools.sh
-    docs) for_root sqlite3 systemd etcd-server etcd-client postgresql procps "$(packages python)" "$(packages e2e)" ;;
+    docs) for_root sqlite3 systemd postgresql procps "$(packages python)" "$(packages e2e)" ;;
     *)
         echo "deps.sh: unknown group '$1'; the groups are: $ALL" >&2
         exit 64

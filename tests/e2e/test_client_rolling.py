@@ -122,6 +122,7 @@ def test_bad_options_are_named_and_change_nothing() -> None:
     rows = [
         (["--each-host", "--parallel", "0"], "1 to 10000, or all"),
         (["--pause", "0s"], "--pause is for a job that runs on every host: add --each-host"),
+        (["--each-host", "--max-failures", "1", "--on-error", "continue"], "--max-failures has no effect with --on-error continue"),
         (["--each-host", "--pause", "8d"], "at most 7 days"),
         (["--each-host", "--on-error", "halt"], "stop or continue"),
         (["--each-host", "--holder", "db/1"], 'the host name "db/1" doesn\'t fit'),
@@ -156,3 +157,18 @@ def test_an_old_service_starts_no_restricted_job() -> None:
             equal((code, out, bool(error)), (0, "ran\n", version == "0.3.0"), f"only 0.3.0 lacks the timetable: {error}")
         finally:
             old.kill()
+
+
+@marks.unsanitized
+def test_a_cluster_with_a_node_of_the_last_release_starts_no_job_with_the_keys_of_version_6() -> None:
+    with harness.Cluster() as cluster:
+        new, _, old = cluster.nodes
+        old.binary = released("0.5.0")
+        cluster.start()
+        keys = (["--stage", "0"], ["--stage", "echo 1"], ["--max-failures", "1"], ["--parallel", "50%"])
+        options = [*EACH, "--window", "366d", "--timeout", "2s"]
+        runs = [Run(asked, unique("job"), "echo", "ran", options=[*options, *key]) for asked in (old, new) for key in keys]
+        for run in runs:
+            code, out, error = finish(run)
+            check(code in (64, 125) and out == "" and "cluster feature version 6" in error, f"{code} {out} {error}")
+        equal(finish(Run(new, "plain", "echo", "ran", options=options)), (0, "ran\n", ""), "a job without them")
