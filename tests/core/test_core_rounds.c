@@ -302,6 +302,74 @@ static void a_tolerated_canary_holds_the_later_stages_until_it_is_resumed(void *
     }
 }
 
+static void a_forced_trigger_keeps_the_stages_of_a_paused_job(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_staged(&fleet, canary_and_zones, one_at_a_time);
+    (void)fixture_put_freeze(&fleet.f, "job", MINUTE_MS);
+    const struct trigger_command forced = {slice_of("job"), slice_of("key"), .is_forced = true};
+    (void)firing_name(&apply(&fleet, (struct command){COMMAND_TRIGGER, .trigger = forced})->firing->record,
+                      fleet.trigger_name);
+    fleet.trigger = fleet.trigger_name;
+    assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+    run(&fleet, 0, RUN_SUCCEEDED);
+    run(&fleet, 1, RUN_SUCCEEDED);
+    fixture_close(&fleet.f);
+}
+
+static void decline(struct fleet *fleet, unsigned i, enum firing_reason reason)
+{
+    struct command command = request_of(fleet, i);
+    command.acquire.decline = reason;
+    assert_int_equal(send(fleet, i, command), OBSTACLE_DECLINED);
+}
+
+static void the_remaining_hosts_wait_for_a_canary_that_is_still_running(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_staged(&fleet, canary_and_zones, (struct constraints){.parallel = PARALLEL_ALL, .halts = true});
+    assert_int_equal(ask(&fleet, 0), OBSTACLE_NONE);
+    decline(&fleet, 1, FIRING_REASON_SKIPPED);
+    assert_int_equal(trigger(&fleet, "job", "key", true)->n_affected, 1);
+    assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+    end(&fleet, 0, RUN_SUCCEEDED);
+    run(&fleet, 1, RUN_SUCCEEDED);
+    fixture_close(&fleet.f);
+}
+
+static void a_canary_that_skips_after_a_decline_has_finished(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_staged(&fleet, canary_and_zones, one_at_a_time);
+    decline(&fleet, 0, FIRING_REASON_DECLINED);
+    assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+    decline(&fleet, 0, FIRING_REASON_SKIPPED);
+    run(&fleet, 1, RUN_SUCCEEDED);
+    fixture_close(&fleet.f);
+}
+
+static void a_request_cannot_lower_its_stage_or_tolerate_a_halt(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_staged(&fleet, canary_and_zones, one_at_a_time);
+    fleet.constraints[1].stage = 0;
+    assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+    fixture_close(&fleet.f);
+
+    open_fleet(&fleet, 2, one_at_a_time);
+    run(&fleet, 0, RUN_FAILED);
+    join(&fleet, 0, (struct constraints){.parallel = 1});
+    join(&fleet, 1, (struct constraints){.parallel = 1});
+    fleet.constraints[1].halts = true;
+    fleet.constraints[1].max_failures = 1;
+    assert_int_equal(ask(&fleet, 1), OBSTACLE_HALT);
+    fixture_close(&fleet.f);
+}
+
 /* The leader, which has stage 2, moves from h2 to h1 during the turn of h0. */
 static void a_changed_stage_makes_the_others_report_again(void **state)
 {
@@ -397,6 +465,10 @@ int main(void)
         cmocka_unit_test(stages_run_in_order_and_are_bounded),
         cmocka_unit_test(a_stage_waits_until_the_round_is_open_for_all),
         cmocka_unit_test(a_tolerated_canary_holds_the_later_stages_until_it_is_resumed),
+        cmocka_unit_test(a_forced_trigger_keeps_the_stages_of_a_paused_job),
+        cmocka_unit_test(the_remaining_hosts_wait_for_a_canary_that_is_still_running),
+        cmocka_unit_test(a_canary_that_skips_after_a_decline_has_finished),
+        cmocka_unit_test(a_request_cannot_lower_its_stage_or_tolerate_a_halt),
         cmocka_unit_test(a_changed_stage_makes_the_others_report_again),
         cmocka_unit_test(one_host_reboots_at_a_time_for_whatever_job),
         cmocka_unit_test(a_host_that_does_not_return_fails_and_halts_the_job),
