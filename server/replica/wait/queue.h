@@ -96,11 +96,9 @@ struct duplicates { /* waiters of a schedule that one outcome may concern all */
     uint64_t n_hopes;        /* of a schedule */
 };
 
-/* A waiter takes what it lacks from the one before it. */
-struct wait_order {
-    int64_t planned_s; /* of its firing */
-    uint64_t round;    /* these two as in struct probe */
-    uint64_t rank;
+struct wait_order {       /* a waiter takes what it lacks from the one before it */
+    int64_t planned_s;    /* of its firing */
+    uint64_t round, rank; /* as in struct probe */
 };
 
 struct waiter {
@@ -183,8 +181,7 @@ uint64_t waiters_count(const struct waiters *waiters);
 
 struct slice waiter_occurrence(const struct waiter *waiter); /* the client's, or the leader's; absent: none */
 
-/* Until then the member leaves its turn to those that go before it: for LIMIT_TURN_HOLD_MS, or half of its wait. */
-uint64_t waiter_hold_end_ns(const struct waiter *waiter);
+uint64_t waiter_hold_end_ns(const struct waiter *waiter); /* until then a member's wait is brief */
 enum wait_age waiter_age(const struct waiter *waiter, uint64_t now_ns);
 
 /* Joins the queue of its job, whose group is what the table says. Its facts are resolved, and arrived_ns is set.
