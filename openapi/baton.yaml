@@ -2212,6 +2212,17 @@ paths:
                         round: null
                     next: null
                     counts: {paused: 0, no_host: 0, stuck: 0, failing: 1, new: 0, ok: 24}
+                    problems:
+                      - kind: job
+                        name: nightly-backup
+                        code: exit_code
+                        text: The last firing failed on db-1 with exit code 1.
+                        since: "2026-03-01T02:04:10.000Z"
+                        jobs: [nightly-backup]
+                        hosts: [db-1]
+                        next: ["baton trigger nightly-backup --firing 2026-03-01T02:00:00Z"]
+                        acknowledged: false
+                    notes: []
                     restored: false
                     now: "2026-03-01T07:30:00.000Z"
         "400": {$ref: "#/components/responses/BadQuery"}
@@ -6055,6 +6066,19 @@ components:
         round:
           description: The newest round that is running, or else the newest; null if there is none.
           oneOf: [{$ref: "#/components/schemas/Round"}, {type: "null"}]
+        next_commands:
+          description: Only if there are any. The commands that end its problem, halt or pause, in order.
+          type: array
+          items: {type: string}
+        alternative: {$ref: "#/components/schemas/StatusEntry/properties/alternative"}
+        problems:
+          description: Only for a single job. Its problem, if it has one.
+          type: array
+          items: {$ref: "#/components/schemas/StatusEntry"}
+        notes:
+          description: Only for a single job. Its notes.
+          type: array
+          items: {$ref: "#/components/schemas/StatusEntry"}
         recent:
           description: The newest 20 firings, or the runs if the job has no ledger. Of a rolling job, up to 100 of its `hosts`.
           type: array
@@ -6202,11 +6226,51 @@ components:
         more:
           description: Whether older rounds were left out.
           type: boolean
+    StatusEntry:
+      description: A problem or a note.
+      type: object
+      additionalProperties: false
+      required: [kind, name, code, text, since, jobs, hosts, next, acknowledged]
+      properties:
+        kind:
+          description: "What it is about: `job`, `host` or `cluster`. Later versions may add kinds."
+          type: string
+        name:
+          description: The job, host or node; null for the whole cluster.
+          type: [string, "null"]
+        code:
+          description: The cause, such as `exit_code`, `down` or `slow_run`. The manual's page on job status lists the codes.
+          type: string
+        text:
+          description: The cause in words, without job output.
+          type: string
+        since:
+          description: When it began; null if that is unknown.
+          type: [string, "null"]
+          format: date-time
+        jobs:
+          description: The jobs that it affects.
+          type: array
+          items: {type: string}
+        hosts:
+          description: The hosts that it affects.
+          type: array
+          items: {type: string}
+        next:
+          description: The commands that end it once the fault is repaired, in order, quoted for a shell.
+          type: array
+          items: {type: string}
+        alternative:
+          description: Only if there is one. A further command, after its purpose.
+          type: string
+        acknowledged:
+          description: Whether an admin has acknowledged it. It then raises no alert.
+          type: boolean
     JobList:
       description: A page of jobs.
       type: object
       additionalProperties: false
-      required: [jobs, next, counts, restored, now]
+      required: [jobs, next, counts, problems, notes, restored, now]
       properties:
         jobs:
           description: The jobs, ordered by id.
@@ -6247,6 +6311,19 @@ components:
               description: Jobs in the state `ok`.
               type: integer
               minimum: 0
+        problems:
+          description: >-
+            What is wrong, within the token and `prefix`, whatever `state` selects. It covers the first `limit` jobs with a
+            problem behind `after`, and on the first page also hosts and the cluster. One cause is listed once.
+          type: array
+          items: {$ref: "#/components/schemas/StatusEntry"}
+        notes:
+          description: What deserves a look but is no problem, for up to `limit` jobs. Only the first page has notes.
+          type: array
+          items: {$ref: "#/components/schemas/StatusEntry"}
+        truncated:
+          description: Only if true. There may be more problems or notes than are listed.
+          type: boolean
         restored:
           description: Whether the freeze after a restore is in force.
           type: boolean

@@ -23,7 +23,10 @@ baton_room(api
         render.c
         renewals.c
         route.c
+        status/advice.c
+        status/job_problems.c
         status/jobs.c
+        status/problem_list.c
         status/rounds.c
         text/names.c
         text/suggest.c

@@ -62,6 +62,7 @@ baton_room(core
         status/job.c
         status/job_hosts.c
         status/member_walk.c
+        status/notes.c
         status/rolling_state.c
         status/rolling_summary.c
         status/rounds.c

@@ -13,6 +13,7 @@
 #define STATUS_OVERRUN_MS 60000  /* added to the multiple of the expected duration */
 #define STATUS_START_MS   30000  /* for another host to start a firing that one could not */
 #define STATUS_DETAILS    20u    /* recent firings, upcoming ones, and hosts */
+#define STATUS_NAMED      3u     /* hosts in a note */
 #define STATUS_RECENT     100u   /* recent firings of all hosts of a rolling job */
 
 /* In the order of precedence. */
@@ -48,6 +49,7 @@ struct job_cause {
     struct slice holder;  /* absent: none */
     uint64_t expected_ms; /* OVERRUN: the estimate or the longest success. OVERDUE: expected_every_ms */
     bool is_estimate;
+    uint64_t token; /* HOST_DOWN, OVERRUN: of the lock */
     /* Only status_of_job fills these. */
     enum agent_state agent; /* of `holder` in a rolling job; AGENT_UP also if it has none */
     struct slice parent;    /* after a miss as `dependency`: the job that has to run first; absent: none, by now */
@@ -58,6 +60,7 @@ struct job_firing {
     struct firing_view view;
     struct slice host; /* among the recent firings of a rolling job; else absent */
     bool is_run;
+    bool is_open;            /* of a problem: the ledger has yet to close it */
     bool has_expired;        /* of a run */
     bool is_unreturned;      /* of a problem: its lock expired during a reboot */
     struct slice occurrence; /* of a run; absent: none */
@@ -88,6 +91,29 @@ struct halt_status {
     enum firing_reason reason; /* NONE: the host is absent */
     int64_t since_wall_ms;
     enum agent_state agent; /* as in a cause */
+    bool can_retry;         /* that host has failed, and would run a trigger */
+};
+
+struct job_host {
+    struct slice name;
+    enum agent_state state; /* of its agents that list the job */
+    bool has_agent;         /* a member may have none, and then no state */
+    bool is_drained;
+    bool is_rebooting;
+    struct slice cannot_start; /* the message; absent: it can */
+};
+
+struct slow_run {
+    uint64_t duration_ms; /* 0: there is none */
+    uint64_t usual_ms;
+    int64_t ended_wall_ms;
+    struct name_copy holder;
+};
+
+struct job_notes {
+    struct slice differing[STATUS_NAMED]; /* the first hosts among the conflicts; the rest are absent */
+    struct slow_run slow_run;             /* the newest success; of a rolling job the slowest of these */
+    int64_t closed_s;                     /* the first coming firing that is already closed; 0: none */
 };
 
 struct job_status {
@@ -110,7 +136,12 @@ struct job_status {
     bool is_halted;            /* by its own hosts */
     const struct round *round; /* these two point into the summary */
     const struct round *problem_round;
-    struct freeze_view freeze; /* while it is paused */
+    struct freeze_view freeze;   /* while it is paused */
+    bool is_member;              /* its id is JOB@HOST */
+    bool is_caused_by_plain;     /* it is rolling, but has its state from a host that uses plain JOB */
+    bool has_agent;              /* which would run a trigger */
+    struct job_host absent_host; /* for NO_HOST: one that is down, or else a drained one that is up */
+    struct job_notes notes;
     size_t n_holders;
     struct job_holder holders[LIMIT_SLOTS];
 };
@@ -166,7 +197,9 @@ struct job_summary {
     int64_t next_s;
     int64_t usual_ms;
     size_t n_conflicts;
-    struct name_copy unable; /* a host that cannot start the job */
+    struct job_notes notes;
+    struct name_copy differing[STATUS_NAMED]; /* the storage of its hosts */
+    struct name_copy unable;                  /* a host that cannot start the job */
     struct round_key newest;
     struct round round;
     size_t n_shown;
@@ -191,14 +224,6 @@ size_t status_recent_firings(struct lock_table *table, const struct job_summary 
  * `a` may be NULL. */
 const struct agent_image *agent_deciding(const struct agent_image *a, const struct agent_image *b);
 
-struct job_host {
-    struct slice name;
-    enum agent_state state; /* of its agents that list the job */
-    bool has_agent;         /* a member may have none, and then no state */
-    bool is_drained;
-    bool is_rebooting;
-    struct slice cannot_start; /* the message; absent: it can */
-};
 /* The first hosts by name that list the job; of a rolling job preferably those with a problem. Returns how many. */
 size_t status_job_hosts(struct lock_table *table, const struct job_summary *summary,
                         struct job_host hosts[STATUS_DETAILS]);
@@ -213,6 +238,9 @@ struct status_filter {
     struct slice after_id;   /* absent: any */
     int64_t problem_wall_ms; /* the last problem came later; 0: any */
     bool only_declared;      /* rolling, or with a policy or a timetable */
+    /* Also the jobs behind `after_id` that the rest does not select, but that have a problem, or may have a note. */
+    bool wants_problems;
+    bool wants_notes;
 };
 
 /* A walk in the order of ids. The table may change between its steps, or be another one. Set the first four members, and zero
@@ -232,12 +260,17 @@ struct status_scan {
         struct member_walk walk;
         struct part_tally tally;
         bool has_later_problem;
+        bool may_have_notes;
+        uint32_t fingerprint; /* of the first member */
     } rolling;
 };
 
 struct status_match {
     struct slice id;
     enum job_state state;
+    bool is_selected; /* these three say which parts of the filter it matches */
+    bool has_problem;
+    bool may_have_notes;
 };
 /* Counts up to about a hundred schedules. True: it has stopped early, at a job that the filter selects. */
 bool status_scan_step(struct lock_table *table, struct status_scan *scan, struct status_time now,

@@ -8,51 +8,41 @@
 #include "base/check.h"
 #include "base/limits.h"
 
-enum { REASONS = 3 * LIMIT_MEMBERS + 14, REASON_BYTES = LIMIT_NAME_BYTES + 384 };
+static void reason_add(struct health_reasons *reasons, const char *node, const char *code, const char *format, ...)
+    PRINTF_LIKE(4, 5);
 
-struct reasons {
-    struct arena *arena;
-    struct api_reason list[REASONS];
-    size_t n;
-};
-
-static void reason_add(struct reasons *reasons, const char *code, const char *format, ...) PRINTF_LIKE(3, 4);
-
-/* A reason that finds no more memory in the request keeps its code. */
-static void reason_add(struct reasons *reasons, const char *code, const char *format, ...)
+static void reason_add(struct health_reasons *reasons, const char *node, const char *code, const char *format, ...)
 {
-    CHECK(reasons->n < REASONS);
-    char *text = arena_alloc(reasons->arena, REASON_BYTES);
-    if (text != NULL) {
-        va_list arguments;
-        va_start(arguments, format);
-        (void)vsnprintf(text, REASON_BYTES, format, arguments);
-        va_end(arguments);
-    }
-    reasons->list[reasons->n++] = (struct api_reason){.code = code, .text = text == NULL ? "" : text};
+    CHECK(reasons->n < HEALTH_REASONS);
+    struct health_reason *reason = &reasons->list[reasons->n++];
+    *reason = (struct health_reason){.code = code, .node = node};
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(reason->text, sizeof reason->text, format, arguments);
+    va_end(arguments);
 }
 
 /* Why this node can't serve. */
-static void reasons_collect_blocking(const struct health_facts *facts, struct reasons *reasons)
+static void reasons_collect_blocking(const struct health_facts *facts, struct health_reasons *reasons)
 {
     const struct replica_status *status = facts->status;
     if (facts->stopping) {
-        reason_add(reasons, "stopping", "This node is shutting down: send requests to another one.");
+        reason_add(reasons, facts->node, "stopping", "This node is shutting down: send requests to another one.");
     }
     if (status == NULL) {
         if (!facts->stopping) {
-            reason_add(reasons, "starting", "This node is starting: retry in a moment.");
+            reason_add(reasons, facts->node, "starting", "This node is starting: retry in a moment.");
         }
         return;
     }
     bool has_log = status->role != REPLICA_STARTING && status->role != REPLICA_FOUNDING;
     if (!has_log && status->waiting != NULL) {
-        reason_add(reasons, "waiting", "This node is waiting %s.", status->waiting);
+        reason_add(reasons, facts->node, "waiting", "This node is waiting %s.", status->waiting);
     } else if (status->leader == NULL) {
-        reason_add(reasons, "no_leader",
+        reason_add(reasons, NULL, "no_leader",
                    "No leader is known: a majority of the voters must be running and able to reach each other.");
     } else if (!status->ready) {
-        reason_add(reasons, "catching_up",
+        reason_add(reasons, facts->node, "catching_up",
                    "This node has applied %" PRIu64 " of at least %" PRIu64
                    " entries and is still catching up: send requests to another one.",
                    status->applied_index, status->commit_index);
@@ -60,38 +50,38 @@ static void reasons_collect_blocking(const struct health_facts *facts, struct re
 }
 
 /* What doesn't keep it from serving, but should be looked at. */
-static void reasons_collect_degrading(const struct health_facts *facts, struct reasons *reasons)
+static void reasons_collect_degrading(const struct health_facts *facts, struct health_reasons *reasons)
 {
     const struct replica_status *status = facts->status;
     if (status->no_growth && status->leader != NULL) {
-        reason_add(reasons, "leader_disk",
+        reason_add(reasons, NULL, "leader_disk",
                    "The leader %s has exhausted its disk reserve, so new locks are rejected: free disk space there, or "
                    "transfer leadership.",
                    status->leader);
     }
     if (!status->reserve_ok) {
-        reason_add(reasons, "disk_reserve",
+        reason_add(reasons, facts->node, "disk_reserve",
                    "Disk reserve exhausted: while this node is leader, new locks are rejected. Free disk space.");
     } else if (status->space_low) {
-        reason_add(reasons, "disk_low",
+        reason_add(reasons, facts->node, "disk_low",
                    "The disk has %" PRIu64
                    " MiB left: free disk space. New locks are rejected once the reserve is exhausted.",
                    status->free_bytes / (1024u * 1024u));
     }
     if (status->slow_write_ms > 0) {
-        reason_add(reasons, "disk_slow",
+        reason_add(reasons, facts->node, "disk_slow",
                    "A write to this node's disk takes %" PRIu64
                    " ms, which delays elections and grants: reduce the disk's load, or move the data directory.",
                    status->slow_write_ms);
     }
     if (status->snapshot_busy) {
-        reason_add(reasons, "snapshot_busy",
+        reason_add(reasons, facts->node, "snapshot_busy",
                    "A snapshot has been due for %" PRIu32
                    " s and can't be taken while a member lags behind: check the members' disks and network.",
                    status->snapshot_busy_ms / 1000u);
     }
     if (facts->stall_ms > 0) {
-        reason_add(reasons, "stalled_loop",
+        reason_add(reasons, facts->node, "stalled_loop",
                    "This node stalled for %" PRIu64 " ms, %" PRIu64
                    " s ago: check for a slow disk, swapping, or CPU starvation.",
                    facts->stall_ms, facts->stall_ago_ms / 1000u);
@@ -99,51 +89,51 @@ static void reasons_collect_degrading(const struct health_facts *facts, struct r
     for (size_t i = 0; i < status->n_members; i++) {
         if (status->members[i].rolled_back) {
             reason_add(
-                reasons, "member_rolled_back",
+                reasons, status->members[i].name, "member_rolled_back",
                 "%s restarted with less data than it had stored, as from an old copy: " REPLICA_ROLLED_BACK_ADVICE ".",
                 status->members[i].name);
         } else if (status->leader != NULL && !status->members[i].reachable) {
-            reason_add(reasons, "member_unreachable", "%s can't be reached from this node: check that it is running.",
-                       status->members[i].name);
+            reason_add(reasons, status->members[i].name, "member_unreachable",
+                       "%s can't be reached from this node: check that it is running.", status->members[i].name);
         }
     }
 }
 
-static void reasons_collect_files(const struct health_facts *facts, struct reasons *reasons)
+static void reasons_collect_files(const struct health_facts *facts, struct health_reasons *reasons)
 {
     if (facts->tokens_refusal[0] != 0) {
-        reason_add(reasons, "tokens_not_reloaded",
+        reason_add(reasons, facts->node, "tokens_not_reloaded",
                    "The previous tokens stay valid, removed ones too, until the file is corrected: %s.",
                    facts->tokens_refusal);
     }
     if (facts->tls_refusal[0] != 0) {
-        reason_add(reasons, "certificates_not_reloaded",
+        reason_add(reasons, facts->node, "certificates_not_reloaded",
                    "The previous TLS files stay in use until the new ones are corrected: %s.", facts->tls_refusal);
     }
 }
 
-static void reasons_collect_clocks(const struct replica_status *status, struct reasons *reasons)
+static void reasons_collect_clocks(const struct replica_status *status, struct health_reasons *reasons)
 {
     if (status->clock_agreement != REPLICA_CLOCK_MAJORITY) {
-        reason_add(reasons, "clock_disagreement",
+        reason_add(reasons, NULL, "clock_disagreement",
                    "No majority of the voters agrees on the time of day, so %s: synchronize their clocks (NTP).",
                    status->clock_agreement == REPLICA_CLOCK_HOLD_OVER
                        ? "this node continues from the last agreed time"
                        : "firings are not named or recorded as missed while this node leads");
     }
     if (slice_is_present(status->unusable_timetable)) {
-        reason_add(reasons, "timezone_missing", "This leader records no firings of %.*s: %s.",
+        reason_add(reasons, NULL, "timezone_missing", "This leader records no firings of %.*s: %s.",
                    SLICE_PRINT(status->unusable_timetable), status->unusable_reason);
     }
     for (size_t i = 0; i < status->n_members; i++) {
         long long offset_ms = status->members[i].clock_offset_ms;
         if (llabs(offset_ms) > REPLICA_CLOCK_TOLERANCE_MS) {
-            reason_add(reasons, "member_clock",
+            reason_add(reasons, status->members[i].name, "member_clock",
                        "%s has a clock that is %lld s %s the time that the voters agree on: synchronize it (NTP).",
                        status->members[i].name, (llabs(offset_ms) + 500) / 1000, offset_ms > 0 ? "ahead of" : "behind");
         }
         if (status->members[i].differing_zone != NULL) {
-            reason_add(reasons, "member_timezone",
+            reason_add(reasons, status->members[i].name, "member_timezone",
                        "%s has other rules for the time zone %s than this node, or one of them lacks it, so the times "
                        "of firings depend on which node leads: install the same tzdata on all nodes.",
                        status->members[i].name, status->members[i].differing_zone);
@@ -151,18 +141,31 @@ static void reasons_collect_clocks(const struct replica_status *status, struct r
     }
 }
 
-void health_render(const struct health_facts *facts, struct arena *arena, struct api_answer *answer)
+void health_collect(const struct health_facts *facts, struct health_reasons *reasons)
+{
+    reasons_collect_blocking(facts, reasons);
+    reasons->is_blocked = reasons->n > 0;
+    if (facts->status != NULL) {
+        reasons_collect_degrading(facts, reasons);
+        reasons_collect_clocks(facts->status, reasons);
+    }
+    reasons_collect_files(facts, reasons);
+}
+
+void health_render(const struct health_facts *facts, struct api_answer *answer)
 {
     static const struct replica_status closed = {.role = REPLICA_STARTING};
     const struct replica_status *status = facts->status == NULL ? &closed : facts->status;
-    struct reasons reasons = {.arena = arena};
-    reasons_collect_blocking(facts, &reasons);
-    bool serving = reasons.n == 0 && status->ready;
-    if (facts->status != NULL) {
-        reasons_collect_degrading(facts, &reasons);
-        reasons_collect_clocks(status, &reasons);
+    struct health_reasons reasons = {0};
+    health_collect(facts, &reasons);
+    bool serving = !reasons.is_blocked && status->ready;
+    struct api_reason shown[HEALTH_REASONS];
+    size_t n_shown = 0;
+    for (const struct health_reason *reason = reasons.list; reason < reasons.list + reasons.n; reason++) {
+        if (!reason->is_note) {
+            shown[n_shown++] = (struct api_reason){.code = reason->code, .text = reason->text};
+        }
     }
-    reasons_collect_files(facts, &reasons);
     const char *members[LIMIT_MEMBERS];
     CHECK(status->n_members <= LIMIT_MEMBERS);
     for (size_t i = 0; i < status->n_members; i++) {
@@ -170,9 +173,9 @@ void health_render(const struct health_facts *facts, struct arena *arena, struct
     }
     struct api_health health = {
         .serving = serving,
-        .status = !serving        ? "unavailable"
-                  : reasons.n > 0 ? "degraded"
-                                  : "ok",
+        .status = !serving      ? "unavailable"
+                  : n_shown > 0 ? "degraded"
+                                : "ok",
         .node = facts->node,
         .role = replica_role_name(status->role),
         .leader = status->leader,
@@ -184,8 +187,8 @@ void health_render(const struct health_facts *facts, struct arena *arena, struct
         .version = BATON_VERSION,
         .uptime_ms = facts->uptime_ms,
         .certificate_expiry_s = facts->certificate_expiry_s,
-        .reasons = reasons.list,
-        .n_reasons = reasons.n,
+        .reasons = shown,
+        .n_reasons = n_shown,
     };
     api_render_health(&health, answer);
 }

@@ -24,7 +24,23 @@ struct health_facts {
     const char *tls_refusal;
 };
 
+enum { HEALTH_REASONS = 4 * LIMIT_MEMBERS + 18 };
+
+struct health_reason {
+    const char *code;
+    const char *node; /* that it is about; NULL: the whole cluster. It points into the facts */
+    bool is_note;     /* only GET /status shows it */
+    char text[LIMIT_NAME_BYTES + 384];
+};
+
+struct health_reasons {
+    struct health_reason list[HEALTH_REASONS];
+    size_t n;
+    bool is_blocked; /* the node can't serve */
+};
+void health_collect(const struct health_facts *facts, struct health_reasons *reasons); /* into an empty list */
+
 /* 200 when this node can serve, else 503, with every reason why not, and what else isn't as it should be. */
-void health_render(const struct health_facts *facts, struct arena *arena, struct api_answer *answer);
+void health_render(const struct health_facts *facts, struct api_answer *answer);
 
 #endif

@@ -5,13 +5,12 @@
 #include "service/routes.h"
 #include "service/service_private.h"
 
-static void show_health(struct request *request, struct api_answer *answer)
+struct health_facts service_health_facts(const struct service *service, struct replica_status *status)
 {
-    struct service *service = request->service;
-    struct replica_status status = {0};
+    *status = (struct replica_status){0};
     uint64_t now_ms = loop_mono_ms(service->options.loop);
     if (service->replica != NULL) {
-        replica_status(service->replica, &status);
+        replica_status(service->replica, status);
     }
     struct health_facts facts = {
         .node = service->options.node,
@@ -20,13 +19,20 @@ static void show_health(struct request *request, struct api_answer *answer)
         .stopping = service->stopping,
         .tokens_refusal = service->tokens_refusal.text,
         .tls_refusal = service->tls_refusal.text,
-        .status = service->replica == NULL ? NULL : &status,
+        .status = service->replica == NULL ? NULL : status,
     };
     if (service->stall_ns > 0 && now_ms - service->stall_seen_ms <= HEALTH_STALL_KEEP_MS) {
         facts.stall_ms = service->stall_ns / 1000000u;
         facts.stall_ago_ms = now_ms - service->stall_seen_ms;
     }
-    health_render(&facts, &request->arena, answer);
+    return facts;
+}
+
+static void show_health(const struct request *request, struct api_answer *answer)
+{
+    struct replica_status status;
+    const struct health_facts facts = service_health_facts(request->service, &status);
+    health_render(&facts, answer);
 }
 
 void request_answer_locally(struct request *request)

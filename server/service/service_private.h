@@ -11,6 +11,7 @@
 #include "base/limits.h"
 #include "cron/cache.h"
 #include "events/subscribers.h"
+#include "metrics/health.h"
 #include "metrics/metrics.h"
 #include "service/agents.h"
 #include "service/firing_log.h"
@@ -78,5 +79,8 @@ struct service {
     struct slice host_jobs[LIMIT_AGENT_JOBS];                /* likewise, of one host */
     struct api_cannot_start host_problems[LIMIT_HOST_AGENTS * LIMIT_CANNOT_START];
 };
+
+/* The result points into `status`, which this fills. */
+struct health_facts service_health_facts(const struct service *service, struct replica_status *status);
 
 #endif

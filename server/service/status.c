@@ -4,8 +4,10 @@
 
 #include <stdlib.h>
 
+#include "api/status/job_problems.h"
 #include "api/status/rounds.h"
 #include "cron/definition.h"
+#include "service/problems.h"
 #include "service/response.h"
 #include "service/routes.h"
 #include "service/service_private.h"
@@ -17,7 +19,12 @@
 struct job_page {
     struct status_scan scan;
     struct job_summary summary;
+    struct status_match match; /* what the summary is for */
     bool is_summarizing;
+    struct problem_list problems;
+    struct problem_search search;
+    size_t problem_room; /* in jobs */
+    size_t note_room;
     struct round_reader rounds;
     struct api_answer answer;
     int64_t wall_ms; /* when it began: no problem that was recorded before is left out */
@@ -115,15 +122,25 @@ static void page_begin(struct job_page *page, const struct request *request, int
     const struct api_request *parsed = &request->parsed;
     size_t most = parsed->filter.wants_detail ? LIMIT_LIST_JOB_DETAILS : LIMIT_LIST;
     int64_t since_ms = parsed->filter.changed_since_wall_ms > 0 ? parsed->filter.changed_since_wall_ms : 1;
+    bool is_first = parsed->list.after_id.len == 0;
     page->scan =
         (struct status_scan){.permit = token_permit(request->token),
                              .prefix = parsed->list.prefix,
                              .search = parsed->filter.search,
                              .filter = {.states = parsed->filter.states != 0 ? parsed->filter.states : JOB_STATES_ALL,
                                         .after_id = parsed->list.after_id,
-                                        .problem_wall_ms = parsed->filter.has_changed_since ? since_ms : 0}};
+                                        .problem_wall_ms = parsed->filter.has_changed_since ? since_ms : 0,
+                                        .wants_problems = true,
+                                        .wants_notes = is_first}};
+    page->search = (struct problem_search){.service = request->service,
+                                           .list = &page->problems,
+                                           .permit = page->scan.permit,
+                                           .wall_ms = wall_ms,
+                                           .is_done = !is_first};
+    job_scope_init(&page->search.scope, page->scan.permit, parsed->list.prefix);
     page->wall_ms = wall_ms;
     page->room = parsed->list.limit < most ? parsed->list.limit : most;
+    page->problem_room = page->note_room = page->room;
     api_render_jobs_begin(&page->answer);
 }
 
@@ -131,8 +148,19 @@ static void page_add(struct job_page *page, const struct request *request, struc
 {
     struct job_status job;
     struct api_job_detail detail;
-    if (!status_of_job(replica_table(request->service->replica), &page->summary, now, &job) ||
-        (page->scan.filter.states & JOB_STATE_BIT(job.state)) == 0) {
+    if (!status_of_job(replica_table(request->service->replica), &page->summary, now, &job)) {
+        return;
+    }
+    if (page->match.has_problem) {
+        job_add_problem(&job, &page->problems);
+        page->problem_room--;
+    }
+    if (page->match.may_have_notes) {
+        size_t size = problem_list_size(&page->problems);
+        job_add_notes(&job, &page->problems);
+        page->note_room -= problem_list_size(&page->problems) > size ? 1 : 0;
+    }
+    if (!page->match.is_selected || (page->scan.filter.states & JOB_STATE_BIT(job.state)) == 0) {
         return;
     }
     bool wants_detail = request->parsed.filter.wants_detail;
@@ -144,18 +172,38 @@ static void page_add(struct job_page *page, const struct request *request, struc
     page->room--;
 }
 
+/* Narrows the match and the rest of the scan to the lists that have room. False: none has. */
+static bool page_admit_match(struct job_page *page)
+{
+    struct status_match *match = &page->match;
+    struct status_filter *filter = &page->scan.filter;
+    bool is_full = page->answer.body.len >= LIMIT_JOB_PAGE_BYTES;
+    if (match->is_selected && (page->room == 0 || is_full)) {
+        page->has_more = true;
+        match->is_selected = false;
+        filter->states = 0;
+    }
+    if (match->has_problem && (page->problem_room == 0 || is_full)) {
+        page->problems.is_truncated = true;
+        match->has_problem = filter->wants_problems = false;
+    }
+    if (match->may_have_notes && page->note_room == 0) {
+        page->problems.is_truncated = true;
+        match->may_have_notes = filter->wants_notes = false;
+    }
+    return match->is_selected || match->has_problem || match->may_have_notes;
+}
+
 static bool page_step(struct job_page *page, const struct request *request, struct lock_table *table,
                       struct status_time now)
 {
-    struct status_match match;
-    if (!page->is_summarizing && status_scan_step(table, &page->scan, now, &match)) {
-        page->has_more = page->room == 0 || page->answer.body.len >= LIMIT_JOB_PAGE_BYTES;
-        if (page->has_more) {
-            page->scan.filter.states = 0;
-        } else {
-            job_summary_begin(&page->summary, table, token_permit(request->token), match.id);
-            page->is_summarizing = true;
-        }
+    if (!page->search.is_done) {
+        problem_search_step(&page->search, table);
+        return false;
+    }
+    if (!page->is_summarizing && status_scan_step(table, &page->scan, now, &page->match) && page_admit_match(page)) {
+        job_summary_begin(&page->summary, table, token_permit(request->token), page->match.id);
+        page->is_summarizing = true;
     }
     if (page->is_summarizing && job_summary_step(&page->summary, table, now)) {
         page->is_summarizing = false;
@@ -165,8 +213,10 @@ static bool page_step(struct job_page *page, const struct request *request, stru
         const struct api_jobs_summary summary = {.counts = page->scan.counts,
                                                  .next = page->has_more ? name_copy_get(&page->last) : slice_of(NULL),
                                                  .wall_ms = page->wall_ms,
-                                                 .is_restored = status_is_restored(table)};
+                                                 .is_restored = status_is_restored(table),
+                                                 .problems = &page->problems};
         api_render_jobs_end(&summary, &page->answer);
+        problem_list_close(&page->problems);
     }
     return page->scan.is_done;
 }
@@ -256,6 +306,7 @@ void status_queue_end(struct service *service)
     struct status_queue *queue = service->status_queue;
     if (queue->has_begun) {
         api_answer_close(&queue->page.answer);
+        problem_list_close(&queue->page.problems);
         queue->has_begun = false;
     }
     while (queue->requests.first != NULL) {

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 
 #include "api/render.h"
+#include "api/status/job_problems.h"
 #include "api/status/rounds.h"
 #include "api/text/names.h"
 
@@ -46,18 +47,13 @@ static const char *const member_phrases[FIRING_REASONS] = {
     [FIRING_REASON_HOSTS_BUSY] = "was missed because that host was at its limit of jobs",
 };
 
-static bool is_victim_of_halt(const struct job_status *job)
-{
-    return job->cause.kind == CAUSE_LAST_PROBLEM && job->history.problem.view.record.reason == FIRING_REASON_HALTED;
-}
-
 /* The host whose halt made the job miss its last firing; absent: none, or unknown. Once the halt has ended, only the message of
  * the refusal names it. */
 static struct slice halting_host(const struct job_status *job)
 {
     const struct firing_view *problem = &job->history.problem.view;
     const struct slice words = slice_of("halted by ");
-    if (!is_victim_of_halt(job)) {
+    if (!job_missed_for(job, FIRING_REASON_HALTED)) {
         return slice_of(NULL);
     }
     if (!slice_begins(problem->message, words)) {
@@ -103,8 +99,7 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
     buffer_printf(text, ".");
 }
 
-/* Ends the sentence with a duration in its two largest units, as in "1h30m". */
-static void end_with_duration(uint64_t ms, struct buffer *text)
+void append_duration(struct buffer *text, uint64_t ms)
 {
     static const struct {
         uint64_t ms;
@@ -118,11 +113,9 @@ static void end_with_duration(uint64_t ms, struct buffer *text)
     if (units[i].ms > 1000 && ms % units[i].ms >= units[i + 1].ms) {
         buffer_printf(text, "%" PRIu64 "%s", ms % units[i].ms / units[i + 1].ms, units[i + 1].name);
     }
-    buffer_printf(text, ".");
 }
 
-/* Writes one sentence, and returns the code. */
-static const char *describe_cause(const struct job_status *job, struct buffer *text)
+const char *job_describe_cause(const struct job_status *job, struct buffer *text)
 {
     const struct job_cause *cause = &job->cause;
     switch (cause->kind) {
@@ -144,11 +137,13 @@ static const char *describe_cause(const struct job_status *job, struct buffer *t
     case CAUSE_OVERRUN:
         buffer_printf(text, "It is still running on %.*s, far beyond its %s of ", SLICE_PRINT(cause->holder),
                       cause->is_estimate ? "estimate" : "longest recent success");
-        end_with_duration(cause->expected_ms, text);
+        append_duration(text, cause->expected_ms);
+        buffer_printf(text, ".");
         return "overrun";
     case CAUSE_OVERDUE:
         buffer_printf(text, "No run has succeeded within ");
-        end_with_duration(cause->expected_ms, text);
+        append_duration(text, cause->expected_ms);
+        buffer_printf(text, ".");
         return "overdue";
     case CAUSE_CANNOT_START:
         if (slice_is_present(job->constraints.job)) {
@@ -182,10 +177,11 @@ static void put_cause(struct json_writer *json, const struct job_status *job)
     }
     struct buffer text = {0};
     json_begin(json, "cause", '{');
-    json_put_word(json, "code", describe_cause(job, &text));
-    json_put_text_or_null(json, "holder", is_victim_of_halt(job) ? halting_host(job) : job->cause.holder);
+    json_put_word(json, "code", job_describe_cause(job, &text));
+    json_put_text_or_null(json, "holder",
+                          job_missed_for(job, FIRING_REASON_HALTED) ? halting_host(job) : job->cause.holder);
     json_put_text(json, "text", buffer_slice(&text));
-    put_agent_unless_up(json, is_victim_of_halt(job) ? AGENT_UP : job->cause.agent);
+    put_agent_unless_up(json, job_missed_for(job, FIRING_REASON_HALTED) ? AGENT_UP : job->cause.agent);
     if (slice_is_present(job->cause.parent)) {
         json_put_text(json, "parent", job->cause.parent);
     }
@@ -377,6 +373,11 @@ static void put_job_members(struct json_writer *json, const struct job_status *j
     put_constraints(json, &job->constraints);
     put_halt(json, &job->halt);
     render_round(json, "round", job->round);
+    struct advice advice = job_advice(job);
+    if (advice.commands.len > 0) {
+        render_advice(json, "next_commands", &advice);
+    }
+    advice_close(&advice);
     if (detail != NULL) {
         put_detail(json, detail);
     }
@@ -386,6 +387,11 @@ void api_render_job(const struct job_status *job, const struct api_job_detail *d
 {
     struct json_writer json = answer_begin(answer, 200);
     put_job_members(&json, job, detail);
+    struct problem_list list = {0};
+    job_add_problem(job, &list);
+    job_add_notes(job, &list);
+    render_problem_list(&json, &list);
+    problem_list_close(&list);
     answer_end(&json);
 }
 
@@ -415,6 +421,7 @@ void api_render_jobs_end(const struct api_jobs_summary *summary, struct api_answ
         json_put_number(&json, job_state_names[state], summary->counts[state]);
     }
     json_end(&json, '}');
+    render_problem_list(&json, summary->problems);
     json_put_flag(&json, "restored", summary->is_restored);
     json_put_instant(&json, "now", summary->wall_ms);
     answer_end(&json);

@@ -3,6 +3,7 @@
 #define BATON_API_STATUS_JOBS_H
 
 #include "api/api.h"
+#include "api/status/problem_list.h"
 #include "core/status.h"
 
 struct api_job_detail {
@@ -25,6 +26,7 @@ struct api_jobs_summary {
     struct slice next;      /* absent: there are no more */
     int64_t wall_ms;
     bool is_restored;
+    struct problem_list *problems;
 };
 void api_render_jobs_end(const struct api_jobs_summary *summary, struct api_answer *answer);
 

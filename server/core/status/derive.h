@@ -85,6 +85,14 @@ bool job_is_listed(const struct lock_table *table, struct slice id);
 struct job_host job_host_named(const struct lock_table *table, struct slice id, struct slice host);
 size_t job_list_hosts(const struct lock_table *table, struct slice id, struct job_host hosts[STATUS_DETAILS]);
 
+/* ---- notes.c ---- */
+
+/* Adds the draft's slow run and closed firing to those of other members. */
+void job_find_notes(struct derivation *derivation, const struct job_history *history, struct job_notes *notes);
+void notes_name_differing(struct job_notes *notes, struct slice host); /* if there is room */
+/* Whether the draft by itself has a note. The members of a job may also differ from each other. */
+bool job_may_have_notes(struct derivation *derivation, const struct job_history *history);
+
 /* ---- ancestors.c ---- */
 
 /* The job to trigger so that one with these parents can start: the first parent that has not succeeded, or the ancestor that this one

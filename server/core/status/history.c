@@ -163,6 +163,7 @@ struct finding {
         first_wall_ms; /* when the job got this verdict; the same while the record is open, closed, or part of a range */
     int64_t wall_ms;   /* when the record got it */
     struct firing_view view;
+    bool is_open;
 };
 
 bool reason_is_excused(enum firing_reason reason, bool is_member)
@@ -193,7 +194,7 @@ static int64_t closed_wall_ms(const struct lock_table *table, const struct firin
 /* A firing that was a problem stays one while it runs. */
 static struct finding finding_of(struct derivation *derivation, const struct firing_image *record, bool is_superseded)
 {
-    struct finding finding = {.view.record = *record};
+    struct finding finding = {.view.record = *record, .is_open = !firing_is_closed(record)};
     if (record->is_ahead || reason_is_excused(record->reason, schedule_has_job(&derivation->table->draft.image))) {
         return finding;
     }
@@ -239,6 +240,7 @@ static void history_set_problem(struct job_history *history, const struct deriva
     const struct schedule_draft *draft = &derivation->table->draft;
     const struct firing_image *record = &finding->view.record;
     history->problem_wall_ms = finding->wall_ms;
+    history->problem.is_open = finding->is_open;
     history->problem.view = record->state == FIRING_OPEN ? finding->view : firing_view_of(draft, record);
     if (!derivation->is_brief && record->state == FIRING_MISSED && record->reason == FIRING_REASON_COULD_NOT_START) {
         show_failed_start(&draft->image, &history->problem.view);

@@ -13,6 +13,11 @@ static void describe_definition(const struct lock_table *table, struct job_statu
     const struct timetable_image *timetable = &image->timetable;
     struct slice conflicts[LIMIT_DECLARERS];
     status->n_conflicts = image->has_timetable ? timetable_conflicts(table, image, conflicts) : 0;
+    status->notes = (struct job_notes){0};
+    for (size_t i = 0; i < status->n_conflicts; i++) {
+        notes_name_differing(&status->notes, conflicts[i]);
+    }
+    status->has_agent = job_is_listed(table, image->id) || (image->has_timetable && timetable->info.source.len > 0);
     status->has_timetable = image->has_timetable;
     status->definition = image->has_timetable ? timetable->definition : (struct timetable_definition){0};
     status->next_s = image->has_timetable && timetable->next_s < FIRING_NEVER_S ? timetable->next_s : 0;
@@ -49,6 +54,7 @@ static bool describe_schedule(struct derivation *derivation, struct job_status *
         return false;
     }
     describe_definition(derivation->table, status);
+    job_find_notes(derivation, &status->history, &status->notes);
     add_holders(image, status);
     status->usual_ms = job_usual_ms(image, &status->history);
     status->success_wall_ms = image->has_success ? image->last_success_wall_ms : 0;
@@ -77,6 +83,7 @@ static bool describe_rolling(struct derivation *derivation, const struct job_sum
     status->next_s = summary->next_s;
     status->usual_ms = summary->usual_ms;
     status->n_conflicts = summary->n_conflicts;
+    status->notes = summary->notes;
     return true;
 }
 
@@ -100,7 +107,8 @@ static void describe_halt(const struct lock_table *table, const struct permit *p
     const struct halt_image *stored = &halt.entry->rolling.halt;
     status->halt =
         (struct halt_status){halt.host,      halt.entry->job,       stored->group,
-                             stored->reason, stored->since_wall_ms, agent_state_of(table, halt.entry->id, halt.host)};
+                             stored->reason, stored->since_wall_ms, agent_state_of(table, halt.entry->id, halt.host),
+                             false};
     if (halt.obstacle == OBSTACLE_HOST_DOWN) {
         status->halt.group = halt.entry->rolling.constraints.group;
         status->halt.reason = FIRING_REASON_NONE;
@@ -110,6 +118,10 @@ static void describe_halt(const struct lock_table *table, const struct permit *p
         status->halt.host = slice_of("another-host"); /* as in a refusal */
         status->halt.job = slice_of("*");
         status->halt.agent = AGENT_UP;
+    } else if (halt.obstacle != OBSTACLE_HOST_DOWN) {
+        const struct job_host host = job_host_named(table, halt.entry->id, halt.host);
+        status->halt.can_retry = host.has_agent && host.state == AGENT_UP && !host.is_drained &&
+                                 freezes_find_over(table, halt.entry->id) == NULL;
     }
 }
 
@@ -140,6 +152,19 @@ static void describe_constraints(const struct lock_table *table, struct job_stat
     }
 }
 
+static struct job_host find_absent_host(struct lock_table *table, const struct job_summary *summary)
+{
+    struct job_host hosts[STATUS_DETAILS];
+    struct job_host absent = {0};
+    for (size_t i = status_job_hosts(table, summary, hosts); i-- > 0;) {
+        if (hosts[i].has_agent && hosts[i].state == AGENT_DOWN && !hosts[i].is_drained) {
+            return hosts[i];
+        }
+        absent = hosts[i].has_agent && hosts[i].state == AGENT_UP && hosts[i].is_drained ? hosts[i] : absent;
+    }
+    return absent;
+}
+
 bool status_of_job(struct lock_table *table, const struct job_summary *summary, struct status_time now,
                    struct job_status *status)
 {
@@ -156,6 +181,8 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
     if (freeze == NULL && status->state == JOB_PAUSED) {
         freeze = freezes_find_over(table, name_copy_get(&summary->worst));
     }
+    status->is_member = !summary->is_rolling && schedule_has_job(&table->draft.image);
+    status->is_caused_by_plain = slice_equal(name_copy_get(&summary->worst), status->id);
     describe_constraints(table, status);
     if (summary->is_rolling && status->constraints.staging == STAGING_FIXED) { /* each host has its own */
         status->constraints.staging = STAGING_NONE;
@@ -174,6 +201,7 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
             summary->is_rolling ? name_copy_get(&summary->unable) : job_unable_host(table, status->id);
         status->cause.kind = slice_is_present(status->cause.holder) ? CAUSE_CANNOT_START : CAUSE_NONE;
     }
+    status->absent_host = status->state == JOB_NO_HOST ? find_absent_host(table, summary) : (struct job_host){0};
     return true;
 }
 

@@ -8,6 +8,18 @@
 #define MIN(a, b) ((a) < (b) ? (a) : (b))
 #define MAX(a, b) ((a) > (b) ? (a) : (b))
 
+static void summary_add_conflicts(struct job_summary *summary, const struct lock_table *table, size_t n)
+{
+    for (size_t i = 0; n > 0 && i < STATUS_NAMED; i++) {
+        if (summary->differing[i].len == 0) {
+            name_copy_set(&summary->differing[i], part_host(table));
+            notes_name_differing(&summary->notes, name_copy_get(&summary->differing[i]));
+            break;
+        }
+    }
+    summary->n_conflicts += n;
+}
+
 /* ---- the first walk ---- */
 
 static int compare_ranks(const struct part_rank *a, const struct part_rank *b)
@@ -114,7 +126,7 @@ static void summary_add_part(struct job_summary *summary, const struct lock_tabl
     if (!schedule_has_job(image) && summary->typical.len > 0) {
         struct job_host hosts[STATUS_DETAILS];
         size_t n_listing = job_list_hosts(table, image->id, hosts);
-        summary->n_conflicts += marks == PART_BLOCKS ? 0 : MAX(n_listing, 1);
+        summary_add_conflicts(summary, table, marks == PART_BLOCKS ? 0 : MAX(n_listing, 1));
     } else if (image->has_timetable) {
         summary_add_timetable(summary, image);
     } else if (summary->typical.len == 0) {
@@ -133,6 +145,7 @@ static void summary_visit_first(void *arg, struct derivation *derivation, uint32
     unsigned marks = part_derive(derivation, &status);
     if (marks != 0) {
         summary_add_part(summary, derivation->table, &status, marks);
+        job_find_notes(derivation, &status.history, &summary->notes);
     }
     if (draft->image.has_success) {
         summary->success_wall_ms = MAX(summary->success_wall_ms, draft->image.last_success_wall_ms);
@@ -191,7 +204,7 @@ static void summary_visit_second(void *arg, struct derivation *derivation, uint3
     (void)round_add_host(&summary->round, table, &view);
     (void)round_add_host(&summary->problem_round, table, &view);
     if (table->draft.image.rolling.membership == MEMBERSHIP_ACTIVE && member_conflicts(summary, table)) {
-        summary->n_conflicts++;
+        summary_add_conflicts(summary, table, 1);
     }
 }
 

@@ -48,6 +48,19 @@ static uint32_t capped(uint64_t value, uint32_t max)
     return value < max ? (uint32_t)value : max;
 }
 
+static uint32_t member_fingerprint(const struct schedule_image *image)
+{
+    if (image->rolling.membership != MEMBERSHIP_ACTIVE) {
+        return 0;
+    }
+    struct constraints shared = image->rolling.constraints;
+    shared.reboots = false;
+    shared.staging = STAGING_NONE;
+    shared.stage = 0;
+    uint64_t timetable = image->has_timetable ? timetable_definition_hash(&image->timetable.definition) : 0;
+    return (constraints_hash(&shared) ^ (uint32_t)(timetable ^ timetable >> 32)) | 1;
+}
+
 /* Returns the time of the last problem, which the entry has only in whole seconds. */
 static int64_t entry_derive(struct lock_table *table, uint32_t slot, struct status_time now, struct status_entry *entry)
 {
@@ -63,6 +76,7 @@ static int64_t entry_derive(struct lock_table *table, uint32_t slot, struct stat
         is_job = job_derive_state(&derivation, &status);
     }
     int64_t problem_wall_ms = is_job && status.history.problem_wall_ms > 0 ? status.history.problem_wall_ms : 0;
+    bool may_have_notes = is_job && job_may_have_notes(&derivation, &status.history);
     uint64_t early_ms = 2 * (uint64_t)CLOCK_SHIFT_MS;
     uint64_t until_s = derivation.until_ms > early_ms ? (derivation.until_ms - early_ms) / 1000 : 0;
     *entry = (struct status_entry){.until_s = capped(until_s, UNTIL_S_MAX) & UNTIL_S_MAX,
@@ -70,7 +84,9 @@ static int64_t entry_derive(struct lock_table *table, uint32_t slot, struct stat
                                    .is_declared = image->has_policy || image->has_timetable,
                                    .problem_s = capped((uint64_t)problem_wall_ms / 1000, UINT32_MAX),
                                    .job_len = (uint8_t)image->rolling.constraints.job.len,
-                                   .marks = (uint8_t)marks};
+                                   .marks = (uint8_t)marks,
+                                   .may_have_notes = may_have_notes,
+                                   .fingerprint = member_fingerprint(image)};
     return problem_wall_ms;
 }
 
@@ -111,6 +127,15 @@ static bool problem_is_later(struct lock_table *table, uint32_t slot, struct sta
                                               : entry->problem_s > wall_ms / 1000;
 }
 
+/* `match` has its id and state, and says whether the job is selected and may have notes. */
+static bool match_complete(struct status_match *match, const struct status_filter *filter)
+{
+    match->has_problem = filter->wants_problems && (JOB_STATE_BIT(match->state) & JOB_STATES_PROBLEM) != 0;
+    match->may_have_notes = match->may_have_notes && filter->wants_notes;
+    return (match->is_selected || match->has_problem || match->may_have_notes) &&
+           slice_compare(match->id, filter->after_id) > 0;
+}
+
 /* Reads the schedule's block only where it must, since that is a cache miss of the processor. */
 static bool scan_count(struct lock_table *table, struct status_scan *scan, uint32_t slot, struct status_time now,
                        struct status_match *match)
@@ -127,12 +152,16 @@ static bool scan_count(struct lock_table *table, struct status_scan *scan, uint3
     enum job_state state = is_paused ? JOB_PAUSED : (enum job_state)entry->state;
     const struct status_filter *filter = &scan->filter;
     scan->counts[state]++;
-    if ((filter->states & JOB_STATE_BIT(state)) == 0 || (filter->only_declared && !entry->is_declared) ||
-        (filter->problem_wall_ms != 0 && !problem_is_later(table, slot, now, filter->problem_wall_ms))) {
+    bool is_selected = (filter->states & JOB_STATE_BIT(state)) != 0 && (!filter->only_declared || entry->is_declared) &&
+                       (filter->problem_wall_ms == 0 || problem_is_later(table, slot, now, filter->problem_wall_ms));
+    if (!is_selected && !entry->may_have_notes && (JOB_STATE_BIT(state) & JOB_STATES_PROBLEM) == 0) {
         return false;
     }
-    *match = (struct status_match){.id = schedule_id(schedule), .state = state};
-    return slice_compare(match->id, filter->after_id) > 0;
+    *match = (struct status_match){.id = schedule_id(schedule),
+                                   .state = state,
+                                   .is_selected = is_selected,
+                                   .may_have_notes = entry->may_have_notes};
+    return match_complete(match, filter);
 }
 
 /* ---- a rolling job ---- */
@@ -151,6 +180,7 @@ static void rolling_add_plain(struct status_scan *scan, struct derivation *deriv
     if (marks != 0) {
         (void)tally_add(&scan->rolling.tally, table, &(struct part){image->id, part_host(table), status.state, marks});
         scan->rolling.has_later_problem |= status.history.problem_wall_ms > scan->filter.problem_wall_ms;
+        scan->rolling.may_have_notes = true;
     }
     (void)tally_add_policy(&scan->rolling.tally, derivation, &status);
 }
@@ -171,6 +201,9 @@ static void rolling_visit(void *arg, struct derivation *derivation, uint32_t slo
     }
     (void)tally_add(&scan->rolling.tally, table,
                     &(struct part){id, member_host(id, job), (enum job_state)entry->state, entry->marks});
+    scan->rolling.fingerprint = scan->rolling.fingerprint != 0 ? scan->rolling.fingerprint : entry->fingerprint;
+    scan->rolling.may_have_notes |=
+        entry->may_have_notes || (entry->fingerprint != 0 && entry->fingerprint != scan->rolling.fingerprint);
     if (scan->filter.problem_wall_ms != 0 && !scan->rolling.has_later_problem) {
         scan->rolling.has_later_problem = problem_is_later(table, slot, derivation->now, scan->filter.problem_wall_ms);
     }
@@ -201,9 +234,10 @@ static bool rolling_step(struct lock_table *table, struct status_scan *scan, str
     match->id = name_copy_get(&scan->last);
     match->state = freezes_find_over(table, match->id) != NULL ? JOB_PAUSED : tally_state(&scan->rolling.tally);
     scan->counts[match->state]++;
-    return (filter->states & JOB_STATE_BIT(match->state)) != 0 &&
-           (filter->problem_wall_ms == 0 || scan->rolling.has_later_problem) &&
-           slice_compare(match->id, filter->after_id) > 0;
+    match->is_selected = (filter->states & JOB_STATE_BIT(match->state)) != 0 &&
+                         (filter->problem_wall_ms == 0 || scan->rolling.has_later_problem);
+    match->may_have_notes = scan->rolling.may_have_notes;
+    return match_complete(match, filter);
 }
 
 /* ---- the walks ---- */

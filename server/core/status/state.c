@@ -140,13 +140,15 @@ static bool check_stuck(struct derivation *derivation, struct job_status *status
         int64_t down_wall_ms = job_holder_down_wall_ms(table, image->id, run->holder);
         if (down_wall_ms != 0) {
             status_add_cause(status, down_wall_ms > run->acquired_wall_ms ? down_wall_ms : run->acquired_wall_ms,
-                             (struct job_cause){.kind = CAUSE_HOST_DOWN, .holder = run->holder});
+                             (struct job_cause){.kind = CAUSE_HOST_DOWN, .holder = run->holder, .token = run->token});
         }
         if (grant->phase != PHASE_NONE) { /* verify_timeout bounds it */
             continue;
         }
-        struct job_cause overrun = {
-            .kind = CAUSE_OVERRUN, .holder = run->holder, .expected_ms = job_estimate_ms(table, grant)};
+        struct job_cause overrun = {.kind = CAUSE_OVERRUN,
+                                    .holder = run->holder,
+                                    .token = run->token,
+                                    .expected_ms = job_estimate_ms(table, grant)};
         if (overrun.expected_ms == 0 && n_successes == 0) {
             continue;
         }

@@ -1,0 +1,180 @@
+/* The safest command that ends a job's problem once its fault is repaired. A command only reads where the repair alone ends the
+ * problem, or where no agent could run a trigger. */
+#include <inttypes.h>
+#include <stdio.h>
+
+#include "api/status/job_problems.h"
+#include "core/model/instant.h"
+
+#define NONE slice_of(NULL)
+
+static bool job_has_members(const struct job_status *job)
+{
+    return slice_is_present(job->constraints.job) && !job->is_member;
+}
+
+static void advise_reading(struct advice *advice, const char *verb, struct slice argument)
+{
+    advice_add(advice, verb, argument);
+    advice->only_reads = true;
+}
+
+static void advise_for_member(struct advice *advice, const char *verb, struct slice job, struct slice host)
+{
+    struct buffer id = {0};
+    buffer_printf(&id, "%.*s@%.*s", SLICE_PRINT(job), SLICE_PRINT(host));
+    advice_add(advice, verb, buffer_slice(&id));
+    buffer_close(&id);
+}
+
+/* For the job, or in a rolling job for the host that caused its state. */
+static void advise_for_culprit(struct advice *advice, const char *verb, const struct job_status *job)
+{
+    if (job_has_members(job) && slice_is_present(job->cause.holder) && !job->is_caused_by_plain) {
+        advise_for_member(advice, verb, job->id, job->cause.holder);
+    } else {
+        advice_add(advice, verb, job->id);
+    }
+}
+
+static void advise_going_without(struct advice *advice, struct slice job, struct slice host)
+{
+    advice_add(advice, "resume", job);
+    advice_add_option(advice, "--without", host);
+}
+
+/* A resume goes on without the failed host. A success there is the safer way to end the halt. */
+static void advise_for_halt(struct advice *advice, const struct job_status *job)
+{
+    const struct halt_status *halt = &job->halt;
+    const size_t *counts = job->round->counts;
+    bool is_own = slice_equal(halt->job, job->id);
+    struct advice other = {0};
+    struct advice *waiver = halt->can_retry ? &other : advice;
+    if (halt->agent != AGENT_UP) {
+        advise_going_without(waiver, halt->job, halt->host);
+    } else if (halt->reason == FIRING_REASON_NONE) { /* of another team's job */
+        advice_add(waiver, "drain", halt->host);
+    } else {
+        advice_add(waiver, "resume", halt->job);
+        advice_add_option(waiver, "--halt", NONE);
+    }
+    if (halt->can_retry) {
+        if (is_own && counts[ROUND_MISSED] > 0 && counts[ROUND_WAITING] + counts[ROUND_RUNNING] == 0) {
+            advice_add(advice, "trigger", job->id);
+            advice_add_option(advice, "--remaining", NONE);
+        } else {
+            advise_for_member(advice, "trigger", halt->job, halt->host);
+        }
+        advice_set_alternative(advice, "To go on without a success there", &other);
+    } else if (is_own && halt->reason != FIRING_REASON_NONE) {
+        advise_for_member(&other, "trigger", halt->job, halt->host);
+        advice_set_alternative(advice, halt->agent != AGENT_UP ? "To retry it once it is back" : "To retry it first",
+                               &other);
+    }
+}
+
+/* The token keeps the command from revoking a later run. */
+static void advise_for_stuck(struct advice *advice, const struct job_status *job)
+{
+    char token[24];
+    (void)snprintf(token, sizeof token, "%" PRIu64, job->cause.token);
+    advise_for_culprit(advice, "revoke", job);
+    advice_add_option(advice, token, NONE);
+    advice_add_option(advice, "--reason", slice_of("stuck"));
+}
+
+/* Whether the job's problem is a host that is gone, and has failed or counts as absent. */
+static bool job_has_lost_host(const struct job_status *job)
+{
+    if (job->cause.agent == AGENT_UP || job->is_member || (JOB_STATE_BIT(job->state) & JOB_STATES_PROBLEM) == 0) {
+        return false;
+    }
+    return job->cause.kind == CAUSE_HOST_DOWN || job->cause.kind == CAUSE_MEMBER_DOWN
+               ? job->constraints.halts
+               : job->history.problem.view.record.state == FIRING_FAILED;
+}
+
+/* Whether `trigger --remaining` would run the host with the problem: nothing of the newest round is still to come. */
+static bool round_is_unfinished(const struct job_status *job)
+{
+    const size_t *counts = job->round->counts;
+    size_t n_left = counts[ROUND_FAILED] + counts[ROUND_MISSED];
+    return job_has_members(job) && n_left > 0 && (n_left > 1 || counts[ROUND_MISSED] > 0);
+}
+
+/* Runs the firing again under its own name. One that is still open cannot be rerun, but a trigger makes up for it. So does a
+ * host's turn in a rolling job, unless the turn was itself a rerun. */
+static void advise_rerun(struct advice *advice, const struct job_status *job)
+{
+    const struct job_firing *problem = &job->history.problem;
+    const struct firing_image *record = &problem->view.record;
+    bool is_rolling = slice_is_present(job->constraints.job);
+    int64_t instant_s = record->trigger != 0 || is_rolling ? record->rerun_of_s : record->planned_s;
+    if (round_is_unfinished(job)) {
+        advice_add(advice, "trigger", job->id);
+        advice_add_option(advice, "--remaining", NONE);
+        return;
+    }
+    advise_for_culprit(advice, "trigger", job);
+    if (job->cause.kind == CAUSE_LAST_PROBLEM && instant_s != 0 && !problem->is_run && !problem->is_open) {
+        char instant[INSTANT_TEXT_BYTES];
+        instant_render(instant_s, instant);
+        advice_add_option(advice, "--firing", slice_of(instant));
+    }
+}
+
+/* The parent's success lets the child's next firing start, and a trigger of the child waits for it. A rerun would wait for the
+ * parent's firing of that time. */
+static void advise_for_child(struct advice *advice, const struct job_status *job)
+{
+    if (slice_is_present(job->cause.parent)) {
+        advice_add(advice, "trigger", job->cause.parent);
+    }
+    if (round_is_unfinished(job)) {
+        advice_add(advice, "trigger", job->id);
+        advice_add_option(advice, "--remaining", NONE);
+    } else {
+        advise_for_culprit(advice, "trigger", job);
+    }
+}
+
+static void advise_for_failure(struct advice *advice, const struct job_status *job)
+{
+    if (job->cause.kind == CAUSE_MEMBER_DOWN) {
+        advice_add(advice, "drain", job->cause.holder);
+    } else if (job_missed_for(job, FIRING_REASON_DEPENDENCY)) {
+        advise_for_child(advice, job);
+    } else if (job->has_timetable && (job->has_agent || job_missed_for(job, FIRING_REASON_SERVICE_DOWN))) {
+        advise_rerun(advice, job);
+    } else if (job_missed_for(job, FIRING_REASON_GROUP_FULL) && slice_is_present(job->group)) {
+        advise_reading(advice, "group get", job->group);
+    } else if (job_missed_for(job, FIRING_REASON_PREVIOUS_RUNNING) && job->n_holders > 0) {
+        advise_reading(advice, "show", job->id);
+    } else {
+        advise_reading(advice, job->has_timetable ? "firings" : "runs", job->id);
+    }
+}
+
+struct advice job_advice(const struct job_status *job)
+{
+    struct advice advice = {0};
+    bool has_halt = slice_is_present(job->halt.host);
+    if (job->state == JOB_PAUSED) {
+        bool is_wide = memchr(job->freeze.scope.base, '*', job->freeze.scope.len) != NULL;
+        advice_add(&advice, is_wide ? "unfreeze" : "resume", job->freeze.scope);
+    } else if (job->state == JOB_NO_HOST && job->absent_host.is_drained) {
+        advice_add(&advice, "undrain", job->absent_host.name);
+    } else if (job_has_lost_host(job) && !(job->state == JOB_FAILING && has_halt)) {
+        advise_going_without(&advice, job->id, job->cause.holder);
+    } else if (job->state == JOB_STUCK) {
+        advise_for_stuck(&advice, job);
+    } else if (has_halt && job->state != JOB_NO_HOST) {
+        advise_for_halt(&advice, job);
+    } else if (job->state == JOB_NO_HOST || job->cause.kind == CAUSE_CANNOT_START) {
+        advise_reading(&advice, "hosts --prefix", job->id);
+    } else if (job->state == JOB_FAILING) {
+        advise_for_failure(&advice, job);
+    }
+    return advice;
+}

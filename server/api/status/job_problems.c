@@ -1,0 +1,109 @@
+#include "api/status/job_problems.h"
+
+#include "core/model/instant.h"
+
+static void problem_set_root(struct problem *problem, enum problem_kind kind, struct slice name)
+{
+    problem->root_kind = kind;
+    buffer_append_slice(&problem->root_name, name);
+}
+
+static void problem_find_root(struct problem *problem, const struct job_status *job)
+{
+    const struct job_cause *cause = &job->cause;
+    if (cause->kind == CAUSE_NO_HOST) {
+        problem_set_root(problem, PROBLEM_OF_HOST, job->absent_host.name);
+    } else if (cause->kind == CAUSE_HOST_DOWN || (cause->kind == CAUSE_MEMBER_DOWN && cause->agent == AGENT_DOWN)) {
+        problem_set_root(problem, PROBLEM_OF_HOST, cause->holder);
+    } else if (job_missed_for(job, FIRING_REASON_HALTED)) {
+        problem_set_root(problem, PROBLEM_OF_JOB, job->halt.job);
+    } else if (job_missed_for(job, FIRING_REASON_DEPENDENCY)) {
+        problem_set_root(problem, PROBLEM_OF_JOB, cause->parent);
+    }
+}
+
+/* An outage of the service has no entry of its own, so the first job that it cost a firing stands for the others. */
+static struct slice find_outage(const struct problem_list *list)
+{
+    for (size_t i = 0; i < problem_list_size(list); i++) {
+        const struct problem *problem = problem_list_at(list, i);
+        if (!problem->is_acknowledged && strcmp(problem->code, firing_reason_name(FIRING_REASON_SERVICE_DOWN)) == 0) {
+            return buffer_slice(&problem->name);
+        }
+    }
+    return slice_of(NULL);
+}
+
+void job_add_problem(const struct job_status *job, struct problem_list *list)
+{
+    if ((JOB_STATE_BIT(job->state) & JOB_STATES_PROBLEM) == 0) {
+        return;
+    }
+    struct problem *problem = problem_list_add(list, PROBLEM_OF_JOB, job->id, "");
+    problem->code = job_describe_cause(job, &problem->text);
+    problem->since_wall_ms = job->since_wall_ms;
+    problem->advice = job_advice(job);
+    lines_add(&problem->hosts, job->cause.kind == CAUSE_NO_HOST ? job->absent_host.name : job->cause.holder);
+    if (job_missed_for(job, FIRING_REASON_SERVICE_DOWN)) {
+        problem_set_root(problem, PROBLEM_OF_JOB, find_outage(list));
+    } else {
+        problem_find_root(problem, job);
+    }
+}
+
+/* ---- notes ---- */
+
+static void note_conflicts(const struct job_status *job, struct problem_list *list)
+{
+    struct problem *note = problem_list_add_note(list, PROBLEM_OF_JOB, job->id, "timetables_differ");
+    size_t n_named = 0;
+    buffer_printf(&note->text, "Its hosts differ: there is another timetable or other constraints on ");
+    for (; n_named < STATUS_NAMED && slice_is_present(job->notes.differing[n_named]); n_named++) {
+        buffer_printf(&note->text, "%s%.*s", n_named > 0 ? ", " : "", SLICE_PRINT(job->notes.differing[n_named]));
+        lines_add(&note->hosts, job->notes.differing[n_named]);
+    }
+    if (job->n_conflicts > n_named) {
+        buffer_printf(&note->text, "%s%zu more", n_named > 0 ? " and " : "", job->n_conflicts - n_named);
+    }
+    buffer_printf(&note->text, ". Give all hosts the same definition.");
+    advice_add(&note->advice, "schedule get", job->id);
+}
+
+static void note_slow_run(const struct job_status *job, struct problem_list *list)
+{
+    const struct slow_run *run = &job->notes.slow_run;
+    struct problem *note = problem_list_add_note(list, PROBLEM_OF_JOB, job->id, "slow_run");
+    note->since_wall_ms = run->ended_wall_ms;
+    buffer_printf(&note->text, "Its last successful run, on %.*s, took ", SLICE_PRINT(name_copy_get(&run->holder)));
+    append_duration(&note->text, run->duration_ms);
+    buffer_printf(&note->text, " instead of the usual ");
+    append_duration(&note->text, run->usual_ms);
+    buffer_printf(&note->text, ".");
+    lines_add(&note->hosts, name_copy_get(&run->holder));
+    advice_add(&note->advice, "history", job->id);
+}
+
+static void note_closed_firing(const struct job_status *job, struct problem_list *list)
+{
+    struct problem *note = problem_list_add_note(list, PROBLEM_OF_JOB, job->id, "firing_closed");
+    char instant[INSTANT_TEXT_BYTES];
+    instant_render(job->notes.closed_s, instant);
+    buffer_printf(&note->text,
+                  "The coming firing %s is already closed, because a host asked for it early, so it will not run. "
+                  "Check the hosts' clocks, and trigger the job at that time.",
+                  instant);
+    advice_add(&note->advice, "firings", job->id);
+}
+
+void job_add_notes(const struct job_status *job, struct problem_list *list)
+{
+    if (job->n_conflicts > 0) {
+        note_conflicts(job, list);
+    }
+    if (job->notes.slow_run.duration_ms != 0) {
+        note_slow_run(job, list);
+    }
+    if (job->notes.closed_s != 0) {
+        note_closed_firing(job, list);
+    }
+}

@@ -1,0 +1,220 @@
+#include "api/status/problem_list.h"
+
+#include "api/json.h"
+#include "core/model/fleet.h"
+
+#define ROOTS_MAX 8 /* in a chain; parents may form a cycle */
+
+const char *const problem_kind_names[PROBLEM_KINDS] = {"job", "host", "cluster"};
+
+void lines_add(struct buffer *lines, struct slice line)
+{
+    struct slice rest = buffer_slice(lines);
+    for (struct slice other; lines_next(&rest, &other);) {
+        if (slice_equal(other, line)) {
+            return;
+        }
+    }
+    if (line.len > 0) {
+        buffer_printf(lines, "%.*s\n", SLICE_PRINT(line));
+    }
+}
+
+static void lines_add_all(struct buffer *lines, const struct buffer *others)
+{
+    struct slice rest = buffer_slice(others);
+    for (struct slice line; lines_next(&rest, &line);) {
+        lines_add(lines, line);
+    }
+}
+
+static void put_lines(struct json_writer *json, const char *key, const struct buffer *lines)
+{
+    struct slice rest = buffer_slice(lines);
+    json_begin(json, key, '[');
+    for (struct slice line; lines_next(&rest, &line);) {
+        json_put_text(json, NULL, line);
+    }
+    json_end(json, ']');
+}
+
+/* ---- commands ---- */
+
+static void append_quoted(struct buffer *text, struct slice word)
+{
+    static const char safe[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._:@~/-";
+    bool needs_quotes = word.len == 0 || word.base[0] == '~';
+    for (size_t i = 0; i < word.len; i++) {
+        needs_quotes |= memchr(safe, word.base[i], sizeof safe - 1) == NULL;
+    }
+    buffer_append(text, "'", needs_quotes ? 1 : 0);
+    for (size_t i = 0; i < word.len; i++) {
+        buffer_append(text, "'\\'", word.base[i] == '\'' ? 3 : 0);
+        buffer_append(text, &word.base[i], 1);
+    }
+    buffer_append(text, "'", needs_quotes ? 1 : 0);
+}
+
+void advice_add(struct advice *advice, const char *verb, struct slice argument)
+{
+    buffer_printf(&advice->commands, "baton %s", verb);
+    if (slice_is_present(argument)) {
+        buffer_printf(&advice->commands, slice_begins(argument, slice_of("-")) ? " -- " : " ");
+        append_quoted(&advice->commands, argument);
+    }
+    buffer_printf(&advice->commands, "\n");
+}
+
+void advice_add_option(struct advice *advice, const char *option, struct slice value)
+{
+    CHECK(advice->commands.len > 0);
+    advice->commands.len--;
+    buffer_printf(&advice->commands, " %s", option);
+    if (slice_is_present(value)) {
+        buffer_printf(&advice->commands, slice_begins(value, slice_of("-")) ? "=" : " ");
+        append_quoted(&advice->commands, value);
+    }
+    buffer_printf(&advice->commands, "\n");
+}
+
+void advice_set_alternative(struct advice *advice, const char *purpose, struct advice *other)
+{
+    buffer_printf(&advice->alternative, "%s: %.*s", purpose, (int)other->commands.len - 1, other->commands.base);
+    advice_close(other);
+}
+
+void advice_close(struct advice *advice)
+{
+    buffer_close(&advice->commands);
+    buffer_close(&advice->alternative);
+}
+
+void render_advice(struct json_writer *json, const char *key, const struct advice *advice)
+{
+    put_lines(json, key, &advice->commands);
+    if (advice->alternative.len > 0) {
+        json_put_text(json, "alternative", buffer_slice(&advice->alternative));
+    }
+}
+
+/* ---- the list ---- */
+
+size_t problem_list_size(const struct problem_list *list)
+{
+    return list->entries.len / sizeof(struct problem);
+}
+
+struct problem *problem_list_at(const struct problem_list *list, size_t position)
+{
+    return (struct problem *)(void *)list->entries.base + position;
+}
+
+struct problem *problem_list_add(struct problem_list *list, enum problem_kind kind, struct slice name, const char *code)
+{
+    struct problem *problem = (struct problem *)(void *)buffer_extend(&list->entries, sizeof *problem);
+    *problem = (struct problem){.kind = kind, .code = code};
+    buffer_append_slice(&problem->name, name);
+    if (kind != PROBLEM_OF_CLUSTER) {
+        lines_add(kind == PROBLEM_OF_JOB ? &problem->jobs : &problem->hosts, name);
+    }
+    return problem;
+}
+
+struct problem *problem_list_add_note(struct problem_list *list, enum problem_kind kind, struct slice name,
+                                      const char *code)
+{
+    struct problem *note = problem_list_add(list, kind, name, code);
+    note->is_note = true;
+    return note;
+}
+
+void problem_list_close(struct problem_list *list)
+{
+    for (size_t i = 0; i < problem_list_size(list); i++) {
+        struct problem *problem = problem_list_at(list, i);
+        buffer_close(&problem->name);
+        buffer_close(&problem->text);
+        buffer_close(&problem->jobs);
+        buffer_close(&problem->hosts);
+        buffer_close(&problem->root_name);
+        advice_close(&problem->advice);
+    }
+    buffer_close(&list->entries);
+}
+
+/* ---- one cause is shown once ---- */
+
+/* NULL: the list has none. An acknowledgement covers only what was shown, so it ends a chain. */
+static struct problem *find_cause(const struct problem_list *list, const struct problem *effect)
+{
+    for (size_t i = 0; effect->root_name.len > 0 && !effect->is_acknowledged && i < problem_list_size(list); i++) {
+        struct problem *cause = problem_list_at(list, i);
+        if (cause != effect && cause->kind == effect->root_kind && !cause->is_note && !cause->is_acknowledged &&
+            slice_equal(buffer_slice(&cause->name), buffer_slice(&effect->root_name))) {
+            return cause;
+        }
+    }
+    return NULL;
+}
+
+static void problem_merge(struct problem *root, struct problem *effect)
+{
+    effect->is_merged = true;
+    buffer_append_slice(&root->jobs, buffer_slice(&effect->jobs));
+    lines_add_all(&root->hosts, &effect->hosts);
+    if (effect->advice.only_reads) {
+        return;
+    }
+    if (root->advice.only_reads) {
+        buffer_clear(&root->advice.commands);
+        root->advice.only_reads = false;
+    }
+    lines_add_all(&root->advice.commands, &effect->advice.commands);
+}
+
+static void problem_list_merge(struct problem_list *list)
+{
+    for (size_t i = 0; i < problem_list_size(list); i++) {
+        struct problem *effect = problem_list_at(list, i);
+        struct problem *root = effect;
+        struct problem *cause = find_cause(list, root);
+        for (int n = 0; cause != NULL && n < ROOTS_MAX; n++) {
+            root = cause;
+            cause = find_cause(list, root);
+        }
+        if (cause == NULL && root != effect) {
+            problem_merge(root, effect);
+        }
+    }
+}
+
+static void put_entries(struct json_writer *json, const char *key, const struct problem_list *list, bool is_note)
+{
+    json_begin(json, key, '[');
+    for (size_t i = 0; i < problem_list_size(list); i++) {
+        const struct problem *problem = problem_list_at(list, i);
+        if (problem->is_note != is_note || problem->is_merged) {
+            continue;
+        }
+        json_begin(json, NULL, '{');
+        json_put_word(json, "kind", problem_kind_names[problem->kind]);
+        json_put_text_or_null(json, "name", problem->name.len > 0 ? buffer_slice(&problem->name) : slice_of(NULL));
+        json_put_word(json, "code", problem->code);
+        json_put_text(json, "text", buffer_slice(&problem->text));
+        json_put_instant_or_null(json, "since", problem->since_wall_ms != 0, problem->since_wall_ms);
+        put_lines(json, "jobs", &problem->jobs);
+        put_lines(json, "hosts", &problem->hosts);
+        render_advice(json, "next", &problem->advice);
+        json_put_flag(json, "acknowledged", problem->is_acknowledged);
+        json_end(json, '}');
+    }
+    json_end(json, ']');
+}
+
+void render_problem_list(struct json_writer *json, struct problem_list *list)
+{
+    problem_list_merge(list);
+    put_entries(json, "problems", list, false);
+    put_entries(json, "notes", list, true);
+    json_put_flag_if_set(json, "truncated", list->is_truncated);
+}

@@ -1,0 +1,67 @@
+/* What is worth a note about the schedule in the draft. */
+#include "core/ledger/declarers.h"
+#include "core/model/ledger.h"
+#include "core/status/derive.h"
+
+void notes_name_differing(struct job_notes *notes, struct slice host)
+{
+    size_t n = 0;
+    while (n < STATUS_NAMED && slice_is_present(notes->differing[n])) {
+        n++;
+    }
+    if (n < STATUS_NAMED && host.len > 0) {
+        notes->differing[n] = host;
+    }
+}
+
+static void note_slow_run(const struct schedule_image *image, const struct job_history *history, struct slow_run *slow)
+{
+    const struct run_image *last = NULL;
+    for (const struct run_image *run = image->runs; run < image->runs + image->n_runs; run++) {
+        last = run_closes_occurrence(run) ? run : last;
+    }
+    uint64_t duration_ms = last == NULL ? 0 : last->ended_ms - last->granted_ms;
+    if (duration_ms <= STATUS_OVERRUN_MS || duration_ms <= slow->duration_ms) {
+        return;
+    }
+    uint64_t usual_ms = (uint64_t)job_usual_ms(image, history);
+    if (duration_ms > 3 * usual_ms + STATUS_OVERRUN_MS) {
+        *slow =
+            (struct slow_run){.duration_ms = duration_ms, .usual_ms = usual_ms, .ended_wall_ms = last->ended_wall_ms};
+        name_copy_set(&slow->holder, last->holder);
+    }
+}
+
+/* A host whose clock is right may ask a little early, and then the firing has run. */
+static void note_closed_firing(struct derivation *derivation, int64_t *closed_s)
+{
+    struct schedule_draft *draft = &derivation->table->draft;
+    for (size_t i = 0; draft->image.has_timetable && ledger_reach(draft, i); i++) {
+        const struct firing_image *record = &draft->firings[i];
+        int64_t left_ms = record->planned_s * 1000 - derivation->now.wall_ms - FIRING_EARLY_MS;
+        if (left_ms <= 0) {
+            break;
+        }
+        if (firing_is_closed(record) && record->trigger == 0 && !record->is_unplanned) {
+            (void)derivation_has_reached(derivation, derivation->now.now_ms,
+                                         derivation->now.now_ms + (uint64_t)left_ms);
+            *closed_s = *closed_s == 0 || record->planned_s < *closed_s ? record->planned_s : *closed_s;
+        }
+    }
+}
+
+void job_find_notes(struct derivation *derivation, const struct job_history *history, struct job_notes *notes)
+{
+    note_slow_run(&derivation->table->draft.image, history, &notes->slow_run);
+    note_closed_firing(derivation, &notes->closed_s);
+}
+
+bool job_may_have_notes(struct derivation *derivation, const struct job_history *history)
+{
+    const struct schedule_image *image = &derivation->table->draft.image;
+    struct slice names[LIMIT_DECLARERS];
+    struct job_notes notes = {0};
+    job_find_notes(derivation, history, &notes);
+    return notes.slow_run.duration_ms != 0 || notes.closed_s != 0 ||
+           (image->has_timetable && timetable_conflicts(derivation->table, image, names) > 0);
+}

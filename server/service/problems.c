@@ -1,0 +1,157 @@
+#include "service/problems.h"
+
+#include "auth/scoped_list.h"
+#include "core/model/instant.h"
+#include "core/status.h"
+#include "metrics/health.h"
+#include "service/service_private.h"
+
+#define STEP_HOSTS  128u
+#define OLD_HOLD_MS (7 * 86400000LL) /* of a drain or a pause */
+
+static void append_instant(struct buffer *text, int64_t wall_ms)
+{
+    char instant[INSTANT_TEXT_BYTES];
+    instant_render(wall_ms / 1000, instant);
+    buffer_printf(text, "%s", instant);
+}
+
+/* ---- drains and pauses ---- */
+
+static void note_old_hold(const struct problem_search *search, struct slice name, const struct freeze_view *hold)
+{
+    if (search->wall_ms - hold->created_wall_ms <= OLD_HOLD_MS) {
+        return;
+    }
+    struct problem *note = problem_list_add_note(search->list, hold->is_drain ? PROBLEM_OF_HOST : PROBLEM_OF_JOB, name,
+                                                 hold->is_drain ? "old_drain" : "old_pause");
+    note->since_wall_ms = hold->created_wall_ms;
+    buffer_printf(&note->text, "It has been %s for more than a week, by %.*s: %.*s",
+                  hold->is_drain ? "drained" : "paused", SLICE_PRINT(hold->actor), SLICE_PRINT(hold->reason));
+    bool is_wide = memchr(name.base, '*', name.len) != NULL;
+    advice_add(&note->advice, hold->is_drain ? "undrain" : is_wide ? "unfreeze" : "resume", name);
+}
+
+static void search_pauses(const struct problem_search *search, struct lock_table *table)
+{
+    struct freeze_view *freezes = search->service->page.freezes;
+    bool has_more;
+    size_t n =
+        scoped_list_freezes(table, search->permit, &(struct list_query){.limit = LIMIT_FREEZES}, freezes, &has_more);
+    for (const struct freeze_view *freeze = freezes; freeze < freezes + n; freeze++) {
+        bool is_wide = freeze->scope.base[freeze->scope.len - 1] == '*';
+        const struct slice stem = {.base = freeze->scope.base, .len = freeze->scope.len - (is_wide ? 1 : 0)};
+        bool is_in_scope = job_scope_covers(&search->scope, stem);
+        for (size_t i = 0; is_wide && i < search->scope.n; i++) {
+            is_in_scope |= slice_begins(search->scope.prefixes[i], stem);
+        }
+        if (is_in_scope) {
+            note_old_hold(search, freeze->scope, freeze);
+        }
+    }
+}
+
+/* ---- hosts ---- */
+
+static void add_down_host(const struct problem_search *search, const struct host_view *host)
+{
+    const struct agent_image *deciding = NULL;
+    const struct agent_image *down = NULL;
+    for (const struct agent_view *agent = host->agents; agent < host->agents + host->n_agents; agent++) {
+        deciding = agent_deciding(deciding, agent->image);
+        down = agent->image->state == AGENT_DOWN ? agent_deciding(down, agent->image) : down;
+    }
+    if (down == NULL) {
+        return;
+    }
+    bool is_down = deciding->state == AGENT_DOWN;
+    struct problem *problem =
+        problem_list_add(search->list, PROBLEM_OF_HOST, host->name, is_down ? "down" : "agent_down");
+    for (const struct agent_view *agent = host->agents; !is_down && agent < host->agents + host->n_agents; agent++) {
+        if (agent->image->state == AGENT_DOWN) {
+            buffer_printf(&problem->text, "Agent %.*s is down. ", SLICE_PRINT(agent->image->name));
+        }
+    }
+    buffer_printf(&problem->text, "No heartbeat since ");
+    append_instant(&problem->text, replica_agent_seen_wall_ms(search->service->replica, down));
+    buffer_printf(&problem->text, ".");
+    problem->since_wall_ms = down->since_wall_ms;
+    advice_add(&problem->advice, "hosts", host->name);
+    problem->advice.only_reads = true;
+    if (is_down) {
+        struct advice drain = {0};
+        advice_add(&drain, "drain", host->name);
+        advice_set_alternative(&problem->advice, "If it stays away", &drain);
+    }
+}
+
+/* For an undrained host that is not rebooting. `host` has only the agents within the search's scope. */
+static void add_host_problems(const struct problem_search *search, const struct host_view *host)
+{
+    add_down_host(search, host);
+}
+
+static bool visit_host(void *arg, const struct host_view *whole)
+{
+    struct problem_search *search = arg;
+    bool sees_all = job_scope_is_whole(&search->scope);
+    struct host_view host = *whole;
+    host.n_agents = 0;
+    for (const struct agent_view *agent = whole->agents; agent < whole->agents + whole->n_agents; agent++) {
+        if (sees_all || job_scope_seek(&search->scope, agent->jobs, 0) < job_list_size(agent->jobs)) {
+            host.agents[host.n_agents++] = *agent;
+        }
+    }
+    if (host.is_drained && (sees_all || host.n_agents > 0)) {
+        note_old_hold(search, host.name, &host.drain);
+    } else if (!host.is_drained && host.phase == PHASE_NONE) {
+        add_host_problems(search, &host);
+    }
+    name_copy_set(&search->last_host, host.name);
+    return ++search->n_visited < STEP_HOSTS;
+}
+
+/* ---- the cluster ---- */
+
+static bool node_is_rebooting(const struct lock_table *table, const char *node)
+{
+    struct host_view host;
+    return node != NULL && lock_table_host(table, slice_of(node), &host) && host.phase != PHASE_NONE;
+}
+
+/* The reasons of this node's health, which include what it knows of the other members. */
+static void search_cluster(const struct problem_search *search, const struct lock_table *table)
+{
+    if (status_is_restored(table)) {
+        struct problem *problem = problem_list_add(search->list, PROBLEM_OF_CLUSTER, slice_of(NULL), "restored");
+        buffer_printf(&problem->text, "No job starts, because the cluster was restored from a backup. End the freeze "
+                                      "once no job of the old cluster is running.");
+        advice_add(&problem->advice, "unfreeze", slice_of("*"));
+    }
+    struct replica_status status;
+    const struct health_facts facts = service_health_facts(search->service, &status);
+    struct health_reasons reasons = {0};
+    health_collect(&facts, &reasons);
+    for (const struct health_reason *reason = reasons.list; reason < reasons.list + reasons.n; reason++) {
+        if (!node_is_rebooting(table, reason->node)) {
+            struct problem *problem =
+                problem_list_add(search->list, PROBLEM_OF_CLUSTER, slice_of(reason->node), reason->code);
+            problem->is_note = reason->is_note;
+            buffer_printf(&problem->text, "%s", reason->text);
+            advice_add(&problem->advice, "cluster", slice_of(NULL));
+        }
+    }
+}
+
+void problem_search_step(struct problem_search *search, struct lock_table *table)
+{
+    search->n_visited = 0;
+    lock_table_visit_hosts(table, name_copy_get(&search->last_host), visit_host, search);
+    bool has_more = search->n_visited == STEP_HOSTS;
+    search->is_done = !has_more || problem_list_size(search->list) >= LIMIT_LIST;
+    if (search->is_done) {
+        search->list->is_truncated |= has_more;
+        search_cluster(search, table);
+        search_pauses(search, table);
+    }
+}

@@ -1,0 +1,24 @@
+/* problems: the problems and notes that are not those of one job: of the cluster, of hosts and of pauses. */
+#ifndef BATON_SERVICE_PROBLEMS_H
+#define BATON_SERVICE_PROBLEMS_H
+
+#include "api/status/problem_list.h"
+#include "auth/scoped_jobs.h"
+#include "core/rounds.h"
+
+struct service;
+
+/* The table may change between two steps. Set the first five members, and zero the rest. */
+struct problem_search {
+    struct service *service;
+    struct problem_list *list;
+    const struct permit *permit;
+    struct job_scope scope;
+    int64_t wall_ms;
+    struct name_copy last_host;
+    size_t n_visited; /* in this step */
+    bool is_done;
+};
+void problem_search_step(struct problem_search *search, struct lock_table *table);
+
+#endif
