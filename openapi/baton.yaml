@@ -7282,6 +7282,8 @@ components:
             - `disk_reserve`: this node has too little free space, so it would reject new locks if it were leader;
             - `disk_slow`: writes to this node's disk have taken more than 100 ms each for at least 2 s;
             - `snapshot_busy`: a snapshot is long overdue and couldn't be taken;
+            - `certificate_expiring`, `certificate_expired`: of the node, an issuer or the CA, from 14 days before the expiry. With a
+              quarter of the lifetime left it is in `notes` instead;
             - `stalled_loop`: the event loop stalled for too long;
             - `tokens_not_reloaded`, `certificates_not_reloaded`: the tokens file or a TLS file has changed and can't be used, so
               the previous one stays in use;
@@ -7296,7 +7298,11 @@ components:
           maxItems: 128
           items:
             type: string
-            pattern: "^(starting|stopping|waiting|no_leader|catching_up|leader_disk|disk_low|disk_reserve|disk_slow|snapshot_busy|stalled_loop|tokens_not_reloaded|certificates_not_reloaded|member_rolled_back|member_unreachable|member_clock|member_timezone|clock_disagreement|timezone_missing): ."
+            pattern: "^(starting|stopping|waiting|no_leader|catching_up|leader_disk|disk_low|disk_reserve|disk_slow|snapshot_busy|stalled_loop|tokens_not_reloaded|certificates_not_reloaded|member_rolled_back|member_unreachable|member_clock|member_timezone|clock_disagreement|timezone_missing|certificate_expiring|certificate_expired): ."
+        notes:
+          description: Only if there are any. What does not degrade the node yet, in the form of `reasons`.
+          type: array
+          items: {type: string}
     HealthUnavailable:
       description: The health of a node that can't serve.
       type: object

@@ -37,6 +37,7 @@ add_library(baton_command STATIC
     fleet/next.c
     fleet/pause.c
     fleet/period.c
+    fleet/problems.c
     fleet/status.c
     fleet/trigger.c
     fleet/trigger_rerun.c

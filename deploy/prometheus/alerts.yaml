@@ -139,12 +139,12 @@ groups:
           runbook_url: docs/operations/monitoring.md#batondiskfull
 
       - alert: BatonCertificateExpiring
-        expr: min by (cluster, instance) (baton_tls_certificate_expiry_timestamp_seconds) - time() < 14 * 86400
-        for: 1h
+        expr: max by (cluster, instance) (baton_problem{code=~"certificate_expiring|certificate_expired"})
+        for: 5m
         labels:
           severity: warning
         annotations:
-          summary: "The certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}"
+          summary: "The certificate of {{ $labels.instance }}, of its issuer or of the CA is about to expire, or has expired"
           runbook_url: docs/operations/monitoring.md#batoncertificateexpiring
 
       - alert: BatonClockOff
@@ -246,6 +246,19 @@ groups:
         annotations:
           summary: "An agent on {{ $labels.host }} has stopped sending heartbeats"
           runbook_url: docs/operations/monitoring.md#batonhostdown
+
+      # Whatever else makes `baton status` exit with 1. The codes that are left out have their own alerts.
+      - alert: BatonProblem
+        expr: |
+          max by (cluster, kind, name, code) (max_over_time(baton_problem{
+            code!~"down|agent_down|certificate_.*|no_leader|leader_disk|disk_.*|member_.*|clock_disagreement"
+          }[2m]))
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "baton status shows the problem {{ $labels.code }} for {{ $labels.kind }} {{ or $labels.name $labels.cluster }}"
+          runbook_url: docs/operations/monitoring.md#batonproblem
 
   # By name for schedules that have a policy.
   - name: baton-schedules

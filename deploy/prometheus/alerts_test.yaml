@@ -344,20 +344,30 @@ tests:
               summary: "The disk of n1 is full, and it is the leader: no new lock is granted"
               runbook_url: docs/operations/monitoring.md#batondiskfull
 
-  - name: one certificate is good for ten days, the other one for a month
+  - name: a certificate is about to expire, a reload has failed, and a host is down
     interval: 1m
     input_series:
-      - series: baton_tls_certificate_expiry_timestamp_seconds{cluster="c", instance="n1"}
-        values: "867600x70"
-      - series: baton_tls_certificate_expiry_timestamp_seconds{cluster="c", instance="n2"}
-        values: "2592000x70"
+      - series: baton_problem{cluster="c", instance="n1", kind="cluster", name="n1", code="certificate_expiring"}
+        values: "1x15"
+      - series: baton_problem{cluster="c", instance="n2", kind="cluster", name="n2", code="tokens_not_reloaded"}
+        values: "1x15"
+      - series: baton_problem{cluster="c", instance="n1", kind="host", name="db-1", code="down"}
+        values: "1x15"
     alert_rule_test:
-      - eval_time: 1h
+      - {eval_time: 4m, alertname: BatonProblem, exp_alerts: []}
+      - eval_time: 10m
+        alertname: BatonProblem
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, kind: cluster, name: n2, code: tokens_not_reloaded}
+            exp_annotations:
+              summary: "baton status shows the problem tokens_not_reloaded for cluster n2"
+              runbook_url: docs/operations/monitoring.md#batonproblem
+      - eval_time: 10m
         alertname: BatonCertificateExpiring
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c, instance: n1}
             exp_annotations:
-              summary: "The certificate of n1 expires in 10d 0h 0m 0s"
+              summary: "The certificate of n1, of its issuer or of the CA is about to expire, or has expired"
               runbook_url: docs/operations/monitoring.md#batoncertificateexpiring
 
   - name: much state, many schedules, and little of both

@@ -322,6 +322,8 @@ struct api_health {
     int64_t certificate_expiry_s; /* 0: null */
     const struct api_reason *reasons;
     size_t n_reasons;
+    const struct api_reason *notes;
+    size_t n_notes;
 };
 void api_render_health(const struct api_health *health, struct api_answer *answer);
 void api_render_live(struct api_answer *answer);

@@ -306,11 +306,11 @@ void api_render_runs(const struct run_view *runs, size_t n, struct api_answer *a
 
 /* ---- health ---- */
 
-static void put_reasons(struct json_writer *json, const struct api_reason *reasons, size_t n)
+static void put_reasons(struct json_writer *json, const char *key, const struct api_reason *reasons, size_t n)
 {
     struct buffer text;
     buffer_init(&text);
-    json_begin(json, "reasons", '[');
+    json_begin(json, key, '[');
     for (size_t i = 0; i < n; i++) {
         buffer_clear(&text);
         buffer_printf(&text, "%s: %s", reasons[i].code, reasons[i].text);
@@ -339,7 +339,10 @@ void api_render_health(const struct api_health *health, struct api_answer *answe
     json_put_number(&json, "uptime_ms", health->uptime_ms);
     json_put_instant_or_null(&json, "certificate_expires_at", health->certificate_expiry_s > 0,
                              health->certificate_expiry_s * 1000);
-    put_reasons(&json, health->reasons, health->n_reasons);
+    put_reasons(&json, "reasons", health->reasons, health->n_reasons);
+    if (health->serving && health->n_notes > 0) {
+        put_reasons(&json, "notes", health->notes, health->n_notes);
+    }
     answer_end(&json);
     answer->retry_after_s = health->serving ? 0 : 1;
 }

@@ -26,6 +26,11 @@ enum error certificate_check_change(const struct certificate_change *change, str
 /* The validity period alone. */
 enum error certificate_check_period(const char *path, struct slice pem, struct error_text *error) MUST_CHECK;
 
+/* Fills the periods by enum certificate_role: of the node's certificate, of the first of its issuers to expire, and of the last CA
+ * of `authority` to expire that has issued the chain. `authority` may be empty. */
+struct certificate_period;
+void certificate_read_periods(struct slice pem, struct slice authority, struct certificate_period *periods);
+
 /* False for an empty file, and for one that ends inside a PEM block: GnuTLS would use the blocks before it. */
 bool pem_is_complete(struct slice pem);
 

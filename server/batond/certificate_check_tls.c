@@ -8,9 +8,11 @@
 #include <strings.h>
 #include <time.h>
 
+#include "metrics/health.h"
+
 enum { NAME_BYTES = 256 };
 
-struct chain {
+struct x509_chain {
     gnutls_x509_crt_t *list; /* the server's own first */
     unsigned n;              /* 0: there is none */
 };
@@ -42,17 +44,17 @@ bool pem_is_complete(struct slice pem)
     return at != NULL && memmem(at, (size_t)(end - at), "\n-", 2) == NULL;
 }
 
-static struct chain chain_parse(struct slice pem)
+static struct x509_chain chain_parse(struct slice pem)
 {
-    struct chain chain = {NULL, 0};
+    struct x509_chain chain = {NULL, 0};
     const gnutls_datum_t text = {(unsigned char *)pem.base, (unsigned)pem.len};
     if (pem.len == 0 || gnutls_x509_crt_list_import2(&chain.list, &chain.n, &text, GNUTLS_X509_FMT_PEM, 0) < 0) {
-        return (struct chain){NULL, 0};
+        return (struct x509_chain){NULL, 0};
     }
     return chain;
 }
 
-static void chain_close(struct chain *chain)
+static void chain_close(struct x509_chain *chain)
 {
     for (unsigned i = 0; i < chain->n; i++) {
         gnutls_x509_crt_deinit(chain->list[i]);
@@ -62,7 +64,7 @@ static void chain_close(struct chain *chain)
 
 /* ---- validity period ---- */
 
-static enum error check_period(const char *path, const struct chain *chain, struct error_text *error)
+static enum error check_period(const char *path, const struct x509_chain *chain, struct error_text *error)
 {
     if (chain->n == 0) {
         return error_set(error, ERROR_INVALID, "%.200s can't be used for TLS: it holds no PEM certificate", path);
@@ -86,9 +88,40 @@ static enum error check_period(const char *path, const struct chain *chain, stru
                      date);
 }
 
+static struct certificate_period period_of(gnutls_x509_crt_t certificate)
+{
+    return (struct certificate_period){.from_s = gnutls_x509_crt_get_activation_time(certificate),
+                                       .until_s = gnutls_x509_crt_get_expiration_time(certificate)};
+}
+
+void certificate_read_periods(struct slice pem, struct slice authority, struct certificate_period *periods)
+{
+    struct x509_chain chain = chain_parse(pem);
+    struct x509_chain trusted = chain_parse(authority);
+    memset(periods, 0, CERTIFICATE_ROLES * sizeof *periods);
+    for (unsigned i = 0; i < chain.n; i++) {
+        const struct certificate_period period = period_of(chain.list[i]);
+        bool is_root = gnutls_x509_crt_check_issuer(chain.list[i], chain.list[i]) != 0;
+        struct certificate_period *kept = &periods[i == 0    ? CERTIFICATE_OF_NODE
+                                                   : is_root ? CERTIFICATE_OF_CA
+                                                             : CERTIFICATE_OF_ISSUER];
+        *kept = kept->until_s == 0 || period.until_s < kept->until_s ? period : *kept;
+    }
+    for (unsigned i = 0; chain.n > 0 && i < trusted.n; i++) {
+        const struct certificate_period period = period_of(trusted.list[i]);
+        if (gnutls_x509_crt_check_issuer(chain.list[chain.n - 1], trusted.list[i]) != 0 &&
+            !gnutls_x509_crt_equals(chain.list[0], trusted.list[i]) &&
+            period.until_s > periods[CERTIFICATE_OF_CA].until_s) {
+            periods[CERTIFICATE_OF_CA] = period;
+        }
+    }
+    chain_close(&chain);
+    chain_close(&trusted);
+}
+
 enum error certificate_check_period(const char *path, struct slice pem, struct error_text *error)
 {
-    struct chain chain = chain_parse(pem);
+    struct x509_chain chain = chain_parse(pem);
     enum error failed = check_period(path, &chain, error);
     chain_close(&chain);
     return failed;
@@ -205,7 +238,7 @@ static enum error check_names(const struct certificate_change *change, gnutls_x5
 /* ---- the change ---- */
 
 /* The intermediate that is sent today issued the new certificate too, but the new file lacks it. */
-static bool loses_intermediate(const struct chain *current, const struct chain *next)
+static bool loses_intermediate(const struct x509_chain *current, const struct x509_chain *next)
 {
     return next->n == 1 && current->n > 1 && gnutls_x509_crt_check_issuer(next->list[0], current->list[1]) != 0 &&
            gnutls_x509_crt_check_issuer(current->list[1], current->list[1]) == 0;
@@ -213,8 +246,8 @@ static bool loses_intermediate(const struct chain *current, const struct chain *
 
 enum error certificate_check_change(const struct certificate_change *change, struct error_text *error)
 {
-    struct chain current = chain_parse(change->current);
-    struct chain next = chain_parse(change->next);
+    struct x509_chain current = chain_parse(change->current);
+    struct x509_chain next = chain_parse(change->next);
     enum error failed = check_period(change->path, &next, error);
     if (failed == ERROR_NONE && current.n > 0 && next.n > 0) {
         failed = check_names(change, current.list[0], next.list[0], error);

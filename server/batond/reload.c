@@ -8,6 +8,7 @@
 #include "base/file.h"
 #include "batond/certificate_check.h"
 #include "batond/daemon.h"
+#include "metrics/health.h"
 
 enum {
     POLL_MS = 1000,
@@ -47,6 +48,7 @@ struct reload {
     struct contents polled[GROUPS]; /* the pool thread's while `is_reading` */
     struct history history[GROUPS];
     struct buffer certificate; /* the one in use */
+    struct certificate_period periods[CERTIFICATE_ROLES];
     bool is_reading;
     bool is_outdated; /* SIGHUP overtook the read that is under way */
     bool is_stopped;
@@ -144,6 +146,8 @@ static void keep_certificate(struct reload *reload, const struct contents *conte
 {
     buffer_clear(&reload->certificate);
     buffer_append_slice(&reload->certificate, buffer_slice(&contents->files[TLS_CERTIFICATE]));
+    certificate_read_periods(buffer_slice(&reload->certificate), buffer_slice(&contents->files[TLS_AUTHORITY]),
+                             reload->periods);
 }
 
 static enum error apply_tls(struct reload *reload, struct contents *contents, enum trigger trigger)
@@ -170,6 +174,7 @@ static enum error apply_tls(struct reload *reload, struct contents *contents, en
     }
     if (failed == ERROR_NONE) {
         keep_certificate(reload, contents);
+        service_note_certificates(node->service, reload->periods);
         log_info(&node->log, "certificates reloaded", LOG_TEXT("path", peers.certificate));
     }
     return failed;
@@ -279,6 +284,7 @@ void reload_start(struct reload *reload)
     const struct node *node = reload->node;
     const struct options *options = node->options;
     struct error_text error;
+    service_note_certificates(node->service, reload->periods);
     /* With --tls-ca, the start has checked more than this. */
     if (options->tls_cert != NULL && options->tls_ca == NULL &&
         certificate_check_period(options->tls_cert, buffer_slice(&reload->certificate), &error) != ERROR_NONE) {

@@ -49,7 +49,8 @@ struct job_cause {
     struct slice holder;  /* absent: none */
     uint64_t expected_ms; /* OVERRUN: the estimate or the longest success. OVERDUE: expected_every_ms */
     bool is_estimate;
-    uint64_t token; /* HOST_DOWN, OVERRUN: of the lock */
+    int64_t certificate_expired_s; /* the service adds it, if that may have kept the hosts away */
+    uint64_t token;                /* HOST_DOWN, OVERRUN: of the lock */
     /* Only status_of_job fills these. */
     enum agent_state agent; /* of `holder` in a rolling job; AGENT_UP also if it has none */
     struct slice parent;    /* after a miss as `dependency`: the job that has to run first; absent: none, by now */

@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "base/limits.h"
+#include "core/model/instant.h"
 
 static void reason_add(struct health_reasons *reasons, const char *node, const char *code, const char *format, ...)
     PRINTF_LIKE(4, 5);
@@ -112,6 +113,27 @@ static void reasons_collect_files(const struct health_facts *facts, struct healt
     }
 }
 
+/* With a quarter of its lifetime left, a short-lived certificate is probably renewed in time. */
+static void reasons_collect_certificates(const struct health_facts *facts, struct health_reasons *reasons)
+{
+    static const char *const names[CERTIFICATE_ROLES] = {
+        "The node's certificate", "The certificate of the node's issuer", "The CA's certificate"};
+    for (unsigned role = 0; role < CERTIFICATE_ROLES; role++) {
+        const struct certificate_period *period = &facts->certificates[role];
+        int64_t left_s = period->until_s - facts->wall_s;
+        char until[INSTANT_TEXT_BYTES];
+        if (period->until_s <= 0 || left_s > CERTIFICATE_WARNING_S) {
+            continue;
+        }
+        instant_render(period->until_s, until);
+        reason_add(reasons, role == CERTIFICATE_OF_CA ? NULL : facts->node,
+                   left_s < 0 ? "certificate_expired" : "certificate_expiring", "%s %s at %s%s: renew it.", names[role],
+                   left_s < 0 ? "expired" : "expires", until,
+                   left_s < 0 ? ", so new connections fail" : ", and new connections will then fail");
+        reasons->list[reasons->n - 1].is_note = 4 * left_s >= period->until_s - period->from_s;
+    }
+}
+
 static void reasons_collect_clocks(const struct replica_status *status, struct health_reasons *reasons)
 {
     if (status->clock_agreement != REPLICA_CLOCK_MAJORITY) {
@@ -150,6 +172,7 @@ void health_collect(const struct health_facts *facts, struct health_reasons *rea
         reasons_collect_clocks(facts->status, reasons);
     }
     reasons_collect_files(facts, reasons);
+    reasons_collect_certificates(facts, reasons);
 }
 
 void health_render(const struct health_facts *facts, struct api_answer *answer)
@@ -160,11 +183,12 @@ void health_render(const struct health_facts *facts, struct api_answer *answer)
     health_collect(facts, &reasons);
     bool serving = !reasons.is_blocked && status->ready;
     struct api_reason shown[HEALTH_REASONS];
+    struct api_reason notes[HEALTH_REASONS];
     size_t n_shown = 0;
+    size_t n_notes = 0;
     for (const struct health_reason *reason = reasons.list; reason < reasons.list + reasons.n; reason++) {
-        if (!reason->is_note) {
-            shown[n_shown++] = (struct api_reason){.code = reason->code, .text = reason->text};
-        }
+        *(reason->is_note ? &notes[n_notes++] : &shown[n_shown++]) =
+            (struct api_reason){.code = reason->code, .text = reason->text};
     }
     const char *members[LIMIT_MEMBERS];
     CHECK(status->n_members <= LIMIT_MEMBERS);
@@ -189,6 +213,8 @@ void health_render(const struct health_facts *facts, struct api_answer *answer)
         .certificate_expiry_s = facts->certificate_expiry_s,
         .reasons = shown,
         .n_reasons = n_shown,
+        .notes = notes,
+        .n_notes = n_notes,
     };
     api_render_health(&health, answer);
 }

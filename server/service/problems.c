@@ -1,9 +1,11 @@
 #include "service/problems.h"
 
+#include "api/status/job_problems.h"
 #include "auth/scoped_list.h"
 #include "core/model/instant.h"
 #include "core/status.h"
 #include "metrics/health.h"
+#include "metrics/prometheus_text.h"
 #include "service/service_private.h"
 
 #define STEP_HOSTS  128u
@@ -75,6 +77,7 @@ static void add_down_host(const struct problem_search *search, const struct host
     buffer_printf(&problem->text, "No heartbeat since ");
     append_instant(&problem->text, replica_agent_seen_wall_ms(search->service->replica, down));
     buffer_printf(&problem->text, ".");
+    append_certificate_lapse(&problem->text, service_certificate_lapse_s(search->service, search->wall_ms));
     problem->since_wall_ms = down->since_wall_ms;
     advice_add(&problem->advice, "hosts", host->name);
     problem->advice.only_reads = true;
@@ -116,10 +119,25 @@ static bool visit_host(void *arg, const struct host_view *whole)
 static bool node_is_rebooting(const struct lock_table *table, const char *node)
 {
     struct host_view host;
-    return node != NULL && lock_table_host(table, slice_of(node), &host) && host.phase != PHASE_NONE;
+    return table != NULL && node != NULL && lock_table_host(table, slice_of(node), &host) && host.phase != PHASE_NONE;
 }
 
-/* The reasons of this node's health, which include what it knows of the other members. */
+void problems_add_health(const struct service *service, const struct lock_table *table, struct problem_list *list)
+{
+    struct replica_status status;
+    const struct health_facts facts = service_health_facts(service, &status);
+    struct health_reasons reasons = {0};
+    health_collect(&facts, &reasons);
+    for (const struct health_reason *reason = reasons.list; reason < reasons.list + reasons.n; reason++) {
+        if (!node_is_rebooting(table, reason->node)) {
+            struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(reason->node), reason->code);
+            problem->is_note = reason->is_note;
+            buffer_printf(&problem->text, "%s", reason->text);
+            advice_add(&problem->advice, "cluster", slice_of(NULL));
+        }
+    }
+}
+
 static void search_cluster(const struct problem_search *search, const struct lock_table *table)
 {
     if (status_is_restored(table)) {
@@ -128,19 +146,7 @@ static void search_cluster(const struct problem_search *search, const struct loc
                                       "once no job of the old cluster is running.");
         advice_add(&problem->advice, "unfreeze", slice_of("*"));
     }
-    struct replica_status status;
-    const struct health_facts facts = service_health_facts(search->service, &status);
-    struct health_reasons reasons = {0};
-    health_collect(&facts, &reasons);
-    for (const struct health_reason *reason = reasons.list; reason < reasons.list + reasons.n; reason++) {
-        if (!node_is_rebooting(table, reason->node)) {
-            struct problem *problem =
-                problem_list_add(search->list, PROBLEM_OF_CLUSTER, slice_of(reason->node), reason->code);
-            problem->is_note = reason->is_note;
-            buffer_printf(&problem->text, "%s", reason->text);
-            advice_add(&problem->advice, "cluster", slice_of(NULL));
-        }
-    }
+    problems_add_health(search->service, table, search->list);
 }
 
 void problem_search_step(struct problem_search *search, struct lock_table *table)
@@ -153,5 +159,34 @@ void problem_search_step(struct problem_search *search, struct lock_table *table
         search->list->is_truncated |= has_more;
         search_cluster(search, table);
         search_pauses(search, table);
+    }
+}
+
+/* ---- metrics ---- */
+
+/* Two entries may differ only in their text, and a series must not be repeated. */
+static bool repeats_series(const struct problem *problem, const struct problem *before)
+{
+    return before != NULL && before->kind == problem->kind && strcmp(before->code, problem->code) == 0 &&
+           slice_equal(buffer_slice(&before->name), buffer_slice(&problem->name));
+}
+
+void problems_render_metrics(const struct problem_list *list, struct buffer *text)
+{
+    static const char family[] = "baton_problem";
+    exposition_family(text, family, "gauge", "1 for each unacknowledged problem of a host or the cluster.");
+    const struct problem *before = NULL;
+    for (size_t i = 0; i < problem_list_size(list); i++) {
+        const struct problem *problem = problem_list_at(list, i);
+        if (problem->is_note || problem->is_acknowledged || repeats_series(problem, before)) {
+            continue;
+        }
+        struct labels labels;
+        labels_clear(&labels);
+        labels_add(&labels, "code", problem->code);
+        labels_add(&labels, "kind", problem_kind_names[problem->kind]);
+        labels_add_slice(&labels, "name", buffer_slice(&problem->name));
+        exposition_number(text, family, &labels, 1);
+        before = problem;
     }
 }

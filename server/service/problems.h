@@ -21,4 +21,9 @@ struct problem_search {
 };
 void problem_search_step(struct problem_search *search, struct lock_table *table);
 
+/* The part of a search that differs between nodes: the reasons of this node's health. `table` may be NULL. */
+void problems_add_health(const struct service *service, const struct lock_table *table, struct problem_list *list);
+
+void problems_render_metrics(const struct problem_list *list, struct buffer *text);
+
 #endif

@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "core/model/feature_version.h"
 #include "metrics/schedule_metrics.h"
+#include "service/problems.h"
 #include "service/response.h"
 #include "service/routes.h"
 #include "service/service_private.h"
@@ -23,6 +24,8 @@ struct scrape_text {
  * turn. Who comes then waits for the next gathering. */
 struct scrapes {
     struct schedule_metrics schedules;
+    struct problem_list problems;
+    struct problem_search search; /* its list is NULL until it begins */
     bool is_gathered;
     struct scrape_text text;   /* for the first of `now` */
     struct request_queue now;  /* served by what is being gathered, or was; empty: nothing is under way */
@@ -47,8 +50,21 @@ static struct lock_table *table_to_tell(const struct service *service)
     return status.role == REPLICA_LEADER ? service_table(service) : NULL;
 }
 
-/* Takes `text`, and leaves it empty. */
-static void scrape_answer(struct request *request, const struct schedule_metrics *schedules, struct scrape_text *text)
+/* Without a complete search, a node reports only its own health. */
+static void scrape_put_problems(const struct service *service, const struct problem_search *search, struct buffer *text)
+{
+    struct problem_list own = {0};
+    if (search == NULL || !search->is_done || table_to_tell(service) == NULL) {
+        problems_add_health(service, service_table(service), &own);
+        search = NULL;
+    }
+    problems_render_metrics(search != NULL ? search->list : &own, text);
+    problem_list_close(&own);
+}
+
+/* Takes `text`, and leaves it empty. `search` may be NULL. */
+static void scrape_answer(struct request *request, const struct schedule_metrics *schedules,
+                          const struct problem_search *search, struct scrape_text *text)
 {
     struct service *service = request->service;
     struct replica_status status;
@@ -100,6 +116,7 @@ static void scrape_answer(struct request *request, const struct schedule_metrics
     answer.body = text->bytes;
     *text = (struct scrape_text){0};
     metrics_render(service->metrics, &facts, &answer);
+    scrape_put_problems(service, search, &answer.body);
     request_answer(request, &answer);
 }
 
@@ -116,10 +133,20 @@ static bool scrape_gather_fleet(struct service *service, struct lock_table *tabl
     }
     const struct status_time now = service_status_time(service);
     uint64_t end_ns = loop_mono_ns(service->options.loop) + STATUS_PORTION_NS;
-    while (!fleet->is_done && loop_mono_ns(service->options.loop) < end_ns) {
-        fleet_metrics_gather(fleet, table, permit, now);
+    struct problem_search *search = &service->scrapes->search;
+    if (search->list == NULL) {
+        *search =
+            (struct problem_search){.service = service, .list = &service->scrapes->problems, .permit = permit, .wall_ms = now.wall_ms};
+        job_scope_init(&search->scope, permit, slice_of(NULL));
     }
-    return fleet->is_done;
+    while (!search->is_done && loop_mono_ns(service->options.loop) < end_ns) {
+        if (fleet->is_done) {
+            problem_search_step(search, table);
+        } else {
+            fleet_metrics_gather(fleet, table, permit, now);
+        }
+    }
+    return search->is_done;
 }
 
 static bool scrape_gather(struct service *service)
@@ -150,10 +177,17 @@ static bool requests_see_the_same(const struct request *a, const struct request 
            (permit_covers_all(token_permit(a->token)) && permit_covers_all(token_permit(b->token)));
 }
 
+static void scrapes_forget(struct scrapes *scrapes)
+{
+    schedule_metrics_close(&scrapes->schedules);
+    problem_list_close(&scrapes->problems);
+    scrapes->search = (struct problem_search){0};
+}
+
 static void scrapes_begin_next(struct service *service)
 {
     struct scrapes *scrapes = service->scrapes;
-    schedule_metrics_close(&scrapes->schedules);
+    scrapes_forget(scrapes);
     scrapes->is_gathered = false;
     struct request_queue waiting = scrapes->next;
     scrapes->now = scrapes->next = (struct request_queue){0};
@@ -171,7 +205,7 @@ static void scrapes_turn(struct post *post)
     if (!scrapes->is_gathered) {
         scrapes->is_gathered = !scrape_gather(service);
     } else if (!schedule_metrics_render_portion(&scrapes->schedules, &scrapes->text.n_families, &scrapes->text.bytes)) {
-        scrape_answer(request_queue_take(&scrapes->now), &scrapes->schedules, &scrapes->text);
+        scrape_answer(request_queue_take(&scrapes->now), &scrapes->schedules, &scrapes->search, &scrapes->text);
     }
     if (scrapes->now.first == NULL) {
         scrapes_begin_next(service);
@@ -193,7 +227,7 @@ void request_scrape(struct request *request)
     bool is_empty = counts.schedules == 0 && counts.agents == 0 && counts.drains == 0;
     if (is_empty || service->stopping) {
         const struct schedule_metrics none = {.fleet.is_done = is_empty && counts.rules_version >= RULES_VERSION_FLEET};
-        scrape_answer(request, &none, &(struct scrape_text){0});
+        scrape_answer(request, &none, NULL, &(struct scrape_text){0});
         return;
     }
     bool is_late =
@@ -216,12 +250,12 @@ void scrapes_end(struct service *service)
 {
     struct scrapes *scrapes = service->scrapes;
     while (scrapes->now.first != NULL) {
-        scrape_answer(request_queue_take(&scrapes->now), &scrapes->schedules, &scrapes->text);
+        scrape_answer(request_queue_take(&scrapes->now), &scrapes->schedules, &scrapes->search, &scrapes->text);
         if (scrapes->now.first == NULL) {
             scrapes_begin_next(service);
         }
     }
-    schedule_metrics_close(&scrapes->schedules);
+    scrapes_forget(scrapes);
     loop_post_cancel(service->options.loop, &scrapes->turn);
 }
 

@@ -258,6 +258,16 @@ void service_note_reload(struct service *service, const struct error_text *token
     service->tls_refusal = *tls;
 }
 
+void service_note_certificates(struct service *service, const struct certificate_period *periods)
+{
+    int64_t wall_ms = loop_wall_ms(service->options.loop);
+    int64_t expired_s = service_certificate_lapse_s(service, wall_ms);
+    if (expired_s != 0) {
+        service->lapse = (struct certificate_period){.from_s = expired_s, .until_s = wall_ms / 1000};
+    }
+    memcpy(service->certificates, periods, sizeof service->certificates);
+}
+
 void service_look_again(struct service *service)
 {
     service->leader_is_stale = true;

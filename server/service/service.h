@@ -40,6 +40,9 @@ struct service_options {
 void service_use_tokens(struct service *service, const struct tokens *tokens);
 /* For /health: why the tokens file, and the TLS files, on disk are not the ones in use; "" if they are. Copies the texts. */
 void service_note_reload(struct service *service, const struct error_text *tokens, const struct error_text *tls);
+/* The periods of the certificates in use, by enum certificate_role. */
+struct certificate_period;
+void service_note_certificates(struct service *service, const struct certificate_period *periods);
 
 /* Copies the options. Never NULL. Until service_attach every request but those that this node answers by itself (health,
  * metrics, the contract) is answered 503 not_ready. */

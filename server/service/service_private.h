@@ -44,6 +44,8 @@ struct service {
     const struct tokens *tokens;      /* NULL: they are off */
     struct error_text tokens_refusal; /* see service_note_reload */
     struct error_text tls_refusal;
+    struct certificate_period certificates[CERTIFICATE_ROLES];
+    struct certificate_period lapse; /* from the last expiry of one of them to its renewal */
     struct rate_limit rate_limit;
     struct token_expiry_log token_expiry_log;
     bool stopping;
@@ -82,5 +84,7 @@ struct service {
 
 /* The result points into `status`, which this fills. */
 struct health_facts service_health_facts(const struct service *service, struct replica_status *status);
+/* When a certificate of this node had expired, if one was expired at `wall_ms`; else 0. A restart forgets renewed ones. */
+int64_t service_certificate_lapse_s(const struct service *service, int64_t wall_ms);
 
 #endif

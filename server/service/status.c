@@ -48,6 +48,30 @@ struct status_time service_status_time(struct service *service)
 
 /* ---- one job ---- */
 
+/* When its hosts failed to reach the service; 0: that is not its problem. */
+static int64_t silence_wall_ms(const struct job_status *job, int64_t wall_ms)
+{
+    const struct firing_image *record = &job->history.problem.view.record;
+    if (job_missed_for(job, FIRING_REASON_NOBODY_ASKED) || job_missed_for(job, FIRING_REASON_SERVICE_DOWN)) {
+        return record->planned_s * 1000;
+    }
+    if (job_missed_for(job, FIRING_REASON_HOLDER_LOST)) {
+        return record->ended_wall_ms;
+    }
+    enum job_cause_kind kind = job->cause.kind;
+    return kind == CAUSE_NO_HOST || kind == CAUSE_HOST_DOWN || kind == CAUSE_MEMBER_DOWN ? wall_ms : 0;
+}
+
+static bool find_job(struct service *service, const struct job_summary *summary, struct status_time now,
+                     struct job_status *job)
+{
+    bool is_job = status_of_job(replica_table(service->replica), summary, now, job);
+    if (is_job) {
+        job->cause.certificate_expired_s = service_certificate_lapse_s(service, silence_wall_ms(job, now.wall_ms));
+    }
+    return is_job;
+}
+
 static size_t find_upcoming(struct service *service, const struct job_status *job, int64_t wall_ms,
                             int64_t upcoming_s[STATUS_DETAILS])
 {
@@ -73,7 +97,7 @@ static void show_job(const struct request *request, const struct job_summary *su
 {
     struct job_status job;
     struct api_job_detail detail;
-    if (!status_of_job(replica_table(request->service->replica), summary, now, &job)) {
+    if (!find_job(request->service, summary, now, &job)) {
         api_render_problem(API_NOT_FOUND, NULL, "There is no job with this id. GET /status lists the jobs.", answer);
         return;
     }
@@ -148,7 +172,7 @@ static void page_add(struct job_page *page, const struct request *request, struc
 {
     struct job_status job;
     struct api_job_detail detail;
-    if (!status_of_job(replica_table(request->service->replica), &page->summary, now, &job)) {
+    if (!find_job(request->service, &page->summary, now, &job)) {
         return;
     }
     if (page->match.has_problem) {

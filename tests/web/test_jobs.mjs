@@ -29,7 +29,8 @@ export async function problems_come_first_and_end_with_a_success_or_a_purge() {
     equal(await page.locator("#jobs .totals button").allInnerTexts(), ["3 jobs", "2 failing", "1 ok"], "totals");
     const { json: { cause } } = await request("GET", `${at}/status/backup`);
     equal(await row(page, "backup").locator(".cause > *").allTextContents(), [cause.text, OUTPUT.split("\n")[1], "Defined in /etc/crontab:7: Dump"], "the cause");
-    equal([await page.title(), await page.locator("#attention").innerText()], ["✕ baton", ""], "title and banner");
+    await page.locator("#attention li.bad", { hasText: "Next: baton " }).first().waitFor();
+    equal(await page.title(), "✕ baton", "the title");
     await page.getByRole("button", { name: "1 ok" }).click();
     await shows(page, ["a-fine"]);
     await page.getByRole("button", { name: "3 jobs" }).click();
@@ -119,7 +120,7 @@ export async function hosts_are_listed_drained_and_forgotten() {
     equal(await page.locator("#hosts tbody th").allInnerTexts(), ["db-9", "db-8"], "hosts, those that are down first");
     await host("db-9").getByText("0.9.9").waitFor();
     await host("db-9").getByRole("link", { name: "reindex" }).waitFor();
-    await page.locator("#attention li", { hasText: "No heartbeat from db-9" }).waitFor();
+    await page.locator("#attention li", { hasText: "Host db-9: No heartbeat since" }).waitFor();
     await page.locator("#jobs li:first-child[data-id=reindex] .state", { hasText: "stuck" }).waitFor();
 
     await act(page, "Drain db-8", "Drain");

@@ -11,7 +11,7 @@
 #include "common/text.h"
 #include "lib/result.h"
 
-enum { OUTPUT_LINES = 5 };
+enum { OUTPUT_LINES = 5, AFFECTED_SHOWN = 20 };
 
 static const struct show_field since_field = {"", "since", SHOW_INSTANT, false};
 
@@ -39,7 +39,7 @@ bool finding_warn_of_halt(const json_t *job, const char *lead)
     char text[1024];
     finding_describe_halt(job, text, sizeof text);
     if (text[0] != 0) {
-        advice_for_halt(&finding, json_object_get(job, "halt"));
+        advice_waive_halt(&finding, json_object_get(job, "halt"));
         command_complain("%s %s: the other hosts start when that one has recovered, or after %s", lead, text,
                          finding.command);
     }
@@ -62,7 +62,7 @@ bool finding_warn_of_pause(const struct output *output, const json_t *job, const
     return text[0] != 0;
 }
 
-/* ---- jobs and hosts ---- */
+/* ---- jobs ---- */
 
 bool finding_is_problem(const json_t *job)
 {
@@ -71,7 +71,7 @@ bool finding_is_problem(const json_t *job)
 }
 
 /* If a job was stopped, got a signal or left processes behind, the first line of the message is baton's own. */
-bool finding_has_output(const json_t *problem)
+static bool finding_has_output(const json_t *problem)
 {
     const char *message = result_string(problem, "message");
     bool has_own_line = !result_has_string(problem, "reason", "exit_code") ||
@@ -90,6 +90,14 @@ static void source_describe(struct finding *finding, const json_t *job)
     }
 }
 
+void finding_set_commands(struct finding *finding, const json_t *object, const char *key)
+{
+    finding->commands = json_object_get(object, key);
+    const char *first = json_string_value(json_array_get(finding->commands, 0));
+    (void)snprintf(finding->command, sizeof finding->command, "%s", first != NULL ? first : "");
+    (void)snprintf(finding->retry, sizeof finding->retry, "%s", result_string(object, "alternative"));
+}
+
 void finding_of_job(struct finding *finding, const struct output *output, const json_t *job)
 {
     const json_t *cause = json_object_get(job, "cause");
@@ -100,7 +108,10 @@ void finding_of_job(struct finding *finding, const struct output *output, const 
                                 .cause = result_string(cause, "text"),
                                 .output = ""};
     (void)show_value(output, &since_field, job, finding->since, sizeof finding->since);
-    advice_for_job(finding, job);
+    finding_set_commands(finding, job, "next_commands");
+    if (finding->commands == NULL) {
+        advice_for_old_job(finding, job);
+    }
     source_describe(finding, job);
     const char *round = result_string(json_object_get(job, "round"), "text");
     if (strstr(finding->cause, round) == NULL) {
@@ -120,30 +131,6 @@ void finding_of_job(struct finding *finding, const struct output *output, const 
                            ? ""
                            : " The job printed nothing, or report_output is off.");
     }
-}
-
-void finding_of_host(struct finding *finding, const struct output *output, const json_t *host, char *cause, size_t size)
-{
-    static const struct part silence[] = {{"No heartbeat since ", "last_seen_at", SHOW_INSTANT, "."},
-                                          {NULL, NULL, SHOW_TEXT, NULL}};
-    bool is_down = result_has_string(host, "state", "down");
-    const json_t *subject = host;
-    const json_t *agents = json_object_get(host, "agents");
-    size_t len = 0;
-    for (size_t i = 0; !is_down && i < json_array_size(agents) && len < size / 2; i++) {
-        if (result_has_string(json_array_get(agents, i), "state", "down")) {
-            subject = json_array_get(agents, i);
-            len += (size_t)snprintf(cause + len, size - len, "Agent %.256s is down. ", result_string(subject, "name"));
-        }
-    }
-    phrase(output, silence, subject, cause + len, size - len);
-    *finding = (struct finding){.kind = "host",
-                                .name = result_string(host, "name"),
-                                .state = is_down ? "down" : "agent_down",
-                                .cause = cause,
-                                .output = ""};
-    (void)show_value(output, &since_field, subject, finding->since, sizeof finding->since);
-    advice_set(finding, "hosts", finding->name, "");
 }
 
 /* ---- printing ---- */
@@ -204,6 +191,33 @@ static void row_print(const struct finding *finding, const struct output *output
     table_close(table);
 }
 
+static void affected_print(const struct finding *finding, const struct output *output)
+{
+    size_t count = json_array_size(finding->affected);
+    size_t first = strcmp(finding->kind, "job") == 0 ? 1 : 0; /* the job itself */
+    char text[AFFECTED_SHOWN * (BATON_NAME_MAX + 2) + 64] = "";
+    size_t len = 0;
+    for (size_t i = first; i < count && i < first + AFFECTED_SHOWN; i++) {
+        const char *id = json_string_value(json_array_get(finding->affected, i));
+        len += (size_t)snprintf(text + len, sizeof text - len, "%s%.*s", i == first ? "Affects " : ", ", BATON_NAME_MAX,
+                                id != NULL ? id : "");
+    }
+    if (count > first + AFFECTED_SHOWN) {
+        (void)snprintf(text + len, sizeof text - len, " and %zu more", count - first - AFFECTED_SHOWN);
+    }
+    finding_print_line(output, "  ", text);
+}
+
+/* Not wrapped, so that it can be copied. */
+static void command_print(const char *command, const struct output *output)
+{
+    char *escaped = text_escape(command != NULL ? command : "");
+    if (escaped[0] != 0) {
+        (void)fprintf(output->file, "  Next: %s\n", escaped);
+    }
+    free(escaped);
+}
+
 void finding_print(const struct finding *finding, const struct output *output)
 {
     if (!output->is_terminal) {
@@ -215,7 +229,8 @@ void finding_print(const struct finding *finding, const struct output *output)
     (void)snprintf(title, sizeof title, "%s%s%s: %s%s%s", is_job ? "" : finding->kind,
                    is_job || finding->name[0] == 0 ? "" : " ", finding->name, finding->state,
                    finding->since[0] != 0 ? " since " : "", finding->since);
-    (void)fprintf(output->file, "\n%s", output->has_colour ? table_colour_code(TABLE_BAD) : "");
+    (void)fprintf(output->file, "\n%s",
+                  output->has_colour ? table_colour_code(finding->is_quiet ? TABLE_PLAIN : TABLE_BAD) : "");
     finding_print_line(output, "", title);
     (void)fputs(output->has_colour ? table_colour_code(TABLE_PLAIN) : "", output->file);
     finding_print_line(output, "  ", finding->cause);
@@ -223,8 +238,10 @@ void finding_print(const struct finding *finding, const struct output *output)
     finding_print_line(output, "  ", finding->hint);
     finding_print_line(output, "  ", finding->round);
     finding_print_line(output, "  ", finding->source);
-    char *command = text_escape(finding->command); /* not wrapped, so that it can be copied */
-    (void)fprintf(output->file, "  Next: %s\n", command);
-    free(command);
+    affected_print(finding, output);
+    command_print(finding->command, output);
+    for (size_t i = 1; i < json_array_size(finding->commands); i++) {
+        command_print(json_string_value(json_array_get(finding->commands, i)), output);
+    }
     finding_print_line(output, "  ", finding->retry);
 }

@@ -6,7 +6,7 @@
 
 /* The texts are borrowed from the response, are never NULL, and are not escaped. */
 struct finding {
-    const char *kind; /* "job", "host" or "cluster" */
+    const char *kind; /* "job", "host", "cluster" or "note" */
     const char *name;
     const char *state;
     const char *cause;
@@ -16,16 +16,17 @@ struct finding {
     char source[1024]; /* "Defined in FILE:LINE: description", if there is a cause */
     char hint[512];    /* where the output is, if it was not reported */
     char command[2048];
-    char retry[1024]; /* a further command, with its purpose */
+    char retry[1024];       /* a further command, with its purpose */
+    const json_t *commands; /* `command` and those that follow it; may be NULL */
+    const json_t *affected; /* the ids of jobs; may be NULL */
+    bool is_quiet;          /* a note, or acknowledged */
 };
 
 bool finding_is_problem(const json_t *job);
-bool finding_has_output(const json_t *problem); /* a job's last_problem */
 void finding_of_job(struct finding *finding, const struct output *output, const json_t *job);
 
-/* For a host that is down, or that has an agent that is. `cause` is the storage for that text. */
-void finding_of_host(struct finding *finding, const struct output *output, const json_t *host, char *cause,
-                     size_t size);
+/* From the array `key` of a job or a problem, and its `alternative`. */
+void finding_set_commands(struct finding *finding, const json_t *object, const char *key);
 
 /* "halted by db-2, where compact failed (exit_code)", or "" if the job is not halted. */
 void finding_describe_halt(const json_t *job, char *text, size_t size);

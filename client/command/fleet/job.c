@@ -108,6 +108,54 @@ static void round_add(struct table *table, const struct output *output, const js
     }
 }
 
+static const char *describe_wait(const char *reason)
+{
+    static const char *const phrases[][2] = {
+        {"nobody_asked", "a host to ask for it"},
+        {"previous_running", "the previous run to end"},
+        {"frozen", "the end of a pause"},
+        {"group_full", "a slot in its group"},
+        {"cooling_down", "the end of the cool-down"},
+        {"could_not_start", "a host that can start it"},
+        {"service_down", "a host to ask for it after an outage"},
+        {"drained", "an undrained host"},
+        {"halted", "the end of a halt"},
+        {"declined", "its condition to be met"},
+        {"skipped", "a host that does not skip it"},
+        {"hosts_busy", "a host that is below its limit of jobs"},
+        {"dependency", "a job that it runs after"},
+        {"stage", "an earlier stage"},
+    };
+    for (size_t i = 0; i < sizeof phrases / sizeof phrases[0]; i++) {
+        if (strcmp(reason, phrases[i][0]) == 0) {
+            return phrases[i][1];
+        }
+    }
+    return "another attempt";
+}
+
+/* Those of a rolling job are the turns of its round. */
+static void open_firings_add(struct table *table, const struct output *output, const json_t *recent)
+{
+    static const struct part parts[] = {{"", "planned_at", SHOW_INSTANT, ""},
+                                        {"waits for ", "waits_for", SHOW_TEXT, ""},
+                                        {"so far ", "pending_reason", SHOW_TEXT, ""},
+                                        {"", "message", SHOW_TEXT, ""},
+                                        {NULL, NULL, SHOW_TEXT, NULL}};
+    for (size_t i = 0; i < json_array_size(recent); i++) {
+        json_t *record = json_copy(json_array_get(recent, i));
+        if (result_has_string(record, "state", "open") && result_string(record, "host")[0] == 0) {
+            json_object_set_new(record, "waits_for",
+                                json_string(describe_wait(result_string(record, "pending_reason"))));
+            if (field_number(record, "attempts") > 0) {
+                (void)json_object_del(record, "message");
+            }
+            phrases_add(table, output, "open firing", parts, record);
+        }
+        json_decref(record);
+    }
+}
+
 /* Replaces the job's round by one with its hosts. */
 static void round_expand(const struct request *request, json_t *job)
 {
@@ -135,6 +183,7 @@ static void job_print(const struct output *output, const json_t *job)
     finding_describe_halt(job, halt, sizeof halt);
     lines_add(table, "halt", halt);
     round_add(table, output, json_object_get(job, "round"));
+    open_firings_add(table, output, json_object_get(job, "recent"));
     phrases_add(table, output, "running", holder, json_object_get(job, "holders"));
     phrases_add(table, output, "timetable", timetable, job);
     phrases_add(table, output, "constraints", constraints_parts, json_object_get(job, "constraints"));
@@ -148,15 +197,23 @@ static void job_print(const struct output *output, const json_t *job)
               field_number(job, "conflicts") > 0
                   ? "hosts declare different timetables or constraints: see baton schedule get"
                   : "");
+    const json_t *notes = json_object_get(job, "notes");
+    for (size_t i = 0; i < json_array_size(notes); i++) {
+        lines_add(table, "note", result_string(json_array_get(notes, i), "text"));
+    }
     phrases_add(table, output, "last problem", problem, json_object_get(job, "last_problem"));
     lines_add(table, "output", result_string(json_object_get(job, "last_problem"), "message"));
     lines_add(table, "output", finding.hint);
     lines_add(table, "next command", finding.command);
+    for (size_t i = 1; i < json_array_size(finding.commands); i++) {
+        const char *command = json_string_value(json_array_get(finding.commands, i));
+        lines_add(table, "then", command != NULL ? command : "");
+    }
     lines_add(table, "alternative", finding.retry);
     table_close(table);
 }
 
-void fleet_job_show(struct request *request)
+void fleet_job_show(struct request *request, bool is_strict)
 {
     json_t *job = lookup_call(request, &collection_jobs, "GET", "", NULL);
     if (job != NULL && request->common.json) {
@@ -165,6 +222,9 @@ void fleet_job_show(struct request *request)
         round_expand(request, job);
         job_print(&request->output, job);
     }
-    request_fail(request, finding_is_problem(job) ? EXIT_REFUSED : EXIT_DONE);
+    const json_t *entry = json_array_get(json_object_get(job, "problems"), 0);
+    bool fails = (finding_is_problem(job) && !field_flag(entry, "acknowledged")) ||
+                 (is_strict && json_array_size(json_object_get(job, "notes")) > 0);
+    request_fail(request, fails ? EXIT_REFUSED : EXIT_DONE);
     json_decref(job);
 }

@@ -1,4 +1,4 @@
-/* baton status: the summary, the problems of jobs, hosts and the cluster, and the other jobs. */
+/* baton status: the summary, the problems, the notes, and the other jobs. */
 #include <stdlib.h>
 #include <string.h>
 
@@ -7,6 +7,7 @@
 #include "command/fleet/fleet.h"
 #include "command/fleet/job.h"
 #include "command/fleet/lookup.h"
+#include "command/fleet/problems.h"
 #include "command/format/phrase.h"
 #include "common/errors.h"
 #include "lib/result.h"
@@ -18,14 +19,15 @@ struct overview {
     struct request *request;
     const char *prefix;
     bool shows_all;
+    bool is_strict;
 
-    struct pages jobs; /* those with a problem; all for --json */
+    json_t *jobs; /* those with a problem */
     json_t *counts;
     bool is_restored;
     json_t *hosts; /* those that are down or have an agent that is, unless they are drained or rebooting */
     int64_t drained_count;
     json_t *cluster; /* from health_of_cluster */
-    json_t *faults;  /* of the cluster: objects with "name", "state", "cause" and "command" */
+    struct problems list;
 };
 
 /* ---- reading ---- */
@@ -43,70 +45,38 @@ static void hosts_read(struct overview *overview)
     pages_close(&pages);
 }
 
-static void fault_add(struct overview *overview, const char *name, const char *state, const char *cause,
-                      const char *command)
+static bool is_brief(const struct overview *overview)
 {
-    json_array_append_new(overview->faults, json_pack("{s:s, s:s, s:o, s:s}", "name", name, "state", state, "cause",
-                                                      json_string_nocheck(cause), "command", command));
+    return overview->request->output.is_terminal && !overview->shows_all && !overview->request->common.json;
 }
 
-/* Whether the node's host is rebooting, or the node only misses others whose hosts are. */
-static bool reboot_explains(struct baton *client, const json_t *health)
+static void jobs_read(struct overview *overview)
 {
-    static const char lead[] = "member_unreachable: ";
-    const json_t *reasons = json_object_get(health, "reasons");
-    bool explains_all = json_array_size(reasons) > 0;
-    for (size_t i = 0; explains_all && i < json_array_size(reasons); i++) {
-        const char *reason = json_string_value(json_array_get(reasons, i));
-        char node[BATON_NAME_MAX + 1] = "";
-        if (reason != NULL && strncmp(reason, lead, strlen(lead)) == 0) {
-            (void)snprintf(node, sizeof node, "%.*s", (int)strcspn(reason + strlen(lead), " "), reason + strlen(lead));
-        }
-        explains_all = health_node_is_rebooting(client, node);
+    struct pages pages;
+    if (lookup_list(&pages, overview->request, &collection_jobs, "no_host,stuck,failing", overview->prefix)) {
+        overview->counts = json_incref(json_object_get(pages.page, "counts"));
+        overview->is_restored = field_flag(pages.page, "restored");
+        do {
+            const json_t *jobs = json_object_get(pages.page, "jobs");
+            problems_add_page(&overview->list, pages.page);
+            (void)json_array_extend(overview->jobs, (json_t *)jobs);
+            pages.at = json_array_size(jobs);
+        } while (!(is_brief(overview) && problems_count(&overview->list, "job") >= SHOWN) &&
+                 pages_peek(&pages) != NULL);
     }
-    return explains_all || health_node_is_rebooting(client, result_string(health, "node"));
-}
-
-/* An endpoint that does not respond is no fault by itself: the other nodes report a member that they cannot reach. */
-static void faults_find(struct overview *overview)
-{
-    static const struct show_field reasons = {"", "reasons", SHOW_WORDS, false};
-    if (overview->is_restored) {
-        fault_add(
-            overview, "", "restored",
-            "No job starts, because the cluster was restored from a backup. End the freeze once no job of the old "
-            "cluster is running.",
-            "baton unfreeze '*'");
-    }
-    const json_t *nodes = json_object_get(overview->cluster, "nodes");
-    bool has_response = false;
-    for (size_t i = 0; i < json_array_size(nodes); i++) {
-        const json_t *health = json_object_get(json_array_get(nodes, i), "health");
-        has_response |= json_is_object(health);
-        if (json_is_object(health) && !result_has_string(health, "status", "ok") &&
-            !reboot_explains(overview->request->client, health)) {
-            char cause[4096];
-            (void)show_value(&overview->request->output, &reasons, health, cause, sizeof cause);
-            fault_add(overview, result_string(health, "node"), result_string(health, "status"), cause, "baton cluster");
-        }
-    }
-    if (!has_response) {
-        fault_add(overview, "", "unreachable", "No node responded to the health check.", "baton cluster");
-    }
+    pages_close(&pages);
 }
 
 static bool overview_read(struct overview *overview)
 {
     struct request *request = overview->request;
-    const char *states = request->common.json ? NULL : "no_host,stuck,failing";
-    if (lookup_list(&overview->jobs, request, &collection_jobs, states, overview->prefix)) {
-        overview->counts = json_incref(json_object_get(overview->jobs.page, "counts"));
-        overview->is_restored = field_flag(overview->jobs.page, "restored");
+    jobs_read(overview);
+    if (request->code == 0) {
         hosts_read(overview);
     }
     if (request->code == 0) {
         overview->cluster = health_of_cluster(request, NULL);
-        faults_find(overview);
+        problems_add_nodes(&overview->list, request, overview->hosts, overview->cluster);
     }
     return request->code == 0;
 }
@@ -151,8 +121,8 @@ static void summary_print(const struct overview *overview)
     host_count_print(file, down, "down");
     host_count_print(file, (int64_t)json_array_size(overview->hosts) - down, "with an agent down");
     host_count_print(file, overview->drained_count, "drained");
-    const json_t *fault = json_array_get(overview->faults, 0);
-    (void)fprintf(file, "; cluster %s\n", fault == NULL ? "ok" : overview->is_restored ? "restored" : "degraded");
+    bool is_ok = problems_count(&overview->list, "cluster") == 0;
+    (void)fprintf(file, "; cluster %s\n", is_ok ? "ok" : overview->is_restored ? "restored" : "degraded");
 }
 
 /* A pipe gets the note on standard error, so that its lines stay of one kind. */
@@ -167,34 +137,50 @@ static void omission_print(const struct overview *overview, int64_t count, const
     }
 }
 
-static void problems_print(struct overview *overview)
+/* Prints the problems of jobs, or the others; up to SHOWN on a terminal. Returns how many jobs or hosts are left out. */
+static int64_t problems_print_kind(const struct overview *overview, bool of_jobs, bool is_acknowledged)
+{
+    const json_t *entries = overview->list.problems;
+    size_t shown = 0;
+    int64_t left = 0;
+    for (size_t i = 0; i < json_array_size(entries); i++) {
+        const json_t *entry = json_array_get(entries, i);
+        if (result_has_string(entry, "kind", "job") != of_jobs ||
+            field_flag(entry, "acknowledged") != is_acknowledged) {
+            continue;
+        }
+        if (!is_brief(overview) || result_has_string(entry, "kind", "cluster") || shown++ < SHOWN) {
+            problems_print_entry(entry, false, &overview->request->output);
+        } else {
+            left += of_jobs ? (int64_t)json_array_size(json_object_get(entry, "jobs")) : 1;
+        }
+    }
+    return left;
+}
+
+/* A terminal gets each cause once, and a pipe a line for each job. */
+static void problems_print(const struct overview *overview)
 {
     const struct output *output = &overview->request->output;
-    size_t most = overview->shows_all || !output->is_terminal ? SIZE_MAX : SHOWN;
-    struct finding finding;
+    for (size_t i = 0; !output->is_terminal && i < json_array_size(overview->jobs); i++) {
+        struct finding finding;
+        finding_of_job(&finding, output, json_array_get(overview->jobs, i));
+        finding_print(&finding, output);
+    }
+    int64_t unread = problem_count(overview->counts) - (int64_t)json_array_size(overview->jobs);
+    int64_t left = problems_print_kind(overview, true, false);
+    omission_print(overview, left + (is_brief(overview) && unread > 0 ? unread : 0), "jobs with problems");
+    omission_print(overview, problems_print_kind(overview, false, false), "problems of hosts");
+    if (output->is_terminal && problems_count(&overview->list, NULL) < json_array_size(overview->list.problems)) {
+        (void)fputs("\nAcknowledged:\n", output->file);
+    }
+    omission_print(overview, problems_print_kind(overview, true, true), "acknowledged jobs");
+    const json_t *notes = overview->list.notes;
     size_t shown = 0;
-    for (const json_t *job; shown < most && (job = pages_peek(&overview->jobs)) != NULL; shown++) {
-        finding_of_job(&finding, output, job);
-        finding_print(&finding, output);
-        pages_advance(&overview->jobs);
+    for (; shown < json_array_size(notes) && (!is_brief(overview) || shown < SHOWN); shown++) {
+        problems_print_entry(json_array_get(notes, shown), true, output);
     }
-    omission_print(overview, shown == most ? problem_count(overview->counts) - SHOWN : 0, "jobs with problems");
-    for (shown = 0; shown < most && shown < json_array_size(overview->hosts); shown++) {
-        char cause[2048];
-        finding_of_host(&finding, output, json_array_get(overview->hosts, shown), cause, sizeof cause);
-        finding_print(&finding, output);
-    }
-    omission_print(overview, (int64_t)(json_array_size(overview->hosts) - shown), "hosts");
-    for (size_t i = 0; i < json_array_size(overview->faults); i++) {
-        const json_t *fault = json_array_get(overview->faults, i);
-        finding = (struct finding){.kind = "cluster",
-                                   .name = result_string(fault, "name"),
-                                   .state = result_string(fault, "state"),
-                                   .cause = result_string(fault, "cause"),
-                                   .output = ""};
-        (void)snprintf(finding.command, sizeof finding.command, "%s", result_string(fault, "command"));
-        finding_print(&finding, output);
-    }
+    omission_print(overview, (int64_t)(json_array_size(notes) - shown), "notes");
 }
 
 static bool cannot_start(const json_t *job)
@@ -263,25 +249,34 @@ static void others_print(const struct overview *overview)
                    "jobs without problems");
 }
 
-/* The response to GET /status with the jobs of all pages, then the hosts and the cluster. */
-static void document_print(struct overview *overview)
+/* The response to GET /status with the problems and jobs of all pages, and the hosts and the cluster. */
+static void document_print(const struct overview *overview)
 {
     const struct output *output = &overview->request->output;
-    json_t *head = json_pack("{s:O?, s:b, s:O?, s:O, s:O?, s:n}", "now", json_object_get(overview->jobs.page, "now"),
-                             "restored", overview->is_restored, "counts", overview->counts, "hosts_down",
-                             overview->hosts, "cluster", overview->cluster, "next");
-    char *text = output_json_text(output, head);
-    text[strlen(text) - 1] = ',';
-    pages_print_json(&overview->jobs, text);
-    (void)fputs(overview->request->code == 0 ? "}\n" : "", output->file);
-    free(text);
-    json_decref(head);
+    for (size_t i = 0; i < json_array_size(overview->list.problems); i++) {
+        (void)json_object_del(json_array_get(overview->list.problems, i), "job");
+    }
+    struct pages jobs;
+    if (lookup_list(&jobs, overview->request, &collection_jobs, NULL, overview->prefix)) {
+        json_t *head = json_pack(
+            "{s:O?, s:b, s:O?, s:O, s:O, s:O, s:O?, s:n}", "now", json_object_get(jobs.page, "now"), "restored",
+            overview->is_restored, "counts", json_object_get(jobs.page, "counts"), "problems", overview->list.problems,
+            "notes", overview->list.notes, "hosts_down", overview->hosts, "cluster", overview->cluster, "next");
+        char *text = output_json_text(output, head);
+        text[strlen(text) - 1] = ',';
+        pages_print_json(&jobs, text);
+        (void)fputs(overview->request->code == 0 ? "}\n" : "", output->file);
+        free(text);
+        json_decref(head);
+    }
+    pages_close(&jobs);
 }
 
 static void overview_show(struct overview *overview)
 {
+    overview->jobs = json_array();
     overview->hosts = json_array();
-    overview->faults = json_array();
+    problems_open(&overview->list);
     if (overview_read(overview) && overview->request->common.json) {
         document_print(overview);
     } else if (overview->request->code == 0) {
@@ -289,15 +284,15 @@ static void overview_show(struct overview *overview)
         problems_print(overview);
         others_print(overview);
     }
-    if (problem_count(overview->counts) > 0 ||
-        json_array_size(overview->hosts) + json_array_size(overview->faults) > 0) {
+    if (problems_count(&overview->list, NULL) > 0 ||
+        (overview->is_strict && json_array_size(overview->list.notes) > 0)) {
         request_fail(overview->request, EXIT_REFUSED);
     }
-    pages_close(&overview->jobs);
+    problems_close(&overview->list);
+    json_decref(overview->jobs);
     json_decref(overview->counts);
     json_decref(overview->hosts);
     json_decref(overview->cluster);
-    json_decref(overview->faults);
 }
 
 int fleet_status(int argc, char **argv)
@@ -307,24 +302,24 @@ int fleet_status(int argc, char **argv)
     const struct option_entry options[] = {
         {"prefix", 0, "PREFIX", "only the jobs that begin with PREFIX, and their hosts", .text = &overview.prefix},
         {"all", 'a', NULL, "do not stop after 50 jobs", .flag = &overview.shows_all},
+        {"strict", 0, NULL, "also exit with 1 if there is a note", .flag = &overview.is_strict},
         {0},
     };
     const struct usage usage = {
         .name = "status",
         .arguments = "[JOB]",
         .about =
-            "Shows what is wrong and what to type next: jobs that are failing, stuck or without a host, hosts that "
-            "are\n"
-            "down, and the cluster's health. The other jobs follow. Paused jobs, and hosts that are stopped, drained\n"
-            "or rebooting for a job, are not problems. With JOB, shows that job and its last error.\n"
+            "Shows what is wrong with jobs, hosts and the cluster, and what to type next. Notes and the other jobs\n"
+            "follow. Paused jobs, and hosts that are stopped, drained or rebooting for a job, are not problems. With\n"
+            "JOB, shows that job, what its open firing waits for, and its last error.\n"
             "\n"
-            "In a pipe, the summary line is followed by lines with the columns kind (job, host or cluster), name,\n"
-            "state, since, cause, output and next command.",
+            "In a pipe, the summary line is followed by lines with the columns kind (job, host, cluster or note),\n"
+            "name, state, since, cause, output and next command.",
         .example = "baton status\nbaton status nightly",
         .exits = "0    all is well\n1    there is a problem, or no such job",
         .options = options};
     if (request_open(&request, &usage, argc, argv) && request.arguments.count > 0) {
-        fleet_job_show(&request);
+        fleet_job_show(&request, overview.is_strict);
     } else if (request.client != NULL && request.code == 0) {
         overview_show(&overview);
     }

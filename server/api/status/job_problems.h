@@ -16,7 +16,8 @@ struct advice job_advice(const struct job_status *job);
 /* ---- jobs.c ---- */
 
 const char *job_describe_cause(const struct job_status *job, struct buffer *text); /* a sentence; returns the code */
-void append_duration(struct buffer *text, uint64_t ms); /* in its two largest units, as in "1h30m" */
+void append_duration(struct buffer *text, uint64_t ms);                /* in its two largest units, as in "1h30m" */
+void append_certificate_lapse(struct buffer *text, int64_t expired_s); /* a further sentence; nothing for 0 */
 
 static inline bool job_missed_for(const struct job_status *job, enum firing_reason reason)
 {

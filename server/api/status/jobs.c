@@ -6,6 +6,7 @@
 #include "api/status/job_problems.h"
 #include "api/status/rounds.h"
 #include "api/text/names.h"
+#include "core/model/instant.h"
 
 /* ---- causes ---- */
 
@@ -115,7 +116,7 @@ void append_duration(struct buffer *text, uint64_t ms)
     }
 }
 
-const char *job_describe_cause(const struct job_status *job, struct buffer *text)
+static const char *describe_cause(const struct job_status *job, struct buffer *text)
 {
     const struct job_cause *cause = &job->cause;
     switch (cause->kind) {
@@ -160,6 +161,22 @@ const char *job_describe_cause(const struct job_status *job, struct buffer *text
     }
     describe_problem(job, text);
     return problem_code(&job->history.problem);
+}
+
+void append_certificate_lapse(struct buffer *text, int64_t expired_s)
+{
+    char instant[INSTANT_TEXT_BYTES];
+    if (expired_s != 0) {
+        instant_render(expired_s, instant);
+        buffer_printf(text, " A certificate of the service expired at %s, so hosts could not connect.", instant);
+    }
+}
+
+const char *job_describe_cause(const struct job_status *job, struct buffer *text)
+{
+    const char *code = describe_cause(job, text);
+    append_certificate_lapse(text, job->cause.certificate_expired_s);
+    return code;
 }
 
 static void put_agent_unless_up(struct json_writer *json, enum agent_state state)

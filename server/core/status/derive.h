@@ -65,7 +65,7 @@ bool job_has_run_outside_ledger(struct schedule_draft *draft);
 /* Of the host's agents that list the job, or with `id` absent of all its agents. NULL: it has none. */
 const struct agent_image *job_deciding_agent(const struct lock_table *table, struct slice host, struct slice id);
 
-/* Since when the holder's host has been down, or its agents that list the job; 0: it is not, or it is rebooting. */
+/* Since when the holder's agents that list the job have been down; 0: they are not, or its host is drained or rebooting. */
 int64_t job_holder_down_wall_ms(const struct lock_table *table, struct slice id, struct slice holder);
 
 /* The deciding agent of a member that is absent, as store/pools.h defines it; NULL: it is not. */

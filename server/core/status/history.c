@@ -258,27 +258,40 @@ static void history_add_success(struct job_history *history, const struct firing
     if (!history->has_finished && record->ended_wall_ms > record->started_wall_ms) {
         history->success_ms = (uint64_t)(record->ended_wall_ms - record->started_wall_ms);
     }
-    if (history->problem_wall_ms == 0 || (record->trigger != 0 && record->started_wall_ms > history->problem_wall_ms)) {
+    bool stands_in = record->trigger != 0 && record->rerun_of_s == 0;
+    if (history->problem_wall_ms == 0 || (stands_in && record->started_wall_ms > history->problem_wall_ms)) {
         history->n_problems = 0;
         history->since_wall_ms = record->ended_wall_ms;
     }
     history->has_finished = true;
 }
 
-/* Reads back to the first record that has another verdict than the newest. */
+/* Reads back to the first record that has another verdict than the newest. A successful rerun counts at the place of its original, so
+ * it makes up for nothing later. */
 static struct job_history history_of_ledger(struct derivation *derivation)
 {
     struct schedule_draft *draft = &derivation->table->draft;
     struct job_history history = {0};
+    struct firing_image rerun = {0}; /* the successful one with the latest original, until that place */
     for (size_t i = 0; !(history.has_finished && history.problem_wall_ms != 0); i++) {
         bool is_enough =
             derivation->is_brief && history.has_finished && i >= draft->image.n_firings && draft->cold.n_problems == 0;
         if (is_enough || !ledger_reach(draft, i)) {
             break;
         }
-        const struct finding finding = finding_of(derivation, &draft->firings[i], history.has_finished);
-        if (finding.verdict == VERDICT_SUCCESS) {
-            history_add_success(&history, &draft->firings[i]);
+        const struct firing_image *record = &draft->firings[i];
+        if (rerun.rerun_of_s != 0 && record->rerun_of_s == 0 && record->planned_s <= rerun.rerun_of_s) {
+            history_add_success(&history, &rerun);
+            rerun.rerun_of_s = 0;
+        }
+        const struct finding finding = finding_of(derivation, record, history.has_finished);
+        if (record->rerun_of_s != 0 && record->rerun_of_s <= rerun.rerun_of_s) {
+            continue;
+        }
+        if (finding.verdict == VERDICT_SUCCESS && record->rerun_of_s != 0) {
+            rerun = *record;
+        } else if (finding.verdict == VERDICT_SUCCESS) {
+            history_add_success(&history, record);
         } else if (finding.verdict == VERDICT_PROBLEM) {
             if (history.problem_wall_ms == 0) {
                 history_set_problem(&history, derivation, &finding);
@@ -288,6 +301,9 @@ static struct job_history history_of_ledger(struct derivation *derivation)
                 history.since_wall_ms = finding.first_wall_ms;
             }
         }
+    }
+    if (rerun.rerun_of_s != 0) {
+        history_add_success(&history, &rerun);
     }
     if (draft->image.has_success && !history.has_finished) {
         history.has_finished = true;

@@ -67,10 +67,9 @@ const struct agent_image *job_deciding_agent(const struct lock_table *table, str
 int64_t job_holder_down_wall_ms(const struct lock_table *table, struct slice id, struct slice holder)
 {
     const struct agent_image *agent = job_deciding_agent(table, holder, id);
-    if (agent == NULL || agent->state == AGENT_STOPPED) {
-        agent = job_deciding_agent(table, holder, slice_of(NULL));
-    }
-    return agent != NULL && agent->state == AGENT_DOWN && !host_is_rebooting(table, holder) ? agent->since_wall_ms : 0;
+    bool is_down = agent != NULL && agent->state == AGENT_DOWN;
+    return is_down && !host_is_rebooting(table, holder) && drains_find(table, holder) == NULL ? agent->since_wall_ms
+                                                                                              : 0;
 }
 
 const struct agent_image *member_absent_agent(const struct lock_table *table, struct slice id)

@@ -1,20 +1,18 @@
-// The banner above the jobs: what is wrong with the connection, the cluster or the hosts, worst first; or that nothing is.
+// The banner above the jobs: what is wrong with the connection, and the problems and notes of GET /status; or that there are none.
 import { pageOf } from "./cluster.js";
 import { el, put } from "./dom.js";
+import { problemItems } from "./problems.js";
 
-const NAMES = 6;
 const NO_LOCKS = ["no_leader", "leader_disk"]; // reasons for which nobody gets one
 const LAST_KNOWN = " Jobs and hosts are shown as this node last knew them.";
 const NO_STATUS = "Job states and hosts appear when all nodes are upgraded. Until then, the list has only schedules with a timetable or a "
     + "policy, and search matches the beginning of a name.";
 
-const downText = (hosts) => `No heartbeat from ${hosts.slice(0, NAMES).join(", ")}${hosts.length > NAMES ? " and others" : ""}. `;
-
 export class Attention {
     constructor(place) {
         Object.assign(this, { place, shown: "" });
-        this.facts = { link: null, readOnly: null, others: [], problem: null, reasons: null, freezes: null, down: null, hasProblems: null,
-            hasStatus: true, restored: false, job: null };
+        this.facts = { link: null, readOnly: null, others: [], problem: null, reasons: null, freezes: null, status: undefined, hasStatus: true,
+            job: null };
         this.draw();
     }
 
@@ -29,23 +27,24 @@ export class Attention {
     }
 
     draw() {
-        const { link, readOnly, others, problem, hasProblems, hasStatus, restored, job } = this.facts;
-        const isKnown = ["reasons", "freezes", "down", "hasProblems"].every((name) => this.facts[name] !== null);
-        const [reasons, down, freezes] = [this.facts.reasons ?? [], this.facts.down ?? [], this.facts.freezes ?? []];
+        const { link, readOnly, others, problem, status, hasStatus, job } = this.facts;
+        const isKnown = status !== undefined && this.facts.reasons !== null && this.facts.freezes !== null;
+        const [reasons, freezes] = [this.facts.reasons ?? [], this.facts.freezes ?? []];
+        const isUrgent = ({ code }) => NO_LOCKS.includes(code);
         const all = freezes.find((freeze) => freeze.scope === "*");
         const items = [
             link !== null && ["bad", link, ...others.flatMap((node) => [" ", pageOf(node)])],
             problem !== null && ["bad", problem],
             readOnly !== null && ["warn", readOnly],
-            ...reasons.map(({ code, text }) => [NO_LOCKS.includes(code) ? "bad" : "warn", text, code === "no_leader" && LAST_KNOWN]),
-            all !== undefined && (restored ? ["bad", "The cluster was restored from a backup. No job starts until the freeze of * ends."]
-                : ["warn", `All jobs are paused: ${all.reason} (${all.actor}).`]),
-            job === null && down.length > 0 && ["bad", downText(down), el("a", { href: "#hosts" }, "Show hosts")],
+            ...reasons.filter((reason) => isUrgent(reason) || !status)
+                .map((reason) => [isUrgent(reason) ? "bad" : "warn", reason.text, reason.code === "no_leader" && LAST_KNOWN]),
+            all !== undefined && !status?.restored && ["warn", `All jobs are paused: ${all.reason} (${all.actor}).`],
+            ...(status ? problemItems(status, (entry) => !isUrgent(entry) && (job === null || entry.kind === "cluster")) : []),
             !hasStatus && ["warn", NO_STATUS],
         ].filter(Boolean);
-        const isBad = items.some(([kind]) => kind === "bad") || (job === null && hasProblems);
+        const isBad = items.some(([kind]) => kind === "bad");
         document.title = `${isBad ? "✕ " : items.length > 0 ? "! " : ""}${job === null ? "" : `${job} · `}baton`;
         put(this.place, items.length > 0 ? el("ul", {}, ...items.map(([kind, ...content]) => el("li", { class: kind }, ...content)))
-            : job === null && !hasProblems && el("p", { class: isKnown ? "good" : "quiet" }, isKnown ? "No problems." : "Loading…"));
+            : job === null && el("p", { class: isKnown ? "good" : "quiet" }, isKnown ? "No problems." : "Loading…"));
     }
 }

@@ -61,14 +61,13 @@ export class Hosts {
         put(place, el("div", { class: "controls" }, this.totals.element), this.note, el("div", { class: "hosts" }, this.table), this.pager.element);
     }
 
-    /** Returns the names of hosts that have an agent down and are neither drained nor rebooting. */
     async load() {
         const { after } = this.pager;
         const state = this.totals.selected;
         const page = await readLocal("/hosts", { state, after, limit: PAGE }).catch(unlessAbsent);
         if (page === null) {
             setText(this.note, "Hosts appear when all nodes are upgraded.");
-            return [];
+            return;
         }
         const down = await this.list({ state: "agent_down", after: "" });
         const rest = await this.list({ state, after }, page);
@@ -79,7 +78,6 @@ export class Hosts {
         this.totals.show(page.counts, total);
         this.table.hidden = hosts.length === 0;
         setText(this.note, hosts.length > 0 ? "" : total > 0 ? "No host matches." : "No hosts yet. A host appears when baton agent runs on it.");
-        return down.hosts.filter((host) => host.drain === null && !host.phase).map((host) => host.name);
     }
 
     /**

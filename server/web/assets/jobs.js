@@ -105,11 +105,7 @@ export class Jobs {
         setText(this.note, this.jobs.length > 0 ? "" : isFiltered ? "No job matches." : "No jobs yet. An agent or the first lock creates one.");
         this.axis.fit(this.jobs);
         this.draw();
-        if (page === null) {
-            return {};
-        }
-        const hasProblems = Object.keys(counts).some((state) => JOB_STATES[state] === "bad" && counts[state] > 0);
-        return { hasStatus: page.counts !== null, restored: page.restored, ...(query.search === "" && { hasProblems }) };
+        return page === null ? {} : { hasStatus: page.counts !== null };
     }
 
     draw() {

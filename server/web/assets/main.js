@@ -11,6 +11,7 @@ import { JobPage } from "./job.js";
 import { Jobs } from "./jobs.js";
 import { Locks } from "./locks.js";
 import { Refresher } from "./pace.js";
+import { readProblems } from "./problems.js";
 
 const place = (id) => document.getElementById(id);
 const problems = new Map(); // what is asked for to why it didn't come
@@ -36,7 +37,8 @@ const isOverview = () => jobPage.id === null;
 const refreshers = { // a job or a lock also changes with time, of which no event tells
     jobs: keep("jobs", async () => attention.know(await jobs.load()), { every: 5000, least: 1000 }, isOverview),
     job: keep("job", async () => attention.know(await jobPage.load()), { every: 5000, least: 1000 }, () => !isOverview()),
-    hosts: keep("hosts", async () => attention.know({ down: await hosts.load() }), { every: 10000, least: 2000 }, isOverview),
+    problems: keep("problems", loadProblems, { every: 5000, least: 1000 }),
+    hosts: keep("hosts", () => hosts.load(), { every: 10000, least: 2000 }, isOverview),
     cluster: keep("cluster", loadCluster, { every: 5000, least: 500 }),
     locks: keep("locks", () => locks.load(), { every: 5000, least: 1000 }, isOverview),
     freezes: keep("freezes", async () => attention.know({ freezes: await freezes.load() }), { every: 30000, least: 1000 }),
@@ -82,6 +84,15 @@ function route() {
     all();
 }
 
+async function loadProblems() {
+    let status = null; // without it, the banner shows this node's health
+    try {
+        status = await readProblems();
+    } finally {
+        attention.know({ status });
+    }
+}
+
 async function loadCluster() {
     const { health, cluster: { nodes } } = await cluster.load();
     setText(place("node"), `${health.node} · ${health.version}`);
@@ -94,15 +105,15 @@ async function loadCluster() {
 
 // ---- what happens ----
 
-const OF_A_RUN = ["jobs", "job", "hosts", "locks"];
-const OF_A_JOB = ["jobs", "job"];
+const OF_A_RUN = ["jobs", "job", "problems", "hosts", "locks"];
+const OF_A_JOB = ["jobs", "job", "problems"];
 
 /** Kind of event to the views that it can change. */
 const CHANGES = {
     granted: OF_A_RUN, released: OF_A_RUN, expired: OF_A_RUN, revoked: OF_A_RUN,
     missed: OF_A_JOB, failed: OF_A_JOB, triggered: OF_A_JOB, timetable: OF_A_JOB, mismatch: OF_A_JOB, policy: OF_A_JOB, halt: OF_A_JOB,
     freeze: [...OF_A_JOB, "freezes"], host: [...OF_A_JOB, "hosts"], drain: [...OF_A_JOB, "hosts"],
-    member: ["cluster"], leader: ["cluster"],
+    member: ["cluster", "problems"], leader: ["cluster", "problems"],
     reset: Object.keys(refreshers), // something was missed
 };
 

@@ -37,7 +37,7 @@ import { listTimetables } from "./timetables.js";
  */
 
 /** @typedef {{rank: number, after: string}} Cursor a position in RANKS, and an id within that rank */
-/** @typedef {{jobs: Job[], next: Cursor | null, counts: Record<string, number> | null, restored: boolean}} Page */
+/** @typedef {{jobs: Job[], next: Cursor | null, counts: Record<string, number> | null}} Page */
 
 /** @type {Record<string, string>} The states of a job in the order of the list, each with its CSS class. */
 export const JOB_STATES = { stuck: "bad", failing: "bad", no_host: "bad", paused: "warn", new: "plain", ok: "good" };
@@ -109,7 +109,7 @@ export async function listJobs({ search, state, cursor }) {
             rank = ranks.findIndex((states, other) => other > rank && states.some((one) => found.counts[one] > 0));
         }
         if (rank === -1 || jobs.size === PAGE) {
-            return { jobs: [...jobs.values()], next: rank === -1 ? null : { rank, after }, counts: found.counts, restored: found.restored };
+            return { jobs: [...jobs.values()], next: rank === -1 ? null : { rank, after }, counts: found.counts };
         }
     }
 }
@@ -128,7 +128,7 @@ export async function listSchedules({ search, cursor }) {
         const { cron = null, every_ms = null, timezone = null, next_at = null } = byId.get(id);
         return { id, state: null, cron, every_ms, timezone, next_at, holders: [], recent: [], upcoming: [] };
     });
-    return { jobs, next: last === undefined ? null : { rank: 0, after: last }, counts: null, restored: false };
+    return { jobs, next: last === undefined ? null : { rank: 0, after: last }, counts: null };
 }
 
 /**
