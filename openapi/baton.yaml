@@ -2153,7 +2153,7 @@ paths:
           example: "2026-03-01T00:00:00Z"
         - name: detail
           in: query
-          description: Adds `recent`, `upcoming` and `hosts` to each job. A page then has at most 100.
+          description: Adds `recent`, `upcoming`, `hosts`, `problems` and `notes` to each job. A page then has at most 100.
           schema: {type: boolean, default: false}
           example: false
         - $ref: "#/components/parameters/Limit"
@@ -6072,11 +6072,11 @@ components:
           items: {type: string}
         alternative: {$ref: "#/components/schemas/StatusEntry/properties/alternative"}
         problems:
-          description: Only for a single job. Its problem, if it has one.
+          description: Only with the detail. Its problem, if it has one.
           type: array
           items: {$ref: "#/components/schemas/StatusEntry"}
         notes:
-          description: Only for a single job. Its notes.
+          description: Only with the detail. Its notes.
           type: array
           items: {$ref: "#/components/schemas/StatusEntry"}
         recent:

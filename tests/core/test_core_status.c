@@ -371,7 +371,7 @@ static void a_run_is_stuck_while_its_agent_is_down(void **state)
     fixture_close(&f);
 }
 
-static void the_cache_follows_a_holder_whose_agent_does_not_list_the_job(void **state)
+static void an_agent_that_does_not_list_the_job_does_not_make_it_stuck(void **state)
 {
     (void)state;
     struct fixture f;
@@ -380,7 +380,7 @@ static void the_cache_follows_a_holder_whose_agent_does_not_list_the_job(void **
     (void)grant_for_an_hour(&f, "h1");
     expect_state(&f, "new");
     time_out(&f, "h1");
-    expect_state(&f, "stuck");
+    expect_state(&f, "new");
     fixture_close(&f);
 }
 
@@ -1026,7 +1026,7 @@ int main(void)
         cmocka_unit_test(without_a_timetable_the_last_run_decides),
         cmocka_unit_test(a_run_is_stuck_beyond_its_expected_duration),
         cmocka_unit_test(a_run_is_stuck_while_its_agent_is_down),
-        cmocka_unit_test(the_cache_follows_a_holder_whose_agent_does_not_list_the_job),
+        cmocka_unit_test(an_agent_that_does_not_list_the_job_does_not_make_it_stuck),
         cmocka_unit_test(a_job_has_no_host_two_minutes_after_the_last_one_left),
         cmocka_unit_test(an_outage_makes_no_run_stuck),
         cmocka_unit_test(agents_get_time_to_return_after_an_outage),

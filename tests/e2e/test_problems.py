@@ -59,7 +59,7 @@ def test_a_certificate_is_a_note_and_then_a_problem() -> None:
     wait_for(lambda: shown()[0] == ["problems"], "a tenth is left", nodes=[node])
     text = without_colour(client.on_terminal("status", codes=(REFUSED,)))
     check("cluster n1: degraded" in text and "The node's certificate expires at" in text, text)
-    equal(Scrape(node).get("baton_problem", code="certificate_expiring", kind="cluster", name="n1"), 1, "the metric")
+    equal(Scrape(node).values["baton_problem", (("code", "certificate_expiring"), ("kind", "cluster"), ("name", "n1"))], 1, "the metric")
 
     authority.give("new", "n1")
     wait_for(lambda: shown()[0] == [], "the renewal ends it", nodes=[node])

@@ -33,7 +33,7 @@ static struct status *status_parse(int exit_code, const char *output)
             cells[i] = strsep(&line, "\t");
             cells[i] = cells[i] != NULL && strcmp(cells[i], "-") == 0 ? cells[i] + 1 : cells[i];
         }
-        if (cells[COLUMNS - 1] != NULL) {
+        if (cells[COLUMNS - 1] != NULL && strcmp(cells[0], "note") != 0) {
             CHECK(status.finding_count < FINDINGS_MAX);
             findings[status.finding_count++] = (struct finding){.kind = cells[0],
                                                                 .name = cells[1],

@@ -130,6 +130,7 @@ static void advise_for_child(struct advice *advice, const struct job_status *job
 {
     if (slice_is_present(job->cause.parent)) {
         advice_add(advice, "trigger", job->cause.parent);
+        advice->begins_with_root = true;
     }
     if (round_is_unfinished(job)) {
         advice_add(advice, "trigger", job->id);
@@ -171,6 +172,10 @@ struct advice job_advice(const struct job_status *job)
         advise_for_stuck(&advice, job);
     } else if (has_halt && job->state != JOB_NO_HOST) {
         advise_for_halt(&advice, job);
+        if (job_missed_for(job, FIRING_REASON_HALTED) && !slice_equal(job->halt.job, job->id) && job->has_agent) {
+            advice.begins_with_root = true;
+            advise_rerun(&advice, job);
+        }
     } else if (job->state == JOB_NO_HOST || job->cause.kind == CAUSE_CANNOT_START) {
         advise_reading(&advice, "hosts --prefix", job->id);
     } else if (job->state == JOB_FAILING) {

@@ -366,6 +366,15 @@ static void put_detail(struct json_writer *json, const struct api_job_detail *de
     json_end(json, ']');
 }
 
+static void put_problems(struct json_writer *json, const struct job_status *job)
+{
+    struct problem_list list = {0};
+    job_add_problem(job, &list);
+    job_add_notes(job, &list);
+    render_problem_list(json, &list);
+    problem_list_close(&list);
+}
+
 static void put_job_members(struct json_writer *json, const struct job_status *job, const struct api_job_detail *detail)
 {
     json_put_text(json, "id", job->id);
@@ -397,6 +406,7 @@ static void put_job_members(struct json_writer *json, const struct job_status *j
     advice_close(&advice);
     if (detail != NULL) {
         put_detail(json, detail);
+        put_problems(json, job);
     }
 }
 
@@ -404,11 +414,6 @@ void api_render_job(const struct job_status *job, const struct api_job_detail *d
 {
     struct json_writer json = answer_begin(answer, 200);
     put_job_members(&json, job, detail);
-    struct problem_list list = {0};
-    job_add_problem(job, &list);
-    job_add_notes(job, &list);
-    render_problem_list(&json, &list);
-    problem_list_close(&list);
     answer_end(&json);
 }
 

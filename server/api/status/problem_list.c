@@ -20,10 +20,9 @@ void lines_add(struct buffer *lines, struct slice line)
     }
 }
 
-static void lines_add_all(struct buffer *lines, const struct buffer *others)
+static void lines_add_all(struct buffer *lines, struct slice others)
 {
-    struct slice rest = buffer_slice(others);
-    for (struct slice line; lines_next(&rest, &line);) {
+    for (struct slice line; lines_next(&others, &line);) {
         lines_add(lines, line);
     }
 }
@@ -161,7 +160,7 @@ static void problem_merge(struct problem *root, struct problem *effect)
 {
     effect->is_merged = true;
     buffer_append_slice(&root->jobs, buffer_slice(&effect->jobs));
-    lines_add_all(&root->hosts, &effect->hosts);
+    lines_add_all(&root->hosts, buffer_slice(&effect->hosts));
     if (effect->advice.only_reads) {
         return;
     }
@@ -169,7 +168,12 @@ static void problem_merge(struct problem *root, struct problem *effect)
         buffer_clear(&root->advice.commands);
         root->advice.only_reads = false;
     }
-    lines_add_all(&root->advice.commands, &effect->advice.commands);
+    struct slice commands = buffer_slice(&effect->advice.commands);
+    struct slice first;
+    if (effect->advice.begins_with_root) {
+        (void)lines_next(&commands, &first);
+    }
+    lines_add_all(&root->advice.commands, commands);
 }
 
 static void problem_list_merge(struct problem_list *list)

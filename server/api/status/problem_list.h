@@ -15,6 +15,7 @@ struct advice {
     struct buffer commands;    /* lines */
     struct buffer alternative; /* a further command, with its purpose */
     bool only_reads;           /* no command can repair it, so these show where to look */
+    bool begins_with_root;     /* the first command is about another job, which has its own if it has a problem */
 };
 /* Appends the line "baton VERB ARGUMENT", quoted for a shell; advice_add_option extends that line. `value` may be absent. */
 void advice_add(struct advice *advice, const char *verb, struct slice argument);

@@ -34,9 +34,4 @@ void status_cache_drop_agent(struct lock_table *table, const struct table_agent 
         drop_node(cache, table_find(table, list->listings[i].id));
     }
     list->status_reads = cache->n_reads;
-    struct table_cursor at;
-    table_seek_held_by(table, agent->image.host, slice_of(""), &at);
-    for (const struct table_node *node; cache->entries.len > 0 && (node = table_next(&at)) != NULL;) {
-        drop_node(cache, node);
-    }
 }

@@ -1,6 +1,6 @@
 /* status_cache: the cached state of the job in each slot, which core/status fills. It is part of no result.
  *
- * An entry is dropped when its schedule changes, or a host that lists or holds it. */
+ * An entry is dropped when its schedule changes, or a host that lists it. */
 #ifndef BATON_CORE_STORE_STATUS_CACHE_H
 #define BATON_CORE_STORE_STATUS_CACHE_H
 

@@ -1,0 +1,122 @@
+/* The problems and notes of `baton status`, and whether their next commands end them. */
+#include <string.h>
+
+#include "scenario.h"
+
+static json_t *entry_of(const char *list, const char *name)
+{
+    return json_find(json_object_get(http("GET /status"), list), "name", name);
+}
+
+static void follow_advice(const char *name)
+{
+    const json_t *commands = json_object_get(entry_of("problems", name), "next");
+    expect(json_array_size(commands) > 0);
+    for (size_t i = 0; i < json_array_size(commands); i++) {
+        baton_ok("%s", json_string_value(json_array_get(commands, i)) + strlen("baton "));
+    }
+    advance_by(MINUTE_MS);
+}
+
+SCENARIO(only_a_rerun_of_the_newest_firing_clears_its_failure)
+{
+    program_install(EVERY_HOST, "export", SECOND_MS, 3);
+    agent_start("a", "jobs: [{job: export, cron: '0 * * * *', shell: export}]");
+    advance_to("04:01");
+    program_install(EVERY_HOST, "export", SECOND_MS, 0);
+    baton_ok("trigger export --firing %s --wait", occurrence_of("03:00"));
+    expect_int(baton("status")->exit_code, 1);
+    expect_json(entry_of("problems", "export"),
+                "{'code': 'exit_code', 'next': ['baton trigger export --firing 2027-03-01T04:00:00Z']}");
+    follow_advice("export");
+    baton_ok("status");
+}
+
+SCENARIO(a_host_that_is_down_is_listed_once_with_its_jobs)
+{
+    agent_kill(
+        agent_start("a", "jobs: [{job: one, " MANUAL ", shell: work 1s}, {job: two, " MANUAL ", shell: work 1s}]"));
+    advance_by(3 * MINUTE_MS);
+    expect_json(http("GET /status"),
+                "{'problems': [{'kind': 'host', 'name': 'a', 'code': 'down', 'jobs': ['one', 'two']}]}");
+    expect_int(count_of(output_of(baton("status")), "\tno_host\t"), 2);
+}
+
+SCENARIO(a_failed_parent_is_listed_with_its_children)
+{
+    program_install(EVERY_HOST, "dump", SECOND_MS, 3);
+    agent_start("a", "jobs: [{job: dump, " NIGHTLY ", shell: dump},"
+                     "       {job: copy, " NIGHTLY ", after: [dump], window: 5m, shell: work 1s}]");
+    advance_to("03:06");
+    expect_json(http("GET /status"), "{'problems': [{'name': 'dump', 'jobs': ['dump', 'copy'], 'next': "
+                                     "['baton trigger dump --firing 2027-03-01T03:00:00Z', 'baton trigger copy']}]}");
+    program_install(EVERY_HOST, "dump", SECOND_MS, 0);
+    follow_advice("dump");
+    baton_ok("status");
+}
+
+SCENARIO(the_way_out_of_a_halt_is_a_success_on_the_failed_host)
+{
+    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, on_error: stop, window: 5m, shell: patch}]";
+    program_install(EVERY_HOST, "patch", SECOND_MS, 3);
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    advance_to("03:06");
+    expect_json(entry_of("problems", "patch"), "{'next': ['baton trigger patch --remaining']}");
+    program_install(EVERY_HOST, "patch", SECOND_MS, 0);
+    follow_advice("patch");
+    baton_ok("status");
+}
+
+SCENARIO(a_drained_host_makes_no_job_stuck)
+{
+    const char *yaml = "jobs: [{job: long, " NIGHTLY ", ttl: 1h, shell: work 30m}]";
+    agent_start("a", yaml);
+    advance_to("03:01");
+    agent_start("b", yaml);
+    host("a")->is_cut_off = true;
+    advance_to("03:02");
+    expect_json(http("GET /status/long"), "{'state': 'stuck'}");
+    baton_ok("drain a");
+    baton_ok("status");
+    host("a")->is_cut_off = false;
+    advance_to("03:31");
+}
+
+SCENARIO(a_slow_run_is_a_note_until_the_next_success)
+{
+    program_install(EVERY_HOST, "backup", 10 * SECOND_MS, 0);
+    agent_start("a", "jobs: [{job: backup, cron: '*/5 * * * *', estimate: 2m, shell: backup}]");
+    advance_to("03:06");
+    baton_ok("status --strict");
+    program_install(EVERY_HOST, "backup", 2 * MINUTE_MS, 0);
+    advance_to("03:13");
+    expect_contains(baton_ok("status"), "note\tbackup\tslow_run\t");
+    expect_int(baton("status --strict")->exit_code, 1);
+    expect_int(baton("status backup --strict")->exit_code, 1);
+    program_install(EVERY_HOST, "backup", 10 * SECOND_MS, 0);
+    advance_to("03:16");
+    baton_ok("status --strict");
+}
+
+SCENARIO(a_coming_firing_that_is_closed_is_a_note)
+{
+    json_t *grant = http("POST /locks/early {'holder': 'a', 'occurrence': '%s', 'ttl_ms': 60000, 'timetable': {'cron': "
+                         "'0 3 * * *'}}",
+                         occurrence_of("03:00+1d"));
+    peer_release("early", json_integer_value(json_object_get(grant, "token")), "succeeded");
+    expect_json(entry_of("notes", "early"), "{'code': 'firing_closed'}");
+    expect_contains(json_text(entry_of("notes", "early"), "text"), occurrence_of("03:00+1d"));
+}
+
+SCENARIO(a_drain_or_pause_of_over_a_week_is_a_note)
+{
+    baton_ok("drain a --reason repair");
+    baton_ok("freeze 'db.*' --for 10d --reason move");
+    advance_by(7 * DAY_MS - MINUTE_MS);
+    baton_ok("status --strict");
+    advance_by(2 * MINUTE_MS);
+    expect_json(http("GET /status"),
+                "{'notes': [{'code': 'old_drain', 'next': ['baton undrain a']}, {'code': 'old_pause'}]}");
+    expect_json(http("GET /status?prefix=web."), "{'notes': []}");
+}
