@@ -4412,6 +4412,15 @@ components:
           format: int64
           minimum: 0
           maximum: 604800000
+        expected_every_ms:
+          description: >-
+            The longest time without a success. After that the job is `failing` as `overdue`, also while it is paused or skipped.
+            It is kept if omitted, and ignored below cluster feature version 6. 0 clears it.
+          examples: [93600000]
+          type: [integer, "null"]
+          format: int64
+          minimum: 0
+          maximum: 9007199254740991
         description: &timetable_request_description
           description: What the job does, in at most 1024 bytes of UTF-8. An empty string clears it.
           examples: [Dumps the database]
@@ -4722,7 +4731,10 @@ components:
           maximum: 31536000000
           examples: [3600000]
     HeartbeatRequest:
-      description: A heartbeat. It has either `jobs` and optionally the three fields after it, or `revision`.
+      description: >-
+        A heartbeat. It has either `jobs` and optionally the other fields of a report, or `revision`. An agent that cannot start
+        sends `rejected` and `stopping` without either, and keeps its jobs. `definitions`, `rejected`, `instance` and `displaced`
+        are unknown fields below cluster feature version 6.
       type: object
       additionalProperties: false
       required: [host, agent]
@@ -4764,6 +4776,31 @@ components:
           pattern: "^[0-9a-f]{16}$"
         stopping:
           description: "The agent exits cleanly, and becomes `stopped`. Default: false."
+          type: [boolean, "null"]
+        definitions:
+          description: Four hexadecimal digits for each distinct id of `jobs`, in ascending order of the ids. They are a hash of the job's definition.
+          examples: [9c0e]
+          type: [string, "null"]
+          minLength: 4
+          maxLength: 40000
+          pattern: "^[0-9a-f]+$"
+        rejected:
+          description: Why the agent has rejected its file, in at most 1024 bytes of UTF-8. It is a problem of the host.
+          examples: ["/etc/baton/agent.yaml:12: unknown key"]
+          type: [string, "null"]
+          minLength: 1
+          maxLength: 1024
+        instance:
+          description: Identifies the agent's process, and is higher for one that started later, such as its start in microseconds.
+          examples: [1772330400000123]
+          type: [integer, "null"]
+          format: int64
+          minimum: 1
+          maximum: 9007199254740991
+        displaced:
+          description: >-
+            The agent's last heartbeat was refused as `unknown_revision`. If a higher `instance` is up under its name, the two are
+            clones. Default: false.
           type: [boolean, "null"]
     DrainRequest:
       type: object
@@ -5611,6 +5648,9 @@ components:
         estimated_duration_ms:
           description: Only if it was declared. How long the job is expected to run.
           $ref: "#/components/schemas/Milliseconds"
+        expected_every_ms:
+          description: Only if it was declared. The longest time without a success.
+          $ref: "#/components/schemas/Milliseconds"
         description: &timetable_description
           description: Only if it was declared. What the job does.
           type: string
@@ -5973,7 +6013,7 @@ components:
           type: [string, "null"]
           maxLength: 256
         freeze:
-          description: The freeze that pauses the job; of several, the one that ends last.
+          description: The freeze that pauses the job, also if it is `failing` as `overdue`; of several, the one that ends last.
           type: [object, "null"]
           additionalProperties: false
           required: [scope, actor, reason, expires_at]
@@ -6368,6 +6408,10 @@ components:
         drained: &host_drained
           description: Whether the host is drained.
           type: boolean
+        takes_details:
+          description: Only from cluster feature version 6 on. Heartbeats may have `definitions`, `rejected`, `instance` and `displaced`.
+          type: boolean
+          const: true
         ignored:
           description: The number of this request's `jobs` that are outside the token's prefixes.
           type: integer
@@ -6516,6 +6560,10 @@ components:
           $ref: "#/components/schemas/Instant"
         last_down_at: *host_last_down_at
         version: *host_version
+        rejected:
+          description: Only if it has rejected its file. The file, the line and the cause.
+          type: string
+          maxLength: 1024
         job_count:
           description: The number of its jobs.
           type: integer

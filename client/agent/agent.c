@@ -82,7 +82,12 @@ static bool print_errors(const struct config *config)
     return has_errors;
 }
 
-static int check(const struct config *config, int64_t now_s)
+struct check_flags {
+    bool is_wanted;
+    bool is_strict;
+};
+
+static int check(const struct agent *agent, const struct config *config, bool is_strict)
 {
     if (config->awaited != NULL) {
         command_complain("%s", config->awaited);
@@ -91,13 +96,17 @@ static int check(const struct config *config, int64_t now_s)
     for (int i = 0; i < config->warning_count; i++) {
         command_complain("%s", config->warnings[i]);
     }
-    request_check_policies(config);
+    bool has_warned = !agent->options.is_portable && !request_check_policies(config);
     if (print_errors(config)) {
+        return EXIT_CONFIG;
+    }
+    if (is_strict && (has_warned || config->warning_count > 0)) {
+        command_complain("--strict: warnings count as errors");
         return EXIT_CONFIG;
     }
     for (int i = 0; i < config->job_count; i++) {
         const struct config_job *job = &config->jobs[i];
-        print_firings(job, now_s);
+        print_firings(job, agent->now.wall_ms / 1000);
         if (job->is_crontab_line) {
             if (fflush(stdout) != 0) {
                 return EXIT_OUTPUT;
@@ -206,7 +215,7 @@ static int choose_file(struct agent *agent, const char *yaml, bool is_system)
     return EXIT_USAGE;
 }
 
-static int parse(int argc, char **argv, struct agent *agent, bool *only_check)
+static int parse(int argc, char **argv, struct agent *agent, struct check_flags *checks)
 {
     const char *yaml = NULL;
     bool is_system = false;
@@ -222,7 +231,10 @@ static int parse(int argc, char **argv, struct agent *agent, bool *only_check)
         {"set", 0, "KEY=VALUE", "set a default that the file doesn't set; may be repeated",
          .pairs = &agent->options.settings},
         {"check", 0, NULL, "only validate FILE, warn of likely mistakes, and print the\nnext firings",
-         .flag = only_check},
+         .flag = &checks->is_wanted},
+        {"portable", 0, NULL, "with --check: skip what depends on this machine, such as\nusers, programs and paths",
+         .flag = &agent->options.is_portable},
+        {"strict", 0, NULL, "with --check: fail on warnings too", .flag = &checks->is_strict},
         {0},
     };
     const struct usage usage = {
@@ -245,28 +257,38 @@ static int parse(int argc, char **argv, struct agent *agent, bool *only_check)
     };
     struct arguments arguments;
     int code = options_parse(&usage, argc, argv, &arguments);
+    if (code == OPTIONS_GO_ON && !checks->is_wanted && (checks->is_strict || agent->options.is_portable)) {
+        command_complain("%s needs --check", checks->is_strict ? "--strict" : "--portable");
+        return EXIT_USAGE;
+    }
     return code == OPTIONS_GO_ON ? choose_file(agent, yaml, is_system) : code;
 }
 
 int command_agent(int argc, char **argv)
 {
     struct agent agent = {.signals = -1, .clock = -1, .channels = -1, .checks = -1};
-    bool only_check = false;
-    int code = parse(argc, argv, &agent, &only_check);
+    struct check_flags checks = {0};
+    int code = parse(argc, argv, &agent, &checks);
     if (code != OPTIONS_GO_ON) {
         words_close(&agent.options.settings);
         return code;
     }
     char why[CONFIG_WHY_BYTES];
+    struct config_verdict verdict;
     agent.began = agent.now = run_now();
+    agent.instance = (uint64_t)agent.now.wall_ms * 1000 + (uint64_t)getpid() % 1000;
     watch_reset(&agent);
-    struct config *config = config_load_first(&agent.options, agent.now.wall_ms / 1000, why, &agent.log.is_json);
-    command_log_to(agent.log.is_json && !only_check ? log_complaint : NULL, &agent.log);
+    struct config *config = config_load_first(&agent.options, agent.now.wall_ms / 1000, why, &verdict);
+    agent.log.is_json = verdict.logs_json;
+    command_log_to(agent.log.is_json && !checks.is_wanted ? log_complaint : NULL, &agent.log);
     if (config == NULL) {
         command_complain("%s", why);
+        if (!checks.is_wanted) {
+            agent_declare_failed_start(&agent, verdict.rejection);
+        }
         code = EXIT_CONFIG;
-    } else if (only_check) {
-        code = check(config, agent.now.wall_ms / 1000);
+    } else if (checks.is_wanted) {
+        code = check(&agent, config, checks.is_strict);
         config_close(config);
     } else {
         code = serve(&agent, config);

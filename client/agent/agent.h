@@ -41,14 +41,16 @@ struct agent {
     struct log log;
     struct moment now;
     struct moment began;
-    int64_t loaded_s;               /* when the configuration in force was read */
-    char refused[CONFIG_WHY_BYTES]; /* why the last reload was refused; "": it wasn't */
-    struct web *web;                /* NULL: none */
-    int signals;                    /* signalfd */
-    int clock;                      /* timerfd that tells when somebody sets the wall clock */
-    int channels;                   /* epoll set of the children's channels */
-    int checks;                     /* epoll set of the running checks */
-    struct pending *children;       /* those that have a process */
+    int64_t loaded_s;                 /* when the configuration in force was read */
+    char refused[CONFIG_WHY_BYTES];   /* why the last reload was refused; "": it wasn't */
+    char rejection[CONFIG_WHY_BYTES]; /* the same for the service, unless placeholder jobs tell it */
+    uint64_t instance;                /* of this process, for the service to find clones */
+    struct web *web;                  /* NULL: none */
+    int signals;                      /* signalfd */
+    int clock;                        /* timerfd that tells when somebody sets the wall clock */
+    int channels;                     /* epoll set of the children's channels */
+    int checks;                       /* epoll set of the running checks */
+    struct pending *children;         /* those that have a process */
     struct hook *hooks;
     struct survivor *survivors;
     struct sync *sync;
@@ -134,7 +136,7 @@ uint64_t obstacles_work(struct agent *agent); /* returns the time until the next
 struct baton_timetable request_timetable(const struct config_job *job);                    /* borrows from `job` */
 struct baton *agent_open_client(const struct config *config, struct baton_result *result); /* NULL: `result` says why */
 /* For --check: complains of each job with reboot_if whose lock could not be extended for the reboot. */
-void request_check_policies(const struct config *config);
+bool request_check_policies(const struct config *config); /* false: it has */
 /* Both give the request to the link, from which dispatch.c takes it back. */
 void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms);
 void request_return_grant(struct agent *agent, struct pending *pending);
@@ -145,6 +147,9 @@ void request_compare(const struct agent *agent, struct pending *pending);
 
 /* declaration.c: the jobs and timetables of the configuration in force. */
 void agent_declare(struct agent *agent);
+void agent_declare_rejection(struct agent *agent, const char *rejection); /* after a reload */
+/* At the start, where no configuration is in force. It does nothing unless the file or the environment names the service. */
+void agent_declare_failed_start(const struct agent *agent, const char *rejection);
 
 /* survivors.c */
 void survivors_find(struct agent *agent); /* at the start */

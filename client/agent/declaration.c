@@ -1,12 +1,16 @@
 /* What the agent tells the service of its configuration: a timetable for each job, and the list of jobs in its heartbeat. */
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 
 #include "agent/agent.h"
 #include "lib/acquire_body.h"
+#include "lib/call.h"
 #include "lib/result.h"
 
 /* The service's limits. */
 enum { HEARTBEAT_JOBS_MAX = 10000, HEARTBEAT_ID_BYTES_MAX = 400 << 10, SOURCE_BYTES_MAX = 256 };
+enum { DEFINITION_DIGITS = 4, FAILED_START_MS = 2000 };
 
 /* Without an answer to wait for, catch-ups go on. */
 static void give_up(struct agent *agent, const char *why)
@@ -39,8 +43,9 @@ static json_t *declaration_render(const struct agent *agent, const struct job_st
         len--;
     }
     json_t *entry =
-        json_pack("{s:o, s:I, s:{s:I, s:s%, s:o}}", "body", acquire_body_timetable(&timetable, agent->config->holder),
-                  "since_s", (json_int_t)job_state->since_s, "details", "estimated_duration_ms",
+        json_pack("{s:o, s:I, s:{s:I, s:I, s:s%, s:o}}", "body",
+                  acquire_body_timetable(&timetable, agent->config->holder), "since_s", (json_int_t)job_state->since_s,
+                  "details", "expected_every_ms", (json_int_t)job->spec.expected_every_ms, "estimated_duration_ms",
                   (json_int_t)job->spec.estimate_ms, "description", description, len, "source", source_render(job));
     /* An old service gets the body without the details. It must reject a job whose constraints it cannot enforce. */
     json_t *part = json_object_get(entry, spec_has_constraints(&job->spec) ? "body" : "details");
@@ -66,6 +71,43 @@ static json_t *timetables_render(const struct agent *agent)
     return timetables;
 }
 
+static int compare_ids(const void *a, const void *b)
+{
+    return strcmp(*(const char *const *)a, *(const char *const *)b);
+}
+
+/* The hashes of the jobs, in ascending order of their ids. NULL: there are none, or no memory. */
+static json_t *definitions_render(const struct agent *agent, const json_t *ids)
+{
+    size_t count = json_array_size(ids);
+    const char **sorted = count > 0 ? calloc(count, sizeof *sorted) : NULL;
+    char *digits = sorted != NULL ? malloc(count * DEFINITION_DIGITS + 1) : NULL;
+    json_t *definitions = NULL;
+    if (digits != NULL) {
+        for (size_t i = 0; i < count; i++) {
+            sorted[i] = json_string_value(json_array_get(ids, i));
+        }
+        qsort((void *)sorted, count, sizeof *sorted, compare_ids);
+        for (size_t i = 0; i < count; i++) {
+            (void)snprintf(digits + i * DEFINITION_DIGITS, DEFINITION_DIGITS + 1, "%04x",
+                           (unsigned)config_job_hash(agent_find_job_state(agent, sorted[i])->job));
+        }
+        definitions = json_string(digits);
+    }
+    free(digits);
+    free((void *)sorted);
+    return definitions;
+}
+
+/* NULL: there is none. */
+static json_t *rejection_render(const char *rejection)
+{
+    char text[CONFIG_WHY_BYTES];
+    result_clean(text, sizeof text, rejection);
+    result_make_utf8(text);
+    return text[0] != 0 ? json_string(text) : NULL;
+}
+
 /* The full form of a heartbeat, with as many jobs as fit. */
 static json_t *heartbeat_render(struct agent *agent, json_t *timetables)
 {
@@ -82,9 +124,10 @@ static json_t *heartbeat_render(struct agent *agent, json_t *timetables)
         }
         (void)json_array_append_new(ids, json_string(json_object_iter_key(at)));
     }
-    return json_pack("{s:s, s:s, s:s, s:I, s:o, s:o}", "host", config->holder, "agent", config->name, "version",
-                     BATON_VERSION, "forget_after_ms", (json_int_t)config->forget_after_ms, "jobs", ids, "cannot_start",
-                     obstacles_list(agent));
+    return json_pack("{s:s, s:s, s:s, s:I, s:o, s:o, s:I, s:o*, s:o*}", "host", config->holder, "agent", config->name,
+                     "version", BATON_VERSION, "forget_after_ms", (json_int_t)config->forget_after_ms, "jobs", ids,
+                     "cannot_start", obstacles_list(agent), "instance", (json_int_t)agent->instance, "definitions",
+                     definitions_render(agent, ids), "rejected", rejection_render(agent->rejection));
 }
 
 void agent_declare(struct agent *agent)
@@ -99,4 +142,37 @@ void agent_declare(struct agent *agent)
     if (!sync_configure(agent->sync, client, timetables, heartbeat_render(agent, timetables))) {
         give_up(agent, "out of memory");
     }
+}
+
+void agent_declare_rejection(struct agent *agent, const char *rejection)
+{
+    (void)snprintf(agent->rejection, sizeof agent->rejection, "%s", rejection);
+    sync_amend_heartbeat(agent->sync, "rejected", rejection_render(rejection));
+}
+
+/* A heartbeat without jobs leaves those that the service knows from the agent's last run. */
+void agent_declare_failed_start(const struct agent *agent, const char *rejection)
+{
+    struct config_options options = agent->options;
+    struct config_verdict verdict;
+    struct baton_result result;
+    char why[CONFIG_WHY_BYTES];
+    options.only_identity = true;
+    struct config *config = config_load_first(&options, agent->now.wall_ms / 1000, why, &verdict);
+    bool knows_service = config != NULL && config_client_options(config).endpoints != NULL;
+    struct baton *client = knows_service ? agent_open_client(config, &result) : NULL;
+    if (client != NULL) {
+        json_t *body = json_pack("{s:s, s:s, s:s, s:b, s:o}", "host", config->holder, "agent", config->name, "version",
+                                 BATON_VERSION, "stopping", true, "rejected", rejection_render(rejection));
+        struct baton_call call = {.method = "POST",
+                                  .path = "/heartbeats",
+                                  .body = body,
+                                  .timeout_ms = FAILED_START_MS,
+                                  .may_repeat = true,
+                                  .is_one_round = true};
+        (void)baton_call(client, &call, NULL, NULL);
+        json_decref(body);
+    }
+    baton_close(client);
+    config_close(config);
 }

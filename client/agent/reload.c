@@ -6,7 +6,9 @@
 #include <string.h>
 
 #include "agent/agent.h"
+#include "agent/config/reboot.h"
 #include "common/text.h"
+#include "output/archive.h"
 
 static void job_state_free(struct agent *agent, struct job_state *job_state)
 {
@@ -227,7 +229,7 @@ static bool give_jobs(const struct agent *agent, struct job_state **job_states, 
 
 static void log_errors(struct agent *agent)
 {
-    agent->refused[0] = 0;
+    agent->refused[0] = agent->rejection[0] = 0;
     for (int i = 0; i < agent->config->job_count; i++) {
         const struct config_job *job = &agent->config->jobs[i];
         if (job->error != NULL) {
@@ -236,6 +238,28 @@ static void log_errors(struct agent *agent)
             log_event(&agent->log, LOG_ERROR,
                       is_kept ? "configuration rejected, keeping the previous one" : "jobs not loaded", "reason",
                       job->error, NULL);
+        }
+    }
+}
+
+static bool has_schedule(const void *agent, const char *schedule)
+{
+    return agent_find_job_state(agent, schedule) != NULL;
+}
+
+static void tend_archive(struct agent *agent)
+{
+    char path[PATH_MAX];
+    if (state_directory_find(path)) {
+        archive_sweep(path, has_schedule, agent);
+        return;
+    }
+    for (int i = 0; i < agent->config->job_count; i++) {
+        if (agent->config->jobs[i].spec.keep_output > 0) {
+            log_event(&agent->log, LOG_WARNING, "configuration warning", "reason",
+                      "keep_output has no effect without STATE_DIRECTORY: set it to the absolute path of a directory",
+                      NULL);
+            return;
         }
     }
 }
@@ -265,6 +289,7 @@ bool agent_take_config(struct agent *agent, struct config *config)
     agent->log.level = config->log_level;
     agent->log.is_json = config->logs_json;
     log_errors(agent);
+    tend_archive(agent);
     if (config->awaited != NULL) {
         log_event(&agent->log, LOG_ERROR, "waiting for a file", "reason", config->awaited, NULL);
     }
@@ -323,20 +348,23 @@ void agent_reload(struct agent *agent)
 {
     char why[CONFIG_WHY_BYTES];
     char *listen_before = agent->config->listen != NULL ? strdup(agent->config->listen) : NULL;
-    bool logs_json;
+    struct config_verdict verdict;
     agent->options.previous = agent->config;
-    struct config *config = config_load_first(&agent->options, agent->now.wall_ms / 1000, why, &logs_json);
+    struct config *config = config_load_first(&agent->options, agent->now.wall_ms / 1000, why, &verdict);
     /* A new path that leads to no secret is more likely a typo, and would stop the jobs that run now. */
     bool is_typo = config != NULL && config->awaited != NULL &&
                    !(text_is_same(config->token_file, agent->config->token_file) &&
                      text_is_same(config->ca_file, agent->config->ca_file));
     if (config != NULL && (is_typo || !agent_take_config(agent, config))) {
         (void)snprintf(why, sizeof why, "%s", is_typo ? config->awaited : "out of memory");
+        (void)snprintf(verdict.rejection, sizeof verdict.rejection, "%.400s: %s", config->path,
+                       is_typo ? "its token_file or ca_file is missing or empty" : "out of memory");
         config_close(config);
         config = NULL;
     }
     if (config == NULL) {
         (void)snprintf(agent->refused, sizeof agent->refused, "%s", why);
+        agent_declare_rejection(agent, verdict.rejection);
         log_event(&agent->log, LOG_ERROR, "configuration rejected, keeping the previous one", "reason", why, NULL);
     } else if (!config->files.is_single || config->files.count == 0 || config->files.list[0].error == NULL) {
         log_event(&agent->log, LOG_INFO, "configuration reloaded", "file", agent->options.paths[0], "jobs",

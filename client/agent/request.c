@@ -81,7 +81,8 @@ static struct baton_request request_of(const struct pending *pending, struct req
 }
 
 /* False: the service did not tell. */
-static bool check_policy(struct baton *client, const struct config_job *job, struct baton_result *result)
+static bool check_policy(struct baton *client, const struct config_job *job, bool *is_allowed,
+                         struct baton_result *result)
 {
     char path[sizeof "/schedules/" + BATON_NAME_MAX];
     json_t *policy = NULL;
@@ -93,6 +94,7 @@ static bool check_policy(struct baton *client, const struct config_job *job, str
         baton_call(client, &call, &policy, result) == BATON_OK && result_number(policy, "max_ttl_ms", &most_ms);
     json_decref(policy);
     if (has_policy && most_ms < ttl_ms) {
+        *is_allowed = false;
         command_complain(
             "%s:%d: warning: reboot_if needs a TTL of %s for verify_timeout and margin, and the policy allows %s: "
             "raise it with baton schedule set %s --max-ttl",
@@ -101,8 +103,9 @@ static bool check_policy(struct baton *client, const struct config_job *job, str
     return result->status == BATON_OK || result->http_status == 404;
 }
 
-void request_check_policies(const struct config *config)
+bool request_check_policies(const struct config *config)
 {
+    bool is_allowed = true;
     struct baton *client = NULL;
     struct baton_result result;
     for (const struct config_job *job = config->jobs; job < config->jobs + config->job_count; job++) {
@@ -110,13 +113,15 @@ void request_check_policies(const struct config *config)
             continue;
         }
         client = client != NULL ? client : agent_open_client(config, &result);
-        if (client == NULL || !check_policy(client, job, &result)) {
+        if (client == NULL || !check_policy(client, job, &is_allowed, &result)) {
             command_complain("%s:%d: warning: reboot_if: it is unknown whether the policy allows its TTL: %s",
                              job->file->path, job->line, result.text);
+            is_allowed = false;
             break;
         }
     }
     baton_close(client);
+    return is_allowed;
 }
 
 /* ---- sending ---- */

@@ -24,6 +24,7 @@ static const struct command commands[] = {
     {"adopt", "move lines of this host's crontabs from cron to an agent", command_adopt},
     {"status", "show the problems of jobs, hosts and the cluster, or one job", fleet_status},
     {"next", "list the coming firings of all jobs", fleet_next},
+    {"logs", "print or follow the output of a job's run", command_logs},
     {"trigger", "run a job now, or rerun a past firing", fleet_trigger},
     {"stop", "stop a running job; no other host starts that firing", fleet_stop},
     {"pause", "keep jobs from starting until a given time", fleet_pause},

@@ -19,6 +19,7 @@ add_library(baton_command STATIC
     cmd/host.c
     cmd/list.c
     cmd/locks.c
+    cmd/logs.c
     cmd/member.c
     cmd/member_sync.c
     cmd/run.c

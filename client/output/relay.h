@@ -22,6 +22,7 @@ struct relay_options {
     bool is_json;
     bool is_silent;    /* nothing is passed on, and only the tail is kept */
     struct mail *mail; /* sent after relay_finish; NULL: none */
+    int archive;       /* a file of archive.h that also gets the output; 0: none */
     const char *schedule;
     const char *occurrence;  /* NULL: none */
     const char *source;      /* NULL: the job's own command */

@@ -6,10 +6,12 @@
 #include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <unistd.h>
 
 #include "baton.h"
 #include "job/process.h"
+#include "output/archive.h"
 #include "output/log_line.h"
 #include "output/log_queue.h"
 #include "output/relay_private.h"
@@ -39,6 +41,8 @@ struct process {
     struct stream streams[2];
     unsigned first; /* the stream whose bytes are the older ones in this round */
     bool has_finished;
+    size_t archived;       /* the size of the archive's file */
+    size_t left_out;       /* of that file, so far */
     struct log_line batch; /* whole records that go out in one write */
 };
 
@@ -54,6 +58,41 @@ static void handle_signal(int number)
 static void answer(const struct process *process, char what)
 {
     (void)send(process->setup->channel, &what, 1, MSG_DONTWAIT | MSG_NOSIGNAL);
+}
+
+/* ---- the archive: what a full disk refuses is dropped ---- */
+
+static void archive_write(struct process *process, const char *bytes, size_t len)
+{
+    len = MIN(len, ARCHIVE_FILE_BYTES - MIN(process->archived, (size_t)ARCHIVE_FILE_BYTES));
+    process->archived += len;
+    if (len > 0) {
+        (void)!write(process->setup->options.archive, bytes, len);
+    }
+}
+
+static void archive_add(struct process *process, const char *bytes, size_t len)
+{
+    size_t kept = MIN(len, ARCHIVE_HEAD_BYTES - MIN(process->archived, (size_t)ARCHIVE_HEAD_BYTES));
+    archive_write(process, bytes, kept);
+    process->left_out += len - kept;
+}
+
+/* The end of a long output has its error. */
+static void archive_add_tail(struct process *process)
+{
+    const struct relay_shared *shared = process->setup->shared;
+    size_t len = MIN(process->left_out, (size_t)RELAY_TAIL_BYTES);
+    size_t end = atomic_load(&shared->tail_end);
+    size_t newer = MIN(len, end);
+    if (process->left_out > len) {
+        char note[64];
+        archive_write(process, note,
+                      (size_t)snprintf(note, sizeof note, "\n[baton: %zu bytes left out]\n", process->left_out - len));
+    }
+    archive_write(process, shared->tail + RELAY_TAIL_BYTES - (len - newer), len - newer);
+    archive_write(process, shared->tail + end - newer, newer);
+    process->left_out = 0;
 }
 
 /* ---- reading ---- */
@@ -113,6 +152,9 @@ static bool read_round(struct process *process, bool is_last)
         if (process->setup->options.mail != NULL) {
             mail_append(process->setup->options.mail, stream->bytes + stream->complete, end - stream->complete);
         }
+        if (process->setup->options.archive > 0) {
+            archive_add(process, stream->bytes + stream->complete, end - stream->complete);
+        }
         stream->complete = end;
     }
     return errors + output > 0;
@@ -124,6 +166,7 @@ static void finish_if_asked(struct process *process)
     bool is_asked = atomic_load(&process->setup->shared->is_finishing) || getppid() != process->setup->caller;
     if (is_asked && !process->has_finished) {
         (void)read_round(process, true);
+        archive_add_tail(process);
         process->has_finished = true;
         answer(process, RELAY_HAS_TAIL);
     }
@@ -223,8 +266,12 @@ static void write_round(struct process *process)
 /* Like the supervisors, it is out of reach of the terminal and of signals to the job's process group. */
 static void settle(const struct relay_setup *setup)
 {
-    const int kept[] = {setup->pipes[0], setup->pipes[1], setup->channel, setup->events,
-                        setup->options.mail != NULL ? setup->options.mail->fd : -1};
+    const int kept[] = {setup->pipes[0],
+                        setup->pipes[1],
+                        setup->channel,
+                        setup->events,
+                        setup->options.mail != NULL ? setup->options.mail->fd : -1,
+                        setup->options.archive > 0 ? setup->options.archive : -1};
     sigset_t handled;
     (void)setsid();
     (void)!chdir("/");
@@ -296,6 +343,8 @@ void relay_process_run(const struct relay_setup *setup)
     (void)snprintf(process.schedule, sizeof process.schedule, "%s", options->schedule);
     (void)snprintf(process.occurrence, sizeof process.occurrence, "%s",
                    options->occurrence != NULL ? options->occurrence : "");
+    struct stat file;
+    process.archived = options->archive > 0 && fstat(options->archive, &file) == 0 ? (size_t)file.st_size : 0;
     settle(setup);
     for (bool is_idle = false, is_flushed = false; is_open(&process);) {
         struct epoll_event ready[2];
@@ -310,6 +359,9 @@ void relay_process_run(const struct relay_setup *setup)
             is_flushed = true;
         }
         is_idle = !has_read && had_finished == process.has_finished;
+    }
+    if (!process.has_finished) {
+        archive_add_tail(&process);
     }
     finish_mail(&process);
     _exit(0);

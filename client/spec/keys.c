@@ -59,6 +59,9 @@ const struct key spec_keys[] = {
     {"success_codes", KEY_EXIT_CODES, AT(success_codes), "the exit codes that count as success, as in 0,1",
      KEY_NULLABLE | KEY_IN_RUN, .option = "success-codes", .placeholder = "CODES", .least = 1, .most = 256,
      .preset = "0"},
+    {"expected_every", KEY_DURATION, AT(expected_every_ms),
+     "no success for this long is a problem, even in a pause; 0s: no limit", .given = AT(has_expected_every),
+     .option = "expected-every", .most = 1000ULL * WEEK_MS, .too_long = "the limit is 7000 days"},
     {"on_failure", KEY_COMMAND, AT(on_failure), "runs on the host whose attempt has failed", .flags = KEY_NULLABLE},
 
     /* rolling jobs and groups */
@@ -120,6 +123,8 @@ const struct key spec_keys[] = {
     {"report_output", KEY_SWITCH, AT(reports_output), "send the last lines of a failed attempt to the service",
      KEY_BARE_OPTION | KEY_IN_RUN, .option = "report-output", .variable = "BATON_REPORT_OUTPUT",
      .words = {"false", "true"}},
+    {"keep_output", KEY_NUMBER, AT(keep_output), "keep the output of this many runs on the host, for baton logs",
+     KEY_IN_RUN, .most = 1000, .preset_help = "0"},
     {0},
 };
 _Static_assert(sizeof spec_keys / sizeof spec_keys[0] <= SPEC_KEYS_MAX, "raise SPEC_KEYS_MAX");

@@ -16,7 +16,7 @@ struct spec {
 
     /* when it starts */
     const char *cron, *every, *timezone;
-    uint64_t window_ms, estimate_ms, margin_ms, ttl_ms, wait_ms, jitter_ms;
+    uint64_t window_ms, estimate_ms, margin_ms, ttl_ms, wait_ms, jitter_ms, expected_every_ms;
     uint64_t attempts, retry, retry_delay_ms;
     bool makes_up, skips_if_blocked, may_overlap;
     bool is_rolling;
@@ -31,6 +31,7 @@ struct spec {
     char **on_failure, **success_codes;
     const char *user, *directory;
     uint64_t max_runtime_ms, kill_after_ms, drain_ms;
+    uint64_t keep_output;
     bool keeps_children, is_labelled, reports_output;
 
     /* after the command has succeeded */
@@ -38,7 +39,7 @@ struct spec {
     uint64_t verify_timeout_ms;
 
     /* Whether the key was given, where that differs from giving its default. */
-    bool has_window, has_margin, has_attempts, has_kill_after, has_max_failures;
+    bool has_window, has_margin, has_attempts, has_kill_after, has_max_failures, has_expected_every;
 };
 
 bool spec_has_constraints(const struct spec *spec);

@@ -28,6 +28,9 @@ static const struct field_row timetable_fields[] = {
     DECLARATION_FIELDS(AT(command.put_timetable.declaration)),
     {"enforced", FIELD_FLAG, .at = AT(command.put_timetable.declaration.definition.is_enforced),
      .given_at = AT(has_enforced)},
+    {"expected_every_ms", FIELD_NUMBER, .max = LIMIT_NUMBER_MAX,
+     .at = AT(command.put_timetable.declaration.info.expected_every_ms),
+     .given_at = AT(command.put_timetable.declaration.has_expected_every)},
     {"holder", FIELD_VISIBLE, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(command.put_timetable.holder)},
     {"constraints", FIELD_CONSTRAINTS, .at = AT(command.put_timetable.constraints),
      .given_at = AT(command.put_timetable.has_constraints)},
@@ -164,6 +167,11 @@ static const struct field_row heartbeat_fields[] = {
     {"version", FIELD_VISIBLE, .min = 1, .max = LIMIT_AGENT_VERSION_BYTES, .at = REPORT(version)},
     {"forget_after_ms", FIELD_NUMBER, .min = 1000, .max = LIMIT_AGENT_FORGET_MS, .at = REPORT(forget_after_ms)},
     {"stopping", FIELD_FLAG, .at = AT(command.heartbeat.is_stopping)},
+    {"definitions", FIELD_VISIBLE, .min = DEFINITION_DIGITS, .max = (uint64_t)DEFINITION_DIGITS * LIMIT_AGENT_JOBS,
+     .at = REPORT(definitions)},
+    {"rejected", FIELD_TEXT, .min = 1, .max = LIMIT_REASON_BYTES, .at = REPORT(rejection)},
+    {"instance", FIELD_NUMBER, .min = 1, .max = LIMIT_NUMBER_MAX, .at = REPORT(instance)},
+    {"displaced", FIELD_FLAG, .at = AT(command.heartbeat.is_displaced)},
 };
 static const struct field_row cannot_start_item_fields[] = {
     {"id", FIELD_NAME, .required = true, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(schedule_id)},

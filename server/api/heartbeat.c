@@ -145,11 +145,15 @@ bool complete_heartbeat(struct heartbeat_command *heartbeat, struct api_answer *
     struct agent_report *report = &heartbeat->report;
     if (heartbeat->revision != 0) {
         bool has_report = slice_is_present(report->jobs) || slice_is_present(report->cannot_start) ||
-                          slice_is_present(report->version) || report->forget_after_ms != 0;
+                          slice_is_present(report->version) || report->forget_after_ms != 0 ||
+                          agent_report_has_details(report) || heartbeat->is_displaced;
         return !has_report || refuse(answer, API_INVALID_FIELD, slice_of("revision"),
                                      "A revision stands for jobs, cannot_start, version and forget_after_ms: send "
                                      "either those or the revision.");
     }
+    heartbeat->keeps_report =
+        !slice_is_present(report->jobs) && slice_is_present(report->rejection) && heartbeat->is_stopping;
+    report->jobs = heartbeat->keeps_report ? slice_of("") : report->jobs;
     if (!slice_is_present(report->jobs)) {
         return refuse(answer, API_INVALID_FIELD, slice_of("jobs"),
                       "Send jobs, or the revision of the last response if nothing has changed.");
@@ -157,7 +161,30 @@ bool complete_heartbeat(struct heartbeat_command *heartbeat, struct api_answer *
     report->version = slice_is_present(report->version) ? report->version : slice_of("");
     report->cannot_start = slice_is_present(report->cannot_start) ? report->cannot_start : slice_of("");
     report->forget_after_ms = report->forget_after_ms != 0 ? report->forget_after_ms : DEFAULT_FORGET_MS;
+    size_t n_jobs;
+    if (slice_is_present(report->definitions) && job_lines_are_sound(report->jobs, &n_jobs) &&
+        !definitions_are_sound(report->definitions, n_jobs)) {
+        return refuse(
+            answer, API_INVALID_FIELD, slice_of("definitions"),
+            "Send %u lowercase hexadecimal digits for each distinct id of jobs, in ascending order of the ids.",
+            DEFINITION_DIGITS);
+    }
     return check_cannot_start(report, answer);
+}
+
+static bool keep_covered_definitions(struct agent_report *report, const struct permit *permit, struct arena *arena)
+{
+    const uint8_t *digits = report->definitions.base;
+    uint8_t *kept = arena_alloc(arena, report->definitions.len);
+    size_t len = 0;
+    for (struct slice ids = report->jobs, id; kept != NULL && lines_next(&ids, &id); digits += DEFINITION_DIGITS) {
+        if (permit_covers(permit, id)) {
+            memcpy(kept + len, digits, DEFINITION_DIGITS);
+            len += DEFINITION_DIGITS;
+        }
+    }
+    report->definitions = (struct slice){.base = len > 0 ? kept : NULL, .len = len};
+    return kept != NULL;
 }
 
 static bool keep_covered(struct slice *lines, const struct permit *permit, struct arena *arena, uint64_t *n_dropped)
@@ -181,14 +208,15 @@ bool api_heartbeat_narrow(struct api_request *request, const struct permit *perm
     struct agent_report *report = &request->command.heartbeat.report;
     uint64_t n_problems = 0;
     return !slice_is_present(report->jobs) || permit_covers_all(permit) ||
-           (keep_covered(&report->jobs, permit, arena, &request->n_ignored_jobs) &&
+           ((!slice_is_present(report->definitions) || keep_covered_definitions(report, permit, arena)) &&
+            keep_covered(&report->jobs, permit, arena, &request->n_ignored_jobs) &&
             keep_covered(&report->cannot_start, permit, arena, &n_problems));
 }
 
 /* ---- the response ---- */
 
 void api_render_heartbeat(const struct api_request *request, const struct fleet_notes *notes,
-                          const struct api_triggers *triggers, struct api_answer *answer)
+                          const struct api_triggers *triggers, bool takes_details, struct api_answer *answer)
 {
     char revision[2 * REVISION_BYTES + 1];
     (void)snprintf(revision, sizeof revision, "%016" PRIx64, notes->revision);
@@ -197,6 +225,7 @@ void api_render_heartbeat(const struct api_request *request, const struct fleet_
     json_put_number(&json, "interval_ms", INTERVAL_MS);
     json_put_number(&json, "declare_epoch", notes->declare_epoch);
     json_put_flag(&json, "drained", notes->is_drained);
+    json_put_flag_if_set(&json, "takes_details", takes_details);
     json_put_number(&json, "ignored", request->n_ignored_jobs);
     json_begin(&json, "triggers", '[');
     for (size_t i = 0; i < triggers->n; i++) {

@@ -19,7 +19,7 @@ struct api_triggers {
     bool has_more;
 };
 void api_render_heartbeat(const struct api_request *request, const struct fleet_notes *notes,
-                          const struct api_triggers *triggers, struct api_answer *answer);
+                          const struct api_triggers *triggers, bool takes_details, struct api_answer *answer);
 
 /* ---- hosts.c ---- */
 

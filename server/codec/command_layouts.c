@@ -477,6 +477,9 @@ static const struct field agent_report_fields[] = {
     {"forget_after_ms", .value = MEMBER(heartbeat_command, report.forget_after_ms)},
     {"jobs", .value = MEMBER(heartbeat_command, report.jobs), .rule = &job_list_rule},
     {"cannot_start", .value = MEMBER(heartbeat_command, report.cannot_start), .rule = &cannot_start_rule},
+    {"definitions", .value = MEMBER(heartbeat_command, report.definitions)},
+    {"rejection", .value = MEMBER(heartbeat_command, report.rejection), .rule = &message_rule},
+    {"instance", .value = MEMBER(heartbeat_command, report.instance)},
 };
 static const struct layout agent_report_layout = {&wire__agent_report__descriptor, sizeof(struct heartbeat_command),
                                                   FIELDS(agent_report_fields), .is_empty = heartbeat_is_short};
@@ -502,6 +505,8 @@ static const struct field heartbeat_fields[] = {
     {"is_stopping", .value = MEMBER(heartbeat_command, is_stopping)},
     {"prefixes", .value = MEMBER(heartbeat_command, prefixes)},
     {"max_agents", .value = MEMBER(heartbeat_command, max_agents)},
+    {"is_displaced", .value = MEMBER(heartbeat_command, is_displaced)},
+    {"keeps_report", .value = MEMBER(heartbeat_command, keeps_report)},
 };
 static const struct layout heartbeat_layout = {&wire__heartbeat__descriptor, sizeof(struct heartbeat_command),
                                                FIELDS(heartbeat_fields), .is_valid = heartbeat_is_valid,

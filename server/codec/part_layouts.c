@@ -138,13 +138,15 @@ const struct layout definition_layout = {&wire__definition__descriptor, sizeof(s
 static bool job_info_is_empty(const void *record)
 {
     const struct job_info *info = record;
-    return info->estimate_ms == 0 && !slice_is_present(info->description) && !slice_is_present(info->source);
+    return info->estimate_ms == 0 && !slice_is_present(info->description) && !slice_is_present(info->source) &&
+           info->expected_every_ms == 0;
 }
 
 static const struct field job_info_fields[] = {
     {"estimate_ms", .value = MEMBER(job_info, estimate_ms)},
     {"description", .value = MEMBER(job_info, description), .rule = &message_rule},
     {"source", .value = MEMBER(job_info, source), .rule = &source_rule},
+    {"expected_every_ms", .value = MEMBER(job_info, expected_every_ms)},
 };
 const struct layout job_info_layout = {&wire__job_info__descriptor, sizeof(struct job_info), FIELDS(job_info_fields),
                                        .is_empty = job_info_is_empty};
@@ -159,6 +161,8 @@ static const struct field declared_info_fields[] = {
     {"estimate_ms", .value = MEMBER(declaration, info.estimate_ms), .flag = MEMBER(declaration, has_estimate)},
     {"description", .value = MEMBER(declaration, info.description), .rule = &message_rule},
     {"source", .value = MEMBER(declaration, info.source), .rule = &source_rule},
+    {"expected_every_ms", .value = MEMBER(declaration, info.expected_every_ms),
+     .flag = MEMBER(declaration, has_expected_every)},
 };
 static const struct layout declared_info_layout = {&wire__job_info__descriptor, sizeof(struct declaration),
                                                    FIELDS(declared_info_fields), .is_empty = declared_info_is_empty};

@@ -69,6 +69,7 @@ static const struct field job_list_image_fields[] = {
     {"jobs", .value = MEMBER(job_list_image, jobs), .rule = &job_list_rule},
     {"lost_wall_ms", .value = MEMBER(job_list_image, lost_wall_ms)},
     {"orphan_index", .value = MEMBER(job_list_image, orphan_index)},
+    {"definitions", .value = MEMBER(job_list_image, definitions)},
 };
 const struct layout job_list_image_layout = {&wire__job_list_image__descriptor, sizeof(struct job_list_image),
                                              FIELDS(job_list_image_fields)};
@@ -77,7 +78,7 @@ static void agent_report_from_wire(struct wire_reader *reader, const void *messa
 {
     (void)record;
     const Wire__AgentReport *wire = message;
-    reader_expect(reader, wire->jobs.len == 0, ERROR_INVALID);
+    reader_expect(reader, wire->jobs.len == 0 && !wire->has_definitions, ERROR_INVALID);
 }
 
 static const struct field agent_report_fields[] = {
@@ -85,6 +86,9 @@ static const struct field agent_report_fields[] = {
     {"forget_after_ms", .value = MEMBER(agent_image, forget_after_ms)},
     {"jobs", .is_custom = true}, /* empty: an image refers to its jobs by jobs_hash */
     {"cannot_start", .value = MEMBER(agent_image, cannot_start), .rule = &cannot_start_rule},
+    {"definitions", .is_custom = true}, /* likewise */
+    {"rejection", .value = MEMBER(agent_image, rejection), .rule = &message_rule},
+    {"instance", .value = MEMBER(agent_image, instance)},
 };
 static const struct layout agent_report_layout = {&wire__agent_report__descriptor, sizeof(struct agent_image),
                                                   FIELDS(agent_report_fields), .from_wire = agent_report_from_wire};
@@ -105,6 +109,9 @@ static const struct field agent_image_fields[] = {
     {"since_wall_ms", .value = MEMBER(agent_image, since_wall_ms)},
     {"seen_wall_ms", .value = MEMBER(agent_image, seen_wall_ms)},
     {"last_down_wall_ms", .value = MEMBER(agent_image, last_down_wall_ms)},
+    {"rejected_wall_ms", .value = MEMBER(agent_image, rejected_wall_ms)},
+    {"cloned_wall_ms", .value = MEMBER(agent_image, cloned_wall_ms)},
+    {"clone_seen_wall_ms", .value = MEMBER(agent_image, clone_seen_wall_ms)},
 };
 const struct layout agent_image_layout = {&wire__agent_image__descriptor, sizeof(struct agent_image),
                                           FIELDS(agent_image_fields), .is_valid = agent_image_is_valid};
@@ -227,6 +234,7 @@ static const struct field timetable_image_fields[] = {
     {"note_planned_s", .value = MEMBER(timetable_image, note.planned_s)},
     {"note_trigger", .value = MEMBER(timetable_image, note.trigger)},
     {"note_reason", .value = MEMBER(timetable_image, note.reason), .rule = &firing_reason_rule},
+    {"expected_wall_ms", .value = MEMBER(timetable_image, expected_wall_ms)},
 };
 static const struct layout timetable_image_layout = {&wire__timetable_image__descriptor, sizeof(struct timetable_image),
                                                      FIELDS(timetable_image_fields),

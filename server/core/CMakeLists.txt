@@ -63,6 +63,7 @@ baton_room(core
         status/job_hosts.c
         status/member_walk.c
         status/notes.c
+    status/overdue.c
         status/rolling_state.c
         status/rolling_summary.c
         status/rounds.c

@@ -234,6 +234,10 @@ static void add_presence(struct buffer *bytes, const struct schedule_image *imag
                                 (uint64_t)timetable->note.planned_s,
                                 timetable->note.trigger,
                                 timetable->note.reason};
+    if (timetable->info.expected_every_ms != 0) {
+        add_number(bytes, timetable->info.expected_every_ms);
+        add_number(bytes, (uint64_t)timetable->expected_wall_ms);
+    }
     for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
         if (numbers[i] != 0) {
             add_number(bytes, i);
@@ -365,6 +369,13 @@ static void add_agent(struct buffer *bytes, const struct agent_image *agent)
     add_number(bytes, (uint64_t)agent->since_wall_ms);
     add_number(bytes, (uint64_t)agent->seen_wall_ms);
     add_number(bytes, (uint64_t)agent->last_down_wall_ms);
+    if (agent->instance != 0 || slice_is_present(agent->rejection) || agent->clone_seen_wall_ms != 0) {
+        add_number(bytes, agent->instance);
+        add_slice(bytes, agent->rejection);
+        add_number(bytes, (uint64_t)agent->rejected_wall_ms);
+        add_number(bytes, (uint64_t)agent->cloned_wall_ms);
+        add_number(bytes, (uint64_t)agent->clone_seen_wall_ms);
+    }
 }
 
 static void chain_fleet_item(void *arg, const struct fleet_item *item)
@@ -382,6 +393,9 @@ static void chain_fleet_item(void *arg, const struct fleet_item *item)
         add_slice(bytes, item->list.jobs);
         add_number(bytes, (uint64_t)item->list.lost_wall_ms);
         add_number(bytes, item->list.orphan_index);
+        if (slice_is_present(item->list.definitions)) {
+            add_slice(bytes, item->list.definitions);
+        }
     } else {
         add_agent(bytes, &item->agent);
     }

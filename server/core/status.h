@@ -49,6 +49,7 @@ struct job_cause {
     struct slice holder;  /* absent: none */
     uint64_t expected_ms; /* OVERRUN: the estimate or the longest success. OVERDUE: expected_every_ms */
     bool is_estimate;
+    size_t n_others;               /* OVERDUE: hosts beside `holder` */
     int64_t certificate_expired_s; /* the service adds it, if that may have kept the hosts away */
     uint64_t token;                /* HOST_DOWN, OVERRUN: of the lock */
     /* Only status_of_job fills these. */
@@ -104,6 +105,19 @@ struct job_host {
     struct slice cannot_start; /* the message; absent: it can */
 };
 
+struct overdue {
+    int64_t since_wall_ms; /* 0: it is not */
+    uint64_t expected_ms;
+};
+
+/* The overdue hosts of a rolling job, with the one that has been so longest. */
+struct overdue_hosts {
+    size_t n;
+    struct overdue longest;
+    struct name_copy id;
+    struct name_copy host;
+};
+
 struct slow_run {
     uint64_t duration_ms; /* 0: there is none */
     uint64_t usual_ms;
@@ -112,7 +126,8 @@ struct slow_run {
 };
 
 struct job_notes {
-    struct slice differing[STATUS_NAMED]; /* the first hosts among the conflicts; the rest are absent */
+    size_t n_differing;                   /* hosts with a conflict, or whose definition is not that of the majority */
+    struct slice differing[STATUS_NAMED]; /* the first of them; the rest are absent */
     struct slow_run slow_run;             /* the newest success; of a rolling job the slowest of these */
     int64_t closed_s;                     /* the first coming firing that is already closed; 0: none */
 };
@@ -137,12 +152,13 @@ struct job_status {
     bool is_halted;            /* by its own hosts */
     const struct round *round; /* these two point into the summary */
     const struct round *problem_round;
-    struct freeze_view freeze;   /* while it is paused */
+    struct freeze_view freeze;   /* while it is paused, or overdue in a pause; else its scope is absent */
     bool is_member;              /* its id is JOB@HOST */
     bool is_caused_by_plain;     /* it is rolling, but has its state from a host that uses plain JOB */
     bool has_agent;              /* which would run a trigger */
     struct job_host absent_host; /* for NO_HOST: one that is down, or else a drained one that is up */
     struct job_notes notes;
+    struct overdue overdue;
     size_t n_holders;
     struct job_holder holders[LIMIT_SLOTS];
 };
@@ -191,6 +207,10 @@ struct job_summary {
     struct name_copy typical;
     uint64_t typical_hash;
     size_t n_votes;
+    uint32_t typical_definition;
+    size_t n_definition_votes;
+    struct overdue_hosts overdue;
+    struct overdue_hosts overdue_skipping;
     /* Of all parts. */
     uint64_t n_problems[STANDING_COUNTED + 1];
     int64_t success_wall_ms;

@@ -2,6 +2,7 @@
 
 #include "api/hosts.h"
 #include "core/hosts.h"
+#include "core/model/feature_version.h"
 #include "service/service_private.h"
 
 enum { MINUTE_MS = 60000 };
@@ -39,7 +40,9 @@ void request_render_heartbeat(const struct request *request, const struct fleet_
             timetables[triggers.n++] = view;
         }
     }
-    api_render_heartbeat(&request->parsed, notes, &triggers, answer);
+    bool takes_details =
+        table != NULL && replica_rules_wait_for(request->service->replica, RULES_VERSION_REPORTS) == NULL;
+    api_render_heartbeat(&request->parsed, notes, &triggers, takes_details, answer);
 }
 
 /* ---- the log ---- */

@@ -54,8 +54,17 @@ static bool cluster_lacks_fleet(const struct request *request)
     return replica_rules_wait_for(request->service->replica, RULES_VERSION_FLEET) != NULL;
 }
 
+static bool cluster_lacks_reports(const struct request *request)
+{
+    return replica_rules_wait_for(request->service->replica, RULES_VERSION_REPORTS) != NULL;
+}
+
 static void prepare_info(const struct request *request, struct declaration *declaration)
 {
+    if (declaration->has_expected_every && cluster_lacks_reports(request)) {
+        declaration->info.expected_every_ms = 0;
+        declaration->has_expected_every = false;
+    }
     if (declaration_informs(declaration) && cluster_lacks_fleet(request)) {
         declaration->info = (struct job_info){0};
         declaration->has_estimate = false;
@@ -179,9 +188,26 @@ static void prepare_release(struct request *request)
     }
 }
 
+/* As from an older node, so that the agent sends its report again without the details. */
+static bool prepare_heartbeat(struct request *request)
+{
+    if (rules_version_needed(&request->parsed.command) < RULES_VERSION_REPORTS || !cluster_lacks_reports(request)) {
+        return true;
+    }
+    struct api_answer answer;
+    api_answer_init(&answer);
+    api_render_problem(API_UNKNOWN_FIELD, "instance",
+                       "Upgrade all nodes to use instance, displaced, definitions and rejected, or leave them out.",
+                       &answer);
+    request_answer(request, &answer);
+    return false;
+}
+
 bool request_prepare_declaration(struct request *request)
 {
     switch (request->parsed.command.kind) {
+    case COMMAND_HEARTBEAT:
+        return prepare_heartbeat(request);
     case COMMAND_PUT_TIMETABLE:
         return prepare_put(request) && check_feature_version(request);
     case COMMAND_DELETE_TIMETABLE:

@@ -88,10 +88,53 @@ static void add_down_host(const struct problem_search *search, const struct host
     }
 }
 
+/* Only a repair on the host ends it. */
+static struct problem *add_agent_problem(const struct problem_search *search, const struct agent_image *agent,
+                                         const char *code)
+{
+    struct problem *problem = problem_list_add(search->list, PROBLEM_OF_HOST, agent->host, code);
+    advice_add(&problem->advice, "hosts", agent->host);
+    problem->advice.only_reads = true;
+    return problem;
+}
+
+static void add_rejection(const struct problem_search *search, const struct agent_image *agent)
+{
+    struct problem *problem = add_agent_problem(search, agent, "file_rejected");
+    problem->since_wall_ms = agent->rejected_wall_ms;
+    buffer_printf(&problem->text, "Agent %.*s has rejected its file, and %s. %.*s", SLICE_PRINT(agent->name),
+                  agent->state == AGENT_UP ? "keeps its previous jobs" : "is not running",
+                  SLICE_PRINT(agent->rejection));
+    if (agent->state != AGENT_UP) {
+        struct advice forget = {0};
+        advice_add(&forget, "host rm", agent->host);
+        advice_set_alternative(&problem->advice, "If that agent is not to run again", &forget);
+    }
+}
+
+static void add_clone(const struct problem_search *search, const struct agent_image *agent)
+{
+    struct problem *problem = add_agent_problem(search, agent, "cloned");
+    problem->since_wall_ms = agent->cloned_wall_ms;
+    buffer_printf(
+        &problem->text,
+        "Two live agents share this holder and the name %.*s, as on cloned machines, so they count as one host. "
+        "Give each machine its own host name or holder.",
+        SLICE_PRINT(agent->name));
+}
+
 /* For an undrained host that is not rebooting. `host` has only the agents within the search's scope. */
 static void add_host_problems(const struct problem_search *search, const struct host_view *host)
 {
     add_down_host(search, host);
+    for (const struct agent_view *agent = host->agents; agent < host->agents + host->n_agents; agent++) {
+        if (slice_is_present(agent->image->rejection)) {
+            add_rejection(search, agent->image);
+        }
+        if (agent->image->state == AGENT_UP && agent_has_clone(agent->image, search->wall_ms)) {
+            add_clone(search, agent->image);
+        }
+    }
 }
 
 static bool visit_host(void *arg, const struct host_view *whole)

@@ -64,6 +64,24 @@ static void the_commands_keep_their_bytes_and_need_rules_5(void **state)
     }
 }
 
+static void the_details_of_a_report_keep_their_bytes_and_need_rules_6(void **state)
+{
+    struct fixture *f = *state;
+    struct command newer[] = {commands[1], commands[3]};
+    newer[0].heartbeat.report.definitions = slice_of("0123abcd");
+    newer[0].heartbeat.report.rejection = slice_of("f:1: unknown key");
+    newer[0].heartbeat.report.instance = 7;
+    newer[0].heartbeat.is_displaced = newer[0].heartbeat.keeps_report = true;
+    newer[1].put_timetable.declaration.has_expected_every = true;
+    struct entry entry = {.rules_version = RULES_VERSION_REPORTS, .commands = newer, .n_commands = 2};
+    entry_encode(&entry, &f->body);
+    assert_golden("entry_reports", buffer_slice(&f->body));
+    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
+    assert_slice_equal(entry.commands[0].heartbeat.report.definitions, slice_of("0123abcd"));
+    assert_int_equal(rules_version_needed(&entry.commands[0]), RULES_VERSION_REPORTS);
+    assert_int_equal(rules_version_needed(&entry.commands[1]), RULES_VERSION_REPORTS);
+}
+
 static struct lock_table *table_of_commands(void)
 {
     struct lock_table *table = lock_table_open();
@@ -120,6 +138,8 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(the_commands_keep_their_bytes_and_need_rules_5, fixture_setup,
+                                        fixture_teardown),
+        cmocka_unit_test_setup_teardown(the_details_of_a_report_keep_their_bytes_and_need_rules_6, fixture_setup,
                                         fixture_teardown),
         cmocka_unit_test_setup_teardown(a_snapshot_keeps_all_of_it, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(a_frame_has_a_bounded_number_of_agents, fixture_setup, fixture_teardown),

@@ -53,7 +53,9 @@ static struct declaration make_declaration(const struct contract_declaration *de
         .definition = make_definition(&declaration->definition),
         .info = {.estimate_ms = declaration->info.estimate_ms,
                  .description = slice_of(declaration->has_description ? declaration->info.description : NULL),
-                 .source = slice_of(declaration->has_source ? declaration->info.source : NULL)},
+                 .source = slice_of(declaration->has_source ? declaration->info.source : NULL),
+                 .expected_every_ms = declaration->info.expected_every_ms},
+        .has_expected_every = declaration->has_expected_every,
         .has_estimate = declaration->has_estimate,
         .keeps_existing = declaration->keeps_existing,
         .is_admin = declaration->is_admin};

@@ -80,6 +80,7 @@ void core_show_timetable(const struct timetable_view *view, struct contract_text
         answer.is_conflict[i] = view->declarers[i].is_conflict;
     }
     answer.info.estimate_ms = view->info.estimate_ms;
+    answer.info.expected_every_ms = view->info.expected_every_ms;
     core_take_text(answer.info.description, view->info.description);
     core_take_text(answer.info.source, view->info.source);
     core_take_text(answer.unplanned_occurrence, view->unplanned_occurrence);

@@ -7,19 +7,23 @@
 #include "core/hosts.h"
 #include "core/ledger/declarers.h"
 #include "core/store/draft.h"
+#include "core/store/fleet.h"
 
 static struct agent_report make_report(const struct contract_agent_report *report)
 {
     return (struct agent_report){.version = slice_of(report->version),
                                  .forget_after_ms = report->forget_after_ms,
                                  .jobs = slice_of(report->jobs),
-                                 .cannot_start = slice_of(report->cannot_start)};
+                                 .cannot_start = slice_of(report->cannot_start),
+                                 .definitions = core_slice(report->definitions),
+                                 .rejection = core_slice(report->rejection),
+                                 .instance = report->instance};
 }
 
 uint64_t contract_core_revision(const struct contract_agent_report *report)
 {
     struct agent_report made = make_report(report);
-    return agent_revision(&made, job_lines_hash(made.jobs));
+    return agent_revision(&made, job_lines_hash(made.jobs, made.definitions));
 }
 
 static struct heartbeat_command make_heartbeat(const struct contract_command *from)
@@ -28,6 +32,8 @@ static struct heartbeat_command make_heartbeat(const struct contract_command *fr
     struct heartbeat_command heartbeat = {.host = slice_of(from->name),
                                           .agent = slice_of(presence->agent),
                                           .is_stopping = presence->is_stopping,
+                                          .is_displaced = presence->is_displaced,
+                                          .keeps_report = presence->keeps_report,
                                           .prefixes = core_slice(presence->prefix),
                                           .max_agents = presence->max_agents};
     if (presence->is_short) {
@@ -85,16 +91,21 @@ struct contract_command core_agent_timeout(const struct agent_timeout_command *t
 static void show_agent_view(const struct agent_view *view, struct contract_text *text)
 {
     const struct agent_image *image = view->image;
-    struct contract_agent agent = {.report = {.forget_after_ms = image->forget_after_ms},
+    struct contract_agent agent = {.report = {.forget_after_ms = image->forget_after_ms, .instance = image->instance},
                                    .state = agent_state_name(image->state),
                                    .up_index = image->up_index,
                                    .since_wall_ms = image->since_wall_ms,
                                    .seen_wall_ms = image->seen_wall_ms,
-                                   .last_down_wall_ms = image->last_down_wall_ms};
+                                   .last_down_wall_ms = image->last_down_wall_ms,
+                                   .rejected_wall_ms = image->rejected_wall_ms,
+                                   .cloned_wall_ms = image->cloned_wall_ms,
+                                   .clone_seen_wall_ms = image->clone_seen_wall_ms};
     core_take_text(agent.host, image->host);
     core_take_text(agent.name, image->name);
     core_take_text(agent.report.version, image->version);
     core_take_text(agent.report.cannot_start, image->cannot_start);
+    core_take_text(agent.report.rejection, image->rejection);
+    core_take_text(agent.report.definitions, view->jobs->image.definitions);
     for (size_t i = 0, len = 0; i < job_list_size(view->jobs); i++) {
         struct slice id = job_list_at(view->jobs, i);
         CHECK(len + id.len + 1 < CONTRACT_TEXT && job_list_rank(view->jobs, id) == i);

@@ -31,6 +31,7 @@ struct contract_definition {
 
 struct contract_job_info {
     uint64_t estimate_ms;
+    uint64_t expected_every_ms;
     char description[CONTRACT_TEXT];
     char source[CONTRACT_TEXT];
 };
@@ -41,6 +42,7 @@ struct contract_declaration {
     bool has_estimate; /* false: the stored one stays, and likewise below */
     bool has_description;
     bool has_source;
+    bool has_expected_every;
     bool keeps_existing;
     bool is_admin;
 };

@@ -80,10 +80,15 @@ struct contract_freeze *model_drain(const struct contract_model *model, const ch
 
 /* ---- job lists ---- */
 
-static struct contract_job_list *find_list(struct contract_model *model, const char *jobs)
+static bool has_list(const struct contract_agent_report *report, const char *jobs, const char *definitions)
+{
+    return model_text_equal(report->jobs, jobs) && model_text_equal(report->definitions, definitions);
+}
+
+static struct contract_job_list *find_list(struct contract_model *model, const struct contract_agent_report *report)
 {
     for (size_t i = 0; i < model->n_lists; i++) {
-        if (model_text_equal(model->lists[i].jobs, jobs)) {
+        if (has_list(report, model->lists[i].jobs, model->lists[i].definitions)) {
             return &model->lists[i];
         }
     }
@@ -99,8 +104,9 @@ static bool is_available(const struct contract_model *model, const struct contra
 static void settle_lists(struct contract_model *model)
 {
     for (size_t i = 0; i < model->n_agents; i++) {
-        if (find_list(model, model->agents[i].report.jobs) == NULL) {
+        if (find_list(model, &model->agents[i].report) == NULL) {
             model->lists[model->n_lists] = (struct contract_job_list){.lost_wall_ms = 0};
+            model_text(model->lists[model->n_lists].definitions, model->agents[i].report.definitions);
             model_text(model->lists[model->n_lists++].jobs, model->agents[i].report.jobs);
         }
     }
@@ -110,7 +116,7 @@ static void settle_lists(struct contract_model *model)
         bool has_available = false;
         for (size_t j = 0; j < model->n_agents; j++) {
             const struct contract_agent *agent = &model->agents[j];
-            if (model_text_equal(agent->report.jobs, list->jobs)) {
+            if (has_list(&agent->report, list->jobs, list->definitions)) {
                 is_used = true;
                 has_available |= is_available(model, agent);
             }
@@ -172,21 +178,22 @@ static struct contract_agent *add_agent(struct contract_model *model, const char
 static bool is_same_report(const struct contract_agent_report *a, const struct contract_agent_report *b)
 {
     return model_text_equal(a->version, b->version) && a->forget_after_ms == b->forget_after_ms &&
-           model_text_equal(a->jobs, b->jobs) && model_text_equal(a->cannot_start, b->cannot_start);
+           has_list(a, b->jobs, b->definitions) && model_text_equal(a->rejection, b->rejection) &&
+           a->instance == b->instance && model_text_equal(a->cannot_start, b->cannot_start);
 }
 
 /* As the server counts them. Only the first agent of a job list pays for it. */
 static size_t bytes_of_report(const struct contract_model *model, const struct contract_agent *agent,
                               const struct contract_agent_report *report)
 {
-    size_t list_bytes = 128 + strlen(report->jobs);
+    size_t list_bytes = 128 + strlen(report->jobs) + strlen(report->definitions);
     for (const char *job = report->jobs; *job != '\0'; job = next_job(job)) {
         list_bytes += 40;
     }
     for (const struct contract_agent *other = model->agents; other < model->agents + model->n_agents; other++) {
-        list_bytes = other != agent && model_text_equal(other->report.jobs, report->jobs) ? 0 : list_bytes;
+        list_bytes = other != agent && has_list(&other->report, report->jobs, report->definitions) ? 0 : list_bytes;
     }
-    return list_bytes + strlen(report->version) + strlen(report->cannot_start);
+    return list_bytes + strlen(report->version) + strlen(report->cannot_start) + strlen(report->rejection);
 }
 
 static bool is_counted(const struct contract_agent *agent, const struct contract_presence *presence)
@@ -236,11 +243,35 @@ static void move_agent(struct contract_model *model, struct contract_agent *agen
     (void)tell_of_agent(model, agent);
 }
 
+/* A process that returns after a later one has taken its place shows that both are alive. */
+static void adopt_report(const struct contract_model *model, struct contract_agent *agent,
+                         const struct contract_presence *presence)
+{
+    const struct contract_agent_report *report = &presence->report;
+    if (presence->is_displaced && !presence->is_stopping && model_agent_is(agent, "up") && report->instance != 0 &&
+        report->instance < agent->report.instance) {
+        bool goes_on = agent->clone_seen_wall_ms != 0 && model->wall_ms < agent->clone_seen_wall_ms + 45000;
+        agent->cloned_wall_ms = goes_on ? agent->cloned_wall_ms : model->wall_ms;
+        agent->clone_seen_wall_ms = model->wall_ms;
+    }
+    if (report->rejection[0] == '\0') {
+        agent->rejected_wall_ms = 0;
+    } else if (agent->report.rejection[0] == '\0') {
+        agent->rejected_wall_ms = model->wall_ms;
+    }
+    agent->report = *report;
+}
+
 void model_heartbeat(struct contract_model *model, const struct contract_command *command,
                      struct contract_answer *answer)
 {
-    const struct contract_presence *presence = &command->presence;
+    struct contract_presence meant = command->presence;
+    const struct contract_presence *presence = &meant;
     struct contract_agent *agent = find_agent(model, command->name, presence->agent);
+    if (agent != NULL && meant.keeps_report) {
+        meant.report = agent->report;
+        model_text(meant.report.rejection, command->presence.report.rejection);
+    }
     const char *refusal = refuse_heartbeat(model, agent, presence);
     if (refusal != NULL) {
         answer->code = refusal;
@@ -253,7 +284,7 @@ void model_heartbeat(struct contract_model *model, const struct contract_command
     bool is_news = refusal == NULL && !is_same_report(&agent->report, &presence->report);
     bool moves = !model_agent_is(agent, state);
     if (is_news) {
-        agent->report = presence->report;
+        adopt_report(model, agent, presence);
     }
     if (moves) {
         move_agent(model, agent, state);
@@ -263,7 +294,7 @@ void model_heartbeat(struct contract_model *model, const struct contract_command
         settle_lists(model);
     }
     if (refusal == NULL) {
-        uint64_t orphan_index = find_list(model, agent->report.jobs)->orphan_index;
+        uint64_t orphan_index = find_list(model, &agent->report)->orphan_index;
         answer->repeated = !is_news && !moves;
         answer->fleet = (struct contract_fleet_notes){.has_report = true,
                                                       .report = agent->report,
@@ -294,7 +325,7 @@ static size_t forget_members(struct contract_model *model, const char *host, con
 static void forget_agent(struct contract_model *model, struct contract_agent *agent)
 {
     const struct contract_agent gone = *agent;
-    int64_t lost_wall_ms = find_list(model, gone.report.jobs)->lost_wall_ms;
+    int64_t lost_wall_ms = find_list(model, &gone.report)->lost_wall_ms;
     size_t behind = (size_t)(&model->agents[--model->n_agents] - agent);
     memmove(agent, agent + 1, behind * sizeof *agent);
     settle_lists(model);
@@ -303,7 +334,7 @@ static void forget_agent(struct contract_model *model, struct contract_agent *ag
         if (!schedule->has_timetable || !contract_agent_lists(&gone, schedule->id)) {
             continue;
         }
-        if (find_list(model, gone.report.jobs) == NULL && lost_wall_ms > schedule->timetable.hostless_wall_ms) {
+        if (find_list(model, &gone.report) == NULL && lost_wall_ms > schedule->timetable.hostless_wall_ms) {
             schedule->timetable.hostless_wall_ms = lost_wall_ms;
         }
         if (model_count_agents(model, (struct agent_filter){.job = schedule->id, .host = gone.host}) == 0) {
@@ -522,8 +553,7 @@ bool contract_model_hostless(const struct contract_model *model, const char *id,
             *since_wall_ms = 0;
             return true;
         }
-        *since_wall_ms =
-            later(*since_wall_ms, find_list((struct contract_model *)model, agent->report.jobs)->lost_wall_ms);
+        *since_wall_ms = later(*since_wall_ms, find_list((struct contract_model *)model, &agent->report)->lost_wall_ms);
     }
     REQUIRE(*since_wall_ms != 0);
     return true;

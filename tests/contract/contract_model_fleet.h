@@ -15,6 +15,10 @@ struct contract_agent_report {
     uint64_t forget_after_ms;
     char jobs[CONTRACT_TEXT]; /* ids in ascending order, each with a '\n' behind it */
     char cannot_start[CONTRACT_TEXT];
+    /* From feature version 6 on; "" and 0: none. */
+    char definitions[CONTRACT_TEXT];
+    char rejection[CONTRACT_TEXT];
+    uint64_t instance;
 };
 
 /* The agent's part of a heartbeat, a time-out or a withdrawal. */
@@ -23,6 +27,8 @@ struct contract_presence {
     struct contract_agent_report report;
     bool is_short; /* the heartbeat carries only the revision of `report` */
     bool is_stopping;
+    bool is_displaced;
+    bool keeps_report;
     char prefix[CONTRACT_TEXT]; /* of its API token, as in "db-*" */
     uint64_t max_agents;
     bool forgets; /* a time-out's, like the next */
@@ -38,6 +44,9 @@ struct contract_agent {
     int64_t since_wall_ms;
     int64_t seen_wall_ms;
     int64_t last_down_wall_ms;
+    int64_t rejected_wall_ms;
+    int64_t cloned_wall_ms;
+    int64_t clone_seen_wall_ms;
 };
 
 struct contract_fleet_notes {

@@ -41,6 +41,7 @@ struct contract_unlisted {
 };
 
 struct contract_job_list {
+    char definitions[CONTRACT_TEXT];
     char jobs[CONTRACT_TEXT];
     int64_t lost_wall_ms;
     uint64_t orphan_index;

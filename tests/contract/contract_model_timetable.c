@@ -230,6 +230,7 @@ bool model_inform(struct contract_model *model, const struct contract_command *c
     struct contract_job_info *stored = &model_schedule(model, command->name)->timetable.info;
     struct contract_job_info info = {.estimate_ms =
                                          (declaration->has_estimate ? &declaration->info : stored)->estimate_ms};
+    info.expected_every_ms = (declaration->has_expected_every ? &declaration->info : stored)->expected_every_ms;
     model_text(info.description, (declaration->has_description ? &declaration->info : stored)->description);
     model_text(info.source, (declaration->has_source ? &declaration->info : stored)->source);
     bool grows = strlen(info.description) + strlen(info.source) > strlen(stored->description) + strlen(stored->source);

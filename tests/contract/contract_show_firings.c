@@ -14,6 +14,7 @@ void show_definition(struct contract_text *text, const struct contract_definitio
 void show_job_info(struct contract_text *text, const struct contract_job_info *info)
 {
     text_number(text, "estimated_duration_ms", info->estimate_ms);
+    text_number(text, "expected_every_ms", info->expected_every_ms);
     text_piece(text, "description", piece_of(info->description));
     text_piece(text, "source", piece_of(info->source));
 }

@@ -15,6 +15,9 @@ static void show_report(struct contract_text *text, const struct contract_agent_
     text_number(text, "forget_after_ms", report->forget_after_ms);
     show_lines(text, "job", report->jobs);
     show_lines(text, "cannot_start", report->cannot_start);
+    text_piece(text, "definitions", piece_of(report->definitions));
+    text_piece(text, "rejected", piece_of(report->rejection));
+    text_number(text, "instance", report->instance);
 }
 
 void show_presence(struct contract_text *text, const struct contract_presence *presence)
@@ -24,6 +27,8 @@ void show_presence(struct contract_text *text, const struct contract_presence *p
         text_flag(text, "the revision of", presence->is_short);
         show_report(text, &presence->report);
         text_flag(text, "stopping", presence->is_stopping);
+        text_flag(text, "displaced", presence->is_displaced);
+        text_flag(text, "keeps its report", presence->keeps_report);
         text_piece(text, "prefix", piece_of(presence->prefix));
         text_number(text, "max_agents", presence->max_agents);
     }
@@ -59,6 +64,9 @@ void show_agent(struct contract_text *text, const struct contract_agent *agent)
     text_number(text, "up_index", agent->up_index);
     text_instant(text, "seen_at", agent->seen_wall_ms);
     text_instant(text, "last_down_at", agent->last_down_wall_ms);
+    text_instant(text, "rejected_at", agent->rejected_wall_ms);
+    text_instant(text, "cloned_at", agent->cloned_wall_ms);
+    text_instant(text, "clone_seen_at", agent->clone_seen_wall_ms);
     show_report(text, &agent->report);
     text_add(text, "\n");
 }

@@ -163,8 +163,12 @@ static void load_until(enum fleet_item_kind kind)
     assert_int_equal(lock_table_load_table(table, &numbers), ERROR_NONE);
     drain = (struct drain_image){TEXT("h2"), TEXT("ops"), TEXT("why"), .ttl_ms = 5, .deadline_ms = 15};
     list = (struct job_list_image){.jobs = TEXT("job\n")};
-    agent = (struct agent_image){
-        TEXT("h1"), TEXT("a"), TEXT("1"), TEXT(""), .forget_after_ms = 1000, .jobs_hash = job_lines_hash(list.jobs)};
+    agent = (struct agent_image){TEXT("h1"),
+                                 TEXT("a"),
+                                 TEXT("1"),
+                                 TEXT(""),
+                                 .forget_after_ms = 1000,
+                                 .jobs_hash = job_lines_hash(list.jobs, list.definitions)};
     for (enum fleet_item_kind before = FLEET_DRAIN; before < kind; before++) {
         assert_true(load(before));
     }

@@ -1,5 +1,6 @@
 """`baton agent` and its heartbeats: an upgrade of the service, and a program that cannot be executed."""
 
+import signal
 from typing import Any
 
 import marks
@@ -49,6 +50,28 @@ def test_heartbeats_begin_after_an_upgrade() -> None:
         wait_timetable("kept", "description", "Kept", node)
         stop(agent)
         equal((warnings(agent), agent.log.count("takes no heartbeats")), ([], 1), f"the log: {agent.log}")
+
+
+@marks.unsanitized
+@marks.takes(30)
+def test_a_rejected_file_and_expected_every_are_reported_after_an_upgrade() -> None:
+    with Cluster(size=1) as cluster:
+        node = cluster.nodes[0]
+        node.binary = released("0.5.0")
+        cluster.start()
+        kept = yearly("kept", description="Kept", expected_every="1h")
+        agent = Agent([kept], endpoints=[f"http://127.0.0.1:{node.http_port}"])
+        wait_timetable("kept", "description", "Kept", node)
+        equal(wait_host("node-a", "up", node)["jobs"], ["kept"], "the host's jobs")
+        agent.configure([kept | {"shel": "true"}])
+        agent.signal(signal.SIGHUP)
+        agent.wait_log("configuration rejected")
+        node.stop()
+        node.binary = None
+        node.start().wait_ready()
+        wait_for(lambda: "unknown key" in host("node-a", node)["agents"][0].get("rejected", ""), "it is reported", 60)
+        wait_timetable("kept", "expected_every_ms", 3600000, node)
+        stop(agent)
 
 
 # ---- jobs that cannot start ----

@@ -18,6 +18,7 @@ COMMANDS = {
     "list": [],
     "runs": ["x"],
     "firings": ["x"],
+    "logs": ["x"],
     "trigger": ["x"],
     "stop": ["x"],
     "pause": ["x", "--for", "1m"],

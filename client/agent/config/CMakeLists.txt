@@ -6,6 +6,7 @@ add_library(baton_agent_config STATIC
     crontab_file.c
     crontab_parts.c
     crontabs.c
+    definition.c
     files.c
     identity.c
     job.c
@@ -17,6 +18,7 @@ add_library(baton_agent_config STATIC
     parents.c
     program.c
     reboot.c
+    rejection.c
     settings.c
     variables.c
     yaml_file.c

@@ -43,7 +43,7 @@ static bool check_directory(struct loader *loader, const struct value *value)
     if (value->text[0] != '/' || name_has_control(value->text)) {
         return loader_fail(loader, value->place, "directory: give an absolute path without control characters");
     }
-    if (stat(value->text, &file) != 0 || !S_ISDIR(file.st_mode)) {
+    if (!loader->options->is_portable && (stat(value->text, &file) != 0 || !S_ISDIR(file.st_mode))) {
         loader_warn(loader, value->place, "directory: there is no such directory as \"%.200s\"", value->text);
     }
     return true;
@@ -89,9 +89,11 @@ bool command_read(struct loader *loader, const struct value *mapping, const stru
     const struct user *user = NULL;
     struct place place = command != NULL ? command->place : mapping->place;
     job->spec.line = job->is_crontab_line ? crontab_command : job->spec.line;
-    bool is_valid = choose_command(loader, mapping, place, job) && (name == NULL || read_user(loader, name, &user)) &&
+    bool is_portable = loader->options->is_portable;
+    bool is_valid = choose_command(loader, mapping, place, job) &&
+                    (name == NULL || is_portable || read_user(loader, name, &user)) &&
                     (directory == NULL || check_directory(loader, directory));
-    if (is_valid && !job->is_crontab_line) {
+    if (is_valid && !job->is_crontab_line && !is_portable) {
         warn_of_program(loader, place, job, user);
     }
     if (is_valid) {

@@ -1,4 +1,5 @@
 /* A configuration's lifetime. loader.h describes the steps of a load. */
+#include <limits.h>
 #include <search.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,15 +15,18 @@ static void keep_value(void *value)
 
 struct config *config_load(const char *path, enum config_format format, int64_t now_s, char why[CONFIG_WHY_BYTES])
 {
-    bool logs_json;
-    return config_load_first(&(struct config_options){.paths = {path}, .format = format}, now_s, why, &logs_json);
+    struct config_verdict verdict;
+    return config_load_first(&(struct config_options){.paths = {path}, .format = format}, now_s, why, &verdict);
 }
 
 static bool read_yaml(struct loader *loader, const struct config_file *file)
 {
     loader->source = file;
-    return file->refusal != NULL ? loader_fail(loader, loader->file, "%s", file->refusal)
-                                 : yaml_file_read(loader, file->text, file->len);
+    if (file->refusal == NULL) {
+        return yaml_file_read(loader, file->text, file->len);
+    }
+    (void)loader_fail(loader, loader->file, "%s", file->refusal);
+    return rejection_explain(loader, file->refusal);
 }
 
 /* Gives the file at fault its last valid text, or none. False: the error ends the load. */
@@ -44,11 +48,13 @@ static bool fall_back(const struct loader *loader, struct config_files *files)
     }
     file->error = client_arena_copy(&files->arena, loader->why);
     file->error_line = loader->failed.line;
-    file->summary = file->refusal != NULL ? file->refusal : "the file is invalid: see the agent's log, or --check";
+    char summary[CONFIG_WHY_BYTES];
+    (void)snprintf(summary, sizeof summary, "the file is invalid: %s", loader->cause);
+    file->summary = file->refusal != NULL ? file->refusal : client_arena_copy(&files->arena, summary);
     file->refusal = NULL;
     const struct config_file *old = previous != NULL ? files_find(&previous->files, file->absolute) : NULL;
     bool keeps_jobs = old != NULL && old->text != NULL && (!file->is_absent || previous->files.is_single);
-    return file->error != NULL && (!keeps_jobs || files_copy_text(files, file, old));
+    return file->error != NULL && file->summary != NULL && (!keeps_jobs || files_copy_text(files, file, old));
 }
 
 /* Leaves loader->config NULL after an error. */
@@ -70,18 +76,31 @@ static void load_once(struct loader *loader, const struct config_files *files, b
     }
 }
 
+static void describe_rejection(const struct loader *loader, char text[CONFIG_WHY_BYTES])
+{
+    char path[PATH_MAX];
+    char line[16] = "";
+    identity_make_absolute(loader->failed.file[0] != '-' ? loader->failed.file : loader->options->paths[0], path);
+    if (loader->failed.line > 0) {
+        (void)snprintf(line, sizeof line, ":%d", loader->failed.line);
+    }
+    (void)snprintf(text, CONFIG_WHY_BYTES, "%.400s%s: %s", path, line, loader->cause);
+}
+
 struct config *config_load_first(const struct config_options *options, int64_t now_s, char why[CONFIG_WHY_BYTES],
-                                 bool *logs_json)
+                                 struct config_verdict *verdict)
 {
     struct config_files files;
     (void)snprintf(why, CONFIG_WHY_BYTES, "out of memory");
+    *verdict = (struct config_verdict){.rejection = "out of memory"};
     for (bool goes_on = files_read(options, &files); goes_on;) {
         struct loader loader = {.options = options, .file = {options->paths[0], 0}, .now_s = now_s, .why = why};
-        load_once(&loader, &files, logs_json);
+        load_once(&loader, &files, &verdict->logs_json);
         if (loader.config != NULL) {
             loader.config->files = files;
             return loader.config;
         }
+        describe_rejection(&loader, verdict->rejection);
         goes_on = fall_back(&loader, &files);
     }
     files_close(&files);

@@ -17,6 +17,7 @@
 #include "time/zone_cache.h"
 
 enum { CONFIG_JOBS_MAX = 10000, CONFIG_PATHS_MAX = 256, CONFIG_FILE_BYTES_MAX = 16 << 20, CONFIG_WHY_BYTES = 1024 };
+enum { CONFIG_CAUSE_BYTES = 200 };
 
 #define CONFIG_LISTEN "127.0.0.1:7480"
 
@@ -113,15 +114,21 @@ struct config_options {
     const struct json_t *changing; /* its keys are paths that stay as in `previous`, as pipes do; NULL: read all */
     bool inherits;                 /* jobs get the agent's environment and directory */
     bool has_seconds;              /* lines may have supercronic's six or seven fields */
+    bool is_portable;              /* for a check: nothing counts that depends on this machine */
+    bool only_identity;            /* of an invalid file: just the agent's names and its service */
     struct words settings;         /* KEY=VALUE of each --set */
 };
 
 /* NULL: `why` is "FILE:LINE: reason", or without the line when it is about the file. `now_s` is where the time zones' tables
  * begin. */
 struct config *config_load(const char *path, enum config_format format, int64_t now_s, char why[CONFIG_WHY_BYTES]);
-/* The same, but it also tells the log format of an invalid file, if the load got that far. */
+/* What else is known after a load. */
+struct config_verdict {
+    bool logs_json;                   /* also of an invalid file, if the load got that far */
+    char rejection[CONFIG_WHY_BYTES]; /* like `why`, but for the service: it quotes nothing from the file */
+};
 struct config *config_load_first(const struct config_options *options, int64_t now_s, char why[CONFIG_WHY_BYTES],
-                                 bool *logs_json);
+                                 struct config_verdict *verdict);
 /* A new JSON object with a value for the path of each file, which changes whenever that file does. */
 struct json_t *config_stamps(const struct config_options *options);
 struct config *config_retain(struct config *config); /* it takes one more config_close to free it */
@@ -130,6 +137,9 @@ void config_close(struct config *config);            /* NULL is allowed */
 /* The job's variables as "NAME=value", each name once, sorted, ending with NULL. The caller frees the list, but not its
  * strings. NULL: no memory. */
 char **config_job_environment(const struct config_job *job);
+
+/* Equal on hosts whose files agree about the job, but for a fixed stage. Too short to confirm a guess of a secret. */
+uint16_t config_job_hash(const struct config_job *job);
 
 /* Who asks, and where: the file's settings, else the environment's. Borrows from `config`. */
 struct baton_options config_client_options(const struct config *config);

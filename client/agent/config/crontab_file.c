@@ -98,9 +98,9 @@ static bool read_file_settings(struct reader *reader, const struct crontab *cron
         return false;
     }
     if (value_get(&reader->defaults, "timezone") == NULL) {
-        char zone[ZONE_NAME_BYTES];
+        char zone[ZONE_NAME_BYTES] = "UTC";
         char why[256];
-        if (!zone_host_name(true, zone, why, sizeof why)) {
+        if (!loader->options->is_portable && !zone_host_name(true, zone, why, sizeof why)) {
             return loader_fail(loader, loader->file, "%s: name it, as in # baton defaults: timezone=Europe/Berlin",
                                why);
         }
@@ -111,6 +111,20 @@ static bool read_file_settings(struct reader *reader, const struct crontab *cron
     return check_characters(loader, &agent) && check_characters(loader, &reader->defaults) &&
            keys_check(loader, &agent, SCOPE_AGENT) && keys_check(loader, &reader->defaults, SCOPE_DEFAULTS) &&
            crontabs_add_settings(loader, &agent);
+}
+
+static bool read_identity(struct loader *loader, const struct crontab *crontab, int lost_line)
+{
+    struct value agent = {0};
+    for (size_t i = 0; i < crontab->count; i++) {
+        const struct crontab_item *item = &crontab->items[i];
+        if ((item->kind == CRONTAB_SETTING || item->kind == CRONTAB_DEFAULT) &&
+            !(crontabs_check_rights(loader, item->line, item->name) &&
+              settings_add(loader, &agent, item->name, item->value, item->line))) {
+            return false;
+        }
+    }
+    return rejection_read_identity(loader, &agent, lost_line);
 }
 
 /* ---- variables ---- */
@@ -144,7 +158,8 @@ static void set_mailer(struct reader *reader, const struct crontab_item *item)
     reader->mailer = NULL;
     if (item->value[0] == '-' || strchr(item->value, '|') != NULL) {
         loader_warn(loader, place_of(reader, item), "MAILTO sends no mail: write addresses with commas between them");
-    } else if (item->value[0] != 0 && (reader->mailer = mailer_find(loader)) == NULL && !loader->has_warned_of_mailer) {
+    } else if (item->value[0] != 0 && !loader->options->is_portable && (reader->mailer = mailer_find(loader)) == NULL &&
+               !loader->has_warned_of_mailer) {
         loader->has_warned_of_mailer = true;
         loader_warn(loader, place_of(reader, item), "MAILTO sends no mail: install sendmail, then reload the agent");
     }
@@ -183,7 +198,7 @@ static bool add_variable(struct reader *reader, const struct crontab_item *item)
     if (++reader->variable_count > VARIABLES_MAX) {
         return loader_fail(loader, place, "the file sets more than %d variables: split it", VARIABLES_MAX);
     }
-    if (!variables_add(loader, &reader->variables, item->name, item->value)) {
+    if (!variables_add_from_file(loader, &reader->variables, item->name, item->value)) {
         return false;
     }
     if (strcmp(item->name, "CRON_TZ") == 0) {
@@ -362,18 +377,21 @@ static bool add_job(struct reader *reader, const struct crontab_item *item)
     if (job == NULL) {
         return skip_line(reader, item, accounts);
     }
-    if (!set_account(reader, job)) {
+    bool is_portable = loader->options->is_portable;
+    if (!is_portable && !set_account(reader, job)) {
         return false;
     }
     job->input = input;
     job->mailer = reader->mailer;
     job->mails_only_failure = blanks > 0;
     job->has_clean_environment = true;
-    if (job->spec.command[0][0] != '/' || access(job->spec.command[0], X_OK) != 0) {
+    if (job->spec.command[0][0] != '/' || (!is_portable && access(job->spec.command[0], X_OK) != 0)) {
         loader_warn(loader, place, "SHELL=%.200s isn't the absolute path of an executable file", job->spec.command[0]);
     }
     warn_of_host_local(reader, item);
-    warn_of_user_column(reader, item);
+    if (!is_portable) {
+        warn_of_user_column(reader, item);
+    }
     reader->settings = (struct value){0};
     return true;
 }
@@ -410,7 +428,8 @@ static bool read_item(struct reader *reader, const struct crontab_item *item)
 
 bool crontab_file_read(struct loader *loader, char *text, size_t len, bool has_users)
 {
-    struct reader reader = {.loader = loader, .is_packaged = host_local_is_packaged(loader->file.file)};
+    struct reader reader = {.loader = loader,
+                            .is_packaged = !loader->options->is_portable && host_local_is_packaged(loader->file.file)};
     const struct passwd *own = getpwuid(geteuid());
     if (own != NULL && ((reader.own_name = client_arena_copy(&loader->arena, own->pw_name)) == NULL ||
                         (reader.own_home = client_arena_copy(&loader->arena, own->pw_dir)) == NULL)) {
@@ -418,8 +437,16 @@ bool crontab_file_read(struct loader *loader, char *text, size_t len, bool has_u
     }
     struct crontab crontab = {0};
     bool is_valid =
-        (loader->options->has_seconds ? crontab_parse_with_seconds : crontab_parse)(text, len, has_users, &crontab) ||
-        loader_fail(loader, (struct place){loader->file.file, crontab.error_line}, "%s", crontab.why);
+        (loader->options->has_seconds ? crontab_parse_with_seconds : crontab_parse)(text, len, has_users, &crontab);
+    if (loader->options->only_identity) {
+        is_valid = read_identity(loader, &crontab, is_valid ? 0 : crontab.error_line);
+        free(crontab.items);
+        return is_valid;
+    }
+    if (!is_valid) {
+        (void)loader_fail(loader, (struct place){loader->file.file, crontab.error_line}, "%s", crontab.why);
+        (void)rejection_explain(loader, "the line is no valid job, variable or setting");
+    }
     is_valid = is_valid && read_file_settings(&reader, &crontab);
     if (loader->settings != NULL) {
         free(crontab.items);

@@ -8,7 +8,8 @@ static bool read_file(struct loader *loader, const struct config_file *file)
     loader->source = file;
     loader->file.file = file->path;
     if (file->refusal != NULL) {
-        return loader_fail(loader, loader->file, "%s", file->refusal);
+        (void)loader_fail(loader, loader->file, "%s", file->refusal);
+        return rejection_explain(loader, file->refusal);
     }
     if (file->text == NULL) {
         return true;
@@ -37,6 +38,9 @@ static bool read_jobs(struct loader *loader, const struct config_file *file)
 
 bool crontabs_read(struct loader *loader, const struct config_files *files)
 {
+    if (loader->options->only_identity) {
+        return files->is_single && read_file(loader, &files->list[0]);
+    }
     struct value settings = {0};
     bool is_valid = true;
     loader->settings = &settings;

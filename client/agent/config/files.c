@@ -188,11 +188,13 @@ static bool is_in_users_directory(const char *path)
     return stat(directory, &status) == 0 && !is_trusted(status.st_uid);
 }
 
-static const char *file_read(struct config_files *files, struct config_file *file)
+/* The owners and modes of a checkout say nothing about those on a host, so `is_portable` ignores them. */
+static const char *file_read(struct config_files *files, struct config_file *file, bool is_portable)
 {
     struct stat status;
-    bool switches_user = geteuid() == 0 && files->format != CONFIG_YAML;
-    bool is_guarded = file->is_in_directory || (switches_user && getpwnam(basename(file->path)) != NULL);
+    bool switches_user = !is_portable && geteuid() == 0 && files->format != CONFIG_YAML;
+    bool is_entry = !is_portable && file->is_in_directory;
+    bool is_guarded = is_entry || (switches_user && getpwnam(basename(file->path)) != NULL);
     is_guarded |= switches_user && !files->is_single && is_in_users_directory(file->path);
     int fd = is_guarded ? open_entry(file->path) : open(file->path, O_RDONLY | O_CLOEXEC);
     if (fd < 0) {
@@ -200,7 +202,7 @@ static const char *file_read(struct config_files *files, struct config_file *fil
         return errno == EPERM ? "wrong owner of the symbolic link: give it to root" : describe_errno(files);
     }
     const char *why = fstat(fd, &status) != 0 ? describe_errno(files) : NULL;
-    if (why == NULL && (file->is_in_directory || (is_guarded && !S_ISREG(status.st_mode)))) {
+    if (why == NULL && (is_entry || (is_guarded && !S_ISREG(status.st_mode)))) {
         why = check_entry(&status, switches_user && files->format == CONFIG_CRONTAB);
     }
     if (why == NULL && switches_user && S_ISREG(status.st_mode)) {
@@ -252,6 +254,9 @@ static bool file_add(void *context, const char *path, bool is_in_directory)
     const json_t *changing = reading->options->changing;
     struct config_files *files = reading->files;
     char absolute[PATH_MAX];
+    if (reading->options->only_identity && is_stream(path)) { /* the first load has emptied it */
+        return false;
+    }
     identity_make_absolute(path, absolute);
     bool is_kept =
         changing != NULL && (json_object_get(changing, path) != NULL || (!is_in_directory && is_stream(path)));
@@ -267,7 +272,7 @@ static bool file_add(void *context, const char *path, bool is_in_directory)
     if (list == NULL) {
         return false;
     }
-    file.refusal = is_kept ? NULL : file_read(files, &file);
+    file.refusal = is_kept ? NULL : file_read(files, &file, reading->options->is_portable);
     files->list = list;
     list[files->count++] = file;
     return !is_kept || file_keep(files, &list[files->count - 1], old);

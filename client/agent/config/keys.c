@@ -1,4 +1,5 @@
 /* Which keys may stand where and in what shape, for YAML and crontabs alike; and the agent's own keys. */
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -98,10 +99,14 @@ static bool fail_unknown(struct loader *loader, const struct value *value, unsig
             nearest = synonyms[i][1];
         }
     }
-    if (nearest == NULL) {
-        return loader_fail(loader, value->place, "there is no \"%.60s\" here", value->key);
+    char hint[64] = "";
+    char cause[CONFIG_CAUSE_BYTES];
+    if (nearest != NULL) {
+        (void)snprintf(hint, sizeof hint, ": is \"%s\" meant?", nearest);
     }
-    return loader_fail(loader, value->place, "there is no \"%.60s\" here: is \"%s\" meant?", value->key, nearest);
+    (void)loader_fail(loader, value->place, "there is no \"%.60s\" here%s", value->key, hint);
+    (void)snprintf(cause, sizeof cause, "unknown key%s", hint);
+    return rejection_explain(loader, cause);
 }
 
 /* `value` is the key's, or an entry of its list. */
@@ -229,7 +234,10 @@ static bool read_client(struct loader *loader, const struct value *mapping)
 {
     struct config *config = loader->config;
     struct baton_options options = config_client_options(config);
-    if (!apply_client_file(loader, &options)) {
+    if (loader->options->is_portable) { /* only what the file itself says, and no file that it names */
+        options = (struct baton_options){.endpoints = config->endpoints,
+                                         .holder = config->holder != NULL ? config->holder : "host"};
+    } else if (!apply_client_file(loader, &options)) {
         return false;
     }
     struct baton *client = NULL;

@@ -29,6 +29,9 @@ bool loader_fail(struct loader *loader, struct place place, const char *format, 
     loader->failed = place;
     render(loader->why, place, "", format, arguments);
     va_end(arguments);
+    va_start(arguments, format);
+    rejection_redact(loader, format, arguments);
+    va_end(arguments);
     return false;
 }
 

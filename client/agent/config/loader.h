@@ -7,6 +7,8 @@
 #ifndef BATON_AGENT_CONFIG_LOADER_H
 #define BATON_AGENT_CONFIG_LOADER_H
 
+#include <stdarg.h>
+
 #include "agent/config/config.h"
 #include "spec/reader.h"
 
@@ -38,6 +40,7 @@ struct loader {
     const struct config_file *source; /* the file that is being read */
     struct value *settings;           /* collects the agent's keys in the first pass over crontabs; else NULL */
     struct place failed;              /* of the last error */
+    char cause[CONFIG_CAUSE_BYTES];   /* of the last error, without anything from the file */
     const char *line_error;           /* the summary of an error that costs a crontab only one line; else NULL */
     int64_t now_s;
     bool has_warned_of_mailer;
@@ -57,6 +60,7 @@ struct account {
 struct config_variable {
     const struct config_variable *previous;
     int index;                /* the number of older entries */
+    bool is_from_file;        /* else from the host */
     const char *shell, *path; /* SHELL and PATH as of this entry; NULL: not set */
     const char *value;        /* within `text` */
     char text[];              /* NAME=value */
@@ -81,6 +85,16 @@ bool value_is_off(const struct value *value); /* absent, null or empty, which tu
 
 /* A job's own value, else the default. */
 const struct value *value_or_default(const struct value *job, const struct value *defaults, const char *key);
+
+/* ---- rejection.c ---- */
+
+/* Sets loader->cause to the message with … in place of each argument that is not the name of a key. */
+void rejection_redact(struct loader *loader, const char *format, va_list arguments);
+/* After loader_fail, for a message that is one argument: names its cause, and returns false. */
+bool rejection_explain(struct loader *loader, const char *cause);
+/* For `only_identity`: reads the entries of `mapping` that say who the agent is, and where its service is. The mapping may
+ * lack those from `lost_line` on; 0: it is whole. */
+bool rejection_read_identity(struct loader *loader, struct value *mapping, int lost_line);
 
 /* ---- keys.c ---- */
 
@@ -122,6 +136,8 @@ bool parents_resolve(struct loader *loader);
 bool identity_read(struct loader *loader, const struct value *mapping);
 
 bool variables_add(struct loader *loader, const struct config_variable **list, const char *name, const char *value);
+bool variables_add_from_file(struct loader *loader, const struct config_variable **list, const char *name,
+                             const char *value);
 
 /* Adds the entries of an `environment` value, which may be NULL. */
 bool variables_read(struct loader *loader, const struct config_variable **list, const struct value *mapping);

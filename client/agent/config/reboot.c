@@ -75,6 +75,9 @@ void reboot_check_job(struct loader *loader, const struct value *mapping, const 
         }
         return;
     }
+    if (loader->options->is_portable) {
+        return;
+    }
     const struct place place = value_or_default(mapping, defaults, "reboot_if")->place;
     bool is_outside = is_outside_packaged_unit(loader->config);
     if (!is_outside && !reboot_can_store(why)) {

@@ -4,7 +4,8 @@
 
 #include "agent/config/loader.h"
 
-bool variables_add(struct loader *loader, const struct config_variable **list, const char *name, const char *value)
+static bool add(struct loader *loader, const struct config_variable **list, const char *name, const char *value,
+                bool is_from_file)
 {
     const struct config_variable *previous = *list;
     struct config_variable *added =
@@ -13,13 +14,26 @@ bool variables_add(struct loader *loader, const struct config_variable **list, c
         return false;
     }
     if (previous != NULL) {
-        *added = (struct config_variable){previous, previous->index + 1, previous->shell, previous->path, NULL};
+        *added =
+            (struct config_variable){previous, previous->index + 1, .shell = previous->shell, .path = previous->path};
     }
+    added->is_from_file = is_from_file;
     added->value = memcpy(stpcpy(stpcpy(added->text, name), "="), value, strlen(value));
     added->shell = strcmp(name, "SHELL") == 0 ? added->value : added->shell;
     added->path = strcmp(name, "PATH") == 0 ? added->value : added->path;
     *list = added;
     return true;
+}
+
+bool variables_add(struct loader *loader, const struct config_variable **list, const char *name, const char *value)
+{
+    return add(loader, list, name, value, false);
+}
+
+bool variables_add_from_file(struct loader *loader, const struct config_variable **list, const char *name,
+                             const char *value)
+{
+    return add(loader, list, name, value, true);
 }
 
 bool variables_read(struct loader *loader, const struct config_variable **list, const struct value *mapping)
@@ -35,7 +49,7 @@ bool variables_read(struct loader *loader, const struct config_variable **list, 
         if (strncmp(entry->key, "BATON_", strlen("BATON_")) == 0) {
             return loader_fail(loader, entry->place, "environment: names that start with BATON_ are reserved");
         }
-        if (!variables_add(loader, list, entry->key, entry->text)) {
+        if (!variables_add_from_file(loader, list, entry->key, entry->text)) {
             return false;
         }
     }

@@ -177,6 +177,12 @@ static bool read_root(struct loader *loader, struct value *root)
     return is_valid && job_keys_check_defaults(loader, defaults) && parents_resolve(loader);
 }
 
+static bool fail_syntax(struct loader *loader, struct place place, const char *why)
+{
+    (void)loader_fail(loader, place, "%s", why);
+    return rejection_explain(loader, "invalid YAML");
+}
+
 bool yaml_file_read(struct loader *loader, const char *text, size_t len)
 {
     const uint8_t *bytes = (const uint8_t *)text;
@@ -185,7 +191,7 @@ bool yaml_file_read(struct loader *loader, const char *text, size_t len)
     char why[512];
     struct place place = {loader->file.file, syntax_check_limits(bytes, len, why, sizeof why)};
     if (place.line != 0) {
-        return loader_fail(loader, place, "%s", why);
+        return fail_syntax(loader, place, why);
     }
     if (yaml_parser_initialize(&reader.parser) == 0) {
         return false;
@@ -195,8 +201,13 @@ bool yaml_file_read(struct loader *loader, const char *text, size_t len)
     place.line = is_read ? 0 : syntax_explain(&reader.parser, bytes, len, why, sizeof why);
     yaml_event_delete(&reader.event);
     yaml_parser_delete(&reader.parser);
-    if (reader.problem != NULL && (is_read || reader.problem_line < place.line)) {
-        return loader_fail(loader, (struct place){place.file, reader.problem_line}, "%s", reader.problem);
+    if (loader->options->only_identity) {
+        bool has_keys = stream.first != NULL && stream.first->kind == VALUE_MAPPING;
+        return rejection_read_identity(loader, has_keys ? stream.first : &(struct value){0}, place.line);
     }
-    return is_read ? read_root(loader, stream.first) : loader_fail(loader, place, "%s", why);
+    if (reader.problem != NULL && (is_read || reader.problem_line < place.line)) {
+        (void)loader_fail(loader, (struct place){place.file, reader.problem_line}, "%s", reader.problem);
+        return rejection_explain(loader, reader.problem);
+    }
+    return is_read ? read_root(loader, stream.first) : fail_syntax(loader, place, why);
 }

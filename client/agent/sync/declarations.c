@@ -305,10 +305,13 @@ static void put_body(struct sync *sync, const char *path, json_t *body, json_t *
     json_decref(body);
 }
 
-static json_t *body_with_details(const struct declaration *declaration)
+static json_t *body_with_details(const struct declaration *declaration, bool has_expected_every)
 {
     json_t *body = json_copy(declaration->body);
     (void)json_object_update(body, declaration->details);
+    if (!has_expected_every) {
+        (void)json_object_del(body, "expected_every_ms");
+    }
     if (declaration->is_accepted) {
         (void)json_object_set_new(body, "replace", json_false());
     }
@@ -316,13 +319,16 @@ static json_t *body_with_details(const struct declaration *declaration)
 }
 
 /* A node of 0.4.0 rejects the details and the DST marker, so it gets the timetable without. Both follow after the upgrade, when
- * the first heartbeat is accepted. */
+ * the first heartbeat is accepted. The same goes for 0.5.0 and expected_every. */
 static bool put_timetable(struct sync *sync, const char *path, struct declaration *declaration, json_t **timetable,
                           struct baton_result *result)
 {
     bool may_take_details = sync->news.state != HEARTBEAT_UNSUPPORTED;
     if (may_take_details) {
-        put_body(sync, path, body_with_details(declaration), timetable, result);
+        put_body(sync, path, body_with_details(declaration, !sync->news.lacks_details), timetable, result);
+    }
+    if (may_take_details && result_has_string(*timetable, "field", "expected_every_ms")) {
+        put_body(sync, path, body_with_details(declaration, false), timetable, result);
     }
     if (!may_take_details || strcmp(result->code, "unknown_field") == 0) {
         put_body(sync, path, json_incref(declaration->body), timetable, result);

@@ -32,7 +32,8 @@ enum {
 struct identity {
     struct baton *client; /* NULL: there is none */
     json_t *body;
-    bool is_known; /* the service has accepted a heartbeat of it */
+    bool is_known;      /* the service has accepted a heartbeat of it */
+    bool lacks_details; /* it has refused the fields of feature version 6 */
 };
 
 /* Times are milliseconds on CLOCK_BOOTTIME. */
@@ -44,7 +45,7 @@ struct heartbeat {
 
     pthread_mutex_t mutex; /* for these three */
     struct identity next;
-    json_t *next_cannot_start;
+    json_t *amendments;
     struct heartbeat_news published;
 
     /* The thread's own. */
@@ -97,13 +98,40 @@ static bool is_past_end(void *context)
     return end_ms != 0 && run_boot_ms() >= end_ms;
 }
 
-/* False: the service did not respond. */
-static bool send_stop(const struct identity *identity, uint64_t timeout_ms)
+/* Repeats the call without the fields of feature version 6 if the service doesn't know them. */
+static enum baton_status post(struct identity *identity, struct baton_call call, json_t **response,
+                              struct baton_result *result)
 {
-    struct baton_call call = {
-        .method = "POST", .path = "/heartbeats", .body = identity->body, .timeout_ms = timeout_ms, .may_repeat = true};
-    return !identity->is_known || (json_object_set_new(identity->body, "stopping", json_true()) == 0 &&
-                                   baton_call(identity->client, &call, NULL, NULL) != BATON_UNAVAILABLE);
+    static const char *const details[] = {"instance", "displaced", "definitions", "rejected"};
+    call.method = "POST";
+    call.path = "/heartbeats";
+    call.may_repeat = true;
+    if (baton_call(identity->client, &call, response, result) == BATON_OK ||
+        strcmp(result->code, "unknown_field") != 0) {
+        return result->status;
+    }
+    json_t *reduced = json_copy((json_t *)call.body);
+    for (size_t i = 0; i < sizeof details / sizeof details[0]; i++) {
+        (void)json_object_del(reduced, details[i]);
+    }
+    identity->lacks_details = true;
+    call.body = reduced;
+    json_decref(*response);
+    (void)baton_call(identity->client, &call, response, result);
+    json_decref(reduced);
+    return result->status;
+}
+
+/* False: the service did not respond. */
+static bool send_stop(struct identity *identity, uint64_t timeout_ms)
+{
+    struct baton_call call = {.body = identity->body, .timeout_ms = timeout_ms};
+    struct baton_result result;
+    json_t *response = NULL;
+    bool is_sent = !identity->is_known || (json_object_set_new(identity->body, "stopping", json_true()) == 0 &&
+                                           post(identity, call, &response, &result) != BATON_UNAVAILABLE);
+    json_decref(response);
+    return is_sent;
 }
 
 /* One round over the endpoints: during an outage, each attempt costs a node a new connection. Returns the response if it is a
@@ -114,14 +142,9 @@ static json_t *send_form(struct heartbeat *heartbeat, bool is_full, struct baton
     json_t *body = is_full ? json_incref(full)
                            : json_pack("{s:s, s:s, s:s}", "host", result_string(full, "host"), "agent",
                                        result_string(full, "agent"), "revision", heartbeat->revision);
-    struct baton_call call = {.method = "POST",
-                              .path = "/heartbeats",
-                              .body = body,
-                              .timeout_ms = TIMEOUT_MS,
-                              .may_repeat = true,
-                              .is_one_round = true};
+    struct baton_call call = {.body = body, .timeout_ms = TIMEOUT_MS, .is_one_round = true};
     json_t *response = NULL;
-    if (baton_call(heartbeat->current.client, &call, &response, result) != BATON_OK) {
+    if (post(&heartbeat->current, call, &response, result) != BATON_OK) {
         json_decref(response);
         response = NULL;
     } else if (is_full) {
@@ -151,6 +174,12 @@ static void handle_success(struct heartbeat *heartbeat, json_t *response)
     if (!heartbeat->has_epoch || epoch != heartbeat->epoch) {
         news->declare_round++;
     }
+    if (heartbeat->current.lacks_details && json_is_true(json_object_get(response, "takes_details"))) { /* an upgrade */
+        heartbeat->current.lacks_details = false;
+        heartbeat->is_changed = true;
+        news->declare_round++;
+    }
+    news->lacks_details = heartbeat->current.lacks_details;
     heartbeat->has_epoch = heartbeat->current.is_known = true;
     heartbeat->epoch = epoch;
     result_clean(heartbeat->revision, sizeof heartbeat->revision, result_string(response, "revision"));
@@ -213,9 +242,12 @@ static void beat(struct heartbeat *heartbeat)
     json_t *response = send_form(heartbeat, is_full, &result);
     if (!is_full && strcmp(result.code, "unknown_revision") == 0) {
         handle_loss(heartbeat);
+        (void)json_object_set_new(heartbeat->current.body, "displaced", json_true());
         response = send_form(heartbeat, true, &result);
+        (void)json_object_del(heartbeat->current.body, "displaced");
     } else if (is_full && result.http_status == 507 && heartbeat->revision[0] != 0) {
-        json_decref(send_form(heartbeat, false, NULL)); /* no room for the change, but the agent is alive */
+        json_decref(send_form(heartbeat, false,
+                              &(struct baton_result){0})); /* no room for the change, but the agent is alive */
     }
     heartbeat->failures = is_outage(&result) ? heartbeat->failures + 1 : 0;
     if (response != NULL) {
@@ -266,20 +298,23 @@ static void adopt_changes(struct heartbeat *heartbeat)
 {
     (void)pthread_mutex_lock(&heartbeat->mutex);
     struct identity next = heartbeat->next;
-    json_t *cannot_start = heartbeat->next_cannot_start;
+    json_t *amendments = heartbeat->amendments;
     heartbeat->next = (struct identity){0};
-    heartbeat->next_cannot_start = NULL;
+    heartbeat->amendments = NULL;
     (void)pthread_mutex_unlock(&heartbeat->mutex);
     if (next.client != NULL) {
         replace_identity(heartbeat, next);
     }
     json_t *body = heartbeat->current.body;
-    if (cannot_start != NULL && !json_equal(cannot_start, json_object_get(body, "cannot_start")) &&
-        json_object_set(body, "cannot_start", cannot_start) == 0) {
-        heartbeat->is_changed = true;
-        heartbeat->due_ms = 0;
+    for (void *at = json_object_iter(amendments); at != NULL; at = json_object_iter_next(amendments, at)) {
+        const char *key = json_object_iter_key(at);
+        json_t *value = json_object_iter_value(at);
+        if (!json_equal(value, json_object_get(body, key)) && json_object_set(body, key, value) == 0) {
+            heartbeat->is_changed = true;
+            heartbeat->due_ms = 0;
+        }
     }
-    json_decref(cannot_start);
+    json_decref(amendments);
 }
 
 /* A heartbeat that is under way is not broken off for the stop, which it could overtake. */
@@ -314,7 +349,7 @@ static void heartbeat_free(struct heartbeat *heartbeat)
     identity_close(&heartbeat->next);
     identity_close(&heartbeat->current);
     identity_close(&heartbeat->former);
-    json_decref(heartbeat->next_cannot_start);
+    json_decref(heartbeat->amendments);
     json_decref(heartbeat->published.triggers);
     (void)close(heartbeat->wake);
     (void)close(heartbeat->news_fd);
@@ -359,19 +394,19 @@ void heartbeat_configure(struct heartbeat *heartbeat, struct baton *client, json
 {
     (void)pthread_mutex_lock(&heartbeat->mutex);
     identity_close(&heartbeat->next);
-    json_decref(heartbeat->next_cannot_start);
+    json_decref(heartbeat->amendments);
     heartbeat->next = (struct identity){.client = client, .body = body};
-    heartbeat->next_cannot_start = NULL;
+    heartbeat->amendments = NULL;
     heartbeat->published.is_pending = true;
     (void)pthread_mutex_unlock(&heartbeat->mutex);
     (void)eventfd_write(heartbeat->wake, 1);
 }
 
-void heartbeat_set_cannot_start(struct heartbeat *heartbeat, json_t *list)
+void heartbeat_amend(struct heartbeat *heartbeat, const char *key, json_t *value)
 {
     (void)pthread_mutex_lock(&heartbeat->mutex);
-    json_decref(heartbeat->next_cannot_start);
-    heartbeat->next_cannot_start = list;
+    heartbeat->amendments = heartbeat->amendments != NULL ? heartbeat->amendments : json_object();
+    (void)json_object_set_new(heartbeat->amendments, key, value);
     (void)pthread_mutex_unlock(&heartbeat->mutex);
     (void)eventfd_write(heartbeat->wake, 1);
 }

@@ -19,6 +19,7 @@ struct heartbeat_news {
     char text[512];    /* why it is unsupported or failing */
     bool has_response; /* the service has accepted or refused the last heartbeat */
     bool is_drained;
+    bool lacks_details;     /* the service has refused the fields of feature version 6 */
     bool has_namesake;      /* another agent keeps registering under the same host and name */
     unsigned declare_round; /* changes whenever the timetables have to be declared again */
     bool has_more_triggers; /* than fit into a response */
@@ -36,8 +37,8 @@ void heartbeat_close(struct heartbeat *heartbeat);
  * over both arguments. */
 void heartbeat_configure(struct heartbeat *heartbeat, struct baton *client, json_t *body);
 
-/* Replaces the body's `cannot_start`, and sends it at once if that is a change. Takes over `list`. */
-void heartbeat_set_cannot_start(struct heartbeat *heartbeat, json_t *list);
+/* Replaces a member of the body, and sends it at once if that is a change. Takes over `value`. */
+void heartbeat_amend(struct heartbeat *heartbeat, const char *key, json_t *value);
 
 int heartbeat_fd(const struct heartbeat *heartbeat); /* readable when there may be news */
 struct heartbeat_news heartbeat_read(struct heartbeat *heartbeat);

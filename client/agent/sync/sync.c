@@ -188,9 +188,9 @@ bool sync_configure(struct sync *sync, struct baton *client, json_t *timetables,
     return true;
 }
 
-void sync_set_cannot_start(struct sync *sync, json_t *list)
+void sync_amend_heartbeat(struct sync *sync, const char *key, json_t *value)
 {
-    heartbeat_set_cannot_start(sync->heartbeat, list);
+    heartbeat_amend(sync->heartbeat, key, value);
 }
 
 void sync_reconcile(struct sync *sync, const char *schedule)

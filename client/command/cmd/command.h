@@ -19,6 +19,7 @@ int command_show(int argc, char **argv);
 int command_list(int argc, char **argv);
 int command_runs(int argc, char **argv);
 int command_firings(int argc, char **argv);
+int command_logs(int argc, char **argv);
 int command_watch(int argc, char **argv);
 int command_schedule(int argc, char **argv);
 int command_group(int argc, char **argv);

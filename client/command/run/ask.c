@@ -161,13 +161,25 @@ void ask_declare(struct run *run)
     }
     (void)snprintf(path, sizeof path, "/schedules/%s/timetable", run->options.schedule);
     json_t *body = acquire_body_timetable(&run->naming.declaration, baton_holder(run->client));
+    if (run->options.spec.has_expected_every) {
+        (void)json_object_set_new(body, "expected_every_ms",
+                                  json_integer((json_int_t)run->options.spec.expected_every_ms));
+    }
     if (body != NULL &&
         (!run->firing.rules.has_constraints ||
          json_object_set_new(body, "constraints", acquire_body_constraints(&run->options.spec.constraints)) == 0)) {
+        struct baton_call call = {.method = "PUT",
+                                  .path = path,
+                                  .body = body,
+                                  .may_repeat = true,
+                                  .is_one_round = run->options.spec.has_expected_every};
+        struct baton_result result;
         control_cancel_calls(&run->control, run->client, 0);
-        (void)baton_call(run->client,
-                         &(struct baton_call){.method = "PUT", .path = path, .body = body, .may_repeat = true}, NULL,
-                         NULL);
+        (void)baton_call(run->client, &call, NULL, &result);
+        if (strcmp(result.code, "unknown_field") == 0 && json_object_del(body, "expected_every_ms") == 0) {
+            run_warn_as(run, "timetable", "--expected-every has no effect until all nodes of the service are upgraded");
+            (void)baton_call(run->client, &call, NULL, NULL);
+        }
     }
     json_decref(body);
 }

@@ -163,7 +163,8 @@ struct job_result attempt_run_check(struct attempt *attempt, char *const *comman
 {
     struct run *run = attempt->run;
     struct relay relay = {0};
-    const struct relay_options silent = {.is_silent = true, .schedule = run->options.schedule, .user = run->user};
+    const struct relay_options silent = {
+        .is_silent = true, .archive = run->archive, .schedule = run->options.schedule, .user = run->user};
     int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
     struct job_result result = {.end = JOB_NO_PROCESS, .exit_code = -1};
     if (nothing >= 0 && relay_open(&relay, &silent)) {
@@ -366,6 +367,7 @@ enum firing_event run_attempt(struct run *run)
 {
     struct attempt attempt = {.run = run, .news = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), .record.fd = -1};
     enum firing_event event = FIRING_FINISHED;
+    run_archive_begin(run);
     if (run->handover.is_stored) {
         event = resume(&attempt);
     } else if (attempt.news >= 0 && run_capture_open(run) &&
@@ -377,6 +379,7 @@ enum firing_event run_attempt(struct run *run)
         (void)run_conclude(run, &result);
     }
     relay_close(&run->relay);
+    run_archive_end(run);
     free(run->check_output.bytes);
     run->check_output.bytes = NULL;
     (void)close(attempt.news);

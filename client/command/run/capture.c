@@ -1,4 +1,6 @@
 /* What a command prints, when it doesn't inherit the descriptors: its relay, and what a failure reports of it. */
+#include <errno.h>
+#include <libgen.h>
 #include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -9,6 +11,7 @@
 
 #include "command/run/run.h"
 #include "lib/client.h"
+#include "output/archive.h"
 #include "output/excerpt.h"
 
 /* The path is copied, because the relay's new name overwrites the arguments. */
@@ -32,18 +35,44 @@ static bool open_with_mail(struct run *run, struct relay_options relay)
     return is_open;
 }
 
+void run_archive_begin(struct run *run)
+{
+    char records[PATH_MAX];
+    if (run->options.spec.keep_output == 0 || run->handover.records == NULL) {
+        return;
+    }
+    struct archive_run own = {.planned_s = run->firing.planned_ms / RUN_SECOND_MS,
+                              .token = baton_lock_token(run->grant.lock)};
+    (void)snprintf(own.schedule, sizeof own.schedule, "%s", run->options.schedule);
+    (void)snprintf(records, sizeof records, "%s", run->handover.records);
+    int fd = archive_begin(dirname(records), &own, run->options.spec.keep_output);
+    if (fd < 0) {
+        run_warn(run, "keep_output: the output is not kept, because STATE_DIRECTORY/output can't be written: %s",
+                 strerror(errno));
+    }
+    run->archive = fd > 0 ? fd : 0;
+}
+
+void run_archive_end(struct run *run)
+{
+    archive_end(run->archive > 0 ? run->archive : -1);
+    run->archive = 0;
+}
+
 bool run_capture_open(struct run *run)
 {
     const struct run_options *options = &run->options;
     const struct relay_options relay = {.is_labelled = options->spec.is_labelled,
                                         .is_json = run_options_log_json(options),
+                                        .archive = run->archive,
                                         .schedule = options->schedule,
                                         .occurrence = run_occurrence(run),
                                         .user = run->user};
     if (options->mailer != NULL) {
         return open_with_mail(run, relay);
     }
-    return (!options->spec.is_labelled && !options->spec.reports_output) || relay_open(&run->relay, &relay);
+    return (!options->spec.is_labelled && !options->spec.reports_output && run->archive == 0) ||
+           relay_open(&run->relay, &relay);
 }
 
 void run_capture_check(struct run *run, struct relay *relay)

@@ -278,7 +278,7 @@ void run_loop(struct run *run)
     if (run->handover.grant != NULL) {
         response = respond_to_request(&loop, ask_adopt(&loop.ask, run));
         response.event = response.event == FIRING_GRANTED && run->handover.is_stored ? FIRING_STARTED : response.event;
-    } else if (run_left_ms(run) == 0) {
+    } else if (run_left_ms(run) == 0 || run->options.spec.has_expected_every) { /* an acquire can't declare that */
         ask_declare(run);
     }
     for (;;) {

@@ -160,6 +160,9 @@ static const char *find_orphan(const struct run_options *options)
     if (options->spec.has_window && getenv("BATON_WINDOW") == NULL) {
         return "--window";
     }
+    if (options->spec.has_expected_every) {
+        return "--expected-every";
+    }
     return options->keeps_timetable ? "--keep-timetable" : NULL;
 }
 

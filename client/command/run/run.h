@@ -80,6 +80,7 @@ struct run {
     struct run_policy policy;
     struct grant grant;
     struct relay relay; /* open during an attempt whose output is labelled or reported */
+    int archive;        /* the attempt's file for keep_output; 0: none */
     struct {
         char *bytes; /* RELAY_TAIL_BYTES; owned by the attempt */
         size_t len;
@@ -139,6 +140,9 @@ enum firing_event run_attempt(struct run *run);
 
 /* capture.c: opens run->relay if the options ask for one. False: errno says why. */
 bool run_capture_open(struct run *run);
+/* With keep_output, around an attempt. Without its file, the attempt goes on with a warning. */
+void run_archive_begin(struct run *run);
+void run_archive_end(struct run *run);
 /* Keeps what a check has printed, unless that is nothing, and closes its relay. */
 void run_capture_check(struct run *run, struct relay *relay);
 /* With --report-output: appends the last lines to `message`. Call it while the lock is held. */

@@ -140,9 +140,20 @@ static void advise_for_child(struct advice *advice, const struct job_status *job
     }
 }
 
+static void advise_for_overdue(struct advice *advice, const struct job_status *job)
+{
+    if (job->cause.n_others > 0) {
+        advice_add(advice, "trigger", job->id);
+    } else {
+        advise_for_culprit(advice, "trigger", job);
+    }
+}
+
 static void advise_for_failure(struct advice *advice, const struct job_status *job)
 {
-    if (job->cause.kind == CAUSE_MEMBER_DOWN) {
+    if (job->cause.kind == CAUSE_OVERDUE && job->has_timetable && job->has_agent) {
+        advise_for_overdue(advice, job);
+    } else if (job->cause.kind == CAUSE_MEMBER_DOWN) {
         advice_add(advice, "drain", job->cause.holder);
     } else if (job_missed_for(job, FIRING_REASON_DEPENDENCY)) {
         advise_for_child(advice, job);
@@ -161,9 +172,12 @@ struct advice job_advice(const struct job_status *job)
 {
     struct advice advice = {0};
     bool has_halt = slice_is_present(job->halt.host);
-    if (job->state == JOB_PAUSED) {
+    if (slice_is_present(job->freeze.scope)) {
         bool is_wide = memchr(job->freeze.scope.base, '*', job->freeze.scope.len) != NULL;
         advice_add(&advice, is_wide ? "unfreeze" : "resume", job->freeze.scope);
+        if (job->cause.kind == CAUSE_OVERDUE && job->has_agent) {
+            advise_for_overdue(&advice, job);
+        }
     } else if (job->state == JOB_NO_HOST && job->absent_host.is_drained) {
         advice_add(&advice, "undrain", job->absent_host.name);
     } else if (job_has_lost_host(job) && !(job->state == JOB_FAILING && has_halt)) {

@@ -55,18 +55,24 @@ void job_add_problem(const struct job_status *job, struct problem_list *list)
 
 static void note_conflicts(const struct job_status *job, struct problem_list *list)
 {
-    struct problem *note = problem_list_add_note(list, PROBLEM_OF_JOB, job->id, "timetables_differ");
+    struct problem *note = problem_list_add_note(list, PROBLEM_OF_JOB, job->id,
+                                                 job->n_conflicts > 0 ? "timetables_differ" : "definitions_differ");
     size_t n_named = 0;
-    buffer_printf(&note->text, "Its hosts differ: there is another timetable or other constraints on ");
+    buffer_printf(&note->text, "Its hosts differ: there is %s on ",
+                  job->n_conflicts > 0 ? "another timetable or other constraints" : "another definition");
     for (; n_named < STATUS_NAMED && slice_is_present(job->notes.differing[n_named]); n_named++) {
         buffer_printf(&note->text, "%s%.*s", n_named > 0 ? ", " : "", SLICE_PRINT(job->notes.differing[n_named]));
         lines_add(&note->hosts, job->notes.differing[n_named]);
     }
-    if (job->n_conflicts > n_named) {
-        buffer_printf(&note->text, "%s%zu more", n_named > 0 ? " and " : "", job->n_conflicts - n_named);
+    if (job->notes.n_differing > n_named) {
+        buffer_printf(&note->text, "%s%zu more", n_named > 0 ? " and " : "", job->notes.n_differing - n_named);
     }
-    buffer_printf(&note->text, ". Give all hosts the same definition.");
-    advice_add(&note->advice, "schedule get", job->id);
+    buffer_printf(&note->text, ". Give all hosts the same definition");
+    if (job->info.source.len > 0) {
+        buffer_printf(&note->text, " (%.*s)", SLICE_PRINT(job->info.source));
+    }
+    buffer_printf(&note->text, ".");
+    advice_add(&note->advice, job->n_conflicts > 0 ? "schedule get" : "status", job->id);
 }
 
 static void note_slow_run(const struct job_status *job, struct problem_list *list)
@@ -97,7 +103,7 @@ static void note_closed_firing(const struct job_status *job, struct problem_list
 
 void job_add_notes(const struct job_status *job, struct problem_list *list)
 {
-    if (job->n_conflicts > 0) {
+    if (job->notes.n_differing > 0) {
         note_conflicts(job, list);
     }
     if (job->notes.slow_run.duration_ms != 0) {

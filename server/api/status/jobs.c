@@ -116,6 +116,21 @@ void append_duration(struct buffer *text, uint64_t ms)
     }
 }
 
+static void describe_overdue(const struct job_status *job, struct buffer *text)
+{
+    const struct job_cause *cause = &job->cause;
+    buffer_printf(text, "No run has succeeded ");
+    if (slice_is_present(cause->holder)) {
+        buffer_printf(text, "on %.*s ", SLICE_PRINT(cause->holder));
+    }
+    if (cause->n_others > 0) {
+        buffer_printf(text, "and %zu more ", cause->n_others);
+    }
+    buffer_printf(text, "within ");
+    append_duration(text, cause->expected_ms);
+    buffer_printf(text, slice_is_present(job->freeze.scope) ? ". It is paused." : ".");
+}
+
 static const char *describe_cause(const struct job_status *job, struct buffer *text)
 {
     const struct job_cause *cause = &job->cause;
@@ -142,9 +157,7 @@ static const char *describe_cause(const struct job_status *job, struct buffer *t
         buffer_printf(text, ".");
         return "overrun";
     case CAUSE_OVERDUE:
-        buffer_printf(text, "No run has succeeded within ");
-        append_duration(text, cause->expected_ms);
-        buffer_printf(text, ".");
+        describe_overdue(job, text);
         return "overdue";
     case CAUSE_CANNOT_START:
         if (slice_is_present(job->constraints.job)) {
@@ -258,7 +271,7 @@ static void put_holders(struct json_writer *json, const struct job_status *job)
 
 static void put_freeze(struct json_writer *json, const struct job_status *job)
 {
-    if (job->state != JOB_PAUSED) {
+    if (!slice_is_present(job->freeze.scope)) {
         json_put_null(json, "freeze");
         return;
     }

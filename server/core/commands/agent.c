@@ -63,6 +63,20 @@ static const char *exceeded_limit(const struct lock_table *table, const struct h
     return quota_is_reached(table, command) ? "max_agents" : NULL;
 }
 
+/* The command with the report that it stands for. */
+static struct heartbeat_command heartbeat_expand(const struct lock_table *table, const struct heartbeat_command *given)
+{
+    struct heartbeat_command command = *given;
+    const struct table_agent *agent = given->keeps_report ? agents_find(table, given->host, given->agent) : NULL;
+    if (agent != NULL) {
+        command.report = agent_report_of(&agent->image);
+        command.report.jobs = agent->list->image.jobs;
+        command.report.definitions = agent->list->image.definitions;
+        command.report.rejection = given->report.rejection;
+    }
+    return command;
+}
+
 /* False: it is refused, and changes nothing. */
 static bool heartbeat_admit(const struct lock_table *table, struct heartbeat *heartbeat, struct outcome *outcome)
 {
@@ -83,7 +97,7 @@ static bool heartbeat_admit(const struct lock_table *table, struct heartbeat *he
                         (agent->image.state != AGENT_STOPPED || command->is_stopping);
         outcome->code = is_known ? OUTCOME_DONE : OUTCOME_UNKNOWN_REVISION;
     } else {
-        heartbeat->jobs_hash = job_lines_hash(command->report.jobs);
+        heartbeat->jobs_hash = job_lines_hash(command->report.jobs, command->report.definitions);
         heartbeat->has_new_report =
             agent == NULL || agent->revision != agent_revision(&command->report, heartbeat->jobs_hash);
         outcome->field = agent == NULL ? exceeded_limit(table, command) : NULL;
@@ -109,7 +123,8 @@ static void show_agent(const struct lock_table *table, const struct table_agent 
 bool lock_table_heartbeat_is_unchanged(const struct lock_table *table, const struct heartbeat_command *command,
                                        struct outcome *outcome)
 {
-    struct heartbeat heartbeat = {.command = command};
+    const struct heartbeat_command expanded = heartbeat_expand(table, command);
+    struct heartbeat heartbeat = {.command = &expanded};
     *outcome = (struct outcome){0};
     if (!heartbeat_admit(table, &heartbeat, outcome)) {
         return true;
@@ -126,6 +141,7 @@ static bool report_fits(const struct lock_table *table, bool no_growth, const st
                         const struct agent_image *image, struct outcome *outcome)
 {
     const struct slice jobs = heartbeat->command->report.jobs;
+    const struct job_list_image reported = {.jobs = jobs, .definitions = heartbeat->command->report.definitions};
     const struct job_list *list = job_lists_find(table, image->jobs_hash);
     const struct table_agent *before = heartbeat->agent;
     if (before != NULL && !quota_counts(before->list, heartbeat->command) &&
@@ -135,18 +151,29 @@ static bool report_fits(const struct lock_table *table, bool no_growth, const st
     }
     size_t n_added = 0;
     CHECK(list != NULL || job_lines_are_sound(jobs, &n_added));
-    uint64_t added = agent_count_bytes(image) + (list == NULL ? job_list_count_bytes(jobs, n_added) : 0);
+    uint64_t added = agent_count_bytes(image) + (list == NULL ? job_list_count_bytes(&reported, n_added) : 0);
     uint64_t freed = before == NULL ? 0 : agent_count_bytes(&before->image);
     uint64_t n_listed = table->fleet.listings.count + n_added;
     if (before != NULL && before->list != list && before->list->agents.n == 1) {
-        freed += job_list_count_bytes(before->list->image.jobs, before->list->n_jobs);
+        freed += job_list_count_bytes(&before->list->image, before->list->n_jobs);
         n_listed -= before->list->n_jobs;
     }
-    if (n_listed > LIMIT_LISTED_JOBS || (list != NULL && !slice_equal(list->image.jobs, jobs))) { /* equal hashes */
+    bool collides = list != NULL && !(slice_equal(list->image.jobs, jobs) &&
+                                      slice_equal(list->image.definitions, reported.definitions));
+    if (n_listed > LIMIT_LISTED_JOBS || collides) {
         outcome->field = "jobs";
         return false;
     }
     return added <= freed || (!no_growth && table_has_room(table, (struct table_growth){.bytes = added - freed}));
+}
+
+/* Clones keep replacing each other's report. After a restart or a restore only the newer process replaces the older. */
+static bool heartbeat_reveals_clone(const struct heartbeat *heartbeat)
+{
+    const struct heartbeat_command *command = heartbeat->command;
+    return command->is_displaced && !command->is_stopping && heartbeat->agent != NULL &&
+           heartbeat->agent->image.state == AGENT_UP && command->report.instance != 0 &&
+           command->report.instance < heartbeat->agent->image.instance;
 }
 
 /* False: there is no room for the report, and `image` stays. */
@@ -159,11 +186,21 @@ static bool adopt_report(struct lock_table *table, bool no_growth, const struct 
     reported.cannot_start = report->cannot_start;
     reported.forget_after_ms = report->forget_after_ms;
     reported.jobs_hash = heartbeat->jobs_hash;
+    reported.instance = report->instance;
+    reported.rejection = report->rejection;
+    if (slice_is_present(report->rejection) != slice_is_present(image->rejection)) {
+        reported.rejected_wall_ms = slice_is_present(report->rejection) ? table->numbers.wall_ms : 0;
+    }
+    if (heartbeat_reveals_clone(heartbeat)) {
+        reported.cloned_wall_ms =
+            agent_has_clone(image, table->numbers.wall_ms) ? image->cloned_wall_ms : table->numbers.wall_ms;
+        reported.clone_seen_wall_ms = table->numbers.wall_ms;
+    }
     if (!report_fits(table, no_growth, heartbeat, &reported, outcome)) {
         return false;
     }
     if (job_lists_find(table, reported.jobs_hash) == NULL) {
-        (void)job_lists_add(table, &(struct job_list_image){.jobs = report->jobs});
+        (void)job_lists_add(table, &(struct job_list_image){.jobs = report->jobs, .definitions = report->definitions});
     }
     *image = reported;
     return true;
@@ -174,7 +211,8 @@ static bool adopt_report(struct lock_table *table, bool no_growth, const struct 
 void apply_heartbeat(struct lock_table *table, bool no_growth, const struct heartbeat_command *command,
                      struct outcome *outcome)
 {
-    struct heartbeat heartbeat = {.command = command};
+    const struct heartbeat_command expanded = heartbeat_expand(table, command);
+    struct heartbeat heartbeat = {.command = &expanded};
     if (!heartbeat_admit(table, &heartbeat, outcome)) {
         return;
     }

@@ -40,10 +40,11 @@ static struct slice text_after(struct slice stored, struct slice declared)
 
 static struct job_info info_after(const struct job_info *stored, const struct declaration *declaration)
 {
-    return (struct job_info){.estimate_ms =
-                                 declaration->has_estimate ? declaration->info.estimate_ms : stored->estimate_ms,
-                             .description = text_after(stored->description, declaration->info.description),
-                             .source = text_after(stored->source, declaration->info.source)};
+    return (struct job_info){
+        .estimate_ms = declaration->has_estimate ? declaration->info.estimate_ms : stored->estimate_ms,
+        .description = text_after(stored->description, declaration->info.description),
+        .source = text_after(stored->source, declaration->info.source),
+        .expected_every_ms = (declaration->has_expected_every ? &declaration->info : stored)->expected_every_ms};
 }
 
 bool timetable_would_inform(const struct lock_table *table, const struct declaration *declaration)
@@ -51,8 +52,8 @@ bool timetable_would_inform(const struct lock_table *table, const struct declara
     const struct job_info *stored = &table->draft.image.timetable.info;
     const struct job_info info = info_after(stored, declaration);
     return table->draft.image.has_timetable && job_info_field_out_of_range(&info) == NULL &&
-           (info.estimate_ms != stored->estimate_ms || !slice_equal(info.description, stored->description) ||
-            !slice_equal(info.source, stored->source));
+           (info.estimate_ms != stored->estimate_ms || info.expected_every_ms != stored->expected_every_ms ||
+            !slice_equal(info.description, stored->description) || !slice_equal(info.source, stored->source));
 }
 
 bool timetable_inform(struct lock_table *table, struct table_node *node, bool no_growth,
@@ -67,6 +68,9 @@ bool timetable_inform(struct lock_table *table, struct table_node *node, bool no
     if (!table_draft_fits(table, node, no_growth)) {
         *stored = before;
         return false;
+    }
+    if ((stored->expected_every_ms == 0) != (before.expected_every_ms == 0)) {
+        table->draft.image.timetable.expected_wall_ms = stored->expected_every_ms != 0 ? table->numbers.wall_ms : 0;
     }
     table_keep(table, node, &table->draft);
     return true;

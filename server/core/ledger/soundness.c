@@ -62,7 +62,12 @@ static bool presence_is_sound(const struct timetable_image *timetable, const str
         is_used = is_used || timetable->declarers[i].is_agent || timetable->declarers[i].is_superseded ||
                   timetable->declarers[i].constraints_hash != 0;
     }
-    return !is_used ||
+    if (info->expected_every_ms == 0
+            ? timetable->expected_wall_ms != 0
+            : numbers->rules_version < RULES_VERSION_REPORTS || !table_wall_is_sound(timetable->expected_wall_ms)) {
+        return false;
+    }
+    return !(is_used || info->expected_every_ms != 0) ||
            (numbers->rules_version >= RULES_VERSION_FLEET && job_info_field_out_of_range(info) == NULL &&
             timetable->unlisted.len % UNLISTED_BYTES == 0 && timetable->unlisted.len <= DRAFT_UNLISTED_BYTES &&
             timetable->hostless_wall_ms >= 0 && table_wall_is_sound(timetable->hostless_wall_ms));

@@ -59,6 +59,9 @@ static uint32_t version_needed_by_declaration(const struct declaration *declarat
 
 static uint32_t version_needed_by_acquire(const struct acquire_command *acquire)
 {
+    if (acquire->declaration != NULL && acquire->declaration->has_expected_every) {
+        return RULES_VERSION_REPORTS;
+    }
     if (constraints_need_rounds(&acquire->constraints) || acquire->has_stage || acquire->wait_age != WAIT_NONE) {
         return RULES_VERSION_ROUNDS;
     }
@@ -106,6 +109,9 @@ static uint32_t version_needed_by_release(const struct release_command *release)
 
 static uint32_t version_needed_by_put(const struct put_timetable_command *put)
 {
+    if (put->declaration.has_expected_every) {
+        return RULES_VERSION_REPORTS;
+    }
     if (constraints_need_rounds(&put->constraints)) {
         return RULES_VERSION_ROUNDS;
     }
@@ -118,6 +124,13 @@ static uint32_t version_needed_by_trigger(const struct trigger_command *trigger)
         return RULES_VERSION_ROUNDS;
     }
     return trigger->is_forced || trigger->rerun_of_s != 0 ? RULES_VERSION_ROLLING : RULES_VERSION_FIRINGS;
+}
+
+static uint32_t version_needed_by_heartbeat(const struct heartbeat_command *heartbeat)
+{
+    return agent_report_has_details(&heartbeat->report) || heartbeat->is_displaced || heartbeat->keeps_report
+               ? RULES_VERSION_REPORTS
+               : RULES_VERSION_FLEET;
 }
 
 uint32_t rules_version_needed(const struct command *command)
@@ -164,6 +177,7 @@ uint32_t rules_version_needed(const struct command *command)
     case COMMAND_PURGE_SCHEDULE:
         return RULES_VERSION_FIRINGS;
     case COMMAND_HEARTBEAT:
+        return version_needed_by_heartbeat(&command->heartbeat);
     case COMMAND_AGENT_TIMEOUT:
     case COMMAND_FORGET_HOST:
     case COMMAND_PUT_DRAIN:

@@ -48,6 +48,8 @@
 #define RULES_VERSION_ROUNDS             6u
 /* A parent is judged by its locks and triggers too, and only agents decide the constraints of a job that they list. */
 #define RULES_VERSION_PARENTS            6u
+/* Agents report their process, a rejected file and their jobs' definitions, and a timetable may expect successes. */
+#define RULES_VERSION_REPORTS            6u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

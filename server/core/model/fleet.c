@@ -45,6 +45,17 @@ bool job_lines_are_sound(struct slice jobs, size_t *n_jobs)
     return jobs.len == 0 && *n_jobs <= LIMIT_AGENT_JOBS;
 }
 
+bool definitions_are_sound(struct slice definitions, size_t n_jobs)
+{
+    for (size_t i = 0; i < definitions.len; i++) {
+        uint8_t digit = definitions.base[i];
+        if ((digit < '0' || digit > '9') && (digit < 'a' || digit > 'f')) {
+            return false;
+        }
+    }
+    return !slice_is_present(definitions) || (n_jobs > 0 && definitions.len == n_jobs * DEFINITION_DIGITS);
+}
+
 static bool cannot_start_is_sound(struct slice lines)
 {
     size_t n = 0;
@@ -68,20 +79,35 @@ const char *agent_report_field_out_of_range(const struct agent_report *report)
     if (!job_lines_are_sound(report->jobs, &n_jobs)) {
         return "jobs";
     }
+    if (!definitions_are_sound(report->definitions, n_jobs)) {
+        return "definitions";
+    }
+    if (slice_is_present(report->rejection) &&
+        (report->rejection.len < 1 || report->rejection.len > LIMIT_REASON_BYTES)) {
+        return "rejected";
+    }
+    if (report->instance > LIMIT_NUMBER_MAX) {
+        return "instance";
+    }
     return cannot_start_is_sound(report->cannot_start) ? NULL : "cannot_start";
 }
 
-uint64_t job_lines_hash(struct slice jobs)
+uint64_t job_lines_hash(struct slice jobs, struct slice definitions)
 {
-    return checksum_64(jobs.base, jobs.len) | 1;
+    uint64_t of_definitions = slice_is_present(definitions) ? checksum_64(definitions.base, definitions.len) : 0;
+    return (checksum_64(jobs.base, jobs.len) ^ of_definitions) | 1;
 }
 
 uint64_t agent_revision(const struct agent_report *report, uint64_t jobs_hash)
 {
-    uint8_t bytes[32];
+    uint8_t bytes[48];
     bytes_put_u64(bytes, checksum_64(report->version.base, report->version.len));
     bytes_put_u64(bytes + 8, report->forget_after_ms);
     bytes_put_u64(bytes + 16, jobs_hash);
     bytes_put_u64(bytes + 24, checksum_64(report->cannot_start.base, report->cannot_start.len));
-    return checksum_64(bytes, sizeof bytes) | 1;
+    bytes_put_u64(bytes + 32, report->instance);
+    bytes_put_u64(bytes + 40,
+                  report->rejection.len > 0 ? checksum_64(report->rejection.base, report->rejection.len) : 0);
+    bool fits_rules_5 = report->instance == 0 && report->rejection.len == 0;
+    return checksum_64(bytes, fits_rules_5 ? 32 : sizeof bytes) | 1;
 }

@@ -24,18 +24,31 @@ bool lines_next(struct slice *lines, struct slice *line);
 /* Takes the next prefix off `prefixes` ("db.*web.*"), without its '*'. False: none is left. */
 bool prefixes_next(struct slice *prefixes, struct slice *prefix);
 
-/* What an agent says about itself. Every slice is present, and may be empty. Each line ends with '\n'. */
+#define DEFINITION_DIGITS 4u /* of the hash of a job's definition: too few to confirm a guess of a secret in it */
+/* An agent has a clone while the last sign of it is younger than this. Clones give one with every heartbeat or two. */
+#define CLONE_QUIET_MS    (LIMIT_HEARTBEAT_MS + LIMIT_HEARTBEAT_MS / 2)
+
+/* What an agent says about itself. The slices of rules 5 are present, and may be empty. Each line ends with '\n'. */
 struct agent_report {
     struct slice version;     /* up to LIMIT_AGENT_VERSION_BYTES */
     uint64_t forget_after_ms; /* 1000 … LIMIT_AGENT_FORGET_MS */
     struct slice jobs; /* lines of schedule ids, strictly ascending; LIMIT_AGENT_JOBS and LIMIT_AGENT_JOBS_BYTES */
     struct slice cannot_start; /* up to LIMIT_CANNOT_START lines "ID MESSAGE"; a message has up to LIMIT_NAME_BYTES */
+    /* Since rules 6. Absent or 0: not reported. */
+    struct slice definitions; /* DEFINITION_DIGITS hexadecimal digits for each of `jobs`, in their order */
+    struct slice rejection;   /* why the agent has rejected its file; 1 … LIMIT_REASON_BYTES */
+    uint64_t instance;        /* tells its process from others, and is higher for one that began later */
 };
+static inline bool agent_report_has_details(const struct agent_report *report)
+{
+    return slice_is_present(report->definitions) || slice_is_present(report->rejection) || report->instance != 0;
+}
 /* The first field, by its name in the contract, that is out of its range; NULL: none is. */
 const char *agent_report_field_out_of_range(const struct agent_report *report);
 bool job_lines_are_sound(struct slice jobs, size_t *n_jobs);
+bool definitions_are_sound(struct slice definitions, size_t n_jobs);
 /* Both hashes are replicated, and never 0. A revision covers the whole report. */
-uint64_t job_lines_hash(struct slice jobs);
+uint64_t job_lines_hash(struct slice jobs, struct slice definitions);
 uint64_t agent_revision(const struct agent_report *report, uint64_t jobs_hash);
 
 struct heartbeat_command {
@@ -46,6 +59,9 @@ struct heartbeat_command {
     bool is_stopping;
     struct slice prefixes; /* of the client's API token, as in "db.*web.*" ("*" for all); absent: no token */
     uint64_t max_agents;   /* its quota; 0: none */
+    /* Since rules 6, and only in the full form. */
+    bool is_displaced; /* the agent's last short heartbeat was refused for its revision */
+    bool keeps_report; /* the agent could not start: a stored report stays, but for its rejection */
 };
 
 struct agent_timeout_command { /* only a leader proposes it */
@@ -88,6 +104,12 @@ struct agent_image {
     int64_t since_wall_ms;     /* of its state */
     int64_t seen_wall_ms;      /* the last heartbeat that the log knows of */
     int64_t last_down_wall_ms; /* 0: never, or only while its host was rebooting */
+    /* Since rules 6. */
+    struct slice rejection;
+    uint64_t instance;
+    int64_t rejected_wall_ms;   /* since when it has had a rejection; 0: it has none */
+    int64_t cloned_wall_ms;     /* the first sign of a clone in the newest series … */
+    int64_t clone_seen_wall_ms; /* … and the last; both 0: there was none */
 };
 
 /* Its `jobs` are empty: an image refers to them by `jobs_hash`. */
@@ -96,7 +118,14 @@ static inline struct agent_report agent_report_of(const struct agent_image *agen
     return (struct agent_report){.version = agent->version,
                                  .forget_after_ms = agent->forget_after_ms,
                                  .jobs = slice_of(""),
-                                 .cannot_start = agent->cannot_start};
+                                 .cannot_start = agent->cannot_start,
+                                 .rejection = agent->rejection,
+                                 .instance = agent->instance};
+}
+
+static inline bool agent_has_clone(const struct agent_image *agent, int64_t wall_ms)
+{
+    return agent->clone_seen_wall_ms != 0 && wall_ms - agent->clone_seen_wall_ms < (int64_t)CLONE_QUIET_MS;
 }
 
 static inline bool agent_may_be_forgotten(const struct agent_image *agent, int64_t wall_ms)
@@ -104,11 +133,12 @@ static inline bool agent_may_be_forgotten(const struct agent_image *agent, int64
     return agent->state != AGENT_UP && wall_ms - agent->since_wall_ms >= (int64_t)agent->forget_after_ms;
 }
 
-/* Shared by the agents that have the same jobs. An agent is *available* if it is up and its host is not drained. */
+/* Shared by the agents that have the same jobs and definitions. An agent is *available* if it is up and its host is not drained. */
 struct job_list_image {
     struct slice jobs;
-    int64_t lost_wall_ms;  /* since when none of its agents has been available; 0 while one is */
-    uint64_t orphan_index; /* of the last entry that orphaned the timetable of one of its jobs */
+    int64_t lost_wall_ms;     /* since when none of its agents has been available; 0 while one is */
+    uint64_t orphan_index;    /* of the last entry that orphaned the timetable of one of its jobs */
+    struct slice definitions; /* as in a report */
 };
 
 struct drain_image {

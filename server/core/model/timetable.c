@@ -34,6 +34,9 @@ const char *job_info_field_out_of_range(const struct job_info *info)
     if (info->estimate_ms > LIMIT_TTL_MS) {
         return "estimated_duration_ms";
     }
+    if (info->expected_every_ms > LIMIT_NUMBER_MAX) {
+        return "expected_every_ms";
+    }
     if (info->description.len > LIMIT_REASON_BYTES) {
         return "description";
     }

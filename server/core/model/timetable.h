@@ -46,17 +46,19 @@ struct timetable_definition timetable_spelled_like(const struct timetable_defini
 /* Informs, and never conflicts. Since rules 5. Stored, 0 and absent mean none. In a declaration an absent text keeps the stored
  * one, and an empty one clears it. */
 struct job_info {
-    uint64_t estimate_ms;     /* up to LIMIT_TTL_MS */
-    struct slice description; /* up to LIMIT_REASON_BYTES of UTF-8 */
-    struct slice source;      /* up to LIMIT_NAME_BYTES of UTF-8 */
+    uint64_t estimate_ms;       /* up to LIMIT_TTL_MS */
+    struct slice description;   /* up to LIMIT_REASON_BYTES of UTF-8 */
+    struct slice source;        /* up to LIMIT_NAME_BYTES of UTF-8 */
+    uint64_t expected_every_ms; /* the longest time without a success, up to LIMIT_NUMBER_MAX. Since rules 6 */
 };
 const char *job_info_field_out_of_range(const struct job_info *info);
 
 struct declaration {
     struct timetable_definition definition;
     struct job_info info;
-    bool has_estimate;   /* false: info.estimate_ms is 0, and the stored one stays */
-    bool keeps_existing; /* "replace": false */
+    bool has_estimate;       /* false: info.estimate_ms is 0, and the stored one stays */
+    bool has_expected_every; /* likewise */
+    bool keeps_existing;     /* "replace": false */
     /* May set `is_enforced`, and change an enforced timetable. Never set for the declaration of an acquire. The API should leave it
      * unset for a PUT that names a holder and omits `enforced`, so that agents change no enforced timetable without auth. */
     bool is_admin;
@@ -64,8 +66,8 @@ struct declaration {
 
 static inline bool declaration_informs(const struct declaration *declaration)
 {
-    return declaration->has_estimate || slice_is_present(declaration->info.description) ||
-           slice_is_present(declaration->info.source);
+    return declaration->has_estimate || declaration->has_expected_every ||
+           slice_is_present(declaration->info.description) || slice_is_present(declaration->info.source);
 }
 
 enum declaration_status {
@@ -174,6 +176,7 @@ struct timetable_image {
     int64_t hostless_wall_ms;
     struct job_info info;
     struct refusal_note note;
+    int64_t expected_wall_ms; /* since when info.expected_every_ms has been set; 0 while it is not. Since rules 6 */
 };
 
 #endif

@@ -81,6 +81,10 @@ struct job_starters job_find_starters(const struct lock_table *table, struct sli
                                       bool (*has_tried)(const void *arg, struct slice host), const void *arg);
 struct slice job_unable_host(const struct lock_table *table,
                              struct slice id); /* absent unless no available agent can start it */
+/* The hash of the job's definition on a host whose agent is up; 0: unknown. */
+uint32_t job_definition_on(const struct lock_table *table, struct slice id, struct slice host);
+/* Of a job that is not rolling: if its agents that are up differ, replaces the hosts of `notes` by the minority. */
+void job_find_differing(const struct lock_table *table, struct slice id, struct job_notes *notes);
 bool job_is_listed(const struct lock_table *table, struct slice id);
 struct job_host job_host_named(const struct lock_table *table, struct slice id, struct slice host);
 size_t job_list_hosts(const struct lock_table *table, struct slice id, struct job_host hosts[STATUS_DETAILS]);
@@ -123,11 +127,15 @@ static inline void member_walk_rewind(struct member_walk *walk)
 
 /* ---- rolling_state.c ---- */
 
-#define PART_HOSTED   1u
-#define PART_HOSTLESS 2u
-#define PART_SKIPPED  4u
-#define PART_PLANNED  8u  /* it has a timetable */
-#define PART_BLOCKS   16u /* it has a halt or is down, which nothing hides */
+#define PART_HOSTED           1u
+#define PART_HOSTLESS         2u
+#define PART_SKIPPED          4u
+#define PART_PLANNED          8u  /* it has a timetable */
+#define PART_BLOCKS           16u /* it has a halt or is down, which nothing hides */
+#define PART_OVERDUE          32u /* by its timetable's expected_every_ms, like the next two */
+#define PART_OVERDUE_SKIPPING 64u /* that counts only if no part is on time */
+#define PART_ON_TIME          128u
+#define PART_ANY_OVERDUE      (PART_OVERDUE | PART_OVERDUE_SKIPPING)
 /* job_derive_own_state, which returns the marks. 0: it is no part. */
 unsigned part_derive(struct derivation *derivation, struct job_status *status);
 struct slice part_host(const struct lock_table *table); /* of plain JOB, the first one */
@@ -142,6 +150,13 @@ enum standing tally_add(struct part_tally *tally, const struct lock_table *table
 /* After all parts, with plain JOB in the draft. True: the job is overdue and has no other problem; `status` has cause and time. */
 bool tally_add_policy(struct part_tally *tally, struct derivation *derivation, struct job_status *status);
 enum job_state tally_state(const struct part_tally *tally); /* as if no freeze covered the whole job */
+
+/* ---- overdue.c ---- */
+
+/* Returns one of the three marks, also for a job that is not rolling, or 0. Fills `overdue` if it is. */
+unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue);
+bool marks_are_overdue(unsigned marks); /* of a schedule, or of all undrained parts of a job */
+enum job_state state_if_overdue(enum job_state state, unsigned marks);
 
 /* ---- rounds.c ---- */
 

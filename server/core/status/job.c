@@ -3,6 +3,7 @@
 #include "core/ledger/declarers.h"
 #include "core/status/derive.h"
 #include "core/store/draft.h"
+#include "core/store/fleet.h"
 #include "core/store/freezes.h"
 #include "core/store/job_halt.h"
 #include "core/store/slab.h"
@@ -13,7 +14,7 @@ static void describe_definition(const struct lock_table *table, struct job_statu
     const struct timetable_image *timetable = &image->timetable;
     struct slice conflicts[LIMIT_DECLARERS];
     status->n_conflicts = image->has_timetable ? timetable_conflicts(table, image, conflicts) : 0;
-    status->notes = (struct job_notes){0};
+    status->notes = (struct job_notes){.n_differing = status->n_conflicts};
     for (size_t i = 0; i < status->n_conflicts; i++) {
         notes_name_differing(&status->notes, conflicts[i]);
     }
@@ -55,10 +56,20 @@ static bool describe_schedule(struct derivation *derivation, struct job_status *
     }
     describe_definition(derivation->table, status);
     job_find_notes(derivation, &status->history, &status->notes);
+    job_find_differing(derivation->table, status->id, &status->notes);
+    bool is_drained = schedule_has_job(image) && drains_find(derivation->table, part_host(derivation->table)) != NULL;
+    if (is_drained || overdue_derive(derivation, &status->overdue) != PART_OVERDUE) {
+        status->overdue = (struct overdue){0};
+    }
     add_holders(image, status);
     status->usual_ms = job_usual_ms(image, &status->history);
     status->success_wall_ms = image->has_success ? image->last_success_wall_ms : 0;
     return true;
+}
+
+static const struct overdue_hosts *overdue_hosts_of(const struct job_summary *summary)
+{
+    return summary->overdue.n > 0 ? &summary->overdue : &summary->overdue_skipping;
 }
 
 /* Leaves the typical member in the draft. */
@@ -84,6 +95,8 @@ static bool describe_rolling(struct derivation *derivation, const struct job_sum
     status->usual_ms = summary->usual_ms;
     status->n_conflicts = summary->n_conflicts;
     status->notes = summary->notes;
+    status->overdue =
+        marks_are_overdue(summary->tally.marks) ? overdue_hosts_of(summary)->longest : (struct overdue){0};
     return true;
 }
 
@@ -165,12 +178,30 @@ static struct job_host find_absent_host(struct lock_table *table, const struct j
     return absent;
 }
 
+static void describe_overdue(const struct lock_table *table, const struct job_summary *summary,
+                             struct job_status *status)
+{
+    const struct overdue_hosts *hosts = overdue_hosts_of(summary);
+    status->state = JOB_FAILING;
+    status->since_wall_ms = status->overdue.since_wall_ms;
+    status->cause = (struct job_cause){.kind = CAUSE_OVERDUE, .expected_ms = status->overdue.expected_ms};
+    if (hosts->n > 0) {
+        const struct table_freeze *freeze = freezes_find_over(table, name_copy_get(&hosts->id));
+        status->cause.holder = name_copy_get(&hosts->host);
+        status->cause.n_others = hosts->n - 1;
+        status->is_caused_by_plain = slice_equal(name_copy_get(&hosts->id), status->id);
+        status->freeze =
+            freeze != NULL && !slice_is_present(status->freeze.scope) ? freeze_view_of(table, freeze) : status->freeze;
+    }
+}
+
 bool status_of_job(struct lock_table *table, const struct job_summary *summary, struct status_time now,
                    struct job_status *status)
 {
     struct derivation derivation = {.table = table, .now = now};
     status->id = name_copy_get(&summary->walk.job);
     status->n_holders = 0;
+    status->freeze = (struct freeze_view){0};
     status->round = &summary->round;
     status->problem_round = &summary->problem_round;
     if (summary->is_rolling ? !describe_rolling(&derivation, summary, status)
@@ -200,6 +231,9 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
         status->cause.holder =
             summary->is_rolling ? name_copy_get(&summary->unable) : job_unable_host(table, status->id);
         status->cause.kind = slice_is_present(status->cause.holder) ? CAUSE_CANNOT_START : CAUSE_NONE;
+    }
+    if (status->overdue.since_wall_ms != 0 && state_if_overdue(status->state, PART_OVERDUE) != status->state) {
+        describe_overdue(table, summary, status);
     }
     status->absent_host = status->state == JOB_NO_HOST ? find_absent_host(table, summary) : (struct job_host){0};
     return true;

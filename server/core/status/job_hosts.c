@@ -114,6 +114,58 @@ struct slice job_unable_host(const struct lock_table *table, struct slice id)
     return starters.has_candidate ? slice_of(NULL) : starters.unable.name;
 }
 
+/* Never 0 for one that is reported. */
+static uint32_t definition_in(const struct job_list *list, struct slice id)
+{
+    const struct slice digits = job_list_definition(list, id);
+    return slice_is_present(digits) ? bytes_get_u32(digits.base) : 0;
+}
+
+uint32_t job_definition_on(const struct lock_table *table, struct slice id, struct slice host)
+{
+    const struct agent_image *agent = job_deciding_agent(table, host, id);
+    return agent != NULL && agent->state == AGENT_UP ? definition_in(job_lists_find(table, agent->jobs_hash), id) : 0;
+}
+
+/* Boyer and Moore's vote, in which a list has a vote for each agent that is up. 0: they all agree. */
+static uint32_t disputed_definition(const struct lock_table *table, struct slice id)
+{
+    uint32_t leading = 0;
+    size_t lead = 0;
+    bool is_disputed = false;
+    struct listing_cursor at = job_lists_seek(table, id);
+    for (const struct job_list *list; (list = job_lists_next(&at)) != NULL;) {
+        uint32_t own = list->n_up > 0 ? definition_in(list, id) : 0;
+        if (own != 0 && (own == leading || leading == 0)) {
+            leading = own;
+            lead += list->n_up;
+        } else if (own != 0) {
+            is_disputed = true;
+            leading = list->n_up > lead ? own : leading;
+            lead = list->n_up > lead ? list->n_up - lead : lead - list->n_up;
+        }
+    }
+    return is_disputed ? leading : 0;
+}
+
+void job_find_differing(const struct lock_table *table, struct slice id, struct job_notes *notes)
+{
+    uint32_t typical = disputed_definition(table, id);
+    if (typical == 0) {
+        return;
+    }
+    memset(notes->differing, 0, sizeof notes->differing);
+    notes->n_differing = 0;
+    struct job_agents at = {.lists = job_lists_seek(table, id)};
+    for (const struct table_agent *agent; (agent = job_agents_next(&at)) != NULL;) {
+        uint32_t own = agent->image.state == AGENT_UP ? definition_in(agent->list, id) : 0;
+        if (own != 0 && own != typical) {
+            notes_name_differing(notes, agent->image.host);
+            notes->n_differing++;
+        }
+    }
+}
+
 bool job_is_listed(const struct lock_table *table, struct slice id)
 {
     struct listing_cursor at = job_lists_seek(table, id);

@@ -62,6 +62,7 @@ bool job_may_have_notes(struct derivation *derivation, const struct job_history 
     struct slice names[LIMIT_DECLARERS];
     struct job_notes notes = {0};
     job_find_notes(derivation, history, &notes);
-    return notes.slow_run.duration_ms != 0 || notes.closed_s != 0 ||
+    job_find_differing(derivation->table, image->id, &notes);
+    return notes.n_differing > 0 || notes.slow_run.duration_ms != 0 || notes.closed_s != 0 ||
            (image->has_timetable && timetable_conflicts(derivation->table, image, names) > 0);
 }

@@ -80,6 +80,7 @@ unsigned part_derive(struct derivation *derivation, struct job_status *status)
         marks |= is_hostless ? PART_HOSTLESS : PART_HOSTED;
         marks |= image->has_timetable ? PART_PLANNED : 0;
         marks |= has_skipped ? PART_SKIPPED : 0;
+        marks |= overdue_derive(derivation, &status->overdue);
     }
     return marks;
 }
@@ -101,7 +102,8 @@ enum standing tally_add(struct part_tally *tally, const struct lock_table *table
         tally->standing = standing;
         tally->state = state;
     }
-    tally->marks |= part->marks;
+    bool is_excused = (part->marks & PART_ANY_OVERDUE) != 0 && drains_find(table, part->host) != NULL;
+    tally->marks |= is_excused ? part->marks & ~PART_ANY_OVERDUE : part->marks;
     return standing;
 }
 

@@ -2,13 +2,14 @@
  * and the conflicts. */
 #include "core/ledger/declarers.h"
 #include "core/status/derive.h"
+#include "core/store/fleet.h"
 #include "core/store/job.h"
 #include "core/store/view.h"
 
 #define MIN(a, b) ((a) < (b) ? (a) : (b))
 #define MAX(a, b) ((a) > (b) ? (a) : (b))
 
-static void summary_add_conflicts(struct job_summary *summary, const struct lock_table *table, size_t n)
+static void summary_add_differing(struct job_summary *summary, const struct lock_table *table, size_t n)
 {
     for (size_t i = 0; n > 0 && i < STATUS_NAMED; i++) {
         if (summary->differing[i].len == 0) {
@@ -17,7 +18,7 @@ static void summary_add_conflicts(struct job_summary *summary, const struct lock
             break;
         }
     }
-    summary->n_conflicts += n;
+    summary->notes.n_differing += n;
 }
 
 /* ---- the first walk ---- */
@@ -105,6 +106,26 @@ static void summary_add_timetable(struct job_summary *summary, const struct sche
     }
 }
 
+/* The same vote. */
+static void summary_add_definition(struct job_summary *summary, uint32_t definition)
+{
+    if (definition == 0) {
+        return;
+    }
+    summary->typical_definition = summary->n_definition_votes == 0 ? definition : summary->typical_definition;
+    summary->n_definition_votes =
+        definition == summary->typical_definition ? summary->n_definition_votes + 1 : summary->n_definition_votes - 1;
+}
+
+static void overdue_hosts_add(struct overdue_hosts *hosts, const struct part *part, const struct overdue *overdue)
+{
+    if (hosts->n++ == 0 || overdue->since_wall_ms < hosts->longest.since_wall_ms) {
+        hosts->longest = *overdue;
+        name_copy_set(&hosts->id, part->id);
+        name_copy_set(&hosts->host, part->host);
+    }
+}
+
 static void summary_add_part(struct job_summary *summary, const struct lock_table *table,
                              const struct job_status *status, unsigned marks)
 {
@@ -112,6 +133,10 @@ static void summary_add_part(struct job_summary *summary, const struct lock_tabl
     const struct part part = {image->id, part_host(table), status->state, marks};
     enum standing standing = tally_add(&summary->tally, table, &part);
     summary_add_cause(summary, status, ((int64_t)standing + 1) * JOB_STATES - status->state, image->id);
+    if ((marks & PART_ANY_OVERDUE) != 0 && drains_find(table, part.host) == NULL) {
+        overdue_hosts_add((marks & PART_OVERDUE) != 0 ? &summary->overdue : &summary->overdue_skipping, &part,
+                          &status->overdue);
+    }
     (void)problem_replace(&summary->newest_problem, status, status->history.problem_wall_ms != 0 ? 1 : 0);
     summary->n_problems[standing] = MAX(summary->n_problems[standing], status->history.n_problems);
     unsigned weight = status->state <= JOB_FAILING ? 1 + reason_blame(status->history.problem.view.record.reason) : 0;
@@ -126,9 +151,12 @@ static void summary_add_part(struct job_summary *summary, const struct lock_tabl
     if (!schedule_has_job(image) && summary->typical.len > 0) {
         struct job_host hosts[STATUS_DETAILS];
         size_t n_listing = job_list_hosts(table, image->id, hosts);
-        summary_add_conflicts(summary, table, marks == PART_BLOCKS ? 0 : MAX(n_listing, 1));
+        size_t n_conflicts = marks == PART_BLOCKS ? 0 : MAX(n_listing, 1);
+        summary->n_conflicts += n_conflicts;
+        summary_add_differing(summary, table, n_conflicts);
     } else if (image->has_timetable) {
         summary_add_timetable(summary, image);
+        summary_add_definition(summary, job_definition_on(table, image->id, part.host));
     } else if (summary->typical.len == 0) {
         name_copy_set(&summary->typical, image->id);
     }
@@ -203,9 +231,14 @@ static void summary_visit_second(void *arg, struct derivation *derivation, uint3
     }
     (void)round_add_host(&summary->round, table, &view);
     (void)round_add_host(&summary->problem_round, table, &view);
-    if (table->draft.image.rolling.membership == MEMBERSHIP_ACTIVE && member_conflicts(summary, table)) {
-        summary_add_conflicts(summary, table, 1);
+    if (table->draft.image.rolling.membership != MEMBERSHIP_ACTIVE) {
+        return;
     }
+    bool conflicts = member_conflicts(summary, table);
+    uint32_t definition = job_definition_on(table, table->draft.image.id, part_host(table));
+    summary->n_conflicts += conflicts;
+    summary_add_differing(summary, table,
+                          conflicts || (definition != 0 && definition != summary->typical_definition) ? 1 : 0);
 }
 
 void job_summary_begin(struct job_summary *summary, const struct lock_table *table, const struct permit *permit,

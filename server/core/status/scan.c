@@ -48,8 +48,9 @@ static uint32_t capped(uint64_t value, uint32_t max)
     return value < max ? (uint32_t)value : max;
 }
 
-static uint32_t member_fingerprint(const struct schedule_image *image)
+static uint32_t member_fingerprint(const struct lock_table *table)
 {
+    const struct schedule_image *image = &table->draft.image;
     if (image->rolling.membership != MEMBERSHIP_ACTIVE) {
         return 0;
     }
@@ -58,7 +59,9 @@ static uint32_t member_fingerprint(const struct schedule_image *image)
     shared.staging = STAGING_NONE;
     shared.stage = 0;
     uint64_t timetable = image->has_timetable ? timetable_definition_hash(&image->timetable.definition) : 0;
-    return (constraints_hash(&shared) ^ (uint32_t)(timetable ^ timetable >> 32)) | 1;
+    return (constraints_hash(&shared) ^ (uint32_t)(timetable ^ timetable >> 32) ^
+            job_definition_on(table, image->id, part_host(table)) << 1) |
+           1;
 }
 
 /* Returns the time of the last problem, which the entry has only in whole seconds. */
@@ -74,6 +77,7 @@ static int64_t entry_derive(struct lock_table *table, uint32_t slot, struct stat
         derivation.until_ms = 0;
     } else if (!schedule_has_job(image)) {
         is_job = job_derive_state(&derivation, &status);
+        marks = overdue_derive(&derivation, &status.overdue);
     }
     int64_t problem_wall_ms = is_job && status.history.problem_wall_ms > 0 ? status.history.problem_wall_ms : 0;
     bool may_have_notes = is_job && job_may_have_notes(&derivation, &status.history);
@@ -86,7 +90,7 @@ static int64_t entry_derive(struct lock_table *table, uint32_t slot, struct stat
                                    .job_len = (uint8_t)image->rolling.constraints.job.len,
                                    .marks = (uint8_t)marks,
                                    .may_have_notes = may_have_notes,
-                                   .fingerprint = member_fingerprint(image)};
+                                   .fingerprint = member_fingerprint(table)};
     return problem_wall_ms;
 }
 
@@ -149,7 +153,7 @@ static bool scan_count(struct lock_table *table, struct status_scan *scan, uint3
         return false;
     }
     bool is_paused = table->freezes.by_scope.count > 0 && freezes_find_over(table, schedule_id(schedule)) != NULL;
-    enum job_state state = is_paused ? JOB_PAUSED : (enum job_state)entry->state;
+    enum job_state state = state_if_overdue(is_paused ? JOB_PAUSED : (enum job_state)entry->state, entry->marks);
     const struct status_filter *filter = &scan->filter;
     scan->counts[state]++;
     bool is_selected = (filter->states & JOB_STATE_BIT(state)) != 0 && (!filter->only_declared || entry->is_declared) &&
@@ -233,6 +237,7 @@ static bool rolling_step(struct lock_table *table, struct status_scan *scan, str
     }
     match->id = name_copy_get(&scan->last);
     match->state = freezes_find_over(table, match->id) != NULL ? JOB_PAUSED : tally_state(&scan->rolling.tally);
+    match->state = state_if_overdue(match->state, scan->rolling.tally.marks);
     scan->counts[match->state]++;
     match->is_selected = (filter->states & JOB_STATE_BIT(match->state)) != 0 &&
                          (filter->problem_wall_ms == 0 || scan->rolling.has_later_problem);

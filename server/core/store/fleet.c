@@ -97,7 +97,9 @@ static bool agent_is_sound(const struct agent_image *image)
     return agent_names_bad_field(image->host, image->name) == NULL &&
            agent_report_field_out_of_range(&report) == NULL && (unsigned)image->state <= AGENT_DOWN &&
            image->up_index <= LIMIT_NUMBER_MAX && table_wall_is_sound(image->since_wall_ms) &&
-           table_wall_is_sound(image->seen_wall_ms) && table_wall_is_sound(image->last_down_wall_ms);
+           table_wall_is_sound(image->seen_wall_ms) && table_wall_is_sound(image->last_down_wall_ms) &&
+           table_wall_is_sound(image->rejected_wall_ms) && table_wall_is_sound(image->cloned_wall_ms) &&
+           table_wall_is_sound(image->clone_seen_wall_ms);
 }
 
 bool fleet_is_whole(const struct lock_table *table)
@@ -123,17 +125,21 @@ static bool load_drain(struct lock_table *table, const struct drain_image *image
 static bool load_list(struct lock_table *table, const struct job_list_image *image)
 {
     size_t n_jobs;
-    return job_lines_are_sound(image->jobs, &n_jobs) && image->lost_wall_ms >= 0 &&
-           table_wall_is_sound(image->lost_wall_ms) && image->orphan_index <= LIMIT_NUMBER_MAX &&
-           table->fleet.lists.count < LIMIT_AGENTS && table->fleet.listings.count + n_jobs <= LIMIT_LISTED_JOBS &&
-           job_lists_find(table, job_lines_hash(image->jobs)) == NULL &&
-           table_has_room_for(table, job_list_count_bytes(image->jobs, n_jobs)) && job_lists_add(table, image) != NULL;
+    return job_lines_are_sound(image->jobs, &n_jobs) && definitions_are_sound(image->definitions, n_jobs) &&
+           (!slice_is_present(image->definitions) || table->numbers.rules_version >= RULES_VERSION_REPORTS) &&
+           image->lost_wall_ms >= 0 && table_wall_is_sound(image->lost_wall_ms) &&
+           image->orphan_index <= LIMIT_NUMBER_MAX && table->fleet.lists.count < LIMIT_AGENTS &&
+           table->fleet.listings.count + n_jobs <= LIMIT_LISTED_JOBS &&
+           job_lists_find(table, job_lines_hash(image->jobs, image->definitions)) == NULL &&
+           table_has_room_for(table, job_list_count_bytes(image, n_jobs)) && job_lists_add(table, image) != NULL;
 }
 
 static bool load_agent(struct lock_table *table, const struct agent_image *image)
 {
-    return agent_is_sound(image) && table->fleet.agents.count < LIMIT_AGENTS &&
-           agents_count_of(table, image->host) < LIMIT_HOST_AGENTS &&
+    const struct agent_report report = agent_report_of(image);
+    return agent_is_sound(image) &&
+           (!agent_report_has_details(&report) || table->numbers.rules_version >= RULES_VERSION_REPORTS) &&
+           table->fleet.agents.count < LIMIT_AGENTS && agents_count_of(table, image->host) < LIMIT_HOST_AGENTS &&
            agents_find(table, image->host, image->name) == NULL && job_lists_find(table, image->jobs_hash) != NULL &&
            table_has_room_for(table, agent_count_bytes(image)) && agents_load(table, image) != NULL;
 }
@@ -152,7 +158,7 @@ enum error lock_table_load_fleet_item(struct lock_table *table, const struct fle
 /* Returns the counted bytes of the list and its agents. */
 static uint64_t check_list(const struct lock_table *table, const struct job_list *list)
 {
-    uint64_t bytes = job_list_count_bytes(list->image.jobs, list->n_jobs);
+    uint64_t bytes = job_list_count_bytes(&list->image, list->n_jobs);
     size_t n_up = 0;
     size_t n_available = 0;
     for (struct chain_link *link = list->agents.first; link != NULL; link = link->next) {

@@ -26,7 +26,7 @@ struct job_list {
     size_t n_available;
     uint64_t status_reads; /* status_cache.n_reads when its jobs were last dropped from that cache */
     size_t n_jobs;
-    struct listing listings[]; /* and behind them the lines */
+    struct listing listings[]; /* and behind them the lines and the definitions */
 };
 
 struct table_agent {
@@ -53,7 +53,9 @@ void job_lists_open(struct lock_table *table);
 struct job_list *job_lists_find(const struct lock_table *table, uint64_t hash);
 struct job_list *job_lists_add(struct lock_table *table, const struct job_list_image *image); /* a sound, new one */
 void job_lists_remove(struct lock_table *table, struct job_list *list);
-uint64_t job_list_count_bytes(struct slice jobs, size_t n_jobs);
+uint64_t job_list_count_bytes(const struct job_list_image *image, size_t n_jobs);
+/* Of one of its jobs; absent: its agents report none. */
+struct slice job_list_definition(const struct job_list *list, struct slice id);
 bool job_list_meets(const struct job_list *list, struct slice prefixes); /* it has a job under them */
 /* Whether it has no job outside the prefixes, which ascend as in a permit. */
 bool job_list_is_covered(const struct job_list *list, struct slice prefixes);

@@ -85,6 +85,14 @@ bool job_list_has(const struct job_list *list, struct slice id)
     return rank < list->n_jobs && slice_equal(list->listings[rank].id, id);
 }
 
+struct slice job_list_definition(const struct job_list *list, struct slice id)
+{
+    const struct slice all = list->image.definitions;
+    return slice_is_present(all) ? (struct slice){.base = all.base + job_list_rank(list, id) * DEFINITION_DIGITS,
+                                                  .len = DEFINITION_DIGITS}
+                                 : all;
+}
+
 bool job_list_meets(const struct job_list *list, struct slice prefixes)
 {
     for (struct slice prefix; prefixes_next(&prefixes, &prefix);) {
@@ -115,9 +123,9 @@ bool job_list_is_covered(const struct job_list *list, struct slice prefixes)
     return n_covered == list->n_jobs;
 }
 
-uint64_t job_list_count_bytes(struct slice jobs, size_t n_jobs)
+uint64_t job_list_count_bytes(const struct job_list_image *image, size_t n_jobs)
 {
-    return COUNTED_LIST_BYTES + n_jobs * COUNTED_LISTING_BYTES + jobs.len;
+    return COUNTED_LIST_BYTES + n_jobs * COUNTED_LISTING_BYTES + image->jobs.len + image->definitions.len;
 }
 
 /* ---- the set ---- */
@@ -132,10 +140,14 @@ struct job_list *job_lists_add(struct lock_table *table, const struct job_list_i
 {
     size_t n_jobs;
     CHECK(job_lines_are_sound(image->jobs, &n_jobs));
-    struct job_list *list = table_block_new(table, sizeof *list + n_jobs * sizeof list->listings[0] + image->jobs.len);
-    *list =
-        (struct job_list){.block = list->block, .image = *image, .hash = job_lines_hash(image->jobs), .n_jobs = n_jobs};
+    struct job_list *list = table_block_new(table, sizeof *list + n_jobs * sizeof list->listings[0] + image->jobs.len +
+                                                       image->definitions.len);
+    *list = (struct job_list){.block = list->block,
+                              .image = *image,
+                              .hash = job_lines_hash(image->jobs, image->definitions),
+                              .n_jobs = n_jobs};
     list->image.jobs = text_keep((uint8_t *)&list->listings[n_jobs], image->jobs);
+    list->image.definitions = text_keep((uint8_t *)&list->listings[n_jobs] + image->jobs.len, image->definitions);
     CHECK(ordered_insert(&table->fleet.lists, (uintptr_t)list));
     struct slice lines = list->image.jobs;
     for (size_t i = 0; i < n_jobs; i++) {
@@ -143,7 +155,7 @@ struct job_list *job_lists_add(struct lock_table *table, const struct job_list_i
         CHECK(lines_next(&lines, &list->listings[i].id));
         CHECK(ordered_insert(&table->fleet.listings, (uintptr_t)&list->listings[i]));
     }
-    table->state_bytes += job_list_count_bytes(image->jobs, n_jobs);
+    table->state_bytes += job_list_count_bytes(image, n_jobs);
     return list;
 }
 
@@ -153,7 +165,7 @@ void job_lists_remove(struct lock_table *table, struct job_list *list)
         CHECK(ordered_remove(&table->fleet.listings, (uintptr_t)&list->listings[i]));
     }
     CHECK(ordered_remove(&table->fleet.lists, (uintptr_t)list));
-    table->state_bytes -= job_list_count_bytes(list->image.jobs, list->n_jobs);
+    table->state_bytes -= job_list_count_bytes(&list->image, list->n_jobs);
     table_block_discard(table, &list->block);
 }
 

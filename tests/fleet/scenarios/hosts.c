@@ -203,6 +203,7 @@ SCENARIO(a_timetable_of_a_clone_with_other_jobs_goes_with_the_clone)
 SCENARIO(what_a_clone_with_the_same_jobs_had_declared_costs_no_firing)
 {
     agent_start("a", "name: twin\njobs: [{job: backup, " NIGHTLY ", shell: work 1m}]");
+    advance_by(2 * SECOND_MS); /* so that its next heartbeat, which repairs the timetable, follows the check below */
     agent_kill(agent_start("a", "name: twin\njobs: [{job: backup, cron: '0 4 * * *', after: dump, shell: work 1m}]"));
     expect_json(timetable_of("backup"), "{'constraints': {'after': ['dump']}}");
     advance_to("03:02");

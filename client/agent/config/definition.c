@@ -1,0 +1,68 @@
+/* A short hash of a job's definition, by which the service finds hosts whose files differ. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/config/loader.h"
+#include "crontab/crontab.h"
+
+/* A key that is not set adds nothing, so that a release with more keys computes the same hash. */
+static uint64_t hash_key(uint64_t hash, const struct key *key, const void *member)
+{
+    char number[32];
+    const char *text = NULL;
+    char *const *words = NULL;
+    switch (key->type) {
+    case KEY_TEXT:
+    case KEY_ID:
+    case KEY_CHOICE:
+        text = *(const char *const *)member;
+        break;
+    case KEY_SWITCH:
+        text = *(const bool *)member ? key->words[1] : NULL;
+        break;
+    case KEY_DURATION:
+    case KEY_NUMBER:
+    case KEY_HOST_COUNT:
+        (void)snprintf(number, sizeof number, "%" PRIu64, *(const uint64_t *)member);
+        text = *(const uint64_t *)member != 0 ? number : NULL;
+        break;
+    case KEY_WORDS:
+    case KEY_COMMAND:
+    case KEY_IDS:
+    case KEY_EXIT_CODES:
+        words = *(char **const *)member;
+        break;
+    case KEY_CUSTOM:
+        break;
+    }
+    hash = text != NULL ? crontab_hash(crontab_hash(hash, key->name), text) : hash;
+    for (; words != NULL && *words != NULL; words++) {
+        hash = crontab_hash(crontab_hash(hash, key->name), *words);
+    }
+    return hash;
+}
+
+/* In any order, and without those that a crontab's job gets from its host. */
+static uint64_t hash_variables(const struct config_variable *variable)
+{
+    uint64_t sum = 0;
+    for (; variable != NULL; variable = variable->previous) {
+        sum += variable->is_from_file ? crontab_hash(CRONTAB_HASH_START, variable->text) : 0;
+    }
+    return sum;
+}
+
+uint16_t config_job_hash(const struct config_job *job)
+{
+    struct spec spec = job->spec; /* a fixed stage is no member that a key names */
+    spec.timezone = job->timetable.every_s == 0 ? job->timetable.zone->name : NULL;
+    spec.directory = job->is_directory_optional ? NULL : spec.directory;
+    uint64_t hash = crontab_hash(CRONTAB_HASH_START, job->input != NULL ? job->input : "");
+    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+        hash = hash_key(hash, key, (const char *)&spec + key->member);
+    }
+    hash += hash_variables(job->environment);
+    return (uint16_t)(hash ^ hash >> 16 ^ hash >> 32 ^ hash >> 48);
+}

@@ -1,0 +1,48 @@
+/* A timetable's expected_every_ms. It is judged apart from a job's state, because no pause or skip excuses it, and makes any job
+ * fail that has no other problem. */
+#include "core/model/ledger.h"
+#include "core/status/derive.h"
+
+/* Whether the host skipped the last firing that was decided and not excused. */
+static bool member_is_skipping(struct schedule_draft *draft)
+{
+    for (size_t i = 0; ledger_reach(draft, i); i++) {
+        const struct firing_image *record = &draft->firings[i];
+        if (record->reason == FIRING_REASON_SKIPPED) {
+            return true;
+        }
+        if (firing_is_closed(record) && !record->is_ahead && !reason_is_excused(record->reason, true)) {
+            break;
+        }
+    }
+    return false;
+}
+
+unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue)
+{
+    struct schedule_draft *draft = &derivation->table->draft;
+    const struct schedule_image *image = &draft->image;
+    uint64_t expected_ms = image->has_timetable ? image->timetable.info.expected_every_ms : 0;
+    if (expected_ms == 0 || (schedule_has_job(image) && image->rolling.membership != MEMBERSHIP_ACTIVE)) {
+        return 0;
+    }
+    int64_t due_wall_ms =
+        (image->has_success ? image->last_success_wall_ms : image->timetable.expected_wall_ms) + (int64_t)expected_ms;
+    int64_t left_ms = due_wall_ms - derivation->now.wall_ms;
+    uint64_t now_ms = derivation->now.now_ms;
+    if (!derivation_has_reached(derivation, now_ms, now_ms + (left_ms > 0 ? (uint64_t)left_ms : 0))) {
+        return image->has_success ? PART_ON_TIME : 0;
+    }
+    *overdue = (struct overdue){.since_wall_ms = due_wall_ms, .expected_ms = expected_ms};
+    return schedule_has_job(image) && member_is_skipping(draft) ? PART_OVERDUE_SKIPPING : PART_OVERDUE;
+}
+
+bool marks_are_overdue(unsigned marks)
+{
+    return (marks & PART_OVERDUE) != 0 || (marks & (PART_OVERDUE_SKIPPING | PART_ON_TIME)) == PART_OVERDUE_SKIPPING;
+}
+
+enum job_state state_if_overdue(enum job_state state, unsigned marks)
+{
+    return marks_are_overdue(marks) && (JOB_STATE_BIT(state) & JOB_STATES_PROBLEM) == 0 ? JOB_FAILING : state;
+}

@@ -1,0 +1,94 @@
+"""`baton logs` with `keep_output`, and checks of a job file for CI."""
+
+import pathlib
+import stat
+import subprocess
+
+import harness
+from harness import check, equal, unique, wait_for
+from runs import environment
+from test_client_agent import Agent, fresh, nodes
+from test_client_agent_firings import new_path, stop, timetable, yearly
+
+MIB = 1 << 20
+
+
+def start(state: pathlib.Path, *arguments: str) -> subprocess.Popen[str]:
+    variables = {"BATON_ENDPOINT": f"http://127.0.0.1:{nodes()[0].http_port}", "STATE_DIRECTORY": str(state)}
+    return subprocess.Popen([harness.BATON, *arguments], env=environment(variables), text=True,
+                            stdout=subprocess.PIPE, stderr=subprocess.PIPE)  # fmt: skip
+
+
+def baton(state: pathlib.Path, *arguments: str) -> tuple[int, str, str]:
+    process = start(state, *arguments)
+    output, errors = process.communicate(timeout=60)
+    return process.returncode, output, errors
+
+
+def keeping_agent(schedule: str, script: str, **keys: object) -> tuple[Agent, pathlib.Path, str]:
+    state, host = new_path("state"), unique("host")
+    state.mkdir()
+    agent = Agent([yearly(schedule, script, keep_output=2, **keys)], holder=host, env={"STATE_DIRECTORY": str(state)})
+    wait_for(lambda: timetable(schedule) or timetable(f"{schedule}@{host}"), "it is declared")
+    return agent, state, host
+
+
+def test_the_last_runs_are_kept_private_and_found_from_elsewhere() -> None:
+    schedule = fresh()
+    agent, state, host = keeping_agent(schedule, 'echo >>"$JOURNAL"; wc -l <"$JOURNAL" >&2', verify="echo healthy")
+    for _ in range(3):
+        equal(baton(state, "trigger", schedule, "--wait")[0], 0, "the trigger")
+    equal(baton(state, "logs", schedule), (0, "3\nhealthy\n", ""), "the last run")
+    files = list(state.glob("output/*/*"))
+    equal([stat.S_IMODE(path.stat().st_mode) for path in (state / "output", *files)], [0o700, 0o600, 0o600], "modes")
+    code, output, errors = baton(new_path("elsewhere"), "logs", schedule)
+    equal((code, output), (1, ""), "on another host")
+    arguments = errors.partition(f"ssh {host} ")[2].partition("baton ")[2].split()
+    equal(baton(state, *arguments)[1], "3\nhealthy\n", f"the command in {errors}")
+    check("keep_output" in baton(state, "logs", schedule, "--firing", "2001-01-01")[2], "nothing is kept of that day")
+    stop(agent)
+
+
+def test_a_turn_of_a_rolling_job_is_followed_to_its_end() -> None:
+    schedule, gate = fresh(), new_path("gate")
+    agent, state, host = keeping_agent(schedule, f"echo first; until [ -e {gate} ]; do sleep 0.1; done; echo last", hosts="each")
+    baton(state, "trigger", schedule)
+    wait_for(lambda: baton(state, "logs", schedule)[1] == "first\n", "it has begun")
+    follower = start(state, "logs", schedule, "-f")
+    assert follower.stdout is not None
+    equal(follower.stdout.readline(), "first\n", "the output so far")
+    gate.touch()
+    equal((follower.stdout.read(), follower.wait(30)), ("last\n", 0), "the rest")
+    check(f"ssh {host} " in baton(new_path("elsewhere"), "logs", schedule)[2], "another host names this one")
+    stop(agent)
+
+
+def test_a_long_output_keeps_its_beginning_and_its_end() -> None:
+    schedule = fresh()
+    agent, state, _ = keeping_agent(schedule, f"echo first; yes {'x' * 1023} | head -c {18 * MIB}; echo last")
+    equal(baton(state, "trigger", schedule, "--wait")[0], 0, "the trigger")
+    output = baton(state, "logs", schedule)[1]
+    marker = f"\n[baton: {2 * MIB + len('first last ') - 65536} bytes left out]\n"
+    equal((output[:6], output.find(marker), output[-5:]), ("first\n", 16 * MIB, "last\n"), "the output")
+    equal(len(output), 16 * MIB + len(marker) + 65536, "its size")
+    stop(agent)
+
+
+def test_a_portable_check_skips_this_machine_and_a_strict_one_fails_on_warnings() -> None:
+    path = new_path("jobs")
+    text = """token_file: /no/token
+jobs:
+- {job: a, cron: "@daily", command: [/no/program], user: no-user, directory: /no/directory, hosts: each, reboot_if: "true"}
+"""
+
+    def code(*options: str) -> int:
+        return baton(path, "agent", *options)[0]
+
+    path.write_text(text, encoding="ascii")
+    file = ("--config", str(path))
+    equal([code(*file, "--check"), code(*file, "--check", "--portable", "--strict"), code(*file, "--strict")], [78, 0, 64], "codes")
+    path.write_text(text + '- {job: b, cron: "@daily", after: elsewhere, shell: "true"}', encoding="ascii")
+    equal([code(*file, "--check", "--portable"), code(*file, "--check", "--portable", "--strict")], [0, 78], "with a warning")
+    path.write_text("SHELL=/no/shell\nMAILTO=ops\n0 3 * * * no-user backup\n", encoding="ascii")
+    crontab = ("--crontab", str(path), "--system", "--check")
+    equal([code(*crontab), code(*crontab, "--portable", "--strict")], [78, 0], "a crontab")

@@ -1,0 +1,167 @@
+/* What agents report for the status: a rejected file, clones, definitions and expected_every. */
+#include "scenario.h"
+
+#define BACKUP "jobs:\n- {job: backup, " NIGHTLY ", shell: work 1m"
+
+static json_t *entry(const char *list, const char *code)
+{
+    return json_find(json_object_get(http("GET /status"), list), "code", code);
+}
+
+static void expect_nothing_shown(void)
+{
+    expect_json(http("GET /status"), "{'problems': [], 'notes': []}");
+}
+
+/* ---- rejected files ---- */
+
+static void fail_to_start(const struct agent *agent)
+{
+    expect_int(process_wait(baton_start(agent->host, "agent --config %s", agent->path), MINUTE_MS)->exit_code, 78);
+}
+
+SCENARIO(a_rejected_reload_is_a_problem_that_quotes_nothing)
+{
+    static const char *const cases[][2] = {
+        {", hunter2: 1}", ":2: unknown key"},
+        {", shel: hunter2}", ":2: unknown key: is \"shell\" meant?"},
+        {", ttl: hunter2}", ":2: ttl: the value is invalid"},
+        {", limit: hunter2}", ":2: limit: there is no \"…\" in limits"},
+        {", user: \"hunter2}", ": invalid YAML"},
+    };
+    struct agent *a = agent_start("a", BACKUP "}");
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        agent_reload(a, format(BACKUP "%s", cases[i][0]));
+        const json_t *problem = entry("problems", "file_rejected");
+        expect_json(problem, "{'kind': 'host', 'name': 'a'}");
+        expect_contains(json_text(problem, "text"), a->path);
+        expect_contains(json_text(problem, "text"), cases[i][1]);
+        expect_lacks(json_text(problem, "text"), "hunter2");
+    }
+    baton_ok("drain a");
+    expect(entry("problems", "file_rejected") == NULL);
+    baton_ok("undrain a");
+    agent_reload(a, BACKUP "}");
+    expect_nothing_shown();
+}
+
+SCENARIO(an_agent_that_cannot_start_says_why_and_keeps_its_jobs)
+{
+    struct agent *a = agent_start("a", "name: main\n" BACKUP "}");
+    agent_stop(a);
+    agent_edit(a, "name: main\n" BACKUP ", ttl: [}");
+    fail_to_start(a);
+    expect_contains(json_text(entry("problems", "file_rejected"), "text"),
+                    "main has rejected its file, and is not running");
+    expect_json(http("GET /hosts/a"), "{'state': 'stopped', 'jobs': ['backup']}");
+    agent_edit(a, "name: main\n" BACKUP "}");
+    agent_launch(a);
+    expect_nothing_shown();
+}
+
+SCENARIO(an_agent_that_cannot_read_its_name_reports_nothing)
+{
+    fail_to_start(agent_create("a", BACKUP ", ttl: [}\nname: main"));
+    expect(http("GET /hosts/a") == NULL);
+}
+
+/* ---- clones ---- */
+
+SCENARIO(clones_are_a_problem_until_one_is_gone)
+{
+    agent_start("a", "name: twin\n" BACKUP "}");
+    struct agent *clone = agent_start("a", "name: twin\n" BACKUP "}");
+    advance_by(15 * SECOND_MS);
+    const char *since = json_text(entry("problems", "cloned"), "since");
+    for (int i = 0; i < 30; i++) {
+        expect_json(entry("problems", "cloned"), format("{'name': 'a', 'since': '%s'}", since));
+        advance_by(10 * SECOND_MS);
+    }
+    agent_kill(clone);
+    advance_by(MINUTE_MS);
+    expect_nothing_shown();
+}
+
+SCENARIO_WITH_NODES(a_restart_or_a_failover_is_no_clone, 3)
+{
+    struct agent *a = agent_start("a", BACKUP "}");
+    for (int i = 0; i < 4; i++) {
+        agent_kill(a);
+        host("a")->skew_ms -= 10 * SECOND_MS; /* the new process seems older */
+        agent_launch(a);
+        node_pause(cluster_leader(), 5 * SECOND_MS);
+        advance_by(20 * SECOND_MS);
+        expect(entry("problems", "cloned") == NULL);
+    }
+}
+
+/* ---- definitions ---- */
+
+SCENARIO(the_host_whose_job_differs_is_named)
+{
+    const char *same = BACKUP "}\n- {job: patch, " NIGHTLY ", hosts: each, shell: work 1m, stage: 2}";
+    agent_start("a", same);
+    agent_start("b", "name: other\n" BACKUP "}\n- {stage: 1, job: patch, " NIGHTLY ", hosts: each, shell: work 1m}");
+    struct agent *c = agent_start("c", same);
+    expect_nothing_shown();
+    agent_reload(c,
+                 BACKUP ", environment: {A: b}}\n- {job: patch, " NIGHTLY ", hosts: each, shell: work 2m, stage: 2}");
+    expect_json(http("GET /status"),
+                "{'problems': [], 'notes': [{'name': 'backup', 'code': 'definitions_differ', 'hosts': ['c']}, "
+                "{'name': 'patch', 'code': 'definitions_differ', 'hosts': ['c']}]}");
+    agent_reload(c, same);
+    expect_nothing_shown();
+}
+
+/* ---- expected_every ---- */
+
+SCENARIO(expected_every_overrides_a_pause)
+{
+    struct agent *a = agent_start("a", "jobs: [{job: sync, every: 1h, shell: work 1m, expected_every: 90m}]");
+    advance_to("03:05");
+    pause_job("sync");
+    advance_to("04:30");
+    expect_json(http("GET /status"), "{'problems': [], 'counts': {'paused': 1}}");
+    advance_to("04:32");
+    expect_json(http("GET /status"), "{'counts': {'failing': 1}, 'problems': [{'code': 'overdue', 'next': ['baton "
+                                     "resume sync', 'baton trigger sync']}]}");
+    baton_ok("resume sync");
+    baton_ok("trigger sync");
+    advance_by(2 * MINUTE_MS);
+    expect_nothing_shown();
+    pause_job("sync");
+    agent_reload(a, "jobs: [{job: sync, every: 1h, shell: work 1m}]");
+    advance_to("07:00");
+    expect_nothing_shown();
+}
+
+SCENARIO(expected_every_spares_a_host_that_is_drained_or_skips_while_others_succeed)
+{
+    const char *yaml =
+        "jobs: [{job: patch, every: 1h, hosts: each, skip_if: is-idle, shell: work 1m, expected_every: 90m}]";
+    program_install(EVERY_HOST, "is-idle", 0, 1);
+    program_install("b", "is-idle", 0, 0);
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    agent_start("c", yaml);
+    baton_ok("drain c");
+    advance_to("05:10");
+    expect_nothing_shown();
+    program_install("a", "is-idle", 0, 0);
+    advance_to("06:40");
+    expect_json(http("GET /status"), "{'counts': {'failing': 1}, 'problems': [{'name': 'patch', 'code': 'overdue'}]}");
+    program_install("a", "is-idle", 0, 1);
+    advance_to("07:10");
+    expect_nothing_shown();
+    pause_job("patch@a");
+    program_install("b", "is-idle", 0, 1);
+    advance_to("08:40");
+    expect_json(entry("problems", "overdue"),
+                "{'hosts': ['a'], 'next': ['baton resume patch@a', 'baton trigger patch@a']}");
+}
+
+SCENARIO(baton_run_declares_expected_every)
+{
+    process_wait(baton_start("a", "run sync --every 1h --expected-every 2h -- true"), MINUTE_MS);
+    expect_json(timetable_of("sync"), "{'expected_every_ms': 7200000}");
+}
