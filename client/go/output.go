@@ -13,9 +13,14 @@ import (
 
 const minSecretLength = 4 // Shorter values, such as "1" or "no", occur in any text.
 
+const secretValue = `(?:"(?:\\.|[^"\\\n])*\S*|'(?:\\.|[^'\\\n])*\S*|\S+)`
+
 var (
-	secretName = regexp.MustCompile(`(?i)PASS|SECRET|TOKEN|KEY`)
-	assignment = regexp.MustCompile(`(?i)((?:PASS|SECRET|TOKEN|KEY)[\w-]{0,64}(?:=| = ))(?:"(?:\\.|[^"\\\n])*\S*|'(?:\\.|[^'\\\n])*\S*|\S+)`)
+	secretName = regexp.MustCompile(`(?i)PASS|PWD|SECRET|TOKEN|KEY`)
+	shellName  = regexp.MustCompile(`^(OLD)?PWD$`)
+	errorName  = regexp.MustCompile(`(Error|Exception)$`)
+	assignment = regexp.MustCompile(`(?i)([\w-]{0,3}(?:PASS|PWD|SECRET|TOKEN|KEY)[\w-]{0,64})((?:=| = |[\\"']+ *: *| *: +))` + secretValue)
+	bearer     = regexp.MustCompile(`(?i)(Bearer +)` + secretValue)
 	// A password may hold an unescaped @ or /, unless what precedes the / is a port.
 	urlPassword    = regexp.MustCompile(`(://[^\s/:]*:)(?:(?:\d*[^\s\d/@]|/)[^\s@]{0,256})?[^\s/]*@`)
 	escapeSequence = regexp.MustCompile(`\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]*(?:\x07|\x1b\\))`)
@@ -27,10 +32,21 @@ func plainText(text string) string {
 	return strings.TrimSpace(controlCode.ReplaceAllString(escapeSequence.ReplaceAllString(text, ""), " "))
 }
 
+// A colon also follows the name of an error, such as KeyError.
+func maskAssignment(match string) string {
+	parts := assignment.FindStringSubmatch(match)
+	name, separator := parts[1], parts[2]
+	kept := name + separator
+	if shellName.MatchString(name) || (strings.Contains(separator, ":") && errorName.MatchString(name)) {
+		return kept + assignment.ReplaceAllStringFunc(match[len(kept):], maskAssignment)
+	}
+	return kept + "***"
+}
+
 func maskSecrets(text string) string {
 	var secrets []string
 	for _, variable := range os.Environ() {
-		if name, value, _ := strings.Cut(variable, "="); secretName.MatchString(name) {
+		if name, value, _ := strings.Cut(variable, "="); secretName.MatchString(name) && !shellName.MatchString(name) {
 			value = plainText(value)
 			secrets = append(append(secrets, value), strings.Split(value, "\n")...)
 		}
@@ -41,7 +57,8 @@ func maskSecrets(text string) string {
 			text = strings.ReplaceAll(text, secret, "***")
 		}
 	}
-	return assignment.ReplaceAllString(urlPassword.ReplaceAllString(text, "${1}***@"), "${1}***")
+	text = bearer.ReplaceAllString(urlPassword.ReplaceAllString(text, "${1}***@"), "${1}***")
+	return assignment.ReplaceAllStringFunc(text, maskAssignment)
 }
 
 // lastLines returns the last lines that fit; only a long one is cut.

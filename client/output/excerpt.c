@@ -45,13 +45,18 @@ static void copy_without_colors(struct source *source, const char *output, size_
 
 /* ---- the rules ---- */
 
+static bool name_is(const char *name, size_t len, const char *other)
+{
+    return len == strlen(other) && strncmp(name, other, len) == 0;
+}
+
 static bool is_secret_name(const char *name, size_t len)
 {
-    static const char *const words[] = {"PASS", "SECRET", "TOKEN", "KEY"};
+    static const char *const words[] = {"PASS", "PWD", "SECRET", "TOKEN", "KEY"};
     for (size_t at = 0; at < len; at++) {
         for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
             if (strlen(words[i]) <= len - at && strncasecmp(name + at, words[i], strlen(words[i])) == 0) {
-                return true;
+                return !name_is(name, len, "PWD") && !name_is(name, len, "OLDPWD");
             }
         }
     }
@@ -92,20 +97,63 @@ static const char *skip_value(const char *at)
     return at + strcspn(at, " \t\n\v\f\r");
 }
 
+static const char *find_name_before(const struct source *source, const char *end)
+{
+    while (end > source->bytes && (isalnum((unsigned char)end[-1]) || end[-1] == '_' || end[-1] == '-')) {
+        end--;
+    }
+    return end;
+}
+
 /* NAME=value and NAME = value. */
 static void mark_assignments(struct source *source)
 {
     for (const char *at = source->bytes; (at = find(source, at, "=", 1)) != NULL;) {
         bool is_spaced = at > source->bytes && at[-1] == ' ' && at[1] == ' ';
         const char *end = is_spaced ? at - 1 : at;
-        const char *name = end;
-        while (name > source->bytes && (isalnum((unsigned char)name[-1]) || name[-1] == '_' || name[-1] == '-')) {
-            name--;
-        }
+        const char *name = find_name_before(source, end);
         const char *value = at += is_spaced ? 2 : 1;
         if (is_secret_name(name, (size_t)(end - name))) {
             at = skip_value(value);
             mark(source, value, at);
+        }
+    }
+}
+
+static bool ends_with(const char *name, const char *end, const char *word)
+{
+    return (size_t)(end - name) >= strlen(word) && strncmp(end - strlen(word), word, strlen(word)) == 0;
+}
+
+/* NAME: value and "NAME":value. A colon also follows the name of an exception, such as KeyError, and the cause follows that. */
+static void mark_members(struct source *source)
+{
+    for (const char *at = source->bytes; (at = find(source, at, ":", 1)) != NULL;) {
+        const char *end = at++;
+        while (end > source->bytes && end[-1] == ' ') {
+            end--;
+        }
+        const char *last = end;
+        while (end > source->bytes && (end[-1] == '"' || end[-1] == '\'' || end[-1] == '\\')) {
+            end--;
+        }
+        const char *name = find_name_before(source, end);
+        const char *value = at + strspn(at, " \t");
+        if ((end < last || value > at) && is_secret_name(name, (size_t)(end - name)) &&
+            !ends_with(name, end, "Error") && !ends_with(name, end, "Exception")) {
+            at = skip_value(value);
+            mark(source, value, at);
+        }
+    }
+}
+
+static void mark_bearers(struct source *source)
+{
+    static const char scheme[] = "Bearer ";
+    for (const char *at = source->bytes; at < source->bytes + source->len; at++) {
+        if (strncasecmp(at, scheme, strlen(scheme)) == 0) {
+            const char *value = at + strlen(scheme) + strspn(at + strlen(scheme), " ");
+            mark(source, value, skip_value(value));
         }
     }
 }
@@ -195,6 +243,8 @@ void excerpt_render(const char *output, size_t len, bool is_cut, char *const *va
         copy_without_colors(&source, output, len);
         mark_variables(&source, variables);
         mark_assignments(&source);
+        mark_members(&source);
+        mark_bearers(&source);
         mark_urls(&source);
         if (is_cut) {
             mark_cut_line(&source);

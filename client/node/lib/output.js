@@ -8,8 +8,11 @@ const MAX_MESSAGE_BYTES = 1024;
 const MAX_CAUSES = 4;
 /** Shorter values, such as "1" or "no", occur in any text. */
 const MIN_SECRET_LENGTH = 4;
-const SECRET_NAME = /PASS|SECRET|TOKEN|KEY/i;
-const ASSIGNMENT = /((?:PASS|SECRET|TOKEN|KEY)[\w-]{0,64}(?:=| = ))(?:"(?:\\.|[^"\\\n])*\S*|'(?:\\.|[^'\\\n])*\S*|\S+)/gi;
+const SECRET_NAME = /PASS|PWD|SECRET|TOKEN|KEY/i;
+const SHELL_NAMES = ["PWD", "OLDPWD"];
+const VALUE = /(?:"(?:\\.|[^"\\\n])*\S*|'(?:\\.|[^'\\\n])*\S*|\S+)/.source;
+const ASSIGNMENT = new RegExp(/([\w-]{0,3}(?:PASS|PWD|SECRET|TOKEN|KEY)[\w-]{0,64})((?:=| = |[\\"']+ *: *| *: +))/.source + VALUE, "gi");
+const BEARER = new RegExp(`(Bearer +)${VALUE}`, "gi");
 /** A password may hold an unescaped @ or /, unless what precedes the / is a port. */
 const URL_PASSWORD = /(:\/\/[^\s/:]*:)(?:(?:\d*[^\s\d/@]|\/)[^\s@]{0,256})?[^\s/]*@/g;
 // eslint-disable-next-line no-control-regex
@@ -25,18 +28,34 @@ function plain(text) {
 }
 
 /**
+ * A colon also follows the name of an error, such as TokenExpiredError.
+ * @param {string} match
+ * @param {string} name
+ * @param {string} separator
+ * @returns {string}
+ */
+function maskedAssignment(match, name, separator) {
+    const isHarmless = SHELL_NAMES.includes(name) || (separator.includes(":") && /(Error|Exception)$/.test(name));
+    const kept = name + separator;
+    return kept + (isHarmless ? match.slice(kept.length).replace(ASSIGNMENT, maskedAssignment) : "***");
+}
+
+/**
  * @param {string} text
  * @returns {string}
  */
 function masked(text) {
-    const secrets = Object.entries(process.env).flatMap(([name, value]) => (SECRET_NAME.test(name) ? [plain(value ?? "")] : []));
+    const secrets = Object.entries(process.env)
+        .filter(([name]) => SECRET_NAME.test(name) && !SHELL_NAMES.includes(name))
+        .map(([, value]) => plain(value ?? ""));
     return secrets
         .flatMap((secret) => [secret, ...secret.split("\n")])
         .filter((secret) => secret.length >= MIN_SECRET_LENGTH)
         .sort((a, b) => b.length - a.length)
         .reduce((rest, secret) => rest.replaceAll(secret, "***"), text)
         .replace(URL_PASSWORD, "$1***@")
-        .replace(ASSIGNMENT, "$1***");
+        .replace(BEARER, "$1***")
+        .replace(ASSIGNMENT, maskedAssignment);
 }
 
 /**

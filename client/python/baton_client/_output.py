@@ -9,8 +9,11 @@ import traceback
 from ._lease import MAX_MESSAGE_BYTES, describe
 
 MIN_SECRET_LENGTH = 4  # shorter values, such as "1" or "no", occur in any text
-SECRET_NAME = re.compile(r"PASS|SECRET|TOKEN|KEY", re.IGNORECASE)
-ASSIGNMENT = re.compile(r"""((?:PASS|SECRET|TOKEN|KEY)[\w-]{0,64}(?:=| = ))(?:"(?:\\.|[^"\\\n])*\S*|'(?:\\.|[^'\\\n])*\S*|\S+)""", re.IGNORECASE)
+SECRET_NAME = re.compile(r"PASS|PWD|SECRET|TOKEN|KEY", re.IGNORECASE)
+SHELL_NAMES = ("PWD", "OLDPWD")
+VALUE = r"""(?:"(?:\\.|[^"\\\n])*\S*|'(?:\\.|[^'\\\n])*\S*|\S+)"""
+ASSIGNMENT = re.compile(r"""([\w-]{0,3}(?:PASS|PWD|SECRET|TOKEN|KEY)[\w-]{0,64})((?:=| = |[\\"']+ *: *| *: +))""" + VALUE, re.IGNORECASE)
+BEARER = re.compile(r"(Bearer +)" + VALUE, re.IGNORECASE)
 # A password may hold an unescaped @ or /, unless what precedes the / is a port.
 URL_PASSWORD = re.compile(r"(://[^\s/:]*:)(?:(?:\d*[^\s\d/@]|/)[^\s@]{0,256})?[^\s/]*@")
 ESCAPE_SEQUENCE = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]*(?:\x07|\x1b\\))")
@@ -21,13 +24,21 @@ def _plain(text: str) -> str:
     return CONTROL.sub(" ", ESCAPE_SEQUENCE.sub("", re.sub(r"\r\n?", "\n", text))).strip()
 
 
+def _masked_assignment(match: re.Match[str]) -> str:
+    """A colon also follows the name of an exception, such as KeyError."""
+    name, separator = match.groups()
+    is_harmless = name in SHELL_NAMES or (":" in separator and name.endswith(("Error", "Exception")))
+    kept = name + separator
+    return kept + (ASSIGNMENT.sub(_masked_assignment, match[0][len(kept) :]) if is_harmless else "***")
+
+
 def _masked(text: str) -> str:
-    secrets = [_plain(value) for name, value in os.environ.copy().items() if SECRET_NAME.search(name)]
+    secrets = [_plain(value) for name, value in os.environ.copy().items() if SECRET_NAME.search(name) and name not in SHELL_NAMES]
     secrets += [line for secret in secrets for line in secret.split("\n")]
     for secret in sorted(secrets, key=len, reverse=True):
         if len(secret) >= MIN_SECRET_LENGTH:
             text = text.replace(secret, "***")
-    return ASSIGNMENT.sub(r"\1***", URL_PASSWORD.sub(r"\1***@", text))
+    return ASSIGNMENT.sub(_masked_assignment, BEARER.sub(r"\1***", URL_PASSWORD.sub(r"\1***@", text)))
 
 
 def last_lines(error: BaseException) -> str:

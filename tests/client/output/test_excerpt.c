@@ -14,6 +14,9 @@ static char *variables[] = {(char[]){"DB_Password=two words"},
                             (char[]){"OTHER_SECRET=words apart"},
                             (char[]){"PASSES=1"},
                             (char[]){"HOME=/root"},
+                            (char[]){"MYSQL_PWD=hunter2"},
+                            (char[]){"PWD=/srv/app"},
+                            (char[]){"OLDPWD=/srv/old"},
                             NULL};
 
 static void expect(const char *output, size_t size, const char *expected)
@@ -34,6 +37,10 @@ static void secrets_are_masked(void **state)
         {"PASS='a b' secret = \"c \\\" d\" KEY= e", "PASS=*** secret = *** KEY= e"},
         {"KEY=\"open\nnext", "KEY=***\nnext"},
         {"Get \"http://h/?token=abc\": refused", "Get \"http://h/?token=*** refused"},
+        {"hunter2 in /srv/app and /srv/old, PWD=/srv Pwd=x", "*** in /srv/app and /srv/old, PWD=/srv Pwd=***"},
+        {"{\"password\": \"a b\", \"id\": 1, 'api_key':'c' }", "{\"password\": *** \"id\": 1, 'api_key':*** }"},
+        {"password: x y\nsecret:\nkey.c:12", "password: *** y\nsecret:\nkey.c:12"},
+        {"Authorization: Bearer a.b-c failed; token: bearer d", "Authorization: Bearer *** failed; token: *** ***"},
         {"KeyError: 'id' (id)=(1)", "KeyError: 'id' (id)=(1)"},
         {"pg://u:p@h/a@b redis://:p@ss@h", "pg://u:***@h/a@b redis://:***@h"},
         {"s3://id:ab/c+d@h,ftp://a:b@c", "s3://id:***@h,ftp://a:***@c"},
