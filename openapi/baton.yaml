@@ -2059,6 +2059,7 @@ paths:
       description: >-
         Without fields, registers the schedule as a notifier's lock. That counts against `max_schedules`, and may be repeated. With
         `token` and `state`, stores the state if the token is that of a live grant of the lock. Purging the schedule deletes both.
+        From feature version 6, the lock gets a TTL of at most 9 s, unless its policy needs more.
       requestBody:
         required: false
         content:
@@ -4835,7 +4836,7 @@ components:
           minimum: 1
           maximum: 9007199254740991
         state:
-          description: At most 128 KiB of UTF-8, which the service does not interpret.
+          description: At most 128 KiB of UTF-8. The service reads only a last line that begins with `report`, by which it knows that the notifier works.
           examples: ["2026-03-01T02:00:00.312Z"]
           type: [string, "null"]
           maxLength: 131072

@@ -21,7 +21,7 @@ packages() {
     harness) echo python3-jsonschema openssl ca-certificates ;;
     releases) echo git libcyaml-dev ;; # tests/upgrade/build.sh builds earlier releases, which need them
     e2e) # prometheus: promtool. Java: openapi/examples.
-        echo strace faketime prometheus golang-go nginx haproxy exim4-daemon-light bsd-mailx etcd-server etcd-client \
+        echo strace faketime prometheus golang-go nginx haproxy exim4-daemon-light bsd-mailx apprise etcd-server etcd-client \
             "$(packages releases)" "$(packages harness)" "$(packages node)"
         command -v javac >/dev/null || echo default-jdk-headless
         for_root mount e2fsprogs btrfs-progs xfsprogs iproute2 iptables cron

@@ -1,14 +1,17 @@
 # `baton notify`: reports changes of state to a webhook or a command.
 add_library(baton_notify STATIC
+    body.c
     command.c
     lapses.c
     message.c
     notifier.c
     observation.c
     outage.c
+    problems.c
     receiver.c
     record.c
     record_text.c
+    report.c
     shell.c
     survey.c
     term.c

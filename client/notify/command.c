@@ -24,6 +24,7 @@ enum {
 struct notify_options {
     struct common common;
     const char *webhook_file;
+    const char *format;
     const char *command;
     const char *heartbeat_file;
     const char *name;
@@ -40,13 +41,16 @@ static int notify_parse(struct notify_options *given, int argc, char **argv)
 {
     *given = (struct notify_options){.after = 1, .settle_ms = SETTLE_MS, .send_timeout_ms = OPTION_ABSENT};
     const struct option_entry options[] = {
-        {"webhook-file", 0, "FILE", "post JSON to the URL in this file (Slack, Mattermost)",
-         .text = &given->webhook_file, .variable = "BATON_NOTIFY_WEBHOOK_FILE"},
+        {"webhook-file", 0, "FILE", "post to the URL in this file", .text = &given->webhook_file,
+         .variable = "BATON_NOTIFY_WEBHOOK_FILE"},
+        {"format", 0, "NAME",
+         "of the webhook: slack, discord, teams, google-chat or text\n(default: by the URL, else slack)",
+         .text = &given->format, .variable = "BATON_NOTIFY_FORMAT"},
         {"command", 0, "LINE",
          "run this shell command with the text as its input,\nand the first line in BATON_SUBJECT",
          .text = &given->command, .variable = "BATON_NOTIFY_COMMAND"},
-        {"heartbeat-file", 0, "FILE", "request the URL in this file each minute", .text = &given->heartbeat_file,
-         .variable = "BATON_NOTIFY_HEARTBEAT_FILE"},
+        {"heartbeat-file", 0, "FILE", "request the URL in this file each minute\nwhile alerts can be delivered",
+         .text = &given->heartbeat_file, .variable = "BATON_NOTIFY_HEARTBEAT_FILE"},
         {"prefix", 0, "PREFIX", "only jobs whose ids begin with this, and their hosts", .text = &given->prefix,
          .variable = "BATON_NOTIFY_PREFIX"},
         {"name", 0, "NAME", "the lock that elects one notifier\n(default: the prefix and baton.notify)",
@@ -98,6 +102,10 @@ static const char *notify_fault(const struct notify_options *given, const char *
         (given->heartbeat_file != NULL && strstr(given->heartbeat_file, "://") != NULL)) {
         return "the URL is a secret: write it into a file, and give that file's name";
     }
+    enum body_format format;
+    if (given->format != NULL && !body_format_parse(given->format, &format)) {
+        return "--format is slack, discord, teams, google-chat or text";
+    }
     if (given->prefix != NULL && !name_is_schedule(given->prefix)) {
         return "--prefix is the beginning of job ids, such as billing. (without *)";
     }
@@ -133,7 +141,9 @@ static void notify_set_up(struct notifier_setup *setup, const struct notify_opti
     setup->receivers[RECEIVER_WEBHOOK] = (struct receiver){.name = "webhook",
                                                            .url_file = given->webhook_file,
                                                            .timeout_ms = timeout_ms,
-                                                           .format = {.dashboard = dashboard, .is_chat = true}};
+                                                           .format = {.dashboard = dashboard, .body = BODY_SLACK}};
+    struct receiver *webhook = &setup->receivers[RECEIVER_WEBHOOK];
+    webhook->has_format = given->format != NULL && body_format_parse(given->format, &webhook->format.body);
     setup->receivers[RECEIVER_COMMAND] = (struct receiver){.name = "command",
                                                            .command = given->command,
                                                            .timeout_ms = has_timeout ? timeout_ms : COMMAND_TIMEOUT_MS,
@@ -164,7 +174,8 @@ static int notify_test(struct notifier_setup *setup)
             continue;
         }
         receiver_start(receiver,
-                       receiver != &setup->heartbeat ? message_sample(&receiver->format) : (struct message){0}, -1);
+                       receiver != &setup->heartbeat ? message_sample(receiver_format(receiver)) : (struct message){0},
+                       -1);
         if (receiver_finish(receiver)) {
             printf("%s: sent\n", receiver->name);
         } else {

@@ -1,4 +1,5 @@
-/* lapses: the jobs that the service deletes as unused. No list shows them afterwards, so a thread follows the events. */
+/* lapses: the jobs that the service deletes as unused, and those that are removed together, as when a host's file is emptied.
+ * No list shows them afterwards, so a thread follows the events. */
 #ifndef BATON_NOTIFY_LAPSES_H
 #define BATON_NOTIFY_LAPSES_H
 

@@ -18,6 +18,7 @@ enum {
     NAMES_LINE_BYTES = 120,
     TAIL_BYTES = 160, /* kept free for the last lines */
     DETAILED_CHANGES = 50,
+    AFFECTED_NAMES = 10,
 };
 
 /* A string that is written like a file. */
@@ -50,12 +51,12 @@ static bool begins_markup(const char *text, const char *at)
         }
     }
     return (*at == '@' && (at == text || !isalnum((unsigned char)at[-1]))) ||
-           (*at == '<' && at[1] != 0 && strchr("!@#", at[1]) != NULL) || strncmp(at, "``", 2) == 0 ||
-           strncmp(at, "](", 2) == 0;
+           (*at == '<' && at[1] != 0 && strchr("!@#", at[1]) != NULL) || strncmp(at, "<users/", 7) == 0 ||
+           strncasecmp(at, "<http", 5) == 0 || strncmp(at, "``", 2) == 0 || strncmp(at, "](", 2) == 0;
 }
 
 /* Writes one line. After QUOTE_LINE_BYTES it goes on behind `wrap`. */
-static void write_harmless(FILE *out, const char *raw, bool is_chat, const char *wrap)
+static void write_harmless(FILE *out, const char *raw, bool is_slack, const char *wrap)
 {
     char *text = allocated(text_escape(raw));
     long begin = ftell(out);
@@ -64,7 +65,7 @@ static void write_harmless(FILE *out, const char *raw, bool is_chat, const char 
             (void)fputs(wrap, out);
             begin = ftell(out);
         }
-        const char *entity = !is_chat ? NULL : *at == '&' ? "&amp;" : *at == '<' ? "&lt;" : *at == '>' ? "&gt;" : NULL;
+        const char *entity = !is_slack ? NULL : *at == '&' ? "&amp;" : *at == '<' ? "&lt;" : *at == '>' ? "&gt;" : NULL;
         (void)(entity != NULL ? fputs(entity, out) : fputc(*at, out));
         (void)fputs(begins_markup(text, at) ? ZERO_WIDTH_SPACE : "", out);
     }
@@ -72,7 +73,7 @@ static void write_harmless(FILE *out, const char *raw, bool is_chat, const char 
 }
 
 /* The lines of `raw`, each behind `mark`. malloc'd. */
-static char *harmless_lines(const char *raw, bool is_chat, const char *mark)
+static char *harmless_lines(const char *raw, bool is_slack, const char *mark)
 {
     struct text text;
     FILE *out = text_open(&text);
@@ -80,16 +81,16 @@ static char *harmless_lines(const char *raw, bool is_chat, const char *mark)
     char *rest = NULL;
     for (char *line = strtok_r(copy, "\r\n", &rest); line != NULL; line = strtok_r(NULL, "\r\n", &rest)) {
         (void)fprintf(out, "%s%s", ftell(out) > 0 ? "\n" : "", mark);
-        write_harmless(out, line, is_chat, mark[0] != 0 ? "\n> " ZERO_WIDTH_SPACE : "");
+        write_harmless(out, line, is_slack, mark[0] != 0 ? "\n> " ZERO_WIDTH_SPACE : "");
     }
     free(copy);
     return text_finish(&text);
 }
 
 /* Keeps the last lines that fit `room`, and at least one. */
-static void write_quote(FILE *out, const char *output, bool is_chat, size_t room)
+static void write_quote(FILE *out, const char *output, bool is_slack, size_t room)
 {
-    char *quote = harmless_lines(output, is_chat, "> ");
+    char *quote = harmless_lines(output, is_slack, "> ");
     const char *from = quote;
     while (strlen(from) > room && strchr(from, '\n') != NULL) {
         from = strchr(from, '\n') + 1;
@@ -103,10 +104,10 @@ static void write_quote(FILE *out, const char *output, bool is_chat, size_t room
 static const char *subject_name(const struct change *change)
 {
     char subject = change->key[0];
-    return subject == SUBJECT_JOB     ? "job"
-           : subject == SUBJECT_HOST  ? "host"
-           : subject == SUBJECT_AGENT ? "agent"
-                                      : "cluster";
+    return subject == SUBJECT_JOB                                     ? "job"
+           : subject == SUBJECT_HOST || subject == SUBJECT_HOST_FAULT ? "host"
+           : subject == SUBJECT_AGENT                                 ? "agent"
+                                                                      : "cluster";
 }
 
 static const char *problem_name(const struct change *change)
@@ -121,7 +122,7 @@ static const char *problem_name(const struct change *change)
     case PROBLEM_UNUSED:
         return "unused";
     default:
-        return change->key[0] == SUBJECT_CLUSTER ? "degraded" : "down";
+        return change->key[0] == SUBJECT_JOB ? "withdrawn" : key_is_fault(change->key) ? "degraded" : "down";
     }
 }
 
@@ -142,11 +143,12 @@ static void write_predicate(FILE *out, const struct change *change)
         (void)fprintf(out, "is %s%s", change->kind == CHANGE_REMINDER ? "still " : "", problem);
     } else if (change->kind == CHANGE_DELETED) {
         (void)fputs(change->problem == PROBLEM_UNUSED ? "was deleted as unused"
-                    : is_job                          ? "was deleted"
-                                                      : "was forgotten",
+                    : !is_job                         ? "was forgotten"
+                    : change->problem == PROBLEM_DOWN ? "was removed together with other jobs, and is no longer planned"
+                                                      : "was deleted",
                     out);
     } else if (change->kind == CHANGE_CONTINUED) {
-        (void)fputs("goes on without a host that was drained or forgotten", out);
+        (void)fprintf(out, "is no longer %s, but has not succeeded since", problem);
     } else if (change->kind == CHANGE_RECOVERED) {
         (void)fputs(strcmp(state_name(change), "up") == 0 ? "has recovered and is back" : "has recovered", out);
     } else {
@@ -162,7 +164,7 @@ static void write_subject(FILE *out, const struct digest *digest)
     static const char *const words[][2] = {{"new problem", "new problems"},
                                            {"recovered", "recovered"},
                                            {"deleted", "deleted"},
-                                           {"job goes on without a host", "jobs go on without a host"},
+                                           {"no longer broken", "no longer broken"},
                                            {"still broken", "still broken"}};
     static const size_t word_of_kind[CHANGE_KINDS] = {[CHANGE_PASSED] = 1,
                                                       [CHANGE_RECOVERED] = 1,
@@ -201,14 +203,14 @@ static json_t *details_of(const struct message_format *format, const struct chan
     return details;
 }
 
-static void write_facts(FILE *out, const json_t *details, bool is_chat)
+static void write_facts(FILE *out, const json_t *details, bool is_slack)
 {
     static const char *const keys[] = {"firing", "host", "reason"};
     const char *separator = "(";
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
         if (json_object_get(details, keys[i]) != NULL) {
             (void)fprintf(out, "%s%s ", separator, keys[i]);
-            write_harmless(out, result_string(details, keys[i]), is_chat, "");
+            write_harmless(out, result_string(details, keys[i]), is_slack, "");
             separator = ", ";
         }
     }
@@ -219,51 +221,68 @@ static void write_facts(FILE *out, const json_t *details, bool is_chat)
     (void)fputs(separator[0] == ',' ? ")\n" : "", out);
     if (json_object_get(details, "source") != NULL) {
         (void)fputs("Defined in ", out);
-        write_harmless(out, result_string(details, "source"), is_chat, "");
+        write_harmless(out, result_string(details, "source"), is_slack, "");
         (void)fputs(json_object_get(details, "description") != NULL ? ": " : "", out);
-        write_harmless(out, result_string(details, "description"), is_chat, "");
+        write_harmless(out, result_string(details, "description"), is_slack, "");
         (void)fputs("\n", out);
     }
     if (json_object_get(details, "round") != NULL) {
         (void)fputs("Round: ", out);
-        write_harmless(out, result_string(details, "round"), is_chat, "");
+        write_harmless(out, result_string(details, "round"), is_slack, "");
         (void)fputc('\n', out);
     }
 }
 
+/* Writes the first strings of an array as one line. */
+static void write_list(FILE *out, const char *label, const json_t *list, const char *separator, bool is_slack)
+{
+    size_t count = json_array_size(list);
+    for (size_t i = 0; i < MIN(count, AFFECTED_NAMES); i++) {
+        const char *item = json_string_value(json_array_get(list, i));
+        (void)fputs(i == 0 ? label : separator, out);
+        write_harmless(out, item != NULL ? item : "", is_slack, "");
+    }
+    if (count > AFFECTED_NAMES) {
+        (void)fprintf(out, " and %zu more", count - AFFECTED_NAMES);
+    }
+    (void)fputs(count > 0 ? "\n" : "", out);
+}
+
 /* malloc'd. */
-static char *paragraph_of(const struct change *change, const json_t *details, bool is_chat, size_t quote_bytes)
+static char *paragraph_of(const struct change *change, const json_t *details, bool is_slack, size_t quote_bytes)
 {
     struct text text;
     FILE *out = text_open(&text);
     const char *subject = subject_name(change);
     (void)fprintf(out, "\n%c%s ", toupper(subject[0]), subject + 1);
-    if (change->key[0] == SUBJECT_CLUSTER) {
+    if (key_is_fault(change->key)) {
         write_predicate(out, change);
         (void)fputs(" (", out);
-        write_harmless(out, change->key + 1, is_chat, "");
+        write_harmless(out, change->key + 1, is_slack, "");
         (void)fputc(')', out);
     } else if (json_object_get(details, "without") != NULL) {
-        write_harmless(out, change->key + 1, is_chat, "");
+        write_harmless(out, change->key + 1, is_slack, "");
         (void)fputs(" goes on without ", out);
-        write_harmless(out, result_string(details, "without"), is_chat, "");
+        write_harmless(out, result_string(details, "without"), is_slack, "");
     } else {
-        write_harmless(out, change->key + 1, is_chat, "");
+        write_harmless(out, change->key + 1, is_slack, "");
         (void)fputc(' ', out);
         write_predicate(out, change);
     }
     const char *cause = result_string(details, "text");
     (void)fputs(cause[0] != 0 ? ": " : "", out);
-    write_harmless(out, cause, is_chat, "");
+    write_harmless(out, cause, is_slack, "");
     (void)fputc('\n', out);
     if (change->key[0] == SUBJECT_JOB) {
-        write_facts(out, details, is_chat);
+        write_facts(out, details, is_slack);
     }
+    write_list(out, "Affects: ", json_object_get(details, "affects"), ", ", is_slack);
+    write_list(out, "Next: ", json_object_get(details, "next"), "; ", is_slack);
     if (json_object_get(details, "url") != NULL) {
         (void)fprintf(out, "%s\n", result_string(details, "url"));
     }
     if (json_object_get(details, "output") != NULL) {
-        write_quote(out, result_string(details, "output"), is_chat, quote_bytes);
+        write_quote(out, result_string(details, "output"), is_slack, quote_bytes);
     } else if (json_object_get(details, "exit_code") != NULL) {
         (void)fputs("Any output is on that host. The job printed nothing, or report_output is off.\n", out);
     }
@@ -298,8 +317,13 @@ static json_t *change_object(const struct change *change, json_t *details)
 
 /* ---- the whole ---- */
 
+size_t message_text_limit(const struct message_format *format)
+{
+    return MAX(body_text_limit(format->body) >> format->halvings, MESSAGE_SHORTEST_BYTES);
+}
+
 /* Lists the changes from `first` on by name, as far as they fit. */
-static void write_names(FILE *out, const struct digest *digest, size_t first, bool is_chat, long limit)
+static void write_names(FILE *out, const struct digest *digest, size_t first, bool is_slack, long limit)
 {
     long line = 0;
     size_t i = first;
@@ -313,9 +337,9 @@ static void write_names(FILE *out, const struct digest *digest, size_t first, bo
             (void)fprintf(item, "\nEach %s in this list ", subject_name(change));
             write_predicate(item, change);
         }
-        bool wraps = !is_chat && ftell(out) - line > NAMES_LINE_BYTES;
+        bool wraps = !is_slack && ftell(out) - line > NAMES_LINE_BYTES;
         (void)fputs(begins_line ? ": " : wraps ? ",\n  " : ", ", item);
-        write_harmless(item, change->key + 1, is_chat, "");
+        write_harmless(item, change->key + 1, is_slack, "");
         char *name = text_finish(&text);
         bool fits = ftell(out) + (long)text.len <= limit;
         line = begins_line || wraps ? ftell(out) : line;
@@ -336,7 +360,8 @@ static void write_changes(FILE *out, const struct message_format *format, const 
                           const struct observation *observation)
 {
     enum { NAME_EXTRA_BYTES = 2, LIST_BYTES = 200 };
-    long limit = (format->is_chat ? MESSAGE_CHAT_BYTES : MESSAGE_MAIL_BYTES) - TAIL_BYTES;
+    long limit = (long)message_text_limit(format) - TAIL_BYTES;
+    bool is_slack = format->body == BODY_SLACK;
     size_t share = (size_t)limit / 2 / MAX(MIN(digest->count, DETAILED_CHANGES), 1);
     size_t quote_bytes = MIN(MAX(share, QUOTE_BYTES / 4), QUOTE_BYTES);
     long names = 0;
@@ -346,14 +371,14 @@ static void write_changes(FILE *out, const struct message_format *format, const 
     size_t i = 0;
     for (bool fits = true; fits && i < MIN(digest->count, DETAILED_CHANGES); i += fits ? 1 : 0) {
         json_t *details = details_of(format, &digest->changes[i], observation);
-        char *paragraph = paragraph_of(&digest->changes[i], details, format->is_chat, quote_bytes);
+        char *paragraph = paragraph_of(&digest->changes[i], details, is_slack, quote_bytes);
         names -= (long)strlen(digest->changes[i].key) + NAME_EXTRA_BYTES;
         fits = ftell(out) + (long)strlen(paragraph) + (names > 0 ? MIN(names + LIST_BYTES, limit / 2) : 0) <= limit;
         (void)fputs(fits ? paragraph : "", out);
         free(paragraph);
         json_decref(details);
     }
-    write_names(out, digest, i, format->is_chat, limit);
+    write_names(out, digest, i, is_slack, limit);
     if (digest->unnamed > 0) {
         (void)fprintf(out, "\n%zu more that were reported are no longer broken.\n", digest->unnamed);
     }
@@ -363,7 +388,8 @@ static json_t *changes_of(const struct message_format *format, const struct dige
                           const struct observation *observation)
 {
     json_t *changes = allocated(json_array());
-    size_t limit = format->is_brief ? MESSAGE_BRIEF_CHANGES_BYTES : MESSAGE_CHANGES_BYTES;
+    size_t limit = format->halvings > 0 ? (size_t)MESSAGE_BRIEF_CHANGES_BYTES >> (2 * format->halvings - 2)
+                                        : MESSAGE_CHANGES_BYTES;
     size_t bytes = 0;
     for (size_t i = 0; i < digest->count; i++) {
         const struct change *change = &digest->changes[i];
@@ -378,35 +404,66 @@ static json_t *changes_of(const struct message_format *format, const struct dige
     return changes;
 }
 
-/* Turns the text into a webhook's body. Consumes `changes`. */
-static void message_wrap(struct message *message, json_t *changes, size_t total)
+/* Cuts a text that is still too long, and puts it into the receiver's format. Consumes `changes`. */
+static char *message_finish(const struct message_format *format, struct text *text, json_t *changes, size_t total)
 {
-    json_int_t omitted = (json_int_t)(total - json_array_size(changes));
-    json_t *body = json_pack("{s:s, s:o, s:I}", "text", message->body, "changes", changes, "omitted", omitted);
-    free(message->body);
-    message->body = allocated(json_dumps(body, JSON_COMPACT));
-    json_decref(body);
+    char *bytes = text_finish(text);
+    size_t len = MIN(text->len, message_text_limit(format));
+    while (((unsigned char)bytes[len] & 0xc0) == 0x80) {
+        len--;
+    }
+    bytes[len] = 0;
+    char *body = body_render(format->body, bytes, changes, total);
+    free(bytes);
+    return body;
 }
 
-static struct message message_compose(const struct message_format *format, const struct digest *digest,
-                                      const struct observation *observation, char *subject)
+/* The digest without the jobs whose cause it also has: that change names them. The result borrows the keys. */
+static struct digest digest_of_causes(const struct digest *digest, const struct observation *observation)
 {
-    struct text text;
-    (void)fprintf(text_open(&text), "%s\n", subject);
-    write_changes(text.out, format, digest, observation);
-    struct message message = {.subject = subject, .body = text_finish(&text)};
-    if (format->is_chat) {
-        message_wrap(&message, changes_of(format, digest, observation), digest->count + digest->unnamed);
+    struct digest causes = *digest;
+    json_t *broken = allocated(json_object());
+    causes.changes = allocated(calloc(digest->count + 1, sizeof *causes.changes));
+    causes.count = 0;
+    for (const struct change *change = digest->changes; change < digest->changes + digest->count; change++) {
+        if (change->kind == CHANGE_BROKEN || change->kind == CHANGE_REMINDER) {
+            json_object_set_new_nocheck(broken, change->key, json_integer(change->kind));
+        }
     }
+    for (const struct change *change = digest->changes; change < digest->changes + digest->count; change++) {
+        const struct sighting *sighting = observation_find(observation, change->key);
+        const json_t *root =
+            sighting != NULL && sighting->root != NULL ? json_object_get(broken, sighting->root) : NULL;
+        if (root == NULL || json_integer_value(root) != change->kind) {
+            causes.changes[causes.count++] = *change;
+        }
+    }
+    json_decref(broken);
+    return causes;
+}
+
+/* `subject` NULL: the counts. */
+static struct message message_compose(const struct message_format *format, const struct digest *digest,
+                                      const struct observation *observation, const char *subject)
+{
+    struct digest causes = digest_of_causes(digest, observation);
+    struct text text;
+    if (subject == NULL) {
+        write_subject(text_open(&text), &causes);
+    }
+    struct message message = {.subject = subject == NULL ? text_finish(&text) : allocated(strdup(subject))};
+    (void)fprintf(text_open(&text), "%s\n", message.subject);
+    write_changes(text.out, format, &causes, observation);
+    json_t *changes = format->body == BODY_SLACK ? changes_of(format, digest, observation) : NULL;
+    message.body = message_finish(format, &text, changes, digest->count + digest->unnamed);
+    free(causes.changes);
     return message;
 }
 
 struct message message_of_digest(const struct message_format *format, const struct digest *digest,
                                  const struct observation *observation)
 {
-    struct text subject;
-    write_subject(text_open(&subject), digest);
-    return message_compose(format, digest, observation, text_finish(&subject));
+    return message_compose(format, digest, observation, NULL);
 }
 
 struct message message_of_notice(const struct message_format *format, const struct notice *notice)
@@ -415,13 +472,10 @@ struct message message_of_notice(const struct message_format *format, const stru
     (void)fprintf(text_open(&text), "[baton] %s", notice->subject);
     struct message message = {.subject = text_finish(&text)};
     (void)fprintf(text_open(&text), "%s\n\n", message.subject);
-    write_harmless(text.out, notice->text, format->is_chat, "\n  ");
+    write_harmless(text.out, notice->text, format->body == BODY_SLACK, "\n  ");
     (void)fputc('\n', text.out);
-    message.body = text_finish(&text);
-    if (format->is_chat) {
-        message_wrap(&message,
-                     json_pack("[{s:s, s:s, s:s}]", "type", "service", "name", "baton", "state", notice->state), 1);
-    }
+    json_t *changes = json_pack("[{s:s, s:s, s:s}]", "type", "service", "name", "baton", "state", notice->state);
+    message.body = message_finish(format, &text, changes, 1);
     return message;
 }
 
@@ -434,8 +488,8 @@ struct message message_sample(const struct message_format *format)
                               "host-a", "exit_code", 1, "output", "The last lines of the job's output appear here."));
     observation_sort(&observation);
     struct change change = {.key = observation.list[0].key, .kind = CHANGE_BROKEN, .problem = PROBLEM_FAILING};
-    struct message message = message_compose(format, &(struct digest){.changes = &change, .count = 1}, &observation,
-                                             allocated(strdup("[baton] Test message")));
+    struct message message =
+        message_compose(format, &(struct digest){.changes = &change, .count = 1}, &observation, "[baton] Test message");
     observation_close(&observation);
     return message;
 }

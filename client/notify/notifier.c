@@ -33,6 +33,12 @@ struct delivery {
     enum outage_news news;
 };
 
+/* Since when a receiver has not accepted what it is owed. */
+struct backlog {
+    uint64_t since_ms; /* 0: it is owed nothing */
+    char error[sizeof(struct attempt){0}.error + 16];
+};
+
 /* Times are CLOCK_BOOTTIME. */
 struct notifier {
     struct notifier_setup *setup;
@@ -42,7 +48,10 @@ struct notifier {
     struct outage outage;
     struct baton_result failure; /* the last one */
     struct delivery deliveries[RECEIVERS];
-    const char *role; /* as last logged; NULL: the service has not accepted this notifier yet */
+    struct backlog backlogs[RECEIVERS];
+    struct report report; /* of the last observation */
+    uint64_t worked_ms;   /* when this notifier or the active one was last seen at work; 0: never */
+    const char *role;     /* as last logged; NULL: the service has not accepted this notifier yet */
     bool follows_gap;
     bool is_stopping;
     int code;
@@ -103,11 +112,29 @@ static void notifier_fail(struct notifier *notifier, struct baton_result *result
     outage_update(&notifier->outage, false, run_boot_ms());
 }
 
+/* How long the oldest backlog has lasted. */
+static struct report notifier_report(const struct notifier *notifier)
+{
+    struct report report = notifier->report;
+    report.undelivered_ms = 0;
+    report.error = "";
+    for (const struct backlog *backlog = notifier->backlogs; backlog < notifier->backlogs + RECEIVERS; backlog++) {
+        int64_t age_ms = backlog->since_ms != 0 ? (int64_t)(run_boot_ms() - backlog->since_ms) : 0;
+        if (age_ms > report.undelivered_ms) {
+            report.undelivered_ms = age_ms;
+            report.error = backlog->error[0] != 0 ? backlog->error : "no response yet";
+        }
+    }
+    return report;
+}
+
 /* A record that can't be stored doesn't hold up messages. It is written again after the next observation. */
 static void notifier_store(struct notifier *notifier)
 {
     struct baton_result result;
-    if (term_is_live(&notifier->term) && term_store(&notifier->term, &result) != BATON_OK) {
+    const struct report report = notifier_report(notifier);
+    if (term_is_live(&notifier->term) && report.at_ms != 0 &&
+        term_store(&notifier->term, &report, &result) != BATON_OK) {
         log_event(notifier->log, LOG_WARNING, "can't store the record", "error", result.text, NULL);
     }
 }
@@ -135,6 +162,12 @@ static void notifier_collect(struct notifier *notifier, bool waits)
             continue;
         }
         bool is_accepted = receiver_finish(receiver);
+        struct backlog *backlog = &notifier->backlogs[r];
+        if (is_accepted) {
+            *backlog = (struct backlog){0};
+        } else {
+            (void)snprintf(backlog->error, sizeof backlog->error, "%s: %s", receiver->name, receiver->attempt.error);
+        }
         if (is_accepted && delivery->news != OUTAGE_NO_NEWS) {
             outage_acknowledge(&notifier->outage, r, delivery->news);
         } else if (is_accepted) {
@@ -152,7 +185,7 @@ static void notifier_collect(struct notifier *notifier, bool waits)
     }
 }
 
-static struct message outage_message(const struct notifier *notifier, const struct receiver *receiver, bool has_ended)
+static struct message outage_message(const struct notifier *notifier, struct receiver *receiver, bool has_ended)
 {
     char text[sizeof notifier->failure.text + BATON_NAME_MAX + 128];
     (void)snprintf(text, sizeof text,
@@ -161,10 +194,19 @@ static struct message outage_message(const struct notifier *notifier, const stru
                    baton_holder(notifier->setup->client), notifier->failure.text);
     struct notice began = {"unreachable", "The service is unreachable", text};
     struct notice ended = {"ok", "The service is back", text};
-    return message_of_notice(&receiver->format, has_ended ? &ended : &began);
+    return message_of_notice(receiver_format(receiver), has_ended ? &ended : &began);
 }
 
-/* What needs no lock. The heartbeat stops during a long outage, since this notifier then sees nothing. */
+/* Whether a problem would reach the receivers now. Only then is the dead man's switch pinged. */
+static bool notifier_can_alert(const struct notifier *notifier, uint64_t now_ms)
+{
+    int64_t undelivered_ms =
+        notifier->term.lock != NULL ? notifier_report(notifier).undelivered_ms : notifier->term.report.undelivered_ms;
+    return notifier->worked_ms != 0 && now_ms - notifier->worked_ms < REPORT_VALID_MS &&
+           undelivered_ms < REPORT_UNDELIVERED_MS;
+}
+
+/* What needs no lock. */
 static void notifier_send_notices(struct notifier *notifier)
 {
     struct notifier_setup *setup = notifier->setup;
@@ -177,7 +219,8 @@ static void notifier_send_notices(struct notifier *notifier)
             receiver_start(receiver, outage_message(notifier, receiver, news == OUTAGE_ENDED), notifier->done_fd);
         }
     }
-    if (now_ms >= notifier->heartbeat_ms && !notifier->outage.is_long && receiver_is_ready(&setup->heartbeat, now_ms)) {
+    if (now_ms >= notifier->heartbeat_ms && notifier_can_alert(notifier, now_ms) &&
+        receiver_is_ready(&setup->heartbeat, now_ms)) {
         bool is_in_step = now_ms < notifier->heartbeat_ms + HEARTBEAT_MS / 2 && notifier->heartbeat_ms != 0;
         notifier->heartbeat_ms = (is_in_step ? notifier->heartbeat_ms : now_ms) + HEARTBEAT_MS;
         receiver_start(&setup->heartbeat, (struct message){0}, notifier->done_fd);
@@ -188,10 +231,20 @@ static void notifier_send_digests(struct notifier *notifier, const struct observ
 {
     for (int r = 0; r < RECEIVERS && term_is_live(&notifier->term); r++) {
         struct receiver *receiver = &notifier->setup->receivers[r];
-        struct digest *digest = &notifier->deliveries[r].digest;
-        if (receiver_is_ready(receiver, run_boot_ms()) &&
-            record_digest(&notifier->term.record, &notifier->setup->rules, r, observation->now_ms, digest)) {
-            receiver_start(receiver, message_of_digest(&receiver->format, digest, observation), notifier->done_fd);
+        struct backlog *backlog = &notifier->backlogs[r];
+        struct digest due;
+        if (!receiver_is_configured(receiver) ||
+            !record_digest(&notifier->term.record, &notifier->setup->rules, r, observation->now_ms, &due)) {
+            backlog->since_ms = 0;
+            continue;
+        }
+        backlog->since_ms = backlog->since_ms != 0 ? backlog->since_ms : run_boot_ms();
+        if (receiver_is_ready(receiver, run_boot_ms())) {
+            notifier->deliveries[r].digest = due;
+            receiver_start(receiver, message_of_digest(receiver_format(receiver), &due, observation),
+                           notifier->done_fd);
+        } else {
+            digest_close(&due);
         }
     }
 }
@@ -207,6 +260,7 @@ static uint64_t notifier_observe(struct notifier *notifier)
     bool is_degraded = record->count > 0 && record->entries[0].key[0] == SUBJECT_CLUSTER;
     struct survey survey = {
         .client = setup->client,
+        .name = setup->name,
         .prefix = setup->prefix,
         .needs_series = setup->rules.after > 1,
         .checks_cluster = is_degraded || notifier->follows_gap || run_boot_ms() >= notifier->cluster_ms,
@@ -216,6 +270,9 @@ static uint64_t notifier_observe(struct notifier *notifier)
     if (survey_run(&survey)) {
         notifier_succeed(notifier, "active");
         notifier->follows_gap = false;
+        notifier->worked_ms = run_boot_ms();
+        notifier->report.at_ms = observation.now_ms;
+        notifier->report.feature_version = observation.has_problems ? 6 : 5;
         notifier->cluster_ms = survey.checks_cluster ? run_boot_ms() + CLUSTER_POLL_MS : notifier->cluster_ms;
         if (notifier->lapses == NULL) {
             int64_t since_ms = record->unused_ms != 0 ? record->unused_ms : observation.now_ms;
@@ -240,7 +297,17 @@ static uint64_t notifier_stand_by(struct notifier *notifier)
     notifier->lapses = NULL;
     notifier->follows_gap = true;
     term_end(&notifier->term);
+    int64_t reported_ms = notifier->term.report.at_ms;
     enum baton_status status = term_begin(&notifier->term, &result);
+    if (reported_ms != 0 && notifier->term.report.at_ms != 0 && notifier->term.report.at_ms != reported_ms) {
+        notifier->worked_ms = run_boot_ms();
+    }
+    /* A takeover doesn't restart the time. It may lie before this machine's boot, and unsigned numbers wrap around. */
+    for (int r = 0; r < RECEIVERS; r++) {
+        uint64_t undelivered_ms = (uint64_t)notifier->term.report.undelivered_ms;
+        notifier->backlogs[r].since_ms = undelivered_ms != 0 ? run_boot_ms() - undelivered_ms : 0;
+    }
+    notifier->report.at_ms = 0;
     if (status == BATON_HELD) {
         notifier_succeed(notifier, "standing by");
     } else if (status != BATON_OK) {

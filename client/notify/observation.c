@@ -164,14 +164,7 @@ void observation_add_job(struct observation *observation, const json_t *job)
         .success_ms = instant_of(job, "last_success_at"),
         .in_a_row = UINT64_MAX,
     };
-    bool is_new = strcmp(state, "new") == 0;
-    /* A rolling job also becomes ok when its failing host is paused, drained or skipped. */
     bool is_rolling = result_has_string(json_object_get(job, "constraints"), "hosts", "each");
-    sighting.has_paused_problem = strcmp(state, "paused") == 0 ||
-                                  (is_rolling && json_integer_value(json_object_get(job, "consecutive_problems")) > 0);
-    bool awaits_success =
-        sighting.has_paused_problem || (sighting.problem_ms > sighting.success_ms &&
-                                        (is_new || is_rolling || json_is_true(json_object_get(job, "running"))));
     if (strcmp(state, "stuck") == 0) {
         sighting.problem = PROBLEM_STUCK;
     } else if (strcmp(state, "no_host") == 0) {
@@ -180,7 +173,12 @@ void observation_add_job(struct observation *observation, const json_t *job)
         if (cause_is_last_problem(json_object_get(job, "cause"))) {
             (void)result_number(job, "consecutive_problems", &sighting.in_a_row);
         }
-    } else if ((is_new || strcmp(state, "ok") == 0) && !awaits_success) {
+    } else if (strcmp(state, "new") == 0 || strcmp(state, "ok") == 0) {
+        /* A rolling job also becomes ok when its failing host is paused, drained or skipped. */
+        bool may_lack_success =
+            strcmp(state, "new") == 0 || is_rolling || json_is_true(json_object_get(job, "running"));
+        sighting.lacks_success = (may_lack_success && sighting.problem_ms > sighting.success_ms) ||
+                                 (is_rolling && json_integer_value(json_object_get(job, "consecutive_problems")) > 0);
         sighting.phase = PHASE_CLEAR;
         sighting.in_a_row = last_series(job);
     } else {
@@ -194,13 +192,12 @@ void observation_add_job(struct observation *observation, const json_t *job)
 
 void observation_leave_out(struct observation *observation, const char *key, const char *host, bool is_drained)
 {
-    struct sighting *sighting = &observation->list[observation_find(observation, key) - observation->list];
+    struct sighting *sighting = observation_find(observation, key);
     json_t *details = json_pack("{s:s, s:s}", "without", host, "text",
                                 is_drained ? "That host is drained." : "That host was forgotten.");
     free(sighting->details);
     sighting->details = json_dumps(details, JSON_COMPACT);
-    sighting->phase = PHASE_CLEAR;
-    sighting->is_left_out = true;
+    sighting->is_left_out = sighting->lacks_success = true;
     json_decref(details);
 }
 
@@ -252,22 +249,34 @@ void observation_add_host(struct observation *observation, const json_t *host)
 
 /* ---- the cluster ---- */
 
-struct degradation {
-    const char *node; /* NULL: it concerns the whole cluster */
-    const char *code;
-    const char *text;
-    int64_t grace_ms;
-};
-
-static void add_degradation(struct observation *observation, struct degradation what)
+static int64_t cluster_grace_ms(const struct observation *observation, const char *node, const char *code)
 {
+    /* A node remembers these for a while after one bad moment. */
+    if (strcmp(code, "stalled_loop") == 0 || strcmp(code, "disk_slow") == 0) {
+        return CLUSTER_LOAD_GRACE_MS;
+    }
+    /* So that one message has both the job and the node. */
+    bool is_unreturned = node != NULL && json_object_get(observation->unreturned, node) != NULL;
+    return is_unreturned || strcmp(code, "restored") == 0 || strncmp(code, "certificate_", 12) == 0 ? 0
+                                                                                                    : CLUSTER_GRACE_MS;
+}
+
+void observation_add_cluster_problem(struct observation *observation, const char *node, const char *code,
+                                     const char *text)
+{
+    /* Several nodes report these, and a node's health doesn't say which member they concern. */
+    bool is_shared = (strncmp(code, "member_", 7) == 0 && strcmp(code, "member_unreachable") != 0) ||
+                     strcmp(code, "leader_disk") == 0 || strcmp(code, "clock_disagreement") == 0 ||
+                     strcmp(code, "timezone_missing") == 0;
+    node = is_shared ? NULL : node;
     char name[NAME_BYTES];
-    (void)snprintf(name, sizeof name, "%s%s%s", what.node != NULL ? what.node : "", what.node != NULL ? "/" : "",
-                   what.code);
-    struct sighting sighting = {
-        .phase = PHASE_BROKEN, .problem = PROBLEM_DOWN, .grace_ms = what.grace_ms, .in_a_row = UINT64_MAX};
+    (void)snprintf(name, sizeof name, "%s%s%s", node != NULL ? node : "", node != NULL ? "/" : "", code);
+    struct sighting sighting = {.phase = PHASE_BROKEN,
+                                .problem = PROBLEM_DOWN,
+                                .grace_ms = cluster_grace_ms(observation, node, code),
+                                .in_a_row = UINT64_MAX};
     observation_add(observation, SUBJECT_CLUSTER, name, sighting,
-                    json_pack("{s:s, s:s*, s:s*}", "reason", what.code, "text", what.text, "host", what.node));
+                    json_pack("{s:s, s:s*, s:s*}", "reason", code, "text", text, "host", node));
 }
 
 void observation_add_members(struct observation *observation, const json_t *cluster)
@@ -275,13 +284,9 @@ void observation_add_members(struct observation *observation, const json_t *clus
     const json_t *nodes = json_object_get(cluster, "nodes");
     for (size_t i = 0; i < json_array_size(nodes); i++) {
         const json_t *node = json_array_get(nodes, i);
-        const char *name = result_string(node, "name");
-        /* So that one message has both the job and the node. */
-        int64_t grace_ms = json_object_get(observation->unreturned, name) != NULL ? 0 : CLUSTER_GRACE_MS;
         if (json_is_false(json_object_get(node, "reachable"))) {
-            add_degradation(observation,
-                            (struct degradation){name, "member_unreachable",
-                                                 "The member can't be reached: check that it is running.", grace_ms});
+            observation_add_cluster_problem(observation, result_string(node, "name"), "member_unreachable",
+                                            "The member can't be reached: check that it is running.");
         }
     }
 }
@@ -298,29 +303,17 @@ void observation_add_health(struct observation *observation, const json_t *healt
         }
         char code[64];
         (void)snprintf(code, sizeof code, "%.*s", (int)strcspn(reason, ": "), reason);
-        bool is_shared = strncmp(code, "member_", 7) == 0 || strcmp(code, "leader_disk") == 0 ||
-                         strcmp(code, "clock_disagreement") == 0 || strcmp(code, "timezone_missing") == 0;
-        /* A node remembers these for a while after one bad moment. */
-        bool is_load = strcmp(code, "stalled_loop") == 0 || strcmp(code, "disk_slow") == 0;
         if (strcmp(code, "member_unreachable") != 0) {
-            add_degradation(observation, (struct degradation){is_shared ? NULL : node, code, text + 2,
-                                                              is_load ? CLUSTER_LOAD_GRACE_MS : CLUSTER_GRACE_MS});
+            observation_add_cluster_problem(observation, node, code, text + 2);
         }
     }
     int64_t expiry_ms = instant_of(health, "certificate_expires_at");
-    if (expiry_ms != 0 && expiry_ms - observation->now_ms < CERTIFICATE_WARNING_MS) {
+    if (!observation->has_problems && expiry_ms != 0 && expiry_ms - observation->now_ms < CERTIFICATE_WARNING_MS) {
         char text[128];
         (void)snprintf(text, sizeof text, "The node's certificate expires at %.19sZ: renew it.",
                        result_string(health, "certificate_expires_at"));
-        add_degradation(observation, (struct degradation){node, "certificate_expiring", text, 0});
+        observation_add_cluster_problem(observation, node, "certificate_expiring", text);
     }
-}
-
-void observation_add_restore(struct observation *observation)
-{
-    add_degradation(observation,
-                    (struct degradation){NULL, "restored",
-                                         "The cluster was restored from a backup and is frozen, so no job starts.", 0});
 }
 
 /* ---- the list ---- */
@@ -329,6 +322,7 @@ static void sighting_close(struct sighting *sighting)
 {
     free(sighting->key);
     free(sighting->culprit);
+    free(sighting->root);
     free(sighting->details);
 }
 
@@ -362,7 +356,7 @@ static int sighting_compare_key(const void *key, const void *sighting)
     return strcmp(key, ((const struct sighting *)sighting)->key);
 }
 
-const struct sighting *observation_find(const struct observation *observation, const char *key)
+struct sighting *observation_find(const struct observation *observation, const char *key)
 {
     return observation->sorted == 0
                ? NULL

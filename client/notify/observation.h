@@ -9,15 +9,27 @@
 #include <stdint.h>
 
 /* A subject's key is one of these characters and its name, so sorted keys are in the order of a message. */
-enum subject { SUBJECT_CLUSTER = 'c', SUBJECT_HOST = 'h', SUBJECT_AGENT = 'i', SUBJECT_JOB = 'j' };
+enum subject {
+    SUBJECT_CLUSTER = 'c',
+    SUBJECT_HOST_FAULT = 'g', /* HOST/CODE: any problem of a host but its absence */
+    SUBJECT_HOST = 'h',
+    SUBJECT_AGENT = 'i',
+    SUBJECT_JOB = 'j',
+};
 
-/* Bits. Hosts, agents and the cluster have only PROBLEM_DOWN. */
+/* Such a subject is a problem, so it is over when it has no sighting. */
+static inline bool key_is_fault(const char *key)
+{
+    return key[0] == SUBJECT_CLUSTER || key[0] == SUBJECT_HOST_FAULT;
+}
+
+/* Bits. All subjects but jobs have only PROBLEM_DOWN. Of a job it means that it was removed together with others. */
 enum problem { PROBLEM_FAILING = 1, PROBLEM_STUCK = 2, PROBLEM_NO_HOST = 4, PROBLEM_DOWN = 8, PROBLEM_UNUSED = 16 };
 
 enum phase {
     PHASE_BROKEN,
     PHASE_CLEAR,
-    PHASE_SILENT, /* paused, or undecided: neither a problem nor a recovery */
+    PHASE_SILENT, /* paused, acknowledged or undecided: neither a problem nor a recovery */
     PHASE_GONE,
 };
 
@@ -26,23 +38,27 @@ enum { CLUSTER_GRACE_MS = 30000, CLUSTER_LOAD_GRACE_MS = 300000, CERTIFICATE_WAR
 struct sighting {
     char *key;
     enum phase phase;
-    unsigned problem;        /* the present one; when PHASE_CLEAR, that of `problem_ms` */
-    int64_t since_ms;        /* of the state */
-    int64_t problem_ms;      /* the last failure, miss or loss of heartbeats */
-    int64_t success_ms;      /* a job's last one */
-    int64_t grace_ms;        /* the problem counts once it has lasted so long */
-    uint64_t in_a_row;       /* failures and misses up to `problem_ms`; UINT64_MAX: this problem is not counted */
-    char *culprit;           /* the host that a rolling job's problem is about, or NULL */
-    bool has_paused_problem; /* a rolling job whose failing host is paused */
-    bool is_left_out;        /* the job goes on without the culprit of its entry */
-    char *details;           /* a JSON object of facts such as reason, text, host and source, or NULL */
-    size_t order;            /* of two sightings of one subject, the later one counts */
+    unsigned problem;   /* the present one; when PHASE_CLEAR, that of `problem_ms` */
+    int64_t since_ms;   /* of the state */
+    int64_t problem_ms; /* the last failure, miss or loss of heartbeats */
+    int64_t success_ms; /* a job's last one */
+    int64_t grace_ms;   /* the problem counts once it has lasted so long */
+    uint64_t in_a_row;  /* failures and misses up to `problem_ms`; UINT64_MAX: this problem is not counted */
+    char *culprit;      /* the host that a rolling job's problem is about, or NULL */
+    char *root;         /* the key of the subject whose problem has caused this one, or NULL */
+    bool is_listed;     /* among the service's problems */
+    bool is_acknowledged;
+    bool lacks_success; /* PHASE_CLEAR, but not by a success */
+    bool is_left_out;   /* the job goes on without the culprit of its entry */
+    char *details;      /* a JSON object of facts such as reason, text, host and source, or NULL */
+    size_t order;       /* of two sightings of one subject, the later one counts */
 };
 
 /* Starts as all zeros. A job, host or agent of the record that has no sighting was deleted. */
 struct observation {
     int64_t now_ms;     /* before the first list was read */
     bool has_cluster;   /* the cluster was checked, so its problems without a sighting are over */
+    bool has_problems;  /* the service lists them, as it does since version 6 */
     bool follows_gap;   /* the service did not respond, or this notifier was not active, before this one */
     json_t *unreturned; /* an object whose keys are the hosts that did not return from a reboot, or NULL */
     struct sighting *list;
@@ -61,18 +77,24 @@ void observation_add(struct observation *observation, enum subject subject, cons
 void observation_add_job(struct observation *observation, const json_t *job);
 void observation_add_host(struct observation *observation, const json_t *host);
 
+/* problems.c. After the sort: makes the sightings agree with `problems`, the entries of that member of GET /status, and sorts again.
+ * `is_complete`: no problem is missing. Those of the notifier `own_name` are left out. */
+void observation_apply_problems(struct observation *observation, const json_t *problems, bool is_complete,
+                                const char *own_name);
+
 /* After the sort: the job that `key` names is no longer broken, and `host` is drained or was forgotten. */
 void observation_leave_out(struct observation *observation, const char *key, const char *host, bool is_drained);
 
 /* The responses to GET /cluster and to a node's GET /health. Problems of one node are named NODE/CODE. */
 void observation_add_members(struct observation *observation, const json_t *cluster);
 void observation_add_health(struct observation *observation, const json_t *health);
-void observation_add_restore(struct observation *observation);
+void observation_add_cluster_problem(struct observation *observation, const char *node, const char *code,
+                                     const char *text);
 
 void observation_sort(struct observation *observation);
 
 /* Among those that were added before the last sort. NULL: none. */
-const struct sighting *observation_find(const struct observation *observation, const char *key);
+struct sighting *observation_find(const struct observation *observation, const char *key);
 
 void observation_close(struct observation *observation);
 

@@ -1,6 +1,7 @@
 #include "notify/receiver.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <sys/eventfd.h>
 #include <sys/param.h>
 
@@ -15,6 +16,16 @@ bool receiver_is_configured(const struct receiver *receiver)
 bool receiver_is_ready(const struct receiver *receiver, uint64_t now_ms)
 {
     return receiver_is_configured(receiver) && !receiver->is_busy && now_ms >= receiver->retry_ms;
+}
+
+const struct message_format *receiver_format(struct receiver *receiver)
+{
+    char url[SECRET_BYTES_MAX + 1];
+    if (receiver->url_file != NULL && !receiver->has_format && webhook_read_url(receiver, url)) {
+        receiver->format.body = body_format_of_url(url);
+    }
+    explicit_bzero(url, sizeof url);
+    return &receiver->format;
 }
 
 static void *receiver_send(void *context)
@@ -51,7 +62,13 @@ bool receiver_finish(struct receiver *receiver)
     message_close(&receiver->message);
     receiver->is_busy = false;
     receiver->failures = attempt->is_accepted ? 0 : receiver->failures + 1;
-    receiver->format.is_brief = !attempt->is_accepted && (receiver->format.is_brief || attempt->is_too_large);
+    /* If the shortest message is refused too, the length was not the reason. */
+    if (attempt->is_accepted ||
+        (attempt->is_too_large && message_text_limit(&receiver->format) == MESSAGE_SHORTEST_BYTES)) {
+        receiver->format.halvings = 0;
+    } else if (attempt->is_too_large) {
+        receiver->format.halvings++;
+    }
     if (!attempt->is_accepted) {
         receiver->retry_ms = run_boot_ms() + receiver_back_off_ms(receiver->failures, attempt->retry_after_ms);
     }

@@ -14,7 +14,7 @@ struct attempt {
     bool is_accepted;
     bool is_too_large;
     uint64_t retry_after_ms;
-    char error[320]; /* never has the URL */
+    char error[320]; /* one line of UTF-8, never with the URL */
 };
 
 struct receiver {
@@ -24,6 +24,7 @@ struct receiver {
     const char *command;
     uint64_t timeout_ms;
     struct message_format format;
+    bool has_format;   /* else the URL decides */
     uint64_t failures; /* in a row */
     uint64_t retry_ms; /* CLOCK_BOOTTIME: no attempt before this */
     bool is_busy;
@@ -38,6 +39,9 @@ struct receiver {
 
 bool receiver_is_configured(const struct receiver *receiver);
 bool receiver_is_ready(const struct receiver *receiver, uint64_t now_ms);
+
+/* For the next message. The receiver is not busy. */
+const struct message_format *receiver_format(struct receiver *receiver);
 
 /* Takes over the message. One without a body is a GET. `done_fd` is an eventfd, or -1. */
 void receiver_start(struct receiver *receiver, struct message message, int done_fd);

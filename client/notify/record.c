@@ -76,14 +76,17 @@ static void entry_observe(struct entry *entry, struct update *update, const stru
         entry_raise(entry, update->rules, sighting->problem);
     }
     bool is_fresh = update_watermark(update, sighting);
-    bool awaits_success = sighting->phase == PHASE_CLEAR && entry->problem == PROBLEM_STUCK &&
-                          sighting->success_ms < entry->stuck_ms && !sighting->is_left_out;
-    entry->is_left_out = sighting->is_left_out;
-    entry->phase = awaits_success ? PHASE_SILENT : sighting->phase;
+    entry->lacks_success =
+        sighting->lacks_success || (entry->problem == PROBLEM_STUCK && sighting->success_ms < entry->stuck_ms);
+    entry->phase = sighting->phase;
+    for (int r = 0; r < RECEIVERS && sighting->is_acknowledged; r++) {
+        entry->untold[r] = entry->told[r]; /* what outlasts the acknowledgement is a new problem */
+    }
     if (entry->phase == PHASE_BROKEN) {
         entry->culprit = sighting->culprit;
         entry->stuck_ms = sighting->problem == PROBLEM_STUCK ? sighting->since_ms : entry->stuck_ms;
-        if (entry->broken_ms == 0 || update->observation->follows_gap) {
+        if (entry->broken_ms == 0 || update->observation->follows_gap ||
+            (entry->problem != 0 && entry->problem != sighting->problem)) {
             entry->broken_ms = now_ms;
         }
         entry->clear_ms = 0;
@@ -92,7 +95,7 @@ static void entry_observe(struct entry *entry, struct update *update, const stru
             entry_raise(entry, update->rules, sighting->problem);
         }
     } else if (entry->phase == PHASE_CLEAR) {
-        if (is_fresh && counts) {
+        if (is_fresh && counts && !sighting->lacks_success) {
             entry_raise(entry, update->rules, sighting->problem);
         }
         if (is_fresh || entry->clear_ms == 0) {
@@ -108,13 +111,16 @@ static void entry_update(struct entry *entry, struct update *update, const struc
 {
     if (sighting != NULL) {
         entry_observe(entry, update, sighting);
-    } else if (entry->key[0] != SUBJECT_CLUSTER) {
+    } else if (!key_is_fault(entry->key)) {
         entry->phase = PHASE_GONE;
-    } else if (update->observation->has_cluster) {
+    } else if (entry->key[0] == SUBJECT_CLUSTER ? update->observation->has_cluster
+                                                : update->observation->has_problems) {
         entry->phase = PHASE_CLEAR;
         entry->clear_ms = entry->clear_ms != 0 ? entry->clear_ms : update->observation->now_ms;
     }
-    entry->phase = entry->problem == PROBLEM_UNUSED ? PHASE_GONE : entry->phase;
+    bool is_removal =
+        entry->problem == PROBLEM_UNUSED || (entry->problem == PROBLEM_DOWN && entry->key[0] == SUBJECT_JOB);
+    entry->phase = is_removal ? PHASE_GONE : entry->phase;
     entry->broken_ms = entry->phase == PHASE_BROKEN ? entry->broken_ms : 0;
     for (int r = 0; r < RECEIVERS; r++) {
         if (!update->rules->has_receiver[r]) {
@@ -186,16 +192,25 @@ void record_update(struct record *record, const struct rules *rules, const struc
 
 static bool entry_has_settled(const struct entry *entry, const struct rules *rules, int64_t now_ms)
 {
-    int64_t settle_ms = entry->key[0] == SUBJECT_JOB       ? MAX(rules->settle_ms, LATE_RECORD_MS)
-                        : entry->key[0] == SUBJECT_CLUSTER ? MIN(rules->settle_ms, CLUSTER_GRACE_MS)
-                                                           : 0;
+    int64_t settle_ms = entry->key[0] == SUBJECT_JOB ? MAX(rules->settle_ms, LATE_RECORD_MS)
+                        : key_is_fault(entry->key)   ? MIN(rules->settle_ms, CLUSTER_GRACE_MS)
+                                                     : 0;
     return entry->phase == PHASE_CLEAR && now_ms - entry->clear_ms >= settle_ms;
+}
+
+/* Whether the receiver knows the present problem from earlier in this episode, but was told something else since. A job that
+ * alternates between two problems must settle on one first. */
+static bool entry_needs_repeat(const struct entry *entry, const struct rules *rules, int receiver, int64_t now_ms)
+{
+    bool knows_another = (entry->told[receiver] & ~entry->untold[receiver]) != 0;
+    return (entry->untold[receiver] & entry->problem) != 0 &&
+           (!knows_another || now_ms - entry->broken_ms >= rules->settle_ms);
 }
 
 /* CHANGE_KINDS: the receiver has nothing to learn. */
 static enum change_kind entry_change(const struct entry *entry, const struct rules *rules, int receiver, int64_t now_ms)
 {
-    bool has_news = entry->untold[receiver] != 0;
+    bool has_news = (entry->untold[receiver] & ~entry->told[receiver]) != 0;
     if ((!has_news && entry->told[receiver] == 0) || entry->phase == PHASE_SILENT) {
         return CHANGE_KINDS;
     }
@@ -203,9 +218,9 @@ static enum change_kind entry_change(const struct entry *entry, const struct rul
         return CHANGE_DELETED;
     }
     if (entry->phase == PHASE_BROKEN) {
-        return has_news ? CHANGE_BROKEN : CHANGE_REMINDER;
+        return has_news || entry_needs_repeat(entry, rules, receiver, now_ms) ? CHANGE_BROKEN : CHANGE_REMINDER;
     }
-    if (entry->is_left_out && entry_has_settled(entry, rules, now_ms)) {
+    if (entry->lacks_success && entry_has_settled(entry, rules, now_ms)) {
         return CHANGE_CONTINUED;
     }
     if (entry_has_settled(entry, rules, now_ms)) {
@@ -267,7 +282,12 @@ void record_acknowledge(struct record *record, int receiver, const struct digest
         }
         entry->told[receiver] |= change->tells;
         entry->untold[receiver] &= ~change->tells;
-        if (change->kind >= CHANGE_PASSED && change->kind <= CHANGE_CONTINUED) {
+        if (change->kind == CHANGE_WAS_BROKEN) {
+            entry->untold[receiver] |= entry->told[receiver];
+        } else if (change->kind == CHANGE_BROKEN || change->kind == CHANGE_REMINDER) {
+            entry->untold[receiver] |= entry->told[receiver] & ~change->problem;
+        } else {
+            entry->untold[receiver] &= ~entry->told[receiver];
             entry->told[receiver] = 0;
             if (entry->clear_ms != change->clear_ms) { /* it broke again while the message was being sent */
                 entry->untold[receiver] |= entry->problem;

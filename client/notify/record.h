@@ -23,12 +23,12 @@ struct rules {
 struct entry {
     char *key;
     char *culprit; /* of the last sighting that was broken, or NULL */
-    bool is_left_out;
+    bool lacks_success;
     enum phase phase;
     unsigned problem;           /* the latest one */
     unsigned told[RECEIVERS];   /* the problems of this episode that the receiver knows */
-    unsigned untold[RECEIVERS]; /* those that it doesn't */
-    int64_t broken_ms;          /* since when it has been observed as broken without a gap */
+    unsigned untold[RECEIVERS]; /* those that it doesn't; also in `told`: the last message says something else */
+    int64_t broken_ms;          /* since when it has been observed with this problem without a gap */
     int64_t stuck_ms;           /* with PROBLEM_STUCK: since when. Only a later success is a recovery */
     int64_t clear_ms;           /* since when it has had no problem; 0: it has one */
 };
@@ -59,7 +59,7 @@ enum change_kind {
     CHANGE_PASSED,     /* it broke and recovered since the receiver's last message */
     CHANGE_RECOVERED,
     CHANGE_DELETED,
-    CHANGE_CONTINUED, /* a rolling job goes on without its culprit */
+    CHANGE_CONTINUED, /* the problem has ended without a success, as when its host is drained */
     CHANGE_REMINDER,
     CHANGE_KINDS,
 };

@@ -3,7 +3,7 @@
  *     FORMAT  (SHARED KEY PROBLEMS CLEAR [STUCK])…  .  OMITTED JOBS HOSTS UNUSED (SENT REMINDED UNNAMED)…  (KEY CULPRIT)…
  *
  * A key leaves out the SHARED bytes that it has in common with the previous one. PROBLEMS packs an entry's five sets. Culprits get
- * the room that is left, and 0.5.0 ignores them. */
+ * the room that is left, and 0.5.0 ignores them, like the report that follows on a line of its own. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -119,7 +119,7 @@ static void entry_read(struct reader *reader, struct record *record)
     char key[KEY_BYTES];
     (void)snprintf(key, sizeof key, "%.*s%.*s", (int)shared, previous, (int)len, reader->at);
     reader->at += len + 1;
-    reader->is_bad = reader->is_bad || strcmp(key, previous) <= 0 || strchr("chij", key[0]) == NULL;
+    reader->is_bad = reader->is_bad || strcmp(key, previous) <= 0 || strchr("cghij", key[0]) == NULL;
     struct entry *entry = &record->entries[record->count++];
     *entry = (struct entry){.key = allocated(strdup(key)), .phase = PHASE_SILENT};
     problems_unpack(entry, (uint64_t)number_read(reader));
@@ -129,7 +129,7 @@ static void entry_read(struct reader *reader, struct record *record)
 
 static void culprits_read(struct record *record, const char *text)
 {
-    char *words = allocated(strdup(text));
+    char *words = allocated(strndup(text, strcspn(text, "\n")));
     char *rest = NULL;
     for (char *key = strtok_r(words, " ", &rest); key != NULL; key = strtok_r(NULL, " ", &rest)) {
         const char *culprit = strtok_r(NULL, " ", &rest);

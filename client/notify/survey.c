@@ -4,7 +4,6 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "command/api/health.h"
 #include "command/api/request.h"
 #include "command/run/clock.h"
 #include "common/client_file.h"
@@ -52,20 +51,27 @@ static bool survey_is_recorded(const struct survey *survey, const struct collect
     return collection != &jobs || record_find(survey->record, key) != NULL;
 }
 
-/* Reads all pages, and returns the first one, or NULL. Frees `query`. Without a filter it keeps only jobs of the record. */
-static json_t *survey_list(struct survey *survey, const struct collection *collection, char *query, bool has_filter)
+enum selection { SELECT_BROKEN, SELECT_CHANGED, SELECT_RECORDED };
+
+/* Reads all pages, and returns the first one, or NULL. Frees `query`. */
+static json_t *survey_list(struct survey *survey, const struct collection *collection, char *query,
+                           enum selection selection)
 {
     query = request_query(query, "prefix", survey->prefix);
     json_t *first = survey_get(survey, allocated(strdup(query)));
     for (json_t *page = json_incref(first); page != NULL;) {
         const json_t *items = json_object_get(page, collection->member);
         for (size_t i = 0; i < json_array_size(items); i++) {
-            if (has_filter || survey_is_recorded(survey, collection, json_array_get(items, i))) {
+            if (selection != SELECT_RECORDED || survey_is_recorded(survey, collection, json_array_get(items, i))) {
                 collection->add(survey->observation, json_array_get(items, i));
             }
         }
         survey->rows += json_array_size(items);
         const char *after = json_string_value(json_object_get(page, "next"));
+        if (selection == SELECT_BROKEN && collection == &jobs) {
+            json_array_extend(survey->problems, json_object_get(page, "problems"));
+            survey->lacks_problems |= json_is_true(json_object_get(page, "truncated"));
+        }
         json_t *next =
             after != NULL ? survey_get(survey, request_query(allocated(strdup(query)), "after", after)) : NULL;
         if (after != NULL && next == NULL) {
@@ -129,7 +135,7 @@ static bool survey_follow_up(struct survey *survey, const struct collection *col
     }
     survey->rows += total / SCANNED_PER_ROW;
     if (missing * ROWS_PER_REQUEST > total) {
-        json_t *page = survey_list(survey, collection, list_path(collection, "1000"), false);
+        json_t *page = survey_list(survey, collection, list_path(collection, "1000"), SELECT_RECORDED);
         bool is_read = page != NULL;
         json_decref(page);
         return is_read;
@@ -146,13 +152,15 @@ static bool survey_follow_up(struct survey *survey, const struct collection *col
 /* Broken items come first: one that recovers between the two lists is then in at least one of them. */
 static bool survey_collection(struct survey *survey, const struct collection *collection, int64_t watermark_ms)
 {
-    json_t *broken = survey_list(survey, collection,
-                                 request_query(list_path(collection, "1000"), "state", collection->broken), true);
+    json_t *broken = survey_list(
+        survey, collection, request_query(list_path(collection, "1000"), "state", collection->broken), SELECT_BROKEN);
     bool is_read = broken != NULL;
     if (is_read && collection == &jobs) {
         survey->observation->now_ms = instant_of(broken, "now");
+        survey->observation->has_problems = json_object_get(broken, "problems") != NULL;
         if (json_is_true(json_object_get(broken, "restored"))) {
-            observation_add_restore(survey->observation);
+            observation_add_cluster_problem(survey->observation, NULL, "restored",
+                                            "The cluster was restored from a backup and is frozen, so no job starts.");
         }
     }
     if (is_read && watermark_ms != 0) {
@@ -161,7 +169,7 @@ static bool survey_collection(struct survey *survey, const struct collection *co
         bool has_detail = collection == &jobs && survey->needs_series;
         char *query = request_query(list_path(collection, has_detail ? "100" : "1000"), "changed_since", since);
         json_t *changed =
-            survey_list(survey, collection, request_query(query, "detail", has_detail ? "true" : NULL), true);
+            survey_list(survey, collection, request_query(query, "detail", has_detail ? "true" : NULL), SELECT_CHANGED);
         is_read = changed != NULL;
         json_decref(changed);
     }
@@ -180,7 +188,7 @@ static bool survey_culprits(struct survey *survey)
     for (size_t i = 0; is_read && i < survey->record->count; i++) {
         const struct entry *entry = &survey->record->entries[i];
         const struct sighting *job = entry->culprit != NULL ? observation_find(survey->observation, entry->key) : NULL;
-        if (job == NULL || job->phase == PHASE_BROKEN || job->has_paused_problem) {
+        if (job == NULL || job->phase != PHASE_CLEAR) {
             continue;
         }
         if (json_object_get(known, entry->culprit) == NULL) {
@@ -195,6 +203,31 @@ static bool survey_culprits(struct survey *survey)
         }
     }
     json_decref(known);
+    return is_read;
+}
+
+/* The service lists no other problem of a host that is away or drained, so those are neither confirmed nor over. */
+static bool survey_host_faults(struct survey *survey)
+{
+    bool is_read = true;
+    for (size_t i = 0; is_read && i < survey->record->count; i++) {
+        const char *key = survey->record->entries[i].key;
+        if (key[0] != SUBJECT_HOST_FAULT || strchr(key, '/') == NULL ||
+            observation_find(survey->observation, key) != NULL) {
+            continue;
+        }
+        char *name = allocated(strndup(key + 1, (size_t)(strrchr(key, '/') - key - 1)));
+        json_t *host = survey_get(survey, request_path("/hosts/", name, ""));
+        is_read = host != NULL || request_is_not_found(&survey->result);
+        if (host != NULL && (!result_has_string(host, "state", "up") || result_string(host, "phase")[0] != 0 ||
+                             json_is_true(json_object_get(host, "drained")))) {
+            observation_add(survey->observation, SUBJECT_HOST_FAULT, key + 1, (struct sighting){.phase = PHASE_SILENT},
+                            NULL);
+        }
+        survey->rows += ROWS_PER_REQUEST;
+        json_decref(host);
+        free(name);
+    }
     return is_read;
 }
 
@@ -251,14 +284,34 @@ static void survey_hold_problems(struct survey *survey, const json_t *member)
     }
 }
 
-/* Behind a load balancer, the members' own addresses may be out of reach. The endpoint then speaks for one of them. */
+/* What concerns the whole cluster, such as the CA's certificate, is among the reasons of every node. */
+static void health_drop_listed(json_t *health, const json_t *problems)
+{
+    json_t *reasons = json_object_get(health, "reasons");
+    for (size_t i = json_array_size(reasons); i-- > 0;) {
+        const char *reason = json_string_value(json_array_get(reasons, i)); /* "CODE: TEXT" */
+        const char *text = reason != NULL ? strstr(reason, ": ") : NULL;
+        for (size_t k = 0; text != NULL && k < json_array_size(problems); k++) {
+            const json_t *problem = json_array_get(problems, k);
+            if (json_is_null(json_object_get(problem, "name")) && result_has_string(problem, "text", text + 2)) {
+                json_array_remove(reasons, i);
+                break;
+            }
+        }
+    }
+}
+
+/* The list of problems has the health of one node, so the others are asked too. Behind a load balancer, the members' own
+ * addresses may be out of reach. The endpoint then speaks for one of them. */
 static bool survey_cluster(struct survey *survey)
 {
     json_t *cluster = survey_get(survey, allocated(strdup("/cluster")));
     if (cluster == NULL) {
         return false;
     }
-    observation_add_members(survey->observation, cluster);
+    if (!survey->observation->has_problems) {
+        observation_add_members(survey->observation, cluster);
+    }
     json_t *nearest = health_get(survey->client);
     const json_t *members = json_object_get(cluster, "nodes");
     for (size_t i = 0; i < json_array_size(members); i++) {
@@ -267,15 +320,10 @@ static bool survey_cluster(struct survey *survey)
         json_t *health =
             result_has_string(nearest, "node", name) ? json_incref(nearest) : health_get_member(survey, member);
         if (result_has_string(health, "node", name)) {
+            health_drop_listed(health, survey->problems);
             observation_add_health(survey->observation, health);
         } else {
             survey_hold_problems(survey, member);
-        }
-        if (json_is_false(json_object_get(member, "reachable")) && health_node_is_rebooting(survey->client, name)) {
-            char problem[BATON_NAME_MAX + 32];
-            (void)snprintf(problem, sizeof problem, "%s/member_unreachable", name);
-            observation_add(survey->observation, SUBJECT_CLUSTER, problem, (struct sighting){.phase = PHASE_SILENT},
-                            NULL);
         }
         json_decref(health);
     }
@@ -287,7 +335,15 @@ static bool survey_cluster(struct survey *survey)
 
 bool survey_run(struct survey *survey)
 {
-    return survey_collection(survey, &jobs, survey->record->jobs_ms) &&
-           survey_collection(survey, &hosts, survey->record->hosts_ms) && survey_culprits(survey) &&
-           ((!survey->checks_cluster && survey->observation->unreturned == NULL) || survey_cluster(survey));
+    survey->problems = allocated(json_array());
+    bool is_read = survey_collection(survey, &jobs, survey->record->jobs_ms) &&
+                   survey_collection(survey, &hosts, survey->record->hosts_ms) && survey_culprits(survey) &&
+                   ((!survey->checks_cluster && survey->observation->unreturned == NULL) || survey_cluster(survey));
+    if (is_read && survey->observation->has_problems) {
+        observation_sort(survey->observation);
+        observation_apply_problems(survey->observation, survey->problems, !survey->lacks_problems, survey->name);
+        is_read = survey_host_faults(survey);
+    }
+    json_decref(survey->problems);
+    return is_read;
 }

@@ -7,11 +7,14 @@
 
 struct survey {
     struct baton *client;
+    const char *name;    /* of the notifier */
     const char *prefix;  /* NULL: all jobs */
     bool needs_series;   /* --after must know how often a job failed before it recovered */
     bool checks_cluster; /* which costs a connection to each member */
     const struct record *record;
     struct observation *observation;
+    json_t *problems;           /* of all pages, during the survey */
+    bool lacks_problems;        /* some were on no page */
     size_t rows;                /* out: its cost, in objects read */
     struct baton_result result; /* out: why it failed */
 };

@@ -6,7 +6,7 @@
 #include "command/api/request.h"
 #include "common/text.h"
 
-enum { LEASE_MS = 9000, STANDBY_MS = 5000 };
+enum { LEASE_MS = 9000 /* the most that the service grants */, STANDBY_MS = 5000 };
 
 /* Consumes `body`. */
 static enum baton_status term_call(const struct term *term, json_t *body, json_t **response,
@@ -30,6 +30,7 @@ static enum baton_status term_load(struct term *term, struct baton_result *resul
             record_clear(&term->record);
             (void)record_decode(&term->record, text); /* without it, this is a first start */
         }
+        term->report = report_parse(text);
         free(term->stored);
         term->stored = text != NULL ? allocated(strdup(text)) : NULL;
         term->record.is_changed = term->record.is_changed || (text == NULL && term->record.jobs_ms != 0);
@@ -40,7 +41,12 @@ static enum baton_status term_load(struct term *term, struct baton_result *resul
 
 enum baton_status term_begin(struct term *term, struct baton_result *result)
 {
-    if (term_call(term, NULL, NULL, result) != BATON_OK &&
+    json_t *response = NULL;
+    if (term_call(term, NULL, &response, result) == BATON_OK) {
+        term->report = report_parse(json_string_value(json_object_get(response, "state")));
+    }
+    json_decref(response);
+    if (result->status != BATON_OK &&
         (!request_is_not_found(result) || term_call(term, json_object(), NULL, result) != BATON_OK)) {
         return result->status;
     }
@@ -66,12 +72,17 @@ bool term_is_live(const struct term *term)
     return term->lock != NULL && baton_lock_left_ms(term->lock) > 0;
 }
 
-enum baton_status term_store(struct term *term, struct baton_result *result)
+enum baton_status term_store(struct term *term, const struct report *report, struct baton_result *result)
 {
-    if (!term->record.is_changed) {
+    bool is_current =
+        llabs(report->at_ms - term->report.at_ms) < REPORT_INTERVAL_MS &&
+        (report->undelivered_ms >= REPORT_UNDELIVERED_MS) == (term->report.undelivered_ms >= REPORT_UNDELIVERED_MS);
+    if (!term->record.is_changed && is_current) {
         return BATON_OK;
     }
-    char *text = record_encode(&term->record);
+    char *encoded = record_encode(&term->record);
+    char *text = report_append(encoded, report);
+    free(encoded);
     free(term->attempted);
     term->attempted = text;
     json_int_t token = (json_int_t)baton_lock_token(term->lock);
@@ -82,6 +93,7 @@ enum baton_status term_store(struct term *term, struct baton_result *result)
     free(term->stored);
     term->stored = text;
     term->attempted = NULL;
+    term->report = *report;
     term->record.is_changed = false;
     return BATON_OK;
 }

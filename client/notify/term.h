@@ -4,12 +4,14 @@
 
 #include "baton.h"
 #include "notify/record.h"
+#include "notify/report.h"
 
 struct term {
     struct baton *client;
     const char *name;
     struct baton_lock *lock; /* NULL: standing by */
     struct record record;    /* outlasts the lock */
+    struct report report;    /* as last read or written */
     char *stored;            /* the service's text as last read or written here; NULL: none */
     char *attempted;         /* of a later write that may have taken effect */
 };
@@ -20,8 +22,8 @@ enum baton_status term_begin(struct term *term, struct baton_result *result);
 
 bool term_is_live(const struct term *term);
 
-/* Writes the record if it has changed. */
-enum baton_status term_store(struct term *term, struct baton_result *result);
+/* Writes the record and the report if the record has changed, or the last report is old or says the opposite. */
+enum baton_status term_store(struct term *term, const struct report *report, struct baton_result *result);
 
 /* Releases the lock, if there is one. */
 void term_end(struct term *term);

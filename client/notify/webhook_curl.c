@@ -2,9 +2,19 @@
 #include <curl/curl.h>
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/trust.h"
 #include "notify/receiver.h"
+#include "output/excerpt.h"
+
+enum { RESPONSE_BYTES = 4096, QUOTE_BYTES = 200, URL_SECRET_BYTES_MIN = 12 };
+
+/* The beginning of a response's body. */
+struct response {
+    char bytes[RESPONSE_BYTES + 1];
+    size_t len;
+};
 
 bool webhook_read_url(struct receiver *receiver, char url[SECRET_BYTES_MAX + 1])
 {
@@ -27,22 +37,64 @@ bool webhook_read_url(struct receiver *receiver, char url[SECRET_BYTES_MAX + 1])
     return is_url;
 }
 
-static size_t discard(const char *bytes, size_t size, size_t count, void *context)
+static size_t response_append(const char *bytes, size_t size, size_t count, void *context)
 {
-    (void)bytes;
-    (void)context;
+    struct response *response = context;
+    size_t len = MIN(size * count, RESPONSE_BYTES - response->len);
+    memcpy(response->bytes + response->len, bytes, len);
+    response->len += len;
     return size * count;
 }
 
+/* Its beginning as one line. A server may repeat the URL, so the path and each long part of the URL are masked. */
+static void response_quote(const struct response *response, const char *url, char quote[QUOTE_BYTES + 1])
+{
+    char secrets[2 * SECRET_BYTES_MAX + 16];
+    const char *path = strchr(strstr(url, "://") + 3, '/');
+    char *end = secrets + sprintf(secrets, "SECRET=%s", path != NULL ? path : "");
+    for (size_t len; *url != 0; url += len + (url[len] != 0 ? 1 : 0)) {
+        len = strcspn(url, "/?&=:@#");
+        end += len >= URL_SECRET_BYTES_MIN ? sprintf(end, "\n%.*s", (int)len, url) : 0;
+    }
+    char text[4 * RESPONSE_BYTES + 1];
+    excerpt_render(response->bytes, response->len, false, (char *[]){secrets, NULL}, text, sizeof text);
+    explicit_bzero(secrets, sizeof secrets);
+    size_t len = 0;
+    const char *at = text;
+    for (; *at != 0 && len < QUOTE_BYTES; at++) {
+        if (*at != ' ' && *at != '\n') {
+            quote[len++] = *at;
+        } else if (len > 0 && quote[len - 1] != ' ') {
+            quote[len++] = ' ';
+        }
+    }
+    for (; ((unsigned char)*at & 0xc0) == 0x80; at--) {
+        len--;
+    }
+    quote[len] = 0;
+}
+
+static bool response_says_too_long(const struct response *response)
+{
+    static const char *const words[] = {"too long", "too_long", "too large", "too_large", "too big"};
+    for (size_t i = 0; i < sizeof words / sizeof *words; i++) {
+        if (strcasestr(response->bytes, words[i]) != NULL) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The status decides, even if the rest of the response never comes. libcurl's detailed errors would name the host. */
-static void webhook_judge(CURL *easy, CURLcode code, struct attempt *attempt)
+static void webhook_judge(CURL *easy, CURLcode code, const char *url, const struct response *response,
+                          struct attempt *attempt)
 {
     long status = 0;
     curl_off_t retry_after_s = 0;
     (void)curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
     (void)curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &retry_after_s);
     attempt->is_accepted = status / 100 == 2;
-    attempt->is_too_large = status == 400 || status == 413;
+    attempt->is_too_large = status == 400 || status == 413 || status == 422 || response_says_too_long(response);
     if (retry_after_s > 0) {
         attempt->retry_after_ms =
             retry_after_s < RETRY_AFTER_MAX_MS / 1000 ? (uint64_t)retry_after_s * 1000 : RETRY_AFTER_MAX_MS;
@@ -50,8 +102,12 @@ static void webhook_judge(CURL *easy, CURLcode code, struct attempt *attempt)
     if (status == 0) {
         (void)snprintf(attempt->error, sizeof attempt->error, "%s", curl_easy_strerror(code));
     } else {
-        (void)snprintf(attempt->error, sizeof attempt->error, "HTTP status %ld%s", status,
-                       status / 100 == 3 ? ": redirects are not followed, so put the final URL into the file" : "");
+        char quote[QUOTE_BYTES + 1];
+        response_quote(response, url, quote);
+        const char *reason =
+            status / 100 == 3 ? "redirects are not followed, so put the final URL into the file" : quote;
+        (void)snprintf(attempt->error, sizeof attempt->error, "HTTP status %ld%s%s", status, reason[0] != 0 ? ": " : "",
+                       reason);
     }
 }
 
@@ -60,19 +116,23 @@ void webhook_send(struct receiver *receiver)
     char url[SECRET_BYTES_MAX + 1];
     if (webhook_read_url(receiver, url)) {
         CURL *easy = allocated(curl_easy_init());
-        struct curl_slist *headers = allocated(curl_slist_append(NULL, "Content-Type: application/json"));
+        struct response response = {0};
+        char type[64];
+        (void)snprintf(type, sizeof type, "Content-Type: %s", body_content_type(receiver->format.body));
+        struct curl_slist *headers = allocated(curl_slist_append(NULL, type));
         headers = allocated(curl_slist_append(headers, "Expect:"));
         (void)curl_easy_setopt(easy, CURLOPT_URL, url);
         (void)curl_easy_setopt(easy, CURLOPT_NOSIGNAL, 1L);
         (void)curl_easy_setopt(easy, CURLOPT_TIMEOUT_MS, (long)receiver->timeout_ms);
         (void)curl_easy_setopt(easy, CURLOPT_USERAGENT, "baton/" BATON_VERSION);
-        (void)curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, discard);
+        (void)curl_easy_setopt(easy, CURLOPT_WRITEFUNCTION, response_append);
+        (void)curl_easy_setopt(easy, CURLOPT_WRITEDATA, &response);
         if (receiver->message.body != NULL) {
             (void)curl_easy_setopt(easy, CURLOPT_HTTPHEADER, headers);
             (void)curl_easy_setopt(easy, CURLOPT_POSTFIELDS, receiver->message.body);
         }
         trust_system(easy);
-        webhook_judge(easy, curl_easy_perform(easy), &receiver->attempt);
+        webhook_judge(easy, curl_easy_perform(easy), url, &response, &receiver->attempt);
         curl_easy_cleanup(easy);
         curl_slist_free_all(headers);
     }

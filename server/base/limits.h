@@ -216,6 +216,8 @@
 #define LIMIT_TURN_HOLD_MS        5000u
 /* Parents of a job. Past it: 400 `invalid_field`. */
 #define LIMIT_PARENTS             8u
+/* TTL of a notifier's lock since rules 6, unless its policy needs more. Past it: the lock gets this TTL. */
+#define LIMIT_NOTIFIER_TTL_MS     9000u
 /* Bytes of a notifier's state. Past it: 400 `invalid_field`. */
 #define LIMIT_NOTIFIER_BYTES      (128u * 1024u)
 /* Jobs, and locks, that a list shows of each host. Past it: they are left out; GET /hosts/{host} shows more. */

@@ -63,7 +63,8 @@ baton_room(core
         status/job_hosts.c
         status/member_walk.c
         status/notes.c
-    status/overdue.c
+        status/notifiers.c
+        status/overdue.c
         status/rolling_state.c
         status/rolling_summary.c
         status/rounds.c

@@ -251,6 +251,25 @@ size_t status_job_hosts(struct lock_table *table, const struct job_summary *summ
 
 bool status_is_restored(const struct lock_table *table); /* the freeze after a restore is in force */
 
+/* ---- notifiers ---- */
+
+#define STATUS_UNDELIVERED_MS 300000
+#define STATUS_NO_REPORT_MS   120000
+
+/* A notifier that can't deliver alerts. */
+struct notifier_fault {
+    struct slice id;
+    struct slice holder; /* who has or last had its lock; absent: unknown */
+    bool is_held;
+    bool is_silent; /* it has stopped reporting; else a receiver refuses its messages */
+    int64_t since_wall_ms;
+    struct slice error; /* of the receiver */
+};
+
+/* Calls `visit` for each such notifier whose id begins with `prefix`. False: it has stopped after LIMIT_LIST notifiers. */
+bool status_visit_notifiers(struct lock_table *table, struct slice prefix, struct status_time now,
+                            void (*visit)(void *arg, const struct notifier_fault *fault), void *arg);
+
 /* ---- all jobs ---- */
 
 /* Which jobs a scan returns. It may be changed between two steps. */

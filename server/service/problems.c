@@ -6,6 +6,7 @@
 #include "core/status.h"
 #include "metrics/health.h"
 #include "metrics/prometheus_text.h"
+#include "service/routes.h"
 #include "service/service_private.h"
 
 #define STEP_HOSTS  128u
@@ -192,6 +193,42 @@ static void search_cluster(const struct problem_search *search, const struct loc
     problems_add_health(search->service, table, search->list);
 }
 
+/* ---- notifiers ---- */
+
+static void add_notifier_problem(void *arg, const struct notifier_fault *fault)
+{
+    const struct problem_search *search = arg;
+    struct problem *problem = problem_list_add(search->list, PROBLEM_OF_CLUSTER, fault->id,
+                                               fault->is_silent ? "notifier_down" : "undelivered");
+    problem->since_wall_ms = fault->since_wall_ms;
+    buffer_printf(&problem->text, "Alerts can't be delivered: the notifier %.*s ", SLICE_PRINT(fault->id));
+    if (!fault->is_silent) {
+        buffer_printf(&problem->text, "has failed to send a message for 5 minutes (%.*s). Repair its receiver.",
+                      SLICE_PRINT(fault->error));
+    } else if (fault->is_held) {
+        buffer_printf(&problem->text,
+                      "no longer works, although %.*s holds its lock. Stop that holder, and start baton notify.",
+                      SLICE_PRINT(fault->holder));
+    } else {
+        buffer_printf(&problem->text, "no longer works. Start baton notify again.");
+    }
+    advice_add(&problem->advice, "show", fault->id);
+    problem->advice.only_reads = true;
+    struct advice purge = {0};
+    advice_add(&purge, "schedule rm", fault->id);
+    advice_add_option(&purge, "--purge", slice_of(NULL));
+    advice_set_alternative(&problem->advice, "To retire the notifier once it is stopped", &purge);
+}
+
+static void search_notifiers(struct problem_search *search, struct lock_table *table)
+{
+    const struct status_time now = service_status_time(search->service);
+    for (size_t i = 0; i < search->scope.n; i++) {
+        search->list->is_truncated |=
+            !status_visit_notifiers(table, search->scope.prefixes[i], now, add_notifier_problem, search);
+    }
+}
+
 void problem_search_step(struct problem_search *search, struct lock_table *table)
 {
     search->n_visited = 0;
@@ -201,6 +238,7 @@ void problem_search_step(struct problem_search *search, struct lock_table *table
     if (search->is_done) {
         search->list->is_truncated |= has_more;
         search_cluster(search, table);
+        search_notifiers(search, table);
         search_pauses(search, table);
     }
 }

@@ -109,13 +109,14 @@ static const char *answer_endless(const struct contract_model *model, struct con
 }
 
 /* NULL: the TTL is right. */
-static const char *refuse_ttl(const struct contract_body *body, struct terms *terms, struct contract_answer *answer)
+static const char *refuse_ttl(const struct contract_body *body, bool is_limited, struct terms *terms,
+                              struct contract_answer *answer)
 {
     if (body->is_endless) {
         return NULL;
     }
     terms->estimate_ms = terms->policy.estimate_ms;
-    if (body->has_estimate && body->estimate_ms > terms->estimate_ms) {
+    if (body->has_estimate && body->estimate_ms > terms->estimate_ms && !is_limited) {
         terms->estimate_ms = body->estimate_ms;
     }
     uint64_t minimum_ms = terms->estimate_ms + terms->policy.margin_ms;
@@ -124,6 +125,7 @@ static const char *refuse_ttl(const struct contract_body *body, struct terms *te
         return "invalid_field";
     }
     terms->ttl_ms = body->has_ttl ? body->ttl_ms : minimum_ms;
+    terms->ttl_ms = is_limited ? model_notifier_ttl_ms(terms->ttl_ms, minimum_ms) : terms->ttl_ms;
     if (terms->ttl_ms < minimum_ms) {
         answer->minimum_ms = minimum_ms;
         answer->estimate_ms = terms->estimate_ms;
@@ -665,7 +667,8 @@ static const char *decide(struct contract_model *model, const struct contract_co
         answer->field = "holder";
         return "invalid_field";
     }
-    const char *refusal = refuse_ttl(&command->body, terms, answer);
+    const char *refusal = refuse_ttl(
+        &command->body, model->rules >= 6 && model_is_notifier(model_schedule(model, command->name)), terms, answer);
     if (refusal == NULL) {
         const struct contract_body *body = &command->body;
         terms->is_named =

@@ -473,6 +473,14 @@ bool model_is_notifier(const struct contract_schedule *schedule)
     return schedule != NULL && schedule->is_notifier && !schedule->has_timetable;
 }
 
+uint64_t model_notifier_ttl_ms(uint64_t asked_ms, uint64_t minimum_ms)
+{
+    if (asked_ms <= 9000 || asked_ms <= minimum_ms) {
+        return asked_ms;
+    }
+    return minimum_ms > 9000 ? minimum_ms : 9000;
+}
+
 static void store_state(const struct contract_model *model, struct contract_schedule *schedule,
                         const struct contract_command *command, struct contract_answer *answer)
 {

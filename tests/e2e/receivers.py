@@ -52,6 +52,7 @@ class Webhook:
     def __init__(self) -> None:
         self.status = 200
         self.retry_after: int | None = None
+        self.longest_text = SLACK_TEXT_CHARACTERS  # a longer one is refused
         self.messages: list[dict[str, Any]] = []  # those that it accepted
         self.attempts: list[float] = []  # when each POST arrived, by time.monotonic()
         self.pings = 0
@@ -99,12 +100,16 @@ class Webhook:
         if status == HANG:
             self._closed.wait()
             return
+        if status == 200 and len(json.loads(body)["text"]) > self.longest_text:
+            status = 400
+        reason = b"" if status == 200 else f"Cannot POST {request.path}:\n  refused".encode()
         request.send_response(status)
         if retry_after is not None:
             request.send_header("Retry-After", str(retry_after))
         request.send_header("Location", "/elsewhere")
-        request.send_header("Content-Length", "0")
+        request.send_header("Content-Length", str(len(reason)))
         request.end_headers()
+        request.wfile.write(reason)
         if status == 200:
             self.messages.append(json.loads(body))
 
@@ -117,6 +122,34 @@ class Webhook:
         """The first message with this change."""
         wait_for(lambda: (name, state) in self.changes, f"the webhook learns that {name} is {state}", seconds)
         return next(m for m in self.messages if any((c["name"], c["state"]) == (name, state) for c in m["changes"]))
+
+
+class Recorder:
+    """Accepts every POST, and keeps its content type and body."""
+
+    def __init__(self) -> None:
+        self.requests: list[tuple[str, bytes]] = []
+        requests = self.requests
+
+        class Handler(http.server.BaseHTTPRequestHandler):
+            def do_POST(self) -> None:
+                requests.append((self.headers["Content-Type"], self.rfile.read(int(self.headers["Content-Length"]))))
+                self.send_response(200)
+                self.end_headers()
+
+            def log_message(self, *_: object) -> None:
+                pass
+
+        self._server = http.server.ThreadingHTTPServer(("127.0.0.1", 0), Handler)
+        self.address = f"127.0.0.1:{self._server.server_port}"
+        threading.Thread(target=self._server.serve_forever, args=(0.05,), daemon=True).start()
+
+    def __enter__(self) -> "Recorder":
+        return self
+
+    def __exit__(self, *_: object) -> None:
+        self._server.shutdown()
+        self._server.server_close()
 
 
 EXIM_CONFIGURATION = """\

@@ -1,6 +1,9 @@
 """`baton notify` with a real cluster, webhook and mail system. tests/client/notify and tests/fleet/scenarios have the timing rules."""
 
+import json
 import pathlib
+import re
+import shutil
 import urllib.parse
 
 import harness
@@ -8,7 +11,7 @@ import marks
 from certificates import Issuer
 from harness import Cluster, Node, check, equal, shared_cluster, unique, wait_for
 from program import DENIED, REFUSED, USAGE, Client
-from receivers import HANG, Mail, Notifier, Webhook
+from receivers import HANG, Mail, Notifier, Recorder, Webhook
 from test_client_tls import https_node
 from test_rolling_upgrade import released
 from test_status import join, run_member
@@ -30,13 +33,53 @@ def test_the_sample_and_receivers_that_refuse_it() -> None:
                           "--command", 'echo "$BATON_SUBJECT"')  # fmt: skip
         check("[baton] Test message" in out.splitlines(), f"the command gets the subject: {out}")
         equal((webhook.changes, webhook.pings), ([("example", "failing")], 1), "what arrived")
-        for webhook.status, why in ((500, "HTTP status 500"), (307, "redirects are not followed"), (HANG, "Timeout")):
+        for webhook.status, why in ((500, "HTTP status 500: Cannot POST ***: refused"), (307, "redirects are not followed"), (HANG, "Timeout")):
             timeout = "300ms" if webhook.status == HANG else "30s"
             code, _, error = client.run("notify", "--test", "--webhook-file", webhook.url_file, "--send-timeout", timeout)
             check(code == REFUSED and why in error and webhook.secret not in error, f"{code}: {error}")
     for line, timeout, why in (("exit 3", "30s", "exit code 3"), ("sleep 600 | cat", "100ms", "killed after 100ms")):
         code, _, error = client.run("notify", "--test", "--command", line, "--send-timeout", timeout)
         check(code == REFUSED and why in error, f"{code}: {error}")
+
+
+def test_the_format_decides_the_body() -> None:
+    with Recorder() as recorder:
+        path = pathlib.Path(harness.ROOT, unique("url"))
+        path.write_text(f"http://{recorder.address}/hook\n")
+        for name in ("discord", "google-chat", "teams", "text"):
+            Client(no_proxy="127.0.0.1").done("notify", "--test", "--webhook-file", path, "--format", name)
+    *documents, text = recorder.requests
+    equal({kind for kind, _ in documents}, {"application/json"}, "the content types")
+    equal([list(json.loads(body)) for _, body in documents], [["content", "allowed_mentions"], ["text"], ["type", "attachments"]], "the fields")
+    check(text[0].startswith("text/plain") and text[1].startswith(b"[baton] Test message\n"), f"the plain text: {text}")
+
+
+def test_the_guides_command_sends_through_apprise() -> None:
+    if shutil.which("apprise") is None:
+        raise marks.Skip("needs apprise")
+    guide = pathlib.Path(__file__).parents[2] / "docs/guides/notifications.md"
+    (command,) = re.findall(r"--command '(apprise .*)'", guide.read_text(encoding="utf-8"))
+    path = pathlib.Path(harness.ROOT, unique("apprise"))
+    arguments = ("notify", "--test", "--command", command.replace("/etc/baton/apprise", str(path)))
+    with Recorder() as recorder:
+        path.write_text(f"json://{recorder.address}/hook\n")
+        Client(no_proxy="127.0.0.1").done(*arguments)
+    ((_, body),) = recorder.requests
+    message = json.loads(body)
+    check(message["title"] == "[baton] Test message" and "Job example is failing" in message["message"], f"the message: {message}")
+    path.write_text("")
+    equal(Client().run(*arguments)[0], REFUSED, "the exit code if nothing is sent")
+
+
+def test_a_text_that_is_refused_as_too_long_is_shortened() -> None:
+    nodes, job = shared_cluster().nodes, unique("team") + ".backup"
+    run(nodes[0], job, message="a line of output\n" * 55)
+    with Webhook() as webhook:
+        webhook.longest_text = 1000
+        with Notifier(nodes, "--prefix", job, "--webhook-file", webhook.url_file) as notifier:
+            check(f"Job {job} is failing" in webhook.wait(job, "failing")["text"], f"the job is named: {webhook.messages}")
+            notifier.stop()
+    check(len(webhook.attempts) > 1, "the first text was refused")
 
 
 def test_wrong_arguments() -> None:
@@ -47,6 +90,7 @@ def test_wrong_arguments() -> None:
         (["--webhook-file", "https://hooks.example.org/hidden"], "write it into a file"),
         (["--webhook-file", str(path)], "must hold a URL"),
         (["--webhook-file", f"{path}.absent"], "can't read"),
+        (["--command", "cat", "--format", "irc"], "slack, discord, teams, google-chat or text"),
         (["--command", "cat", "--after", "0"], "at least 1"),
         (["--command", "cat", "--prefix", "db.*"], "without *"),
         (["--command", "cat", "--dashboard-url", "https://me:hidden@example.org"], "without credentials"),
@@ -96,7 +140,7 @@ def test_a_team_with_its_token_is_told_of_an_expiring_certificate() -> None:
     issuer, tokens = Issuer("cluster CA"), TokenFile()
     token_file = pathlib.Path(harness.ROOT, unique("token"))
     token_file.write_text(tokens.add("team", "lock", "team.*"))
-    node = https_node(issuer.issue(days=5), "--tokens", tokens.path)
+    node = https_node(issuer.issue(starts_in_days=-20, days=25), "--tokens", tokens.path)
     node.secret = tokens.secrets["root"]
     node.start().wait_ready()
     with Webhook() as webhook:
@@ -119,6 +163,6 @@ def test_it_waits_for_the_upgrade_of_an_old_cluster() -> None:
         with Notifier([node], "--webhook-file", webhook.url_file) as notifier:
             notifier.wait_log("waiting until all nodes are upgraded")
             equal(node.stop(), 0, "the node's exit code")
-            node.binary = None
+            node.binary = released("0.5.0")
             cluster.start()
             webhook.wait("backup", "failing")

@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "core/commands/acquire.h"
+#include "core/commands/apply.h"
 #include "core/ledger/members.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
@@ -249,7 +250,7 @@ static bool acquire_refuses_ttl(struct acquisition *acquisition)
     }
     const struct policy *policy = acquisition->policy;
     uint64_t estimate_ms = policy->estimate_ms;
-    if (command->has_estimate && command->estimate_ms > estimate_ms) {
+    if (command->has_estimate && command->estimate_ms > estimate_ms && !draft_is_limited_notifier(acquisition->table)) {
         estimate_ms = command->estimate_ms;
     }
     uint64_t minimum_ms = add_saturated(estimate_ms, policy->margin_ms);
@@ -259,7 +260,8 @@ static bool acquire_refuses_ttl(struct acquisition *acquisition)
     }
     acquisition->minimum_ms = minimum_ms;
     acquisition->estimate_ms = estimate_ms;
-    acquisition->ttl_ms = command->has_ttl ? command->ttl_ms : minimum_ms;
+    acquisition->ttl_ms =
+        command->has_ttl ? notifier_limit_ttl_ms(acquisition->table, command->ttl_ms, minimum_ms) : minimum_ms;
     if (acquisition->ttl_ms >= minimum_ms && acquisition->ttl_ms <= policy->max_ttl_ms) {
         return false;
     }

@@ -59,6 +59,10 @@ void apply_forget_host(struct lock_table *table, struct slice host, struct outco
 void apply_put_drain(struct lock_table *table, bool no_growth, const struct put_drain_command *command,
                      struct outcome *outcome);
 void apply_delete_drain(struct lock_table *table, struct slice host, struct outcome *outcome);
+/* Whoever holds a notifier's lock keeps the notifiers from working, so its TTL is cut to LIMIT_NOTIFIER_TTL_MS or `minimum_ms`. It
+ * is not refused, because clients of earlier versions may ask for more. Both functions are about the table's draft. */
+bool draft_is_limited_notifier(const struct lock_table *table);
+uint64_t notifier_limit_ttl_ms(const struct lock_table *table, uint64_t ttl_ms, uint64_t minimum_ms);
 void apply_put_notifier(struct lock_table *table, bool no_growth, const struct put_notifier_command *command,
                         struct outcome *outcome);
 bool member_change_is_sound(const struct table_image *numbers);

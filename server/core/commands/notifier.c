@@ -1,5 +1,6 @@
 /* Registering a notifier's lock, and storing its state. See struct put_notifier_command. */
 #include "core/commands/apply.h"
+#include "core/model/feature_version.h"
 #include "core/model/ledger.h"
 #include "core/store/draft.h"
 #include "core/store/index.h"
@@ -72,6 +73,17 @@ void apply_put_notifier(struct lock_table *table, bool no_growth, const struct p
     } else {
         outcome->code = OUTCOME_CAPACITY;
     }
+}
+
+bool draft_is_limited_notifier(const struct lock_table *table)
+{
+    return table->numbers.rules_version >= RULES_VERSION_NOTIFIER_WORK && schedule_is_notifier(&table->draft.image);
+}
+
+uint64_t notifier_limit_ttl_ms(const struct lock_table *table, uint64_t ttl_ms, uint64_t minimum_ms)
+{
+    uint64_t most_ms = minimum_ms > LIMIT_NOTIFIER_TTL_MS ? minimum_ms : LIMIT_NOTIFIER_TTL_MS;
+    return draft_is_limited_notifier(table) && ttl_ms > most_ms ? most_ms : ttl_ms;
 }
 
 bool lock_table_notifier(struct lock_table *table, struct slice schedule_id, struct slice *state)

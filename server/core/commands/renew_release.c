@@ -70,6 +70,7 @@ void apply_renew(struct lock_table *table, const struct renew_command *command, 
         return;
     }
     uint64_t ttl_ms = command->has_ttl ? command->ttl_ms : grant->granted_ttl_ms;
+    ttl_ms = notifier_limit_ttl_ms(table, ttl_ms, grant->estimate_ms + grant->margin_ms);
     uint64_t minimum_ms = renewal_minimum_ms(grant, table->numbers.now_ms);
     if (ttl_ms < minimum_ms || ttl_ms > grant->max_ttl_ms) {
         outcome->code = ttl_ms < minimum_ms ? OUTCOME_TTL_TOO_SHORT : OUTCOME_TTL_TOO_LONG;

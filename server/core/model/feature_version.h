@@ -50,6 +50,8 @@
 #define RULES_VERSION_PARENTS            6u
 /* Agents report their process, a rejected file and their jobs' definitions, and a timetable may expect successes. */
 #define RULES_VERSION_REPORTS            6u
+/* A notifier's lock has a short TTL, and the notifier's reports count. */
+#define RULES_VERSION_NOTIFIER_WORK      6u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -24,6 +24,9 @@ static inline bool derivation_has_reached(struct derivation *derivation, uint64_
     return now_ms >= at_ms;
 }
 
+/* Whether the time for an agent or a notifier to return is over. An outage of the service extends it. */
+bool return_is_overdue(struct derivation *derivation, int64_t due_wall_ms);
+
 /* It is or was a member. */
 static inline bool schedule_has_job(const struct schedule_image *image)
 {
@@ -62,7 +65,7 @@ bool job_has_run_outside_ledger(struct schedule_draft *draft);
 
 /* ---- job_hosts.c ---- */
 
-/* Of the host's agents that list the job, or with `id` absent of all its agents. NULL: it has none. */
+/* Of the host's agents that list the job. NULL: it has none. */
 const struct agent_image *job_deciding_agent(const struct lock_table *table, struct slice host, struct slice id);
 
 /* Since when the holder's agents that list the job have been down; 0: they are not, or its host is drained or rebooting. */

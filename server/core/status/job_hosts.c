@@ -57,7 +57,7 @@ const struct agent_image *job_deciding_agent(const struct lock_table *table, str
     const struct agent_image *deciding = NULL;
     struct ordered_cursor at = agents_seek(table, host);
     for (const struct table_agent *agent; (agent = agents_next_of(&at, host)) != NULL;) {
-        if (!slice_is_present(id) || job_list_has(agent->list, id)) {
+        if (job_list_has(agent->list, id)) {
             deciding = agent_deciding(deciding, &agent->image);
         }
     }

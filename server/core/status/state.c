@@ -34,8 +34,7 @@ static uint64_t outage_grace_end_ms(const struct derivation *derivation, int64_t
     return 0;
 }
 
-/* Whether the time for an agent to return is over. */
-static bool return_is_overdue(struct derivation *derivation, int64_t due_wall_ms)
+bool return_is_overdue(struct derivation *derivation, int64_t due_wall_ms)
 {
     int64_t left_ms = due_wall_ms - derivation->now.wall_ms;
     uint64_t now_ms = derivation->now.now_ms;

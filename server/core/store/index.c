@@ -111,6 +111,7 @@ void index_open(struct lock_table *table)
     ordered_init(&index->policies, &order_of_ids, table);
     ordered_init(&index->timetables, &order_of_ids, table);
     ordered_init(&index->triggered, &order_of_ids, table);
+    ordered_init(&index->notifiers, &order_of_ids, table);
     ordered_init(&index->due, &order_of_dues, NULL);
     ordered_init(&index->holdings, &order_of_holdings, table);
     index->holder_seed = (uintptr_t)table;
@@ -126,6 +127,7 @@ void index_close(struct lock_table *table)
     ordered_close(&index->policies);
     ordered_close(&index->timetables);
     ordered_close(&index->triggered);
+    ordered_close(&index->notifiers);
     ordered_close(&index->due);
     ordered_close(&index->holdings);
     free(index->recent);
@@ -245,6 +247,13 @@ static void update_timetable(struct table_index *index, uint32_t slot, const str
     }
 }
 
+static void update_notifiers(struct table_index *index, uint32_t slot, const struct schedule_image *image)
+{
+    if (slice_is_present(image->notifier_state)) {
+        (void)ordered_insert(&index->notifiers, slot);
+    }
+}
+
 static void update(struct change *change, const struct schedule_glance *before)
 {
     struct table_index *index = &change->table->index;
@@ -253,6 +262,7 @@ static void update(struct change *change, const struct schedule_glance *before)
     update_membership(&index->policies, slot, before->head.has_policy, change->image->has_policy);
     groups_change_policy(change->table, before->head.policy_group, group_of_policy(change->image));
     update_holdings(change, before);
+    update_notifiers(index, slot, change->image);
     update_timetable(index, slot, &before->head, change->image);
 }
 
@@ -271,6 +281,7 @@ void index_add_schedule(struct lock_table *table, const struct table_node *node,
     update_membership(&index->live, node->slot, false, image->n_grants > 0);
     update_membership(&index->policies, node->slot, false, image->has_policy);
     update_timetable(index, node->slot, &(struct schedule_head){0}, image);
+    update_notifiers(index, node->slot, image);
     groups_change_policy(table, (struct slice){0}, group_of_policy(image));
     for (size_t i = 0; i < image->n_grants; i++) {
         const struct group_share share = {image->grants[i].group, image->grants[i].token, node->slot};
@@ -294,6 +305,7 @@ void index_remove(struct lock_table *table, const struct table_node *node)
     update_membership(&table->index.policies, node->slot, before.head.has_policy, false);
     groups_change_policy(table, before.head.policy_group, (struct slice){0});
     update_timetable(&table->index, node->slot, &before.head, NULL);
+    (void)ordered_remove(&table->index.notifiers, node->slot);
     CHECK(ordered_remove(&table->index.by_id, node->slot));
 }
 

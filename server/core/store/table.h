@@ -115,6 +115,7 @@ struct table_index {
     struct ordered policies;
     struct ordered timetables;
     struct ordered triggered;
+    struct ordered notifiers; /* the schedules that have stored a notifier's state, also if they no longer have one */
     struct ordered due;
     struct ordered holdings;
     uint32_t *recent;     /* a cache of `by_id`: slot + 1 by the hash of an id; may be stale */

@@ -9,8 +9,10 @@
 #include "lib/result.h"
 #include "notify/message.h"
 
+#define FORMAT(...) ((struct message_format){.body = __VA_ARGS__})
+
 /* The message about `count` jobs that have failed with this output. */
-static struct message failures(size_t count, const char *output, bool is_chat)
+static struct message failures(size_t count, const char *output, struct message_format format)
 {
     struct observation observation = {.now_ms = 1800000000000};
     for (size_t i = 0; i < count; i++) {
@@ -27,7 +29,7 @@ static struct message failures(size_t count, const char *output, bool is_chat)
     struct digest digest;
     record_update(&record, &rules, &observation);
     assert_true(record_digest(&record, &rules, 0, observation.now_ms, &digest));
-    struct message_format format = {.dashboard = "https://baton.example.org", .is_chat = is_chat};
+    format.dashboard = "https://baton.example.org";
     struct message message = message_of_digest(&format, &digest, &observation);
     digest_close(&digest);
     record_clear(&record);
@@ -38,14 +40,14 @@ static struct message failures(size_t count, const char *output, bool is_chat)
 static void test_a_message_names_job_firing_host_and_reason(void **state)
 {
     (void)state;
-    struct message message = failures(1, "disk full\r\n~!id\n.\nBcc: a@example.org\x1b[2J", false);
+    struct message message = failures(1, "disk full\r\n~!id\n.\nBcc: a@example.org\x1b[2J", FORMAT(BODY_MAIL));
     assert_string_equal(message.body, "[baton] 1 new problem\n\n"
                                       "Job db:00000 is failing: It failed.\n"
                                       "(firing 2027-01-01T02:00:00Z, host web-1, reason exit_code, exit code 3)\n"
                                       "https://baton.example.org/#/jobs/db%3A00000\n"
                                       "> disk full\n> ~!id\n> .\n> Bcc: a@example.org\\x1b[2J\n");
     message_close(&message);
-    message = failures(1, NULL, false);
+    message = failures(1, NULL, FORMAT(BODY_MAIL));
     assert_non_null(strstr(message.body, "report_output"));
     message_close(&message);
 }
@@ -53,10 +55,10 @@ static void test_a_message_names_job_firing_host_and_reason(void **state)
 static void test_output_has_no_markup(void **state)
 {
     (void)state;
-    const char *const markup[] = {"<!channel>", "<@U1>", "@channel", "@HERE", " @ops", "```", "](http"};
+    const char *const markup[] = {"<!channel>", "<@U1>", "@channel", "@HERE", " @ops", "```", "](http", "<users/all>"};
     for (size_t i = 0; i < sizeof markup / sizeof *markup; i++) {
-        for (int is_chat = 0; is_chat <= 1; is_chat++) {
-            struct message message = failures(1, markup[i], is_chat);
+        for (enum body_format body = 0; body < BODY_FORMATS; body++) {
+            struct message message = failures(1, markup[i], FORMAT(body));
             assert_null(strstr(message.body, markup[i]));
             message_close(&message);
         }
@@ -70,11 +72,11 @@ static void test_size_limits(void **state)
     memset(output, '&', sizeof output - 1);
     const size_t counts[] = {1, 4, 1000, 6000};
     for (size_t i = 0; i < sizeof counts / sizeof *counts; i++) {
-        struct message message = failures(counts[i], output, true);
+        struct message message = failures(counts[i], output, FORMAT(BODY_SLACK));
         json_t *body = json_loads(message.body, 0, NULL);
         const char *text = result_string(body, "text");
         size_t listed = json_array_size(json_object_get(body, "changes"));
-        assert_in_range(strlen(text), 1, MESSAGE_CHAT_BYTES);
+        assert_in_range(strlen(text), 1, 4000);
         assert_in_range(strlen(message.body), 1, 250000);
         assert_non_null(strstr(text, "&amp;&amp;"));
         assert_non_null(strstr(text, counts[i] > 4 ? " more: " : counts[i] > 1 ? "db:00003" : "db:00000"));
@@ -83,12 +85,70 @@ static void test_size_limits(void **state)
         json_decref(body);
         message_close(&message);
     }
-    struct message mail = failures(1000, output, false);
+    struct message mail = failures(1000, output, FORMAT(BODY_MAIL));
     assert_non_null(strstr(mail.body, "db:00999"));
     for (const char *line = mail.body; *line != 0; line += strcspn(line, "\n") + 1) {
         assert_in_range(strcspn(line, "\n"), 0, 998);
     }
     message_close(&mail);
+}
+
+static void test_each_format_has_its_body_and_limit(void **state)
+{
+    (void)state;
+    char output[1025] = {0};
+    memset(output, '"', sizeof output - 1);
+    const struct {
+        enum body_format body;
+        const char *begin;
+        size_t bytes;
+    } rows[] = {
+        {BODY_DISCORD, "{\"content\":\"[baton] 6000 new", 4100},
+        {BODY_TEAMS,
+         "{\"type\":\"message\",\"attachments\":[{\"contentType\":\"application/vnd.microsoft.card.adaptive\"", 28000},
+        {BODY_GOOGLE_CHAT, "{\"text\":\"[baton] 6000 new", 32000},
+        {BODY_TEXT, "[baton] 6000 new", 4096},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        struct message message = failures(6000, output, FORMAT(rows[i].body));
+        json_t *body = json_loads(message.body, 0, NULL);
+        assert_memory_equal(message.body, rows[i].begin, strlen(rows[i].begin));
+        assert_in_range(strlen(message.body), 1, rows[i].bytes);
+        assert_in_range(strlen(result_string(body, "content")), 0, 2000);
+        assert_null(json_object_get(body, "changes"));
+        assert_non_null(strstr(message.body, " more: see baton status."));
+        json_decref(body);
+        message_close(&message);
+    }
+    struct message shortest = failures(1, output, FORMAT(BODY_TEXT, .halvings = 4));
+    assert_in_range(strlen(shortest.body), 1, MESSAGE_SHORTEST_BYTES);
+    assert_non_null(strstr(shortest.body, "is failing: db:00000"));
+    message_close(&shortest);
+}
+
+static void test_the_url_chooses_the_format(void **state)
+{
+    (void)state;
+    const struct {
+        const char *url;
+        enum body_format body;
+    } rows[] = {
+        {"https://hooks.slack.com/services/T/B/x", BODY_SLACK},
+        {"https://discord.com/api/webhooks/1/x", BODY_DISCORD},
+        {"https://Canary.Discordapp.com:443/api/v10/webhooks/1/x?wait=true", BODY_DISCORD},
+        {"https://discord.com/api/webhooks/1/x/slack?wait=true", BODY_SLACK},
+        {"https://prod-1.westus.logic.azure.com:443/workflows/1/triggers/manual/paths/invoke?sig=x", BODY_TEAMS},
+        {"https://a.1.environment.api.powerplatform.com/powerautomate/automations/direct/workflows/1/triggers",
+         BODY_TEAMS},
+        {"https://example.webhook.office.com/webhookb2/x", BODY_SLACK},
+        {"https://chat.googleapis.com/v1/spaces/A/messages?key=k&token=t", BODY_GOOGLE_CHAT},
+        {"https://notdiscord.com/api/webhooks/1/x", BODY_SLACK},
+        {"https://discord.com:x@example.org/api/webhooks/1/x", BODY_SLACK},
+        {"https://example.org?to=chat.googleapis.com", BODY_SLACK},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        assert_int_equal(body_format_of_url(rows[i].url), rows[i].body);
+    }
 }
 
 int main(void)
@@ -97,6 +157,8 @@ int main(void)
         cmocka_unit_test(test_a_message_names_job_firing_host_and_reason),
         cmocka_unit_test(test_output_has_no_markup),
         cmocka_unit_test(test_size_limits),
+        cmocka_unit_test(test_each_format_has_its_body_and_limit),
+        cmocka_unit_test(test_the_url_chooses_the_format),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -178,16 +178,85 @@ static void test_an_old_failure_does_not_shorten_the_settling_of_an_overdue_job(
 static void test_a_rolling_job_does_not_recover_by_leaving_out_its_failing_host(void **state)
 {
     struct world *world = *state;
-    JOB("a", .state = "failing", .problem_s = 5, .in_a_row = 1, .is_rolling = true);
-    EXPECT(10, "broken:a");
-    for (int at_s = 1000; at_s <= 4000; at_s += 1000) {
-        bool is_paused = at_s > 2000; /* while the others succeed; before that it is drained */
-        JOB("a", .state = "ok", .problem_s = 5, .success_s = is_paused ? 2500 : 4, .in_a_row = is_paused,
-            .is_rolling = true);
-        EXPECT(at_s, "");
+    JOB("drained", .state = "failing", .problem_s = 5, .in_a_row = 1, .is_rolling = true);
+    JOB("paused", .state = "failing", .problem_s = 5, .in_a_row = 1, .is_rolling = true);
+    EXPECT(10, "broken:drained broken:paused");
+    for (int at_s = 1000; at_s <= 3000; at_s += 1000) {
+        JOB("drained", .state = "ok", .problem_s = 5, .success_s = 4, .is_rolling = true);
+        JOB("paused", .state = "ok", .problem_s = 5, .success_s = 999, .in_a_row = 1, .is_rolling = true);
+        EXPECT(at_s, at_s == 2000 ? "continued:drained continued:paused" : "");
     }
-    JOB("a", .state = "ok", .problem_s = 5, .success_s = 4500, .is_rolling = true);
-    EXPECT(5000, "recovered:a");
+}
+
+static void test_a_lasting_failure_after_a_brief_one_is_sent(void **state)
+{
+    struct world *world = *state;
+    EXPECT(1, "");
+    JOB("a", .state = "ok", .problem_s = 8, .success_s = 9);
+    EXPECT(10, "was:a");
+    for (int at_s = 40; at_s <= 200; at_s += 40) {
+        take_over(world);
+        JOB("a", .state = at_s == 120 ? "ok" : "failing", .problem_s = at_s - 2, .success_s = at_s == 120 ? 119 : 9);
+        EXPECT(at_s, at_s == 40 ? "broken:a" : "");
+    }
+}
+
+static void test_an_earlier_problem_is_sent_again_once_the_job_settles_on_it(void **state)
+{
+    struct world *world = *state;
+    for (int at_s = 100; at_s <= 1000; at_s += 100) {
+        JOB("a", .state = at_s == 200 || at_s == 400 ? "stuck" : "failing", .problem_s = 1);
+        EXPECT(at_s, at_s <= 200 || at_s == 800 ? "broken:a" : "");
+    }
+}
+
+static void apply_problems(struct world *world, const char *text)
+{
+    json_t *problems = json_loads(text, 0, NULL);
+    assert_non_null(problems);
+    world->next.has_problems = true;
+    observation_sort(&world->next);
+    observation_apply_problems(&world->next, problems, true, "baton.notify");
+    json_decref(problems);
+}
+
+static void test_an_acknowledged_problem_is_silent_until_the_acknowledgement_ends(void **state)
+{
+    struct world *world = *state;
+    world->rules.remind_ms = 150000;
+    for (int at_s = 100; at_s <= 600; at_s += 100) {
+        JOB("a", .state = "failing", .problem_s = 1);
+        apply_problems(world, at_s > 100 && at_s < 600
+                                  ? "[{\"kind\": \"job\", \"name\": \"a\", \"acknowledged\": true}]"
+                                  : "[{\"kind\": \"job\", \"name\": \"a\"}]");
+        EXPECT(at_s, at_s == 100 || at_s == 600 ? "broken:a" : "");
+        take_over(world);
+    }
+}
+
+static void test_the_list_of_problems_decides_also_for_unknown_codes(void **state)
+{
+    struct world *world = *state;
+    add(world, observation_add_host, json_pack("{s:s, s:s}", "name", "drained", "state", "down"));
+    JOB("a", .state = "paused");
+    apply_problems(
+        world, "[{\"kind\": \"host\", \"name\": \"h\", \"code\": \"novel\"}, {\"kind\": \"job\", \"name\": \"a\"}]");
+    EXPECT(10, "broken:h/novel broken:a");
+    for (int at_s = 20; at_s <= 50; at_s += 30) {
+        take_over(world);
+        JOB("a", .state = "paused");
+        apply_problems(world, "[]");
+        EXPECT(at_s, at_s == 50 ? "recovered:h/novel" : "");
+    }
+}
+
+static void test_the_record_of_0_5_0_is_read(void **state)
+{
+    struct world *world = *state;
+    assert_true(record_decode(&world->record, "1 0 ja 21 0 . 0 1a3185c5000 1a3185c5000 1a3185c5000 0 0 0 0 0 0 "));
+    JOB("a", .state = "failing", .problem_s = 1);
+    JOB("b", .state = "failing", .problem_s = 1);
+    EXPECT(10, "broken:b");
 }
 
 static void test_after_counts_failures_only(void **state)
@@ -224,21 +293,21 @@ static void test_only_a_success_is_a_recovery(void **state)
     const char *const states[] = {"failing", "paused", "paused", "failing", "ok", "ok"};
     for (int i = 0; i < 6; i++) {
         JOB("a", .state = states[i], .problem_s = 5, .success_s = 1, .is_running = i >= 4);
-        EXPECT(10 + 1000 * i, i == 0 ? "broken:a" : "");
+        EXPECT(10 + 1000 * i, i == 0 ? "broken:a" : i == 5 ? "continued:a" : "");
     }
-    JOB("a", .state = "ok", .problem_s = 5, .success_s = 6000);
-    EXPECT(6300, "recovered:a");
 }
 
 static void test_a_stuck_job_that_is_revoked_recovers_only_with_a_success(void **state)
 {
     struct world *world = *state;
     add(world, observation_add_job, json_pack("{s:s, s:s, s:o}", "id", "a", "state", "stuck", "since", instant(8)));
-    EXPECT(10, "broken:a");
-    for (int at_s = 100; at_s <= 1300; at_s += 100) {
+    add(world, observation_add_job, json_pack("{s:s, s:s, s:o}", "id", "b", "state", "stuck", "since", instant(8)));
+    EXPECT(10, "broken:a broken:b");
+    for (int at_s = 100; at_s <= 600; at_s += 100) {
         take_over(world);
-        JOB("a", .state = "ok", .success_s = at_s < 1000 ? 1 : 999);
-        EXPECT(at_s, at_s == 1300 ? "recovered:a" : "");
+        JOB("a", .state = "ok", .success_s = at_s < 300 ? 1 : 299);
+        JOB("b", .state = "ok", .success_s = 1);
+        EXPECT(at_s, at_s == 400 ? "recovered:a continued:b" : "");
     }
 }
 
@@ -361,7 +430,7 @@ static void test_certificates_and_a_restore_have_no_grace(void **state)
         json_pack("{s:s, s:o}", "node", "n1", "certificate_expires_at", instant(13 * 86400)));
     add(world, observation_add_health,
         json_pack("{s:s, s:o}", "node", "n2", "certificate_expires_at", instant(15 * 86400)));
-    observation_add_restore(&world->next);
+    observation_add_cluster_problem(&world->next, NULL, "restored", "It is frozen.");
     EXPECT(1, "broken:n1/certificate_expiring broken:restored");
 }
 
@@ -436,6 +505,11 @@ int main(void)
         TEST(test_a_flapping_job_makes_one_message_and_recovers_after_settling),
         TEST(test_an_old_failure_does_not_shorten_the_settling_of_an_overdue_job),
         TEST(test_a_rolling_job_does_not_recover_by_leaving_out_its_failing_host),
+        TEST(test_a_lasting_failure_after_a_brief_one_is_sent),
+        TEST(test_an_earlier_problem_is_sent_again_once_the_job_settles_on_it),
+        TEST(test_an_acknowledged_problem_is_silent_until_the_acknowledgement_ends),
+        TEST(test_the_list_of_problems_decides_also_for_unknown_codes),
+        TEST(test_the_record_of_0_5_0_is_read),
         TEST(test_after_counts_failures_only),
         TEST(test_a_reminder_repeats_what_is_still_broken),
         TEST(test_only_a_success_is_a_recovery),

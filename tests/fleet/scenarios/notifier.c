@@ -63,3 +63,90 @@ SCENARIO(a_job_that_nobody_asks_for_fails_and_is_deleted_as_unused)
     expect_contains(output_of(watch), "\"unused\":true");
     expect_contains(json_text(webhook_message("old", "deleted"), "text"), "old was deleted as unused");
 }
+
+static int count_pings_within(int minutes)
+{
+    int before = webhook_pings();
+    advance_by(minutes * MINUTE_MS);
+    return webhook_pings() - before;
+}
+
+/* The problem in GET /status with this code, or NULL. */
+static json_t *problem_of(const char *code)
+{
+    return json_find(json_object_get(http("GET /status"), "problems"), "code", code);
+}
+
+SCENARIO(failed_delivery_stops_all_pings_and_is_a_problem_also_after_a_takeover)
+{
+    struct process *first = baton_start("first", NOTIFY " --heartbeat-file switch");
+    advance_by(MINUTE_MS);
+    baton_start("second", NOTIFY " --heartbeat-file switch");
+    baton_start("third", NOTIFY " --heartbeat-file switch");
+    advance_by(MINUTE_MS);
+    expect_int(count_pings_within(2), 6);
+    webhook_respond(403);
+    peer_fails("backup");
+    advance_by(4 * MINUTE_MS);
+    expect(problem_of("undelivered") == NULL);
+    process_signal(first, SIGKILL);
+    advance_by(2 * MINUTE_MS);
+    expect_contains(json_text(problem_of("undelivered"), "text"), "webhook: HTTP status 403");
+    expect_int(count_pings_within(3), 0);
+    webhook_respond(200);
+    advance_by(MINUTE_MS);
+    expect(problem_of("undelivered") == NULL);
+    expect_text(webhook_changes(), "backup failing");
+    expect_int(count_pings_within(2), 4);
+}
+
+SCENARIO(a_lock_that_is_held_without_work_stops_the_pings_and_is_a_problem)
+{
+    struct process *first = baton_start("first", NOTIFY);
+    advance_by(MINUTE_MS);
+    process_signal(first, SIGTERM);
+    advance_by(SECOND_MS);
+    json_t *grant = http("POST /locks/baton.notify {'holder': 'web-1', 'ttl_ms': 604800000}");
+    expect_json(grant, "{'ttl_ms': 9000}");
+    baton_start("second", NOTIFY " --heartbeat-file switch");
+    for (int i = 0; i < 30; i++) {
+        advance_by(5 * SECOND_MS);
+        expect_json(http("POST /locks/baton.notify/renew {'token': %lld, 'ttl_ms': 604800000}",
+                         json_integer_value(json_object_get(grant, "token"))),
+                    "{'ttl_ms': 9000}");
+    }
+    expect_int(webhook_pings(), 0);
+    expect_contains(json_text(problem_of("notifier_down"), "text"), "although web-1 holds its lock");
+    expect_int(count_pings_within(1), 1);
+    expect(problem_of("notifier_down") == NULL);
+}
+
+SCENARIO(a_notifier_that_was_stopped_is_a_problem_until_it_is_retired)
+{
+    http("PUT /notifiers/never.started {}");
+    struct process *first = baton_start("first", NOTIFY);
+    advance_by(MINUTE_MS);
+    process_signal(first, SIGTERM);
+    advance_by(MINUTE_MS);
+    expect(problem_of("notifier_down") == NULL);
+    advance_by(2 * MINUTE_MS);
+    expect_contains(json_text(problem_of("notifier_down"), "alternative"), "baton schedule rm baton.notify --purge");
+    baton_ok("schedule rm baton.notify --purge");
+    expect(problem_of("notifier_down") == NULL);
+}
+
+#define JOB(name_) "{job: " name_ ", " NIGHTLY ", shell: work 1m}"
+
+SCENARIO(jobs_that_vanish_together_are_reported_and_a_single_one_is_not)
+{
+    struct agent *agent = agent_start("web-1", "jobs: [" JOB("a") ", " JOB("b") ", " JOB("c") "]");
+    baton_start("alerts", NOTIFY);
+    advance_by(MINUTE_MS);
+    agent_reload(agent, "jobs: [" JOB("a") ", " JOB("b") "]");
+    advance_by(2 * MINUTE_MS);
+    expect_int(webhook_attempts(), 0);
+    agent_reload(agent, "jobs: []");
+    advance_by(2 * MINUTE_MS);
+    expect_text(webhook_changes(), "a deleted, b deleted");
+    expect_contains(json_text(webhook_message("a", "deleted"), "text"), "Job a was removed together with other jobs");
+}

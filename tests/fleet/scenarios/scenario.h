@@ -159,6 +159,7 @@ void proxy_pass(void);                                                  /* ends 
 
 void webhook_respond(int status);
 int webhook_attempts(void);
+int webhook_pings(void);           /* of the dead man's switch, whose URL is in the file `switch` */
 const char *webhook_changes(void); /* "backup failing, web-1 down": those it accepted, without the cluster's */
 json_t *webhook_message(const char *name, const char *state); /* the first with that change, or NULL */
 

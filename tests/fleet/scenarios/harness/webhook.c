@@ -4,19 +4,24 @@
 static struct {
     int status;
     int attempts;
+    int pings;
     json_t *messages; /* that it accepted */
 } webhook;
 
 void webhook_open(void)
 {
     write_file("webhook", slice_of("http://webhook.example/secret\n"));
+    write_file("switch", slice_of("http://switch.example/ping\n"));
     webhook.status = 200;
     webhook.messages = json_array();
 }
 
 int webhook_receive(const char *url, const char *body)
 {
-    (void)url;
+    if (strstr(url, "switch") != NULL) {
+        webhook.pings++;
+        return 200;
+    }
     os_log("webhook", slice_of(format("---- %d for %s", webhook.status, body)));
     webhook.attempts++;
     if (webhook.status == 200) {
@@ -33,6 +38,11 @@ void webhook_respond(int status)
 int webhook_attempts(void)
 {
     return webhook.attempts;
+}
+
+int webhook_pings(void)
+{
+    return webhook.pings;
 }
 
 const char *webhook_changes(void)

@@ -1,0 +1,121 @@
+#include "notify/body.h"
+
+#include <fnmatch.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "notify/observation.h"
+
+static const struct {
+    const char *name;
+    size_t text_bytes;
+} formats[BODY_FORMATS] = {
+    [BODY_MAIL] = {NULL, 60000},
+    [BODY_SLACK] = {"slack", 4000},              /* what Slack recommends; Mattermost takes more */
+    [BODY_DISCORD] = {"discord", 2000},          /* characters */
+    [BODY_TEAMS] = {"teams", 12000},             /* 28 KB for the body, in which a byte may take two */
+    [BODY_GOOGLE_CHAT] = {"google-chat", 15000}, /* the same for 32,000 bytes */
+    [BODY_TEXT] = {"text", 4000},                /* ntfy takes 4,096 */
+};
+
+/* Office 365 connectors (*.webhook.office.com) show Slack's body. */
+static const struct {
+    const char *host;
+    const char *path;
+    enum body_format format;
+} services[] = {
+    {"discord.com", "/api/*webhooks/*", BODY_DISCORD}, {"discordapp.com", "/api/*webhooks/*", BODY_DISCORD},
+    {"logic.azure.com", "/workflows/*", BODY_TEAMS},   {"api.powerplatform.com", "*/workflows/*", BODY_TEAMS},
+    {"chat.googleapis.com", "*", BODY_GOOGLE_CHAT},
+};
+
+bool body_format_parse(const char *name, enum body_format *format)
+{
+    for (*format = BODY_SLACK; *format < BODY_FORMATS; ++*format) {
+        if (strcmp(name, formats[*format].name) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the `len` bytes at `host` are the domain or a name below it. */
+static bool host_is_in(const char *host, size_t len, const char *domain)
+{
+    size_t tail = strlen(domain);
+    return len >= tail && strncasecmp(host + len - tail, domain, tail) == 0 &&
+           (len == tail || host[len - tail - 1] == '.');
+}
+
+enum body_format body_format_of_url(const char *url)
+{
+    const char *host = strstr(url, "://") != NULL ? strstr(url, "://") + 3 : url;
+    const char *end = host + strcspn(host, "/?#");
+    const char *credentials_end = memrchr(host, '@', (size_t)(end - host));
+    host = credentials_end != NULL ? credentials_end + 1 : host;
+    char *path = allocated(strndup(end, strcspn(end, "?#")));
+    enum body_format format = BODY_SLACK;
+    for (size_t i = 0; i < sizeof services / sizeof *services; i++) {
+        if (host_is_in(host, strcspn(host, ":/?#"), services[i].host) && fnmatch(services[i].path, path, 0) == 0) {
+            format = services[i].format;
+        }
+    }
+    /* Discord takes Slack's body at this address. */
+    format = fnmatch("*/slack", path, 0) == 0 ? BODY_SLACK : format;
+    explicit_bzero(path, strlen(path));
+    free(path);
+    return format;
+}
+
+size_t body_text_limit(enum body_format format)
+{
+    return formats[format].text_bytes;
+}
+
+const char *body_content_type(enum body_format format)
+{
+    return format == BODY_TEXT ? "text/plain; charset=utf-8" : "application/json";
+}
+
+/* An Adaptive Card. Its Markdown joins lines unless an empty one is between them. */
+static json_t *teams_body(const char *text)
+{
+    char *spaced = allocated(calloc(2 * strlen(text) + 1, 1));
+    for (char *to = spaced; *text != 0; text++) {
+        *to++ = *text;
+        if (*text == '\n' && text[1] != '\n' && to - spaced > 1 && to[-2] != '\n') {
+            *to++ = '\n';
+        }
+    }
+    json_t *card = json_pack("{s:s, s:s, s:s, s:[{s:s, s:s, s:b}]}", "$schema",
+                             "http://adaptivecards.io/schemas/adaptive-card.json", "type", "AdaptiveCard", "version",
+                             "1.2", "body", "type", "TextBlock", "text", spaced, "wrap", true);
+    free(spaced);
+    return json_pack("{s:s, s:[{s:s, s:n, s:o}]}", "type", "message", "attachments", "contentType",
+                     "application/vnd.microsoft.card.adaptive", "contentUrl", "content", card);
+}
+
+static json_t *json_body(enum body_format format, const char *text, json_t *changes, size_t total)
+{
+    switch (format) {
+    case BODY_SLACK:
+        return json_pack("{s:s, s:O, s:I}", "text", text, "changes", changes, "omitted",
+                         (json_int_t)(total - json_array_size(changes)));
+    case BODY_DISCORD:
+        return json_pack("{s:s, s:{s:[]}}", "content", text, "allowed_mentions", "parse");
+    case BODY_TEAMS:
+        return teams_body(text);
+    default:
+        return json_pack("{s:s}", "text", text); /* Google Chat refuses fields that it doesn't know */
+    }
+}
+
+char *body_render(enum body_format format, const char *text, json_t *changes, size_t total)
+{
+    json_t *object =
+        format == BODY_MAIL || format == BODY_TEXT ? NULL : allocated(json_body(format, text, changes, total));
+    char *body = allocated(object != NULL ? json_dumps(object, JSON_COMPACT) : strdup(text));
+    json_decref(object);
+    json_decref(changes);
+    return body;
+}

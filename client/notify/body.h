@@ -1,0 +1,32 @@
+/* body: the request body that each chat service takes, and which service a URL belongs to. Pure. */
+#ifndef BATON_NOTIFY_BODY_H
+#define BATON_NOTIFY_BODY_H
+
+#include <jansson.h>
+#include <stdbool.h>
+
+enum body_format {
+    BODY_MAIL, /* the input of --command; no value of --format */
+    BODY_SLACK,
+    BODY_DISCORD,
+    BODY_TEAMS,
+    BODY_GOOGLE_CHAT,
+    BODY_TEXT,
+    BODY_FORMATS,
+};
+
+/* False: --format has no such value. */
+bool body_format_parse(const char *name, enum body_format *format);
+
+/* BODY_SLACK unless the URL is of a service that can't show that body. */
+enum body_format body_format_of_url(const char *url);
+
+/* The longest text in bytes. */
+size_t body_text_limit(enum body_format format);
+
+const char *body_content_type(enum body_format format);
+
+/* malloc'd. Consumes `changes`, which only BODY_SLACK has and needs; they are the first of `total`. */
+char *body_render(enum body_format format, const char *text, json_t *changes, size_t total);
+
+#endif
