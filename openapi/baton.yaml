@@ -5847,7 +5847,16 @@ components:
               description: >-
                 Only with `dependency`, while a parent has not succeeded. The job to trigger, which is that parent or the ancestor
                 that it waits for.
-              $ref: "#/components/schemas/ScheduleId"
+              type: object
+              additionalProperties: false
+              required: [id, rolling]
+              properties:
+                id:
+                  description: That job.
+                  $ref: "#/components/schemas/ScheduleId"
+                rolling:
+                  description: Whether it is a rolling job.
+                  type: boolean
         running:
           description: Whether a confirmed lock is held.
           type: boolean

@@ -51,6 +51,7 @@ struct job_cause {
     /* Only status_of_job fills these. */
     enum agent_state agent; /* of `holder` in a rolling job; AGENT_UP also if it has none */
     struct slice parent;    /* after a miss as `dependency`: the job that has to run first; absent: none, by now */
+    bool is_parent_rolling;
 };
 
 /* A firing, or a run that is shown as one. */

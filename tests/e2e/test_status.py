@@ -205,7 +205,7 @@ def test_status_names_the_parent_that_a_child_has_missed() -> None:
         cause = wait_for(lambda: done(node.request("GET", f"/status/{child}"))["cause"], "the firing is missed")
         return cause if cause["code"] == "dependency" else None  # else the window closed before the request
 
-    equal(wait_for(cause_of_a_miss, "a miss for the parent")["parent"], parent, "the job to trigger")
+    equal(wait_for(cause_of_a_miss, "a miss for the parent")["parent"], {"id": parent, "rolling": False}, "the job to trigger")
 
 
 def test_health_has_the_certificates_expiry_also_without_a_leader() -> None:

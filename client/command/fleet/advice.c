@@ -118,12 +118,13 @@ static bool round_is_unfinished(const json_t *job)
 /* The parent's success lets the child's next firing start, and a trigger of the child waits for it. */
 static void advice_for_child(struct finding *finding, const json_t *job)
 {
-    const char *parent = result_string(json_object_get(job, "cause"), "parent");
+    const json_t *parent = json_object_get(json_object_get(job, "cause"), "parent");
     advice_set(finding, "trigger", finding->name, json_is_object(json_object_get(job, "round")) ? " --remaining" : "");
-    if (parent[0] != 0) {
+    if (json_is_object(parent)) {
         (void)snprintf(finding->retry, sizeof finding->retry, "To make up for the firing as well: %.900s",
                        finding->command);
-        advice_set(finding, "trigger", parent, "");
+        advice_set(finding, "trigger", result_string(parent, "id"),
+                   field_flag(parent, "rolling") ? " --remaining" : "");
     }
 }
 

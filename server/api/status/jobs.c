@@ -187,7 +187,10 @@ static void put_cause(struct json_writer *json, const struct job_status *job)
     json_put_text(json, "text", buffer_slice(&text));
     put_agent_unless_up(json, is_victim_of_halt(job) ? AGENT_UP : job->cause.agent);
     if (slice_is_present(job->cause.parent)) {
-        json_put_text(json, "parent", job->cause.parent);
+        json_begin(json, "parent", '{');
+        json_put_text(json, "id", job->cause.parent);
+        json_put_flag(json, "rolling", job->cause.is_parent_rolling);
+        json_end(json, '}');
     }
     json_end(json, '}');
     buffer_close(&text);

@@ -1,7 +1,5 @@
 #include "api/status/rounds.h"
 
-#include <time.h>
-
 #include "api/render.h"
 
 static const char *const result_names[ROUND_RESULTS] = {"succeeded", "skipped", "waiting",
@@ -10,13 +8,12 @@ static const char *const result_names[ROUND_RESULTS] = {"succeeded", "skipped", 
 /* "rebooting since 01:12 UTC". */
 static void describe_step(const struct round_note *note, struct buffer *text)
 {
-    struct tm utc = {0};
+    int minute = (int)(note->step_wall_ms % 86400000 / 60000);
     switch (note->step) {
     case TURN_VERIFYING:
     case TURN_REBOOTING:
-        (void)gmtime_r(&(time_t){note->step_wall_ms / 1000}, &utc);
         buffer_printf(text, "%s since %02d:%02d UTC", note->step == TURN_REBOOTING ? "rebooting" : "verifying",
-                      utc.tm_hour, utc.tm_min);
+                      minute / 60, minute % 60);
         break;
     case TURN_UNRETURNED:
         buffer_printf(text, "did not return from its reboot");
