@@ -219,6 +219,10 @@ static enum verdict look_at(struct replica *replica, struct waiter *waiter, unsi
     if (correct_place(replica, waiter, said.group)) {
         return MOVED;
     }
+    if (waiter->is_in_round && said.rank != waiter->order.rank) { /* its host has run another firing meanwhile */
+        waiter_change_rank(replica->waiters, waiter, said.rank);
+        return MOVED;
+    }
     switch (said.code) {
     case OUTCOME_DONE:
         return call_if_room(replica, waiter, said.free_slots, said.free_job_slots, 0);

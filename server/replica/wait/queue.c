@@ -241,6 +241,27 @@ static bool waiter_precedes(struct chain_link *link, struct chain_link *other)
     return a->round != b->round ? a->round < b->round : a->rank < b->rank;
 }
 
+static void insert_in_order(struct waiter *waiter)
+{
+    chain_insert_sorted(&waiter->queue->waiters, &waiter->place, waiter_precedes);
+    waiter->has_overtaken = waiter->place.next != NULL;
+    if (waiter->has_overtaken) { /* the job keeps its place in its group */
+        waiter->arrival = OWNER_OF(waiter->place.next, struct waiter, place)->arrival;
+    }
+}
+
+void waiter_change_rank(struct waiters *waiters, struct waiter *waiter, uint64_t rank)
+{
+    struct wait_queue *queue = waiter->queue;
+    chain_remove(&waiter->place);
+    waiter->order.rank = rank;
+    insert_in_order(waiter);
+    wait_queue_mark(waiters, queue);
+    if (queue->sweep != NULL) {
+        wait_queue_sweep(waiters, queue);
+    }
+}
+
 static void take_place(struct waiter *waiter, struct lock_table *table)
 {
     struct chain *waiters = &waiter->queue->waiters;
@@ -258,11 +279,7 @@ static void take_place(struct waiter *waiter, struct lock_table *table)
         waiter->order.round = probe.round;
         waiter->order.rank = probe.rank;
     }
-    chain_insert_sorted(waiters, &waiter->place, waiter_precedes);
-    waiter->has_overtaken = waiter->place.next != NULL;
-    if (waiter->has_overtaken) { /* the job keeps its place in its group */
-        waiter->arrival = OWNER_OF(waiter->place.next, struct waiter, place)->arrival;
-    }
+    insert_in_order(waiter);
 }
 
 void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_table *table)

@@ -37,6 +37,20 @@ SCENARIO(a_host_that_runs_into_the_next_round_goes_last_in_it)
                 "compact@db-1 04:00 on db-1 next", "compact@db-2 04:00 on db-2 next");
 }
 
+SCENARIO(a_host_that_runs_a_trigger_while_it_waits_goes_last)
+{
+    const char *yaml = "jobs: [{schedule: compact, " NIGHTLY ", hosts: each, shell: work 10m}]";
+    agent_start("db-1", yaml);
+    agent_start("db-2", yaml);
+    advance_to("02:58");
+    trigger_job("compact@db-1");
+    advance_to("02:59");
+    trigger_job("compact@db-2");
+    advance_to("03:31");
+    expect_runs("compact@db-1 trigger on db-1 at 02:58", "compact@db-2 trigger on db-2 next",
+                "compact@db-1 03:00 on db-1 next", "compact@db-2 03:00 on db-2 next");
+}
+
 SCENARIO(a_failure_halts_the_other_agents_until_it_is_resumed)
 {
     const char *yaml = "jobs: [{schedule: compact, " NIGHTLY ", hosts: each, success_codes: [0, 3], shell: compact}]";
