@@ -23,6 +23,22 @@ async function rollingJob(hosts, cron, constraints = {}) {
     return at;
 }
 
+export async function a_rebooting_host_and_a_waiting_stage_are_shown() {
+    const at = await rollingJob(["db-1"], "@manual", { stage: 1, max_failures: 1 });
+    await declare(at, "compact@db-2", { cron: "@manual", holder: "db-2", constraints: { job: "compact", stage: 2, max_failures: 1 } });
+    const { json: { token } } = await acquire(at, "db-1", await trigger(at, "compact"));
+    await request("POST", `${at}/locks/compact@db-1/renew`, { token, phase: "rebooting" });
+    await request("POST", `${at}/heartbeats`, { host: "db-1", agent: "main", jobs: ["compact@db-1"] });
+    const page = await open(at);
+    await live(page);
+    await page.locator('.hosts tr[data-host="db-1"]').getByText("Rebooting since").waitFor();
+    await row(page, "compact").getByText("db-1 rebooting since").waitFor();
+    await row(page, "compact").getByRole("link", { name: "compact" }).click();
+    await turn(page, "db-2").getByText("waits for stage 1; in stage 2").waitFor();
+    await region(page, "Details").getByText("1 of the hosts may fail").waitFor();
+    await close(page);
+}
+
 export async function a_round_is_one_job_that_is_halted_resumed_and_stopped() {
     const at = await rollingJob(["db-1", "db-2", "db-3", "db-4", "db-5"], "@manual", { group: "ring" });
     const page = await open(at);
