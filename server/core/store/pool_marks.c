@@ -20,7 +20,7 @@ struct marking {
     struct agent_tally agents;
     bool is_drained;
     size_t n;
-    struct pool_mark marks[MARKS_MAX];
+    struct pool_mark *marks; /* MARKS_MAX of them */
 };
 
 static void mark_if(bool applies, struct marking *marking, struct pool pool, uint64_t value)
@@ -184,11 +184,8 @@ void pool_entry_mark(const struct lock_table *table, struct schedule_draft *draf
 {
     const struct rolling_image *rolling = &entry->rolling;
     const struct constraints *own = &rolling->constraints;
-    struct marking marking;
-    marking.draft = draft;
-    marking.entry = entry;
-    marking.is_drained = false;
-    marking.n = 0;
+    struct pool_mark marks[MARKS_MAX];
+    struct marking marking = {.draft = draft, .entry = entry, .marks = marks};
     entry->has_grant = draft->image.n_grants > 0;
     if (rolling->membership != MEMBERSHIP_NONE) {
         mark_member(table, &marking);
