@@ -201,6 +201,10 @@ static bool close_by_tick(struct contract_model *model, struct contract_schedule
                          : model_is_idle_job(model, schedule->id) ? "skipped"
                                                                   : "nobody_asked";
     }
+    bool was_queued = model_text_equal(firing->reason, "group_full") || model_text_equal(firing->reason, "stage");
+    if (model->rules >= 6 && was_queued && model_is_drained_member(model, schedule)) {
+        firing->reason = "drained";
+    }
     close_firing(model, schedule, firing);
     return is_idle;
 }

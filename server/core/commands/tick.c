@@ -85,6 +85,9 @@ static void close_record(struct ticking *ticking, size_t position)
         ticking->is_abandoned |= (record->planned_s - timetable->idle_since_s) * 1000 >= (int64_t)LIMIT_FORGET_MS;
     }
     (void)firing_offer_reason(record, SOURCE_NO_CANDIDATE, reason_of_silence(ticking->table));
+    if (ticking->table->numbers.rules_version >= RULES_VERSION_ROUNDS && job_member_is_drained(ticking->table)) {
+        (void)firing_offer_reason(record, SOURCE_DRAINED_IN_QUEUE, FIRING_REASON_DRAINED);
+    }
     ticking->has_closed = true;
     firing_close(ticking->table, position);
 }

@@ -212,6 +212,20 @@ SCENARIO(a_host_that_is_drained_while_it_waits_keeps_its_turn)
     expect_int(run->exit_code, 0);
 }
 
+SCENARIO(a_turn_that_a_drain_has_cost_is_recorded_as_drained)
+{
+    const char *yaml = "jobs: [{job: compact, " NIGHTLY ", window: 1h, hosts: each, shell: work 20m}]";
+    agent_start("a", yaml);
+    advance_to("03:00:10");
+    agent_start("b", yaml);
+    advance_to("03:05");
+    baton_ok("drain b");
+    advance_to("04:05");
+    baton_ok("undrain b");
+    expect_firing("compact@b", "03:00", "{'state': 'missed', 'reason': 'drained'}");
+    expect_int(baton("status")->exit_code, 0);
+}
+
 SCENARIO(without_a_window_a_firing_that_comes_due_during_a_drain_waits_for_an_hour)
 {
     agent_start("a", WITHOUT_WINDOW);
