@@ -70,7 +70,7 @@ const struct key spec_keys[] = {
      KEY_NEEDS_EACH | KEY_IN_REQUEST, .option = "pause", .most = WEEK_MS, .too_long = "a pause is at most 7 days"},
     {"on_error", KEY_CHOICE, AT(constraints.on_error), "stop halts the other hosts after a failure",
      KEY_NEEDS_EACH | KEY_IN_REQUEST, .option = "on-error", .words = {"stop", "continue"},
-     .preset_help = "stop; continue if parallel is all, without stage, max_failures or reboots"},
+     .preset_help = "stop; continue if parallel is all, without stage, max_failures or reboot_if"},
     {"max_failures", KEY_HOST_COUNT, AT(constraints.max_failures),
      "how many hosts may fail or be absent without a halt, as in 2 or 10%", KEY_NEEDS_EACH | KEY_IN_REQUEST,
      .given = AT(has_max_failures), .option = "max-failures", .most = 10000, .preset = "0"},
