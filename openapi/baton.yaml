@@ -4580,6 +4580,7 @@ components:
           type: [integer, "null"]
           minimum: 0
           maximum: 1000000
+          examples: [1]
         decline: &acquire_decline
           description: >-
             Records why this host does not run the firing. The request is never granted and never waits. It returns `frozen` with
@@ -4654,6 +4655,7 @@ components:
             503 below cluster feature version 6.
           type: [string, "null"]
           enum: [verifying, rebooting, null]
+          examples: [verifying]
     RenewBatchRequest:
       type: object
       additionalProperties: false

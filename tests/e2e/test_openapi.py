@@ -30,6 +30,7 @@ LARGE = ("acquireLocks", "renewLocks", "sendHeartbeat", "putNotifier")
 # What a field or parameter can't be sent without (None: with).
 COMPANIONS = {
     ("acquireLock", "message"): {"decline": "declined"},
+    ("acquireLock", "stage"): {"holder": "host-a", "timetable": {"cron": "@yearly"}, "constraints": {"job": "staged", "stage": "reported"}},
     ("putTimetable", "every_ms"): {"cron": None},
     ("sendHeartbeat", "revision"): {"jobs": None, "version": None},
     ("putNotifier", "token"): {"state": ""},
@@ -213,7 +214,7 @@ def test_every_field_and_parameter_and_example_is_taken():
                 check(answer.status != 400, f"{operation.name} with {example}: {answer!r}")
             for name in operation.fields:
                 sent = {**body(operation), name: value_for(operation, name), **COMPANIONS.get((operation.name, name), {})}
-                answer = node.request(operation.method, target(operation), sent)
+                answer = node.request(operation.method, target(operation, "staged@host-a" if name == "stage" else None), sent)
                 check(answer.status != 400, f"{operation.name} with {sent}: {answer!r}")
             for name, parameter in operation.query.items():
                 needed = COMPANIONS.get((operation.name, name), {})
