@@ -56,7 +56,8 @@ void model_turn_place(struct contract_model *model, struct model_turn *turn, con
     }
     if (trigger != NULL) {
         turn->round = *trigger;
-    } else if (instant.is_valid && (schedule->has_timetable || command->has_declaration)) {
+    } else if (instant.is_valid &&
+               (schedule->has_timetable || command->has_declaration || turn->in_force.staging == CONTRACT_UNSTAGED)) {
         turn->round.planned_s = instant.s;
     }
     const struct contract_occurrence *known = model_occurrence(schedule, occurrence);

@@ -251,6 +251,18 @@ static void a_trigger_for_the_remaining_hosts_leaves_out_the_others(void **state
 
 static const uint32_t canary_and_zones[HOSTS] = {0, 1, 1, LIMIT_STAGE, LIMIT_STAGE, NO_STAGE};
 
+static void a_member_without_a_timetable_goes_last_too(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_fleet(&fleet, 1, (struct constraints){.parallel = PARALLEL_ALL, .staging = STAGING_FIXED, .stage = 1});
+    fleet.constraints[1] = (struct constraints){slice_of("job"), .parallel = PARALLEL_ALL};
+    assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+    run(&fleet, 0, RUN_SUCCEEDED);
+    run(&fleet, 1, RUN_SUCCEEDED);
+    fixture_close(&fleet.f);
+}
+
 static void stages_run_in_order_and_are_bounded(void **state)
 {
     (void)state;
@@ -462,6 +474,7 @@ int main(void)
         cmocka_unit_test(failed_and_absent_hosts_count_together_and_once),
         cmocka_unit_test(a_resume_of_one_host_waives_the_halt_that_is_to_come),
         cmocka_unit_test(a_trigger_for_the_remaining_hosts_leaves_out_the_others),
+        cmocka_unit_test(a_member_without_a_timetable_goes_last_too),
         cmocka_unit_test(stages_run_in_order_and_are_bounded),
         cmocka_unit_test(a_stage_waits_until_the_round_is_open_for_all),
         cmocka_unit_test(a_tolerated_canary_holds_the_later_stages_until_it_is_resumed),

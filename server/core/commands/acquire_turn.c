@@ -33,10 +33,12 @@ void acquire_find_turn(struct acquisition *acquisition)
     if (!slice_is_present(image->rolling.constraints.job) || acquisition->trigger.is_solo) {
         return;
     }
+    /* Others can wait only for a member that has a ledger. Nobody waits for one without a stage. */
+    bool may_join = image->has_timetable || acquisition->command->declaration != NULL ||
+                    acquisition->in_force.staging == STAGING_NONE;
     if (acquisition->trigger.number != 0) {
         acquisition->turn = turn_of_record(&draft->firings[ledger_find(draft, key)], own_stage(acquisition));
-    } else if (key->is_instant && key->instant.seconds > 0 && key->instant.seconds < FIRING_NEVER_S &&
-               (image->has_timetable || acquisition->command->declaration != NULL)) {
+    } else if (key->is_instant && key->instant.seconds > 0 && key->instant.seconds < FIRING_NEVER_S && may_join) {
         acquisition->turn =
             turn_of_record(&(struct firing_image){.planned_s = key->instant.seconds}, own_stage(acquisition));
     }
