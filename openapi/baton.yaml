@@ -7468,7 +7468,7 @@ components:
         actor: *freeze_actor
         remaining_ms: *freeze_remaining
         created_at:
-          description: When the freeze or drain was set. Absent with `blocked_by`, and from a node of 0.5.0.
+          description: Only without `blocked_by`, and not from a node of 0.5.0. When the freeze or drain was set.
           $ref: "#/components/schemas/Freeze/properties/created_at"
         drained:
           description: Only if the holder is drained. A drain without an end has a `remaining_ms` of 365 days.
