@@ -196,7 +196,11 @@ static void draw_trigger(struct contract_draw *draw, struct contract_command *co
     command->kind = CONTRACT_TRIGGER;
     copy_text(command->name, PICK(draw, jobs));
     write_text(command->key, "trigger-key-", draw->keys++);
-    command->is_for_remaining = strcmp(command->name, "roll") == 0;
+    if (percent(draw, 40)) {
+        command->rerun_of_s = (draw->time.wall_ms / 1000 / (2 * PERIOD_S) - 1) * 2 * PERIOD_S;
+    } else {
+        command->is_for_remaining = strcmp(command->name, "roll") == 0;
+    }
 }
 
 void draw_round_command(struct contract_draw *draw, const struct contract_model *model, const uint32_t *granted_by,

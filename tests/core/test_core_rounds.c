@@ -409,6 +409,26 @@ static void a_changed_stage_makes_the_others_report_again(void **state)
     fixture_close(&fleet.f);
 }
 
+static void a_report_and_a_private_group_are_bounded(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_fleet(&fleet, 1, one_at_a_time);
+    struct command command = request_of(&fleet, 0);
+    command.acquire.has_stage = true;
+    command.acquire.stage = LIMIT_STAGE + 1;
+    assert_string_equal(apply(&fleet, command)->field, "stage");
+    for (unsigned i = 0; i < LIMIT_GROUPS; i++) {
+        char name[16];
+        (void)snprintf(name, sizeof name, "g%u", i);
+        const struct command put = {COMMAND_PUT_GROUP, .put_group = {slice_of(name), 1}};
+        lock_table_apply(fleet.f.table, &fleet.f.context, &put, &fleet.f.outcome); /* without the fixture's checks */
+    }
+    fleet.constraints[0].group = slice_of("another");
+    assert_string_equal(apply(&fleet, request_of(&fleet, 0))->field, "groups");
+    fixture_close(&fleet.f);
+}
+
 /* ---- reboots ---- */
 
 static uint64_t take(struct fleet *fleet, const char *job, unsigned i)
@@ -451,6 +471,27 @@ static void one_host_reboots_at_a_time_for_whatever_job(void **state)
     fixture_close(&fleet.f);
 }
 
+static void a_reboot_ignores_notifiers_and_locks_without_an_end(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_fleet(&fleet, 1, one_at_a_time);
+    fixture_join(&fleet.f, "mutex", NULL, 2);
+    (void)fixture_grant(&fleet.f, (struct ask){.id = "mutex", .holder = "elsewhere", .ttl_ms = MINUTE_MS});
+    const struct acquire_command endless = {.schedule_id = slice_of("mutex"),
+                                            .holder = slice_of(hosts[0]),
+                                            .idempotency_key = slice_of("k"),
+                                            .is_endless = true};
+    expect_code(apply(&fleet, (struct command){COMMAND_ACQUIRE, .acquire = endless}), OUTCOME_DONE);
+    expect_code(apply(&fleet, (struct command){COMMAND_PUT_NOTIFIER, .put_notifier = {slice_of("alerts")}}),
+                OUTCOME_DONE);
+    assert_int_equal(ask(&fleet, 0), OBSTACLE_NONE);
+    expect_code(renew(&fleet, ids[0], fleet.tokens[0], PHASE_REBOOTING), OUTCOME_DONE);
+    (void)fixture_grant(&fleet.f, (struct ask){.id = "alerts", .holder = hosts[0], .ttl_ms = MINUTE_MS});
+    assert_false(renew(&fleet, ids[0], fleet.tokens[0], PHASE_REBOOTING)->grant.awaits_locks);
+    fixture_close(&fleet.f);
+}
+
 static void a_host_that_does_not_return_fails_and_halts_the_job(void **state)
 {
     (void)state;
@@ -483,7 +524,9 @@ int main(void)
         cmocka_unit_test(a_canary_that_skips_after_a_decline_has_finished),
         cmocka_unit_test(a_request_cannot_lower_its_stage_or_tolerate_a_halt),
         cmocka_unit_test(a_changed_stage_makes_the_others_report_again),
+        cmocka_unit_test(a_report_and_a_private_group_are_bounded),
         cmocka_unit_test(one_host_reboots_at_a_time_for_whatever_job),
+        cmocka_unit_test(a_reboot_ignores_notifiers_and_locks_without_an_end),
         cmocka_unit_test(a_host_that_does_not_return_fails_and_halts_the_job),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,101 @@
+/* The state that feature version 6 adds: what load refuses, and that the rest is part of the digest. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "firings.h"
+#include "specimen.h"
+
+static struct firing_image record; /* the specimen's only one */
+
+/* A member whose first run has expired and whose second is live. Its trigger is open. Feature version 5 can hold all of it. */
+static void open_member(struct specimen *specimen)
+{
+    struct fixture *f = &specimen->f;
+    firings_open(f);
+    struct command put = firings_put_command(f, "h1", (struct declaration){.definition = every(MINUTELY)});
+    put.put_timetable.schedule_id = TEXT("job@h1");
+    put.put_timetable.has_constraints = true;
+    put.put_timetable.constraints = (struct constraints){.job = TEXT("job"), .parallel = 1};
+    expect_code(fixture_apply(f, &put), OUTCOME_DONE);
+    (void)fixture_grant(f, (struct ask){.id = "job@h1", .ttl_ms = MINUTE_MS});
+    firings_at(f, 40);
+    (void)fixture_grant(f, (struct ask){.id = "job@h1", .ttl_ms = MINUTE_MS});
+    expect_code(firings_trigger(f, "key"), OUTCOME_DONE);
+    specimen_take(specimen);
+    assert_int_equal(specimen->image.n_firings, 1);
+    record = specimen->image.firings[0];
+    specimen->image.firings = &record;
+}
+
+#define OWN    (image->rolling.constraints)
+#define REPORT (image->rolling.report)
+
+#define SOUND(X)                                                                                                       \
+    X(percent, OWN.parallel_is_percent = true)                                                                         \
+    X(tolerance, (OWN.halts = true, OWN.max_failures = 1))                                                             \
+    X(reboots, OWN.reboots = true)                                                                                     \
+    X(fixed_stage, OWN.staging = STAGING_FIXED)                                                                        \
+    X(report, REPORT.epoch = 1)                                                                                        \
+    X(waiver, image->rolling.waived_token = 1)                                                                         \
+    X(verifying, grants[0].phase = PHASE_VERIFYING)                                                                    \
+    X(rebooting, (grants[0].phase = PHASE_REBOOTING, grants[0].has_reboot = true))                                     \
+    X(unverified, runs[0].report.failure = FIRING_REASON_UNVERIFIED)                                                   \
+    X(solo, record.is_solo = true)                                                                                     \
+    X(remaining, record.continues_s = T0_S)                                                                            \
+    X(waits_for_stage, record.reason = FIRING_REASON_STAGE)
+SOUND(CHANGE_DEFINE)
+
+#define UNSOUND(X)                                                                                                     \
+    X(all_percent, (OWN.parallel = PARALLEL_ALL, OWN.parallel_is_percent = true))                                      \
+    X(unknown_staging, OWN.staging = STAGING_REPORTED + 1)                                                             \
+    X(stage_of_no_job, image->rolling = ((struct rolling_image){.constraints.staging = STAGING_FIXED}))                \
+    X(report_of_no_job, image->rolling = ((struct rolling_image){.report.epoch = 1}))                                  \
+    X(time_of_no_report, REPORT.until_s = 1)                                                                           \
+    X(stage_of_no_report, REPORT.stage = 1)                                                                            \
+    X(high_epoch, REPORT.epoch = LIMIT_NUMBER_MAX + 1)                                                                 \
+    X(early_report, (REPORT.epoch = 1, REPORT.until_s = -1))                                                           \
+    X(high_report, (REPORT.epoch = 1, REPORT.stage = LIMIT_STAGE + 1))                                                 \
+    X(waiver_of_no_run, image->rolling.waived_token = specimen->numbers.next_token)                                    \
+    X(reboot_of_no_phase, grants[0].has_reboot = true)                                                                 \
+    X(time_of_no_phase, grants[0].phase_wall_ms = 1)                                                                   \
+    X(late_phase, (grants[0].phase = PHASE_VERIFYING, grants[0].phase_wall_ms = INT64_MAX))                            \
+    X(phase_without_reboot, grants[0].phase = PHASE_REBOOTING)                                                         \
+    X(unknown_phase, (grants[0].phase = PHASE_REBOOTING + 1, grants[0].has_reboot = true))                             \
+    X(reboot_of_no_job, (rebooting(specimen), image->rolling = (struct rolling_image){0}))                             \
+    X(solo_instant, (record.is_solo = true, record.trigger = record.trigger_key = 0))                                  \
+    X(early_round, record.continues_s = -1)
+UNSOUND(CHANGE_DEFINE)
+
+static void open_under_version_5(struct specimen *specimen)
+{
+    open_member(specimen);
+    specimen->numbers.rules_version = 5;
+}
+
+static void new_state_needs_version_6_and_is_in_the_digest(void **state)
+{
+    (void)state;
+    static const struct change changes[] = {SOUND(CHANGE_ROW)};
+    expect_sound(open_member, changes, sizeof changes / sizeof changes[0]);
+    expect_hostile(open_under_version_5, changes, sizeof changes / sizeof changes[0]);
+}
+
+static void unsound_state_is_refused(void **state)
+{
+    (void)state;
+    static const struct change changes[] = {UNSOUND(CHANGE_ROW)};
+    expect_hostile(open_member, changes, sizeof changes / sizeof changes[0]);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(new_state_needs_version_6_and_is_in_the_digest),
+        cmocka_unit_test(unsound_state_is_refused),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
