@@ -76,6 +76,9 @@ void condition_poll(struct agent *agent, struct pending *pending)
     if (decline.reason != DECLINE_NONE) {
         condition_decline(agent, pending, &decline);
     } else {
+        if (decline.is_error) {
+            firing_record_decline(agent, pending, &decline);
+        }
         (void)pending_decide(pending, &(struct firing_response){.event = FIRING_CHECK_PASSED, .decline = &decline},
                              &agent->now);
     }

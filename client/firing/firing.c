@@ -62,7 +62,7 @@ void firing_amend_request(const struct firing *firing, struct baton_request *req
                           struct baton_constraints *constraints)
 {
     request->decline = decline_reason_name(firing->decline.reason);
-    request->message = result_nonempty(firing->decline.message);
+    request->message = request->decline != NULL ? result_nonempty(firing->decline.message) : NULL;
     request->flags |= firing->is_rerun ? BATON_RERUNS : 0u;
     if (firing->rules.reports_stage) {
         constraints->stage = firing->stage.is_known ? firing->stage.number : BATON_NO_STAGE;
@@ -339,7 +339,10 @@ static void handle_stage_report(struct step *step)
     struct firing *firing = step->firing;
     firing->is_checked = false;
     step->decision.is_silent = true;
-    if (++firing->stage_reports > PROMPT_REPORTS) {
+    if (firing->decline.is_error) {
+        firing->decline.reason = DECLINE_CONDITION;
+        firing->declined_ms = step->now->boot_ms;
+    } else if (++firing->stage_reports > PROMPT_REPORTS) {
         back_off(step, (firing->stage_reports - PROMPT_REPORTS) / PROMPT_REPORTS, FOREVER);
     }
 }

@@ -104,7 +104,7 @@ struct stage {
     uint64_t number;
 };
 
-/* The verdict of the checks: why this host does not ask for the lock, and its stage. */
+/* The verdict of the checks: why this host does not ask for the lock, and its stage. An error without a reason is the stage command's. */
 struct decline {
     enum decline_reason reason;
     char message[160];  /* UTF-8; for the ledger, so without the command or its output */

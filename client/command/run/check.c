@@ -104,11 +104,16 @@ static struct decline judge(const struct check *check, const struct job_result *
     return decline;
 }
 
-/* The first decline counts, unless a later one shows that the stage command is broken. */
+/* The first decline counts, unless a later one shows that the stage command is broken. That alone is no decline yet, because a retry
+ * needs no stage. */
 static void add_verdict(struct check *check, struct decline verdict)
 {
-    if (check->verdict.reason == DECLINE_NONE || (verdict.is_error && !check->verdict.is_error)) {
+    bool has_passed = check->verdict.reason == DECLINE_NONE;
+    if (has_passed || (verdict.is_error && !check->verdict.is_error)) {
         check->verdict = verdict;
+    }
+    if (has_passed && check->step == STEP_STAGE) {
+        check->verdict.reason = DECLINE_NONE;
     }
     check->verdict.stage = verdict.stage;
 }

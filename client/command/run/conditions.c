@@ -47,7 +47,8 @@ enum firing_event run_check_conditions(struct run *run)
         return FIRING_ABORTED;
     }
     if (decline.is_error) {
-        run_warn(run, "schedule %s: declined, because %s", run->options.schedule, decline.message);
+        run_warn(run, "schedule %s: %s%s", run->options.schedule,
+                 decline.reason != DECLINE_NONE ? "declined, because " : "", decline.message);
     }
     run->decline = decline;
     return decline.reason == DECLINE_NONE ? FIRING_CHECK_PASSED : FIRING_DECLINED;

@@ -117,6 +117,16 @@ SCENARIO(a_broken_stage_command_holds_the_round_and_its_output_stays_on_the_host
     expect_runs("patch@b 03:00 on b at 03:05..03:06", "patch@a 03:00 on a next");
 }
 
+SCENARIO(a_trigger_of_one_host_needs_no_stage)
+{
+    program_install("a", "is-stage", 0, 2);
+    agent_start("a", BY_COMMAND);
+    advance_by(10 * SECOND_MS);
+    baton_ok("trigger patch@a");
+    advance_by(6 * MINUTE_MS);
+    expect_text(attempts_of("patch@a"), "a succeeded");
+}
+
 SCENARIO(a_reload_changes_the_stage_of_a_waiting_host)
 {
     agent_start("a", PATCH("stage: 0, shell: work 5m"));
