@@ -22,7 +22,6 @@ static void add(struct words *arguments, const char *name, const char *value)
     }
 }
 
-/* A stored turn keeps these, so later releases must accept them. */
 static void add_keys(struct words *arguments, const struct config_job *job)
 {
     spec_add_arguments(&job->spec, arguments);
@@ -48,12 +47,11 @@ static void add_settings(struct words *arguments, const struct pending *pending)
     add(arguments, "--log-format", config->logs_json ? "json" : NULL);
 }
 
-/* Its command has run already. */
-static void add_stored_job(struct words *arguments, const char *schedule, const json_t *turn)
+/* Its command has run already. `job` may be NULL. */
+static void add_resumed_job(struct words *arguments, const char *schedule, const struct config_job *job)
 {
-    const json_t *keys = json_object_get(json_object_get(turn, "reboot"), "arguments");
-    for (size_t i = 0; json_is_string(json_array_get(keys, i)); i++) {
-        words_add(arguments, "%s", json_string_value(json_array_get(keys, i)));
+    if (job != NULL) {
+        add_keys(arguments, job);
     }
     add(arguments, schedule, "--");
     words_add(arguments, "true");
@@ -119,7 +117,7 @@ static pid_t start(const struct pending *pending, const json_t *turn, int channe
     struct words environment = {0};
     add_settings(&arguments, pending);
     if (turn != NULL) {
-        add_stored_job(&arguments, pending->job_state->schedule, turn);
+        add_resumed_job(&arguments, pending->job_state->schedule, pending->job_state->job);
     } else {
         add_job(&arguments, pending->job);
     }
@@ -135,27 +133,9 @@ static pid_t start(const struct pending *pending, const json_t *turn, int channe
     return pid;
 }
 
-/* What a process needs to resume the turn of this one. NULL: no memory, or an argument isn't UTF-8. */
-static json_t *describe_reboot(const struct pending *pending)
-{
-    struct words keys = {0};
-    json_t *arguments = json_array();
-    add_keys(&keys, pending->job);
-    for (size_t i = 0; i < keys.count; i++) {
-        keys.is_broken = json_array_append_new(arguments, json_string(keys.list[i])) != 0 || keys.is_broken;
-    }
-    json_t *reboot = keys.is_broken ? NULL
-                                    : json_pack("{s:s, s:I, s:O}", "agent", pending->config->name, "margin_ms",
-                                                (json_int_t)pending->job->spec.margin_ms, "arguments", arguments);
-    json_decref(arguments);
-    words_close(&keys);
-    return reboot;
-}
-
-static bool send_grant(int channel, const struct pending *pending, const char *records)
+static bool send_handover(int channel, const struct agent *agent, const struct pending *pending, json_t *turn)
 {
     const struct acquire_item *item = &pending->request.item;
-    bool may_reboot = pending->job->spec.reboot_if != NULL;
     const struct handover handover = {.grant = item->reply.response,
                                       .timetable = json_object_get(item->body, "timetable"),
                                       .sent_ns = item->sent_ns,
@@ -163,25 +143,21 @@ static bool send_grant(int channel, const struct pending *pending, const char *r
                                       .is_directory_optional = pending->job->is_directory_optional,
                                       .checks_expiry = pending->job->checks_expiry,
                                       .has_yielded = pending->has_yielded,
-                                      .records = records,
-                                      .reboot = may_reboot ? describe_reboot(pending) : NULL};
-    errno = EILSEQ;
-    bool is_sent = (!may_reboot || handover.reboot != NULL) &&
-                   handover_send(channel, &handover, &pending->firing, &pending->job->spec);
-    json_decref(handover.reboot);
-    return is_sent;
+                                      .records = sync_records(agent->sync),
+                                      .agent = pending->config->name,
+                                      .margin_ms = pending->job->spec.margin_ms,
+                                      .agent_began_ms = agent->began.boot_ms};
+    return turn != NULL ? handover_send_stored(channel, &handover, turn, &pending->job->spec)
+                        : handover_send(channel, &handover, &pending->firing, &pending->job->spec);
 }
 
 bool launch_start(const struct agent *agent, struct pending *pending, json_t *turn)
 {
-    const char *records = sync_records(agent->sync);
     int ends[2];
     if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC, 0, ends) != 0) {
         return false;
     }
-    bool is_sent = turn != NULL ? handover_send_stored(ends[0], turn, records, agent->began.boot_ms)
-                                : send_grant(ends[0], pending, records);
-    pid_t pid = is_sent ? start(pending, turn, ends[1]) : -1;
+    pid_t pid = send_handover(ends[0], agent, pending, turn) ? start(pending, turn, ends[1]) : -1;
     close_file(ends[1]);
     if (pid < 0) {
         close_file(ends[0]);

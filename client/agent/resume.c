@@ -1,5 +1,5 @@
-/* A turn that an earlier process has stored for a reboot (command/run/reboot.c) goes on in a new `baton run`. It has the keys that it
- * began with, so its job may have been edited or removed. Variables are not stored, since they may be secret. */
+/* A turn that an earlier process has stored for a reboot (command/run/reboot.c) goes on in a new `baton run`. It has the keys that its
+ * job has now, and fails if that no longer has reboot_if. */
 #include <stdio.h>
 #include <string.h>
 
@@ -12,8 +12,7 @@
 static bool is_own(const struct agent *agent, const char *schedule, const json_t *turn)
 {
     const struct job_state *job_state = agent_find_job_state(agent, schedule);
-    return (job_state != NULL && job_state->job != NULL) ||
-           result_has_string(json_object_get(turn, "reboot"), "agent", agent->config->name);
+    return (job_state != NULL && job_state->job != NULL) || result_has_string(turn, "agent", agent->config->name);
 }
 
 static bool has_process(const struct agent *agent, uint64_t token)

@@ -38,6 +38,12 @@ bool refusal_is_rejection(const struct baton_result *result)
     return refusal_kind_of(result) == REFUSAL_DENIED || refusal_kind_of(result) == REFUSAL_INVALID;
 }
 
+bool refusal_may_pass(const struct baton_result *result)
+{
+    return result->status == BATON_UNAVAILABLE || result->status == BATON_INVALID || result->http_status == 401 ||
+           result->http_status == 429;
+}
+
 bool refusal_is_own_firing(const struct baton_result *result)
 {
     return (result->facts & (BATON_SAME_OCCURRENCE | BATON_RETRY_DELAY)) != 0;

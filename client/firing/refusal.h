@@ -18,6 +18,9 @@ enum refusal_kind refusal_kind_of(const struct baton_result *result);
 /* REFUSAL_DENIED or REFUSAL_INVALID. */
 bool refusal_is_rejection(const struct baton_result *result);
 
+/* An outage, or a token that is refused or can't be read, as during its rotation. A result is kept until that has passed. */
+bool refusal_may_pass(const struct baton_result *result);
+
 /* Whether an attempt of this very firing, or the delay after one, is the cause. */
 bool refusal_is_own_firing(const struct baton_result *result);
 

@@ -10,6 +10,7 @@
 
 #include "agent/sync/sync_private.h"
 #include "command/record/record.h"
+#include "firing/refusal.h"
 #include "lib/call.h"
 #include "lib/result.h"
 
@@ -79,7 +80,7 @@ static bool awaits_success(const json_t *runs, const struct record_lock *lock)
     return false;
 }
 
-/* False: the service did not respond. */
+/* False: it is to be tried again. */
 static bool report_success(struct sync *sync, const struct record_lock *lock, int exit_code,
                            struct baton_result *result)
 {
@@ -89,17 +90,17 @@ static bool report_success(struct sync *sync, const struct record_lock *lock, in
     bool is_awaited = sync_get(sync, path, &runs, result) == BATON_OK && awaits_success(runs, lock);
     json_decref(runs);
     if (!is_awaited) {
-        return result->status != BATON_UNAVAILABLE;
+        return !refusal_may_pass(result);
     }
     int len = snprintf(path, sizeof path, "/locks/%s?token=%" PRIu64 "&outcome=succeeded", lock->schedule, lock->token);
     (void)snprintf(path + len, sizeof path - (size_t)len, "&exit_code=%d", exit_code);
     if (send_release(sync, path, len, result) == BATON_OK || strcmp(result->code, "lock_lost") == 0) {
         sync_warn(sync, "success reported late", lock->schedule, "");
     }
-    return result->status != BATON_UNAVAILABLE;
+    return !refusal_may_pass(result);
 }
 
-/* False: the service did not respond. */
+/* False: it is to be tried again. */
 static bool report_successes(struct sync *sync, struct baton_result *result)
 {
     for (const json_t *success; (success = json_array_get(sync->successes, 0)) != NULL;) {

@@ -139,9 +139,6 @@ struct sync *sync_open(const char *directory, const struct state_owner *owner)
     sync->successes = json_array();
     sync->state_file = directory != NULL ? state_file_claim(directory, owner, &sync->state_lock) : NULL;
     sync->saved = sync->state_file != NULL ? json_load_file(sync->state_file, 0, NULL) : NULL;
-    if (sync->records != NULL) {
-        (void)mkdir(sync->records, 0700);
-    }
     atomic_init(&sync->may_have_orphans, true);
     bool is_ready = sync->wake >= 0 && pipe2(sync->notices, O_CLOEXEC) == 0 &&
                     fcntl(sync->notices[0], F_SETFL, O_NONBLOCK) == 0 && (sync->heartbeat = heartbeat_open()) != NULL;

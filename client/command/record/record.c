@@ -8,6 +8,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
+#include <sys/stat.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -38,6 +39,7 @@ void record_open(struct record *record, const char *directory, const struct reco
         return;
     }
     read_boot_id(boot_id);
+    (void)mkdir(directory, 0700);
     record->fd = open(record->path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (record->fd >= 0 &&
         (flock(record->fd, LOCK_EX) != 0 || dprintf(record->fd, "%s %s %" PRIu64 " %s %d end\n", lock->schedule,
@@ -106,12 +108,13 @@ static bool sync_directory(const char *path)
     return is_synced;
 }
 
-/* The directory may be new itself. */
+/* The directory may be new itself, and a job may have removed the file. */
 bool record_sync(const struct record *record)
 {
     char boot_id[BOOT_ID_BYTES];
     char path[PATH_MAX];
-    if (record->fd < 0 || fsync(record->fd) != 0 || !sync_directory(directory_of(record, path))) {
+    if (record->fd < 0 || access(record->path, F_OK) != 0 || fsync(record->fd) != 0 ||
+        !sync_directory(directory_of(record, path))) {
         return false;
     }
     strrchr(path, '/')[1] = 0;

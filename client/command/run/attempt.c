@@ -186,14 +186,21 @@ struct job_result attempt_run_check(struct attempt *attempt, char *const *comman
 
 /* ---- retries ---- */
 
+/* A turn that has begun goes on when its agent restarts. */
+static bool is_called_off(const struct run *run, bool has_begun)
+{
+    return has_begun && run->firing.rules.is_member ? run->control.stop_signal != 0
+                                                    : control_is_stopping(&run->control);
+}
+
 /* Keeps the lock for `ms` without a command. False: nothing may start any more. */
-static bool rest(struct attempt *attempt, uint64_t ms)
+static bool rest(struct attempt *attempt, uint64_t ms, bool has_begun)
 {
     const struct run *run = attempt->run;
     uint64_t until_ms = run_boot_ms() + ms;
     for (uint64_t left_ms = 0;;) {
         attempt_hear(attempt, (int)(left_ms < RUN_SECOND_MS ? left_ms : RUN_SECOND_MS));
-        if (control_is_stopping(&run->control) || run->grant.is_lost || run->grant.is_revoked) {
+        if (is_called_off(run, has_begun) || run->grant.is_lost || run->grant.is_revoked) {
             return false;
         }
         uint64_t now_ms = run_boot_ms();
@@ -220,7 +227,7 @@ static bool retries(struct attempt *attempt, const struct job_result *result)
                          options->schedule, is_overlong ? "--max-runtime" : "the firing's window");
         return false;
     }
-    return rest(attempt, options->spec.retry_delay_ms);
+    return rest(attempt, options->spec.retry_delay_ms, true);
 }
 
 /* ---- the whole ---- */
@@ -250,11 +257,13 @@ static enum firing_event check_again(struct attempt *attempt)
         return FIRING_CHECK_PASSED;
     }
     enum firing_event event = run_recheck_conditions(run);
-    if (event == FIRING_CHECK_PASSED && firing->stage.is_known && run->decline.stage.number != firing->stage.number) {
+    const struct stage *stage = &run->decline.stage;
+    if (event == FIRING_CHECK_PASSED && firing->stage.is_known &&
+        (!stage->is_known || stage->number != firing->stage.number)) {
         run_return_grant(run);
         return FIRING_ERROR;
     }
-    if (event == FIRING_CHECK_PASSED && rest(attempt, 0)) {
+    if (event == FIRING_CHECK_PASSED && rest(attempt, 0, false)) {
         return event;
     }
     run_abandon(run, run->decline.message);
@@ -311,7 +320,7 @@ static enum firing_event end_turn(struct attempt *attempt, enum reboot_end reboo
 static enum firing_event supervise(struct attempt *attempt)
 {
     struct run *run = attempt->run;
-    if (run->grant.delay_ms > 0 && !rest(attempt, run->grant.delay_ms)) {
+    if (run->grant.delay_ms > 0 && !rest(attempt, run->grant.delay_ms, false)) {
         run_abandon(run, NULL);
         return FIRING_HANDED_BACK;
     }
@@ -354,9 +363,12 @@ static enum firing_event resume(struct attempt *attempt)
         return end_turn(attempt, REBOOT_LEFT, began_ms);
     }
     run_progress_started(run);
-    if (refusal.outcome != NULL || !run_options_stop_times(&run->options, run->grant.ttl_ms, &run->grant.stop_times)) {
+    if (refusal.outcome != NULL || run->options.spec.reboot_if == NULL ||
+        !run_options_stop_times(&run->options, run->grant.ttl_ms, &run->grant.stop_times)) {
         attempt_begin_step(attempt, "the reboot");
-        attempt_fail(attempt, "the turn can't go on: %s", refusal.text);
+        attempt_fail(attempt, "the turn can't go on: %s",
+                     run->options.spec.reboot_if == NULL ? "the job was removed, or no longer has reboot_if"
+                                                         : refusal.text);
         return conclude(attempt);
     }
     return end_turn(attempt, reboot_resume(attempt), began_ms);

@@ -54,28 +54,36 @@ static bool send_message(int channel, const json_t *message)
     return len > 0 && len <= sizeof bytes && send(channel, bytes, len, MSG_DONTWAIT | MSG_NOSIGNAL) == (ssize_t)len;
 }
 
+/* Adds what the agent's present configuration says. */
+static bool send_with_job(int channel, const struct handover *handover, json_t *message, const struct spec *spec)
+{
+    json_t *job = json_pack("{s:s?, s:s, s:I, s:b, s:b}", "records", handover->records, "agent", handover->agent,
+                            "margin_ms", (json_int_t)handover->margin_ms, "is_directory_optional",
+                            handover->is_directory_optional, "checks_expiry", handover->checks_expiry);
+    errno = ENOMEM;
+    return json_object_update_new(message, job) == 0 && put_commands(message, spec) && send_message(channel, message);
+}
+
 bool handover_send(int channel, const struct handover *handover, const struct firing *firing, const struct spec *spec)
 {
-    json_t *message = json_pack(
-        "{s:O, s:O*, s:I, s:s, s:s*, s:I, s:I, s:I, s:I, s:b, s:b, s:I, s:b, s:b, s:O*}", "grant", handover->grant,
-        "timetable", handover->timetable, "sent_ns", (json_int_t)handover->sent_ns, "endpoint", handover->endpoint,
-        "records", handover->records, "planned_ms", (json_int_t)firing->planned_ms, "window_end_ms",
-        (json_int_t)firing->window_end_ms, "last_start_ms", (json_int_t)firing->last_start_ms, "jitter_ms",
-        (json_int_t)firing->rules.jitter_ms, "has_yielded", handover->has_yielded, "is_member", firing->rules.is_member,
-        "fresh_until_ms", (json_int_t)firing->fresh_until_ms, "is_directory_optional", handover->is_directory_optional,
-        "checks_expiry", handover->checks_expiry, "reboot", handover->reboot);
+    json_t *message =
+        json_pack("{s:O, s:O*, s:I, s:s, s:I, s:I, s:I, s:I, s:b, s:b, s:I}", "grant", handover->grant, "timetable",
+                  handover->timetable, "sent_ns", (json_int_t)handover->sent_ns, "endpoint", handover->endpoint,
+                  "planned_ms", (json_int_t)firing->planned_ms, "window_end_ms", (json_int_t)firing->window_end_ms,
+                  "last_start_ms", (json_int_t)firing->last_start_ms, "jitter_ms", (json_int_t)firing->rules.jitter_ms,
+                  "has_yielded", handover->has_yielded, "is_member", firing->rules.is_member, "fresh_until_ms",
+                  (json_int_t)firing->fresh_until_ms);
     errno = ENOMEM;
-    bool is_sent = put_commands(message, spec) && put_stage(message, &firing->stage) && send_message(channel, message);
+    bool is_sent = put_stage(message, &firing->stage) && send_with_job(channel, handover, message, spec);
     json_decref(message);
     return is_sent;
 }
 
-bool handover_send_stored(int channel, json_t *message, const char *records, uint64_t agent_began_ms)
+bool handover_send_stored(int channel, const struct handover *handover, json_t *message, const struct spec *spec)
 {
-    json_t *news = json_pack("{s:b, s:s, s:I}", "is_stored", true, "records", records, "agent_began_ms",
-                             (json_int_t)agent_began_ms);
+    json_t *news = json_pack("{s:b, s:I}", "is_stored", true, "agent_began_ms", (json_int_t)handover->agent_began_ms);
     errno = ENOMEM;
-    return json_object_update_new(message, news) == 0 && send_message(channel, message);
+    return json_object_update_new(message, news) == 0 && send_with_job(channel, handover, message, spec);
 }
 
 static int64_t integer_of(const json_t *message, const char *key)
@@ -97,7 +105,7 @@ bool handover_receive(int channel, struct handover *handover, struct firing *fir
         .records = json_string_value(json_object_get(message, "records")),
         .is_directory_optional = json_is_true(json_object_get(message, "is_directory_optional")),
         .checks_expiry = json_is_true(json_object_get(message, "checks_expiry")),
-        .margin_ms = (uint64_t)integer_of(json_object_get(message, "reboot"), "margin_ms"),
+        .margin_ms = (uint64_t)integer_of(message, "margin_ms"),
         .is_stored = json_is_true(json_object_get(message, "is_stored")),
         .agent_began_ms = (uint64_t)integer_of(message, "agent_began_ms"),
         .message = message,

@@ -28,9 +28,8 @@ struct handover {
     bool is_directory_optional, checks_expiry; /* as in struct config_job */
     bool has_yielded;                          /* the firing's last process has; only for handover_send */
     const char *records;                       /* the directory for record.h; NULL: none */
-    json_t *
-        reboot; /* only for handover_send, with reboot_if: the `agent`'s name, `margin_ms`, and the job's `arguments` */
-    uint64_t margin_ms;      /* of `reboot`, after handover_receive */
+    const char *agent;                         /* its name; only for sending */
+    uint64_t margin_ms;
     bool is_stored;          /* the message is that of an earlier process, whose turn this one resumes … */
     uint64_t agent_began_ms; /* … for an agent that started then, on CLOCK_BOOTTIME */
     json_t *message;         /* owns the texts of all of these, after handover_receive */
@@ -38,8 +37,9 @@ struct handover {
 
 bool handover_send(int channel, const struct handover *handover, const struct firing *firing, const struct spec *spec);
 
-/* Sends the `message` that an earlier process has received and stored, perhaps one of an older release. */
-bool handover_send_stored(int channel, json_t *message, const char *records, uint64_t agent_began_ms);
+/* Sends the `message` that an earlier process has received and stored, perhaps one of an older release. Only its grant and its firing
+ * are kept: a job may have written the file, so nothing in it may decide what runs. */
+bool handover_send_stored(int channel, const struct handover *handover, json_t *message, const struct spec *spec);
 
 /* Also fills the times and rules of `firing`, and `declaration`, which borrows from the message. False: there is none. */
 bool handover_receive(int channel, struct handover *handover, struct firing *firing,

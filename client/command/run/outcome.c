@@ -7,6 +7,7 @@
 #include "command/run/run.h"
 #include "common/errors.h"
 #include "common/run_defaults.h"
+#include "firing/refusal.h"
 #include "lib/lock.h"
 #include "output/excerpt.h"
 
@@ -257,7 +258,7 @@ static void report(struct run *run, const struct verdict *verdict, const char *r
         return;
     }
     (void)snprintf(run->report.code, sizeof run->report.code, "%s", result.code);
-    run->report.is_unreported = verdict->told == BATON_SUCCEEDED && result.status == BATON_UNAVAILABLE;
+    run->report.is_unreported = verdict->told == BATON_SUCCEEDED && refusal_may_pass(&result);
     if (verdict->told == BATON_SUCCEEDED && strcmp(result.code, "lock_lost") == 0) {
         run_warn(run, "schedule %s: the success was reported only after the lock had ended", run->options.schedule);
     } else {

@@ -15,6 +15,7 @@
 
 #include "command/run/attempt.h"
 #include "command/run/check.h"
+#include "firing/refusal.h"
 #include "lib/call.h"
 #include "lib/deadline.h"
 #include "lib/result.h"
@@ -101,6 +102,7 @@ static enum reboot_end order(struct attempt *attempt, const json_t *lock, uint64
         return REBOOT_FAILED;
     }
     run_progress_phase(run, "rebooting");
+    attempt_hear(attempt, 0); /* the syncs may have taken seconds */
     if (is_own && attempt_left_ms(attempt) > 0 && !run->grant.is_revoked && !run->grant.is_lost) {
         attempt_begin_step(attempt, "the reboot");
         const struct job_result result =
@@ -130,14 +132,17 @@ static enum answer poll_service(struct attempt *attempt, json_t **response, char
     uint64_t sent_ns = deadline_now_ns();
     if (attempt_send_phase(attempt, "rebooting", extension_ms(run), response, &result) == BATON_OK) {
         attempt_rely_on(attempt, *response, sent_ns);
-        (void)snprintf(why, RUN_TEXT_BYTES, "other jobs of this host were still running");
-        return json_is_true(json_object_get(*response, "awaits_locks")) ? ANSWER_NOT_YET : ANSWER_NOW;
+        bool awaits_locks = json_is_true(json_object_get(*response, "awaits_locks"));
+        (void)snprintf(why, RUN_TEXT_BYTES, "%s",
+                       awaits_locks ? "other jobs of this host were still running"
+                                    : "its turn to reboot came too late");
+        return awaits_locks ? ANSWER_NOT_YET : ANSWER_NOW;
     }
     if (strcmp(result.code, "group_full") == 0) {
         (void)snprintf(why, RUN_TEXT_BYTES, "other hosts of the job were still rebooting");
         return ANSWER_NOT_YET;
     }
-    if (result.status == BATON_UNAVAILABLE) {
+    if (refusal_may_pass(&result)) {
         (void)snprintf(why, RUN_TEXT_BYTES, "the service was unavailable: %.900s", result.text);
         return ANSWER_NONE;
     }
@@ -170,7 +175,8 @@ static enum reboot_end await_permission(struct attempt *attempt)
         enum answer answer = poll_service(attempt, &response, why);
         attempt_hear(attempt, 0);
         bool is_held = !run->grant.is_revoked && !run->grant.is_lost;
-        if (answer == ANSWER_NOW && is_held && !control_is_stopping(&run->control)) {
+        bool is_in_time = attempt_left_ms(attempt) > 0;
+        if (answer == ANSWER_NOW && is_held && is_in_time && !control_is_stopping(&run->control)) {
             enum reboot_end end = order(attempt, response, sent_ms);
             json_decref(response);
             return end;
@@ -180,10 +186,10 @@ static enum reboot_end await_permission(struct attempt *attempt)
             (void)attempt_is_interrupted(attempt);
             return REBOOT_FAILED;
         }
-        if (answer != ANSWER_NOT_YET && (was_stopping || answer == ANSWER_NOW)) {
+        if (answer != ANSWER_NOT_YET && (was_stopping || (answer == ANSWER_NOW && is_in_time))) {
             return REBOOT_LEFT;
         }
-        if (attempt_left_ms(attempt) == 0) {
+        if (!is_in_time) {
             attempt_fail(attempt, "the host was not rebooted within %s, because %s",
                          DURATION_TEXT(run->options.spec.verify_timeout_ms), why);
             return REBOOT_FAILED;
@@ -239,10 +245,10 @@ static json_t *find_lock(struct attempt *attempt, uint64_t *sent_ns, enum reboot
     json_t *status = NULL;
     (void)snprintf(path, sizeof path, "/locks/%s", run->options.schedule);
     control_cancel_calls(&run->control, run->client, 0);
-    while (result.status == BATON_UNAVAILABLE && attempt_left_ms(attempt) > 0 && !control_poll(&run->control)) {
+    while (refusal_may_pass(&result) && attempt_left_ms(attempt) > 0 && !control_poll(&run->control)) {
         struct baton_call call = {.method = "GET", .path = path, .may_repeat = true, .is_for_held_lock = true};
         json_decref(status);
-        if (baton_call(run->client, &call, &status, &result) == BATON_UNAVAILABLE) {
+        if (baton_call(run->client, &call, &status, &result) != BATON_OK) {
             control_sleep(&run->control, POLL_MS);
         }
         *sent_ns = call.last_sent_ns;
@@ -250,7 +256,7 @@ static json_t *find_lock(struct attempt *attempt, uint64_t *sent_ns, enum reboot
     const json_t *found = result.status == BATON_OK ? result_find_holder(status, run->report.token) : NULL;
     json_t *lock = result_has_string(found, "holder", baton_holder(run->client)) ? json_deep_copy(found) : NULL;
     json_decref(status);
-    *end = result.status == BATON_UNAVAILABLE && control_is_stopping(&run->control) ? REBOOT_LEFT : REBOOT_FAILED;
+    *end = refusal_may_pass(&result) && control_is_stopping(&run->control) ? REBOOT_LEFT : REBOOT_FAILED;
     if (lock == NULL && result.status == BATON_OK) {
         attempt_fail(attempt, "the lock had ended when the agent was back: it was revoked, or verify_timeout was over");
     } else if (lock == NULL && *end == REBOOT_FAILED) {

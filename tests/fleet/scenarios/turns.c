@@ -120,7 +120,7 @@ SCENARIO(a_turn_goes_on_after_the_boot_whatever_has_changed)
     shut_down(a);
     expect_text(warnings_of(a), "");
     advance_to("03:10");
-    agent_edit(a, "jobs: []");
+    agent_edit(a, "jobs: [{job: patch, " NIGHTLY ", description: edited, " PATCH_KEYS "}]");
     host("a")->skew_ms = 5 * HOUR_MS;
     host("a")->is_cut_off = true;
     program_install("a", "is-up", 100, 1);
@@ -135,6 +135,44 @@ SCENARIO(a_turn_goes_on_after_the_boot_whatever_has_changed)
     expect_text(attempts_of("patch@a"), "a succeeded");
     expect_contains(log_of(a), "outcome=succeeded");
     expect_time(execution("work", 1)->started_ms, "03:13..03:13:07");
+}
+
+/* A job may have written the stored turn, so no command is taken from it. */
+SCENARIO(a_turn_fails_if_its_job_is_gone_after_the_boot)
+{
+    struct agent *a = start_first(PATCH);
+    advance_to("03:01:10");
+    shut_down(a);
+    agent_edit(a, "jobs: []");
+    boot(a);
+    advance_to("03:02");
+    expect_text(attempts_of("patch@a"), "a failed");
+    expect_contains(log_of(a), "the job was removed");
+    expect_int(execution_count("is-up"), 0);
+}
+
+SCENARIO(an_agent_that_returns_after_the_timeout_does_not_reboot)
+{
+    struct agent *a = start_first("jobs:\n- {job: patch, " NIGHTLY ", ttl: 2h, " PATCH_KEYS "}\n"
+                                  "- {job: backup, " NIGHTLY ", shell: work 10m}\n");
+    advance_to("03:02");
+    process_signal(a->process, SIGUSR1);
+    advance_to("03:30");
+    agent_launch(a);
+    advance_to("03:31");
+    expect_unverified("patch@a", "not rebooted within 15m");
+    expect_int(execution_count("reboot"), 0);
+}
+
+SCENARIO(a_restart_of_the_agent_leaves_a_turn_its_retries)
+{
+    install_programs();
+    program_install("a", "flaky", MINUTE_MS, 1);
+    struct agent *a = start_first("jobs: [{job: patch, " NIGHTLY ", hosts: each, retry: 1, shell: flaky}]");
+    process_signal(a->process, SIGUSR1);
+    program_install("a", "flaky", MINUTE_MS, 0);
+    advance_to("03:03");
+    expect_text(attempts_of("patch@a"), "a succeeded");
 }
 
 SCENARIO(two_jobs_of_a_host_wait_for_a_third_and_share_one_reboot)
