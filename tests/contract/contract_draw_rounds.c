@@ -86,6 +86,9 @@ void draw_round_request(struct contract_draw *draw, struct contract_command *acq
 static void draw_turn(struct contract_draw *draw, const struct contract_model *model, struct contract_command *command)
 {
     struct contract_timetable_answer timetable;
+    if (runs_both_jobs(draw)) { /* the host of each is a member of the other job */
+        copy_text(command->name, percent(draw, 50) ? "fix@host-0" : "roll@host-1");
+    }
     draw_rolling_acquire(draw, model, command);
     if (command->body.is_endless) {
         return;
@@ -158,7 +161,7 @@ static void draw_progress(struct contract_draw *draw, const struct contract_mode
         return;
     }
     step->granted_by[0] = step_of(model, granted_by, run->token);
-    if (percent(draw, runs_both_jobs(draw) ? 10 : 50)) {
+    if (!runs_both_jobs(draw) && percent(draw, 50)) {
         command->kind = CONTRACT_RELEASE;
         command->token = run->token;
         command->outcome = CONTRACT_SUCCEEDED;

@@ -75,35 +75,35 @@
     X(MEMBER_GRANTS, "grants of members", 980, CONTRACT_TALLY_ROLLING)                                                 \
     X(CHILD_GRANTS, "grants after parents", 30, CONTRACT_TALLY_ROLLING)                                                \
     X(RERUN_GRANTS, "grants of reruns", 15, CONTRACT_TALLY_ROLLING)                                                    \
-    X(HALTS, "halts", 200, CONTRACT_TALLY_ROLLING)                                                                     \
-    X(RECOVERIES, "halts that a success ended", 130, CONTRACT_TALLY_ROLLING)                                           \
+    X(HALTS, "halts", 170, CONTRACT_TALLY_ROLLING)                                                                     \
+    X(RECOVERIES, "halts that a success ended", 120, CONTRACT_TALLY_ROLLING)                                           \
     X(RESUMED, "resumed halts", 110, CONTRACT_TALLY_ROLLING)                                                           \
-    X(STOPPED, "stopped firings", 640, CONTRACT_TALLY_ROLLING)                                                         \
+    X(STOPPED, "stopped firings", 630, CONTRACT_TALLY_ROLLING)                                                         \
     X(ROUNDS_TRIGGERED, "triggers of several members", 140, CONTRACT_TALLY_ROLLING)                                    \
     X(MEMBERS_FORGOTTEN, "forgotten members", 90, CONTRACT_TALLY_ROLLING)                                              \
-    X(PLACEHOLDERS, "placeholders", 2, CONTRACT_TALLY_ROLLING)                                                         \
+    X(PLACEHOLDERS, "placeholders", 1, CONTRACT_TALLY_ROLLING)                                                         \
     X(GROUPS_DROPPED, "implicit groups that went", 100, CONTRACT_TALLY_ROLLING)                                        \
-    X(FOLLOWED, "copies of an enforced timetable", 50, CONTRACT_TALLY_ROLLING)                                         \
+    X(FOLLOWED, "copies of an enforced timetable", 35, CONTRACT_TALLY_ROLLING)                                         \
     X(STAGED_GRANTS, "grants after a lower stage", 95, CONTRACT_TALLY_ROUNDS)                                          \
-    X(STAGE_CHANGES, "reports of another stage", 140, CONTRACT_TALLY_ROUNDS)                                           \
-    X(HELD_BY_STAGE, "waits for a lower stage", 600, CONTRACT_TALLY_ROUNDS)                                            \
+    X(STAGE_CHANGES, "reports of another stage", 150, CONTRACT_TALLY_ROUNDS)                                           \
+    X(HELD_BY_STAGE, "waits for a lower stage", 580, CONTRACT_TALLY_ROUNDS)                                            \
     X(HELD_BY_REPORT, "waits for another member's report", 130, CONTRACT_TALLY_ROUNDS)                                 \
-    X(HELD_BY_FAULT, "waits for a stage without a success", 10, CONTRACT_TALLY_ROUNDS)                                 \
-    X(TOLERATED_GRANTS, "grants beside a tolerated failure or absence", 200, CONTRACT_TALLY_ROUNDS)                    \
-    X(RETRY_GRANTS, "retries of a failed host", 95, CONTRACT_TALLY_ROUNDS)                                             \
+    X(HELD_BY_FAULT, "waits for a stage without a success", 12, CONTRACT_TALLY_ROUNDS)                                 \
+    X(TOLERATED_GRANTS, "grants beside a tolerated failure or absence", 180, CONTRACT_TALLY_ROUNDS)                    \
+    X(RETRY_GRANTS, "retries of a failed host", 90, CONTRACT_TALLY_ROUNDS)                                             \
     X(PRIVATE_GRANTS, "grants under private constraints", 1000, CONTRACT_TALLY_ROUNDS)                                 \
     X(REBOOTS, "reboots", 180, CONTRACT_TALLY_ROUNDS)                                                                  \
     X(REBOOTS_EXPIRED, "reboots that expired", 4, CONTRACT_TALLY_ROUNDS)                                               \
-    X(WAIVERS, "failures that a resume had waived", 7, CONTRACT_TALLY_ROUNDS)                                          \
-    X(PARENTS_BY_TRIGGER, "parents judged by an earlier trigger", 140, CONTRACT_TALLY_ROUNDS)                          \
-    X(PARENTS_LOCKED, "parents that only a lock kept pending", 440, CONTRACT_TALLY_ROUNDS)                             \
-    X(PARENTS_JOINED, "members of a parent that joined after the round", 100, CONTRACT_TALLY_ROUNDS)                   \
-    X(PARENTS_UNRECORDED, "parents judged by a later success", 180, CONTRACT_TALLY_ROUNDS)                             \
-    X(PERCENT_GRANTS, "grants with parallel in percent", 230, CONTRACT_TALLY_ROUNDS)                                   \
-    X(REBOOTS_REFUSED, "refused reboots", 1, CONTRACT_TALLY_ROUNDS)                                                    \
-    X(REBOOTS_AWAITING, "reboots that await other locks", 55, CONTRACT_TALLY_ROUNDS)                                   \
-    X(SOLO_TRIGGERS, "triggers of one member", 20, CONTRACT_TALLY_ROUNDS)                                              \
-    X(REMAINING_TRIGGERS, "triggers of the remaining hosts", 90, CONTRACT_TALLY_ROUNDS)                                \
+    X(WAIVERS, "failures that a resume had waived", 4, CONTRACT_TALLY_ROUNDS)                                          \
+    X(PARENTS_BY_TRIGGER, "parents judged by an earlier trigger", 30, CONTRACT_TALLY_ROUNDS)                           \
+    X(PARENTS_LOCKED, "parents that only a lock kept pending", 330, CONTRACT_TALLY_ROUNDS)                             \
+    X(PARENTS_JOINED, "members of a parent that joined after the round", 85, CONTRACT_TALLY_ROUNDS)                    \
+    X(PARENTS_UNRECORDED, "parents judged by a later success", 170, CONTRACT_TALLY_ROUNDS)                             \
+    X(PERCENT_GRANTS, "grants with parallel in percent", 240, CONTRACT_TALLY_ROUNDS)                                   \
+    X(REBOOTS_REFUSED, "refused reboots", 3, CONTRACT_TALLY_ROUNDS)                                                    \
+    X(REBOOTS_AWAITING, "reboots that await other locks", 16, CONTRACT_TALLY_ROUNDS)                                   \
+    X(SOLO_TRIGGERS, "triggers of one member", 16, CONTRACT_TALLY_ROUNDS)                                              \
+    X(REMAINING_TRIGGERS, "triggers of the remaining hosts", 30, CONTRACT_TALLY_ROUNDS)                                \
     X(HOSTS_RESUMED, "resumes of one host", 110, CONTRACT_TALLY_ROUNDS)                                                \
     X(LOOKED, "looks at everything", 2000, 3)                                                                          \
     X(RELOADED, "reloads", 20, 3)                                                                                      \
@@ -132,18 +132,18 @@
     X(FIRING_OPEN, "firing_open", 17, CONTRACT_TALLY_ROLLING)                                                          \
     X(PARALLEL, "parallel", 1100, CONTRACT_TALLY_ROLLING)                                                              \
     X(PAUSE, "pause", 590, CONTRACT_TALLY_ROLLING)                                                                     \
-    X(HALT, "halt", 740, CONTRACT_TALLY_ROLLING)                                                                       \
-    X(HOST_DOWN, "host_down", 350, CONTRACT_TALLY_ROLLING)                                                             \
+    X(HALT, "halt", 650, CONTRACT_TALLY_ROLLING)                                                                       \
+    X(HOST_DOWN, "host_down", 320, CONTRACT_TALLY_ROLLING)                                                             \
     X(DEPENDENCY, "dependency", 1700, CONTRACT_TALLY_ROLLING)                                                          \
-    X(PARENT_SKIPPED, "parent_skipped", 4, CONTRACT_TALLY_ROLLING)                                                     \
-    X(PARENT_FROZEN, "parent_frozen", 6, CONTRACT_TALLY_ROLLING)                                                       \
+    X(PARENT_SKIPPED, "parent_skipped", 3, CONTRACT_TALLY_ROLLING)                                                     \
+    X(PARENT_FROZEN, "parent_frozen", 5, CONTRACT_TALLY_ROLLING)                                                       \
     X(DECLINED, "declined", 1200, CONTRACT_TALLY_ROLLING)                                                              \
     X(RERUN, "rerun", 45, CONTRACT_TALLY_ROLLING)                                                                      \
-    X(STAGE_REPORT, "stage_report", 430, CONTRACT_TALLY_ROUNDS)                                                        \
-    X(STAGE, "stage", 1900, CONTRACT_TALLY_ROUNDS)                                                                     \
-    X(ORDER, "order", 290, CONTRACT_TALLY_ROUNDS)                                                                      \
-    X(REBOOT, "reboot", 310, CONTRACT_TALLY_ROUNDS)                                                                    \
-    X(NONE_REMAINING, "none_remaining", 70, CONTRACT_TALLY_ROUNDS)                                                     \
+    X(STAGE_REPORT, "stage_report", 460, CONTRACT_TALLY_ROUNDS)                                                        \
+    X(STAGE, "stage", 2000, CONTRACT_TALLY_ROUNDS)                                                                     \
+    X(ORDER, "order", 350, CONTRACT_TALLY_ROUNDS)                                                                      \
+    X(REBOOT, "reboot", 280, CONTRACT_TALLY_ROUNDS)                                                                    \
+    X(NONE_REMAINING, "none_remaining", 25, CONTRACT_TALLY_ROUNDS)                                                     \
     X(INVALID_FIELD, "invalid_field", 2000, 3)
 
 enum contract_tally_name {

@@ -483,7 +483,7 @@ static void a_reboot_ignores_notifiers_and_locks_without_an_end(void **state)
                                             .idempotency_key = slice_of("k"),
                                             .is_endless = true};
     expect_code(apply(&fleet, (struct command){COMMAND_ACQUIRE, .acquire = endless}), OUTCOME_DONE);
-    expect_code(apply(&fleet, (struct command){COMMAND_PUT_NOTIFIER, .put_notifier = {slice_of("alerts")}}),
+    expect_code(apply(&fleet, (struct command){COMMAND_PUT_NOTIFIER, .put_notifier.schedule_id = slice_of("alerts")}),
                 OUTCOME_DONE);
     assert_int_equal(ask(&fleet, 0), OBSTACLE_NONE);
     expect_code(renew(&fleet, ids[0], fleet.tokens[0], PHASE_REBOOTING), OUTCOME_DONE);
