@@ -195,7 +195,9 @@ func (a *acquisition) askUntil(ctx context.Context, until instant) (*response, e
 		return nil, unavailable("no random idempotency key: %v", err)
 	}
 	body, waitUntil := a.body, shortest(until, a.closes)
-	body.Standby = body.Standby && waitUntil > now()
+	if waitUntil <= now() { // A member that will wait says so, or it would overtake the hosts before it.
+		body.Standby = body.Constraints != nil && body.Timetable != nil
+	}
 	send := func() (*response, error) {
 		if now() >= a.closes {
 			return &response{status: http.StatusConflict, Code: "outside_window", Detail: "the firing's window has closed"}, nil

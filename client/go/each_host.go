@@ -34,9 +34,6 @@ type constraints struct {
 // leastWait is the shortest wait that is worth another request.
 const leastWait = 50 * time.Millisecond
 
-// firstWait bounds a member's first request, for which the end of the window may be unknown. The ledger accepts a start that is this late.
-const firstWait = 2 * time.Second
-
 var scheduleID = regexp.MustCompile(`^[A-Za-z0-9._:@~-]{1,256}$`)
 
 // constraints validates the option of the job with this ID. It returns nil for a job that runs on one host.
@@ -84,11 +81,7 @@ func (r *response) mayGetTurn() bool {
 
 // awaitTurn asks until it is this host's turn or the time is up. The service queues requests for a slot, but a halt has to be polled.
 func (a *acquisition) awaitTurn(ctx context.Context) (*response, error) {
-	firstUntil := now()
-	if a.body.Timetable != nil { // A request that doesn't wait would overtake the hosts before it.
-		firstUntil += firstWait
-	}
-	r, err := a.askUntil(ctx, firstUntil)
+	r, err := a.askUntil(ctx, now()) // The end of the window may still be unknown.
 	for polls := 0; err == nil && r.mayGetTurn(); polls++ {
 		until := a.turnDeadline(ctx)
 		if r.SameOccurrence { // Another process of this host has the turn.

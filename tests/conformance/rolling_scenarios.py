@@ -49,7 +49,8 @@ def test_each_host_obeys_the_stages_and_reboots_of_others(driver: Driver) -> Non
         check(not member.seen("started"), "it has started before the canary's end")
         ledger.release(node, canary, outcome="succeeded")
         member.finish()
-        equal(proxy.requests.count(b'"wait_ms"'), proxy.requests.count(b'"constraints"'), "requests that keep the order by waiting")
+        keeping_order = proxy.requests.count(b'"wait_ms"') + proxy.requests.count(b'"standby"')
+        check(keeping_order >= proxy.requests.count(b'"constraints"'), "a request could have overtaken other hosts")
 
 
 def test_each_host_declares_its_constraints(driver: Driver) -> None:

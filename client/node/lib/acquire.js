@@ -13,8 +13,6 @@ const MAX_UNUSED_GRANTS = 3;
 const ON_TIME_MS = 60_000;
 /** A shorter wait isn't worth another request. */
 const LEAST_WAIT_MS = 50;
-/** Bounds a member's first request, for which the end of the window may be unknown. The ledger accepts a start that is this late. */
-const FIRST_WAIT_MS = 2000;
 /** Takes the place of the response to an acquire that is too late to be sent. */
 const WINDOW_CLOSED = { status: 409, body: { code: "outside_window", detail: "the firing's window has closed" }, sentAt: 0 };
 
@@ -226,8 +224,7 @@ class Acquisition {
 
     /** Asks until it is this host's turn or the time is up. The service queues requests for a slot, but a halt has to be polled. */
     async awaitTurn() {
-        // A request that doesn't wait would overtake the hosts before it.
-        let response = await this.sendUntil(now() + (this.body.timetable ? FIRST_WAIT_MS : 0));
+        let response = await this.sendUntil(now()); // The end of the window may still be unknown.
         for (let polls = 0; mayGetTurn(response.body); polls++) {
             const deadline = await this.turnDeadline();
             // With same_occurrence, another process of this host has the turn.
@@ -276,7 +273,9 @@ class Acquisition {
         const request = { method: "POST", path: `/locks/${this.id}`, key: randomUUID(), waitUntil, repeatUntil: this.closesAt, signal: this.options.signal };
         /** @type {(body: object) => Promise<import("./http.js").Response>} */
         const post = async (body) => (now() < this.closesAt ? call(this.connections, { ...request, body }) : WINDOW_CLOSED);
-        let body = { ...this.body, standby: (this.mayStandBy && waitUntil > now()) || undefined };
+        // A member that will wait says so, or it would overtake the hosts before it.
+        const standsBy = waitUntil > now() ? this.mayStandBy : Boolean(this.body.constraints && this.body.timetable);
+        let body = { ...this.body, standby: standsBy || undefined };
         let response = await post(body);
         if (response.body.code === "unknown_field") {
             if (body.constraints) {

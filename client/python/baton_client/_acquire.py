@@ -18,7 +18,6 @@ DEFAULT_TTL_MS = 60000
 MAX_UNUSED_GRANTS = 3
 ON_TIME = 60.0  # for so long after its planned instant, a firing waits for another run's lock
 LEAST_WAIT = 0.05  # a shorter wait isn't worth another request
-FIRST_WAIT = 2.0  # of a member, whose window may have an unknown end; the ledger accepts a start that is this late
 SKIPS = ("lock_held", "occurrence_done", "attempts_exhausted", "outside_window", "frozen", "group_full", "cooling_down")
 FLAG_WARNINGS = {
     "below_floor": "is rejected because it is older than the service's retained history; it may not have run. Check this host's clock",
@@ -163,8 +162,7 @@ class Acquisition:
 
     def _await_turn(self, key: str) -> Response:
         """Asks until it is this host's turn or the time is up. The service queues requests for a slot, but a halt has to be polled."""
-        first_wait = FIRST_WAIT if self.request.timetable else 0  # a request that doesn't wait would overtake the hosts before it
-        response, polls = self._ask_until(key, now() + first_wait), 0
+        response, polls = self._ask_until(key, now()), 0  # the end of the window may still be unknown
         while _may_get_turn(response):
             until = self._turn_deadline()
             if response.body.get("same_occurrence"):  # another process of this host has the turn
@@ -223,7 +221,8 @@ class Acquisition:
         wait = max(0, min(until, self.closes) - now())
         body: Json = {"holder": self.config.holder, "ttl_ms": self.ttl_ms, "occurrence": self.request.occurrence}
         if not self.legacy:
-            stands_by = self.request.standby and wait > 0
+            # A member that will wait says so, or it would overtake the hosts before it.
+            stands_by = self.request.standby if wait > 0 else bool(self.request.constraints and self.request.timetable)
             body.update(provisional=True, timetable=self.request.timetable, standby=stands_by or None, constraints=self.request.constraints)
         message = Message("POST", self.path, {name: value for name, value in body.items() if value is not None}, key, self.closes)
         return self.session.call(message, self.config.timeout, wait, self._is_queued)
