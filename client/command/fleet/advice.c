@@ -138,6 +138,25 @@ static void advice_add_retry(struct finding *finding, const json_t *halt)
     }
 }
 
+/* Whether the job's own halt is for a failed check on a host that can repeat it. A resume would leave that host unverified, and the
+ * job failing. */
+static bool halt_awaits_verification(const json_t *job, const json_t *halt)
+{
+    return result_has_string(halt, "reason", "unverified") && !host_is_gone(halt) && job_has_agent(job) &&
+           result_has_string(halt, "job", result_string(job, "id")) && result_has_string(job, "state", "failing");
+}
+
+static void advice_verify_again(struct finding *finding, const json_t *halt)
+{
+    const char *host = result_string(halt, "host");
+    char id[1024];
+    advice_for_halt(finding, halt);
+    (void)snprintf(finding->retry, sizeof finding->retry, "To go on although %.256s is not verified: %.700s", host,
+                   finding->command);
+    (void)snprintf(id, sizeof id, "%s@%s", finding->name, host);
+    advice_set(finding, "trigger", id, "");
+}
+
 void advice_for_job(struct finding *finding, const json_t *job)
 {
     const json_t *cause = json_object_get(job, "cause");
@@ -158,6 +177,8 @@ void advice_for_job(struct finding *finding, const json_t *job)
         advice_resume_without(finding, finding->name, result_string(cause, "holder"));
     } else if (result_has_string(job, "state", "stuck")) {
         advice_for_stuck(finding, job);
+    } else if (halt_awaits_verification(job, halt)) {
+        advice_verify_again(finding, halt);
     } else if (json_is_object(halt) && !result_has_string(job, "state", "no_host")) {
         advice_for_halt(finding, halt);
         advice_add_retry(finding, halt);

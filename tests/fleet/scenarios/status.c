@@ -206,3 +206,20 @@ SCENARIO(status_names_the_member_that_has_yet_to_report_its_stage)
     expect_contains(baton_ok("status"), "0 of 3; c has yet to report its stage; a waits for c");
     expect_contains(baton_ok("status patch"), "turn\ta, open, waits for c to report its stage, in stage 1\n");
 }
+
+SCENARIO(the_advice_for_an_unverified_host_verifies_it_and_finishes_the_round)
+{
+    const char *yaml =
+        "jobs: [{job: patch, " NIGHTLY ", window: 5h, hosts: each, shell: work 1m, verify: is-up, verify_timeout: 2m}]";
+    program_install(EVERY_HOST, "is-up", 100, 1);
+    agent_start("a", yaml);
+    advance_to("03:00:10");
+    agent_start("b", yaml);
+    advance_to("03:10");
+    expect_contains(output_of(baton("status patch")), "baton resume patch --halt");
+    program_install(EVERY_HOST, "is-up", 100, 0);
+    follow_advice("patch", "trigger patch@a");
+    advance_to("03:20");
+    expect_firing("patch@b", "03:00", "{'state': 'succeeded'}");
+    baton_ok("status");
+}
