@@ -8,7 +8,7 @@
 
 #define LEAD_MS (2 * HOUR_MS) /* an account begins so long before the breach's period */
 
-/* What an account is about: the breach's job, its parents and its group. */
+/* What an account is about: the breach's job, its parents, its group, and the jobs that reboot. */
 struct focus {
     const struct journal *journal;
     bool jobs[JOBS_MAX];
@@ -91,14 +91,20 @@ static bool action_describe(const struct focus *focus, const struct action *acti
 /* For the kinds that only switch something: its name, and the words for off and on. */
 static bool switch_describe(const struct focus *focus, const struct journal_entry *entry, struct buffer *text)
 {
-    static const char *const conditions[] = {"fails", "hangs", "has no program", "is declined by only_if",
-                                             "is skipped by skip_if"};
+    static const char *const conditions[] = {"fails",
+                                             "hangs",
+                                             "has no program",
+                                             "is declined by only_if",
+                                             "is skipped by skip_if",
+                                             "fails its verify",
+                                             "fails its reboot_command"};
     static const char *const words[][2] = {
         [ENTRY_AGENT_STARTED] = {"", "agent starts"},
         [ENTRY_AGENT_RELOADED] = {"", "agent reloads"},
         [ENTRY_AGENT_STOPPING] = {"", "agent is told to stop"},
         [ENTRY_AGENT_EXITED] = {"agent exits", ""},
         [ENTRY_AGENT_KILLED] = {"agent dies", ""},
+        [ENTRY_RUN_KILLED] = {"a baton run is killed", ""},
         [ENTRY_POWER] = {"is off", "boots"},
         [ENTRY_FROZEN] = {"thaws", "freezes"},
         [ENTRY_CUT_OFF] = {"is connected again", "is cut off"},
@@ -112,6 +118,18 @@ static bool switch_describe(const struct focus *focus, const struct journal_entr
     bool has_file = entry->kind == ENTRY_AGENT_STARTED || entry->kind == ENTRY_AGENT_RELOADED;
     buffer_printf(text, "%s: %s%s", machine_name(focus->journal, entry->machine), words[entry->kind][entry->is_on],
                   has_file && entry->file->has_typo ? " a file with a typo" : "");
+    return true;
+}
+
+/* A stage command that prints the same again within a few minutes is left out. */
+static bool stage_is_news(const struct journal *journal, const struct journal_entry *entry)
+{
+    for (const struct journal_entry *other = entry;
+         other-- > journal->entries && other->at_ms > entry->at_ms - 5 * MINUTE_MS;) {
+        if (other->kind == ENTRY_STAGE && other->job == entry->job && other->machine == entry->machine) {
+            return other->stage != entry->stage;
+        }
+    }
     return true;
 }
 
@@ -134,6 +152,10 @@ static bool entry_describe(const struct focus *focus, size_t index, struct buffe
         return focus->has_alerts;
     case ENTRY_ACTION:
         return action_describe(focus, entry->action, text);
+    case ENTRY_STAGE:
+        buffer_printf(text, "%s: %s has stage %d", machine_name(focus->journal, entry->machine),
+                      focus->journal->jobs[entry->job], entry->stage);
+        return focus->jobs[entry->job] && stage_is_news(focus->journal, entry);
     case ENTRY_STATUS:
         return status_describe_change(focus, index, text);
     case ENTRY_MESSAGE:
@@ -180,6 +202,9 @@ static void run_describe(const struct journal *journal, const struct run *run, s
     }
     buffer_printf(text, "%s", run->started_ms == NEVER ? ", not started" : "");
     moment_describe(text, run, ends[run->command_end], run->ended_ms);
+    moment_describe(text, run, "reboot granted", run->reboot_granted_ms);
+    moment_describe(text, run, "rebooted", run->rebooted_ms);
+    moment_describe(text, run, "verified", run->verified_ms);
     moment_describe(text, run, "revoked", run->revoked_ms);
     moment_describe(text, run, unlocks[run->lock_end], run->unlocked_ms);
     moment_describe(text, run, "success recorded", run->recorded_success_ms);
@@ -207,7 +232,8 @@ static bool is_relative(const struct job_spec *spec, int other, const struct job
     for (int i = 0; i < spec->parent_count; i++) {
         is_parent = is_parent || spec->parents[i] == other;
     }
-    return is_parent || other_spec == spec || (spec->group != 0 && other_spec->group == spec->group);
+    return is_parent || other_spec == spec || (spec->group != 0 && other_spec->group == spec->group) ||
+           other_spec->has_reboot_if;
 }
 
 /* Adds the breach's job and its relatives to the focus, and prints them. */

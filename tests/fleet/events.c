@@ -72,9 +72,9 @@ static int relative_draw(int job)
     return relative;
 }
 
-static struct incident *incident_draw(struct host *host, int job)
+static struct incident *incident_draw(const struct event_kind *kind, struct host *host, int job)
 {
-    struct incident incident = {.kind = kind_draw(), .host = host, .job = job};
+    struct incident incident = {.kind = kind, .host = host, .job = job};
     incident.is_everywhere = chance(50);
     if (incident.kind->end != NULL) {
         incident.duration_ms = draw_span(incident.kind->most_ms / 2000 + SECOND_MS, incident.kind->most_ms);
@@ -103,7 +103,7 @@ static void incident_follow(const struct incident *incident)
         struct host *host = chance(70) ? incident->host : host_draw();
         int job = chance(70) ? incident->job : relative_draw(incident->job);
         int64_t delay_ms = draw_span(2 * SECOND_MS, HOUR_MS);
-        after(delay_ms, incident_begin, incident_draw(host, job));
+        after(delay_ms, incident_begin, incident_draw(kind_draw(), host, job));
     }
 }
 
@@ -111,7 +111,7 @@ static void events_draw_next(void *arg)
 {
     (void)arg;
     struct host *host = host_draw();
-    struct incident *incident = incident_draw(host, (int)draw(0, fleet.journal.job_count - 1));
+    struct incident *incident = incident_draw(kind_draw(), host, (int)draw(0, fleet.journal.job_count - 1));
     if (chance(45)) {
         events.ambush = incident;
     } else {
@@ -132,6 +132,23 @@ void events_notice_run(int machine, int job, int64_t duration_ms)
     incident->job = job;
     int64_t delay_ms = chance(70) ? draw(0, duration_ms) : duration_ms + draw(-2 * SECOND_MS, 2 * SECOND_MS);
     after(delay_ms > 0 ? delay_ms : 0, incident_begin, incident);
+}
+
+/* Checks and reboots are short and rare, so they get events of their own: one that concerns them, or any other in their midst. */
+void events_notice_checks(int machine, int job)
+{
+    bool reboots = fleet.jobs[job].spec.has_reboot_if;
+    const struct event_kind *kind = kind_draw();
+    int64_t delay_ms = draw_span(100, reboots ? 4 * MINUTE_MS : MINUTE_MS);
+    if (chance(55)) {
+        do {
+            kind = &event_kinds[draw(0, (int64_t)event_kind_count - 1)];
+        } while (!kind->hits_checks);
+        delay_ms = 0;
+    }
+    if (chance(reboots ? 45 : 6)) {
+        after(delay_ms, incident_begin, incident_draw(kind, &fleet.hosts[machine], job));
+    }
 }
 
 static void events_end(bool ends_intended)

@@ -28,7 +28,13 @@ struct host {
     struct machine machine;
     bool lists[JOBS_MAX];
     bool conditions[JOBS_MAX][CONDITION_COUNT];
+    int64_t ready_ms[JOBS_MAX]; /* `verify` fails until then, as for a service that starts */
+    uint64_t turns[JOBS_MAX];   /* the token of its newest run that started */
     bool is_retired;
+    bool is_shutting_down; /* for a job's reboot */
+    bool awaits_boot;
+    bool stalls_boot;
+    bool dies_in_reboot;
     bool is_faulty; /* a fault of the machine or its agent lasts */
     bool is_drained;
     bool has_typo;
@@ -43,7 +49,8 @@ struct host {
 /* What the fleet's owner wants, and each host's file follows sooner or later. */
 struct job_plan {
     struct job_spec spec;
-    int64_t usual_ms; /* how long its command takes */
+    int64_t usual_ms;         /* how long its command takes */
+    int stages[MACHINES_MAX]; /* by host: the number, or what the command prints. NONE: its file has no `stage` */
 };
 
 struct fleet {
@@ -78,8 +85,9 @@ void file_write(const char *path, struct slice text);
 /* ---- jobs.c ---- */
 
 void jobs_draw(void);
-int job_add(void);        /* no host lists it yet. NONE: there are too many */
-void job_redraw(int job); /* changes its timetable or its times */
+int job_add(void);                /* no host lists it yet. NONE: there are too many */
+void job_redraw(int job);         /* changes its timetable or its times */
+void job_swap_stages(void *plan); /* of two hosts, as when a leader moves */
 int job_find(const char *name, size_t len);
 bool job_has_parent(int job, int parent);
 int64_t job_previous_firing_ms(const struct job_spec *spec, int64_t at_ms);          /* NEVER: it has no period */
@@ -94,6 +102,8 @@ int host_index(const struct host *host);
 void host_deploy(void *host); /* writes its file as planned, and reloads its agent */
 void host_boot(struct host *host);
 void host_power_off(struct host *host);
+void host_reboot(struct host *host); /* as reboot_command does */
+void host_stall_boot(struct host *host, bool is_on);
 void host_start_agent(struct host *host); /* as soon as it can */
 void host_stop_agent(struct host *host, int signal_number);
 void host_freeze(struct host *host, bool is_on);
@@ -130,6 +140,7 @@ void operator_type(const char *format, ...) PRINTF_LIKE(1, 2);
 
 void events_begin(void);
 void events_notice_run(int machine, int job, int64_t duration_ms); /* a command has started */
+void events_notice_checks(int machine, int job);                   /* it has succeeded, and its checks follow */
 void events_repair(void);                                          /* ends every fault that lasts */
 void events_hold(bool is_held);                                    /* no event begins meanwhile */
 

@@ -70,7 +70,8 @@ static void agent_start(struct host *host)
 static void agent_tend(void *arg)
 {
     struct host *host = arg;
-    if (!host->machine.is_on || !host->wants_agent || host->is_stopping || host->loaded == host->file) {
+    if (!host->machine.is_on || !host->wants_agent || host->is_stopping || host->is_shutting_down ||
+        host->loaded == host->file) {
         return;
     }
     if (host->machine.is_frozen || (host->agent != 0 && os_now_ms() < host->started_ms + SECOND_MS)) {
@@ -115,8 +116,11 @@ void host_deploy(void *arg)
     struct host *host = arg;
     struct job_file file = {.limit = fleet.limit, .forget_after_ms = fleet.forget_after_ms, .has_typo = host->has_typo};
     for (int job = 0; job < fleet.journal.job_count; job++) {
-        file.jobs[job] = fleet.jobs[job].spec;
-        file.jobs[job].is_listed = file.jobs[job].is_listed && host->lists[job];
+        struct job_spec *spec = &file.jobs[job];
+        *spec = fleet.jobs[job].spec;
+        spec->is_listed = spec->is_listed && host->lists[job];
+        spec->stage = fleet.jobs[job].stages[host_find(host->machine.host)];
+        spec->stage_key = spec->stage != NONE ? spec->stage_key : STAGE_KEY_NONE;
     }
     host->file = copy_of(&file, sizeof file);
     after(SECOND_MS, agent_tend, host);
@@ -153,6 +157,10 @@ void host_boot(struct host *host)
     if (!host->machine.is_on) {
         machine_power_on(&host->machine);
         host->loaded = NULL;
+        host->awaits_boot = false;
+        for (int job = 0; job < JOBS_MAX; job++) {
+            host->ready_ms[job] = os_now_ms() + draw_span(SECOND_MS, MINUTE_MS);
+        }
         host_record(host, ENTRY_POWER, true);
     }
     host_start_agent(host);
@@ -164,7 +172,64 @@ void host_power_off(struct host *host)
         host_record(host, ENTRY_POWER, false);
         machine_power_off(&host->machine);
     }
+    host->is_shutting_down = false;
 }
+
+/* ---- a job's reboot ---- */
+
+static void reboot_end(void *arg)
+{
+    struct host *host = arg;
+    if (host->awaits_boot && !host->stalls_boot && !host->is_retired) {
+        host_boot(host);
+    }
+}
+
+static void reboot_power_off(void *arg)
+{
+    struct host *host = arg;
+    if (host->is_shutting_down) {
+        host_power_off(host);
+        host->awaits_boot = true;
+        host->is_retired |= host->dies_in_reboot && os_now_ms() < fleet.calm_ms;
+        after(draw_span(15 * SECOND_MS, 3 * MINUTE_MS), reboot_end, host);
+    }
+}
+
+static void reboot_stop_processes(void *arg)
+{
+    struct host *host = arg;
+    if (host->is_shutting_down) {
+        machine_signal_all(&host->machine, SIGTERM);
+        after(draw_span(100, 10 * SECOND_MS), reboot_power_off, host);
+    }
+}
+
+/* The service manager stops the agent, and then all that is left. */
+static void reboot_stop_agent(void *arg)
+{
+    struct host *host = arg;
+    if (host->is_shutting_down) {
+        host_stop_agent(host, chance(50) ? SIGTERM : SIGUSR1);
+        after(draw_span(100, 30 * SECOND_MS), reboot_stop_processes, host);
+    }
+}
+
+void host_reboot(struct host *host)
+{
+    if (!host->is_shutting_down) {
+        host->is_shutting_down = true;
+        after(draw_span(10, 20 * SECOND_MS), chance(80) ? reboot_stop_agent : reboot_power_off, host);
+    }
+}
+
+void host_stall_boot(struct host *host, bool is_on)
+{
+    host->stalls_boot = is_on;
+    reboot_end(host);
+}
+
+/* ---- faults ---- */
 
 void host_freeze(struct host *host, bool is_on)
 {

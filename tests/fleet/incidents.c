@@ -26,7 +26,10 @@ static void host_recover(struct incident *incident)
 static bool run_kill(struct incident *incident)
 {
     pid_t pid = machine_find_run(&incident->host->machine, (uint64_t)draw(0, INT32_MAX));
-    machine_signal(&incident->host->machine, pid, SIGKILL);
+    if (pid != 0) {
+        record((struct journal_entry){.kind = ENTRY_RUN_KILLED, .machine = host_index(incident->host)});
+        machine_signal(&incident->host->machine, pid, SIGKILL);
+    }
     return pid != 0;
 }
 
@@ -86,6 +89,32 @@ static bool host_die(struct incident *incident)
     return true;
 }
 
+static bool reboot_doom(struct incident *incident)
+{
+    incident->host->dies_in_reboot = host_index(incident->host) != 0;
+    return incident->host->dies_in_reboot;
+}
+
+static void boots_set(const struct incident *incident, bool is_stalled)
+{
+    for (struct host *host = fleet.hosts; host < fleet.hosts + fleet.journal.machine_count; host++) {
+        if (incident->is_everywhere || host == incident->host) {
+            host_stall_boot(host, is_stalled);
+        }
+    }
+}
+
+static bool boots_stall(struct incident *incident)
+{
+    boots_set(incident, true);
+    return true;
+}
+
+static void boots_repair(struct incident *incident)
+{
+    boots_set(incident, false);
+}
+
 static void retirement_go_on(void *arg)
 {
     struct host *host = arg;
@@ -138,13 +167,27 @@ static void condition_set(const struct incident *incident, bool is_on)
     }
 }
 
+static bool spec_has_condition(const struct job_spec *spec, enum condition condition)
+{
+    switch (condition) {
+    case CONDITION_DECLINES:
+        return spec->has_only_if;
+    case CONDITION_SKIPS:
+        return spec->has_skip_if;
+    case CONDITION_UNHEALTHY:
+        return spec->has_verify;
+    case CONDITION_NO_REBOOT:
+        return spec->has_reboot_if;
+    default:
+        return true;
+    }
+}
+
 /* A check's condition moves on to a job that has that check. */
 static bool condition_begin(struct incident *incident)
 {
     for (int tries = 0; tries < fleet.journal.job_count; tries++) {
-        const struct job_spec *spec = &fleet.jobs[incident->job].spec;
-        if ((incident->kind->argument != CONDITION_DECLINES || spec->has_only_if) &&
-            (incident->kind->argument != CONDITION_SKIPS || spec->has_skip_if)) {
+        if (spec_has_condition(&fleet.jobs[incident->job].spec, (enum condition)incident->kind->argument)) {
             condition_set(incident, true);
             return true;
         }
@@ -350,6 +393,24 @@ static bool resume_halt_type(struct incident *incident)
     return true;
 }
 
+static bool resume_without_type(struct incident *incident)
+{
+    if (!fleet.jobs[incident->job].spec.is_rolling) {
+        return false;
+    }
+    operator_type("baton resume %s --without %s", job_name(incident), incident->host->machine.host);
+    return true;
+}
+
+static bool remaining_type(struct incident *incident)
+{
+    if (!fleet.jobs[incident->job].spec.is_rolling) {
+        return false;
+    }
+    operator_type("baton trigger %s --remaining", job_name(incident));
+    return true;
+}
+
 /* Half of the pauses end by themselves, before the operator's resume. */
 static int64_t pause_seconds(const struct incident *incident)
 {
@@ -417,6 +478,8 @@ const struct event_kind event_kinds[] = {
     {"host cut off", cut_begin, host_recover, .needs_sound_host = true, .most_ms = 4 * HOUR_MS},
     {"host joins", host_join, .end = NULL},
     {"host dies", host_die, .needs_sound_host = true},
+    {"host dies in its next reboot", reboot_doom, .hits_checks = true},
+    {"boots stall", boots_stall, boots_repair, .hits_checks = true, .most_ms = 12 * HOUR_MS},
     {"host retired", host_retire, .needs_sound_host = true},
     {"host cloned", clone_begin, clone_end, .needs_sound_host = true, .most_ms = 12 * HOUR_MS},
     {"command fails", condition_begin, condition_end, CONDITION_BROKEN, .most_ms = 36 * HOUR_MS},
@@ -424,6 +487,9 @@ const struct event_kind event_kinds[] = {
     {"program missing", condition_begin, condition_end, CONDITION_NO_PROGRAM, .most_ms = 36 * HOUR_MS},
     {"only_if fails", condition_begin, condition_end, CONDITION_DECLINES, .most_ms = 36 * HOUR_MS},
     {"skip_if skips", condition_begin, condition_end, CONDITION_SKIPS, .most_ms = 36 * HOUR_MS},
+    {"verify fails", condition_begin, condition_end, CONDITION_UNHEALTHY, .hits_checks = true, .most_ms = 12 * HOUR_MS},
+    {"reboot_command fails", condition_begin, condition_end, CONDITION_NO_REBOOT, .hits_checks = true,
+     .most_ms = 12 * HOUR_MS},
     {"nodes killed", nodes_fail, nodes_recover, NODES_KILLED, .most_ms = 2 * HOUR_MS},
     {"nodes paused", nodes_fail, nodes_recover, NODES_PAUSED, .most_ms = 20 * MINUTE_MS},
     {"notifiers stopped", notifiers_stop, notifiers_start, .most_ms = 4 * HOUR_MS},
@@ -438,6 +504,8 @@ const struct event_kind event_kinds[] = {
     {"stop", verb_type, .argument = VERB_STOP},
     {"revoke", verb_type, .argument = VERB_REVOKE},
     {"resume --halt", resume_halt_type, .end = NULL},
+    {"resume --without", resume_without_type, .end = NULL},
+    {"trigger --remaining", remaining_type, .end = NULL},
     {"pause", pause_type, resume_type, .is_intended = true, .most_ms = 12 * HOUR_MS},
     {"freeze", freeze_type, unfreeze_type, .is_intended = true, .most_ms = 4 * HOUR_MS},
     {"drain", drain_type, .end = NULL},

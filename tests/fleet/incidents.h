@@ -13,6 +13,7 @@ struct event_kind {
     int argument;
     bool needs_sound_host; /* a host has one such fault at a time */
     bool is_intended;      /* no repair ends it early */
+    bool hits_checks;      /* it is also aimed at a turn that verifies or reboots */
     int64_t most_ms;       /* of its duration */
 };
 

@@ -6,7 +6,8 @@
 
 #include "fleet.h"
 
-#define WEEK_MS (7 * DAY_MS)
+#define WEEK_MS           (7 * DAY_MS)
+#define VERIFY_TIMEOUT_MS (15 * MINUTE_MS) /* the default */
 
 enum { GROUPS = 2 };
 
@@ -65,12 +66,49 @@ static void parents_draw(struct job_spec *spec, int job)
     }
 }
 
-static void rolling_draw(struct job_spec *spec)
+static struct share share_draw(int most)
 {
+    return chance(40) ? (struct share){.amount = (int)draw(20, 75), .is_percent = true}
+                      : (struct share){.amount = (int)draw(1, most)};
+}
+
+/* A canary, a leader that goes last, or zones. Now and then a host has no stage. */
+static void stages_draw(struct job_plan *plan)
+{
+    int special = (int)draw(0, fleet.options.hosts - 1);
+    int special_stage = chance(50) ? 0 : 2;
+    bool has_zones = chance(35);
+    plan->spec.stage_key = chance(40) ? STAGE_KEY_NUMBER : STAGE_KEY_COMMAND;
+    for (int host = 0; host < MACHINES_MAX; host++) {
+        int stage = has_zones ? (int)draw(0, STAGES_MAX - 1) : host == special ? special_stage : 1;
+        plan->stages[host] = chance(8) ? NONE : stage;
+    }
+}
+
+void job_swap_stages(void *arg)
+{
+    struct job_plan *plan = arg;
+    int *first = &plan->stages[draw(0, fleet.journal.machine_count - 1)];
+    int *second = &plan->stages[draw(0, fleet.journal.machine_count - 1)];
+    int stage = *first;
+    if (*first != NONE && *second != NONE) {
+        *first = *second;
+        *second = stage;
+    }
+}
+
+static void rolling_draw(struct job_plan *plan)
+{
+    struct job_spec *spec = &plan->spec;
     spec->is_rolling = true;
-    spec->parallel = chance(70) ? 1 : chance(60) ? 2 : PARALLEL_ALL;
+    spec->parallel = chance(55) ? spec->parallel : chance(70) ? share_draw(2) : (struct share){.amount = PARALLEL_ALL};
     spec->pause_ms = draw_optional(30, 5 * SECOND_MS, 3 * MINUTE_MS);
     spec->stops_on_error = chance(75);
+    spec->max_failures = spec->stops_on_error && chance(30) ? share_draw(2) : (struct share){0};
+    spec->has_reboot_if = chance(20);
+    if (chance(40)) {
+        stages_draw(plan);
+    }
 }
 
 int job_add(void)
@@ -80,12 +118,12 @@ int job_add(void)
         return NONE;
     }
     struct job_spec *spec = &fleet.jobs[job].spec;
-    *spec = (struct job_spec){.is_listed = true, .parallel = 1};
+    *spec = (struct job_spec){.is_listed = true, .parallel.amount = 1};
     timetable_draw(spec);
     parents_draw(spec, job);
     times_draw(&fleet.jobs[job]);
     if (chance(45)) {
-        rolling_draw(spec);
+        rolling_draw(&fleet.jobs[job]);
     }
     spec->group = chance(20) ? (int)draw(1, GROUPS) : 0;
     spec->allows_overlap = !spec->is_rolling && spec->group == 0 && spec->parent_count == 0 && chance(10);
@@ -93,6 +131,8 @@ int job_add(void)
     spec->has_only_if = chance(20);
     spec->has_skip_if = chance(15);
     spec->has_limit = chance(20);
+    spec->has_verify = chance(spec->has_reboot_if ? 70 : 20);
+    spec->verify_timeout_ms = chance(60) ? whole_seconds(draw(2 * MINUTE_MS, 20 * MINUTE_MS)) : VERIFY_TIMEOUT_MS;
     (void)snprintf(fleet.journal.jobs[job], NAME_BYTES, "%s-%02d", spec->is_rolling ? "each" : "once", job % 100);
     fleet.journal.job_count++;
     return job;
@@ -177,16 +217,27 @@ static void key_render(struct buffer *text, bool is_set, const char *key)
     }
 }
 
+static void share_render(struct buffer *text, const char *key, struct share share)
+{
+    if (share.amount == PARALLEL_ALL) {
+        buffer_printf(text, ", %s: all", key);
+    } else if (share.amount != 0) {
+        buffer_printf(text, ", %s: %d%s", key, share.amount, share.is_percent ? "%" : "");
+    }
+}
+
 static void constraints_render(struct buffer *text, const struct job_spec *spec)
 {
     if (spec->is_rolling) {
         buffer_printf(text, ", hosts: each, on_error: %s", spec->stops_on_error ? "stop" : "continue");
-        key_render(text, spec->parallel == PARALLEL_ALL, "parallel: all");
-        if (spec->parallel != PARALLEL_ALL) {
-            buffer_printf(text, ", parallel: %d", spec->parallel);
-        }
+        share_render(text, "parallel", spec->parallel);
+        share_render(text, "max_failures", spec->max_failures);
         duration_render(text, "pause", spec->pause_ms);
     }
+    if (spec->stage_key == STAGE_KEY_NUMBER) {
+        buffer_printf(text, ", stage: %d", spec->stage);
+    }
+    key_render(text, spec->stage_key == STAGE_KEY_COMMAND, "stage: [" OS_PROGRAMS "stage]");
     if (spec->group != 0) {
         buffer_printf(text, ", group: group-%d", spec->group);
     }
@@ -215,6 +266,12 @@ void job_render(struct buffer *text, const struct job_spec *spec, const char *na
     key_render(text, spec->has_limit, "limit: heavy");
     key_render(text, spec->has_only_if, "only_if: [" OS_PROGRAMS "only_if]");
     key_render(text, spec->has_skip_if, "skip_if: [" OS_PROGRAMS "skip_if]");
+    key_render(text, spec->has_verify, "verify: [" OS_PROGRAMS "verify]");
+    key_render(text, spec->has_reboot_if,
+               "reboot_if: [" OS_PROGRAMS "reboot_if], reboot_command: [" OS_PROGRAMS "reboot]");
+    if ((spec->has_verify || spec->has_reboot_if) && spec->verify_timeout_ms != VERIFY_TIMEOUT_MS) {
+        duration_render(text, "verify_timeout", spec->verify_timeout_ms);
+    }
 }
 
 void job_file_render(struct buffer *text, const struct job_file *file)

@@ -32,6 +32,9 @@ struct run *journal_add_run(struct journal *journal, uint64_t token, int64_t gra
                         .granted_ms = granted_ms,
                         .started_ms = NEVER,
                         .ended_ms = NEVER,
+                        .reboot_granted_ms = NEVER,
+                        .rebooted_ms = NEVER,
+                        .verified_ms = NEVER,
                         .revoked_ms = NEVER,
                         .unlocked_ms = NEVER,
                         .recorded_success_ms = NEVER};

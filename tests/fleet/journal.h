@@ -25,11 +25,20 @@ enum {
     PARENTS_MAX = 2,
     NAME_BYTES = 16,
     PARALLEL_ALL = 10000,
+    STAGES_MAX = 4, /* stages are below it */
     JOURNAL_SKEW_MS = 500,
     TIME_BYTES = 24,
 };
 
 /* ---- job files ---- */
+
+/* A number of hosts, or a percentage of the undrained members. */
+struct share {
+    int amount;
+    bool is_percent;
+};
+
+enum stage_key { STAGE_KEY_NONE, STAGE_KEY_NUMBER, STAGE_KEY_COMMAND };
 
 /* One entry of a job file. Defaults are filled in, except that 0 stands for an absent duration. */
 struct job_spec {
@@ -48,9 +57,15 @@ struct job_spec {
     bool runs_misfire;
     bool reports_output;
     bool is_rolling; /* hosts: each */
-    int parallel;
+    struct share parallel;
     int64_t pause_ms;
     bool stops_on_error;
+    struct share max_failures;
+    enum stage_key stage_key; /* it and the number may differ between hosts */
+    int stage;
+    bool has_verify;
+    bool has_reboot_if;
+    int64_t verify_timeout_ms;
     int group; /* 0: none. A group has one slot */
     int parent_count;
     int parents[PARENTS_MAX]; /* `after` */
@@ -102,8 +117,12 @@ struct run {
     int64_t started_ms; /* NEVER: no command started */
     int64_t ended_ms;   /* a frozen command ends only after the thaw */
     enum command_end command_end;
-    int64_t revoked_ms;  /* the slot stays taken until `unlocked_ms` */
-    int64_t unlocked_ms; /* when the service freed the slot */
+    bool needs_reboot;         /* reboot_if exited with 0 */
+    int64_t reboot_granted_ms; /* when the service made the host rebooting for this run */
+    int64_t rebooted_ms;       /* when its reboot_command began, if that worked. Turns may share one */
+    int64_t verified_ms;       /* when `verify` last exited with 0 */
+    int64_t revoked_ms;        /* the slot stays taken until `unlocked_ms` */
+    int64_t unlocked_ms;       /* when the service freed the slot */
     enum lock_end lock_end;
     int64_t recorded_success_ms; /* when the service recorded this run as a success, possibly late */
 };
@@ -116,7 +135,7 @@ enum verb {
     VERB_REVOKE,
     VERB_PAUSE,
     VERB_RESUME,      /* ends pauses */
-    VERB_RESUME_HALT, /* resume --halt */
+    VERB_RESUME_HALT, /* resume --halt, or --without */
     VERB_FREEZE,      /* of all jobs */
     VERB_UNFREEZE,
     VERB_DRAIN,
@@ -134,9 +153,11 @@ struct action {
     int job;     /* NONE if it names none */
     int machine; /* HOST, or that of JOB@HOST; NONE if it names none */
     bool is_forced;
-    int64_t until_ms;  /* of a pause, freeze or drain; NEVER: no end was given */
-    int64_t rerun_ms;  /* the instant of --firing; 0: none */
-    uint64_t trigger;  /* N of the `trigger-N` that it opened */
+    bool is_for_remaining; /* --remaining */
+    bool is_without;       /* --without HOST */
+    int64_t until_ms;      /* of a pause, freeze or drain; NEVER: no end was given */
+    int64_t rerun_ms;      /* the instant of --firing; 0: none */
+    uint64_t trigger;      /* N of the `trigger-N` that it opened */
     bool is_advice;    /* it is the "Next:" of a finding, as printed, and the operator has repaired what caused that */
     char *advised_for; /* the name of that finding */
     int64_t began_ms;
@@ -188,6 +209,8 @@ enum condition {
     CONDITION_NO_PROGRAM, /* it cannot start */
     CONDITION_DECLINES,   /* only_if exits with 1 */
     CONDITION_SKIPS,      /* skip_if exits with 0 */
+    CONDITION_UNHEALTHY,  /* verify exits with 1 */
+    CONDITION_NO_REBOOT,  /* reboot_command fails */
     CONDITION_COUNT,
 };
 
@@ -197,6 +220,7 @@ enum entry_kind {
     ENTRY_AGENT_STOPPING, /* machine: SIGTERM or SIGUSR1. It starts nothing any more */
     ENTRY_AGENT_EXITED,   /* machine: by itself, as after ENTRY_AGENT_STOPPING */
     ENTRY_AGENT_KILLED,   /* machine: SIGKILL, or the power is cut. After SIGKILL, its `baton run` processes go on */
+    ENTRY_RUN_KILLED,     /* machine: SIGKILL for one of its `baton run` processes */
     ENTRY_POWER,          /* machine, is_on. Machines are off at first. Nothing survives a power cut */
     ENTRY_FROZEN,         /* machine, is_on: all of its processes stand still */
     ENTRY_CUT_OFF,        /* machine, is_on: it cannot reach the service */
@@ -204,6 +228,7 @@ enum entry_kind {
     ENTRY_SERVICE,        /* is_on: a leader serves requests. It is off at first, and during an election */
     ENTRY_NODE,           /* node, is_on: one batond runs */
     ENTRY_ACTION,         /* action, at its end */
+    ENTRY_STAGE,          /* machine, job, stage: a stage command has printed it */
     ENTRY_STATUS,   /* status: a probe, about once a minute, at its end. It takes seconds only if a node is silent */
     ENTRY_NOTIFIER, /* node, is_on: one notifier runs, with --after 1 and the default --settle */
     ENTRY_RECEIVER, /* is_on: the webhook accepts messages. It does at first */
@@ -222,6 +247,7 @@ struct journal_entry {
     int machine;
     int job;
     int node;
+    int stage;
     enum condition condition;
     bool is_on;
     union {

@@ -56,6 +56,8 @@ struct options {
 struct totals {
     _Atomic uint64_t simulated_ms;
     _Atomic uint64_t runs;
+    _Atomic uint64_t reboots;
+    _Atomic uint64_t failed_reboots;
     _Atomic uint64_t events[EVENT_KINDS_MAX];
     _Atomic uint64_t known_counts[KNOWN_MAX];
     _Atomic uint64_t known_seeds[KNOWN_MAX]; /* one that shows it */
@@ -142,6 +144,10 @@ static bool seed_simulate(const struct options *options, struct totals *totals)
     CHECK(fclose(verdict.report) == 0 && fflush(stdout) == 0 && write(STDOUT_FILENO, report, len) == (ssize_t)len);
     totals->simulated_ms += (uint64_t)(journal->end_ms - journal->begin_ms);
     totals->runs += journal->run_count;
+    for (const struct run *run = journal->runs; run < journal->runs + journal->run_count; run++) {
+        totals->reboots += run->rebooted_ms != NEVER;
+        totals->failed_reboots += run->rebooted_ms != NEVER && run->recorded_success_ms == NEVER;
+    }
     for (size_t kind = 0; kind < EVENT_KINDS_MAX; kind++) {
         totals->events[kind] += event_counts[kind];
     }
@@ -229,7 +235,12 @@ static bool totals_print(const struct totals *totals, const struct options *opti
             is_covered = false;
         }
     }
-    printf("note: %" PRIu64 " simulated days, %" PRIu64 " runs\n", totals->simulated_ms / DAY_MS, totals->runs);
+    if (seeds >= COVERING_SEEDS && (totals->failed_reboots == 0 || totals->failed_reboots == totals->reboots)) {
+        printf("FAILED: no reboot succeeded, or none failed\n");
+        is_covered = false;
+    }
+    printf("note: %" PRIu64 " simulated days, %" PRIu64 " runs, %" PRIu64 " reboots, of which %" PRIu64 " failed\n",
+           totals->simulated_ms / DAY_MS, totals->runs, totals->reboots, totals->failed_reboots);
     return is_covered;
 }
 

@@ -49,6 +49,12 @@ static void command_read_word(struct command *command, const char *word, const c
     }
     if (strcmp(word, "--halt") == 0) {
         action->verb = VERB_RESUME_HALT;
+    } else if (strcmp(word, "--without") == 0) {
+        action->verb = VERB_RESUME_HALT;
+        action->is_without = true;
+        action->machine = host_find(value);
+    } else if (strcmp(word, "--remaining") == 0) {
+        action->is_for_remaining = true;
     } else if (strcmp(word, "--force") == 0) {
         action->is_forced = true;
     } else if (strcmp(word, "--for") == 0) {
@@ -93,7 +99,7 @@ static void host_undrain(void *arg)
 static void drain_track(const struct action *action)
 {
     struct host *host = &fleet.hosts[action->machine];
-    host->is_drained = action->verb == VERB_DRAIN;
+    host->is_drained = action->verb != VERB_UNDRAIN;
     if (host->is_drained) {
         int64_t delay_ms = draw_span(3 * SECOND_MS, 8 * HOUR_MS);
         int64_t left_ms = fleet.calm_ms > os_now_ms() ? fleet.calm_ms - os_now_ms() : 0;
@@ -113,7 +119,7 @@ static void command_exited(void *context, int status, const char *output)
     action->trigger = opened != NULL ? strtoull(opened + strlen(trigger), NULL, 10) : 0;
     action->until_ms = command->for_ms != 0 ? os_now_ms() + command->for_ms : NEVER;
     record((struct journal_entry){.kind = ENTRY_ACTION, .action = action});
-    if (action->exit_code == 0 && (action->verb == VERB_DRAIN || action->verb == VERB_UNDRAIN)) {
+    if (action->exit_code == 0 && (action->verb == VERB_DRAIN || action->verb == VERB_UNDRAIN || action->is_without)) {
         drain_track(action);
     }
     operator.is_typing = false;
@@ -175,7 +181,7 @@ bool operator_is_typing(void)
 static bool is_problem(const struct finding *finding)
 {
     return strcmp(finding->state, "ok") != 0 && strcmp(finding->state, "new") != 0 &&
-           strcmp(finding->state, "paused") != 0;
+           strcmp(finding->state, "paused") != 0 && strcmp(finding->state, "rebooting") != 0;
 }
 
 static void advice_await(void *arg)

@@ -88,6 +88,9 @@ void runs_observe(const struct event *event)
         end_observe(event, run);
     } else if (event->kind == EVENT_GRANTED) {
         grant_observe(&event->grant);
+    } else if (event->kind == EVENT_RENEWED && event->grant.phase == PHASE_REBOOTING) {
+        run = run_find(event->grant.token);
+        run->reboot_granted_ms = run->reboot_granted_ms != NEVER ? run->reboot_granted_ms : os_now_ms();
     }
 }
 
@@ -108,19 +111,62 @@ static bool has_program(const struct machine *machine, const char *name)
     return job == NONE || !has_condition(host_of(machine), job, CONDITION_NO_PROGRAM);
 }
 
-static void check_begin(const struct host *host, const char *name, char *const *environment, struct os_command *command)
+static int verify_play(const struct host *host, int job, struct run *run)
 {
+    if (has_condition(host, job, CONDITION_UNHEALTHY) || os_now_ms() < host->ready_ms[job]) {
+        return 1;
+    }
+    run->verified_ms = os_now_ms();
+    return 0;
+}
+
+static int reboot_play(struct host *host, int job, struct run *run)
+{
+    if (has_condition(host, job, CONDITION_NO_REBOOT)) {
+        return 1;
+    }
+    run->rebooted_ms = os_now_ms();
+    host_reboot(host);
+    return 0;
+}
+
+/* Returns its exit code. Those that follow a command belong to the host's newest run of the job. */
+static int check_play(struct host *host, int job, const char *name)
+{
+    if (strcmp(name, "only_if") == 0) {
+        return has_condition(host, job, CONDITION_DECLINES) ? 1 : 0;
+    }
+    if (strcmp(name, "skip_if") == 0) {
+        return has_condition(host, job, CONDITION_SKIPS) ? 0 : 1;
+    }
+    struct run *run = run_find(host->turns[job]);
+    CHECK(run != NULL);
+    if (strcmp(name, "reboot_if") == 0) {
+        run->needs_reboot = chance(60);
+        return run->needs_reboot ? 0 : 1;
+    }
+    return strcmp(name, "verify") == 0 ? verify_play(host, job, run) : reboot_play(host, job, run);
+}
+
+static void check_begin(struct host *host, const char *name, char *const *environment, struct os_command *command)
+{
+    static const char *const outputs[STAGES_MAX] = {"0\n", "1\n", "2\n", "3\n"};
     const char *schedule = variable_find(environment, "BATON_SCHEDULE=");
     int job = job_find(schedule, strcspn(schedule, "@"));
-    bool is_true = strcmp(name, "only_if") == 0 ? !has_condition(host, job, CONDITION_DECLINES)
-                                                : has_condition(host, job, CONDITION_SKIPS);
-    *command = (struct os_command){.duration_ms = (uint64_t)draw_span(5, SECOND_MS), .exit_code = is_true ? 0 : 1};
+    *command = (struct os_command){.duration_ms = (uint64_t)draw_span(5, SECOND_MS)};
+    if (strcmp(name, "stage") == 0) {
+        int stage = fleet.jobs[job].stages[host_find(host->machine.host)];
+        record((struct journal_entry){.kind = ENTRY_STAGE, .machine = host_index(host), .job = job, .stage = stage});
+        command->output = outputs[stage];
+    } else {
+        command->exit_code = check_play(host, job, name);
+    }
 }
 
 static bool command_begin(struct machine *machine, char *const *words, char *const *environment,
                           struct os_command *command)
 {
-    const struct host *host = host_of(machine);
+    struct host *host = host_of(machine);
     const char *name = words[0] + strlen(OS_PROGRAMS);
     int job = job_find(name, strlen(name));
     if (job == NONE) {
@@ -139,7 +185,12 @@ static bool command_begin(struct machine *machine, char *const *words, char *con
     *command = (struct os_command){.duration_ms = (uint64_t)duration_ms, .id = run->token};
     command->stop_ms = (uint64_t)draw_span(10, MINUTE_MS);
     if (host != NULL) {
+        host->turns[job] = run->token;
+        host->ready_ms[job] = os_now_ms() + duration_ms + draw_span(SECOND_MS, MINUTE_MS);
         events_notice_run(run->machine, job, duration_ms);
+    }
+    if (fleet.jobs[job].spec.stage_key == STAGE_KEY_COMMAND && chance(40)) {
+        after(draw(0, duration_ms), job_swap_stages, &fleet.jobs[job]);
     }
     return true;
 }
@@ -165,6 +216,10 @@ static void command_end(const struct os_command *command, enum os_command_end en
                            : end == OS_COMMAND_STOPPED ? COMMAND_STOPPED
                            : command->exit_code == 0   ? COMMAND_SUCCEEDED
                                                        : COMMAND_FAILED;
+        const struct job_spec *spec = &fleet.jobs[run->job].spec;
+        if (run->command_end == COMMAND_SUCCEEDED && !run->is_one_off && (spec->has_verify || spec->has_reboot_if)) {
+            events_notice_checks(run->machine, run->job);
+        }
     }
 }
 

@@ -24,11 +24,12 @@ static bool finding_equals(const struct finding *a, const struct finding *b)
            strcmp(a->next, b->next) == 0;
 }
 
+/* `trigger --remaining` opens none if the newest round is still going to run on all of those hosts. */
 static const struct firing *action_find_firing(const struct history *history, const struct action *action)
 {
     const struct job *job = &history->jobs[action->job];
-    for (size_t i = 0; i < job->firing_count; i++) {
-        if (job->firings[i].id.trigger == action->trigger) {
+    for (size_t i = job_count_firings(job, action->began_ms); i-- > 0;) {
+        if (action->trigger == 0 || job->firings[i].id.trigger == action->trigger) {
             return &job->firings[i];
         }
     }
@@ -142,8 +143,8 @@ static void advice_judge_action(const struct verdict *verdict, const struct jour
     size_t next = probes_search(history, action->began_ms + 1);
     const struct finding *finding =
         next > 0 ? probe_find_finding(&history->probes[next - 1], action->advised_for) : NULL;
-    if (finding == NULL || next == history->probe_count) {
-        return;
+    if (finding == NULL || next == history->probe_count || strcmp(finding->next, action->line) != 0) {
+        return; /* an earlier command may have changed the advice */
     }
     if (action->exit_code == 0 || action->verb == VERB_READ) {
         advice_judge_effect(verdict, entry, finding);

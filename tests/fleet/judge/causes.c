@@ -31,6 +31,8 @@ enum cause cause_parse(const char *code)
         [CAUSE_NO_HOST] = "no_host",
         [CAUSE_HOST_DOWN] = "host_down",
         [CAUSE_OVERRUN] = "overrun",
+        [CAUSE_STAGE] = "stage",
+        [CAUSE_UNVERIFIED] = "unverified",
     };
     for (int cause = 0; cause < CAUSE_UNKNOWN; cause++) {
         if (strcmp(code, codes[cause]) == 0) {
@@ -40,8 +42,9 @@ enum cause cause_parse(const char *code)
     return strcmp(code, "expired") == 0 ? CAUSE_HOLDER_LOST : CAUSE_UNKNOWN;
 }
 
-static unsigned run_find_causes(const struct run *run)
+static unsigned grant_find_causes(const struct grant *grant)
 {
+    const struct run *run = grant->run;
     unsigned causes = run->started_ms == NEVER ? CAUSE_BIT(CAUSE_COULD_NOT_START) : 0;
     if (run->revoked_ms != NEVER) {
         causes |= CAUSE_BIT(CAUSE_REVOKED) | CAUSE_BIT(CAUSE_STOPPED);
@@ -49,6 +52,10 @@ static unsigned run_find_causes(const struct run *run)
     if (run->lock_end == LOCK_EXPIRED || run->command_end == COMMAND_KILLED ||
         (run->lock_end == LOCK_RELEASED && run->recorded_success_ms == NEVER && run->command_end != COMMAND_FAILED)) {
         causes |= CAUSE_BIT(CAUSE_HOLDER_LOST);
+    }
+    if (run->command_end == COMMAND_SUCCEEDED && grant->spec != NULL &&
+        (grant->spec->has_verify || grant->spec->has_reboot_if) && run->recorded_success_ms > run->unlocked_ms) {
+        causes |= CAUSE_BIT(CAUSE_UNVERIFIED) | CAUSE_BIT(CAUSE_INTERRUPTED);
     }
     if (run->command_end == COMMAND_STOPPED) {
         causes |= CAUSE_BIT(CAUSE_INTERRUPTED) | CAUSE_BIT(CAUSE_MAX_RUNTIME);
@@ -63,7 +70,7 @@ static unsigned turn_find_run_causes(const struct history *history, const struct
     for (size_t i = 0; i < job->grant_count && job->grants[i]->run->granted_ms < firing->closes_ms + GRACE_MS; i++) {
         const struct grant *grant = job->grants[i];
         if (grant->firing == firing && firing_find_turn(firing, grant->host) == turn) {
-            causes |= run_find_causes(grant->run);
+            causes |= grant_find_causes(grant);
         }
     }
     return causes;
@@ -86,6 +93,9 @@ static unsigned turn_find_hold_causes(const struct history *history, const struc
         [HOLD_DECLINE] = CAUSE_DECLINED,
         [HOLD_SKIP] = CAUSE_DECLINED,
         [HOLD_NO_PROGRAM] = CAUSE_COULD_NOT_START,
+        [HOLD_OWN_REBOOT] = CAUSE_HOSTS_BUSY,
+        [HOLD_REBOOT] = CAUSE_GROUP_FULL,
+        [HOLD_STAGE] = CAUSE_STAGE,
     };
     unsigned causes = 0;
     for (int machine = 0; machine < history->journal->machine_count; machine++) {
@@ -113,14 +123,10 @@ unsigned turn_find_causes(const struct history *history, const struct firing *fi
         !spans_cover(parents_find_success(history, firing), firing->due_ms, firing->closes_ms - 1)) {
         causes |= CAUSE_BIT(CAUSE_DEPENDENCY);
     }
+    if ((holds & CAUSE_BIT(CAUSE_STAGE)) != 0) {
+        causes |= CAUSE_BIT(CAUSE_GROUP_FULL); /* that the window closed before its turn is true as well */
+    }
     return causes | holds;
-}
-
-int64_t turn_find_end(const struct firing *firing, int index)
-{
-    const struct turn *turn = &firing->turns[index];
-    bool is_over = turn->attempts >= firing->spec->attempts || turn->recorded_ms <= turn->unlocked_ms;
-    return is_over ? turn->unlocked_ms : time_max(turn->unlocked_ms, firing->closes_ms);
 }
 
 /* Without an estimate, the limit depends on which successes the service retains. */
@@ -154,7 +160,7 @@ struct fact grant_find_overrun(const struct history *history, const struct job *
     }
     limit_ms = spec->estimate_ms > 0 ? limit_ms : grant_find_longest_limit(job, index);
     if (limit_ms != NEVER) {
-        int64_t until_ms = time_min(time_min(grant->running_until_ms, run->unlocked_ms), run->revoked_ms);
+        int64_t until_ms = time_min(time_min(run->ended_ms, run->unlocked_ms), run->revoked_ms);
         until_ms = time_min(until_ms, spans_find_end(job->settled, run->granted_ms));
         overrun.surely =
             spans_make(history->arena, spans_advance(history->service, run->granted_ms, limit_ms), until_ms);

@@ -32,6 +32,8 @@ enum cause {
     CAUSE_NO_HOST,
     CAUSE_HOST_DOWN,
     CAUSE_OVERRUN,
+    CAUSE_STAGE,
+    CAUSE_UNVERIFIED,
     CAUSE_UNKNOWN, /* a code that the judge has yet to learn */
     CAUSE_COUNT,
 };
@@ -40,9 +42,6 @@ enum cause cause_parse(const char *code);
 
 /* The set of causes that could truly be given for a turn that has not succeeded. */
 unsigned turn_find_causes(const struct history *history, const struct firing *firing, int turn);
-
-/* From when the turn has no attempt left, running or to come. */
-int64_t turn_find_end(const struct firing *firing, int turn);
 
 /* From when a run is overrunning, by the reference of status. The time of outages doesn't count toward `surely`. */
 struct fact grant_find_overrun(const struct history *history, const struct job *job, size_t index);

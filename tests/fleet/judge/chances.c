@@ -17,16 +17,19 @@ struct spans firing_find_free(const struct history *history, const struct firing
     const struct job *job = &history->jobs[firing->job];
     int64_t until_ms = time_min(firing->closes_ms - firing->spec->estimate_ms - MARGIN_MS, firing->settled_until_ms);
     struct spans chances = spans_make(arena, firing->due_ms, until_ms);
+    struct spans retrying = member_find_retries(history, firing, history->machines[machine].host).surely;
     for (int hold = 0; hold < HOLD_COUNT; hold++) {
-        if ((holds & HOLD_BIT(hold)) != 0) {
+        if ((holds & HOLD_BIT(hold)) != 0 && hold != HOLD_STAGE) {
             chances = spans_subtract(arena, chances, job->holds[machine][hold]);
         }
+    }
+    if ((holds & HOLD_BIT(HOLD_STAGE)) != 0 && firing->target == NONE) {
+        chances = spans_subtract(arena, chances, spans_subtract(arena, job->holds[machine][HOLD_STAGE], retrying));
     }
     if (firing->spec->parent_count == 0 || chances.count == 0) {
         return chances;
     }
     /* A failed host's retry is judged by the parents' firing of the run that failed, and that had succeeded. */
-    struct spans retrying = job->members[history->machines[machine].host].failed.surely;
     return spans_intersect(arena, chances, spans_unite(arena, parents_find_success(history, firing), retrying));
 }
 
@@ -57,7 +60,7 @@ static unsigned firing_find_final_holds(const struct firing *firing)
         return holds;
     }
     return holds | HOLD_BIT(HOLD_PAUSE) | HOLD_BIT(HOLD_DRAIN) | HOLD_BIT(HOLD_HALT) | HOLD_BIT(HOLD_OWN_RUN) |
-           HOLD_BIT(HOLD_GROUP);
+           HOLD_BIT(HOLD_GROUP) | HOLD_BIT(HOLD_OWN_REBOOT);
 }
 
 /* Whether some host surely asked for the firing when it came due. */
@@ -73,12 +76,22 @@ static bool firing_was_requested(const struct history *history, const struct fir
     return false;
 }
 
+static bool firing_may_be_skipped(const struct history *history, const struct firing *firing)
+{
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        if (spans_touch(history->jobs[firing->job].holds[i][HOLD_SKIP], firing->due_ms - EDGE_MS, firing->closes_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* Until when an agent that starts or thaws late takes the firing up. Otherwise `misfire: skip` holds it back. */
 static int64_t firing_find_catch_up(const struct history *history, const struct firing *firing)
 {
     const struct job_spec *spec = firing->spec;
     if (firing->id.trigger != 0 || spec->period_ms == 0 ||
-        (spec->window_ms > 0 && firing_was_requested(history, firing))) {
+        (spec->window_ms > 0 && firing_was_requested(history, firing) && !firing_may_be_skipped(history, firing))) {
         return NEVER;
     }
     return spec->is_rolling || spec->runs_misfire ? firing->due_ms + spec->period_ms : 0;

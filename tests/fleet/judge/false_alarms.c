@@ -1,4 +1,4 @@
-/* Promise 5, the converse. The cause that status names is true, and a drained host is no problem anywhere. */
+/* Promise 5, the converse. The cause that status names is true, and a drained or rebooting host is no problem anywhere. */
 #include <string.h>
 
 #include "causes.h"
@@ -80,12 +80,12 @@ static void evidence_add_hosts(const struct history *history, struct evidence *e
                 involved = spans_unite(arena, involved, spans_make(arena, run->granted_ms, run->unlocked_ms));
             }
         }
-        down = spans_unite(
-            arena, down,
-            spans_subtract(arena, spans_intersect(arena, host->away.possibly, involved), host->drained.surely));
-        served = spans_unite(arena, served,
-                             spans_subtract(arena, member->listed.surely,
-                                            spans_unite(arena, host->away.possibly, host->drained.possibly)));
+        struct spans away = spans_subtract(arena, host->away.possibly, host->rebooting.surely);
+        down = spans_unite(arena, down,
+                           spans_subtract(arena, spans_intersect(arena, away, involved), host->drained.surely));
+        served =
+            spans_unite(arena, served,
+                        spans_subtract(arena, member->listed.surely, spans_unite(arena, away, host->drained.possibly)));
         struct spans unable = history->machines[i].conditions[index][CONDITION_NO_PROGRAM];
         evidence->causes[CAUSE_COULD_NOT_START] =
             spans_unite(arena, evidence->causes[CAUSE_COULD_NOT_START], spans_prolong(arena, unable, GRACE_MS));
@@ -183,18 +183,23 @@ static void host_judge_findings(const struct verdict *verdict, int index)
         bool is_drained = is_shown && spans_cover(host->drained.surely, at_ms - GRACE_MS, at_ms);
         bool is_up = is_shown && strcmp(finding->state, "down") == 0 &&
                      !spans_touch(host->away.possibly, at_ms - GRACE_MS, at_ms);
-        if ((is_drained || is_up) && !was_false) {
+        bool is_rebooting = is_shown && spans_cover(host->rebooting.surely, at_ms - NOTICE_MS, at_ms);
+        if ((is_drained || is_up || is_rebooting) && !was_false) {
             struct breach breach = {.rule = is_drained ? "5.drained-host-is-problem" : "5.false-cause",
                                     .job = NONE,
                                     .machine = index,
                                     .from_ms = at_ms - GRACE_MS,
                                     .at_ms = at_ms};
             breach_tag(&breach, "host");
+            breach_tag_if(&breach, is_rebooting, "rebooting");
             breach_tag_finding(&breach, finding);
             verdict_report(verdict, &breach, "Status says that %s is %s, but that host is %s.", finding->name,
-                           finding->state, is_drained ? "drained" : "up");
+                           finding->state,
+                           is_drained ? "drained"
+                           : is_up    ? "up"
+                                      : "rebooting");
         }
-        was_false = is_drained || is_up;
+        was_false = is_drained || is_up || is_rebooting;
     }
 }
 

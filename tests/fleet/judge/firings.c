@@ -8,6 +8,13 @@ int firing_find_turn(const struct firing *firing, int host)
     return firing->spec->is_rolling ? host : 0;
 }
 
+int64_t turn_find_end(const struct firing *firing, int index)
+{
+    const struct turn *turn = &firing->turns[index];
+    bool is_over = turn->attempts >= firing->spec->attempts || turn->recorded_ms <= turn->unlocked_ms;
+    return is_over ? turn->unlocked_ms : time_max(turn->unlocked_ms, firing->closes_ms);
+}
+
 size_t job_count_firings(const struct job *job, int64_t until_ms)
 {
     size_t low = 0;
@@ -63,10 +70,12 @@ static void job_add_planned(struct history *history, int job, const struct versi
         int64_t due_ms = spec_find_planned(version->spec, span.from_ms);
         for (; due_ms < time_min(span.to_ms, history->journal->end_ms);
              due_ms = spec_find_planned(version->spec, due_ms + 1)) {
-            job_add_firing(
-                history,
-                (struct firing){
-                    .job = job, .spec = version->spec, .id.planned_ms = due_ms, .due_ms = due_ms, .target = NONE});
+            job_add_firing(history, (struct firing){.job = job,
+                                                    .spec = version->spec,
+                                                    .id.planned_ms = due_ms,
+                                                    .due_ms = due_ms,
+                                                    .began_ms = due_ms,
+                                                    .target = NONE});
         }
     }
 }
@@ -80,6 +89,8 @@ static void job_add_trigger(struct history *history, const struct action *action
                                                 .spec = spec,
                                                 .id.trigger = action->trigger,
                                                 .due_ms = action->began_ms,
+                                                .began_ms = action->began_ms,
+                                                .is_for_remaining = action->is_for_remaining,
                                                 .rerun_ms = action->rerun_ms,
                                                 .target = target});
     }
@@ -124,8 +135,38 @@ static void firing_add_grant(struct firing *firing, struct grant *grant)
     turn->granted_ms = time_min(turn->granted_ms, run->granted_ms);
     turn->unlocked_ms = time_max(turn->unlocked_ms, run->unlocked_ms);
     turn->recorded_ms = time_min(turn->recorded_ms, run->recorded_success_ms);
-    if (run->command_end == COMMAND_SUCCEEDED) {
-        turn->succeeded_ms = time_min(turn->succeeded_ms, run->ended_ms);
+    turn->succeeded_ms = time_min(turn->succeeded_ms, grant->succeeded_ms);
+}
+
+/* The newest round for all hosts. NULL if it is in doubt. */
+static const struct firing *firing_find_continued(const struct job *job, const struct firing *firing)
+{
+    for (size_t i = job_count_firings(job, firing->due_ms + EDGE_MS); i-- > 0;) {
+        const struct firing *round = &job->firings[i];
+        if (round->target == NONE && !round->is_for_remaining) {
+            bool is_plain = round->rerun_ms == 0 && round->due_ms + EDGE_MS < firing->due_ms;
+            return is_plain && round->settled_until_ms > firing->due_ms ? round : NULL;
+        }
+    }
+    return NULL;
+}
+
+/* `trigger --remaining` is for the hosts that have not succeeded in the newest round. One that may still run it may be left out. */
+static void firing_keep_remaining(const struct job *job, struct firing *firing)
+{
+    const struct firing *round = firing_find_continued(job, firing);
+    firing->began_ms = round != NULL ? round->due_ms : 0;
+    for (int i = 0; i < MACHINES_MAX; i++) {
+        struct turn *turn = &firing->turns[i];
+        turn->is_owed &= round != NULL && round->turns[i].is_owed;
+        for (const struct firing *other = round; round != NULL && other < firing; other++) {
+            const struct turn *earlier = &other->turns[i];
+            bool is_over =
+                earlier->unlocked_ms + EDGE_MS < firing->due_ms &&
+                (earlier->attempts >= other->spec->attempts || other->closes_ms + NOTICE_MS < firing->due_ms);
+            turn->is_owed &= !earlier->is_possible || (is_over && earlier->recorded_ms > firing->due_ms + EDGE_MS);
+        }
+        turn->is_possible &= round == NULL || turn->attempts > 0 || round->turns[i].recorded_ms >= firing->due_ms;
     }
 }
 
@@ -164,6 +205,13 @@ void firings_derive(struct history *history)
         struct firing *firing = grant_find_firing(&history->jobs[journal->runs[i].job], &history->grants[i]);
         if (firing != NULL) {
             firing_add_grant(firing, &history->grants[i]);
+        }
+    }
+    for (const struct job *job = history->jobs; job < history->jobs + journal->job_count; job++) {
+        for (size_t i = 0; i < job->firing_count; i++) {
+            if (job->firings[i].is_for_remaining) {
+                firing_keep_remaining(job, &job->firings[i]);
+            }
         }
     }
     for (size_t i = 0; i < journal->entry_count; i++) {

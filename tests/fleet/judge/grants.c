@@ -1,4 +1,4 @@
-/* Each run with its definition, its host, and the time for which it counts as running. */
+/* Each run with its definition, its host, its true result, and the time for which it counts as running. And the hosts' reboots. */
 #include "history.h"
 
 bool run_is_attempt(const struct run *run)
@@ -7,7 +7,7 @@ bool run_is_attempt(const struct run *run)
 }
 
 /* The promises' bounds: a frozen or cut-off host counts only until its lock's deadline, and a revocation waives the rest. */
-static int64_t run_find_running_end(const struct history *history, const struct run *run)
+static int64_t run_find_command_end(const struct history *history, const struct run *run)
 {
     if (run->started_ms == NEVER) {
         return run->granted_ms;
@@ -20,6 +20,53 @@ static int64_t run_find_running_end(const struct history *history, const struct 
     bool is_bounded = run->revoked_ms != NEVER || spans_touch(machine->frozen, from_ms, run->unlocked_ms) ||
                       spans_touch(machine->cut_off, from_ms, run->unlocked_ms);
     return is_bounded ? run->unlocked_ms : run->ended_ms;
+}
+
+static int64_t run_find_boot(const struct history *history, const struct run *run)
+{
+    if (!run->needs_reboot) {
+        return NEVER;
+    }
+    const struct spans powered = history->machines[run->machine].powered;
+    return spans_find_next(powered, spans_find_end(powered, run->ended_ms));
+}
+
+/* A check before the boot says nothing about the host after it. */
+static int64_t grant_find_success(const struct grant *grant)
+{
+    const struct run *run = grant->run;
+    int64_t ready_ms = run->needs_reboot ? grant->booted_ms : run->ended_ms;
+    if (run->command_end != COMMAND_SUCCEEDED || grant->spec == NULL || !grant->spec->has_verify) {
+        return run->command_end == COMMAND_SUCCEEDED ? ready_ms : NEVER;
+    }
+    return run->verified_ms >= ready_ms ? run->verified_ms : NEVER;
+}
+
+/* A host that was told to reboot keeps its turn until it is back or late, whatever becomes of its lock. */
+static int64_t grant_find_running_end(const struct history *history, const struct grant *grant)
+{
+    const struct run *run = grant->run;
+    int64_t end_ms = run_find_command_end(history, run);
+    if (run->command_end != COMMAND_SUCCEEDED) {
+        return end_ms;
+    }
+    end_ms = time_max(end_ms, time_min(grant->succeeded_ms, run->unlocked_ms));
+    if (run->rebooted_ms != NEVER) {
+        int64_t late_ms = run->rebooted_ms + grant->spec->verify_timeout_ms - NOTICE_MS;
+        end_ms = time_max(end_ms, time_min(time_min(grant->booted_ms, late_ms), run->revoked_ms));
+    }
+    return end_ms;
+}
+
+static void host_add_reboot(struct history *history, const struct grant *grant)
+{
+    const struct run *run = grant->run;
+    struct arena *arena = history->arena;
+    struct fact *rebooting = &history->hosts[grant->host].rebooting;
+    int64_t until_ms = time_min(grant->running_until_ms, run->revoked_ms);
+    rebooting->surely = spans_unite(arena, rebooting->surely, spans_make(arena, run->reboot_granted_ms + 1, until_ms));
+    until_ms = time_add(time_max(until_ms, run->unlocked_ms), EDGE_MS);
+    rebooting->possibly = spans_unite(arena, rebooting->possibly, spans_make(arena, run->reboot_granted_ms, until_ms));
 }
 
 /* An edit applies to firings that have not started, but the agent may have asked just before it. */
@@ -54,13 +101,19 @@ void grants_derive(struct history *history)
         while (oldest_live < i && !grant_is_live(&history->grants[oldest_live], run->granted_ms)) {
             oldest_live++;
         }
-        history->grants[i] = (struct grant){.run = run,
-                                            .spec = run_find_spec(history, run),
-                                            .host = run->machine == NONE ? NONE : history->machines[run->machine].host,
-                                            .running_until_ms = run_find_running_end(history, run),
-                                            .oldest_live = oldest_live};
+        struct grant *grant = &history->grants[i];
+        *grant = (struct grant){.run = run,
+                                .spec = run_find_spec(history, run),
+                                .host = run->machine == NONE ? NONE : history->machines[run->machine].host,
+                                .booted_ms = run_find_boot(history, run),
+                                .oldest_live = oldest_live};
+        grant->succeeded_ms = grant_find_success(grant);
+        grant->running_until_ms = grant_find_running_end(history, grant);
+        if (run->reboot_granted_ms != NEVER) {
+            host_add_reboot(history, grant);
+        }
         struct job *job = &history->jobs[run->job];
         job->grants = arena_grow(history->arena, job->grants, job->grant_count, sizeof *job->grants);
-        job->grants[job->grant_count++] = &history->grants[i];
+        job->grants[job->grant_count++] = grant;
     }
 }

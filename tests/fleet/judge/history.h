@@ -41,6 +41,8 @@ struct machine {
     struct spans connected; /* it is heard, and the service is up */
     struct spans rejecting; /* it is alive, and the last file that it read was invalid */
     struct spans stopped;   /* it has exited cleanly */
+    struct spans powered;
+    struct spans run_kills;
     struct spans conditions[JOBS_MAX][CONDITION_COUNT];
 };
 
@@ -51,6 +53,7 @@ struct host {
     struct fact away;    /* the service has recorded that its agent is not up */
     struct fact drained;
     struct fact forgotten;
+    struct fact rebooting; /* from the service's consent until the host is verified or late */
 };
 
 /* ---- runs and firings ---- */
@@ -59,7 +62,9 @@ struct grant {
     const struct run *run;
     const struct job_spec *spec; /* by the file of its machine; NULL for a one-off */
     int host;
-    int64_t running_until_ms;    /* with the bound for frozen and cut-off hosts */
+    int64_t running_until_ms;    /* with checks and reboot, and the bound for frozen and cut-off hosts */
+    int64_t booted_ms;           /* the next boot, if it needed one */
+    int64_t succeeded_ms;        /* when it really had: after its command, any reboot, and `verify` */
     size_t oldest_live;          /* no grant before this index still ran or kept a slot when this one was made */
     const struct firing *firing; /* NULL: a plain lock, or the job was unsettled */
 };
@@ -71,7 +76,7 @@ struct turn {
     int attempts;
     int64_t granted_ms;   /* of the first attempt */
     int64_t unlocked_ms;  /* of the last attempt; 0: none */
-    int64_t succeeded_ms; /* when a command really did */
+    int64_t succeeded_ms; /* when an attempt really did */
     int64_t recorded_ms;
     int64_t cancelled_ms; /* the first `baton stop` within the window */
 };
@@ -84,8 +89,10 @@ struct firing {
     int64_t due_ms;
     int64_t closes_ms;
     int64_t settled_until_ms;
-    int64_t rerun_ms;                /* the instant that it repeats; 0: none */
-    int target;                      /* the host of `trigger JOB@HOST`, or NONE */
+    int64_t rerun_ms; /* the instant that it repeats; 0: none */
+    int target;       /* the host of `trigger JOB@HOST`, or NONE */
+    bool is_for_remaining;
+    int64_t began_ms;                /* of its round: `due_ms`, unless it continues one. 0: that is in doubt */
     struct turn turns[MACHINES_MAX]; /* see firing_find_turn() */
 };
 
@@ -98,12 +105,19 @@ struct version {
     struct spans settled; /* it is the only one that is claimed */
 };
 
+enum { STAGE_UNDECLARED = STAGES_MAX }; /* it goes last */
+
 /* A job on a host. */
 struct member {
-    struct fact listed; /* the service knows that the host has the job */
-    struct fact paused; /* by any pause or freeze that covers it */
-    struct fact failed; /* these two only with `on_error: stop` */
-    struct fact absent;
+    struct fact listed;                        /* the service knows that the host has the job */
+    struct fact paused;                        /* by any pause or freeze that covers it */
+    struct fact missing;                       /* its agent is not up, and its host is neither drained nor rebooting */
+    struct fact unsound;                       /* its last attempt has failed, and nobody has resumed it */
+    struct fact absent;                        /* missing with `on_error: stop` */
+    struct fact failed;                        /* unsound with `on_error: stop` */
+    struct spans stages[STAGE_UNDECLARED + 1]; /* when the service possibly has this stage for it */
+    bool has_stage_command;
+    struct spans reports; /* the instants at which that ran */
 };
 
 /* What can keep a machine from starting a job, apart from parents. */
@@ -122,7 +136,15 @@ enum hold {
     HOLD_DECLINE,
     HOLD_SKIP,
     HOLD_NO_PROGRAM,
+    HOLD_OWN_REBOOT,
+    HOLD_REBOOT, /* of another member */
+    HOLD_STAGE,
     HOLD_COUNT,
+};
+
+/* When a job has at least n members of some kind. */
+struct census {
+    struct spans at_least[MACHINES_MAX + 2];
 };
 
 struct job {
@@ -130,8 +152,12 @@ struct job {
     size_t version_count;
     struct spans settled;
     struct fact paused;                  /* as a whole */
+    struct fact halted;                  /* by its own members */
     struct member members[MACHINES_MAX]; /* by host */
-    const struct grant **grants;         /* in order */
+    bool has_stages;
+    struct census fewest_undrained;
+    struct census most_undrained;
+    const struct grant **grants; /* in order */
     size_t grant_count;
     struct firing *firings; /* in order of `due_ms` */
     size_t firing_count;
@@ -170,6 +196,7 @@ void grants_derive(struct history *history);
 void firings_derive(struct history *history);
 void halts_derive(struct history *history);
 void holds_derive(struct history *history);
+void stages_derive(struct history *history);
 void probes_derive(struct history *history);
 
 /* The action of an entry if it has this verb and took effect, or else NULL. */
@@ -197,11 +224,32 @@ const struct job_spec *job_find_spec(const struct job *job, int64_t from_ms, int
 /* Whether any of the job's definitions has this group. */
 bool job_has_group(const struct job *job, int group);
 
+/* The values of `parallel` and `max_failures` with so many undrained members. */
+int spec_count_slots(const struct job_spec *spec, int undrained);
+int spec_count_tolerated(const struct job_spec *spec, int undrained);
+
+/* Counts one more member while `spans` lasts. */
+void census_add(struct arena *arena, struct census *census, struct spans spans);
+int census_count(const struct census *census, int64_t at_ms);
+
+/* When the member's start for this firing is a failed host's retry, which ignores stages and parents. */
+struct fact member_find_retries(const struct history *history, const struct firing *firing, int host);
+
+/* The lowest and the highest stage that the member possibly has in this period. */
+struct stage_range {
+    int least;
+    int most;
+};
+struct stage_range member_find_stages(const struct member *member, int64_t from_ms, int64_t to_ms);
+
 /* Whether the grant used up one of its firing's attempts. */
 bool run_is_attempt(const struct run *run);
 
 /* The index of a host's turn. A job that is not rolling has a single turn, with the index 0. */
 int firing_find_turn(const struct firing *firing, int host);
+
+/* From when the turn has no attempt left, running or to come. */
+int64_t turn_find_end(const struct firing *firing, int turn);
 
 /* How many of the job's firings were due up to this instant. */
 size_t job_count_firings(const struct job *job, int64_t until_ms);

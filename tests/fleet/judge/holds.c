@@ -37,13 +37,54 @@ static struct spans job_find_own_runs(struct arena *arena, const struct job *job
     return locks_find_full(arena, &locks, 1);
 }
 
-static struct spans job_find_full(struct arena *arena, const struct job *job, const struct job_spec *spec)
+static struct spans member_find_reboots(const struct history *history, const struct job *job, int host)
 {
-    struct locks locks = {0};
-    for (size_t i = 0; i < job->grant_count && spec->is_rolling; i++) {
-        locks_add(arena, &locks, job->grants[i], grant_find_pause(job->grants[i]));
+    return spans_intersect(history->arena, history->hosts[host].rebooting.possibly, job->members[host].listed.possibly);
+}
+
+/* A member that reboots for another job occupies a slot too. */
+static struct spans job_find_full(const struct history *history, int index, const struct job_spec *spec)
+{
+    struct arena *arena = history->arena;
+    const struct job *job = &history->jobs[index];
+    struct census occupied = {0};
+    for (int host = 0; host < history->journal->machine_count && spec->is_rolling; host++) {
+        struct locks turns = {0};
+        for (size_t i = 0; i < job->grant_count; i++) {
+            if (job->grants[i]->host == host) {
+                locks_add(arena, &turns, job->grants[i], grant_find_pause(job->grants[i]));
+            }
+        }
+        census_add(arena, &occupied,
+                   spans_unite(arena, locks_find_full(arena, &turns, 1), member_find_reboots(history, job, host)));
     }
-    return locks_find_full(arena, &locks, spec->parallel);
+    struct spans full = {0};
+    for (int n = 0; n <= MACHINES_MAX; n++) {
+        int slots = spec_count_slots(spec, n);
+        if (slots <= MACHINES_MAX) {
+            full = spans_unite(arena, full,
+                               spans_subtract(arena, occupied.at_least[slots], job->fewest_undrained.at_least[n + 1]));
+        }
+    }
+    return full;
+}
+
+/* With `on_error: stop`, no host starts while a member reboots for another job. */
+static struct spans job_find_foreign_reboots(const struct history *history, int index, const struct job_spec *spec)
+{
+    struct arena *arena = history->arena;
+    struct spans reboots = {0};
+    for (size_t i = 0; i < history->journal->run_count && spec->is_rolling && spec->stops_on_error; i++) {
+        const struct grant *grant = &history->grants[i];
+        if (grant->run->job != index && grant->run->reboot_granted_ms != NEVER) {
+            struct spans reboot =
+                spans_make(arena, grant->run->reboot_granted_ms, time_add(grant->run->unlocked_ms, EDGE_MS));
+            reboots = spans_unite(
+                arena, reboots,
+                spans_intersect(arena, reboot, member_find_reboots(history, &history->jobs[index], grant->host)));
+        }
+    }
+    return reboots;
 }
 
 /* The jobs of a group share its pause, so the longest one may follow any of their runs. */
@@ -92,15 +133,14 @@ static struct spans machine_find_full(const struct history *history, int index)
     return locks_find_full(arena, &locks, limit);
 }
 
-/* When a member of the job or of its group is possibly failed or absent. */
+/* When the job or another one of its group is possibly halted. */
 static struct spans job_find_halts(const struct history *history, int index, int group)
 {
     struct spans halts = {0};
     for (int i = 0; i < history->journal->job_count; i++) {
         const struct job *job = &history->jobs[i];
-        for (int host = 0; host < MACHINES_MAX && (i == index || job_has_group(job, group)); host++) {
-            halts = spans_unite(history->arena, halts, job->members[host].failed.possibly);
-            halts = spans_unite(history->arena, halts, job->members[host].absent.possibly);
+        if (i == index || job_has_group(job, group)) {
+            halts = spans_unite(history->arena, halts, job->halted.possibly);
         }
     }
     return halts;
@@ -119,7 +159,8 @@ static void job_add_key_holds(struct history *history, int index, const struct v
     const struct job_spec *spec = version->spec;
     const struct spans none = {0};
     struct spans halts = job_find_halts(history, index, spec->group);
-    struct spans full = job_find_full(arena, job, spec);
+    struct spans full = job_find_full(history, index, spec);
+    struct spans reboots = job_find_foreign_reboots(history, index, spec);
     struct spans group_full = group_find_full(history, spec->group);
     for (int i = 0; i < history->journal->machine_count; i++) {
         const struct machine *machine = &history->machines[i];
@@ -129,6 +170,7 @@ static void job_add_key_holds(struct history *history, int index, const struct v
                  spans_subtract(arena, halts, job->members[machine->host].failed.surely));
         hold_add(arena, &holds[HOLD_OWN_RUN], version, job_find_own_runs(arena, job, spec, machine->host));
         hold_add(arena, &holds[HOLD_PARALLEL], version, full);
+        hold_add(arena, &holds[HOLD_REBOOT], version, reboots);
         hold_add(arena, &holds[HOLD_GROUP], version, group_full);
         hold_add(arena, &holds[HOLD_LIMIT], version, spec->has_limit ? limited[i] : none);
         hold_add(arena, &holds[HOLD_DECLINE], version, spec->has_only_if ? conditions[CONDITION_DECLINES] : none);
@@ -149,6 +191,7 @@ static void job_add_machine_holds(struct history *history, int index, int machin
     holds[HOLD_OUTAGE] = spans_invert(arena, history->service);
     holds[HOLD_PAUSE] = job->members[machine->host].paused.possibly;
     holds[HOLD_DRAIN] = history->hosts[machine->host].drained.possibly;
+    holds[HOLD_OWN_REBOOT] = history->hosts[machine->host].rebooting.possibly;
     holds[HOLD_NO_PROGRAM] = machine->conditions[index][CONDITION_NO_PROGRAM];
 }
 

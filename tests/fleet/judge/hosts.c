@@ -113,7 +113,11 @@ static void machine_apply_entry(struct arena *arena, struct machine *machine, co
     case ENTRY_AGENT_KILLED:
         machine_end_agent(machine, entry->at_ms);
         break;
+    case ENTRY_RUN_KILLED:
+        spans_add(arena, &machine->run_kills, entry->at_ms, entry->at_ms + 1);
+        break;
     case ENTRY_POWER:
+        spans_switch(arena, &machine->powered, entry->at_ms, entry->is_on);
         if (!entry->is_on) {
             machine_end_agent(machine, entry->at_ms);
             spans_truncate(&machine->frozen, entry->at_ms);
@@ -211,7 +215,8 @@ static void host_apply_action(struct history *history, const struct journal_entr
 {
     struct arena *arena = history->arena;
     struct host *host = &history->hosts[history->machines[entry->action->machine].host];
-    if (entry_find_action(entry, VERB_DRAIN) != NULL) {
+    if (entry_find_action(entry, VERB_DRAIN) != NULL ||
+        (entry_find_action(entry, VERB_RESUME_HALT) != NULL && entry->action->is_without)) {
         fact_begin(arena, &host->drained, entry);
     } else if (entry_find_action(entry, VERB_UNDRAIN) != NULL) {
         fact_end(&host->drained, entry);

@@ -110,7 +110,7 @@ void in_order_judge(const struct verdict *verdict)
             continue;
         }
         /* A failed host's retry is judged by the parents' firing of the run that failed, as that run was. */
-        if (spans_contain(history->jobs[run->job].members[grant->host].failed.possibly, run->granted_ms)) {
+        if (spans_contain(member_find_retries(history, grant->firing, grant->host).possibly, run->granted_ms)) {
             continue;
         }
         for (int k = 0; k < grant->spec->parent_count; k++) {

@@ -3,6 +3,12 @@
 
 #include "history.h"
 
+static bool share_equals(struct share a, struct share b)
+{
+    return a.amount == b.amount && a.is_percent == b.is_percent;
+}
+
+/* Stages are meant to differ between hosts. */
 static bool spec_equals(const struct job_spec *a, const struct job_spec *b)
 {
     bool has_same_times = a->period_ms == b->period_ms && a->offset_ms == b->offset_ms &&
@@ -10,12 +16,46 @@ static bool spec_equals(const struct job_spec *a, const struct job_spec *b)
                           a->jitter_ms == b->jitter_ms && a->runs_misfire == b->runs_misfire;
     bool has_same_attempts =
         a->attempts == b->attempts && a->retry_delay_ms == b->retry_delay_ms && a->allows_overlap == b->allows_overlap;
-    bool has_same_turns = a->is_rolling == b->is_rolling && a->parallel == b->parallel && a->pause_ms == b->pause_ms &&
+    bool has_same_turns = a->is_rolling == b->is_rolling && share_equals(a->parallel, b->parallel) &&
+                          share_equals(a->max_failures, b->max_failures) && a->pause_ms == b->pause_ms &&
                           a->stops_on_error == b->stops_on_error && a->group == b->group;
     bool has_same_conditions = a->has_only_if == b->has_only_if && a->has_skip_if == b->has_skip_if &&
                                a->has_limit == b->has_limit && a->parent_count == b->parent_count &&
                                memcmp(a->parents, b->parents, (size_t)a->parent_count * sizeof *a->parents) == 0;
     return has_same_times && has_same_attempts && has_same_turns && has_same_conditions;
+}
+
+static int share_count(struct share share, int undrained)
+{
+    return share.is_percent ? share.amount * undrained / 100 : share.amount;
+}
+
+int spec_count_slots(const struct job_spec *spec, int undrained)
+{
+    int slots = share_count(spec->parallel, undrained);
+    return slots > 0 ? slots : 1;
+}
+
+int spec_count_tolerated(const struct job_spec *spec, int undrained)
+{
+    return share_count(spec->max_failures, undrained);
+}
+
+void census_add(struct arena *arena, struct census *census, struct spans spans)
+{
+    for (int n = MACHINES_MAX; n > 0; n--) {
+        struct spans reached = n > 1 ? spans_intersect(arena, spans, census->at_least[n - 1]) : spans;
+        census->at_least[n] = spans_unite(arena, census->at_least[n], reached);
+    }
+}
+
+int census_count(const struct census *census, int64_t at_ms)
+{
+    int count = 0;
+    while (spans_contain(census->at_least[count + 1], at_ms)) {
+        count++;
+    }
+    return count;
 }
 
 const struct job_spec *job_find_spec(const struct job *job, int64_t from_ms, int64_t to_ms)
@@ -142,6 +182,17 @@ static void job_derive_settled(struct history *history, int index)
     }
 }
 
+static void job_count_undrained(struct history *history, struct job *job)
+{
+    struct arena *arena = history->arena;
+    for (int host = 0; host < history->journal->machine_count; host++) {
+        const struct fact *listed = &job->members[host].listed;
+        const struct fact *drained = &history->hosts[host].drained;
+        census_add(arena, &job->fewest_undrained, spans_subtract(arena, listed->surely, drained->possibly));
+        census_add(arena, &job->most_undrained, spans_subtract(arena, listed->possibly, drained->surely));
+    }
+}
+
 static void job_apply_action(struct history *history, const struct journal_entry *entry)
 {
     const struct action *action = entry->action;
@@ -197,6 +248,7 @@ void jobs_derive(struct history *history)
     }
     for (int i = 0; i < history->journal->job_count; i++) {
         job_derive_settled(history, i);
+        job_count_undrained(history, &history->jobs[i]);
     }
     jobs_derive_pauses(history);
 }

@@ -15,12 +15,15 @@ void judge_journal(const struct journal *journal, void (*report)(void *context, 
     firings_derive(history);
     halts_derive(history);
     holds_derive(history);
+    stages_derive(history);
     probes_derive(history);
 
     const struct verdict verdict = {history, report, context};
     once_judge(&verdict);
     one_at_a_time_judge(&verdict);
+    reboots_judge(&verdict);
     in_order_judge(&verdict);
+    stage_order_judge(&verdict);
     nothing_lost_judge(&verdict);
     green_means_done_judge(&verdict);
     false_alarms_judge(&verdict);

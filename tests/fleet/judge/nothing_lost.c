@@ -10,27 +10,14 @@
 #define RECOVERY_MS (3 * HOUR_MS)
 
 static const char *const hold_names[HOLD_COUNT] = {
-    [HOLD_AGENT_AWAY] = "agent", [HOLD_FROZEN] = "thaw",       [HOLD_CUT_OFF] = "network", [HOLD_OUTAGE] = "service",
-    [HOLD_PAUSE] = "pause",      [HOLD_DRAIN] = "drain",       [HOLD_HALT] = "halt",       [HOLD_OWN_RUN] = "run",
-    [HOLD_PARALLEL] = "turn",    [HOLD_GROUP] = "group",       [HOLD_LIMIT] = "limit",     [HOLD_DECLINE] = "only-if",
-    [HOLD_SKIP] = "skip-if",     [HOLD_NO_PROGRAM] = "program"};
+    [HOLD_AGENT_AWAY] = "agent", [HOLD_FROZEN] = "thaw",        [HOLD_CUT_OFF] = "network",
+    [HOLD_OUTAGE] = "service",   [HOLD_PAUSE] = "pause",        [HOLD_DRAIN] = "drain",
+    [HOLD_HALT] = "halt",        [HOLD_OWN_RUN] = "run",        [HOLD_PARALLEL] = "turn",
+    [HOLD_GROUP] = "group",      [HOLD_LIMIT] = "limit",        [HOLD_DECLINE] = "only-if",
+    [HOLD_SKIP] = "skip-if",     [HOLD_NO_PROGRAM] = "program", [HOLD_OWN_REBOOT] = "own-reboot",
+    [HOLD_REBOOT] = "reboot",    [HOLD_STAGE] = "stage"};
 
 /* ---- firings ---- */
-
-/* Whether a member of the job or of its group was possibly absent in the 2 minutes before `at_ms`. */
-static bool firing_meets_absence(const struct history *history, const struct firing *firing, int64_t at_ms)
-{
-    for (int i = 0; i < history->journal->job_count; i++) {
-        const struct job *job = &history->jobs[i];
-        for (int host = 0; host < MACHINES_MAX && (i == firing->job || job_has_group(job, firing->spec->group));
-             host++) {
-            if (spans_touch(job->members[host].absent.possibly, at_ms - GRACE_MS, at_ms)) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
 
 static void breach_tag_waits(struct breach *breach, const struct history *history, const struct firing *firing)
 {
@@ -47,11 +34,8 @@ static void breach_tag_waits(struct breach *breach, const struct history *histor
     }
     breach_tag_if(breach, has_asked_late, "asked-late");
     int host = history->machines[breach->machine].host;
-    bool is_retry = spans_contain(job->members[host].failed.surely, breach->at_ms);
-    bool lacks_parent =
-        firing->spec->parent_count > 0 && !spans_contain(parents_find_success(history, firing), breach->at_ms);
-    breach_tag_if(breach, is_retry && lacks_parent, "retry-without-parent");
-    breach_tag_if(breach, is_retry && firing_meets_absence(history, firing, breach->at_ms), "retry-during-absence");
+    breach_tag_if(breach, spans_contain(member_find_retries(history, firing, host).surely, breach->at_ms), "retry");
+    breach_tag_if(breach, firing->is_for_remaining, "remaining");
     breach_tag_if(breach, parents_have_newcomer(history, firing, breach->at_ms), "parent-has-newcomer");
     breach_tag_if(breach, spans_touch(history->hosts[host].cloned, firing->due_ms, breach->at_ms), "clone");
     breach_tag_declarers(breach, history);
@@ -114,7 +98,7 @@ static bool host_is_waiting(const struct history *history, const struct firing *
         history->hosts[host].cloned.count > 0 || at_ms >= firing_find_patience(history, firing, host)) {
         return false;
     }
-    unsigned holds = HOLDS_ALL & ~(HOLD_BIT(HOLD_PARALLEL) | HOLD_BIT(HOLD_GROUP));
+    unsigned holds = HOLDS_ALL & ~(HOLD_BIT(HOLD_PARALLEL) | HOLD_BIT(HOLD_GROUP) | HOLD_BIT(HOLD_REBOOT));
     int64_t from_ms = time_max(firing->due_ms, at_ms - GRACE_MS - firing->spec->jitter_ms);
     return spans_cover(firing_find_free(history, firing, host, holds), from_ms, time_max(from_ms, at_ms));
 }
@@ -127,7 +111,8 @@ static void grant_judge_order(const struct verdict *verdict, const struct grant 
     const struct firing *firing = grant->firing;
     int64_t at_ms = grant->run->granted_ms;
     if (firing == NULL || !firing->spec->is_rolling || firing->turns[grant->host].granted_ms != at_ms ||
-        at_ms + EDGE_MS < firing->due_ms + firing->spec->jitter_ms) {
+        at_ms + EDGE_MS < firing->due_ms + firing->spec->jitter_ms ||
+        spans_contain(member_find_retries(history, firing, grant->host).possibly, at_ms)) {
         return;
     }
     for (int host = 0; host < history->journal->machine_count; host++) {
@@ -160,26 +145,85 @@ static void grant_judge_record(const struct verdict *verdict, const struct grant
 {
     const struct history *history = verdict->history;
     const struct run *run = grant->run;
-    if (grant->spec == NULL || run->command_end != COMMAND_SUCCEEDED || run->recorded_success_ms != NEVER ||
+    if (grant->spec == NULL || grant->succeeded_ms == NEVER || run->recorded_success_ms != NEVER ||
         run->revoked_ms != NEVER) {
         return;
     }
     const struct machine *machine = &history->machines[run->machine];
-    struct spans since =
-        spans_make(history->arena, run->ended_ms, time_min(run->ended_ms + DAY_MS, history->journal->end_ms));
+    struct spans since = spans_make(history->arena, grant->succeeded_ms,
+                                    time_min(grant->succeeded_ms + DAY_MS, history->journal->end_ms));
     struct spans connected = spans_intersect(history->arena, since, machine->connected);
     int64_t due_ms = spans_find_next(spans_delay(history->arena, connected, GRACE_MS), 0);
-    if (due_ms == NEVER || !spans_cover(machine->active, run->granted_ms, due_ms)) {
+    if (due_ms == NEVER ||
+        !spans_cover(machine->active, run->needs_reboot ? grant->succeeded_ms : run->granted_ms, due_ms)) {
         return;
     }
     struct breach breach = breach_make_for_grant("4.success-not-recorded", grant, run->granted_ms);
     breach.at_ms = due_ms;
     breach_tag_end(&breach, run);
-    breach_tag(&breach, spans_cover(machine->connected, run->ended_ms, due_ms) ? "connected" : "disconnected");
+    breach_tag(&breach, spans_cover(machine->connected, grant->succeeded_ms, due_ms) ? "connected" : "disconnected");
     breach_tag_faults(&breach, history, run->machine);
     verdict_report(verdict, &breach,
                    "%s succeeded on %s, whose agent stayed up and reached the service, but no success was recorded.",
                    verdict_name_job(verdict, run->job), verdict_name_host(verdict, run->machine));
+}
+
+/* When the reboot that the turn awaited was ordered, possibly by another job. */
+static int64_t grant_find_reboot(const struct history *history, const struct grant *grant)
+{
+    const struct run *run = grant->run;
+    int64_t rebooted_ms = NEVER;
+    for (const struct grant *other = &history->grants[grant->oldest_live];
+         other < history->grants + history->journal->run_count && other->run->granted_ms < run->unlocked_ms; other++) {
+        if (other->run->machine == run->machine && other->run->rebooted_ms >= run->reboot_granted_ms) {
+            rebooted_ms = time_min(rebooted_ms, other->run->rebooted_ms);
+        }
+    }
+    return rebooted_ms < time_min(run->unlocked_ms, grant->booted_ms) ? rebooted_ms : NEVER;
+}
+
+/* When the rest of the turn is up to the agent: at the command's end, or once the first agent after the boot has started. */
+static int64_t grant_find_check_begin(const struct history *history, const struct grant *grant, int64_t ordered_ms)
+{
+    const struct run *run = grant->run;
+    const struct machine *machine = &history->machines[run->machine];
+    if (!spans_cover(machine->active, run->granted_ms, ordered_ms)) {
+        return NEVER;
+    }
+    return run->needs_reboot ? spans_find_next(machine->active, grant->booted_ms) : run->ended_ms;
+}
+
+/* A host that is healthy in time, and undisturbed until then, succeeds. */
+static void grant_judge_check(const struct verdict *verdict, const struct grant *grant)
+{
+    const struct history *history = verdict->history;
+    const struct run *run = grant->run;
+    if (grant->spec == NULL || run->command_end != COMMAND_SUCCEEDED || run->recorded_success_ms != NEVER ||
+        run->revoked_ms != NEVER || !(grant->spec->has_verify || run->needs_reboot)) {
+        return;
+    }
+    const struct machine *machine = &history->machines[run->machine];
+    int64_t ordered_ms = run->needs_reboot ? grant_find_reboot(history, grant) : run->ended_ms;
+    int64_t begin_ms = grant_find_check_begin(history, grant, ordered_ms);
+    int64_t late_ms = time_add(ordered_ms, grant->spec->verify_timeout_ms);
+    struct spans healthy = spans_make(history->arena, begin_ms, time_min(late_ms, history->journal->end_ms));
+    if (grant->spec->has_verify) {
+        healthy = spans_subtract(history->arena, healthy, machine->conditions[run->job][CONDITION_UNHEALTHY]);
+    }
+    int64_t due_ms = spans_find_next(spans_delay(history->arena, healthy, GRACE_MS), 0);
+    struct spans serving =
+        spans_intersect(history->arena, machine->active, machine_find_listing(history->arena, machine, run->job));
+    if (due_ms == NEVER || !spans_cover(serving, begin_ms, due_ms) ||
+        !spans_cover(machine->connected, run->needs_reboot ? begin_ms : run->granted_ms, due_ms) ||
+        spans_touch(machine->run_kills, run->granted_ms, due_ms)) {
+        return;
+    }
+    struct breach breach = breach_make_for_grant("4.healthy-host-failed", grant, run->granted_ms);
+    breach.at_ms = due_ms;
+    breach_tag_end(&breach, run);
+    breach_tag_faults(&breach, history, run->machine);
+    verdict_report(verdict, &breach, "%s was healthy in time after %s, but no success was recorded.",
+                   verdict_name_host(verdict, run->machine), verdict_name_job(verdict, run->job));
 }
 
 /* ---- the calm ---- */
@@ -256,5 +300,6 @@ void nothing_lost_judge(const struct verdict *verdict)
     }
     for (size_t i = 0; i < history->journal->run_count; i++) {
         grant_judge_record(verdict, &history->grants[i]);
+        grant_judge_check(verdict, &history->grants[i]);
     }
 }

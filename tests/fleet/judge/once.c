@@ -90,6 +90,21 @@ static void grant_judge_overlap(const struct verdict *verdict, const struct gran
     }
 }
 
+static void grant_judge_remaining(const struct verdict *verdict, const struct job *job, const struct grant *grant)
+{
+    const struct firing *firing = grant->firing;
+    if (firing == NULL || !firing->is_for_remaining || firing->began_ms == 0) {
+        return;
+    }
+    const struct firing *round = &job->firings[job_count_firings(job, firing->began_ms) - 1];
+    if (round->turns[firing_find_turn(round, grant->host)].recorded_ms < firing->due_ms) {
+        struct breach breach = breach_make_for_grant("1.attempt-after-success", grant, round->due_ms);
+        breach_tag(&breach, "remaining");
+        verdict_report(verdict, &breach, "%s started for the remaining hosts on %s, which had succeeded in that round.",
+                       verdict_name_job(verdict, firing->job), verdict_name_host(verdict, grant->host));
+    }
+}
+
 void once_judge(const struct verdict *verdict)
 {
     const struct history *history = verdict->history;
@@ -104,6 +119,7 @@ void once_judge(const struct verdict *verdict)
                 grant_judge_attempts(verdict, job, i);
             }
             grant_judge_overlap(verdict, job->grants[i]);
+            grant_judge_remaining(verdict, job, job->grants[i]);
         }
     }
 }

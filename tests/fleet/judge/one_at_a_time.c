@@ -1,5 +1,5 @@
-/* Promise 2. At most `parallel` hosts of a rolling job hold a turn. With `on_error: stop`, while a host is failed or recorded
- * as absent, only failed hosts start. The jobs of a group share one slot, the pause and the halt. */
+/* Promise 2. At most `parallel` hosts of a rolling job hold a turn. With `on_error: stop`, while more than `max_failures`
+ * hosts are failed or recorded as absent, only failed hosts start. The jobs of a group share one slot, the pause and the halt. */
 #include "verdict.h"
 
 /* The hosts that hold a turn, and those whose turn has ended less than `pause` ago, as bit sets. */
@@ -23,7 +23,9 @@ static void occupancy_add(struct occupancy *occupancy, const struct grant *other
 static void occupancy_judge(const struct verdict *verdict, const struct grant *grant, const struct occupancy *occupancy,
                             bool is_group)
 {
-    int slots = is_group ? 1 : grant->spec->parallel;
+    const struct job *job = &verdict->history->jobs[grant->run->job];
+    int slots =
+        is_group ? 1 : spec_count_slots(grant->spec, census_count(&job->most_undrained, grant->run->granted_ms));
     if (occupancy->latest == NULL || __builtin_popcount(occupancy->running | occupancy->settling) < slots) {
         return;
     }
@@ -136,7 +138,8 @@ void one_at_a_time_judge(const struct verdict *verdict)
         }
         grant_judge_slots(verdict, grant);
         for (int job = 0; job < journal->job_count; job++) {
-            bool is_shared = grant_shares_halt(history, grant, job);
+            bool is_shared = spans_contain(history->jobs[job].halted.surely, grant->run->granted_ms) &&
+                             grant_shares_halt(history, grant, job);
             for (int host = 0; is_shared && host < journal->machine_count; host++) {
                 grant_judge_halt(verdict, grant, job, host);
             }

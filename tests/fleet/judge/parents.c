@@ -44,7 +44,7 @@ struct spans parents_find_success(const struct history *history, const struct fi
     for (int i = 0; i < child->spec->parent_count; i++) {
         int parent = child->spec->parents[i];
         const struct firing *firing = parent_find_firing(history, parent, child);
-        if (firing == NULL || firing->target != NONE ||
+        if (firing == NULL || firing->target != NONE || firing->is_for_remaining ||
             spans_contain(history->jobs[parent].paused.possibly, child->due_ms)) {
             return (struct spans){0};
         }

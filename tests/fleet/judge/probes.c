@@ -8,7 +8,7 @@ enum { EXIT_NO_SERVICE = 125 };
 
 bool state_is_problem(const char *state)
 {
-    static const char *const harmless[] = {"ok", "new", "paused", "up", "stopped", "drained", "deleted"};
+    static const char *const harmless[] = {"ok", "new", "paused", "up", "stopped", "drained", "rebooting", "deleted"};
     for (size_t i = 0; i < sizeof harmless / sizeof *harmless; i++) {
         if (strcmp(state, harmless[i]) == 0) {
             return false;

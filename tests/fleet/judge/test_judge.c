@@ -141,6 +141,7 @@ static struct action *add_advice(struct builder *builder, int at, enum verb verb
     struct action *action = add_action(builder, at, verb, JOB, NONE);
     action->is_advice = true;
     action->advised_for = builder_copy_text(builder, "job");
+    action->line = builder_copy_text(builder, "baton trigger job");
     return action;
 }
 
@@ -158,6 +159,41 @@ static void make_child(struct builder *builder)
     builder->job->parents[0] = OTHER;
 }
 
+static void add_stage(struct builder *builder, int at, int machine, int stage)
+{
+    add_entry(builder, at, (struct journal_entry){.kind = ENTRY_STAGE, .machine = machine, .job = JOB, .stage = stage});
+}
+
+/* In the first round, a is the canary. */
+static void make_staged(struct builder *builder)
+{
+    make_rolling(builder->job);
+    builder->job->stage_key = STAGE_KEY_COMMAND;
+    for (int machine = A; machine <= C; machine++) {
+        add_stage(builder, DUE, machine, machine == A ? 1 : 2);
+    }
+}
+
+static struct run *add_staged_run(struct builder *builder, int machine, int stage, int from, enum command_end end)
+{
+    add_stage(builder, from, machine, stage);
+    return add_run(builder, JOB, machine, from, from + 2, end);
+}
+
+/* A run of one minute, and a reboot that ends in a success when the host is back. */
+static struct run *add_reboot(struct builder *builder, int job, int machine, int from, int back)
+{
+    struct run *run = add_run(builder, job, machine, from, back, COMMAND_SUCCEEDED);
+    make_rolling(&builder->file.jobs[job]);
+    builder->file.jobs[job].is_listed = true;
+    run->needs_reboot = true;
+    run->ended_ms = run->reboot_granted_ms = run->rebooted_ms = minute(from + 1);
+    add_event(builder, from + 2, ENTRY_POWER, machine, false);
+    add_event(builder, back, ENTRY_POWER, machine, true);
+    add_event(builder, back, ENTRY_AGENT_STARTED, machine, true);
+    return run;
+}
+
 static void builder_init(struct builder *builder)
 {
     *builder = (struct builder){.journal = {.begin_ms = minute(0),
@@ -168,13 +204,18 @@ static void builder_init(struct builder *builder)
                                             .jobs = {"job", "other"}}};
     builder->job = &builder->file.jobs[JOB];
     builder->other = &builder->file.jobs[OTHER];
-    *builder->other = (struct job_spec){
-        .period_ms = DAY_MS, .offset_ms = DUE * MINUTE_MS, .window_ms = HOUR_MS, .attempts = 1, .parallel = 1};
+    *builder->other = (struct job_spec){.period_ms = DAY_MS,
+                                        .offset_ms = DUE * MINUTE_MS,
+                                        .window_ms = HOUR_MS,
+                                        .attempts = 1,
+                                        .parallel.amount = 1,
+                                        .verify_timeout_ms = 15 * MINUTE_MS};
     *builder->job = *builder->other;
     builder->job->is_listed = true;
     add_event(builder, 0, ENTRY_SERVICE, NONE, true);
     add_event(builder, 0, ENTRY_NOTIFIER, NONE, true);
     for (int machine = A; machine <= C; machine++) {
+        add_event(builder, 0, ENTRY_POWER, machine, true);
         add_event(builder, 0, ENTRY_AGENT_STARTED, machine, true);
     }
 }
@@ -218,12 +259,22 @@ static void command_outlives_lock(struct builder *builder, bool is_broken)
     add_run(builder, JOB, B, 63, 64, COMMAND_SUCCEEDED);
 }
 
+static void remaining_host_had_succeeded(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    add_run(builder, JOB, A, 60, 61, is_broken ? COMMAND_SUCCEEDED : COMMAND_FAILED);
+    struct action *action = add_action(builder, 200, VERB_TRIGGER, JOB, NONE);
+    action->trigger = 1;
+    action->is_for_remaining = true;
+    add_run(builder, JOB, A, 200, 201, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
+}
+
 /* ---- 2. One at a time ---- */
 
 static void two_turns(struct builder *builder, bool is_broken)
 {
     make_rolling(builder->job);
-    builder->job->parallel = is_broken ? 1 : 2;
+    builder->job->parallel.amount = is_broken ? 1 : 2;
     add_run(builder, JOB, A, 60, 65, COMMAND_SUCCEEDED);
     add_run(builder, JOB, B, 61, 65, COMMAND_SUCCEEDED);
 }
@@ -268,6 +319,91 @@ static void start_after_death(struct builder *builder, bool is_broken)
     add_run(builder, JOB, B, 60, 70, COMMAND_SUCCEEDED);
 }
 
+static void drain_lowers_percentage(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    builder->job->parallel = (struct share){.amount = 67, .is_percent = true};
+    add_action(builder, is_broken ? 50 : 70, VERB_DRAIN, NONE, C);
+    add_run(builder, JOB, A, 60, 65, COMMAND_SUCCEEDED);
+    add_run(builder, JOB, B, 61, 65, COMMAND_SUCCEEDED);
+}
+
+static void absence_adds_to_failure(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    builder->job->max_failures = (struct share){.amount = 50, .is_percent = true};
+    add_run(builder, JOB, A, 60, 61, COMMAND_FAILED);
+    add_event(builder, is_broken ? 62 : 70, ENTRY_AGENT_EXITED, C, true);
+    add_run(builder, JOB, B, 65, 70, COMMAND_SUCCEEDED);
+}
+
+static void resume_precedes_expiry(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    add_run(builder, JOB, A, 60, 80, COMMAND_KILLED);
+    add_action(builder, 70, VERB_RESUME_HALT, JOB, A)->is_without = !is_broken;
+    add_run(builder, JOB, B, 81, 82, COMMAND_SUCCEEDED);
+}
+
+static void check_passes_late(struct builder *builder, bool is_broken)
+{
+    builder->job->has_verify = true;
+    struct run *run = add_run(builder, JOB, A, 60, 65, COMMAND_SUCCEEDED);
+    run->ended_ms = minute(61);
+    run->verified_ms = minute(is_broken ? 66 : 65);
+}
+
+static void check_precedes_boot(struct builder *builder, bool is_broken)
+{
+    builder->job->has_verify = true;
+    add_reboot(builder, JOB, A, 60, 70)->verified_ms = minute(is_broken ? 61 : 70);
+}
+
+static void lock_ends_during_reboot(struct builder *builder, bool is_broken)
+{
+    struct run *run = add_reboot(builder, JOB, A, 60, 90);
+    builder->job->stops_on_error = false;
+    run->unlocked_ms = minute(62);
+    run->recorded_success_ms = NEVER;
+    add_run(builder, JOB, B, is_broken ? 70 : 76, 80, COMMAND_SUCCEEDED);
+}
+
+static void two_jobs_reboot(struct builder *builder, bool is_broken)
+{
+    builder->job->parallel.amount = is_broken ? 1 : 2;
+    add_reboot(builder, OTHER, A, 60, 70);
+    struct run *run = add_reboot(builder, JOB, B, 60, 70);
+    run->reboot_granted_ms += SECOND_MS;
+    run->rebooted_ms += SECOND_MS;
+}
+
+static void reboot_precedes_consent(struct builder *builder, bool is_broken)
+{
+    add_reboot(builder, JOB, A, 60, 70)->reboot_granted_ms += is_broken ? SECOND_MS : 0;
+}
+
+static void reboot_cuts_run_short(struct builder *builder, bool is_broken)
+{
+    builder->other->is_listed = true;
+    add_run(builder, OTHER, is_broken ? A : B, 60, 62, COMMAND_KILLED);
+    add_reboot(builder, JOB, A, 60, 70);
+}
+
+static void rebooting_host_starts(struct builder *builder, bool is_broken)
+{
+    add_reboot(builder, OTHER, A, 60, 70)->rebooted_ms = minute(61) + SECOND_MS;
+    add_run(builder, JOB, is_broken ? A : B, 65, 66, COMMAND_SUCCEEDED);
+}
+
+static void member_reboots_for_other_job(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    builder->job->stops_on_error = is_broken;
+    builder->job->parallel.amount = 2;
+    add_reboot(builder, OTHER, A, 60, 70);
+    add_run(builder, JOB, B, 65, 66, COMMAND_SUCCEEDED);
+}
+
 /* ---- 3. In order ---- */
 
 static void drained_parent_runs(struct builder *builder, bool is_broken)
@@ -296,6 +432,46 @@ static void both_are_triggered(struct builder *builder, bool is_broken)
     add_action(builder, 201, VERB_TRIGGER, JOB, NONE)->trigger = 2;
     add_run(builder, OTHER, A, 202, 203, COMMAND_FAILED)->firing = (struct firing_id){.trigger = 1};
     add_run(builder, JOB, A, 204, 205, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 2};
+}
+
+static void canary_is_passed_over(struct builder *builder, bool is_broken)
+{
+    make_staged(builder);
+    add_action(builder, 50, VERB_DRAIN, NONE, is_broken ? C : A);
+    add_staged_run(builder, B, 2, 62, COMMAND_SUCCEEDED);
+}
+
+static void canary_still_runs(struct builder *builder, bool is_broken)
+{
+    make_staged(builder);
+    builder->job->parallel.amount = PARALLEL_ALL;
+    add_staged_run(builder, A, 1, 61, COMMAND_SUCCEEDED);
+    add_staged_run(builder, B, 2, is_broken ? 62 : 63, COMMAND_SUCCEEDED);
+}
+
+static void tolerated_canary_fails(struct builder *builder, bool is_broken)
+{
+    make_staged(builder);
+    builder->job->max_failures.amount = 1;
+    add_staged_run(builder, A, 1, 61, COMMAND_FAILED);
+    add_action(builder, is_broken ? 70 : 64, VERB_RESUME_HALT, JOB, NONE);
+    add_staged_run(builder, B, 2, 65, COMMAND_SUCCEEDED);
+}
+
+static void leader_moves(struct builder *builder, bool is_broken)
+{
+    make_staged(builder);
+    add_stage(builder, 65, A, 2);
+    add_stage(builder, 65, B, 2);
+    add_stage(builder, is_broken ? 64 : 65, C, 2);
+    add_staged_run(builder, A, 2, 66, COMMAND_SUCCEEDED);
+}
+
+static void stage_is_not_checked_again(struct builder *builder, bool is_broken)
+{
+    make_staged(builder);
+    add_stage(builder, is_broken ? 61 : 62, A, 1);
+    add_run(builder, JOB, A, 62, 63, COMMAND_SUCCEEDED);
 }
 
 /* ---- 4. Nothing is lost needlessly ---- */
@@ -351,6 +527,42 @@ static void success_in_outage(struct builder *builder, bool is_broken)
     add_event(builder, 70, ENTRY_SERVICE, NONE, true);
     add_event(builder, is_broken ? 73 : 71, ENTRY_AGENT_KILLED, A, true);
     add_run(builder, JOB, A, 60, 62, COMMAND_SUCCEEDED)->recorded_success_ms = NEVER;
+}
+
+static void failure_is_tolerated(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    builder->job->max_failures.amount = is_broken ? 1 : 0;
+    add_run(builder, JOB, A, 60, 61, COMMAND_FAILED);
+    add_run(builder, JOB, B, 61, 62, COMMAND_SUCCEEDED);
+}
+
+static void later_stage_never_starts(struct builder *builder, bool is_broken)
+{
+    make_staged(builder);
+    builder->job->stops_on_error = false;
+    add_action(builder, 50, VERB_DRAIN, NONE, C);
+    add_staged_run(builder, A, 1, 61, is_broken ? COMMAND_SUCCEEDED : COMMAND_FAILED);
+}
+
+static void remaining_host_never_starts(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    add_action(builder, 50, VERB_PAUSE, JOB, C)->until_ms = minute(150);
+    for (int machine = A; machine <= (is_broken ? B : C); machine++) {
+        add_run(builder, JOB, machine, 60 + machine, 61 + machine, COMMAND_SUCCEEDED);
+    }
+    struct action *action = add_action(builder, 200, VERB_TRIGGER, JOB, NONE);
+    action->trigger = 1;
+    action->is_for_remaining = true;
+}
+
+static void turn_ends_at_boot(struct builder *builder, bool is_broken)
+{
+    builder->job->has_verify = true;
+    add_condition(builder, 60, A, CONDITION_UNHEALTHY, true);
+    add_condition(builder, is_broken ? 73 : 75, A, CONDITION_UNHEALTHY, false);
+    add_reboot(builder, JOB, A, 60, 70)->recorded_success_ms = NEVER;
 }
 
 static void calm_without_a_run(struct builder *builder, bool is_broken)
@@ -474,6 +686,12 @@ static void drained_host_is_down(struct builder *builder, bool is_broken)
     add_probes(builder, 21, 30, "down", "");
 }
 
+static void rebooting_host_is_down(struct builder *builder, bool is_broken)
+{
+    add_reboot(builder, JOB, A, 60, 90)->unlocked_ms = minute(76);
+    add_probes(builder, is_broken ? 70 : 77, 80, "down", "");
+}
+
 static void advice_changes_nothing(struct builder *builder, bool is_broken)
 {
     add_probes(builder, 90, is_broken ? END : 101, "failing", "exit_code");
@@ -550,21 +768,42 @@ static const struct test_case cases[] = {
     CASE(clones_run_one_turn, "1.too-many-attempts", "clone"),
     CASE(attempt_after_success, "1.attempt-after-success", "single"),
     CASE(command_outlives_lock, "1.overlap", "command-stopped"),
+    CASE(remaining_host_had_succeeded, "1.attempt-after-success", "remaining"),
     CASE(two_turns, "2.too-many-turns", "parallel"),
     CASE(two_jobs_of_a_group, "2.too-many-turns", "group"),
     CASE(start_during_pause, "2.pause-cut-short", "parallel"),
     CASE(start_after_failure, "2.start-while-failed", "same-job"),
     CASE(start_after_clean_stop, "2.start-while-absent", "agent-stopped"),
     CASE(start_after_death, "2.start-while-absent", "agent-down"),
+    CASE(drain_lowers_percentage, "2.too-many-turns", "parallel"),
+    CASE(absence_adds_to_failure, "2.start-while-absent", "agent-stopped"),
+    CASE(resume_precedes_expiry, "2.start-while-failed", "same-job"),
+    CASE(check_passes_late, "2.success-before-verified", "single"),
+    CASE(check_precedes_boot, "2.success-before-verified", "rebooted"),
+    CASE(lock_ends_during_reboot, "2.too-many-turns", "rebooted"),
+    CASE(two_jobs_reboot, "2.too-many-reboots", "rolling"),
+    CASE(reboot_precedes_consent, "2.reboot-without-consent", "rolling"),
+    CASE(reboot_cuts_run_short, "2.reboot-during-run", "rolling"),
+    CASE(rebooting_host_starts, "2.start-while-rebooting", "own-host"),
+    CASE(member_reboots_for_other_job, "2.start-while-rebooting", "other-member"),
     CASE(drained_parent_runs, "3.parent-still-running", "parent-drained"),
     CASE(parent_fails, "3.parent-not-succeeded", "parent-planned"),
     CASE(both_are_triggered, "3.parent-not-succeeded", "parent-triggered"),
+    CASE(canary_is_passed_over, "3.lower-stage-unfinished", "waiting"),
+    CASE(canary_still_runs, "3.lower-stage-unfinished", "running"),
+    CASE(tolerated_canary_fails, "3.lower-stage-failed", "failed"),
+    CASE(leader_moves, "3.stage-not-reported", "after-change"),
+    CASE(stage_is_not_checked_again, "3.stage-not-reported", "before-start"),
     CASE(pause_ends_in_window, "4.firing-not-started", "waited-for-pause"),
     CASE(agents_start_late, "4.firing-not-started", "waited-for-agent"),
     CASE(group_pause_fills_window, "4.firing-not-started", "single"),
     CASE(host_joins_parent, "4.firing-not-started", "child"),
     CASE(second_round, "4.oldest-not-first", "rolling"),
     CASE(success_in_outage, "4.success-not-recorded", "outage"),
+    CASE(failure_is_tolerated, "4.firing-not-started", "rolling"),
+    CASE(later_stage_never_starts, "4.firing-not-started", "waited-for-stage"),
+    CASE(remaining_host_never_starts, "4.firing-not-started", "remaining"),
+    CASE(turn_ends_at_boot, "4.healthy-host-failed", "rebooted"),
     CASE(calm_without_a_run, "4.job-never-runs-again", "single"),
     CASE(failure_is_shown_late, "5.problem-not-shown", "failed"),
     CASE(rerun_hides_failure, "5.problem-not-shown", "older-rerun-succeeded"),
@@ -581,6 +820,7 @@ static const struct test_case cases[] = {
     CASE(failure_has_another_cause, "5.false-cause", "cause-holder_lost"),
     CASE(failure_outlasts_success, "5.false-cause", "cause-exit_code"),
     CASE(drained_host_is_down, "5.drained-host-is-problem", "host"),
+    CASE(rebooting_host_is_down, "5.false-cause", "rebooting"),
     CASE(advice_changes_nothing, "5.advice-does-not-clear", "cause-exit_code"),
     CASE(advice_is_refused, "5.advice-fails", "next-is-trigger"),
     CASE(resume_before_expiry, "5.coming-halt-not-named", "rolling"),

@@ -88,6 +88,7 @@ void breach_tag_end(struct breach *breach, const struct run *run)
                                         [LOCK_REVOKED] = "revoked"};
     breach_tag_value(breach, "command", commands[run->command_end]);
     breach_tag_value(breach, "lock", locks[run->lock_end]);
+    breach_tag_if(breach, run->rebooted_ms != NEVER, "rebooted");
 }
 
 void breach_tag_finding(struct breach *breach, const struct finding *finding)

@@ -83,6 +83,7 @@ pid_t machine_spawn(struct machine *machine, const struct os_program *program);
 
 /* Does nothing if there is no such process. */
 void machine_signal(struct machine *machine, pid_t pid, int number);
+void machine_signal_all(struct machine *machine, int number);
 
 /* One of the `baton run` processes that an agent has started, chosen by `draw`. 0: there is none. */
 pid_t machine_find_run(const struct machine *machine, uint64_t draw);

@@ -283,6 +283,13 @@ void machine_signal(struct machine *machine, pid_t pid, int number)
     }
 }
 
+void machine_signal_all(struct machine *machine, int number)
+{
+    for (const struct os_process *process = machine->processes; process != NULL; process = process->next) {
+        machine_signal(machine, process->pid, number);
+    }
+}
+
 int os_kill(pid_t pid, int number)
 {
     machine_signal(os.process->machine, abs(pid), number);

@@ -1,0 +1,204 @@
+/* The stage of each member, and when the stages possibly hold it back. */
+#include "chances.h"
+
+struct stage_range member_find_stages(const struct member *member, int64_t from_ms, int64_t to_ms)
+{
+    struct stage_range range = {.least = STAGE_UNDECLARED, .most = NONE};
+    for (int stage = STAGE_UNDECLARED; stage >= 0; stage--) {
+        if (spans_touch(member->stages[stage], from_ms, to_ms)) {
+            range = (struct stage_range){.least = stage, .most = range.most == NONE ? stage : range.most};
+        }
+    }
+    return range;
+}
+
+/* ---- members ---- */
+
+static void stages_switch(struct arena *arena, struct spans stages[STAGE_UNDECLARED + 1], int stage, int64_t at_ms)
+{
+    for (int other = 0; other <= STAGE_UNDECLARED; other++) {
+        spans_truncate(&stages[other], at_ms);
+    }
+    spans_add(arena, &stages[stage], at_ms, NEVER);
+}
+
+/* The service may go by an earlier output until the host has had the time to send a later one. A host that has left the job, or was
+ * forgotten, may have no stage until its next output. No edit changes the key itself. */
+static void member_derive_stages(struct history *history, int index, int host, const struct job_spec *spec)
+{
+    struct arena *arena = history->arena;
+    struct member *member = &history->jobs[index].members[host];
+    struct spans printed[STAGE_UNDECLARED + 1] = {0};
+    stages_switch(arena, printed, spec->stage_key == STAGE_KEY_NUMBER ? spec->stage : STAGE_UNDECLARED, 0);
+    member->has_stage_command = spec->stage_key == STAGE_KEY_COMMAND;
+    for (size_t i = 0; i < history->journal->entry_count && member->has_stage_command; i++) {
+        const struct journal_entry *entry = &history->journal->entries[i];
+        if (entry->kind == ENTRY_STAGE && entry->job == index && history->machines[entry->machine].host == host) {
+            stages_switch(arena, printed, entry->stage, entry->at_ms);
+            spans_add(arena, &member->reports, entry->at_ms, entry->at_ms + 1);
+        }
+    }
+    if (member->has_stage_command) {
+        struct spans unknown = spans_latch(arena, spans_invert(arena, member->listed.surely), member->reports);
+        printed[STAGE_UNDECLARED] = spans_unite(arena, printed[STAGE_UNDECLARED], unknown);
+    }
+    for (int stage = 0; stage <= STAGE_UNDECLARED; stage++) {
+        struct spans sending = spans_subtract(arena, history->hosts[host].connected, printed[stage]);
+        struct spans sent = spans_intersect(arena, spans_prolong(arena, member->reports, NOTICE_MS + 1),
+                                            spans_delay(arena, sending, NOTICE_MS));
+        member->stages[stage] = spans_latch(arena, printed[stage], sent);
+    }
+}
+
+/* NULL: no file of the machine has the job. */
+static const struct job_spec *machine_find_spec(const struct machine *machine, int job)
+{
+    for (size_t i = 0; i < machine->load_count; i++) {
+        if (machine->loads[i].file->jobs[job].is_listed) {
+            return &machine->loads[i].file->jobs[job];
+        }
+    }
+    return NULL;
+}
+
+/* ---- holds ---- */
+
+/* What one member possibly does to the others in a round. */
+struct part {
+    struct spans unfinished;
+    struct spans unreported;
+    struct spans faulty;
+};
+
+/* When any of `holds` applies to a machine of the host, within the period. */
+static struct spans host_find_holds(const struct history *history, const struct firing *firing, int host,
+                                    unsigned holds, struct spans period)
+{
+    struct arena *arena = history->arena;
+    struct spans found = {0};
+    for (int hold = 0; hold < HOLD_COUNT; hold++) {
+        if ((holds & HOLD_BIT(hold)) != 0) {
+            found =
+                spans_unite(arena, found, spans_intersect(arena, period, history->jobs[firing->job].holds[host][hold]));
+        }
+    }
+    return found;
+}
+
+/* A member that never starts is waited for only while something keeps it from starting. Otherwise it has skipped, and counts as
+ * finished. One without a program is waited for to the end. So is one without a window, once the pause or drain has ended for which it
+ * gave the firing up: guarantees.md has that bound. */
+static struct part member_find_part(const struct history *history, const struct firing *firing, int host)
+{
+    struct arena *arena = history->arena;
+    const struct member *member = &history->jobs[firing->job].members[host];
+    const struct turn *turn = &firing->turns[host];
+    struct spans window = spans_make(arena, firing->due_ms - EDGE_MS, firing->closes_ms);
+    unsigned mute = HOLDS_UNHEARD | HOLD_BIT(HOLD_OWN_RUN) | HOLD_BIT(HOLD_LIMIT) | HOLD_BIT(HOLD_OWN_REBOOT);
+    unsigned final =
+        firing->spec->window_ms == 0 && turn->attempts == 0 ? HOLD_BIT(HOLD_PAUSE) | HOLD_BIT(HOLD_DRAIN) : 0;
+    struct spans unable = host_find_holds(history, firing, host, final | HOLD_BIT(HOLD_NO_PROGRAM), window);
+    struct spans silent = spans_unite(arena, host_find_holds(history, firing, host, mute, window),
+                                      spans_latch(arena, unable, (struct spans){0}));
+    struct spans waiting = spans_make(arena, firing->due_ms, turn->granted_ms);
+    if (turn->attempts == 0) {
+        waiting = spans_unite(arena, silent, host_find_holds(history, firing, host, HOLD_BIT(HOLD_DECLINE), window));
+    }
+    struct spans excused = spans_unite(arena, member->paused.surely, history->hosts[host].drained.surely);
+    excused = spans_unite(arena, excused, member->missing.surely);
+    waiting = spans_intersect(arena, spans_subtract(arena, waiting, excused), member->listed.possibly);
+    struct spans running = spans_make(arena, turn->granted_ms, time_add(turn_find_end(firing, host), EDGE_MS));
+    struct part part = {.faulty = spans_intersect(
+                            arena, window, spans_unite(arena, member->unsound.possibly, member->missing.possibly))};
+    if (turn->is_possible) {
+        part.unfinished = spans_unite(arena, waiting, running);
+    }
+    if (member->has_stage_command) {
+        part.unreported = spans_intersect(arena, part.unfinished, spans_subtract(arena, silent, running));
+    }
+    return part;
+}
+
+/* From when a member that surely has this stage has succeeded in the round. */
+static struct spans stage_find_success(const struct history *history, const struct firing *firing, int stage)
+{
+    const struct job *job = &history->jobs[firing->job];
+    int64_t success_ms = NEVER;
+    for (size_t i = 0; i < job->grant_count && firing->began_ms != 0; i++) {
+        const struct grant *grant = job->grants[i];
+        int64_t recorded_ms = grant->run->recorded_success_ms;
+        if (grant->host == NONE || grant->run->granted_ms < firing->began_ms - EDGE_MS ||
+            recorded_ms > time_min(success_ms, firing->closes_ms)) {
+            continue;
+        }
+        const struct member *member = &job->members[grant->host];
+        struct stage_range range = member_find_stages(member, recorded_ms + NOTICE_MS, firing->closes_ms + NOTICE_MS);
+        if (range.least == stage && range.most == stage &&
+            spans_cover(member->listed.surely, recorded_ms, firing->closes_ms)) {
+            success_ms = recorded_ms;
+        }
+    }
+    return spans_make(history->arena, success_ms, NEVER);
+}
+
+/* When the other members possibly hold this one back. */
+static struct spans member_find_hold(const struct history *history, const struct firing *firing, int host,
+                                     const struct part parts[MACHINES_MAX], const struct spans successes[STAGES_MAX])
+{
+    struct arena *arena = history->arena;
+    const struct member *members = history->jobs[firing->job].members;
+    struct spans hold = {0};
+    struct spans is_higher = {0};
+    for (int stage = STAGES_MAX; stage-- > 0;) {
+        is_higher = spans_unite(arena, is_higher, members[host].stages[stage + 1]);
+        for (int other = 0; other < history->journal->machine_count; other++) {
+            const struct part *part = &parts[other];
+            struct spans blocking =
+                spans_unite(arena, part->unfinished, spans_subtract(arena, part->faulty, successes[stage]));
+            blocking =
+                spans_intersect(arena, spans_intersect(arena, blocking, members[other].stages[stage]), is_higher);
+            hold = other == host ? hold : spans_unite(arena, hold, spans_unite(arena, blocking, part->unreported));
+        }
+    }
+    return hold;
+}
+
+static void firing_add_holds(struct history *history, const struct firing *firing)
+{
+    struct arena *arena = history->arena;
+    struct job *job = &history->jobs[firing->job];
+    struct part parts[MACHINES_MAX] = {0};
+    struct spans successes[STAGES_MAX];
+    for (int host = 0; host < history->journal->machine_count; host++) {
+        if (history->machines[host].host == host) {
+            parts[host] = member_find_part(history, firing, host);
+        }
+    }
+    for (int stage = 0; stage < STAGES_MAX; stage++) {
+        successes[stage] = stage_find_success(history, firing, stage);
+    }
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        struct spans hold = member_find_hold(history, firing, history->machines[i].host, parts, successes);
+        hold = spans_intersect(arena, hold, spans_make(arena, firing->due_ms, firing->closes_ms));
+        job->holds[i][HOLD_STAGE] = spans_unite(arena, job->holds[i][HOLD_STAGE], hold);
+    }
+}
+
+void stages_derive(struct history *history)
+{
+    for (int i = 0; i < history->journal->job_count; i++) {
+        struct job *job = &history->jobs[i];
+        for (int host = 0; host < history->journal->machine_count; host++) {
+            const struct job_spec *spec = machine_find_spec(&history->machines[host], i);
+            if (spec != NULL && history->machines[host].host == host) {
+                member_derive_stages(history, i, host, spec);
+                job->has_stages |= spec->stage_key != STAGE_KEY_NONE;
+            }
+        }
+        for (size_t k = 0; k < job->firing_count && job->has_stages; k++) {
+            if (job->firings[k].target == NONE) {
+                firing_add_holds(history, &job->firings[k]);
+            }
+        }
+    }
+}
