@@ -99,6 +99,10 @@ static struct breach breach_make_for_advice(const struct history *history, const
     const char *verb = strstr(finding->next, "baton ");
     breach_tag_value(&breach, "next-is", verb != NULL ? verb + strlen("baton ") : "other");
     breach_tag_if(&breach, action->verb == VERB_READ, "changes-nothing");
+    if (action->machine != NONE) {
+        const struct host *host = &history->hosts[history->machines[action->machine].host];
+        breach_tag_if(&breach, spans_contain(host->forgotten.possibly, entry->at_ms), "host-forgotten");
+    }
     breach_tag_finding(&breach, finding);
     const struct job_spec *spec =
         breach.job != NONE ? job_find_spec(&history->jobs[breach.job], entry->at_ms, entry->at_ms) : NULL;
