@@ -12,8 +12,8 @@
  *   (passed on to this leader) ────────▶ └────────────────────────────────────────▲
  *                                          others wait, and it would be refused
  *
- * NEW, CALLED, PROPOSED and PARKED ones stand in the queue of their job, and keep their places whatever happens to them
- * there; when leadership ends, all leave. The queue is FIFO, except that a planned firing goes before later planned firings,
+ * NEW, CALLED, PROPOSED and PARKED ones stand in the queue of their job, and keep their places unless their ranks
+ * change; when leadership ends, all leave. The queue is FIFO, except that a planned firing goes before later planned firings,
  * and that the members of one round stand in the order of their ranks.
  * A job is one schedule, or a rolling job with its members.
  * Queues of one group hang together. So do duplicates: the waiters of one schedule, and those of them with the same
@@ -184,8 +184,7 @@ struct slice waiter_occurrence(const struct waiter *waiter); /* the client's, or
 uint64_t waiter_hold_end_ns(const struct waiter *waiter); /* until then a member's wait is brief */
 enum wait_age waiter_age(const struct waiter *waiter, uint64_t now_ns);
 
-/* Joins the queue of its job, whose group is what the table says. Its facts are resolved, and arrived_ns is set.
- * NEW. */
+/* Joins the queue of its job as NEW, in the group that the table names. Its facts must be resolved, and arrived_ns set. */
 void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_table *table);
 void waiter_change_rank(struct waiters *waiters, struct waiter *waiter, uint64_t rank); /* within its round */
 void waiter_leave(struct waiters *waiters, struct waiter *waiter);                      /* its queue, if it is in one */
