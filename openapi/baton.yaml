@@ -4601,6 +4601,7 @@ components:
           type: [integer, "null"]
           minimum: 0
           maximum: 1000000
+          examples: [1]
         decline: &acquire_decline
           description: >-
             Records why this host does not run the firing. The request is never granted and never waits. It returns `frozen` with
@@ -4675,6 +4676,7 @@ components:
             503 below cluster feature version 6.
           type: [string, "null"]
           enum: [verifying, rebooting, null]
+          examples: [verifying]
     RenewBatchRequest:
       type: object
       additionalProperties: false
@@ -5899,7 +5901,16 @@ components:
               description: >-
                 Only with `dependency`, while a parent has not succeeded. The job to trigger, which is that parent or the ancestor
                 that it waits for.
-              $ref: "#/components/schemas/ScheduleId"
+              type: object
+              additionalProperties: false
+              required: [id, rolling]
+              properties:
+                id:
+                  description: That job.
+                  $ref: "#/components/schemas/ScheduleId"
+                rolling:
+                  description: Whether it is a rolling job.
+                  type: boolean
         running:
           description: Whether a confirmed lock is held.
           type: boolean
@@ -7589,7 +7600,7 @@ components:
         actor: *freeze_actor
         remaining_ms: *freeze_remaining
         created_at:
-          description: When the freeze or drain was set. Absent with `blocked_by`, and from a node of 0.5.0.
+          description: Only without `blocked_by`, and not from a node of 0.5.0. When the freeze or drain was set.
           $ref: "#/components/schemas/Freeze/properties/created_at"
         drained:
           description: Only if the holder is drained. A drain without an end has a `remaining_ms` of 365 days.

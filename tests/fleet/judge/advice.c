@@ -24,11 +24,12 @@ static bool finding_equals(const struct finding *a, const struct finding *b)
            strcmp(a->next, b->next) == 0;
 }
 
+/* `trigger --remaining` opens none if the newest round is still going to run on all of those hosts. */
 static const struct firing *action_find_firing(const struct history *history, const struct action *action)
 {
     const struct job *job = &history->jobs[action->job];
-    for (size_t i = 0; i < job->firing_count; i++) {
-        if (job->firings[i].id.trigger == action->trigger) {
+    for (size_t i = job_count_firings(job, action->began_ms); i-- > 0;) {
+        if (action->trigger == 0 || job->firings[i].id.trigger == action->trigger) {
             return &job->firings[i];
         }
     }
@@ -98,6 +99,10 @@ static struct breach breach_make_for_advice(const struct history *history, const
     const char *verb = strstr(finding->next, "baton ");
     breach_tag_value(&breach, "next-is", verb != NULL ? verb + strlen("baton ") : "other");
     breach_tag_if(&breach, action->verb == VERB_READ, "changes-nothing");
+    if (action->machine != NONE) {
+        const struct host *host = &history->hosts[history->machines[action->machine].host];
+        breach_tag_if(&breach, spans_contain(host->forgotten.possibly, entry->at_ms), "host-forgotten");
+    }
     breach_tag_finding(&breach, finding);
     const struct job_spec *spec =
         breach.job != NONE ? job_find_spec(&history->jobs[breach.job], entry->at_ms, entry->at_ms) : NULL;
@@ -142,8 +147,8 @@ static void advice_judge_action(const struct verdict *verdict, const struct jour
     size_t next = probes_search(history, action->began_ms + 1);
     const struct finding *finding =
         next > 0 ? probe_find_finding(&history->probes[next - 1], action->advised_for) : NULL;
-    if (finding == NULL || next == history->probe_count) {
-        return;
+    if (finding == NULL || next == history->probe_count || strcmp(finding->next, action->line) != 0) {
+        return; /* an earlier command may have changed the advice */
     }
     if (action->exit_code == 0 || action->verb == VERB_READ) {
         advice_judge_effect(verdict, entry, finding);

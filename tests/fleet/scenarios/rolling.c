@@ -37,6 +37,20 @@ SCENARIO(a_host_that_runs_into_the_next_round_goes_last_in_it)
                 "compact@db-1 04:00 on db-1 next", "compact@db-2 04:00 on db-2 next");
 }
 
+SCENARIO(a_host_that_runs_a_trigger_while_it_waits_goes_last)
+{
+    const char *yaml = "jobs: [{schedule: compact, " NIGHTLY ", hosts: each, shell: work 10m}]";
+    agent_start("db-1", yaml);
+    agent_start("db-2", yaml);
+    advance_to("02:58");
+    trigger_job("compact@db-1");
+    advance_to("02:59");
+    trigger_job("compact@db-2");
+    advance_to("03:31");
+    expect_runs("compact@db-1 trigger on db-1 at 02:58", "compact@db-2 trigger on db-2 next",
+                "compact@db-1 03:00 on db-1 next", "compact@db-2 03:00 on db-2 next");
+}
+
 SCENARIO(a_failure_halts_the_other_agents_until_it_is_resumed)
 {
     const char *yaml = "jobs: [{schedule: compact, " NIGHTLY ", hosts: each, success_codes: [0, 3], shell: compact}]";
@@ -196,6 +210,20 @@ SCENARIO(a_host_that_is_drained_while_it_waits_keeps_its_turn)
     expect_runs("compact@a 03:00 on a at 03:00", "compact@b 03:00 on b at 05:00..05:00:06",
                 "compact@c 03:00 on c at 06:00..06:00:06");
     expect_int(run->exit_code, 0);
+}
+
+SCENARIO(a_turn_that_a_drain_has_cost_is_recorded_as_drained)
+{
+    const char *yaml = "jobs: [{job: compact, " NIGHTLY ", window: 1h, hosts: each, shell: work 20m}]";
+    agent_start("a", yaml);
+    advance_to("03:00:10");
+    agent_start("b", yaml);
+    advance_to("03:05");
+    baton_ok("drain b");
+    advance_to("04:05");
+    baton_ok("undrain b");
+    expect_firing("compact@b", "03:00", "{'state': 'missed', 'reason': 'drained'}");
+    expect_int(baton("status")->exit_code, 0);
 }
 
 SCENARIO(without_a_window_a_firing_that_comes_due_during_a_drain_waits_for_an_hour)
