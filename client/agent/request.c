@@ -246,6 +246,7 @@ static void add_resume_hint(const json_t *problem, char *text, size_t size)
     const char *quote = strchr(scope, '*') != NULL ? "'" : "";
     size_t len = strlen(text);
     if (scope[0] != 0 && json_object_get(problem, "blocked_by") == NULL) {
+        len -= len > 0 && text[len - 1] == '.' ? 1 : 0;
         (void)snprintf(text + len, size - len, "; baton resume %s%s%s ends the pause", quote, scope, quote);
     }
 }

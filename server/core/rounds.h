@@ -53,6 +53,7 @@ enum turn_step {
     TURN_OWES_REPORT,
     TURN_AWAITS_STAGE,
     TURN_AWAITS_REPORT,
+    TURN_AWAITS_REBOOT, /* for another job */
 };
 
 struct round_note {
@@ -66,7 +67,7 @@ struct round_note {
     enum turn_step step;
     int64_t step_wall_ms;          /* VERIFYING, REBOOTING: since when */
     uint32_t awaited_stage;        /* AWAITS_STAGE */
-    struct name_copy awaited_host; /* AWAITS_REPORT */
+    struct name_copy awaited_host; /* AWAITS_REPORT, AWAITS_REBOOT */
 };
 
 struct round {

@@ -9,13 +9,28 @@
 #include "job/user.h"
 #include "lib/result.h"
 
-static void warn_of_program(struct loader *loader, struct place place, const struct config_job *job,
+static void warn_of_program(struct loader *loader, struct place place, const char *key, const struct program *program,
                             const struct user *user)
 {
     char why[PROGRAM_WHY_BYTES];
-    const struct program program = program_of(job);
-    if (!program_check(&program, user, why)) {
-        loader_warn(loader, place, "command: %s", why);
+    if (!program_check(program, user, why)) {
+        loader_warn(loader, place, "%s: %s", key, why);
+    }
+}
+
+/* Only those that are given as lists: a line is for the shell. */
+static void warn_of_other_programs(struct loader *loader, const struct value *mapping, const struct value *defaults,
+                                   const struct config_job *job, const struct user *user)
+{
+    struct program program = program_of(job);
+    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+        const struct value *value = key_is_run_command(key) ? value_or_default(mapping, defaults, key->name) : NULL;
+        char *const *words =
+            value != NULL && value->text == NULL ? *(char **const *)((const char *)&job->spec + key->member) : NULL;
+        if (words != NULL) {
+            program.name = words[0];
+            warn_of_program(loader, value->place, key->name, &program, user);
+        }
     }
 }
 
@@ -94,7 +109,9 @@ bool command_read(struct loader *loader, const struct value *mapping, const stru
                     (name == NULL || is_portable || read_user(loader, name, &user)) &&
                     (directory == NULL || check_directory(loader, directory));
     if (is_valid && !job->is_crontab_line && !is_portable) {
-        warn_of_program(loader, place, job, user);
+        const struct program program = program_of(job);
+        warn_of_program(loader, place, "command", &program, user);
+        warn_of_other_programs(loader, mapping, defaults, job, user);
     }
     if (is_valid) {
         reboot_check_job(loader, mapping, defaults, job, user);

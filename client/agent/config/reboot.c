@@ -73,6 +73,10 @@ void reboot_check_job(struct loader *loader, const struct value *mapping, const 
         if (command != NULL) {
             loader_warn(loader, command->place, "reboot_command has no effect without reboot_if");
         }
+        const struct value *timeout = value_get(mapping, "verify_timeout");
+        if (timeout != NULL && job->spec.verify == NULL) {
+            loader_warn(loader, timeout->place, "verify_timeout has no effect without verify or reboot_if");
+        }
         return;
     }
     if (loader->options->is_portable) {

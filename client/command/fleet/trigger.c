@@ -45,8 +45,11 @@ static void obstacles_warn(const struct request *request, const json_t *job, con
         (void)finding_warn_of_pause(&request->output, job, lead, "; a trigger with --force passes it");
     }
     json_decref(overview);
-    if (!result_has_string(json_object_get(job, "halt"), "host",
-                           strchr(id, '@') != NULL ? strchr(id, '@') + 1 : NULL)) {
+    const json_t *halt = json_object_get(job, "halt");
+    bool retries = trigger->is_for_remaining
+                       ? result_has_string(halt, "job", id) && json_object_get(halt, "agent") == NULL
+                       : result_has_string(halt, "host", strchr(id, '@') != NULL ? strchr(id, '@') + 1 : NULL);
+    if (!retries) {
         (void)finding_warn_of_halt(job, lead);
     }
     const json_t *hosts = json_object_get(job, "hosts");

@@ -27,6 +27,9 @@ static void describe_step(const struct round_note *note, struct buffer *text)
     case TURN_AWAITS_REPORT:
         buffer_printf(text, "waits for %.*s to report its stage", SLICE_PRINT(name_copy_get(&note->awaited_host)));
         break;
+    case TURN_AWAITS_REBOOT:
+        buffer_printf(text, "waits for the reboot of %.*s", SLICE_PRINT(name_copy_get(&note->awaited_host)));
+        break;
     case TURN_PLAIN:
         break;
     }

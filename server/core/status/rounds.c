@@ -5,6 +5,7 @@
 #include "core/status/derive.h"
 #include "core/store/fleet.h"
 #include "core/store/freezes.h"
+#include "core/store/job.h"
 
 /* ---- one host ---- */
 
@@ -57,6 +58,20 @@ static bool note_awaits_turn(const struct round_note *note)
             note->reason == FIRING_REASON_STAGE);
 }
 
+/* The member whose reboot for another job keeps this one from starting; absent: none. */
+static struct slice find_awaited_reboot(const struct lock_table *table, struct slice host)
+{
+    const struct schedule_image *image = &table->draft.image;
+    const struct pool reboots = pool_of(POOL_REBOOTING, schedule_job(image));
+    const struct pool_mark *first = pool_first(table, reboots, 1);
+    if (first == NULL || host_is_rebooting(table, host)) {
+        return first == NULL ? slice_of(NULL) : host;
+    }
+    const struct constraints in_force = job_constraints(table, reboots.name, &image->rolling.constraints);
+    return in_force.halts || pool_count(table, reboots, 1) >= job_parallel(table, &in_force) ? first->entry->host
+                                                                                             : slice_of(NULL);
+}
+
 static void note_add_hold(struct round_note *note, const struct lock_table *table, const struct firing_image *record)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -100,7 +115,12 @@ static struct round_note note_of(const struct lock_table *table, struct slice ho
                             : record->state == FIRING_MISSED && reason_is_excused(record->reason, true)) {
         note.result = ROUND_SKIPPED;
     }
-    if (is_unstarted && note_awaits_turn(&note)) {
+    bool may_await_reboot = is_unstarted && (note_awaits_turn(&note) || note.reason == FIRING_REASON_HOSTS_BUSY);
+    const struct slice rebooting = may_await_reboot ? find_awaited_reboot(table, host) : slice_of(NULL);
+    if (slice_is_present(rebooting)) {
+        note.step = TURN_AWAITS_REBOOT;
+        name_copy_set(&note.awaited_host, rebooting);
+    } else if (is_unstarted && note_awaits_turn(&note)) {
         note_add_hold(&note, table, record);
     } else if (record->token != 0) {
         note_add_run(&note, &table->draft.image, record->token);

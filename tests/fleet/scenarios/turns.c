@@ -137,6 +137,19 @@ SCENARIO(a_turn_goes_on_after_the_boot_whatever_has_changed)
     expect_time(execution("work", 1)->started_ms, "03:13..03:13:07");
 }
 
+SCENARIO(another_rolling_job_waits_for_the_reboot_and_says_so)
+{
+    const char *yaml = PATCH "- {job: compact, cron: '5 3 * * *', hosts: each, shell: work 1m, verify: [nosuch]}\n";
+    struct agent *a = start_first(yaml);
+    agent_start("b", yaml);
+    expect_contains(errors_of(baton("agent --check --config %s", a->path)), "verify: ");
+    advance_to("03:01:10");
+    shut_down(a);
+    advance_to("03:08");
+    expect_contains(baton_ok("status compact"), "b waits for the reboot of a");
+    expect_int(execution_count("work"), 1);
+}
+
 /* A job may have written the stored turn, so no command is taken from it. */
 SCENARIO(a_turn_fails_if_its_job_is_gone_after_the_boot)
 {
