@@ -59,6 +59,9 @@ static void a_heartbeat_has_one_of_two_forms(void **state)
         {WHO "\"jobs\":[\"a\",\"b c\"]}", "jobs[1]"},
         {WHO "\"jobs\":[1]}", "jobs[0]"},
         {WHO "\"jobs\":[\"ab\"],\"cannot_start\":[{\"id\":\"a\",\"message\":\"m\"}]}", "cannot_start"},
+        {WHO "\"jobs\":[\"a\",\"b\"],\"definitions\":\"0123\"}", "definitions"},
+        {WHO "\"rejected\":\"why\"}", "jobs"},
+        {WHO "\"revision\":\"0000000000000001\",\"instance\":1}", "revision"},
         {WHO "\"jobs\":[\"a\"],\"cannot_start\":[\"a\"]}", "cannot_start[0]"},
         {WHO "\"jobs\":[\"a\"],\"cannot_start\":[{\"id\":\"a\"}]}", "cannot_start[0].message"},
     };

@@ -19,6 +19,7 @@ add_library(baton_agent_config STATIC
     program.c
     reboot.c
     rejection.c
+    salvage.c
     settings.c
     variables.c
     yaml_file.c

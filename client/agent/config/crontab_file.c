@@ -124,7 +124,7 @@ static bool read_identity(struct loader *loader, const struct crontab *crontab, 
             return false;
         }
     }
-    return rejection_read_identity(loader, &agent, lost_line);
+    return salvage_identity(loader, &agent, lost_line);
 }
 
 /* ---- variables ---- */

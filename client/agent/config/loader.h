@@ -86,15 +86,15 @@ bool value_is_off(const struct value *value); /* absent, null or empty, which tu
 /* A job's own value, else the default. */
 const struct value *value_or_default(const struct value *job, const struct value *defaults, const char *key);
 
-/* ---- rejection.c ---- */
+/* ---- rejection.c, salvage.c ---- */
 
-/* Sets loader->cause to the message with … in place of each argument that is not the name of a key. */
+/* Sets loader->cause to the message with … in place of each argument that is not the name of a job's key. */
 void rejection_redact(struct loader *loader, const char *format, va_list arguments);
 /* After loader_fail, for a message that is one argument: names its cause, and returns false. */
 bool rejection_explain(struct loader *loader, const char *cause);
 /* For `only_identity`: reads the entries of `mapping` that say who the agent is, and where its service is. The mapping may
  * lack those from `lost_line` on; 0: it is whole. */
-bool rejection_read_identity(struct loader *loader, struct value *mapping, int lost_line);
+bool salvage_identity(struct loader *loader, struct value *mapping, int lost_line);
 
 /* ---- keys.c ---- */
 

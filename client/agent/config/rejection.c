@@ -1,14 +1,12 @@
-/* What the service is told of a rejected file: a cause that quotes nothing from it, and under which name. */
+/* The cause of an error as the service gets it, which quotes nothing from the file. */
 #include <stdio.h>
 #include <string.h>
 
 #include "agent/config/loader.h"
 
-/* ---- the cause ---- */
-
 static bool is_key(const char *text)
 {
-    return key_is_in_scope(text, SCOPE_AGENT | SCOPE_YAML_ROOT | SCOPE_JOB);
+    return key_find(spec_keys, text) != NULL;
 }
 
 static void append(struct loader *loader, const char *text, size_t len)
@@ -56,53 +54,4 @@ bool rejection_explain(struct loader *loader, const char *cause)
 {
     (void)snprintf(loader->cause, sizeof loader->cause, "%s", cause);
     return false;
-}
-
-/* ---- the name ---- */
-
-static const char *const identity_keys[] = {"holder", "name", "prefix", "endpoints", "token_file", "ca_file", NULL};
-
-static bool is_identity_key(const char *name)
-{
-    const char *const *key = identity_keys;
-    while (*key != NULL && strcmp(*key, name) != 0) {
-        key++;
-    }
-    return *key != NULL;
-}
-
-/* As KEY: at the start of a line of YAML, as "KEY": in JSON, or as KEY= in a crontab's comment. */
-static bool may_set_identity(const char *text)
-{
-    static const char *const forms[][2] = {{"\n", ":"}, {"\"", "\":"}, {" ", "="}};
-    for (const char *const *key = identity_keys; *key != NULL; key++) {
-        for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
-            char pattern[32];
-            (void)snprintf(pattern, sizeof pattern, "%s%s%s", forms[i][0], *key, forms[i][1]);
-            if (strstr(text, pattern) != NULL) {
-                return true;
-            }
-        }
-    }
-    return false;
-}
-
-/* A report under the wrong name would never be cleared, so the agent makes none if it may have missed a key. */
-bool rejection_read_identity(struct loader *loader, struct value *mapping, int lost_line)
-{
-    const char *lost = lost_line > 0 ? loader->source->text : "";
-    for (int line = 1; line < lost_line && *lost != 0; line++) {
-        lost = strchrnul(lost + (line > 1), '\n');
-    }
-    mapping->last = NULL;
-    for (struct value **link = &mapping->first; *link != NULL;) {
-        if (is_identity_key((*link)->key)) {
-            mapping->last = *link;
-            link = &(*link)->next;
-        } else {
-            *link = (*link)->next;
-        }
-    }
-    return !may_set_identity(lost) && settings_add_options(loader, mapping, SCOPE_AGENT) &&
-           keys_check(loader, mapping, SCOPE_AGENT) && keys_read_agent(loader, mapping);
 }

@@ -203,7 +203,7 @@ bool yaml_file_read(struct loader *loader, const char *text, size_t len)
     yaml_parser_delete(&reader.parser);
     if (loader->options->only_identity) {
         bool has_keys = stream.first != NULL && stream.first->kind == VALUE_MAPPING;
-        return rejection_read_identity(loader, has_keys ? stream.first : &(struct value){0}, place.line);
+        return salvage_identity(loader, has_keys ? stream.first : &(struct value){0}, place.line);
     }
     if (reader.problem != NULL && (is_read || reader.problem_line < place.line)) {
         (void)loader_fail(loader, (struct place){place.file, reader.problem_line}, "%s", reader.problem);

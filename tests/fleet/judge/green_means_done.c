@@ -254,6 +254,8 @@ static void machine_judge_problems(const struct verdict *verdict, int index)
     struct spans drained = verdict->history->hosts[machine->host].drained.possibly;
     struct problem problem = {.kind = "rejected-file", .job = NONE, .machine = index, .keyword = "reject"};
     problem.spans = spans_subtract(arena, spans_intersect(arena, machine->rejecting, machine->connected), drained);
+    /* Clones overwrite each other's report, and their own problem shows all that time. */
+    problem.spans = spans_subtract(arena, problem.spans, verdict->history->hosts[machine->host].cloned);
     problem_judge(verdict, &problem);
     problem = (struct problem){.kind = "clone", .job = NONE, .machine = index, .keyword = "share"};
     problem.spans = spans_subtract(arena, verdict->history->hosts[index].cloned, drained);

@@ -1,0 +1,52 @@
+/* The agent's name and service in a file that is invalid, so that it can report that. */
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/config/loader.h"
+
+static const char *const identity_keys[] = {"holder", "name", "prefix", "endpoints", "token_file", "ca_file", NULL};
+
+static bool is_identity_key(const char *name)
+{
+    const char *const *key = identity_keys;
+    while (*key != NULL && strcmp(*key, name) != 0) {
+        key++;
+    }
+    return *key != NULL;
+}
+
+/* As KEY: at the start of a line of YAML, as "KEY": in JSON, or as KEY= in a crontab's comment. */
+static bool may_set_identity(const char *text)
+{
+    static const char *const forms[][2] = {{"\n", ":"}, {"\"", "\":"}, {" ", "="}};
+    for (const char *const *key = identity_keys; *key != NULL; key++) {
+        for (size_t i = 0; i < sizeof forms / sizeof forms[0]; i++) {
+            char pattern[32];
+            (void)snprintf(pattern, sizeof pattern, "%s%s%s", forms[i][0], *key, forms[i][1]);
+            if (strstr(text, pattern) != NULL) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* A report under the wrong name would never be cleared, so the agent makes none if it may have missed a key. */
+bool salvage_identity(struct loader *loader, struct value *mapping, int lost_line)
+{
+    const char *lost = lost_line > 0 ? loader->source->text : "";
+    for (int line = 1; line < lost_line && *lost != 0; line++) {
+        lost = strchrnul(lost + (line > 1), '\n');
+    }
+    mapping->last = NULL;
+    for (struct value **link = &mapping->first; *link != NULL;) {
+        if (is_identity_key((*link)->key)) {
+            mapping->last = *link;
+            link = &(*link)->next;
+        } else {
+            *link = (*link)->next;
+        }
+    }
+    return !may_set_identity(lost) && settings_add_options(loader, mapping, SCOPE_AGENT) &&
+           keys_check(loader, mapping, SCOPE_AGENT) && keys_read_agent(loader, mapping);
+}
