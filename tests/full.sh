@@ -39,6 +39,7 @@ steps() {
     step kubernetes-dns kubernetes image 'the Kubernetes scenarios where DNS caches all responses for 30 s' \
         env DNS_CACHE=30 tests/kubernetes/scenarios.sh install upgrade scale rollback manifests recovery
     step release release - 'deploy/release.sh, and each of its files in use' tests/release/downloads.sh
+    step reboots packages build 'three hosts under systemd are patched and rebooted in turn, with failures' tests/packages/reboots.sh
     step fleet e2e build '10,000 firings under faults and edits, with equal clocks and with skewed ones' \
         tests/e2e/run.sh "$batond" --jobs 1 test_10000_firings
     step tsan-build unit - 'the tsan preset: ThreadSanitizer' build tsan
