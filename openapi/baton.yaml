@@ -34,6 +34,9 @@ info:
     Every other request may be retried as it is. Keep the connection open until the
     response arrives: a write that has waited in a paused or leaderless node, and whose client has disconnected, may be dropped with 503.
 
+    **Admin writes** are recorded (`GET /actions`). Where the body has no `actor` or `reason`, the headers `Baton-Actor` and
+    `Baton-Reason` give them, percent-encoded and within the limits of those fields.
+
     **Reads** are linearizable: they see every write that was acknowledged before. `consistency=stale` responds immediately
     from the node's local state.
 
@@ -1294,6 +1297,129 @@ paths:
         "429": {$ref: "#/components/responses/TooManyFailures"}
         "503": {$ref: "#/components/responses/Unavailable"}
         "504": {$ref: "#/components/responses/OutcomeUnknown"}
+
+  /schedules/{schedule_id}/ack:
+    parameters:
+      - $ref: "#/components/parameters/ScheduleId"
+    put:
+      operationId: putAck
+      tags: [status]
+      security: [{token: [admin]}, {}]
+      summary: Acknowledge a job's problem
+      description: >-
+        Covers the causes and hosts that the job's problem has now; any other is a new problem. The job keeps its state, and no
+        halt ends. It replaces the job's earlier acknowledgement.
+      requestBody:
+        description: Why, and for how long.
+        required: true
+        content:
+          application/json:
+            schema: {$ref: "#/components/schemas/AckRequest"}
+            examples:
+              known:
+                summary: Until the next success
+                value: {actor: alice, reason: the disk is being replaced}
+      responses:
+        "200":
+          description: The problem is acknowledged.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AckResult"}
+              examples:
+                acknowledged:
+                  summary: For a week at most
+                  value: {schedule_id: backup, acknowledged: true, expires_at: "2026-03-08T02:30:00.312Z"}
+        "400": {$ref: "#/components/responses/BadRequestWithBody"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NoAck"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "429": {$ref: "#/components/responses/TooManyFailures"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        "507": {$ref: "#/components/responses/Capacity"}
+    delete:
+      operationId: deleteAck
+      tags: [status]
+      security: [{token: [admin]}, {}]
+      summary: End an acknowledgement
+      description: The job's problem counts again.
+      responses:
+        "200":
+          description: The acknowledgement has ended.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/AckResult"}
+              examples:
+                ended:
+                  summary: It has ended
+                  value: {schedule_id: backup, acknowledged: false, expires_at: null}
+        "400": {$ref: "#/components/responses/BadRequest"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "404": {$ref: "#/components/responses/NoAck"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "429": {$ref: "#/components/responses/TooManyFailures"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+
+  /actions:
+    get:
+      operationId: listActions
+      tags: [status]
+      security: [{token: [read]}, {}]
+      summary: List what admins did
+      description: >-
+        Oldest first. Actions are recorded from cluster feature version 6 on. A token that is restricted to prefixes sees only
+        those that concern its names, and none on hosts or members.
+      parameters:
+        - name: schedule
+          in: query
+          description: Only actions on this job, on its hosts' schedules, and on the scopes that cover it.
+          schema: {$ref: "#/components/schemas/ScheduleId"}
+          example: backup
+        - $ref: "#/components/parameters/Limit"
+        - name: after
+          in: query
+          description: The previous page's `next`.
+          schema: {type: string, pattern: "^[1-9][0-9]{0,14}$"}
+          example: "17"
+        - $ref: "#/components/parameters/Consistency"
+      responses:
+        "200":
+          description: A page of actions.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/ActionList"}
+              examples:
+                page:
+                  summary: The only page
+                  value:
+                    actions:
+                      - action: paused
+                        subject: backup
+                        host: null
+                        at: "2026-03-01T01:30:00.312Z"
+                        actor: alice
+                        reason: the database is being moved
+                        token_name: ops
+                        expires_at: "2026-03-01T02:30:00.312Z"
+                    next: null
+        "400": {$ref: "#/components/responses/BadQuery"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "429": {$ref: "#/components/responses/TooManyFailures"}
+        "503": {$ref: "#/components/responses/Unavailable"}
 
   /schedules/{schedule_id}/occurrences:
     parameters:
@@ -3450,6 +3576,23 @@ components:
                 status: 404
                 code: not_found
                 detail: There is no job with this id. GET /status lists the jobs.
+    NoAck:
+      description: There is no such job, it has no problem or no acknowledgement, or the cluster's feature version is below 6.
+      headers:
+        Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+        Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+      content:
+        application/problem+json:
+          schema: {$ref: "#/components/schemas/NotFound"}
+          examples:
+            not_found:
+              summary: The job is fine
+              value:
+                type: "urn:baton:problem:not_found"
+                title: Not found
+                status: 404
+                code: not_found
+                detail: The job has no problem to acknowledge.
     NoFleet:
       description: A member does not support cluster feature version 5 yet.
       headers:
@@ -4973,6 +5116,23 @@ components:
             Opens the firing only on the hosts that have not succeeded since the newest round began, and whose firing is no longer
             open. Not together with `rerun_of`. Default: false.
           type: [boolean, "null"]
+    AckRequest:
+      type: object
+      additionalProperties: false
+      required: [reason]
+      properties:
+        reason:
+          description: Why, in 1 to 1024 bytes of UTF-8.
+          type: string
+          minLength: 1
+          maxLength: 1024
+        actor: *trigger_actor
+        ttl_ms:
+          description: How long it lasts, also if the job succeeds. Without it, it ends at the job's next success or after a week.
+          type: [integer, "null"]
+          format: int64
+          minimum: 1
+          maximum: 31536000000
     StopRequest:
       description: Who stops a job and why, for its runs and the log.
       type: object
@@ -5269,6 +5429,69 @@ components:
           description: The number of firings that were stopped or cancelled, counted per host.
           type: integer
           minimum: 0
+    AckResult:
+      type: object
+      additionalProperties: false
+      required: [schedule_id, acknowledged, expires_at]
+      properties:
+        schedule_id:
+          description: The job.
+          $ref: "#/components/schemas/ScheduleId"
+        acknowledged:
+          description: Whether it is acknowledged now.
+          type: boolean
+        expires_at:
+          description: When that ends at the latest; null after a deletion.
+          $ref: "#/components/schemas/Job/properties/since"
+    ActionList:
+      type: object
+      additionalProperties: false
+      required: [actions, next]
+      properties:
+        actions:
+          description: At most `limit` actions.
+          type: array
+          maxItems: 1000
+          items:
+            type: object
+            additionalProperties: false
+            required: [action, subject, host, at, actor, reason, token_name, expires_at]
+            properties:
+              action:
+                description: >-
+                  `triggered`, `stopped`, `revoked`, `paused`, `resumed`, `halt_ended`, `acknowledged`, `unacknowledged`,
+                  `occurrences_cleared`, `purged`, `drained`, `undrained`, `host_removed`, `member_added`, `member_removed`,
+                  `leadership_transferred`, or `policy`, `timetable` or `group` with `_set` or `_deleted`. More may be added.
+                type: string
+              subject:
+                description: The schedule, scope, host, group or member; empty for a transfer to any member.
+                type: string
+                maxLength: 256
+              host:
+                description: The host whose halt was ended; otherwise null.
+                type: [string, "null"]
+                maxLength: 256
+              at:
+                description: When it was done.
+                $ref: "#/components/schemas/Instant"
+              actor:
+                description: Who did it, as the client states it; otherwise the token's name, or `anonymous`.
+                type: string
+                maxLength: 256
+              reason:
+                description: Why; null if none was given.
+                type: [string, "null"]
+                maxLength: 1024
+              token_name:
+                description: The name of the API token; null where tokens are off.
+                type: [string, "null"]
+                maxLength: 256
+              expires_at:
+                description: The end that was given to a pause, a drain or an acknowledgement; otherwise null.
+                $ref: "#/components/schemas/Job/properties/since"
+        next:
+          description: The cursor to pass as `after` for the next page; null on the last page.
+          type: [string, "null"]
     Resumed:
       type: object
       additionalProperties: false
@@ -6024,6 +6247,33 @@ components:
           description: The file and line that declare the job.
           type: [string, "null"]
           maxLength: 256
+        acknowledgement:
+          description: Present while an acknowledgement covers all causes and hosts of the job's problem.
+          type: object
+          additionalProperties: false
+          required: [at, actor, reason, token_name, expires_at, until_success]
+          properties:
+            at:
+              description: When it was done.
+              $ref: "#/components/schemas/Instant"
+            actor:
+              description: Who did it, as the client states it; otherwise the token's name, or `anonymous`.
+              type: string
+              maxLength: 256
+            reason:
+              description: Why.
+              type: string
+              maxLength: 1024
+            token_name:
+              description: The name of the API token; null where tokens are off.
+              type: [string, "null"]
+              maxLength: 256
+            expires_at:
+              description: When it ends at the latest.
+              $ref: "#/components/schemas/Instant"
+            until_success:
+              description: Whether the job's next success ends it.
+              type: boolean
         freeze:
           description: The freeze that pauses the job, also if it is `failing` as `overdue`; of several, the one that ends last.
           type: [object, "null"]

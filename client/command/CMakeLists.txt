@@ -28,10 +28,14 @@ add_library(baton_command STATIC
     cmd/token.c
     cmd/watch.c
     fleet/advice.c
+    fleet/ack.c
     fleet/drain.c
     fleet/finding.c
     fleet/forecast.c
     fleet/halt.c
+    fleet/history.c
+    fleet/history_report.c
+    fleet/history_rows.c
     fleet/hosts.c
     fleet/job.c
     fleet/lookup.c

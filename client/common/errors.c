@@ -23,7 +23,14 @@ void command_log(const char *level, const char *text)
         return;
     }
     char *escaped = text_escape(text);
-    (void)fprintf(stderr, "baton: %s\n", escaped);
+    size_t width = text_terminal_width(stderr);
+    if (width == 0) { /* in one write, since others may share the file */
+        (void)fprintf(stderr, "baton: %s\n", escaped);
+    } else {
+        (void)fputs("baton: ", stderr);
+        text_print_wrapped(stderr, escaped, (struct text_margins){strlen("baton: "), 2, width});
+        (void)fputc('\n', stderr);
+    }
     free(escaped);
 }
 

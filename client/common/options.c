@@ -8,6 +8,7 @@
 
 #include "common/errors.h"
 #include "common/global_options.h"
+#include "common/text.h"
 #include "common/words.h"
 #include "lib/result.h"
 #include "time/duration.h"
@@ -137,18 +138,62 @@ static void complain_unknown(const struct parser *parser, const char *option)
 
 /* ---- help ---- */
 
-static void print_indented(const char *text, const char *indentation)
+enum { HELP_WIDTH = 80 };
+
+/* Prints `len` bytes and then `more` as one paragraph, in which a line end is a blank. */
+static void print_paragraph(const char *text, size_t len, const char *more, size_t column, size_t indent)
+{
+    char *joined;
+    if (asprintf(&joined, "%.*s%s", (int)len, text, more) < 0) {
+        abort();
+    }
+    for (char *at = joined; (at = strchr(at, '\n')) != NULL;) {
+        *at = ' ';
+    }
+    text_print_wrapped(stdout, joined, (struct text_margins){column, indent, HELP_WIDTH});
+    putchar('\n');
+    free(joined);
+}
+
+/* An empty or an indented line ends a paragraph, and the latter is one by itself. */
+static void print_about(const char *text)
 {
     while (*text != 0) {
+        size_t indent = strspn(text, " ");
         size_t len = strcspn(text, "\n");
-        printf("%s%.*s\n", indentation, (int)len, text);
+        while (indent == 0 && len > 0 && text[len] != 0 && strchr("\n ", text[len + 1]) == NULL) {
+            len += 1 + strcspn(text + len + 1, "\n");
+        }
+        print_paragraph(text, len, "", 0, indent > 0 ? indent + 2 : 0);
         text += len + (text[len] == '\n');
+    }
+}
+
+/* A long command goes on after a backslash, which never stands within quotes or a comment. */
+static void print_example(const char *text)
+{
+    for (int indent = 2; *text != 0;) {
+        size_t len = strcspn(text, "\n");
+        size_t cut = 0;
+        char quote = 0;
+        for (size_t i = 1; i < len && (cut == 0 || indent + i + 2 <= HELP_WIDTH) && text[0] != '#' && text[i] != '#';
+             i++) {
+            if (text[i] == '"' || text[i] == '\'') {
+                quote = quote == 0 ? text[i] : quote == text[i] ? 0 : quote;
+            }
+            cut = quote == 0 && text[i] == ' ' && text[i - 1] != ' ' ? i : cut;
+        }
+        bool is_cut = indent + len > HELP_WIDTH && cut > 0;
+        len = is_cut ? cut : len;
+        printf("%*s%.*s%s\n", indent, "", (int)len, text, is_cut ? " \\" : "");
+        text += len + (text[len] != 0);
+        indent = is_cut ? 4 : 2;
     }
 }
 
 static void print_entries(const struct option_entry *entry)
 {
-    enum { COLUMN = 26, WIDTH = 72 };
+    enum { COLUMN = 26 };
     for (; entry != NULL && entry->name != NULL; entry++) {
         if (entry->help == NULL) {
             continue;
@@ -163,21 +208,12 @@ static void print_entries(const struct option_entry *entry)
             len = 0;
             putchar('\n');
         }
-        for (const char *at = entry->help; *at != 0;) {
-            size_t line = strcspn(at, "\n");
-            const char *blank = line > WIDTH ? memrchr(at, ' ', WIDTH) : NULL;
-            line = blank != NULL ? (size_t)(blank - at) : line;
-            printf("%*s%.*s", COLUMN - len, "", (int)line, at);
-            at += line + (at[line] != 0);
-            len = 0;
-            if (*at != 0) {
-                putchar('\n');
-            }
-        }
+        char variable[64] = "";
         if (entry->variable != NULL) {
-            printf(" [%s]", entry->variable);
+            (void)snprintf(variable, sizeof variable, " [%s]", entry->variable);
         }
-        putchar('\n');
+        printf("%*s", COLUMN - len, "");
+        print_paragraph(entry->help, strlen(entry->help), variable, COLUMN, COLUMN);
     }
 }
 
@@ -218,7 +254,8 @@ static void print_exits(const struct usage *usage)
             line = usual[i].code == code && is_said ? usual[i].text : NULL;
         }
         for (; line != NULL; line = exit_line(own, code, line)) {
-            printf("  %.*s\n", (int)strcspn(line, "\n"), line);
+            printf("  ");
+            print_paragraph(line, strcspn(line, "\n"), "", 2, strlen("  125  "));
         }
     }
 }
@@ -226,11 +263,12 @@ static void print_exits(const struct usage *usage)
 static void print_help(const struct parser *parser)
 {
     const struct usage *usage = parser->usage;
-    printf("usage: baton %s [options]%s%s\n\n%s\n\n", usage->name, usage->arguments[0] != 0 ? " " : "",
-           usage->arguments, usage->about);
+    printf("usage: baton %s [options]%s%s\n\n", usage->name, usage->arguments[0] != 0 ? " " : "", usage->arguments);
+    print_about(usage->about);
+    putchar('\n');
     if (usage->example != NULL) {
         printf("example:\n");
-        print_indented(usage->example, "  ");
+        print_example(usage->example);
         putchar('\n');
     }
     printf("options:\n");

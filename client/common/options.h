@@ -55,7 +55,7 @@ struct usage {
     const char *name; /* "acquire", "schedule set" */
     const char
         *arguments;    /* "SCHEDULE [TOKEN]": those in brackets are optional; "JOB..." takes up to OPTIONS_ARGUMENTS */
-    const char *about; /* what it does, in sentences; lines end where they should */
+    const char *about; /* what it does, in sentences; --help fills its paragraphs */
     const char *example; /* one command a line, without indentation */
     const char *exits;   /* lines "CODE  what it means", beside the usual ones or instead of them; NULL: none */
     const struct option_entry *options;      /* NULL: none of its own */
@@ -63,6 +63,7 @@ struct usage {
     struct common *common;                   /* filled from the common options; NULL: it takes none */
     /* After the arguments before "[--]", or after "--", a command of others follows: nothing in it is looked at. */
     bool command_follows;
+    bool records_actor; /* request_parse adds --actor and --reason, in place of more_options */
 };
 
 struct arguments {

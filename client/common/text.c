@@ -6,6 +6,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
 #include <wchar.h>
 
 int32_t text_decode(const char *at, size_t *len)
@@ -144,4 +146,32 @@ size_t text_fit(const char *text, size_t width, size_t *used)
 bool text_is_same(const char *a, const char *b)
 {
     return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
+}
+
+void text_print_wrapped(FILE *file, const char *text, struct text_margins margins)
+{
+    for (size_t column = margins.column; *text != 0; column = margins.indent) {
+        size_t used;
+        size_t len = text_fit(text, margins.width > column ? margins.width - column : 0, &used);
+        const char *blank = text[len] != 0 ? memrchr(text, ' ', len + 1) : NULL;
+        len = blank != NULL && blank > text ? (size_t)(blank - text) : len + strcspn(text + len, " ");
+        (void)fprintf(file, "%.*s", (int)len, text);
+        text += len + strspn(text + len, " ");
+        if (*text != 0) {
+            (void)fprintf(file, "\n%*s", (int)margins.indent, "");
+        }
+    }
+}
+
+size_t text_terminal_width(FILE *file)
+{
+    enum { WIDTH_DEFAULT = 80, WIDTH_LEAST = 20 };
+    struct winsize size;
+    if (isatty(fileno(file)) == 0) {
+        return 0;
+    }
+    if (ioctl(fileno(file), TIOCGWINSZ, &size) != 0 || size.ws_col == 0) {
+        return WIDTH_DEFAULT;
+    }
+    return size.ws_col < WIDTH_LEAST ? WIDTH_LEAST : size.ws_col;
 }

@@ -8,6 +8,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
+#include <stdio.h>
 
 /* The character that `at` begins with, and its length in bytes. What isn't UTF-8 (too long a form, half a surrogate, too
  * large, cut off) is -1 and one byte long. */
@@ -30,6 +31,16 @@ size_t text_width(const char *text);
 
 /* Bytes of the longest beginning that fits `width` columns; *used are the columns that it takes. */
 size_t text_fit(const char *text, size_t width, size_t *used);
+
+struct text_margins {
+    size_t column; /* where the cursor is */
+    size_t indent; /* of the following lines */
+    size_t width;
+};
+/* Prints an escaped text, and breaks it between words only: one that is too long for any line stays whole. Ends no last line. */
+void text_print_wrapped(FILE *file, const char *text, struct text_margins margins);
+
+size_t text_terminal_width(FILE *file); /* 0: it is no terminal */
 
 bool text_is_same(const char *a, const char *b); /* either may be NULL */
 

@@ -191,6 +191,7 @@ static void start(struct attempts *attempts)
                      .path = call->path,
                      .body = body,
                      .idempotency_key = call->idempotency_key,
+                     .headers = plan->client->headers,
                      .is_acquire = call->is_acquire},
         .sent_ns = deadline_now_ns(),
         .is_open = true,

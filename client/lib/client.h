@@ -45,6 +45,7 @@ struct baton {
     char credentials_hint[512]; /* added to an error that the lack of a token or CA explains; "": none */
     bool is_patient;            /* see client_open_patient */
     uint64_t timeout_ms;
+    const char *const *headers; /* borrowed lines for every call, NULL-terminated; NULL: none */
     baton_log *log;
     void *log_context;
     CURLM *multi;                                 /* keeps the connections */

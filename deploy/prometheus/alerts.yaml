@@ -206,7 +206,10 @@ groups:
       - alert: BatonJobFailing
         expr: |
           max by (cluster, schedule) (max_over_time(baton_job_state{state="failing"}[2m]))
+              unless on (cluster, schedule) max_over_time(baton_job_acknowledged{state="failing"}[2m])
             or on (cluster) max by (cluster) (max_over_time(baton_jobs{state="failing"}[2m])) > 0
+              unless on (cluster) max by (cluster) (max_over_time(baton_jobs{state="failing"}[2m]))
+                <= count by (cluster) (max by (cluster, schedule) (max_over_time(baton_job_acknowledged{state="failing"}[2m])))
         labels:
           severity: warning
         annotations:
@@ -218,7 +221,10 @@ groups:
       - alert: BatonJobStuck
         expr: |
           max by (cluster, schedule) (max_over_time(baton_job_state{state="stuck"}[2m]))
+              unless on (cluster, schedule) max_over_time(baton_job_acknowledged{state="stuck"}[2m])
             or on (cluster) max by (cluster) (max_over_time(baton_jobs{state="stuck"}[2m])) > 0
+              unless on (cluster) max by (cluster) (max_over_time(baton_jobs{state="stuck"}[2m]))
+                <= count by (cluster) (max by (cluster, schedule) (max_over_time(baton_job_acknowledged{state="stuck"}[2m])))
         labels:
           severity: warning
         annotations:
@@ -230,7 +236,10 @@ groups:
       - alert: BatonJobWithoutHost
         expr: |
           max by (cluster, schedule) (max_over_time(baton_job_state{state="no_host"}[2m]))
+              unless on (cluster, schedule) max_over_time(baton_job_acknowledged{state="no_host"}[2m])
             or on (cluster) max by (cluster) (max_over_time(baton_jobs{state="no_host"}[2m])) > 0
+              unless on (cluster) max by (cluster) (max_over_time(baton_jobs{state="no_host"}[2m]))
+                <= count by (cluster) (max by (cluster, schedule) (max_over_time(baton_job_acknowledged{state="no_host"}[2m])))
         labels:
           severity: warning
         annotations:
@@ -240,7 +249,9 @@ groups:
           runbook_url: docs/operations/monitoring.md#batonjobwithouthost
 
       - alert: BatonHostDown
-        expr: max by (cluster, host) (max_over_time(baton_agent_down[2m]))
+        expr: |
+          max by (cluster, host) (max_over_time(baton_agent_down[2m]))
+            unless on (cluster, host) max_over_time(baton_job_acknowledged[2m])
         labels:
           severity: warning
         annotations:
@@ -264,7 +275,9 @@ groups:
   - name: baton-schedules
     rules:
       - alert: BatonScheduleOverdue
-        expr: max by (cluster, schedule) (baton_schedule_overdue) == 1
+        expr: |
+          max by (cluster, schedule) (baton_schedule_overdue) == 1
+            unless on (cluster, schedule) max_over_time(baton_job_acknowledged[2m])
         for: 1m
         labels:
           severity: warning
@@ -274,7 +287,9 @@ groups:
 
       # A failed attempt that is repeated with success in the meantime is nobody's business.
       - alert: BatonScheduleFailing
-        expr: max by (cluster, schedule) (baton_schedule_consecutive_failures) > 0
+        expr: |
+          max by (cluster, schedule) (baton_schedule_consecutive_failures) > 0
+            unless on (cluster, schedule) max_over_time(baton_job_acknowledged[2m])
         for: 15m
         labels:
           severity: warning
@@ -285,8 +300,13 @@ groups:
       # By name where that is known; else only that there was one.
       - alert: BatonLockExpired
         expr: |
-          max by (cluster, schedule) (time() - baton_schedule_last_expiry_timestamp_seconds < 900)
-            or on (cluster) sum by (cluster) (increase(baton_lock_expirations_total[15m])) > 0
+          max without (job_id) (label_replace(
+            max by (cluster, schedule) (time() - baton_schedule_last_expiry_timestamp_seconds < 900)
+              or on (cluster) sum by (cluster) (increase(baton_lock_expirations_total[15m])) > 0,
+            "job_id", "$1", "schedule", "([^@]+).*"
+          ) unless on (cluster, job_id) label_replace(
+            max_over_time(baton_job_acknowledged[15m]), "job_id", "$1", "schedule", "([^@]+).*"
+          ))
         labels:
           severity: warning
         annotations:
@@ -339,17 +359,23 @@ groups:
 
   # The first 10,000 timetables have series of their own. The counters cover the others, without a name. Their range is a minute
   # shorter, so that no alert without a name outlasts one with a name.
+  # An acknowledged job raises none, and `job_id` lets that cover the schedules of a rolling job's hosts.
   - name: baton-firings
     rules:
       # What an outage made a schedule miss is recorded afterwards, and may be old by then.
       - alert: BatonFiringMissed
         expr: |
-          time() - max by (cluster, schedule, reason) (max_over_time(baton_schedule_last_missed_timestamp_seconds[15m])) < 900
-            or time() - max by (cluster, schedule, reason) (
-              baton_schedule_last_missed_timestamp_seconds{reason="service_down"}
-                unless on (cluster, schedule, reason) baton_schedule_last_missed_timestamp_seconds offset 15m
-            ) < 7 * 86400
-            or on (cluster, reason) sum by (cluster, reason) (increase(baton_firings_missed_total{reason!="skipped"}[14m])) > 0
+          max without (job_id) (label_replace(
+            time() - max by (cluster, schedule, reason) (max_over_time(baton_schedule_last_missed_timestamp_seconds[15m])) < 900
+              or time() - max by (cluster, schedule, reason) (
+                baton_schedule_last_missed_timestamp_seconds{reason="service_down"}
+                  unless on (cluster, schedule, reason) baton_schedule_last_missed_timestamp_seconds offset 15m
+              ) < 7 * 86400
+              or on (cluster, reason) sum by (cluster, reason) (increase(baton_firings_missed_total{reason!="skipped"}[14m])) > 0,
+            "job_id", "$1", "schedule", "([^@]+).*"
+          ) unless on (cluster, job_id) label_replace(
+            max_over_time(baton_job_acknowledged[15m]), "job_id", "$1", "schedule", "([^@]+).*"
+          ))
         labels:
           severity: warning
         annotations:
@@ -360,8 +386,13 @@ groups:
 
       - alert: BatonFiringFailed
         expr: |
-          time() - max by (cluster, schedule, reason) (max_over_time(baton_schedule_last_failed_timestamp_seconds[15m])) < 900
-            or on (cluster, reason) sum by (cluster, reason) (increase(baton_firings_failed_total[14m])) > 0
+          max without (job_id) (label_replace(
+            time() - max by (cluster, schedule, reason) (max_over_time(baton_schedule_last_failed_timestamp_seconds[15m])) < 900
+              or on (cluster, reason) sum by (cluster, reason) (increase(baton_firings_failed_total[14m])) > 0,
+            "job_id", "$1", "schedule", "([^@]+).*"
+          ) unless on (cluster, job_id) label_replace(
+            max_over_time(baton_job_acknowledged[15m]), "job_id", "$1", "schedule", "([^@]+).*"
+          ))
         labels:
           severity: warning
         annotations:

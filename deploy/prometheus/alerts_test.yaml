@@ -759,6 +759,39 @@ tests:
         alertname: BatonJobFailing
         exp_alerts: []
 
+  - name: a rolling job is acknowledged, with the host that is down; later a job without a series fails too
+    interval: 1m
+    input_series:
+      - series: baton_job_state{cluster="c", instance="n1", schedule="patch", state="failing"}
+        values: "1x10"
+      - series: baton_jobs{cluster="c", instance="n1", state="failing"}
+        values: "1x5 2x4"
+      - series: baton_job_acknowledged{cluster="c", instance="n1", host="db-1", schedule="patch", state="failing"}
+        values: "1x10"
+      - series: baton_agent_down{cluster="c", instance="n1", host="db-1", agent="main"}
+        values: "1x10"
+      - series: baton_schedule_last_failed_timestamp_seconds{cluster="c", instance="n1", schedule="patch@db-1", reason="holder_lost"}
+        values: "60x10"
+      - series: baton_firings_failed_total{cluster="c", instance="n1", reason="holder_lost"}
+        values: "0 1x9"
+    alert_rule_test:
+      - eval_time: 4m
+        alertname: BatonJobFailing
+        exp_alerts: []
+      - eval_time: 4m
+        alertname: BatonHostDown
+        exp_alerts: []
+      - eval_time: 4m
+        alertname: BatonFiringFailed
+        exp_alerts: []
+      - eval_time: 8m
+        alertname: BatonJobFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c}
+            exp_annotations:
+              summary: "A job of cluster c is failing"
+              runbook_url: docs/operations/monitoring.md#batonjobfailing
+
   - name: a job is stuck across a failover and recovers; in another cluster one without a series is
     interval: 1m
     input_series:

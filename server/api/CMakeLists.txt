@@ -18,11 +18,13 @@ baton_room(api
         metadata.c
         objects.c
         occurrence.c
+        origin.c
         query.c
         refusal.c
         render.c
         renewals.c
         route.c
+        status/actions.c
         status/advice.c
         status/job_problems.c
         status/jobs.c

@@ -31,6 +31,7 @@ enum api_access api_route_access(enum api_route route)
     case API_JOB_LIST:
     case API_JOB_GET:
     case API_ROUNDS:
+    case API_ACTION_LIST:
     case API_EVENTS:
     case API_METRICS:
     case API_CLUSTER:
@@ -52,6 +53,8 @@ enum api_access api_route_access(enum api_route route)
     case API_TRIGGER:
     case API_STOP:
     case API_HALT_DELETE:
+    case API_ACK_PUT:
+    case API_ACK_DELETE:
     case API_OCCURRENCES_CLEAR:
     case API_GROUP_PUT:
     case API_GROUP_DELETE:

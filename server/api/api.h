@@ -27,9 +27,11 @@ struct api_input {
     const struct api_pair *query; /* decoded */
     size_t n_query;
     struct slice body;
-    struct slice idempotency_key;     /* header; absent: none */
-    size_t n_idempotency_keys;        /* how many such headers */
-    struct slice last_event_id;       /* header; absent: none */
+    struct slice idempotency_key; /* header; absent: none */
+    size_t n_idempotency_keys;    /* how many such headers */
+    struct slice last_event_id;   /* header; absent: none */
+    struct slice actor;           /* the headers Baton-Actor and Baton-Reason, percent-encoded; absent: none */
+    struct slice reason;
     bool has_fleetlock;               /* this node takes part in the FleetLock protocol */
     struct slice fleet_lock_protocol; /* header; absent: none */
 };
@@ -96,6 +98,9 @@ enum api_route {
     API_ROUNDS,
     API_STOP,
     API_HALT_DELETE,
+    API_ACTION_LIST,
+    API_ACK_PUT,
+    API_ACK_DELETE,
     API_ROUTES, /* one past the last */
 };
 
@@ -176,6 +181,7 @@ struct api_request {
     struct slice host;        /* in the path; else absent */
     struct command command;   /* API_KIND_WRITE; an acquire's key is absent when the client sent none */
     uint64_t wait_ms;         /* of an acquire */
+    struct origin origin;     /* of an admin's request; the service completes it, and copies it into the command */
     struct list_query list;   /* the lists; `limit` alone counts for the runs */
     struct api_filter filter;
     uint64_t n_ignored_jobs; /* of a heartbeat: outside its token's prefixes */
@@ -198,6 +204,9 @@ struct api_acquisition {
 
 /* Where the request's Idempotency-Key belongs; NULL: its route takes none. */
 struct slice *api_request_key(struct api_request *request);
+
+/* Completes the origin of an admin's request from its body, its headers and its token, in that order. `token_name` may be absent. */
+void api_complete_origin(struct api_request *request, struct slice token_name);
 
 /* Codes that aren't outcomes of core. */
 enum api_code {

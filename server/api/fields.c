@@ -184,6 +184,12 @@ static const struct field_row drain_fields[] = {
     {"ttl_ms", FIELD_NUMBER, .min = 1, .max = LIMIT_FREEZE_MS, .at = AT(command.put_drain.ttl_ms)},
 };
 
+static const struct field_row ack_fields[] = {
+    {"reason", FIELD_TEXT, .required = true, .min = 1, .max = LIMIT_REASON_BYTES, .at = AT(origin.reason)},
+    {"actor", FIELD_VISIBLE, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(origin.actor)},
+    {"ttl_ms", FIELD_NUMBER, .min = 1, .max = LIMIT_FREEZE_MS, .at = AT(command.put_ack.ttl_ms)},
+};
+
 static const struct field_row notifier_fields[] = {
     {"token", FIELD_NUMBER, .min = 1, .max = LIMIT_NUMBER_MAX, .at = AT(command.put_notifier.token)},
     {"state", FIELD_KEPT_TEXT, .max = LIMIT_NOTIFIER_BYTES, .at = AT(command.put_notifier.state)},
@@ -220,6 +226,8 @@ static const struct body_row bodies[] = {
     {API_TRIGGER, COMMAND_TRIGGER, AT(command.trigger.schedule_id), FIELDS(trigger_fields)},
     {API_STOP, COMMAND_REVOKE, AT(command.revoke.schedule_id), FIELDS(stop_fields)},
     {API_HALT_DELETE, COMMAND_RESUME, AT(command.resume.schedule_id), NO_FIELDS},
+    {API_ACK_PUT, COMMAND_PUT_ACK, AT(command.put_ack.schedule_id), FIELDS(ack_fields)},
+    {API_ACK_DELETE, COMMAND_DELETE_ACK, AT(command.delete_ack.schedule_id), NO_FIELDS},
     {API_OCCURRENCES_CLEAR, COMMAND_CLEAR_OCCURRENCES, AT(command.clear_occurrences.schedule_id), NO_FIELDS},
     {API_RENEW_BATCH, COMMAND_RENEW_BATCH, 0, FIELDS(renew_batch_fields)},
     {API_GROUP_PUT, COMMAND_PUT_GROUP, AT(command.put_group.name), FIELDS(group_fields)},

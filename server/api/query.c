@@ -113,10 +113,11 @@ static bool parse_prefix(const struct api_pair *pair, struct api_request *reques
 
 static bool parse_schedule(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
-    request->events.schedule = pair->value;
+    *(request->route == API_EVENTS ? &request->events.schedule : &request->schedule_id) = pair->value;
     return schedule_id_is_valid(pair->value) ||
            refuse(answer, API_INVALID_FIELD, pair->name,
-                  "The query parameter schedule must be a schedule id; omit it for the events of all schedules.");
+                  "The query parameter schedule must be a schedule id; omit it for the %s of all schedules.",
+                  request->route == API_EVENTS ? "events" : "actions");
 }
 
 static bool parse_flag(const struct api_pair *pair, bool *flag, struct api_answer *answer)
@@ -298,7 +299,7 @@ static bool parse_after(const struct api_pair *pair, struct api_request *request
     if (request->route == API_LOCK_LIST && pair->value.len > 0) {
         mark = memchr(pair->value.base, '!', pair->value.len);
     }
-    bool valid = true;
+    bool valid = request->route != API_ACTION_LIST || number_parse(pair->value, LIMIT_NUMBER_MAX, &list->after_token);
     if (mark != NULL) {
         list->after_id.len = (size_t)(mark - pair->value.base);
         struct slice token = {.base = mark + 1, .len = pair->value.len - list->after_id.len - 1};

@@ -285,6 +285,11 @@ static void write_capacity(const struct api_request *request, const char *field,
                       "The API token has reached its quota of schedules (max_schedules=%llu), so nothing was changed. "
                       "Use an existing schedule id, or raise the quota in the --tokens file.",
                       (unsigned long long)schedule_quota(command));
+    } else if (command->kind == COMMAND_PUT_ACK) {
+        buffer_printf(detail,
+                      "The cluster has its maximum of %u acknowledgements, or no room for more state, so nothing was "
+                      "changed. End some with `baton unack`, or free space on the disk.",
+                      LIMIT_ACKS);
     } else if (command->kind == COMMAND_PUT_DRAIN) {
         buffer_printf(detail,
                       "The cluster has its maximum of %u drains, or no room for more state, so nothing was changed. "
@@ -623,6 +628,9 @@ void api_render_missing(const struct api_request *request, struct api_answer *an
         (void)refuse(answer, API_NOT_FOUND, (struct slice){0},
                      "Host %.*s is not drained. GET /hosts?state=drained lists those that are.",
                      SLICE_PRINT(request->host));
+        return;
+    case API_ACK_DELETE:
+        (void)refuse(answer, API_NOT_FOUND, (struct slice){0}, "Job %.*s is not acknowledged.", SLICE_PRINT(id));
         return;
     case API_NOTIFIER_GET:
         (void)refuse(answer, API_NOT_FOUND, (struct slice){0},

@@ -19,6 +19,11 @@ extern const char *const event_type_names[API_EVENT_TYPES]; /* NULL: there is no
 bool query_parse(const struct api_input *input, const struct api_route_row *row, struct api_request *request,
                  struct api_answer *answer) MUST_CHECK;
 
+/* ---- origin.c ---- */
+
+bool parse_origin(const struct api_input *input, struct arena *arena, struct origin *origin, struct api_answer *answer)
+    MUST_CHECK;
+
 /* ---- load.c ---- */
 
 /* The object that the body is, or NULL and a problem. It lives in `tree`, an arena without a limit, of which it takes some

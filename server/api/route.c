@@ -42,6 +42,9 @@ static const struct api_route_row rows[] = {
     {"POST", SCHEDULE_PATH "/trigger", API_TRIGGER, API_KIND_WRITE, ""},
     {"POST", SCHEDULE_PATH "/stop", API_STOP, API_KIND_WRITE, ""},
     {"DELETE", SCHEDULE_PATH "/halt", API_HALT_DELETE, API_KIND_WRITE, "holder"},
+    {"PUT", SCHEDULE_PATH "/ack", API_ACK_PUT, API_KIND_WRITE, ""},
+    {"DELETE", SCHEDULE_PATH "/ack", API_ACK_DELETE, API_KIND_WRITE, ""},
+    {"GET", "/actions", API_ACTION_LIST, API_KIND_READ, "schedule limit after consistency"},
     {"DELETE", SCHEDULE_PATH "/occurrences", API_OCCURRENCES_CLEAR, API_KIND_WRITE, ""},
     {"POST", ACQUIRES_PATH, API_ACQUIRE_BATCH, API_KIND_WRITE, ""},
     {"POST", RENEWALS_PATH, API_RENEW_BATCH, API_KIND_WRITE, ""},
@@ -283,5 +286,6 @@ bool api_parse(const struct api_input *input, struct arena *arena, struct api_re
         return fleetlock_parse(input, arena, request, answer);
     }
     return parse_subject(row, name, arena, request, answer) && query_parse(input, row, request, answer) &&
-           parse_key(input, request, answer) && body_parse(input->body, arena, request, answer);
+           parse_key(input, request, answer) && parse_origin(input, arena, &request->origin, answer) &&
+           body_parse(input->body, arena, request, answer);
 }

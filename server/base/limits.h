@@ -207,6 +207,16 @@
 #define LIMIT_HEARTBEAT_MS        30000u
 /* Drained hosts. Past it: 507 `capacity` for a new one. */
 #define LIMIT_DRAINS              10000u
+/* Recorded admin actions: so many operations, and as many changes of settings. Past it: the oldest of that class is dropped. */
+#define LIMIT_ACTIONS             10000u
+/* The same for one job, scope, host, group or member. Past it: its oldest of that class is dropped. */
+#define LIMIT_SUBJECT_ACTIONS     64u
+/* Acknowledged jobs. Past it: 507 `capacity` for a new one. */
+#define LIMIT_ACKS                10000u
+/* Pairs of a cause and a host that one acknowledgement covers. Past it: 400 `invalid_field`. */
+#define LIMIT_ACK_CAUSES          1000u
+/* Milliseconds of an acknowledgement that waits for a success, a week. Past it: it ends. */
+#define LIMIT_ACK_MS              (7ull * 24u * 3600u * 1000u)
 /* Members of one rolling job. Past it: 507 `capacity` for a new one. */
 #define LIMIT_JOB_HOSTS           10000u
 /* The highest stage of a member. Past it: 400 `invalid_field`. */

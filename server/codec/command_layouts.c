@@ -553,7 +553,22 @@ static const struct field put_notifier_fields[] = {
 static const struct layout put_notifier_layout = {&wire__put_notifier__descriptor, sizeof(struct put_notifier_command),
                                                   FIELDS(put_notifier_fields), .is_valid = put_notifier_is_valid};
 
+static const struct field put_ack_fields[] = {
+    {"schedule_id", .value = MEMBER(put_ack_command, schedule_id), .rule = &name_rule},
+    {"causes", .value = MEMBER(put_ack_command, causes), .rule = &ack_causes_rule},
+    {"ttl_ms", .value = MEMBER(put_ack_command, ttl_ms), .rule = &drain_ttl_rule},
+};
+static const struct layout put_ack_layout = {&wire__put_ack__descriptor, sizeof(struct put_ack_command),
+                                             FIELDS(put_ack_fields)};
+
 /* ---- any command ---- */
+
+static const struct field origin_fields[] = {
+    {"actor", .value = MEMBER(origin, actor), .rule = &holder_rule},
+    {"reason", .value = MEMBER(origin, reason), .rule = &reason_rule},
+    {"token_name", .value = MEMBER(origin, token_name), .rule = &holder_rule},
+};
+const struct layout origin_layout = {&wire__origin__descriptor, sizeof(struct origin), FIELDS(origin_fields)};
 
 static const struct {
     Wire__Command__KindCase number;
@@ -590,6 +605,8 @@ static const struct {
     [COMMAND_DELETE_DRAIN] = {WIRE__COMMAND__KIND_DELETE_DRAIN, &host_layout},
     [COMMAND_PUT_NOTIFIER] = {WIRE__COMMAND__KIND_PUT_NOTIFIER, &put_notifier_layout},
     [COMMAND_RESUME] = {WIRE__COMMAND__KIND_RESUME, &resume_layout},
+    [COMMAND_PUT_ACK] = {WIRE__COMMAND__KIND_PUT_ACK, &put_ack_layout},
+    [COMMAND_DELETE_ACK] = {WIRE__COMMAND__KIND_DELETE_ACK, &delete_schedule_layout},
 };
 #define KINDS (sizeof kinds / sizeof kinds[0])
 
@@ -606,7 +623,11 @@ void command_to_wire(const struct command *command, struct wire_writer *writer, 
     const struct layout *layout = command_layout(command->kind);
     wire__command__init(wire);
     wire->kind_case = kinds[command->kind].number;
-    wire_writer_narrow(writer, &wire->base, wire->kind_case - 1, 1); /* the numbers have no gap */
+    if (slice_is_present(command->origin.actor)) {
+        wire->origin = layout_encode(&origin_layout, &command->origin, writer);
+    } else {
+        wire_writer_narrow(writer, &wire->base, wire->kind_case - 1, 1); /* the numbers have no gap */
+    }
     if (command->kind == COMMAND_NOOP) {
         wire->noop = true;
     } else {
@@ -627,6 +648,12 @@ enum error command_from_wire(const Wire__Command *wire, struct arena *arena, str
         return ERROR_INVALID;
     }
     command->kind = (enum command_kind)kind;
+    command->origin = (struct origin){0};
+    enum error error =
+        wire->origin != NULL ? layout_decode(&origin_layout, wire->origin, arena, &command->origin) : ERROR_NONE;
+    if (error != ERROR_NONE) {
+        return error;
+    }
     if (kind == COMMAND_NOOP) {
         return wire->noop ? ERROR_NONE : ERROR_INVALID;
     }

@@ -78,7 +78,9 @@ bool copy_command(struct arena *arena, const struct command *from, struct comman
 {
     *to = *from;
     const struct layout *layout = command_layout(from->kind);
-    return layout == NULL || copy_members(&(struct copier){.arena = arena}, layout, command_body(to));
+    struct copier copier = {.arena = arena};
+    return (layout == NULL || copy_members(&copier, layout, command_body(to))) &&
+           copy_members(&copier, &origin_layout, &to->origin);
 }
 
 void copy_outcome(struct arena *arena, const struct outcome *from, const struct outcome *shared, struct outcome *to)

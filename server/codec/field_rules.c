@@ -28,6 +28,11 @@ static bool is_job_list(struct slice jobs)
     return valid;
 }
 
+static bool is_hash_list(struct slice hashes)
+{
+    return hashes.len % ACK_CAUSE_BYTES == 0;
+}
+
 const struct rule name_rule = {1, LIMIT_NAME_BYTES, name_is_valid};
 const struct rule holder_rule = {1, LIMIT_NAME_BYTES, text_is_printable};
 const struct rule declarer_rule = {0, LIMIT_NAME_BYTES, text_is_printable};
@@ -47,6 +52,7 @@ const struct rule gap_count_rule = {.most = SECONDS_MAX};
 const struct rule job_list_rule = {0, INT64_MAX, is_job_list}; /* core limits this text and the next */
 const struct rule cannot_start_rule = {0, INT64_MAX, text_is_utf8};
 const struct rule agent_version_rule = {0, LIMIT_AGENT_VERSION_BYTES, text_is_utf8};
+const struct rule ack_causes_rule = {ACK_CAUSE_BYTES, (int64_t)LIMIT_ACK_CAUSES *ACK_CAUSE_BYTES, is_hash_list};
 const struct rule notifier_state_rule = {0, LIMIT_NOTIFIER_BYTES, text_is_utf8};
 
 bool quota_is_valid(struct slice prefixes, uint64_t most)

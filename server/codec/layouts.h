@@ -29,6 +29,7 @@ extern const struct rule job_list_rule;
 extern const struct rule agent_version_rule;
 extern const struct rule cannot_start_rule;
 extern const struct rule notifier_state_rule;
+extern const struct rule ack_causes_rule;
 
 bool quota_is_valid(struct slice prefixes, uint64_t most);
 
@@ -43,7 +44,7 @@ bool stored_timetable_is_valid(const struct timetable_definition *definition, st
 
 /* ---- command_layouts.c ---- */
 
-extern const struct layout acquire_layout;
+extern const struct layout acquire_layout, origin_layout;
 
 const struct layout *command_layout(enum command_kind kind); /* NULL for COMMAND_NOOP */
 static inline void *command_body(const struct command *command)
@@ -76,6 +77,6 @@ bool notes_are_empty(const struct acquire_notes *notes);
 /* ---- snapshot_layouts.c ---- */
 
 extern const struct layout schedule_image_layout, group_image_layout, freeze_image_layout, drain_image_layout,
-    job_list_image_layout, agent_image_layout, downtime_layout;
+    job_list_image_layout, agent_image_layout, action_image_layout, downtime_layout;
 
 #endif

@@ -170,6 +170,9 @@ static enum error fleet_item_from_wire(struct snapshot_decoder *decoder, const W
     case WIRE__FLEET_ITEM__KIND_AGENT:
         item->kind = FLEET_AGENT;
         return decode_image(decoder, &agent_image_layout, wire->agent, &item->agent);
+    case WIRE__FLEET_ITEM__KIND_ACTION:
+        item->kind = FLEET_ACTION;
+        return decode_image(decoder, &action_image_layout, wire->action, &item->action);
     default:
         return ERROR_CORRUPT;
     }

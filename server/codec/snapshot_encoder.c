@@ -179,6 +179,9 @@ static bool read_fleet_item(struct snapshot_encoder *encoder, struct buffer *ite
     } else if (fleet_item.kind == FLEET_JOB_LIST) {
         wire.kind_case = WIRE__FLEET_ITEM__KIND_LIST;
         wire.list = encode_image(encoder, &job_list_image_layout, &fleet_item.list);
+    } else if (fleet_item.kind == FLEET_ACTION) {
+        wire.kind_case = WIRE__FLEET_ITEM__KIND_ACTION;
+        wire.action = encode_image(encoder, &action_image_layout, &fleet_item.action);
     } else {
         wire.kind_case = WIRE__FLEET_ITEM__KIND_AGENT;
         wire.agent = encode_image(encoder, &agent_image_layout, &fleet_item.agent);

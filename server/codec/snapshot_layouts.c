@@ -65,6 +65,21 @@ static const struct field drain_image_fields[] = {
 const struct layout drain_image_layout = {&wire__drain_image__descriptor, sizeof(struct drain_image),
                                           FIELDS(drain_image_fields)};
 
+static const struct rule action_kind_rule = {.most = ACTION_KINDS - 1};
+static const struct field action_image_fields[] = {
+    {"number", .value = MEMBER(action_image, number)},
+    {"kind", .value = MEMBER(action_image, kind), .rule = &action_kind_rule},
+    {"subject", .value = MEMBER(action_image, subject), .rule = &declarer_rule},
+    {"host", .value = MEMBER(action_image, host), .rule = &holder_rule},
+    {"origin", .value = MEMBER(action_image, origin), .layout = &origin_layout},
+    {"at_ms", .value = MEMBER(action_image, at_ms)},
+    {"wall_ms", .value = MEMBER(action_image, wall_ms)},
+    {"ttl_ms", .value = MEMBER(action_image, ttl_ms), .rule = &drain_ttl_rule},
+    {"causes", .value = MEMBER(action_image, causes), .rule = &ack_causes_rule},
+};
+const struct layout action_image_layout = {&wire__action_image__descriptor, sizeof(struct action_image),
+                                           FIELDS(action_image_fields)};
+
 static const struct field job_list_image_fields[] = {
     {"jobs", .value = MEMBER(job_list_image, jobs), .rule = &job_list_rule},
     {"lost_wall_ms", .value = MEMBER(job_list_image, lost_wall_ms)},

@@ -1,10 +1,12 @@
 baton_room(core
     SOURCES
+        actions.c
         commands/acquire.c
         commands/acquire_checks.c
         commands/acquire_constraints.c
         commands/acquire_preview.c
         commands/acquire_turn.c
+        commands/action.c
         commands/agent.c
         commands/drain.c
         commands/forget.c
@@ -57,6 +59,7 @@ baton_room(core
         model/timetable.c
         model/verdict.c
         restore.c
+        status/acknowledgement.c
         status/ancestors.c
         status/history.c
         status/job.c
@@ -70,6 +73,7 @@ baton_room(core
         status/rounds.c
         status/scan.c
         status/state.c
+        store/actions.c
         store/agents.c
         store/deadline_heap.c
         store/downtime.c

@@ -378,6 +378,21 @@ static void add_agent(struct buffer *bytes, const struct agent_image *agent)
     }
 }
 
+static void add_action(struct buffer *bytes, const struct action_image *action)
+{
+    add_number(bytes, action->number);
+    add_number(bytes, action->kind);
+    add_slice(bytes, action->subject);
+    add_slice(bytes, action->host);
+    add_slice(bytes, action->origin.actor);
+    add_slice(bytes, action->origin.reason);
+    add_slice(bytes, action->origin.token_name);
+    add_number(bytes, action->at_ms);
+    add_number(bytes, (uint64_t)action->wall_ms);
+    add_number(bytes, action->ttl_ms);
+    add_slice(bytes, action->causes);
+}
+
 static void chain_fleet_item(void *arg, const struct fleet_item *item)
 {
     struct buffer *bytes = arg;
@@ -396,8 +411,10 @@ static void chain_fleet_item(void *arg, const struct fleet_item *item)
         if (slice_is_present(item->list.definitions)) {
             add_slice(bytes, item->list.definitions);
         }
-    } else {
+    } else if (item->kind == FLEET_AGENT) {
         add_agent(bytes, &item->agent);
+    } else {
+        add_action(bytes, &item->action);
     }
     close_link(bytes);
 }

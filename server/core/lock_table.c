@@ -223,12 +223,9 @@ static void apply_rules(struct lock_table *table, const struct rules_command *co
     }
 }
 
-void lock_table_apply(struct lock_table *table, const struct apply_context *context, const struct command *command,
-                      struct outcome *outcome)
+static void apply_command(struct lock_table *table, const struct apply_context *context, const struct command *command,
+                          struct outcome *outcome)
 {
-    CHECK(context->index == table->numbers.index);
-    CHECK(command->kind == COMMAND_RULES || rules_version_needed(command) <= table->numbers.rules_version);
-    *outcome = (struct outcome){.code = OUTCOME_DONE};
     switch (command->kind) {
     case COMMAND_NOOP:
         return;
@@ -326,8 +323,24 @@ void lock_table_apply(struct lock_table *table, const struct apply_context *cont
     case COMMAND_PUT_NOTIFIER:
         apply_put_notifier(table, context->no_growth, &command->put_notifier, outcome);
         return;
+    case COMMAND_PUT_ACK:
+        apply_put_ack(table, context->no_growth, command, outcome);
+        return;
+    case COMMAND_DELETE_ACK:
+        apply_delete_ack(table, command->delete_ack.schedule_id, outcome);
+        return;
     }
     CHECK(!"a command of a known kind");
+}
+
+void lock_table_apply(struct lock_table *table, const struct apply_context *context, const struct command *command,
+                      struct outcome *outcome)
+{
+    CHECK(context->index == table->numbers.index);
+    CHECK(command->kind == COMMAND_RULES || rules_version_needed(command) <= table->numbers.rules_version);
+    *outcome = (struct outcome){.code = OUTCOME_DONE};
+    apply_command(table, context, command, outcome);
+    action_record(table, command, outcome);
 }
 
 void lock_table_count(const struct lock_table *table, struct lock_table_counts *counts)

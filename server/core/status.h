@@ -133,6 +133,14 @@ struct job_notes {
     int64_t closed_s;                     /* the first coming firing that is already closed; 0: none */
 };
 
+/* What an acknowledgement covers: a hash of each cause with its host. A rolling job has one for each host with a problem. */
+struct job_causes {
+    uint8_t hashes[LIMIT_ACK_CAUSES][ACK_CAUSE_BYTES];
+    size_t n;
+    bool has_more;       /* than fit */
+    uint64_t success_ms; /* cluster time of the newest success where there is a problem now; 0: none */
+};
+
 struct job_status {
     struct slice id;
     enum job_state state;
@@ -160,6 +168,8 @@ struct job_status {
     struct job_host absent_host; /* for NO_HOST: one that is down, or else a drained one that is up */
     struct job_notes notes;
     struct overdue overdue;
+    uint64_t success_ms;            /* cluster time of the last success; 0: never */
+    const struct action_image *ack; /* that covers all of its problems; NULL: none does */
     size_t n_holders;
     struct job_holder holders[LIMIT_SLOTS];
 };
@@ -214,6 +224,8 @@ struct job_summary {
     struct overdue_hosts overdue_skipping;
     /* Of all parts. */
     uint64_t n_problems[STANDING_COUNTED + 1];
+    struct job_causes causes;
+    uint64_t success_ms;
     int64_t success_wall_ms;
     int64_t hostless_wall_ms;
     int64_t next_s;
@@ -237,6 +249,12 @@ bool job_summary_step(struct job_summary *summary, struct lock_table *table,
 
 bool status_of_job(struct lock_table *table, const struct job_summary *summary, struct status_time now,
                    struct job_status *status); /* false: it is no job */
+
+/* The causes of a job that has a problem. */
+void status_job_causes(const struct job_summary *summary, const struct job_status *status, struct job_causes *causes);
+
+/* The first job behind `after` that has an acknowledgement which has not expired; absent: none. */
+struct slice status_next_acknowledged(const struct lock_table *table, struct slice after, struct status_time now);
 
 /* Newest first; the runs if there are no firings. Returns how many. */
 size_t status_recent_firings(struct lock_table *table, const struct job_summary *summary,

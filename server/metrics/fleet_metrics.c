@@ -7,12 +7,14 @@
 #define STEP_AGENTS 128u
 
 static const char job_family[] = "baton_job_state";
+static const char ack_family[] = "baton_job_acknowledged";
 static const char agent_family[] = "baton_agent_down";
 static const char reboot_family[] = "baton_host_rebooting";
 
 void fleet_metrics_close(struct fleet_metrics *metrics)
 {
     buffer_close(&metrics->job_samples);
+    buffer_close(&metrics->ack_samples);
     buffer_close(&metrics->agent_samples);
     buffer_close(&metrics->reboot_samples);
     buffer_close(&metrics->last_host);
@@ -36,6 +38,33 @@ static void gather_jobs(struct fleet_metrics *metrics, struct lock_table *table,
         labels_add(&labels, "state", job_state_names[job.state]);
         exposition_number(&metrics->job_samples, job_family, &labels, 1);
         n_samples[(JOB_STATES_PROBLEM & JOB_STATE_BIT(job.state)) != 0]++;
+    }
+}
+
+static void gather_acks(struct fleet_metrics *metrics, struct lock_table *table, const struct permit *permit,
+                        struct status_time now)
+{
+    struct job_summary *summary = &metrics->acknowledged;
+    if (!metrics->is_summarizing) {
+        const struct slice id = status_next_acknowledged(table, name_copy_get(&summary->walk.job), now);
+        metrics->has_all_acks = !slice_is_present(id);
+        if (metrics->has_all_acks) {
+            return;
+        }
+        job_summary_begin(summary, table, permit, id);
+    }
+    metrics->is_summarizing = !job_summary_step(summary, table, now);
+    struct job_status job;
+    if (!metrics->is_summarizing && status_of_job(table, summary, now, &job) && job.ack != NULL &&
+        permit_covers(permit, job.id)) {
+        bool is_of_holder = job.cause.kind == CAUSE_HOST_DOWN || job.cause.kind == CAUSE_MEMBER_DOWN;
+        const struct slice host = is_of_holder ? job.cause.holder : job.absent_host.name;
+        struct labels labels;
+        labels_clear(&labels);
+        labels_add_slice(&labels, "host", slice_is_present(host) ? host : slice_of(""));
+        labels_add_slice(&labels, "schedule", job.id);
+        labels_add(&labels, "state", job_state_names[job.state]);
+        exposition_number(&metrics->ack_samples, ack_family, &labels, 1);
     }
 }
 
@@ -96,6 +125,10 @@ void fleet_metrics_gather(struct fleet_metrics *metrics, struct lock_table *tabl
         gather_jobs(metrics, table, permit, now);
         return;
     }
+    if (!metrics->has_all_acks) {
+        gather_acks(metrics, table, permit, now);
+        return;
+    }
     struct host_step step = {.metrics = metrics};
     job_scope_init(&step.scope, permit, slice_of(NULL));
     lock_table_visit_hosts(table, metrics->last_host.len > 0 ? buffer_slice(&metrics->last_host) : slice_of(NULL),
@@ -130,6 +163,9 @@ void fleet_metrics_render(const struct fleet_metrics *metrics, struct buffer *te
     }
     exposition_family(text, job_family, "gauge", "1 for the current state of a job with a policy or a timetable.");
     buffer_append_slice(text, buffer_slice(&metrics->job_samples));
+    exposition_family(text, ack_family, "gauge",
+                      "1 for each job whose problem is acknowledged, with the absent host that causes it.");
+    buffer_append_slice(text, buffer_slice(&metrics->ack_samples));
     put_presence(text, "baton_hosts", metrics->hosts, "Hosts with an agent, by state.");
     exposition_family(text, "baton_hosts_drained", "gauge", "Drained hosts, with or without an agent.");
     exposition_number(text, "baton_hosts_drained", NULL, metrics->n_drained);

@@ -11,7 +11,11 @@
 struct fleet_metrics {
     struct status_scan scan;
     struct buffer job_samples;
-    size_t n_job_samples[2]; /* by whether the state is a problem */
+    size_t n_job_samples[2];         /* by whether the state is a problem */
+    struct job_summary acknowledged; /* the job whose acknowledgement is being looked at, or was last */
+    bool is_summarizing;
+    bool has_all_acks;
+    struct buffer ack_samples;
     uint64_t hosts[AGENT_DOWN + 1];
     uint64_t agents[AGENT_DOWN + 1];
     uint64_t n_drained;

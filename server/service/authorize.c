@@ -196,9 +196,6 @@ static const char *request_refuse_permit(struct request *request, const struct p
     if (permit->role == PERMIT_ADMIN) {
         request_act_as_admin(parsed);
     }
-    if (parsed->route == API_TRIGGER && !slice_is_present(parsed->command.trigger.actor)) {
-        parsed->command.trigger.actor = permit->name;
-    }
     if (parsed->route == API_RENEW_BATCH && !batch_narrow(request, permit)) {
         return not_covered;
     }

@@ -229,3 +229,36 @@ bool request_prepare_declaration(struct request *request)
         return true;
     }
 }
+
+static bool cluster_records_actions(struct replica *replica)
+{
+    const struct lock_table *table = replica_table(replica);
+    struct lock_table_counts counts = {0};
+    if (table != NULL) {
+        lock_table_count(table, &counts);
+    }
+    return counts.rules_version >= RULES_VERSION_ACTIONS;
+}
+
+bool request_prepare_origin(struct request *request)
+{
+    struct api_request *parsed = &request->parsed;
+    struct replica *replica = request->service->replica;
+    if (!is_admin_call(parsed)) {
+        return true;
+    }
+    api_complete_origin(parsed, request->token != NULL ? request->token->permit.name : slice_of(NULL));
+    bool is_ack = parsed->route == API_ACK_PUT || parsed->route == API_ACK_DELETE;
+    const char *awaited = is_ack ? replica_rules_wait_for(replica, RULES_VERSION_ACTIONS) : NULL;
+    if (awaited != NULL) {
+        char detail[LIMIT_NAME_BYTES + 512];
+        (void)snprintf(detail, sizeof detail, "Acknowledgements require cluster feature version %u: %s.",
+                       RULES_VERSION_ACTIONS, awaited);
+        request_refuse(request, API_NOT_FOUND, detail);
+        return false;
+    }
+    if (is_ack || cluster_records_actions(replica)) {
+        parsed->command.origin = parsed->origin;
+    }
+    return true;
+}

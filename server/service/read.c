@@ -2,6 +2,7 @@
  * table, so they are filled and rendered before anything else can change it. */
 #include <string.h>
 
+#include "api/status/actions.h"
 #include "auth/scoped_list.h"
 #include "base/check.h"
 #include "service/hosts.h"
@@ -260,6 +261,9 @@ static void render_read(struct request *request, struct lock_table *table, struc
     case API_HOST_GET:
         request_show_host(request, table, answer);
         return;
+    case API_ACTION_LIST:
+        api_render_actions(table, parsed, permit, answer);
+        return;
     case API_NOTIFIER_GET:
         show_notifier(request, table, answer);
         return;
@@ -276,7 +280,7 @@ static void request_show(struct request *request)
         return;
     }
     if (request->parsed.route == API_JOB_LIST || request->parsed.route == API_JOB_GET ||
-        request->parsed.route == API_ROUNDS) {
+        request->parsed.route == API_ROUNDS || request->parsed.route == API_ACK_PUT) {
         request_show_status(request);
         return;
     }

@@ -95,7 +95,7 @@ void request_count_answer(const struct request *request, unsigned status)
     metrics_count_answer(service->metrics, &counted);
 }
 
-static bool is_admin_call(const struct api_request *request)
+bool is_admin_call(const struct api_request *request)
 {
     switch (request->route) {
     case API_TIMETABLE_PUT:

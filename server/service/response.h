@@ -29,5 +29,6 @@ void service_refuse(struct service *service, struct exchange *exchange, enum api
 
 /* Logs a call of an admin route with an admin token, and publishes it as an event. */
 void request_note_admin(const struct request *request, unsigned status);
+bool is_admin_call(const struct api_request *request); /* once it is authorized */
 
 #endif

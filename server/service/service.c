@@ -48,6 +48,8 @@ static bool request_parse(struct request *request, struct api_answer *problem)
     input.has_fleetlock = request->service->options.has_fleetlock;
     input.fleet_lock_protocol = exchange_header(request->exchange, "fleet-lock-protocol", NULL);
     input.last_event_id = exchange_header(request->exchange, "Last-Event-ID", NULL);
+    input.actor = exchange_header(request->exchange, "Baton-Actor", NULL);
+    input.reason = exchange_header(request->exchange, "Baton-Reason", NULL);
     input.idempotency_key = exchange_header(request->exchange, "Idempotency-Key", &input.n_idempotency_keys);
     return api_parse(&input, &request->arena, &request->parsed, problem);
 }
@@ -155,7 +157,7 @@ static void request_dispatch(struct request *request)
         request_back_up(request);
     } else if (request->parsed.route == API_ACQUIRE_BATCH) {
         request_acquire_batch(request);
-    } else if (kind == API_KIND_READ) {
+    } else if (kind == API_KIND_READ || request->parsed.route == API_ACK_PUT) {
         request_read(request);
     } else if (kind == API_KIND_STREAM) {
         request_listen(request);

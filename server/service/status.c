@@ -1,4 +1,4 @@
-/* GET /status, GET /status/{schedule_id} and a job's rounds. The counts need a scan of all jobs, and a rolling job one of its
+/* GET /status, GET /status/{schedule_id}, a job's rounds, and the causes for an acknowledgement. The counts need a scan of all jobs, and a rolling job one of its
  * members. So these requests wait in a queue, and each iteration of the loop works on it for a short while. */
 #include "api/status/jobs.h"
 
@@ -103,6 +103,34 @@ static void show_job(const struct request *request, const struct job_summary *su
     }
     find_detail(request->service, summary, &job, now.wall_ms, &detail);
     api_render_job(&job, &detail, answer);
+}
+
+/* Puts the causes that the job has now into the command of an acknowledgement, or else a refusal into `answer`. */
+static void prepare_ack(struct request *request, const struct job_summary *summary, struct status_time now,
+                        struct api_answer *answer)
+{
+    struct job_status job;
+    struct job_causes causes;
+    if (!status_of_job(replica_table(request->service->replica), summary, now, &job)) {
+        api_render_problem(API_NOT_FOUND, NULL, "There is no job with this id. GET /status lists the jobs.", answer);
+        return;
+    }
+    if ((JOB_STATE_BIT(job.state) & JOB_STATES_PROBLEM) == 0 || job.is_member) {
+        api_render_problem(API_NOT_FOUND, NULL,
+                           job.is_member ? "This is one host of a rolling job. Acknowledge the job itself."
+                                         : "The job has no problem to acknowledge.",
+                           answer);
+        return;
+    }
+    status_job_causes(summary, &job, &causes);
+    if (causes.has_more) {
+        api_render_problem(API_INVALID_FIELD, "schedule_id",
+                           "The job has problems on too many hosts for one acknowledgement. Pause it instead.", answer);
+        return;
+    }
+    struct slice *kept = &request->parsed.command.put_ack.causes;
+    *kept = arena_copy(&request->arena, (struct slice){.base = causes.hashes[0], .len = causes.n * ACK_CAUSE_BYTES});
+    CHECK(slice_is_present(*kept));
 }
 
 /* ---- rounds ---- */
@@ -262,14 +290,16 @@ static void response_begin(struct job_page *page, const struct request *request,
 }
 
 /* True: the response is complete. */
-static bool response_step(struct job_page *page, const struct request *request, struct lock_table *table,
+static bool response_step(struct job_page *page, struct request *request, struct lock_table *table,
                           struct status_time now)
 {
-    if (request->parsed.route != API_JOB_GET) {
+    if (request->parsed.route == API_ROUNDS || request->parsed.route == API_JOB_LIST) {
         return request->parsed.route == API_ROUNDS ? rounds_step(page, table) : page_step(page, request, table, now);
     }
     bool is_complete = job_summary_step(&page->summary, table, now);
-    if (is_complete) {
+    if (is_complete && request->parsed.route == API_ACK_PUT) {
+        prepare_ack(request, &page->summary, now, &page->answer);
+    } else if (is_complete) {
         show_job(request, &page->summary, now, &page->answer);
     }
     return is_complete;
@@ -282,9 +312,16 @@ static void status_queue_step(struct service *service, struct lock_table *table,
         response_begin(&queue->page, queue->requests.first, table, now);
         queue->has_begun = true;
     }
-    if (response_step(&queue->page, queue->requests.first, table, now)) {
-        queue->has_begun = false;
-        request_answer(request_queue_take(&queue->requests), &queue->page.answer);
+    if (!response_step(&queue->page, queue->requests.first, table, now)) {
+        return;
+    }
+    queue->has_begun = false;
+    struct request *request = request_queue_take(&queue->requests);
+    if (request->parsed.route == API_ACK_PUT && slice_is_present(request->parsed.command.put_ack.causes)) {
+        api_answer_close(&queue->page.answer);
+        request_propose(request);
+    } else {
+        request_answer(request, &queue->page.answer);
     }
 }
 

@@ -31,25 +31,31 @@ static struct slice or_empty(struct slice text)
     return slice_is_present(text) ? text : slice_of("");
 }
 
-static void log_policy(const struct service *service, const char *message, const struct policy_view *view)
+#define LOG_ORIGIN(request)                                                                                            \
+    LOG_SLICE("actor", or_empty((request)->parsed.origin.actor)),                                                      \
+        LOG_SLICE("reason", or_empty((request)->parsed.origin.reason))
+
+static void log_policy(const struct request *request, const char *message, const struct policy_view *view)
 {
     const struct policy *policy = &view->policy;
-    log_info(service->options.log, message, LOG_SLICE("schedule", view->schedule_id),
+    log_info(request->service->options.log, message, LOG_SLICE("schedule", view->schedule_id),
              LOG_U64("estimated_duration_ms", policy->estimate_ms), LOG_U64("safety_margin_ms", policy->margin_ms),
              LOG_U64("max_ttl_ms", policy->max_ttl_ms), LOG_U64("min_hold_ms", policy->min_hold_ms),
              LOG_U64("slots", policy->slots), LOG_U64("max_attempts", policy->max_attempts),
-             LOG_SLICE("group", or_empty(policy->group)), LOG_U64("expected_every_ms", policy->expected_every_ms));
+             LOG_SLICE("group", or_empty(policy->group)), LOG_U64("expected_every_ms", policy->expected_every_ms),
+             LOG_ORIGIN(request));
 }
 
-static void log_group(const struct service *service, const char *message, const struct group_view *view)
+static void log_group(const struct request *request, const char *message, const struct group_view *view)
 {
-    log_info(service->options.log, message, LOG_SLICE("group", view->name), LOG_U64("slots", view->slots));
+    log_info(request->service->options.log, message, LOG_SLICE("group", view->name), LOG_U64("slots", view->slots),
+             LOG_ORIGIN(request));
 }
 
-static void log_freeze(const struct service *service, const char *message, const struct freeze_view *view)
+static void log_freeze(const struct request *request, const char *message, const struct freeze_view *view)
 {
-    log_info(service->options.log, message, LOG_SLICE("scope", view->scope), LOG_SLICE("actor", view->actor),
-             LOG_SLICE("reason", view->reason), LOG_U64("ttl_ms", view->ttl_ms));
+    log_info(request->service->options.log, message, LOG_SLICE("scope", view->scope), LOG_ORIGIN(request),
+             LOG_U64("ttl_ms", view->ttl_ms));
 }
 
 /* Who took which lock from whom, and why. What was revoked before is told again when force frees its slot, but is no
@@ -111,7 +117,13 @@ static void log_firings_change(const struct request *request, const struct outco
         log_trigger(service, &command->trigger, outcome->firing);
     } else if (command->kind == COMMAND_CLEAR_OCCURRENCES || command->kind == COMMAND_PURGE_SCHEDULE) {
         log_warning(service->options.log, request->parsed.purges ? "schedule purged" : "occurrences cleared",
-                    LOG_SLICE("schedule", request->parsed.schedule_id));
+                    LOG_SLICE("schedule", request->parsed.schedule_id), LOG_ORIGIN(request));
+    } else if (command->kind == COMMAND_RESUME) {
+        log_info(service->options.log, "halt ended by an admin", LOG_SLICE("schedule", request->parsed.schedule_id),
+                 LOG_U64("hosts", outcome->n_affected), LOG_ORIGIN(request));
+    } else if (command->kind == COMMAND_PUT_ACK || command->kind == COMMAND_DELETE_ACK) {
+        log_info(service->options.log, command->kind == COMMAND_PUT_ACK ? "job acknowledged" : "job unacknowledged",
+                 LOG_SLICE("schedule", request->parsed.schedule_id), LOG_ORIGIN(request));
     }
 }
 
@@ -125,9 +137,10 @@ static void log_host_change(const struct request *request, const struct outcome 
         log_info(log, "host drained", LOG_SLICE("host", parsed->host), LOG_SLICE("actor", drain->actor),
                  LOG_SLICE("reason", drain->reason), LOG_U64("ttl_ms", drain->ttl_ms));
     } else if (parsed->route == API_DRAIN_DELETE) {
-        log_info(log, "host undrained", LOG_SLICE("host", parsed->host));
+        log_info(log, "host undrained", LOG_SLICE("host", parsed->host), LOG_ORIGIN(request));
     } else {
-        log_info(log, "host removed", LOG_SLICE("host", parsed->host), LOG_U64("agents", outcome->fleet.n_forgotten));
+        log_info(log, "host removed", LOG_SLICE("host", parsed->host), LOG_U64("agents", outcome->fleet.n_forgotten),
+                 LOG_ORIGIN(request));
     }
 }
 
@@ -143,19 +156,19 @@ static void log_outcome(const struct request *request, const struct outcome *out
     case COMMAND_PUT_GROUP:
     case COMMAND_DELETE_GROUP:
         if (is_done && outcome->has_group) {
-            log_group(service, command->kind == COMMAND_PUT_GROUP ? "group set" : "group deleted", &outcome->group);
+            log_group(request, command->kind == COMMAND_PUT_GROUP ? "group set" : "group deleted", &outcome->group);
         }
         break;
     case COMMAND_PUT_FREEZE:
     case COMMAND_DELETE_FREEZE:
         if (is_done && outcome->has_freeze) {
-            log_freeze(service, command->kind == COMMAND_PUT_FREEZE ? "freeze set" : "freeze lifted", &outcome->freeze);
+            log_freeze(request, command->kind == COMMAND_PUT_FREEZE ? "freeze set" : "freeze lifted", &outcome->freeze);
         }
         break;
     case COMMAND_PUT_SCHEDULE:
     case COMMAND_DELETE_SCHEDULE:
         if (is_done && outcome->has_policy) {
-            log_policy(service, command->kind == COMMAND_PUT_SCHEDULE ? "policy set" : "policy deleted",
+            log_policy(request, command->kind == COMMAND_PUT_SCHEDULE ? "policy set" : "policy deleted",
                        &outcome->policy);
         }
         break;
@@ -167,7 +180,7 @@ static void log_outcome(const struct request *request, const struct outcome *out
                      command->kind == COMMAND_ADD_MEMBER      ? "member join requested"
                      : command->kind == COMMAND_REMOVE_MEMBER ? "member removal requested"
                                                               : "leadership transfer requested",
-                     LOG_SLICE("member", outcome->member.name), LOG_U64("id", outcome->member.id));
+                     LOG_SLICE("member", outcome->member.name), LOG_U64("id", outcome->member.id), LOG_ORIGIN(request));
         }
         break;
     case COMMAND_PUT_DRAIN:
@@ -379,16 +392,6 @@ static bool operation_is_abandoned(const struct operation *operation)
     return stale_write_is_abandoned(request->exchange);
 }
 
-static void request_default_actor_and_reason(const struct request *request, struct slice *actor, struct slice *reason)
-{
-    if (!slice_is_present(*actor)) {
-        *actor = request->token != NULL ? request->token->permit.name : slice_of("anonymous");
-    }
-    if (!slice_is_present(*reason)) {
-        *reason = slice_of("no reason given");
-    }
-}
-
 static void request_submit(struct request *request, uint64_t wait_ms)
 {
     if (request->parsed.command.kind == COMMAND_ACQUIRE) {
@@ -398,14 +401,9 @@ static void request_submit(struct request *request, uint64_t wait_ms)
         request_make_key(request, &request->parsed.command.trigger.idempotency_key);
     } else if (request->parsed.command.kind == COMMAND_RENEW_BATCH) {
         renew_batch_begin(request);
-    } else if (request->parsed.command.kind == COMMAND_PUT_DRAIN) {
-        struct put_drain_command *drain = &request->parsed.command.put_drain;
-        request_default_actor_and_reason(request, &drain->actor, &drain->reason);
-    } else if (request->parsed.route == API_STOP) {
-        struct revoke_command *stop = &request->parsed.command.revoke;
-        request_default_actor_and_reason(request, &stop->actor, &stop->reason);
     }
-    bool is_kept = request->batch == NULL && request_keep_text(request); /* a batch looks after its own exchange */
+    /* A batch looks after its own exchange, and that of an acknowledgement has been deferred for its read. */
+    bool is_kept = request->batch == NULL && request->parsed.route != API_ACK_PUT && request_keep_text(request);
     if (is_kept && wait_ms > 0) {
         exchange_expect_wait(request->exchange);
     } else if (is_kept) {
@@ -443,7 +441,7 @@ void request_propose(struct request *request)
         request_answer_outcome(request, &(struct outcome){.code = OUTCOME_CAPACITY, .field = "max_agents"});
         return;
     }
-    if (!request_prepare_declaration(request)) {
+    if (!request_prepare_declaration(request) || !request_prepare_origin(request)) {
         return;
     }
     enum wait_admission admission = request->parsed.wait_ms > 0 ? waiter_admit(request) : WAIT_TRY_ONCE;

@@ -29,6 +29,7 @@
     ASSET(FILE, dom, js, SCRIPT)                                                                                       \
     ASSET(FILE, firings, js, SCRIPT)                                                                                   \
     ASSET(FILE, freezes, js, SCRIPT)                                                                                   \
+    ASSET(FILE, history, js, SCRIPT)                                                                                   \
     ASSET(FILE, holders, js, SCRIPT)                                                                                   \
     ASSET(FILE, hosts, js, SCRIPT)                                                                                     \
     ASSET(FILE, icon, svg, IMAGE)                                                                                      \

@@ -173,6 +173,14 @@ void assert_timetable_command_equal(const struct command *a, const struct comman
         SAME(trigger.is_forced);
         SAME(trigger.is_for_remaining);
         break;
+    case COMMAND_PUT_ACK:
+        SAME_SLICE(put_ack.schedule_id);
+        SAME_SLICE(put_ack.causes);
+        SAME(put_ack.ttl_ms);
+        break;
+    case COMMAND_DELETE_ACK:
+        SAME_SLICE(delete_ack.schedule_id);
+        break;
     case COMMAND_RESUME:
         SAME_SLICE(resume.schedule_id);
         SAME_SLICE(resume.host);

@@ -33,17 +33,17 @@ static void list_add(struct layout_list *list, const struct layout *layout)
     }
 }
 
-/* Command kinds are numbered from 1, and the message has one field for each. */
+/* Command kinds are numbered from 1, and the message has one field for each, and the origin. */
 static enum command_kind last_kind(void)
 {
-    return (enum command_kind)wire__command__descriptor.n_fields;
+    return (enum command_kind)(wire__command__descriptor.n_fields - 1);
 }
 
 static void list_all(struct layout_list *list)
 {
     const struct layout *const roots[] = {&outcome_layout,      &schedule_image_layout, &group_image_layout,
                                           &freeze_image_layout, &drain_image_layout,    &job_list_image_layout,
-                                          &agent_image_layout,  &downtime_layout};
+                                          &agent_image_layout,  &action_image_layout,   &downtime_layout};
     list->n = 0;
     for (size_t i = 0; i < sizeof roots / sizeof roots[0]; i++) {
         list_add(list, roots[i]);

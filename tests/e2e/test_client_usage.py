@@ -2,6 +2,7 @@
 
 import http.server
 import json
+import re
 import threading
 
 from harness import check, equal, leader_and_follower
@@ -23,6 +24,9 @@ COMMANDS = {
     "stop": ["x"],
     "pause": ["x", "--for", "1m"],
     "resume": ["x"],
+    "ack": ["x", "--reason", "r"],
+    "unack": ["x"],
+    "history": ["x"],
     "watch": [],
     "schedule set": ["x"],
     "schedule get": ["x"],
@@ -49,6 +53,20 @@ COMMANDS = {
 }
 
 
+def test_every_help_fits_80_columns():
+    client = Client()
+
+    def fits(words):
+        text = client.done(*words, "--help")
+        equal([line for line in text.splitlines() if len(line) > 80], [], f"long lines of {words} --help")
+        sections = re.findall(r"commands:\n((?:  .*\n)+)", text)
+        return [[*words, line.split()[0]] for section in sections for line in section.splitlines()]
+
+    commands = fits([])
+    equal(commands[0], ["status"], "the first command")
+    at_once(lambda words: list(map(fits, fits(words))), commands)
+
+
 def test_help_and_usage():
     client = Client()
     equal(client.done("--version").split()[0], "baton", "--version")
@@ -62,7 +80,6 @@ def test_help_and_usage():
         text = client.done(*words, "--help")
         for part in (f"usage: baton {command} ", "example:\n  ", f"baton {command}", "exit codes:\n  0 ", "\n  64 "):
             check(part in text, f"{part!r} in the help of {command}")
-        check(max(map(len, text.splitlines())) <= 120, f"lines of {command} --help")
         check(f"baton {command} --help" in client.refused(*words, *arguments, "--nonsense", code=USAGE), command)
         client.refused(*words, *arguments, *["more"] * (200 if command == "pause" else 3), code=USAGE)
         client.refused(*words, *arguments, "--timeout", "10", code=USAGE)

@@ -45,7 +45,7 @@ LEADER_FAMILIES = {
     "baton_schedule_last_missed_timestamp_seconds", "baton_schedule_last_failed_timestamp_seconds",
     "baton_schedule_timetable_conflicts", "baton_schedule_last_unplanned_timestamp_seconds",
     "baton_jobs", "baton_job_state", "baton_hosts", "baton_hosts_drained", "baton_agents", "baton_agent_down",
-    "baton_host_rebooting",
+    "baton_host_rebooting", "baton_job_acknowledged",
 }  # fmt: skip
 
 

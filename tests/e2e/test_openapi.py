@@ -158,8 +158,10 @@ def test_the_commands_of_the_page_work_when_they_are_pasted():
             said[command] = ran.stderr.decode()
         refused = [re.search(r":\d+(/[^' ]*)", command)[1] for command, code in said.items() if code not in ("200", "201", "202")]
         refused = [path for path in refused if not path.startswith("/v1/")]  # off unless they are asked for
-        equal(refused, ["/locks/nightly-backup/renew", "/schedules/nightly-backup/trigger", "/hosts/host-a", "/cluster/transfer"],
-              "what isn't done: the lock was released and the timetable deleted before, the host is up, and there is nobody else")  # fmt: skip
+        equal(refused, ["/locks/nightly-backup/renew", "/schedules/nightly-backup/trigger", *["/schedules/nightly-backup/ack"] * 2,
+                        "/hosts/host-a", "/cluster/transfer"],
+              "what isn't done: the lock was released and the timetable deleted before, the job has no problem, the host is up, "
+              "and there is nobody else")  # fmt: skip
 
 
 def test_every_operation_refuses_what_no_request_may_have():
@@ -258,7 +260,7 @@ def test_a_write_that_cannot_be_decided_is_said_to_be_in_doubt():
     """The followers stand still for each: what waits behind it would be known not to have been proposed."""
     with Cluster(flags=["--commit-timeout", "300"]) as cluster:
         cluster.start_stable()
-        for operation in WRITES:
+        for operation in (write for write in WRITES if write.name != "putAck"):  # its read fails first
             leader, followers = cluster.leader(), cluster.followers()
             for node in followers:
                 node.signal(signal.SIGSTOP)
@@ -277,11 +279,12 @@ def test_without_disk_reserve_nothing_grows():
     try:
         node.wait_ready()
         equal(node.request("PUT", "/schedules/timed/timetable", {"cron": "@yearly"}).status, 200, "something to trigger")
+        equal(node.release("failed", node.acquire("failed").json["token"], "failed").status, 200, "something to acknowledge")
         fill(mount, 4096 * 100)
         growing = [operation for operation in WRITES if 507 in operation.responses]
         check(growing, "some operations grow")
         for operation in growing:
-            name = "timed" if operation.name == "triggerFiring" else None
+            name = {"triggerFiring": "timed", "putAck": "failed"}.get(operation.name)
             wait_for(lambda: ask(node, operation, name=name).status == 507, f"{operation.name} is refused", 30)  # noqa: B023: used at once
         for operation in set(WRITES) - set(growing):
             check(ask(node, operation).status in (200, 404, 409), f"{operation.name} isn't")

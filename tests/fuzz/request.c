@@ -69,16 +69,16 @@ static void fill_in(struct slice *text)
 static void complete(struct api_request *request, struct arena *arena)
 {
     struct command *command = &request->command;
+    if (api_route_access(request->route) == API_ACCESS_ADMIN) {
+        api_complete_origin(request, slice_of(NULL));
+        command->origin = request->origin;
+    }
     if (command->kind == COMMAND_ACQUIRE) {
         fill_in(&command->acquire.idempotency_key);
-    } else if (command->kind == COMMAND_PUT_DRAIN) {
-        fill_in(&command->put_drain.actor);
-        fill_in(&command->put_drain.reason);
+    } else if (command->kind == COMMAND_PUT_ACK) {
+        command->put_ack.causes = slice_of("one hash");
     } else if (command->kind == COMMAND_TRIGGER) {
         fill_in(&command->trigger.idempotency_key);
-    } else if (request->route == API_STOP) {
-        fill_in(&command->revoke.actor);
-        fill_in(&command->revoke.reason);
     } else if (command->kind == COMMAND_HEARTBEAT && command->heartbeat.revision == 0) {
         const struct slice prefix = slice_of("a");
         const struct permit permit = {.role = PERMIT_LOCK, .prefixes = &prefix, .n_prefixes = 1};

@@ -78,7 +78,7 @@ manuals() {
         mandoc -T ascii "$page" | sed 's/.\x08//g' >"$scratch/page"
         # shellcheck disable=SC2086 # a program and its arguments
         for word in $("$root/build/release/"$command --help |
-            sed -nE 's/^  (-., |    )?(--[a-z-]+).*/\2/p; /^commands:/,/^$/s/^  ([a-z-]+).*/\1/p'); do
+            sed -nE 's/^  (-., |    )?(--[a-z-]+).*/\2/p; /commands:$/,/^$/s/^  ([a-z-]+).*/\1/p'); do
             grep -qF -- "$word" "$scratch/page" || echo "$page doesn't have $word"
         done
     done | tee /dev/stderr | wc -l | grep -qx 0

@@ -6,8 +6,16 @@
 #include <unistd.h>
 
 #include "common/errors.h"
+#include "lib/client.h"
 
 enum { ACTOR_BYTES = 257 };
+
+static void actor_clean(char *actor)
+{
+    for (char *at = actor; *at != 0; at++) {
+        *at = *at > ' ' && *at < 0x7f ? *at : '_';
+    }
+}
 
 /* "user@host", in the form that the service takes. */
 static void actor_default(char actor[ACTOR_BYTES])
@@ -20,9 +28,21 @@ static void actor_default(char actor[ACTOR_BYTES])
     } else {
         (void)snprintf(actor, ACTOR_BYTES, "uid%u@%s", (unsigned)getuid(), host);
     }
-    for (char *at = actor; *at != 0; at++) {
-        *at = *at > ' ' && *at < 0x7f ? *at : '_';
+    actor_clean(actor);
+}
+
+void actor_send_with_calls(struct request *request)
+{
+    char actor[ACTOR_BYTES];
+    if (request->actor != NULL) { /* these commands have always worked with any BATON_ACTOR */
+        (void)snprintf(actor, sizeof actor, "%s", request->actor);
+        actor_clean(actor);
+    } else {
+        actor_default(actor);
     }
+    request->headers[0] = request_path("Baton-Actor: ", actor, "");
+    request->headers[1] = request->reason != NULL ? request_path("Baton-Reason: ", request->reason, "") : NULL;
+    request->client->headers = (const char *const *)request->headers;
 }
 
 json_t *actor_body(struct request *request, const char *actor, const char *reason)

@@ -1,4 +1,4 @@
-/* actor: who revokes and freezes, for others to read. */
+/* actor: who does an admin's action, and why, for others to read. */
 #ifndef BATON_COMMAND_API_ACTOR_H
 #define BATON_COMMAND_API_ACTOR_H
 
@@ -6,6 +6,9 @@
 
 /* A body with "actor", which is user@host if that is NULL, and with "reason" unless that is. NULL: the error was reported. */
 json_t *actor_body(struct request *request, const char *actor, const char *reason);
+
+/* Adds the request's actor and reason to all its calls, as headers. */
+void actor_send_with_calls(struct request *request);
 
 /* --actor and --reason, for the tables of revoke and freeze. */
 #define ACTOR_OPTION(place)                                                                                            \

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "command/api/actor.h"
 #include "command/api/suggest.h"
 #include "command/format/explain.h"
 #include "common/errors.h"
@@ -14,7 +15,13 @@ bool request_parse(struct request *request, const struct usage *usage, int argc,
 {
     struct usage with_common = *usage;
     with_common.common = &request->common;
-    *request = (struct request){0};
+    *request = (struct request){.records_actor = usage->records_actor};
+    const struct option_entry origin[] = {
+        {"reason", 'r', "TEXT", "shown by baton history", .text = &request->reason},
+        ACTOR_OPTION(&request->actor),
+        {0},
+    };
+    with_common.more_options = usage->records_actor ? origin : usage->more_options;
     int code = options_parse(&with_common, argc, argv, &request->arguments);
     if (code != OPTIONS_GO_ON) {
         request->code = code;
@@ -29,6 +36,9 @@ bool request_connect(struct request *request)
 {
     int code = common_open(&request->common, &request->client);
     request_fail(request, code == OPTIONS_GO_ON ? EXIT_DONE : code);
+    if (code == OPTIONS_GO_ON && request->records_actor) {
+        actor_send_with_calls(request);
+    }
     return code == OPTIONS_GO_ON;
 }
 
@@ -85,6 +95,8 @@ void request_fail(struct request *request, int code)
 int request_close(struct request *request)
 {
     baton_close(request->client);
+    free(request->headers[0]);
+    free(request->headers[1]);
     if (request->output.file != NULL && !output_finish(&request->output)) {
         request_fail(request, EXIT_OUTPUT);
     }
@@ -223,8 +235,11 @@ void request_record(struct request *request, const char *method, char *path, con
 int request_by_name(int argc, char **argv, const struct named *named)
 {
     struct request request;
-    const struct usage usage = {
-        .name = named->name, .arguments = named->argument, .about = named->about, .example = named->example};
+    const struct usage usage = {.name = named->name,
+                                .arguments = named->argument,
+                                .about = named->about,
+                                .example = named->example,
+                                .records_actor = strcmp(named->method, "GET") != 0};
     if (request_open(&request, &usage, argc, argv)) {
         request.what = named->what;
         request.names_job = named->names_job;

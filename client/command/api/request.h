@@ -31,6 +31,10 @@ struct request {
     int code;            /* of the first thing that went wrong; 0 so far */
     bool names_job;      /* the first argument does, so an error about an unknown one gets the closest names */
     bool has_begun;      /* a document is half printed, so that a problem can't be */
+    const char *actor;   /* --actor and --reason, if the usage records an actor; else NULL */
+    const char *reason;
+    bool records_actor;
+    char *headers[3]; /* that carry them */
 };
 
 /* Parses the command line, with the common options, and makes the client. Standard output that nobody reads is an error from now

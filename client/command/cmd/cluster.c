@@ -1,8 +1,10 @@
 /* baton cluster and health: what the nodes say of themselves. */
 #include <stdio.h>
+#include <string.h>
 
 #include "command/api/health.h"
 #include "command/cmd/command.h"
+#include "lib/result.h"
 
 /* ---- health ---- */
 
@@ -54,6 +56,61 @@ int command_health(int argc, char **argv)
 
 /* ---- cluster ---- */
 
+/* Whether an endpoint has reached this member, or has its address. */
+static bool nodes_include(const json_t *nodes, const json_t *member)
+{
+    for (size_t i = 0; i < json_array_size(nodes); i++) {
+        const json_t *node = json_array_get(nodes, i);
+        const json_t *health = json_object_get(node, "health");
+        const char *address = strstr(result_string(node, "endpoint"), "://");
+        if (json_is_object(health)
+                ? result_has_string(health, "node", result_string(member, "name"))
+                : result_has_string(member, "http", address != NULL ? address + 3 : result_string(node, "endpoint"))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* What the node that responded knows of another member. Only a leader knows its lag. */
+static json_t *member_row(const json_t *view, const json_t *member)
+{
+    bool is_reachable = json_is_true(json_object_get(member, "reachable"));
+    bool leads = result_has_string(view, "leader", result_string(member, "name"));
+    const char *role = leads                                        ? "leader"
+                       : result_has_string(member, "role", "voter") ? "follower"
+                                                                    : result_string(member, "role");
+    uint64_t committed;
+    uint64_t matched;
+    bool has_lag = is_reachable && result_number(view, "commit_index", &committed) &&
+                   result_number(member, "match_index", &matched);
+    return json_pack("{s:s, s:s?, s:s, s:o?, s:O?, s:s}", "node", result_string(member, "name"), "role",
+                     is_reachable ? role : NULL, "status", is_reachable ? "reachable" : "unreachable", "lag",
+                     has_lag ? json_integer(committed > matched ? (json_int_t)(committed - matched) : 0) : NULL,
+                     "version", json_object_get(member, "version"), "endpoint", result_string(member, "http"));
+}
+
+/* Adds the members that no endpoint stands for, as behind a load balancer. Their addresses are not asked: they may be private,
+ * and the token is only meant for the endpoints. */
+static void cluster_add_other_members(struct request *request, json_t *cluster)
+{
+    const json_t *nodes = json_object_get(cluster, "nodes");
+    health_limit_timeout(&request->common);
+    json_t *view = request_connect(request) ? request_peek(request->client, request_path("/cluster", "", "")) : NULL;
+    const json_t *members = json_object_get(view, "nodes");
+    json_t *others = json_array();
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        if (!nodes_include(nodes, json_array_get(members, i))) {
+            (void)json_array_append_new(others, member_row(view, json_array_get(members, i)));
+        }
+    }
+    if (json_array_size(others) > 0) {
+        (void)json_object_set(cluster, "other_members", others);
+    }
+    json_decref(others);
+    json_decref(view);
+}
+
 static void cluster_print(struct request *request, const json_t *cluster)
 {
     static const struct show_field head[] = {
@@ -87,6 +144,10 @@ static void cluster_print(struct request *request, const json_t *cluster)
         show_row(table, &request->output, fields, row);
         json_decref(row);
     }
+    const json_t *others = json_object_get(cluster, "other_members");
+    for (size_t i = 0; i < json_array_size(others); i++) {
+        show_row(table, &request->output, fields, json_array_get(others, i));
+    }
     table_close(table);
 }
 
@@ -96,8 +157,9 @@ int command_cluster(int argc, char **argv)
     const struct usage usage = {
         .name = "cluster",
         .arguments = "",
-        .about = "Queries every endpoint, and shows the leader and each node's status. LAG is in log entries.\n"
-                 "List all nodes in --endpoint or BATON_ENDPOINT to see them all.",
+        .about =
+            "Queries every endpoint, and shows the leader and each node's status. LAG is in log entries.\n"
+            "Members that are no endpoint, as behind a load balancer, are shown as the node that responds sees them.",
         .example = "baton cluster --endpoint http://10.0.0.1:7420,http://10.0.0.2:7420,http://10.0.0.3:7420",
         .exits = "125  no endpoint can serve requests"};
     if (!request_parse(&request, &usage, argc, argv)) {
@@ -105,6 +167,9 @@ int command_cluster(int argc, char **argv)
     }
     bool can_serve = false;
     json_t *cluster = health_of_cluster(&request, &can_serve);
+    if (cluster != NULL && json_array_size(json_object_get(cluster, "members")) > 1) {
+        cluster_add_other_members(&request, cluster);
+    }
     if (cluster != NULL && !request.common.json) {
         cluster_print(&request, cluster);
     }

@@ -7,8 +7,8 @@
 /* argv[0] is the subcommand's name. Returns the exit code. */
 struct command {
     const char *name;
-    const char *summary; /* NULL: an alias, which --help omits */
-    int (*run)(int argc, char **argv);
+    const char *summary;               /* NULL: an alias, which --help omits */
+    int (*run)(int argc, char **argv); /* NULL: the name is empty, and the summary heads a group in --help */
 };
 
 int command_acquire(int argc, char **argv);

@@ -12,16 +12,18 @@ static void print_commands(const char *program, const struct command *table)
     if (top) {
         printf("baton %s: client of a replicated lock service for scheduled jobs\n\n", baton_version());
     }
-    printf("usage: %s COMMAND [options]\n\ncommands:\n", program);
+    printf("usage: %s COMMAND [options]\n%s", program, table->run != NULL ? "\ncommands:\n" : "");
     for (; table->name != NULL; table++) {
-        if (table->summary != NULL) {
+        if (table->run == NULL) {
+            printf("\n%s:\n", table->summary);
+        } else if (table->summary != NULL) {
             printf("  %-12s %s\n", table->name, table->summary);
         }
     }
-    printf("\n%s COMMAND --help shows a command's options, an example and its exit codes.\n", program);
+    printf("\n%s COMMAND --help shows its options, an example and exit codes.\n", program);
     if (top) {
-        printf("\n--endpoint, --token-file and the other common options may also precede COMMAND,\n"
-               "or be set in the environment: BATON_ENDPOINT, BATON_TOKEN_FILE, …\n"
+        printf("\n--endpoint, --token-file and the other common options may also precede\n"
+               "COMMAND, or be set in the environment: BATON_ENDPOINT, BATON_TOKEN_FILE, …\n"
                "Their defaults come from one client file: $BATON_CLIENT_CONFIG,\n"
                "~/.config/baton/client.env or /etc/baton/client.env.\n");
     }
@@ -32,8 +34,10 @@ static int complain_unknown(const char *program, const struct command *table, co
 {
     enum { MOST = 64 };
     const char *names[MOST + 1] = {NULL};
-    for (int i = 0; i < MOST && table[i].name != NULL; i++) {
-        names[i] = table[i].name;
+    for (int n = 0; n < MOST && table->name != NULL; table++) {
+        if (table->run != NULL) {
+            names[n++] = table->name;
+        }
     }
     const char *nearest = options_nearest(name, names);
     const char *what = name[0] == '-' ? "option" : "command";
@@ -76,7 +80,7 @@ int command_dispatch(const char *program, const struct command *table, int argc,
         return EXIT_DONE;
     }
     for (const struct command *command = table; command->name != NULL; command++) {
-        if (strcmp(command->name, argv[1 + asks_help]) == 0) {
+        if (command->run != NULL && strcmp(command->name, argv[1 + asks_help]) == 0) {
             char option[] = "--help";
             char *help[] = {argv[1 + asks_help], option, NULL};
             return asks_help ? command->run(2, help) : command->run(argc - 1, argv + 1);

@@ -23,6 +23,7 @@ static int group_set(int argc, char **argv)
         {0},
     };
     const struct usage usage = {.name = "group set",
+                                .records_actor = true,
                                 .arguments = "NAME",
                                 .about = "Creates a concurrency group, or changes its number of slots.\n"
                                          "Schedules join it with baton schedule set --group NAME.",

@@ -221,6 +221,7 @@ int command_member_sync(int argc, char **argv)
     };
     const struct usage usage = {
         .name = "member sync",
+        .records_actor = true,
         .arguments = "STATEFULSET",
         .about =
             "Runs in a Kubernetes pod, and removes each member STATEFULSET-N whose N is beyond the replica count.\n"

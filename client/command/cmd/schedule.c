@@ -9,7 +9,7 @@ int command_schedule(int argc, char **argv)
         {"set", "set a schedule's policy, its timetable, or both", schedule_set},
         {"get", "show a schedule's policy, timetable and recent results", schedule_get},
         {"list", "list schedules, with their next firings and last problems", schedule_list},
-        {"rm", "remove a policy, a timetable, the occurrence memory, or everything", schedule_rm},
+        {"rm", "remove a policy, a timetable, the occurrence memory, or all", schedule_rm},
         {"delete", NULL, schedule_rm},
         {NULL, NULL, NULL},
     };

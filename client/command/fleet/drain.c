@@ -127,6 +127,7 @@ int fleet_undrain(int argc, char **argv)
 {
     struct request request;
     const struct usage usage = {.name = "undrain",
+                                .records_actor = true,
                                 .arguments = "HOST",
                                 .about = "Ends the drain of HOST, so that it gets locks again.",
                                 .example = "baton undrain db-1"};

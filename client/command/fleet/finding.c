@@ -113,6 +113,11 @@ void finding_of_job(struct finding *finding, const struct output *output, const 
         advice_for_old_job(finding, job);
     }
     source_describe(finding, job);
+    static const struct part ack[] = {{"Acknowledged by ", "actor", SHOW_TEXT, ""},
+                                      {"until ", "expires_at", SHOW_INSTANT, ""},
+                                      {"reason: ", "reason", SHOW_TEXT, ""},
+                                      {NULL, NULL, SHOW_TEXT, NULL}};
+    phrase(output, ack, json_object_get(job, "acknowledgement"), finding->ack, sizeof finding->ack);
     const char *round = result_string(json_object_get(job, "round"), "text");
     if (strstr(finding->cause, round) == NULL) {
         (void)snprintf(finding->round, sizeof finding->round, "Round: %s", round);
@@ -178,8 +183,8 @@ static void row_print(const struct finding *finding, const struct output *output
     (void)snprintf(text, sizeof text, "%s%s%s", finding->output,
                    finding->output[0] != 0 && finding->hint[0] != 0 ? "\n" : "", finding->hint);
     char cause[8192];
-    (void)snprintf(cause, sizeof cause, "%s%s%s%s%s", finding->cause,
-                   finding->cause[0] != 0 && finding->round[0] != 0 ? " " : "", finding->round,
+    (void)snprintf(cause, sizeof cause, "%s%s%s%s%s%s%s", finding->ack, finding->ack[0] != 0 ? ". " : "",
+                   finding->cause, finding->cause[0] != 0 && finding->round[0] != 0 ? " " : "", finding->round,
                    finding->source[0] != 0 ? " " : "", finding->source);
     const char *const cells[] = {finding->kind, finding->name, finding->state,  finding->since,
                                  cause,         text,          finding->command};
@@ -234,6 +239,7 @@ void finding_print(const struct finding *finding, const struct output *output)
     finding_print_line(output, "", title);
     (void)fputs(output->has_colour ? table_colour_code(TABLE_PLAIN) : "", output->file);
     finding_print_line(output, "  ", finding->cause);
+    finding_print_line(output, "  ", finding->ack);
     output_print(finding, output);
     finding_print_line(output, "  ", finding->hint);
     finding_print_line(output, "  ", finding->round);

@@ -19,6 +19,7 @@ struct finding {
     char retry[1024];       /* a further command, with its purpose */
     const json_t *commands; /* `command` and those that follow it; may be NULL */
     const json_t *affected; /* the ids of jobs; may be NULL */
+    char ack[1536];         /* who has acknowledged it, and why; "": nobody */
     bool is_quiet;          /* a note, or acknowledged */
 };
 

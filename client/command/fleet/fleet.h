@@ -13,5 +13,8 @@ int fleet_pause(int argc, char **argv);
 int fleet_resume(int argc, char **argv);
 int fleet_stop(int argc, char **argv);
 int fleet_trigger(int argc, char **argv);
+int fleet_ack(int argc, char **argv);
+int fleet_unack(int argc, char **argv);
+int fleet_history(int argc, char **argv);
 
 #endif

@@ -129,7 +129,7 @@ static void host_drain(struct request *request, const char *host)
 {
     char reason[MEMBER_BYTES];
     (void)snprintf(reason, sizeof reason, "%.256s was resumed without it", request->arguments.list[0]);
-    json_t *body = actor_body(request, getenv("BATON_ACTOR"), reason);
+    json_t *body = actor_body(request, request->actor, request->reason != NULL ? request->reason : reason);
     if (body != NULL) {
         json_decref(request_fetch(request, "PUT", request_path(collection_hosts.item_path, host, "/drain"), body));
     }

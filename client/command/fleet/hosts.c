@@ -218,6 +218,7 @@ int fleet_host_rm(int argc, char **argv)
     struct request request;
     const struct usage usage = {
         .name = "host rm",
+        .records_actor = true,
         .arguments = "HOST",
         .about = "Forgets the agents of a host that are stopped or down, and their declarations. Held locks are\n"
                  "unaffected. A job that has no other host stays no_host until baton schedule rm --purge removes it.",

@@ -193,6 +193,7 @@ int fleet_resume(int argc, char **argv)
     };
     const struct usage usage = {
         .name = "resume",
+        .records_actor = true,
         .arguments = "JOB",
         .about = "Ends the pause of a job, and those of its single hosts. Says if a freeze or a halt remains.",
         .example = "baton resume backup\nbaton resume compact --halt\nbaton resume patch --without db-2",
@@ -246,7 +247,7 @@ int fleet_stop(int argc, char **argv)
     const char *reason = "stopped";
     const char *actor = NULL;
     const struct option_entry options[] = {
-        {"reason", 'r', "TEXT", "shown by baton runs", .text = &reason},
+        {"reason", 'r', "TEXT", "shown by baton history", .text = &reason},
         ACTOR_OPTION(&actor),
         {0},
     };

@@ -25,8 +25,9 @@ bool period_resolve(struct period *period, const char *command)
         period->ttl_ms = until_s > now.tv_sec ? (uint64_t)((until_s - now.tv_sec) * 1000 - now.tv_nsec / 1000000) : 0;
     }
     if (period->ttl_ms == 0 || (period->ttl_ms != OPTION_ABSENT && period->ttl_ms > MAX_DAYS * UINT64_C(86400000))) {
-        command_complain("%s: a %s must end in the future, within %dd (see baton %s --help)",
-                         period->until != NULL ? "--until" : "--for", command, MAX_DAYS, command);
+        command_complain("%s: %s %s must end in the future, within %dd (see baton %s --help)",
+                         period->until != NULL ? "--until" : "--for", command[0] == 'a' ? "an" : "a", command, MAX_DAYS,
+                         command);
         return false;
     }
     return true;

@@ -1,4 +1,4 @@
-/* period: how long a drain or a pause lasts, from --for or --until. */
+/* period: how long a drain, a pause or an acknowledgement lasts, from --for or --until. */
 #ifndef BATON_COMMAND_FLEET_PERIOD_H
 #define BATON_COMMAND_FLEET_PERIOD_H
 

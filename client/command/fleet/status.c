@@ -175,6 +175,7 @@ static void problems_print(const struct overview *overview)
         (void)fputs("\nAcknowledged:\n", output->file);
     }
     omission_print(overview, problems_print_kind(overview, true, true), "acknowledged jobs");
+    omission_print(overview, problems_print_kind(overview, false, true), "acknowledged hosts");
     const json_t *notes = overview->list.notes;
     size_t shown = 0;
     for (; shown < json_array_size(notes) && (!is_brief(overview) || shown < SHOWN); shown++) {

@@ -5,13 +5,12 @@
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "common/errors.h"
 #include "common/text.h"
 
-enum { WIDTH_DEFAULT = 80, WIDTH_LEAST = 20 };
+enum { WIDTH_DEFAULT = 80 };
 
 static bool is_set(const char *variable)
 {
@@ -27,10 +26,7 @@ void output_init(struct output *output, FILE *file)
     }
     const char *term = getenv("TERM");
     output->has_colour = !is_set("NO_COLOR") && term != NULL && strcmp(term, "dumb") != 0;
-    struct winsize size;
-    if (ioctl(fileno(file), TIOCGWINSZ, &size) == 0 && size.ws_col > 0) {
-        output->width = size.ws_col < WIDTH_LEAST ? WIDTH_LEAST : size.ws_col;
-    }
+    output->width = text_terminal_width(file);
 }
 
 char *output_json_text(const struct output *output, const json_t *value)

@@ -159,6 +159,16 @@ static void print_cell(const struct table *table, int column, const char *text, 
     }
     FILE *file = table->output->file;
     size_t room = table->widths[column];
+    size_t start = 0;
+    for (int i = 0; i < column; i++) {
+        start += is_shown(table, i) ? table->widths[i] + GAP : 0;
+    }
+    if (column == last_shown(table) && text_width(text) <= room && start + text_width(text) > table->output->width) {
+        size_t indent = start + FOLD_LEAST_WIDTH <= table->output->width ? start : GAP;
+        text_print_wrapped(file, text, (struct text_margins){start, indent, table->output->width});
+        (void)fputc('\n', file);
+        return;
+    }
     bool is_cut = text_width(text) > room;
     size_t used;
     int len = (int)text_fit(text, is_cut ? room - 1 : room, &used);
@@ -189,10 +199,13 @@ static void print_folded(const struct table *table, const struct cell *row)
             (void)fputc('\n', output->file);
             at = 0;
         }
-        (void)fprintf(output->file, "%*s%s%s%s %.*s%s", GAP, "",
-                      output->has_colour ? table_colour_code(TABLE_FAINT) : "", table->columns[i].title,
-                      output->has_colour ? table_colour_code(TABLE_PLAIN) : "", (int)len, row[i].text,
-                      row[i].text[len] != 0 ? "…" : "");
+        (void)fprintf(output->file, "%*s%s%s%s ", GAP, "", output->has_colour ? table_colour_code(TABLE_FAINT) : "",
+                      table->columns[i].title, output->has_colour ? table_colour_code(TABLE_PLAIN) : "");
+        if (row[i].text[len] != 0) {
+            (void)fprintf(output->file, "%.*s…", (int)len, row[i].text);
+        } else {
+            text_print_wrapped(output->file, row[i].text, (struct text_margins){at + label, label, output->width});
+        }
         at += label + used;
     }
     (void)fputs(at > 0 ? "\n" : "", output->file);

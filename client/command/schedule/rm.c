@@ -85,6 +85,7 @@ int schedule_rm(int argc, char **argv)
     };
     const struct usage usage = {
         .name = "schedule rm",
+        .records_actor = true,
         .arguments = "SCHEDULE",
         .about = "Removes the policy of a schedule, so that the defaults apply. Locks, runs and the timetable remain.\n"
                  "The options cover all hosts of a rolling job. baton schedule delete is an alias.",

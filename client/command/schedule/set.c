@@ -279,6 +279,7 @@ int schedule_set(int argc, char **argv)
     };
     const struct usage usage = {
         .name = "schedule set",
+        .records_actor = true,
         .arguments = "SCHEDULE",
         .about =
             "Sets the policy of a schedule, its timetable, or both. Each is replaced completely if one of its options\n"

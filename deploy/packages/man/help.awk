@@ -76,13 +76,23 @@ section == "options:" && wanted && /^ / {
     }
     printf "\t%s\n", escaped($0)
 }
+section == "exit codes:" && /^   / { # the rest of a long line
+    sub(/^ +/, "")
+    if (part == "exits") {
+        printf "\t%s\n", escaped($0)
+    } else if (is_own) {
+        own_exits = substr(own_exits, 1, length(own_exits) - 1) " " escaped($0) "\n"
+    }
+    next
+}
+section == "exit codes:" { is_own = !($0 in is_usual) }
 section == "exit codes:" && part == "exits" && /^  / {
     code = $1
     sub(/^  [0-9]* */, "")
     printf "%s*%s*\n\t%s\n", separator, code, escaped($0)
     separator = "\n"
 }
-section == "exit codes:" && part == "command" && /^  / && !($0 in is_usual) {
+section == "exit codes:" && part == "command" && /^  / && is_own {
     sub(/^ +/, "")
     sub(/  +/, "  ")
     own_exits = own_exits "- " escaped($0) "\n"

@@ -22,7 +22,7 @@ part() {
 
 # Those that have commands of their own ("schedule") are told by these.
 commands() {
-    "$program" "$@" --help | sed -n '/^commands:/,/^$/s/^  \([a-z-]*\) .*/\1/p'
+    "$program" "$@" --help | sed -n '/commands:$/,/^$/s/^  \([a-z-]*\) .*/\1/p'
 }
 
 source_filled() {

@@ -1,4 +1,5 @@
 #include "api/status/jobs.h"
+#include "api/status/actions.h"
 
 #include <inttypes.h>
 
@@ -414,6 +415,7 @@ static void put_job_members(struct json_writer *json, const struct job_status *j
     json_put_text_or_null(json, "description", job->info.description);
     json_put_text_or_null(json, "source", job->info.source);
     put_freeze(json, job);
+    render_ack(json, "acknowledgement", job->ack);
     put_constraints(json, &job->constraints);
     put_halt(json, &job->halt);
     render_round(json, "round", job->round);

@@ -176,8 +176,32 @@ static void problem_merge(struct problem *root, struct problem *effect)
     lines_add_all(&root->advice.commands, commands);
 }
 
+/* A host's problem is shown as the cause of its jobs' problems, so it is acknowledged once all of those are. */
+static bool host_is_acknowledged(const struct problem_list *list, const struct problem *host)
+{
+    bool has_effect = false;
+    for (size_t i = 0; i < problem_list_size(list); i++) {
+        const struct problem *effect = problem_list_at(list, i);
+        if (effect->root_kind == PROBLEM_OF_HOST &&
+            slice_equal(buffer_slice(&effect->root_name), buffer_slice(&host->name))) {
+            if (!effect->is_acknowledged) {
+                return false;
+            }
+            has_effect = true;
+        }
+    }
+    return has_effect;
+}
+
 static void problem_list_merge(struct problem_list *list)
 {
+    for (size_t i = 0; i < problem_list_size(list); i++) {
+        struct problem *host = problem_list_at(list, i);
+        if (host->kind == PROBLEM_OF_HOST &&
+            (strcmp(host->code, "down") == 0 || strcmp(host->code, "agent_down") == 0)) {
+            host->is_acknowledged = host_is_acknowledged(list, host);
+        }
+    }
     for (size_t i = 0; i < problem_list_size(list); i++) {
         struct problem *effect = problem_list_at(list, i);
         struct problem *root = effect;

@@ -65,6 +65,11 @@ bool draft_is_limited_notifier(const struct lock_table *table);
 uint64_t notifier_limit_ttl_ms(const struct lock_table *table, uint64_t ttl_ms, uint64_t minimum_ms);
 void apply_put_notifier(struct lock_table *table, bool no_growth, const struct put_notifier_command *command,
                         struct outcome *outcome);
+/* The outcome shows the acknowledgement as a freeze, whose scope is the job. */
+void apply_put_ack(struct lock_table *table, bool no_growth, const struct command *command, struct outcome *outcome);
+void apply_delete_ack(struct lock_table *table, struct slice job, struct outcome *outcome);
+void action_record(struct lock_table *table, const struct command *command,
+                   const struct outcome *outcome); /* after every command */
 bool member_change_is_sound(const struct table_image *numbers);
 
 #endif

@@ -60,6 +60,9 @@ enum command_kind {
     COMMAND_DELETE_DRAIN,
     COMMAND_PUT_NOTIFIER,
     COMMAND_RESUME,
+    /* Since rules 6. */
+    COMMAND_PUT_ACK,
+    COMMAND_DELETE_ACK, /* NOT_FOUND unless the job has one that has not expired */
 };
 
 struct rules_command {
@@ -369,7 +372,10 @@ struct command {
         struct host_command delete_drain;
         struct put_notifier_command put_notifier;
         struct resume_command resume;
+        struct put_ack_command put_ack;
+        struct delete_schedule_command delete_ack;
     };
+    struct origin origin; /* since rules 6 */
 };
 
 /* What is true of all commands of one entry. */

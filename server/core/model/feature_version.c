@@ -16,7 +16,8 @@
  * agents, drains and notifiers, and declarers follow presence. They add rolling jobs, dependencies, declines and overlapping grants.
  *
  * Rules 6 are not released yet, so they may still change. They let a holder return a grant without a reason. They add stages, the
- * order of turns, percentages, tolerated failures, phases and reboots, and correct the rules for absent members and for parents. */
+ * order of turns, percentages, tolerated failures, phases and reboots, and correct the rules for absent members and for parents.
+ * They record admin actions, and add acknowledgements. */
 #include "core/model/feature_version.h"
 
 #include <stddef.h>
@@ -135,7 +136,13 @@ static uint32_t version_needed_by_heartbeat(const struct heartbeat_command *hear
 
 uint32_t rules_version_needed(const struct command *command)
 {
+    if (slice_is_present(command->origin.actor)) {
+        return RULES_VERSION_ACTIONS;
+    }
     switch (command->kind) {
+    case COMMAND_PUT_ACK:
+    case COMMAND_DELETE_ACK:
+        return RULES_VERSION_ACTIONS;
     case COMMAND_RENEW:
         return command->renew.phase != PHASE_NONE ? RULES_VERSION_ROUNDS
                                                   : version_needed_by_holder(command->renew.bound_holder);

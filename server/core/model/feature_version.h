@@ -52,6 +52,8 @@
 #define RULES_VERSION_REPORTS            6u
 /* A notifier's lock has a short TTL, and the notifier's reports count. */
 #define RULES_VERSION_NOTIFIER_WORK      6u
+/* Admin actions are recorded, and problems can be acknowledged. */
+#define RULES_VERSION_ACTIONS            6u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -15,6 +15,7 @@
 
 #include "base/limits.h"
 #include "base/slice.h"
+#include "core/model/action.h"
 
 enum agent_state { AGENT_UP, AGENT_STOPPED, AGENT_DOWN };
 const char *agent_state_name(enum agent_state state); /* "up", … */
@@ -150,13 +151,14 @@ struct drain_image {
     int64_t created_wall_ms;
 };
 
-enum fleet_item_kind { FLEET_DRAIN, FLEET_JOB_LIST, FLEET_AGENT }; /* in the order of a snapshot */
+enum fleet_item_kind { FLEET_DRAIN, FLEET_JOB_LIST, FLEET_AGENT, FLEET_ACTION }; /* in the order of a snapshot */
 struct fleet_item {
     enum fleet_item_kind kind;
     union {
         struct drain_image drain;
         struct job_list_image list;
         struct agent_image agent;
+        struct action_image action;
     };
 };
 

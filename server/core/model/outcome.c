@@ -148,6 +148,9 @@ bool outcome_answers(const struct outcome *outcome, const struct command *comman
     case COMMAND_PUT_DRAIN:
     case COMMAND_DELETE_DRAIN:
         return outcome->has_freeze && outcome->freeze.is_drain;
+    case COMMAND_PUT_ACK:
+        return freeze_answers(outcome, command->put_ack.schedule_id);
+    case COMMAND_DELETE_ACK:
     case COMMAND_AGENT_TIMEOUT:
     case COMMAND_FORGET_HOST:
     case COMMAND_PUT_NOTIFIER:

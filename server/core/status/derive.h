@@ -161,6 +161,13 @@ unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue);
 bool marks_are_overdue(unsigned marks); /* of a schedule, or of all undrained parts of a job */
 enum job_state state_if_overdue(enum job_state state, unsigned marks);
 
+/* ---- acknowledgement.c ---- */
+
+void causes_add_part(struct job_causes *causes, const struct lock_table *table, const struct job_status *status,
+                     const struct part *part, enum standing standing);
+const struct action_image *job_find_ack(const struct derivation *derivation, const struct job_summary *summary,
+                                        const struct job_status *status);
+
 /* ---- rounds.c ---- */
 
 static inline struct round_key round_key_of(const struct firing_image *record)

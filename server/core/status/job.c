@@ -64,6 +64,7 @@ static bool describe_schedule(struct derivation *derivation, struct job_status *
     add_holders(image, status);
     status->usual_ms = job_usual_ms(image, &status->history);
     status->success_wall_ms = image->has_success ? image->last_success_wall_ms : 0;
+    status->success_ms = image->has_success ? image->last_success_ms : 0;
     return true;
 }
 
@@ -91,6 +92,7 @@ static bool describe_rolling(struct derivation *derivation, const struct job_sum
     }
     status->history = summary->history;
     status->success_wall_ms = summary->success_wall_ms;
+    status->success_ms = summary->success_ms;
     status->next_s = summary->next_s;
     status->usual_ms = summary->usual_ms;
     status->n_conflicts = summary->n_conflicts;
@@ -237,6 +239,7 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
         describe_overdue(table, summary, status);
     }
     status->absent_host = status->state == JOB_NO_HOST ? find_absent_host(table, summary) : (struct job_host){0};
+    status->ack = job_find_ack(&derivation, summary, status);
     return true;
 }
 

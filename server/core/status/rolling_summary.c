@@ -145,6 +145,7 @@ static void summary_add_part(struct job_summary *summary, const struct lock_tabl
     summary->hostless_wall_ms = MAX(summary->hostless_wall_ms, status->hostless_wall_ms);
     int64_t usual_ms = job_usual_ms(image, &status->history);
     summary->usual_ms = MAX(summary->usual_ms, usual_ms);
+    causes_add_part(&summary->causes, table, status, &part, standing);
     if (standing == STANDING_COUNTED && summary->unable.len == 0) {
         name_copy_set(&summary->unable, job_unable_host(table, image->id));
     }
@@ -177,6 +178,7 @@ static void summary_visit_first(void *arg, struct derivation *derivation, uint32
     }
     if (draft->image.has_success) {
         summary->success_wall_ms = MAX(summary->success_wall_ms, draft->image.last_success_wall_ms);
+        summary->success_ms = MAX(summary->success_ms, draft->image.last_success_ms);
     }
     if (schedule_has_job(&draft->image)) {
         round_find_newest(draft, (struct round_key){0}, &summary->newest);

@@ -1,7 +1,8 @@
-/* Agents, job lists and drains as a whole: saving, loading and checking them. */
+/* Agents, job lists, drains and actions as a whole: saving, loading and checking them. */
 #include "core/store/fleet.h"
 
 #include "core/model/feature_version.h"
+#include "core/store/actions.h"
 #include "core/store/draft.h"
 
 void fleet_open(struct lock_table *table)
@@ -9,6 +10,7 @@ void fleet_open(struct lock_table *table)
     agents_open(table);
     job_lists_open(table);
     drains_open(table);
+    actions_open(table);
 }
 
 void fleet_close(struct lock_table *table)
@@ -18,6 +20,7 @@ void fleet_close(struct lock_table *table)
     ordered_close_and_free(&table->fleet.agents);
     ordered_close_and_free(&table->fleet.lists);
     ordered_close_and_free(&table->fleet.drains);
+    actions_close(table);
 }
 
 /* ---- saving ---- */
@@ -36,12 +39,19 @@ void fleet_visit(const struct lock_table *table, void (*visit)(void *arg, const 
     for (const struct table_agent *agent; (agent = agents_next(&at)) != NULL;) {
         visit(arg, &(struct fleet_item){.kind = FLEET_AGENT, .agent = agent->image});
     }
+    const struct ordered *const sets[] = {&table->fleet.actions, &table->fleet.acks};
+    for (size_t i = 0; i < sizeof sets / sizeof sets[0]; i++) {
+        at = ordered_first(sets[i]);
+        for (const struct table_action *action; (action = actions_next(&at)) != NULL;) {
+            visit(arg, &(struct fleet_item){.kind = FLEET_ACTION, .action = action->image});
+        }
+    }
 }
 
 void fleet_freeze(const struct lock_table *table, struct lock_table_frozen *frozen)
 {
     struct frozen_fleet *fleet = &frozen->fleet;
-    fleet->n_drains = fleet->n_lists = fleet->n_agents = fleet->next = 0;
+    fleet->n_drains = fleet->n_lists = fleet->n_agents = fleet->n_actions = fleet->next = 0;
     CHECK(table->fleet.drains.count <= LIMIT_DRAINS && table->fleet.agents.count <= LIMIT_AGENTS &&
           table->fleet.lists.count <= LIMIT_AGENTS);
     struct ordered_cursor at = ordered_first(&table->fleet.drains);
@@ -56,11 +66,18 @@ void fleet_freeze(const struct lock_table *table, struct lock_table_frozen *froz
     for (const struct table_agent *agent; (agent = agents_next(&at)) != NULL;) {
         fleet->agents[fleet->n_agents++] = agent;
     }
+    const struct ordered *const sets[] = {&table->fleet.actions, &table->fleet.acks};
+    for (size_t i = 0; i < sizeof sets / sizeof sets[0]; i++) {
+        at = ordered_first(sets[i]);
+        for (const struct table_action *action; (action = actions_next(&at)) != NULL;) {
+            fleet->actions[fleet->n_actions++] = action;
+        }
+    }
 }
 
 uint64_t lock_table_frozen_fleet_items(const struct lock_table_frozen *frozen)
 {
-    return frozen->fleet.n_drains + frozen->fleet.n_lists + frozen->fleet.n_agents;
+    return frozen->fleet.n_drains + frozen->fleet.n_lists + frozen->fleet.n_agents + frozen->fleet.n_actions;
 }
 
 bool lock_table_frozen_next_fleet_item(struct lock_table_frozen *frozen, struct fleet_item *item)
@@ -74,9 +91,12 @@ bool lock_table_frozen_next_fleet_item(struct lock_table_frozen *frozen, struct 
         *item = (struct fleet_item){.kind = FLEET_DRAIN, .drain = fleet->drains[i]->image};
     } else if (i - fleet->n_drains < fleet->n_lists) {
         *item = (struct fleet_item){.kind = FLEET_JOB_LIST, .list = fleet->lists[i - fleet->n_drains]};
-    } else {
+    } else if (i - fleet->n_drains - fleet->n_lists < fleet->n_agents) {
         i -= fleet->n_drains + fleet->n_lists;
         *item = (struct fleet_item){.kind = FLEET_AGENT, .agent = fleet->agents[i]->image};
+    } else {
+        i -= fleet->n_drains + fleet->n_lists + fleet->n_agents;
+        *item = (struct fleet_item){.kind = FLEET_ACTION, .action = fleet->actions[i]->image};
     }
     return true;
 }
@@ -149,7 +169,9 @@ enum error lock_table_load_fleet_item(struct lock_table *table, const struct fle
     bool is_loaded = table->numbers.rules_version >= RULES_VERSION_FLEET &&
                      ((item->kind == FLEET_DRAIN && load_drain(table, &item->drain)) ||
                       (item->kind == FLEET_JOB_LIST && load_list(table, &item->list)) ||
-                      (item->kind == FLEET_AGENT && load_agent(table, &item->agent)));
+                      (item->kind == FLEET_AGENT && load_agent(table, &item->agent)) ||
+                      (item->kind == FLEET_ACTION && table->numbers.rules_version >= RULES_VERSION_ACTIONS &&
+                       actions_load(table, &item->action)));
     return is_loaded ? ERROR_NONE : ERROR_CORRUPT;
 }
 
@@ -176,7 +198,7 @@ static uint64_t check_list(const struct lock_table *table, const struct job_list
 uint64_t fleet_check(const struct lock_table *table)
 {
     const struct table_fleet *fleet = &table->fleet;
-    uint64_t bytes = 0;
+    uint64_t bytes = actions_check(table);
     uint64_t n_agents = 0;
     uint64_t n_up = 0;
     uint64_t n_listings = 0;

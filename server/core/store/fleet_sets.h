@@ -11,6 +11,11 @@ struct table_fleet {
     struct ordered listings;
     struct ordered drains;
     struct ordered drains_by_deadline;
+    struct ordered actions; /* by number */
+    struct ordered actions_by_subject;
+    struct ordered acks;  /* by job */
+    uint64_t n_settings;  /* among the actions */
+    uint64_t last_action; /* its number */
     uint64_t n_up;
 };
 
@@ -18,10 +23,12 @@ struct frozen_fleet {
     const struct table_drain *drains[LIMIT_DRAINS];
     struct job_list_image lists[LIMIT_AGENTS];
     const struct table_agent *agents[LIMIT_AGENTS];
+    const struct table_action *actions[2 * LIMIT_ACTIONS + LIMIT_ACKS];
     size_t n_drains;
     size_t n_lists;
     size_t n_agents;
-    size_t next; /* counts through all three */
+    size_t n_actions;
+    size_t next; /* counts through all four */
 };
 
 #endif

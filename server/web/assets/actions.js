@@ -1,4 +1,4 @@
-// What admins do here: pause, resume, stop or trigger a job; end a halt; revoke a lock; freeze; drain or forget a host.
+// What admins do here: pause, resume, stop, trigger or acknowledge a job; end a halt; revoke a lock; freeze; drain or forget a host.
 import { ask, OWN_ORIGIN } from "./api.js";
 import { countdown, duration, moment } from "./clock.js";
 import { field, question, whoAndWhy } from "./dialog.js";
@@ -17,6 +17,10 @@ const lengthField = (...first) => field("Duration", "ttl_ms", el("select", {}, .
 
 const putFreeze = (scope, { actor, reason, ttl_ms }) =>
     ask("PUT", `/freezes/${encodeURIComponent(scope)}`, { actor, reason, ttl_ms: Number(ttl_ms) });
+
+/** A DELETE has no body, so headers say who and why. */
+const remove = (path, { actor, reason }) =>
+    ask("DELETE", path, null, { ...OWN_ORIGIN, "Baton-Actor": encodeURIComponent(actor), "Baton-Reason": encodeURIComponent(reason) });
 
 /** `remaining` is what is left of the lock in milliseconds; without an end there is nothing to wait for, forced or not. */
 export function askRevoke(lock, remaining, done) {
@@ -74,12 +78,10 @@ export function askUnfreeze(freeze, done) {
     question(`End the freeze of ${freeze.scope}`, {
         content: [
             el("p", {}, `${freeze.actor} froze it: “${freeze.reason}”. Jobs in its scope can start immediately.`),
+            ...whoAndWhy(false),
         ],
         verb: "End the freeze",
-        act: async () => {
-            await ask("DELETE", `/freezes/${encodeURIComponent(freeze.scope)}`);
-            done();
-        },
+        act: (values) => remove(`/freezes/${encodeURIComponent(freeze.scope)}`, values).then(done),
     });
 }
 
@@ -100,9 +102,31 @@ export function askResume(id, freeze, done) {
         content: [
             el("p", {}, `${freeze.actor} paused it: “${freeze.reason}”.`),
             freeze.scope.endsWith("*") && el("p", { class: "warning" }, `This ends the freeze of ${freeze.scope}, so it resumes every job in that scope.`),
+            ...whoAndWhy(false),
         ],
         verb: freeze.scope.endsWith("*") ? `Resume all of ${freeze.scope}` : "Resume",
-        act: () => ask("DELETE", `/freezes/${encodeURIComponent(freeze.scope)}`).then(done),
+        act: (values) => remove(`/freezes/${encodeURIComponent(freeze.scope)}`, values).then(done),
+    });
+}
+
+export function askAck(id, done) {
+    question(`Acknowledge ${id}`, {
+        content: [
+            el("p", {}, "The causes and hosts shown now raise no alert. Any other is a new problem. The job keeps running, and no halt ends."),
+            lengthField(el("option", { value: "" }, "Until its next success, for a week at most")),
+            ...whoAndWhy(),
+        ],
+        verb: "Acknowledge",
+        act: ({ actor, reason, ttl_ms }) =>
+            ask("PUT", `/schedules/${encodeURIComponent(id)}/ack`, { actor, reason, ...(ttl_ms && { ttl_ms: Number(ttl_ms) }) }).then(done),
+    });
+}
+
+export function askUnack(id, done) {
+    question(`End the acknowledgement of ${id}`, {
+        content: [el("p", {}, "Its problem counts again, and is notified."), ...whoAndWhy(false)],
+        verb: "End the acknowledgement",
+        act: (values) => remove(`/schedules/${encodeURIComponent(id)}/ack`, values).then(done),
     });
 }
 
@@ -111,9 +135,10 @@ export function askEndHalt(halt, done) {
         content: [
             el("p", {}, `Ends every halt that a failure of ${halt.job} caused. Hosts that wait for their turn start within seconds.`),
             el("p", { class: "warning" }, `First check that ${halt.host} is healthy.`),
+            ...whoAndWhy(false),
         ],
         verb: "End the halt",
-        act: () => ask("DELETE", `/schedules/${encodeURIComponent(halt.job)}/halt`).then(done),
+        act: (values) => remove(`/schedules/${encodeURIComponent(halt.job)}/halt`, values).then(done),
     });
 }
 
@@ -190,17 +215,18 @@ export function askDrain(host, done) {
 
 export function askUndrain(host, done) {
     question(`Undrain ${host}`, {
-        content: [el("p", {}, "The host can start jobs again immediately.")],
+        content: [el("p", {}, "The host can start jobs again immediately."), ...whoAndWhy(false)],
         verb: "Undrain",
-        act: () => ask("DELETE", `/hosts/${encodeURIComponent(host)}/drain`).then(done),
+        act: (values) => remove(`/hosts/${encodeURIComponent(host)}/drain`, values).then(done),
     });
 }
 
 export function askForget(host, done) {
     question(`Forget ${host}`, {
-        content: [el("p", {}, "Removes the host’s agents that are not up, and their declarations. No lock ends. An agent that starts again reappears.")],
+        content: [el("p", {}, "Removes the host’s agents that are not up, and their declarations. No lock ends. An agent that starts again reappears."),
+            ...whoAndWhy(false)],
         verb: "Forget",
         isDanger: true,
-        act: () => ask("DELETE", `/hosts/${encodeURIComponent(host)}`).then(done),
+        act: (values) => remove(`/hosts/${encodeURIComponent(host)}`, values).then(done),
     });
 }

@@ -10,6 +10,20 @@ const WINDOWS = [
 const DAY_MS = 1440 * MINUTE_MS;
 const PARTS = 4;
 const PAST = 3; // parts; the last one is the future
+const LABEL_PX = 52;
+const NARROW_PX = 300; // assumed while the axis is hidden
+const HOUR_FORMAT = { hour: "2-digit", minute: "2-digit", hourCycle: "h23" };
+const DAY_FORMAT = { month: "short", day: "numeric" };
+
+/** Every `step`th local midnight between the two. A day may have 23 or 25 hours. */
+function midnights(from, to, step) {
+    const found = [];
+    const day = new Date(from);
+    for (day.setHours(24, 0, 0, 0); day.getTime() <= to; day.setHours(24 * step, 0, 0, 0)) {
+        found.push(day.getTime());
+    }
+    return found;
+}
 
 export class Axis {
     constructor(changed, id = "window") {
@@ -21,7 +35,8 @@ export class Axis {
             changed();
         });
         this.control = el("span", { class: "control" }, el("label", { for: id }, "Last"), this.select);
-        this.labels = el("div", { class: "axis", "aria-hidden": "true" });
+        this.track = el("div");
+        this.labels = el("div", { class: "axis", "aria-hidden": "true" }, this.track);
     }
 
     get length() {
@@ -32,11 +47,18 @@ export class Axis {
     move() {
         const now = nodeNow();
         const at = (part) => now + ((part - PAST) * this.length) / PAST;
-        const isLong = this.length > DAY_MS;
-        const format = isLong ? { month: "short", day: "numeric" } : { hour: "2-digit", minute: "2-digit", hourCycle: "h23" };
-        const label = (part) => (part === PAST ? "now" : new Date(at(part)).toLocaleString([], format));
-        put(this.labels, ...Array.from({ length: PARTS + 1 }, (_, part) => el("span", {}, label(part))));
-        return { from: at(0), now, to: at(PARTS) };
+        const [from, to] = [at(0), at(PARTS)];
+        const label = (ms, text, kind) => {
+            const span = el("span", { class: kind }, text);
+            span.style.left = `${(100 * (ms - from)) / (to - from)}%`;
+            return span;
+        };
+        const hour = (part) => label(at(part), new Date(at(part)).toLocaleString([], HOUR_FORMAT), part === 0 ? "first" : part === PARTS ? "last" : null);
+        const labelMs = ((to - from) * LABEL_PX) / (this.track.clientWidth || NARROW_PX);
+        const days = () => midnights(from, to - labelMs, Math.ceil(labelMs / DAY_MS)).filter((ms) => ms < now - 1.3 * labelMs || ms > now + 0.3 * labelMs)
+            .map((ms) => label(ms, new Date(ms).toLocaleString([], DAY_FORMAT), "day"));
+        put(this.track, ...(this.length > DAY_MS ? days() : [0, 1, 2, PARTS].map(hour)), label(now, "now", "now"));
+        return { from, now, to };
     }
 
     /** Until the reader chooses: the shortest window in which half of `jobs` show their next firing or, without one, their last run. */

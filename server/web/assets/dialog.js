@@ -15,14 +15,14 @@ export function field(label, name, input, hint = null) {
     return el("div", { class: "field" }, el("label", { for: input.id }, label), input, about);
 }
 
-export function whoAndWhy() {
+export function whoAndWhy(required = true) {
     return [
         field("Your name", "actor", el("input", {
-            required: true, maxlength: 256, pattern: "[!-~]+", value: actor, autocomplete: "username",
+            required, maxlength: 256, pattern: "[!-~]+", value: actor, autocomplete: "username",
             title: "Printable ASCII without spaces",
         }), "Without spaces. Recorded with the action."),
-        field("Reason", "reason", el("input", { required: true, maxlength: 256, autocomplete: "off" }),
-            "Shown to rejected clients and in the history."),
+        field("Reason", "reason", el("input", { required, maxlength: 256, autocomplete: "off" }),
+            required ? "Shown to rejected clients and in the history." : "Optional. Shown in the history."),
     ];
 }
 

@@ -14,6 +14,7 @@ import { holderName } from "./holders.js";
  * @property {number} attempts
  * @property {number} count
  * @property {string | null} holder
+ * @property {number | null} [token]
  * @property {number | null} exit_code
  * @property {string | null} message
  * @property {string | null} [started_at]

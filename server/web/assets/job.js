@@ -1,15 +1,16 @@
 // The page of one job, at #/jobs/ID: its state and last error, its hosts, its firings or rounds, and what an admin can do to it.
-import { askEndHalt, askPause, askResume, askRevoke, askStop, askTrigger } from "./actions.js";
+import { askAck, askEndHalt, askPause, askResume, askRevoke, askStop, askTrigger, askUnack } from "./actions.js";
 import { read } from "./api.js";
 import { Axis } from "./axis.js";
 import { duration, endOf, fromNow, moment } from "./clock.js";
 import { el, patch, put } from "./dom.js";
 import { errorOf, explained, firingsTable, problemText, runsTable } from "./firings.js";
+import { historyParts, listActions } from "./history.js";
 import { holderName } from "./holders.js";
 import { HOST_STATES } from "./hosts.js";
 import { lane } from "./lane.js";
 import { readRounds, Rounds } from "./rounds.js";
-import { causeText, findJob, findJobOfMember, isRolling, jobLink, jobUrl, readLocal, stateChip, unlessAbsent } from "./status.js";
+import { causeText, findJob, findJobOfMember, isRolling, JOB_STATES, jobLink, jobUrl, readLocal, stateChip, unlessAbsent } from "./status.js";
 import { findMemberTimetable, findTimetable, listFirings, timetableFacts } from "./timetables.js";
 
 /** @typedef {import("./status.js").Job} Job */
@@ -31,12 +32,12 @@ async function findPolicy(id) {
 async function readJob(id, round) {
     const name = encodeURIComponent(id);
     const { value: lock, began } = await read(`/locks/${name}`, {}); // first, because it rejects a malformed id most clearly
-    const [job, history, policy, timetable, firings] = await Promise.all([
-        findJob(id).catch(unlessAbsent), readLocal(`/schedules/${name}/runs`), findPolicy(id), findTimetable(id), listFirings(id),
+    const [job, history, policy, timetable, firings, actions] = await Promise.all([
+        findJob(id).catch(unlessAbsent), readLocal(`/schedules/${name}/runs`), findPolicy(id), findTimetable(id), listFirings(id), listActions(id),
     ]);
     const member = isRolling(job) ? await findMemberTimetable(id) : null;
     return {
-        id, job, policy, began,
+        id, job, policy, began, actions,
         timetable: member ?? timetable,
         firings: job && isRolling(job) ? job.recent : firings,
         rounds: job && isRolling(job) ? await readRounds(job, member?.schedule_id, round) : null,
@@ -68,6 +69,12 @@ function summary({ job, runs, locks }) {
     const count = job?.consecutive_problems ?? 0;
     return job?.cause && el("p", { class: "summary" }, causeText(job),
         el("span", { class: "quiet" }, [job.since && `Since ${moment(job.since)}.`, count > 1 && `${count} problems in a row.`].filter(Boolean).join(" ")));
+}
+
+/** @param {Job} job */
+function acknowledgement({ acknowledgement: ack }) {
+    return ack && el("p", { class: "summary" }, `Acknowledged by ${ack.actor}: “${ack.reason}”.`,
+        el("span", { class: "quiet" }, `Until ${ack.until_success ? "the next success, or " : ""}${moment(ack.expires_at)}.`));
 }
 
 /** @param {Job} job */
@@ -203,12 +210,13 @@ export class JobPage {
         const details = [...locks.flatMap((lock) => this.lockFacts(lock)), ...facts(this.known)];
         patch(this.state, job?.state && stateChip(job.state));
         patch(this.buttons, ...(job === undefined ? [] : this.actions(this.known)));
-        patch(this.above, summary(this.known), job && this.halt(job), job && lastError(job));
+        patch(this.above, summary(this.known), job && acknowledgement(job), job && this.halt(job), job && lastError(job));
         this.rounds.draw(job, rounds);
         patch(this.details, details.length > 0 && part("Details", el("dl", {}, ...details)));
         this.timeline.hidden = !job;
         patch(this.lanes, ...(job ? hostLanes(job, runs, this.axis.move()) : []));
-        patch(this.below, rounds?.shown ? this.rounds.list(rounds) : firings.length > 0 && firingsTable(firings, job && timetable ? this.rerun : null),
+        const turns = rounds?.rounds.flatMap((round) => round.hosts) ?? firings;
+        patch(this.below, ...historyParts({ ...this.known, firings: turns }), rounds?.shown ? this.rounds.list(rounds) : firings.length > 0 && firingsTable(firings, job && timetable ? this.rerun : null),
             runs.length > 0 && runsTable(runs));
     }
 
@@ -243,6 +251,8 @@ export class JobPage {
         const isActive = stoppable(locks).length > 0 || (isRolling(job) && (job?.holders.length || job?.round?.waiting))
             || (job && locks.length === 0 && firings.some((firing) => firing.state === "open" && !firing.ahead && firing.pending_reason !== "skipped"));
         return [
+            job?.acknowledgement ? this.button("End the acknowledgement…", (known) => askUnack(known.id, this.changed))
+                : JOB_STATES[job?.state ?? "ok"] === "bad" && this.button("Acknowledge…", (known) => askAck(known.id, this.changed)),
             job?.freeze ? this.button("Resume…", (known) => askResume(known.id, known.job?.freeze, this.changed))
                 : this.button("Pause…", (known) => askPause(known.id, this.changed)),
             this.button("Stop…", (known) => askStop(known, stoppable(known.locks), this.changed), { disabled: !isActive }),

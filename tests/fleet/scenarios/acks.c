@@ -1,0 +1,132 @@
+/* Acknowledgements, and the history of a job. */
+#include <string.h>
+
+#include "scenario.h"
+
+#define BACKUP  "jobs:\n- {job: backup, " NIGHTLY ", command: [dump]}\n"
+#define ROLLING "jobs:\n- {job: patch, " NIGHTLY ", window: 1h, hosts: each, on_error: %s, command: [dump]}\n"
+
+static bool is_acknowledged(const char *job)
+{
+    const json_t *problems = json_object_get(http("GET /status"), "problems");
+    bool is_flagged = json_is_true(json_object_get(json_find(problems, "name", job), "acknowledged"));
+    expect(is_flagged == (json_object_get(http("GET /status/%s", job), "acknowledgement") != NULL));
+    expect_int(baton("status %s", job)->exit_code, is_flagged ? 0 : 1);
+    expect_int(baton("status")->exit_code, is_flagged ? 0 : 1);
+    return is_flagged;
+}
+
+SCENARIO(an_ack_lasts_until_the_next_success)
+{
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 3);
+    agent_start("a", BACKUP);
+    expect_contains(errors_of(baton("ack backup --reason early")), "no problem");
+    advance_to("03:01");
+    baton_ok("ack backup --reason 'disk full' --actor alice");
+    expect(is_acknowledged("backup"));
+    expect_contains(baton_ok("status"), "Acknowledged by alice, until 2027-03-08T03:01:");
+    expect_json(http("GET /status/backup"),
+                "{'state': 'failing', 'acknowledgement': {'actor': 'alice', 'until_success': true}}");
+    baton_ok("trigger backup");
+    advance_by(MINUTE_MS);
+    expect(is_acknowledged("backup"));
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 0);
+    baton_ok("trigger backup --firing 2027-03-01T03:00:00Z");
+    advance_by(MINUTE_MS);
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 3);
+    baton_ok("trigger backup");
+    advance_by(MINUTE_MS);
+    expect_json(http("GET /status/backup"), "{'state': 'failing', 'acknowledgement': null}");
+}
+
+SCENARIO(an_ack_with_a_period_outlasts_a_success_but_covers_no_other_host)
+{
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 3);
+    agent_start("a", BACKUP);
+    advance_to("03:01");
+    baton_ok("ack backup --reason flaky --for 20m");
+    for (int exit_code = 0; exit_code <= 1; exit_code++) {
+        program_install(EVERY_HOST, "dump", 10 * SECOND_MS, exit_code);
+        baton_ok("trigger backup");
+        advance_by(MINUTE_MS);
+    }
+    expect(is_acknowledged("backup"));
+    advance_to("03:22");
+    expect(!is_acknowledged("backup"));
+    baton_ok("ack backup --reason flaky --for 20m");
+    baton_ok("unack backup");
+    expect(!is_acknowledged("backup"));
+    baton_ok("ack backup --reason flaky --for 20m");
+    agent_start("b", BACKUP);
+    baton_ok("drain a");
+    baton_ok("trigger backup");
+    advance_by(MINUTE_MS);
+    expect(!is_acknowledged("backup"));
+}
+
+SCENARIO(an_ack_of_a_rolling_job_covers_only_the_hosts_that_had_failed)
+{
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 0);
+    program_install("a", "dump", 10 * SECOND_MS, 3);
+    agent_start("a", format(ROLLING, "continue"));
+    agent_start("b", format(ROLLING, "continue"));
+    advance_to("03:02");
+    expect_contains(errors_of(baton("ack patch@a --reason known")), "the job itself");
+    baton_ok("ack patch --reason known");
+    baton_ok("trigger patch");
+    advance_by(2 * MINUTE_MS);
+    expect(is_acknowledged("patch"));
+    program_install("b", "dump", 10 * SECOND_MS, 3);
+    baton_ok("trigger patch@b");
+    advance_by(MINUTE_MS);
+    baton_ok("trigger patch@a");
+    advance_by(MINUTE_MS);
+    expect(!is_acknowledged("patch"));
+}
+
+SCENARIO(an_ack_ends_no_halt_and_covers_its_victims)
+{
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 3);
+    agent_start("a", format(ROLLING, "stop"));
+    agent_start("b", format(ROLLING, "stop"));
+    advance_to("03:02");
+    baton_ok("ack patch --reason known");
+    advance_to("04:05");
+    expect_int(execution_count("dump"), 1);
+    expect(is_acknowledged("patch"));
+}
+
+SCENARIO(an_ack_covers_the_host_that_causes_the_problem)
+{
+    const struct agent *agent = agent_start("a", BACKUP);
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 0);
+    advance_to("03:01");
+    agent_kill(agent);
+    advance_to("03:10");
+    baton_ok("ack backup --reason 'in repair'");
+    expect_json(json_find(json_object_get(http("GET /status"), "problems"), "name", "a"), "{'acknowledged': true}");
+    expect(is_acknowledged("backup"));
+}
+
+SCENARIO(the_history_has_firings_and_actions)
+{
+    program_install(EVERY_HOST, "dump", 90 * SECOND_MS, 0);
+    program_install("b", "dump", 10 * SECOND_MS, 3);
+    agent_start("a", format(ROLLING, "continue"));
+    agent_start("b", format(ROLLING, "continue"));
+    advance_to("03:05");
+    baton_ok("pause 'pat*' --for 1h --actor alice --reason migration");
+    baton_ok("BATON_ACTOR=bob resume 'pat*' --reason 'all done'");
+    baton_ok("pause 'other*' --for 1h --actor carol");
+    const char *history = baton_ok("history patch");
+    expect_contains(history, "\tresumed\tfor pat*, by bob: all done\n");
+    expect_contains(history, "\tpaused\tfor pat*, by alice, until 2027-03-01T04:05:");
+    expect_contains(history, "\t90s\tsucceeded\t-\n");
+    expect_contains(history, "\t10s\tfailed\texit code 3\n");
+    expect_lacks(history, "carol");
+    expect(strstr(history, "resumed") < strstr(history, "paused"));
+    expect_contains(baton_ok("history --actions"), "by carol");
+    expect_contains(baton_ok("history --since 7d"), "patch\t1\t1\t90s\t90s\tdata only since 2027-03-01T03:00:0");
+    expect_text(baton_ok("history --since 1m"), "patch\t0\t0\t-\t-\t-\n");
+    expect_contains(errors_of(baton("history pacth")), "did you mean patch");
+}
