@@ -5932,6 +5932,7 @@ components:
         last_problem: {$ref: "#/components/schemas/Timetable/properties/last_problem"}
         triggers: {$ref: "#/components/schemas/Timetable/properties/triggers"}
         estimated_duration_ms: {$ref: "#/components/schemas/Timetable/properties/estimated_duration_ms"}
+        expected_every_ms: {$ref: "#/components/schemas/Timetable/properties/expected_every_ms"}
         description: *timetable_description
         source: {$ref: "#/components/schemas/Timetable/properties/source"}
         deleted:

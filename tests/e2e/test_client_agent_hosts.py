@@ -72,6 +72,7 @@ def test_a_rejected_file_and_expected_every_are_reported_after_an_upgrade() -> N
         wait_for(lambda: "unknown key" in host("node-a", node)["agents"][0].get("rejected", ""), "it is reported", 60)
         wait_timetable("kept", "expected_every_ms", 3600000, node)
         stop(agent)
+        equal(node.request("DELETE", "/schedules/kept/timetable").json["expected_every_ms"], 3600000, "what was deleted")
 
 
 # ---- jobs that cannot start ----
