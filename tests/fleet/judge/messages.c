@@ -20,8 +20,12 @@ struct words subject_find_words(const struct history *history, struct subject su
             if (!change_is_about(history, &entry->message->changes[k], subject)) {
                 continue;
             }
-            if (words.count > 0) {
-                words.items[words.count - 1].span.to_ms = entry->at_ms;
+            /* A host's problems have names of their own, such as HOST/cloned, and each ends by itself. */
+            for (size_t w = 0; w < words.count; w++) {
+                struct word *word = &words.items[w];
+                if (word->span.to_ms == NEVER && strcmp(word->change->name, entry->message->changes[k].name) == 0) {
+                    word->span.to_ms = entry->at_ms;
+                }
             }
             words.items = arena_grow(history->arena, words.items, words.count, sizeof *words.items);
             words.items[words.count++] = (struct word){&entry->message->changes[k], {entry->at_ms, NEVER}};
@@ -56,7 +60,7 @@ struct spans subject_find_untold(const struct history *history, struct subject s
     struct words words = subject_find_words(history, subject);
     for (size_t i = 0; i < words.count; i++) {
         if (change_is_problem(words.items[i].change)) {
-            spans_add(arena, &told, words.items[i].span.from_ms, words.items[i].span.to_ms);
+            told = spans_unite(arena, told, spans_make(arena, words.items[i].span.from_ms, words.items[i].span.to_ms));
         }
     }
     return spans_subtract(arena, shown, told);
