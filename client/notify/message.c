@@ -448,10 +448,13 @@ static struct message message_compose(const struct message_format *format, const
 {
     struct digest causes = digest_of_causes(digest, observation);
     struct text text;
+    (void)text_open(&text);
     if (subject == NULL) {
-        write_subject(text_open(&text), &causes);
+        write_subject(text.out, &causes);
+    } else {
+        (void)fputs(subject, text.out);
     }
-    struct message message = {.subject = subject == NULL ? text_finish(&text) : allocated(strdup(subject))};
+    struct message message = {.subject = text_finish(&text)};
     (void)fprintf(text_open(&text), "%s\n", message.subject);
     write_changes(text.out, format, &causes, observation);
     json_t *changes = format->body == BODY_SLACK ? changes_of(format, digest, observation) : NULL;
