@@ -223,7 +223,7 @@ bool handover_undo(const struct source *sources)
         }
     }
     if (is_done && paths.gl_pathc > 0) {
-        printf("Cron runs the lines again. The agent's files, with any edits, are in " ADOPT_BACKUPS ".\n");
+        command_say("Cron runs the lines again. The agent's files, with any edits, are in " ADOPT_BACKUPS ".");
         if (system_has_systemd() && system_run((const char *[]){"systemctl", "is-active", ADOPT_UNIT, NULL}) == 0 &&
             unit_reload()) {
             (void)sleep(2); /* the agent withdraws the timetables, or their firings would count as missed */

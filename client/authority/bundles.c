@@ -78,8 +78,8 @@ static bool bundle_update(struct authority *authority, json_t *bundle, const cha
     bool is_written = authority_write(authority, file, text);
     free(text);
     if (is_written && needs_setup) {
-        (void)printf("Copy %s to %s: %s setup %s\n", authority_path(authority, file), place,
-                     text_is_same(state_text(bundle, "kind"), "node") ? "batond" : "baton", file);
+        command_say("Copy %s to %s: %s setup %s", authority_path(authority, file), place,
+                    text_is_same(state_text(bundle, "kind"), "node") ? "batond" : "baton", file);
     }
     return is_written;
 }
@@ -105,10 +105,14 @@ static bool reader_write(struct authority *authority, const char *name, const js
 {
     const char *file = file_name(authority, name);
     const char *text = authority_format(authority, "%s\n", state_text(token, "secret"));
-    return text_is_same(text, authority_read(authority, file)) ||
-           (authority_write(authority, file, text) &&
-            printf("Give %s and ca.pem to the reader, once the nodes are set up\n", authority_path(authority, file)) >
-                0);
+    if (text_is_same(text, authority_read(authority, file))) {
+        return true;
+    }
+    bool is_written = authority_write(authority, file, text);
+    if (is_written) {
+        command_say("Give %s and ca.pem to the reader, once the nodes are set up", authority_path(authority, file));
+    }
+    return is_written;
 }
 
 static bool token_write(struct authority *authority, const char *name, const json_t *token)

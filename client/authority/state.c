@@ -166,7 +166,7 @@ int authority_run(const struct authority_request *request, authority_change *cha
     authority.now_s = time(NULL);
     bool is_done = is_locked && state_load(&authority) && change_apply(&authority, change);
     if (is_done && authority.advice != NULL) {
-        (void)puts(authority.advice);
+        command_say("%s", authority.advice);
     } else if (!is_done && is_new) {
         (void)rmdir(request->directory);
     }

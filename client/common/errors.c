@@ -43,3 +43,17 @@ void command_complain(const char *format, ...)
     va_end(values);
     command_log(strncmp(line, "warning: ", 9) == 0 ? "warning" : "error", line);
 }
+
+void command_say(const char *format, ...)
+{
+    char line[8192];
+    va_list values;
+    va_start(values, format);
+    (void)vsnprintf(line, sizeof line, format, values);
+    va_end(values);
+    size_t width = text_terminal_width(stdout);
+    for (char *rest = line, *part; (part = strsep(&rest, "\n")) != NULL;) {
+        text_print_wrapped(stdout, part, (struct text_margins){0, 2, width != 0 ? width : SIZE_MAX});
+        (void)putchar('\n');
+    }
+}

@@ -19,10 +19,13 @@ enum command_exit {
 /* One line on standard error, "baton: …", in which nothing can harm a terminal. */
 void command_complain(const char *format, ...) __attribute__((format(printf, 1, 2)));
 
-/* The same for a finished `text`. `level` is "error", "warning", "info" or "debug". */
+/* One line on standard output, which a terminal gets broken between words. */
+void command_say(const char *format, ...) __attribute__((format(printf, 1, 2)));
+
+/* As command_complain, for a finished `text`. `level` is "error", "warning", "info" or "debug". */
 void command_log(const char *level, const char *text);
 
-/* From now on both call `sink` instead; NULL ends that. No other thread may be logging. */
+/* From now on command_complain and command_log call `sink` instead; NULL ends that. No other thread may be logging. */
 typedef void command_sink(void *context, const char *level, const char *text);
 void command_log_to(command_sink *sink, void *context);
 

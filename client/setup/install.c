@@ -8,6 +8,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "common/errors.h"
 #include "setup/setup_private.h"
 
 /* Also settles the digest that an interrupted run left pending. */
@@ -195,7 +196,7 @@ static bool file_repair(const char *path, const struct stat *wanted)
     if (lchown(path, wanted->st_uid, wanted->st_gid) != 0 || chmod(path, wanted->st_mode) != 0) {
         return system_fail("set the owner and mode of", path);
     }
-    printf("restored the owner and mode of %s\n", path);
+    command_say("restored the owner and mode of %s", path);
     return true;
 }
 
@@ -249,7 +250,8 @@ static bool data_mark_install(struct setup *setup)
 static bool system_access_prepare(const struct setup *setup)
 {
     if (getgrnam("baton") == NULL && system_run((const char *[]){"groupadd", "--system", "baton", NULL}) != 0) {
-        printf("there is no group baton, so only root can read the token; create the group and repeat this command\n");
+        command_say(
+            "there is no group baton, so only root can read the token; create the group and repeat this command");
     }
     struct stat status;
     return stat(setup->directory, &status) != 0 || (status.st_mode & 0011) == 0011 ||
@@ -286,7 +288,7 @@ bool install_files(struct setup *setup)
     if (!is_done || !install_save_record(setup)) {
         return false;
     }
-    printf("%s: %s%s\n", setup->directory, written[0] == 0 ? "unchanged" : "wrote", written);
+    command_say("%s: %s%s", setup->directory, written[0] == 0 ? "unchanged" : "wrote", written);
     return true;
 }
 
@@ -296,7 +298,8 @@ bool install_report_edits(struct setup *setup)
     for (int i = 0; i < setup->file_count; i++) {
         const char *path = setup_path(setup, setup->files[i].name);
         if (setup->files[i].state == FILE_EDITED) {
-            printf("kept %s, which was edited; to get the bundle's version, delete it and repeat this command\n", path);
+            command_say("kept %s, which was edited; to get the bundle's version, delete it and repeat this command",
+                        path);
         } else if (setup->files[i].state == FILE_CONFLICT) {
             bool is_pair = strstr("node.pem node.key", setup->files[i].name) != NULL;
             command_complain("%s was not updated, because %s was edited. The bundle's version is %s.new: move it into "

@@ -8,6 +8,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "common/errors.h"
 #include "setup/setup_private.h"
 #include "time/duration.h"
 
@@ -109,9 +110,9 @@ static int setup_apply(struct setup *setup)
         printf("for baton commands: export %s",
                env_file_line(setup, "BATON_CLIENT_CONFIG", setup_path(setup, "client.env")));
     } else if (setup->is_per_user && setup->bundle.kind == BUNDLE_HOST) {
-        printf("installed for this user only; as root, setup serves the whole host and starts the agent. "
-               "In that case, delete %s: it overrides the host's\n",
-               setup_path(setup, "client.env"));
+        command_say("installed for this user only; as root, setup serves the whole host and starts the agent. "
+                    "In that case, delete %s: it overrides the host's",
+                    setup_path(setup, "client.env"));
     }
     if (setup->is_per_user && setup->root[0] == 0 && geteuid() == 0 && access("/etc/baton/client.env", F_OK) == 0) {
         command_complain("warning: root's cron lines now use the admin's token instead of this host's");
@@ -144,7 +145,7 @@ static int setup_install(struct setup *setup)
         return EXIT_OUTPUT;
     }
     if (flock(lock, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
-        printf("waiting for another setup, which has locked %s\n", path);
+        command_say("waiting for another setup, which has locked %s", path);
         (void)flock(lock, LOCK_EX);
     }
     code = setup_prepare(setup);

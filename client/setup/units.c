@@ -8,6 +8,7 @@
 #include <sys/mman.h>
 #include <unistd.h>
 
+#include "common/errors.h"
 #include "setup/setup_private.h"
 
 static const struct {
@@ -88,7 +89,7 @@ bool units_stop(struct setup *setup, enum setup_service service)
     if (strcmp(units_property(setup, service, "ActiveState"), "active") != 0) {
         return true;
     }
-    printf("stopping %s until the bundle is installed\n", units_name(service));
+    command_say("stopping %s until the bundle is installed", units_name(service));
     return systemctl(setup, "stop", service);
 }
 
@@ -104,7 +105,7 @@ bool units_start(struct setup *setup, enum setup_service service)
         return false;
     }
     if (verb != NULL) {
-        printf("%sed %s\n", verb, units_name(service));
+        command_say("%sed %s", verb, units_name(service));
         (void)sleep(1); /* systemd reports success before the program has read its files */
     }
     field_set(actions, units_name(service), NULL);

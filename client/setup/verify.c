@@ -3,6 +3,7 @@
 #include <time.h>
 #include <unistd.h>
 
+#include "common/errors.h"
 #include "setup/setup_private.h"
 
 enum {
@@ -32,7 +33,7 @@ static struct verdict verdict_of(int code, const char *text)
 static int verdict_print(struct verdict verdict)
 {
     if (verdict.code == EXIT_DONE) {
-        printf("%s\n", verdict.text);
+        command_say("%s", verdict.text);
     } else {
         command_complain("%s", verdict.text);
     }
@@ -260,8 +261,8 @@ static struct verdict agent_look(struct setup *setup)
 static int service_start(struct setup *setup, enum setup_service service, const char *title)
 {
     if (!units_has(setup, service)) {
-        printf("no systemd unit runs the %s. Unless it is running, start it with: %s\n", title,
-               units_command(setup, service));
+        command_say("no systemd unit runs the %s. Unless it is running, start it with: %s", title,
+                    units_command(setup, service));
         return EXIT_DONE;
     }
     return units_start(setup, service) ? EXIT_DONE : EXIT_REFUSED;

@@ -9,7 +9,7 @@
 #include "base/slice.h"
 #include "core/model/command.h"
 
-#define ENTRY_MEMORY_FACTOR 128u
+#define ENTRY_MEMORY_FACTOR 160u
 
 struct entry {
     uint8_t run_id[16]; /* the proposing process */

@@ -12,18 +12,32 @@ enum { FLAGS_MAX = 40 }; /* room for the table */
 
 /* ---- help ---- */
 
+/* Fills lines of 80 columns with the words of `text`. */
+static void print_indented(FILE *out, const char *text)
+{
+    enum { INDENT = 8, WIDTH = 80 };
+    for (size_t column = 0; *text != 0; text += strspn(text, " \n")) {
+        size_t len = strcspn(text, " \n");
+        if (column + 1 + len > WIDTH) {
+            (void)fputc('\n', out);
+            column = 0;
+        }
+        column += (size_t)fprintf(out, "%*s%.*s", column == 0 ? INDENT : 1, "", (int)len, text);
+        text += len;
+    }
+    (void)fputc('\n', out);
+}
+
 static void print_flag(FILE *out, const struct flag *flag)
 {
     char variable[FLAG_NAME_BYTES];
     flag_variable(flag->name, variable);
     (void)fprintf(out, "  --%s%s%s\n", flag->name, flag->argument == NULL ? "" : " ",
                   flag->argument == NULL ? "" : flag->argument);
-    for (const char *line = flag->help; line != NULL;) {
-        const char *end = strchr(line, '\n');
-        (void)fprintf(out, "        %.*s\n", end == NULL ? (int)strlen(line) : (int)(end - line), line);
-        line = end == NULL ? NULL : end + 1;
-    }
-    (void)fprintf(out, "        default: %s; environment: %s\n", flag->standard, variable);
+    print_indented(out, flag->help);
+    char defaults[256];
+    (void)snprintf(defaults, sizeof defaults, "default: %s; environment: %s", flag->standard, variable);
+    print_indented(out, defaults);
 }
 
 void options_print_help(FILE *out)
@@ -32,14 +46,19 @@ void options_print_help(FILE *out)
         out,
         "batond %s: one node of a replicated lock service\n\n"
         "usage: batond [flags]\n"
-        "       batond setup FILE [options]                           install a bundle from baton init, and start\n"
-        "       batond service [--root DIR] [flags]                   run the node that setup installed, without "
-        "systemd\n"
-        "       batond restore --from FILE [--min-token N] [flags]    create a new cluster from a backup\n"
-        "       batond recover [--min-token N] [flags]                create a new cluster after quorum loss\n"
-        "       batond inspect [--json] [--entries N] DIR|FILE        show and verify a data directory or backup\n"
-        "       batond health [flags]                                 check that the node with these flags is ready\n\n"
-        "Without flags, batond runs as a single durable node. A flag overrides its environment variable.\n\n",
+        "       batond setup FILE [options]\n"
+        "           install a bundle from baton init, and start\n"
+        "       batond service [--root DIR] [flags]\n"
+        "           run the node that setup installed, without systemd\n"
+        "       batond restore --from FILE [--min-token N] [flags]\n"
+        "           create a new cluster from a backup\n"
+        "       batond recover [--min-token N] [flags]\n"
+        "           create a new cluster after quorum loss\n"
+        "       batond inspect [--json] [--entries N] DIR|FILE\n"
+        "           show and verify a data directory or backup\n"
+        "       batond health [flags]\n"
+        "           check that the node with these flags is ready\n"
+        "\nWithout flags, batond runs as a single durable node. A flag overrides its\nenvironment variable.\n\n",
         BATON_VERSION);
     for (int i = 0; i < flag_count; i++) {
         print_flag(out, &flag_table[i]);
@@ -52,7 +71,7 @@ void options_print_help(FILE *out)
                 "  0   stopped by SIGTERM or SIGINT\n"
                 "  1   runtime failure: disk, network or memory\n"
                 "  64  usage error: an invalid flag or value, or an unprotected address\n"
-                "  65  the data directory can't be used: damaged, another node's, or a newer version's\n",
+                "  65  the data directory is damaged, another node's, or a newer version's\n",
                 out);
 }
 

@@ -249,15 +249,15 @@ bool request_prepare_origin(struct request *request)
     }
     api_complete_origin(parsed, request->token != NULL ? request->token->permit.name : slice_of(NULL));
     bool is_ack = parsed->route == API_ACK_PUT || parsed->route == API_ACK_DELETE;
-    const char *awaited = is_ack ? replica_rules_wait_for(replica, RULES_VERSION_ACTIONS) : NULL;
-    if (awaited != NULL) {
+    const char *awaited = replica_rules_wait_for(replica, RULES_VERSION_ACTIONS);
+    if (is_ack && awaited != NULL) {
         char detail[LIMIT_NAME_BYTES + 512];
         (void)snprintf(detail, sizeof detail, "Acknowledgements require cluster feature version %u: %s.",
                        RULES_VERSION_ACTIONS, awaited);
         request_refuse(request, API_NOT_FOUND, detail);
         return false;
     }
-    if (is_ack || cluster_records_actions(replica)) {
+    if (is_ack || (awaited == NULL && cluster_records_actions(replica))) {
         parsed->command.origin = parsed->origin;
     }
     return true;

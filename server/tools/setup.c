@@ -9,22 +9,23 @@
 
 static const char setup_help[] =
     "usage: batond setup FILE [options]\n\n"
-    "Installs a node's bundle from baton init in /etc/baton, starts or reloads the units, and checks the node.\n"
-    "It is safe to repeat, and keeps files that you edited. Your own settings belong in /etc/baton/batond.env.\n\n"
+    "Installs a node's bundle from baton init in /etc/baton, starts or reloads the\n"
+    "units, and checks the node. It is safe to repeat, and keeps files that you\n"
+    "edited. Your own settings belong in /etc/baton/batond.env.\n\n"
     "  --webhook-file FILE\n      run a notifier that posts to the URL in this file\n"
     "  --notify-command LINE\n      run a notifier that pipes its messages to this shell command\n"
     "  --nat\n      accept a node address that this host does not have\n"
     "  --root DIR\n      install below this directory, without root or units\n"
     "  --wait DUR\n      how long the check waits (default: 30s)\n\n"
-    "Exit codes: 0 done, also while waiting for other nodes; 1 refused, a unit failed, or an edited file needs "
-    "merging;\n"
-    "64 usage error; 74 a file can't be written; 77 not root, or the token is rejected; 125 the check failed.\n";
+    "Exit codes: 0 done, also while waiting for other nodes; 1 refused, a unit\n"
+    "failed, or an edited file needs merging; 64 usage error; 74 a file can't be\n"
+    "written; 77 not root, or the token is rejected; 125 the check failed.\n";
 
-static const char service_help[] =
-    "usage: batond service [--root DIR] [flags]\n\n"
-    "Runs the node in the foreground with /etc/baton/node.env and batond.env, for hosts without the systemd unit.\n"
-    "Started by root, it runs as the user batond if that exists. Variables and batond's flags override the files.\n\n"
-    "  --root DIR\n      the directory that batond setup was given\n";
+static const char service_help[] = "usage: batond service [--root DIR] [flags]\n\n"
+                                   "Runs the node in the foreground with /etc/baton/node.env and batond.env, for\n"
+                                   "hosts without the systemd unit. Started by root, it runs as the user batond if\n"
+                                   "that exists. Variables and batond's flags override the files.\n\n"
+                                   "  --root DIR\n      the directory that batond setup was given\n";
 
 int tool_setup(int argc, char *argv[])
 {

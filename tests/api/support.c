@@ -115,6 +115,7 @@ static const struct {
     {REVOKE, "actor", "\"a\""},
     {PUT, "safety_margin_ms", "0"}, /* so that the other fields may be at their bounds */
     {PUT_GROUP, "slots", "1"},
+    {"PUT /schedules/a/ack", "reason", "\"r\""},
     {PUT_FREEZE, "reason", "\"r\""},
     {PUT_FREEZE, "actor", "\"a\""},
     {PUT_FREEZE, "ttl_ms", "1"},

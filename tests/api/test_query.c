@@ -131,7 +131,7 @@ static void every_read_can_be_stale(void **state)
         parsed_close(&parsed);
         reads++;
     }
-    assert_int_equal(reads, 19);
+    assert_int_equal(reads, 20);
 }
 
 static void a_list_without_parameters_is_the_first_page_of_all(void **state)
@@ -276,7 +276,7 @@ static void each_route_takes_its_parameters_only(void **state)
 {
     (void)state;
     static const char *const queries[] = {"token=1", "outcome=failed", "consistency=stale", "prefix=a", "holder=a",
-                                          "limit=1", "after=a",        "Token=1",           "x",        "=",
+                                          "limit=1", "after=1",        "Token=1",           "x",        "=",
                                           "=1",      "schedule=a",     "renewals=true",     "wait_ms=1"};
     size_t n;
     const struct api_route_row *rows = api_route_rows(&n);

@@ -148,6 +148,8 @@ static void allow_names_exactly_the_methods_that_work(void **state)
         {"/", "GET, HEAD"},
         {"/schedules/a/stop", "POST"},
         {"/schedules/a/halt", "DELETE"},
+        {"/schedules/a/ack", "PUT, DELETE"},
+        {"/actions", "GET, HEAD"},
         {"/docs", "GET, HEAD"},
         {"/assets/style.css", "GET, HEAD"},
     };

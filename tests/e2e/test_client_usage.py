@@ -3,8 +3,10 @@
 import http.server
 import json
 import re
+import subprocess
 import threading
 
+import harness
 from harness import check, equal, leader_and_follower
 from program import DENIED, OK, UNAVAILABLE, USAGE, Client, at_once, columns_of
 
@@ -62,6 +64,9 @@ def test_every_help_fits_80_columns():
         sections = re.findall(r"commands:\n((?:  .*\n)+)", text)
         return [[*words, line.split()[0]] for section in sections for line in section.splitlines()]
 
+    for words in ([], ["setup"], ["service"]):
+        text = subprocess.run([harness.BATOND, *words, "--help"], capture_output=True, text=True, check=True).stdout
+        equal([line for line in text.splitlines() if len(line) > 80], [], f"long lines of batond {words} --help")
     commands = fits([])
     equal(commands[0], ["status"], "the first command")
     at_once(lambda words: list(map(fits, fits(words))), commands)

@@ -86,7 +86,8 @@ static void a_group_is_proposed_answered_and_logged(void **state)
     assert_int_equal(exchange.status, 200);
     assert_true(exchange_body_has(&exchange, "\"name\":\"db\""));
     exchange_close(&exchange);
-    assert_true(fake_loop_logged(&rig.world, "level=info msg=\"group set\" group=db slots=3\n"));
+    assert_true(
+        fake_loop_logged(&rig.world, "level=info msg=\"group set\" group=db slots=3 actor=anonymous reason=\"\"\n"));
     struct outcome refused = {.code = OUTCOME_GROUP_IN_USE, .has_group = true, .group = outcome.group};
     const char *const delete[] = {"DELETE", "/groups/db", ""};
     rig_ask_applied(&rig, &exchange, delete, &refused);
@@ -96,7 +97,8 @@ static void a_group_is_proposed_answered_and_logged(void **state)
     rig_ask_applied(&rig, &exchange, delete, &outcome);
     assert_int_equal(exchange.status, 200);
     exchange_close(&exchange);
-    assert_true(fake_loop_logged(&rig.world, "level=info msg=\"group deleted\" group=db slots=3\n"));
+    assert_true(fake_loop_logged(&rig.world,
+                                 "level=info msg=\"group deleted\" group=db slots=3 actor=anonymous reason=\"\"\n"));
     rig_close(&rig);
 }
 
@@ -130,7 +132,7 @@ static void a_freeze_is_proposed_answered_and_logged(void **state)
     assert_int_equal(exchange.status, 200);
     exchange_close(&exchange);
     assert_true(
-        fake_loop_logged(&rig.world, "level=info msg=\"freeze lifted\" scope=db-* actor=ops@x reason=\"a b\" "));
+        fake_loop_logged(&rig.world, "level=info msg=\"freeze lifted\" scope=db-* actor=anonymous reason=\"\" "));
     rig_close(&rig);
 }
 

@@ -91,6 +91,7 @@ static void every_family_is_there_from_the_start(void **state)
         const char *type;
     } families[] = {
         {"baton_build_info", "gauge"},
+        {"baton_problem", "gauge"},
         {"baton_raft_has_leader", "gauge"},
         {"baton_raft_is_leader", "gauge"},
         {"baton_raft_term", "gauge"},

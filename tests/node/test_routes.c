@@ -221,9 +221,10 @@ static void a_policy_is_proposed_answered_and_logged(void **state)
     assert_int_equal(exchange.status, 200);
     assert_true(exchange_body_has(&exchange, "\"estimated_duration_ms\":5000"));
     exchange_close(&exchange);
-    assert_true(fake_loop_logged(&rig.world, "level=info msg=\"policy set\" schedule=a estimated_duration_ms=5000 "
-                                             "safety_margin_ms=30000 max_ttl_ms=90000 min_hold_ms=0 slots=2 "
-                                             "max_attempts=1 group=\"\" expected_every_ms=0\n"));
+    assert_true(fake_loop_logged(&rig.world,
+                                 "level=info msg=\"policy set\" schedule=a estimated_duration_ms=5000 "
+                                 "safety_margin_ms=30000 max_ttl_ms=90000 min_hold_ms=0 slots=2 "
+                                 "max_attempts=1 group=\"\" expected_every_ms=0 actor=anonymous reason=\"\"\n"));
     rig_ask_applied(&rig, &exchange, delete, &outcome);
     assert_int_equal(exchange.status, 200);
     exchange_close(&exchange);

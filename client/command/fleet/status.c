@@ -103,7 +103,11 @@ static void host_count_print(FILE *file, int64_t count, const char *what)
 static void summary_print(const struct overview *overview)
 {
     static const char *const states[] = {"failing", "stuck", "no_host", "paused", "new", "ok"};
-    FILE *file = overview->request->output.file;
+    char line[512] = "";
+    FILE *file = fmemopen(line, sizeof line, "w");
+    if (file == NULL) {
+        abort();
+    }
     long long jobs = problem_count(overview->counts) + other_count(overview->counts);
     int64_t down = 0;
     for (size_t i = 0; i < json_array_size(overview->hosts); i++) {
@@ -118,11 +122,20 @@ static void summary_print(const struct overview *overview)
             separator = ", ";
         }
     }
+    size_t acknowledged = 0;
+    for (size_t i = 0; i < json_array_size(overview->jobs); i++) {
+        acknowledged += json_object_get(json_array_get(overview->jobs, i), "acknowledgement") != NULL;
+    }
+    if (acknowledged > 0) {
+        (void)fprintf(file, "; %zu acknowledged", acknowledged);
+    }
     host_count_print(file, down, "down");
     host_count_print(file, (int64_t)json_array_size(overview->hosts) - down, "with an agent down");
     host_count_print(file, overview->drained_count, "drained");
     bool is_ok = problems_count(&overview->list, "cluster") == 0;
-    (void)fprintf(file, "; cluster %s\n", is_ok ? "ok" : overview->is_restored ? "restored" : "degraded");
+    (void)fprintf(file, "; cluster %s", is_ok ? "ok" : overview->is_restored ? "restored" : "degraded");
+    (void)fclose(file);
+    finding_print_line(&overview->request->output, "", line);
 }
 
 /* A pipe gets the note on standard error, so that its lines stay of one kind. */

@@ -38,10 +38,12 @@ function option(line,    at, names, words, mark, i) {
     next
 }
 part == "flags" && /^  --/ { section = "options:" }
-part == "tools" && /^ +batond / { # "       batond health [flags]    what it does"
+part == "tools" && /^ +batond / { # the next line says what it does
     sub(/^ +/, "")
-    at = match($0, /   +/)
-    printf "%s*%s*\n\t%s\n", separator, escaped(substr($0, 1, at - 1)), escaped(substr($0, at + RLENGTH))
+    tool = $0
+    getline
+    sub(/^ +/, "")
+    printf "%s*%s*\n\t%s\n", separator, escaped(tool), escaped($0)
     separator = "\n"
     next
 }
@@ -71,8 +73,9 @@ section == "options:" && /^(  -[a-zA-Z], |      |  )--/ {
 }
 section == "options:" && wanted && /^ / {
     sub(/^ +/, "")
-    if (part == "flags" && /^default: /) {
-        $0 = "(" $0 ")"
+    if (part == "flags") {
+        sub(/^default: /, "(&")
+        sub(/BATON_[A-Z_]+$/, "&)")
     }
     printf "\t%s\n", escaped($0)
 }
