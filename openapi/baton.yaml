@@ -4565,6 +4565,26 @@ components:
           format: int64
           minimum: 0
           maximum: 9007199254740991
+        first_request_within_ms:
+          description: >-
+            For how long after a firing's instant its hosts may ask for it for the first time. After that it is lost. 0: until
+            its window ends. This field, `last_request_within_ms` and `expected_every_ms` are set together: if one is given, the
+            others default to 0. Ignored below cluster feature version 6.
+          examples: [60000]
+          type: [integer, "null"]
+          format: int64
+          minimum: 0
+          maximum: 9007199254740991
+        last_request_within_ms:
+          description: >-
+            For how long after a firing's instant its hosts may ask for it again after a refusal. After that it is lost. 0: until
+            its window ends. This field, `first_request_within_ms` and `expected_every_ms` are set together: if one is given, the
+            others default to 0. Ignored below cluster feature version 6.
+          examples: [60000]
+          type: [integer, "null"]
+          format: int64
+          minimum: 0
+          maximum: 9007199254740991
         description: &timetable_request_description
           description: What the job does, in at most 1024 bytes of UTF-8. An empty string clears it.
           examples: [Dumps the database]

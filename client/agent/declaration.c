@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/agent.h"
+#include "command/run/check.h"
 #include "lib/acquire_body.h"
 #include "lib/call.h"
 #include "lib/result.h"
@@ -32,6 +33,19 @@ static json_t *source_render(const struct config_job *job)
     return job->line > 0 ? json_sprintf("%s:%d", path, job->line) : json_string(path);
 }
 
+/* Tells the service when no host will ask for a firing any more. A host that is late gives up unless its job catches up, and one
+ * that is refused unless it waits for a window. Each of two checks may take its time before the request. */
+static bool details_add_request_limits(json_t *details, const struct config_job *job)
+{
+    const struct spec *spec = &job->spec;
+    uint64_t checks_ms = spec->only_if != NULL && spec->skip_if != NULL ? (uint64_t)CHECK_LIMIT_S * 1000 : 0;
+    json_int_t on_time_ms = (json_int_t)(firing_on_time_ms(spec->jitter_ms, spec->wait_ms) + checks_ms);
+    bool catches_up = spec->makes_up || spec->is_rolling || timetable_is_at(&job->timetable);
+    bool waits = spec->window_ms != 0 && !spec->skips_if_blocked;
+    return json_object_set_new(details, "first_request_within_ms", json_integer(catches_up ? 0 : on_time_ms)) == 0 &&
+           json_object_set_new(details, "last_request_within_ms", json_integer(waits ? 0 : on_time_ms)) == 0;
+}
+
 /* An entry of sync_configure's `timetables`. Its details are always there, so that one that left the file is cleared. */
 static json_t *declaration_render(const struct agent *agent, const struct job_state *job_state)
 {
@@ -49,7 +63,8 @@ static json_t *declaration_render(const struct agent *agent, const struct job_st
                   (json_int_t)job->spec.estimate_ms, "description", description, len, "source", source_render(job));
     /* An old service gets the body without the details. It must reject a job whose constraints it cannot enforce. */
     json_t *part = json_object_get(entry, spec_has_constraints(&job->spec) ? "body" : "details");
-    if (json_object_set_new(part, "constraints", acquire_body_constraints(&job->spec.constraints)) != 0) {
+    if (json_object_set_new(part, "constraints", acquire_body_constraints(&job->spec.constraints)) != 0 ||
+        !details_add_request_limits(json_object_get(entry, "details"), job)) {
         json_decref(entry);
         return NULL;
     }

@@ -139,7 +139,7 @@ static bool job_info_is_empty(const void *record)
 {
     const struct job_info *info = record;
     return info->estimate_ms == 0 && !slice_is_present(info->description) && !slice_is_present(info->source) &&
-           info->expected_every_ms == 0;
+           info->expected_every_ms == 0 && info->first_request_within_ms == 0 && info->last_request_within_ms == 0;
 }
 
 static const struct field job_info_fields[] = {
@@ -147,6 +147,8 @@ static const struct field job_info_fields[] = {
     {"description", .value = MEMBER(job_info, description), .rule = &message_rule},
     {"source", .value = MEMBER(job_info, source), .rule = &source_rule},
     {"expected_every_ms", .value = MEMBER(job_info, expected_every_ms)},
+    {"first_request_within_ms", .value = MEMBER(job_info, first_request_within_ms)},
+    {"last_request_within_ms", .value = MEMBER(job_info, last_request_within_ms)},
 };
 const struct layout job_info_layout = {&wire__job_info__descriptor, sizeof(struct job_info), FIELDS(job_info_fields),
                                        .is_empty = job_info_is_empty};
@@ -163,6 +165,8 @@ static const struct field declared_info_fields[] = {
     {"source", .value = MEMBER(declaration, info.source), .rule = &source_rule},
     {"expected_every_ms", .value = MEMBER(declaration, info.expected_every_ms),
      .flag = MEMBER(declaration, has_expected_every)},
+    {"first_request_within_ms", .value = MEMBER(declaration, info.first_request_within_ms)},
+    {"last_request_within_ms", .value = MEMBER(declaration, info.last_request_within_ms)},
 };
 static const struct layout declared_info_layout = {&wire__job_info__descriptor, sizeof(struct declaration),
                                                    FIELDS(declared_info_fields), .is_empty = declared_info_is_empty};

@@ -64,6 +64,7 @@ baton_room(core
         status/history.c
         status/job.c
         status/job_hosts.c
+        status/lost.c
         status/member_walk.c
         status/notes.c
         status/notifiers.c

@@ -234,6 +234,10 @@ static void add_presence(struct buffer *bytes, const struct schedule_image *imag
                                 (uint64_t)timetable->note.planned_s,
                                 timetable->note.trigger,
                                 timetable->note.reason};
+    if (timetable->info.first_request_within_ms != 0 || timetable->info.last_request_within_ms != 0) {
+        add_number(bytes, timetable->info.first_request_within_ms);
+        add_number(bytes, timetable->info.last_request_within_ms);
+    }
     if (timetable->info.expected_every_ms != 0) {
         add_number(bytes, timetable->info.expected_every_ms);
         add_number(bytes, (uint64_t)timetable->expected_wall_ms);

@@ -54,6 +54,7 @@ struct job_cause {
     uint64_t token;                /* HOST_DOWN, OVERRUN: of the lock */
     /* Only status_of_job fills these. */
     enum agent_state agent; /* of `holder` in a rolling job; AGENT_UP also if it has none */
+    bool can_retry;         /* that host would run a trigger */
     struct slice parent;    /* after a miss as `dependency`: the job that has to run first; absent: none, by now */
     bool is_parent_rolling;
 };
@@ -108,7 +109,7 @@ struct job_host {
 
 struct overdue {
     int64_t since_wall_ms; /* 0: it is not */
-    uint64_t expected_ms;
+    uint64_t expected_ms;  /* 0: a pause has cost an `@at` job its firing */
 };
 
 /* The overdue hosts of a rolling job, with the one that has been so longest. */

@@ -63,6 +63,8 @@ static void prepare_info(const struct request *request, struct declaration *decl
 {
     if (declaration->has_expected_every && cluster_lacks_reports(request)) {
         declaration->info.expected_every_ms = 0;
+        declaration->info.first_request_within_ms = 0;
+        declaration->info.last_request_within_ms = 0;
         declaration->has_expected_every = false;
     }
     if (declaration_informs(declaration) && cluster_lacks_fleet(request)) {

@@ -311,6 +311,8 @@ static json_t *body_with_details(const struct declaration *declaration, bool has
     (void)json_object_update(body, declaration->details);
     if (!has_expected_every) {
         (void)json_object_del(body, "expected_every_ms");
+        (void)json_object_del(body, "first_request_within_ms");
+        (void)json_object_del(body, "last_request_within_ms");
     }
     if (declaration->is_accepted) {
         (void)json_object_set_new(body, "replace", json_false());

@@ -160,6 +160,10 @@ static const char *describe_cause(const struct job_status *job, struct buffer *t
         buffer_printf(text, ".");
         return "overrun";
     case CAUSE_OVERDUE:
+        if (cause->expected_ms == 0) {
+            buffer_printf(text, "Its only firing was missed because the job was paused.");
+            return firing_reason_name(FIRING_REASON_FROZEN);
+        }
         describe_overdue(job, text);
         return "overdue";
     case CAUSE_CANNOT_START:

@@ -40,11 +40,14 @@ static struct slice text_after(struct slice stored, struct slice declared)
 
 static struct job_info info_after(const struct job_info *stored, const struct declaration *declaration)
 {
-    return (struct job_info){
-        .estimate_ms = declaration->has_estimate ? declaration->info.estimate_ms : stored->estimate_ms,
-        .description = text_after(stored->description, declaration->info.description),
-        .source = text_after(stored->source, declaration->info.source),
-        .expected_every_ms = (declaration->has_expected_every ? &declaration->info : stored)->expected_every_ms};
+    const struct job_info *times = declaration->has_expected_every ? &declaration->info : stored;
+    return (struct job_info){.estimate_ms =
+                                 declaration->has_estimate ? declaration->info.estimate_ms : stored->estimate_ms,
+                             .description = text_after(stored->description, declaration->info.description),
+                             .source = text_after(stored->source, declaration->info.source),
+                             .expected_every_ms = times->expected_every_ms,
+                             .first_request_within_ms = times->first_request_within_ms,
+                             .last_request_within_ms = times->last_request_within_ms};
 }
 
 bool timetable_would_inform(const struct lock_table *table, const struct declaration *declaration)
@@ -53,6 +56,8 @@ bool timetable_would_inform(const struct lock_table *table, const struct declara
     const struct job_info info = info_after(stored, declaration);
     return table->draft.image.has_timetable && job_info_field_out_of_range(&info) == NULL &&
            (info.estimate_ms != stored->estimate_ms || info.expected_every_ms != stored->expected_every_ms ||
+            info.first_request_within_ms != stored->first_request_within_ms ||
+            info.last_request_within_ms != stored->last_request_within_ms ||
             !slice_equal(info.description, stored->description) || !slice_equal(info.source, stored->source));
 }
 

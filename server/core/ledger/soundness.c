@@ -67,7 +67,11 @@ static bool presence_is_sound(const struct timetable_image *timetable, const str
             : numbers->rules_version < RULES_VERSION_REPORTS || !table_wall_is_sound(timetable->expected_wall_ms)) {
         return false;
     }
-    return !(is_used || info->expected_every_ms != 0) ||
+    bool has_request_limits = info->first_request_within_ms != 0 || info->last_request_within_ms != 0;
+    if (has_request_limits && numbers->rules_version < RULES_VERSION_REPORTS) {
+        return false;
+    }
+    return !(is_used || info->expected_every_ms != 0 || has_request_limits) ||
            (numbers->rules_version >= RULES_VERSION_FLEET && job_info_field_out_of_range(info) == NULL &&
             timetable->unlisted.len % UNLISTED_BYTES == 0 && timetable->unlisted.len <= DRAFT_UNLISTED_BYTES &&
             timetable->hostless_wall_ms >= 0 && table_wall_is_sound(timetable->hostless_wall_ms));

@@ -32,6 +32,8 @@ void pack_timetable(struct packing *out, struct schedule_draft *draft)
     put_slice(out, &timetable->info.source);
     put_number(out, timetable->info.expected_every_ms);
     put_signed(out, timetable->expected_wall_ms);
+    put_number(out, timetable->info.first_request_within_ms);
+    put_number(out, timetable->info.last_request_within_ms);
     put_slice(out, &timetable->note.message);
     put_signed(out, timetable->note.planned_s);
     put_number(out, timetable->note.trigger);
@@ -81,6 +83,8 @@ void unpack_timetable(struct packed *in, struct schedule_draft *draft)
     timetable->info.source = take_slice(in);
     timetable->info.expected_every_ms = take_number(in);
     timetable->expected_wall_ms = take_signed(in);
+    timetable->info.first_request_within_ms = take_number(in);
+    timetable->info.last_request_within_ms = take_number(in);
     timetable->note.message = take_slice(in);
     timetable->note.planned_s = take_signed(in);
     timetable->note.trigger = take_number(in);

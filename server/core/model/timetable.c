@@ -37,6 +37,12 @@ const char *job_info_field_out_of_range(const struct job_info *info)
     if (info->expected_every_ms > LIMIT_NUMBER_MAX) {
         return "expected_every_ms";
     }
+    if (info->first_request_within_ms > LIMIT_NUMBER_MAX) {
+        return "first_request_within_ms";
+    }
+    if (info->last_request_within_ms > LIMIT_NUMBER_MAX) {
+        return "last_request_within_ms";
+    }
     if (info->description.len > LIMIT_REASON_BYTES) {
         return "description";
     }

@@ -50,6 +50,10 @@ struct job_info {
     struct slice description;   /* up to LIMIT_REASON_BYTES of UTF-8 */
     struct slice source;        /* up to LIMIT_NAME_BYTES of UTF-8 */
     uint64_t expected_every_ms; /* the longest time without a success, up to LIMIT_NUMBER_MAX. Since rules 6 */
+    /* For how long after a firing's instant its hosts may ask for the first time, and again after a refusal. Up to LIMIT_NUMBER_MAX;
+     * 0: until the window ends. Since rules 6, and declared together with expected_every_ms. */
+    uint64_t first_request_within_ms;
+    uint64_t last_request_within_ms;
 };
 const char *job_info_field_out_of_range(const struct job_info *info);
 

@@ -63,6 +63,11 @@ size_t job_recent_firings(struct schedule_draft *draft, size_t most, struct job_
 struct job_history job_derive_history(struct derivation *derivation);
 bool job_has_run_outside_ledger(struct schedule_draft *draft);
 
+/* ---- lost.c ---- */
+
+/* Since when no host has been going to ask for the firing again; 0: one may, or it is not open. */
+int64_t firing_lost_wall_ms(struct derivation *derivation, const struct firing_image *record);
+
 /* ---- job_hosts.c ---- */
 
 /* Of the host's agents that list the job. NULL: it has none. */

@@ -212,6 +212,11 @@ static struct finding finding_of(struct derivation *derivation, const struct fir
         finding.view.record.state = FIRING_OPEN;
         finding.view.record.reason = FIRING_REASON_COULD_NOT_START;
     }
+    if (finding.wall_ms == 0 && !is_superseded) {
+        finding.wall_ms = firing_lost_wall_ms(derivation, record);
+        finding.view = (struct firing_view){.record = *record};
+        finding.view.record.state = record->attempts > 0 ? FIRING_FAILED : FIRING_MISSED;
+    }
     finding.verdict = finding.wall_ms != 0 ? VERDICT_PROBLEM : VERDICT_NONE;
     finding.first_wall_ms = finding.view.record.reason == FIRING_REASON_COULD_NOT_START
                                 ? record->first_s * 1000

@@ -108,6 +108,12 @@ static enum agent_state agent_state_of(const struct lock_table *table, struct sl
     return agent == NULL || host_is_rebooting(table, host) ? AGENT_UP : agent->state;
 }
 
+static bool member_can_retry(const struct lock_table *table, struct slice id, struct slice name)
+{
+    const struct job_host host = job_host_named(table, id, name);
+    return host.has_agent && host.state == AGENT_UP && !host.is_drained && freezes_find_over(table, id) == NULL;
+}
+
 static void describe_halt(const struct lock_table *table, const struct permit *permit, struct job_status *status)
 {
     const struct slice job = schedule_job(&table->draft.image);
@@ -134,9 +140,7 @@ static void describe_halt(const struct lock_table *table, const struct permit *p
         status->halt.job = slice_of("*");
         status->halt.agent = AGENT_UP;
     } else if (halt.obstacle != OBSTACLE_HOST_DOWN) {
-        const struct job_host host = job_host_named(table, halt.entry->id, halt.host);
-        status->halt.can_retry = host.has_agent && host.state == AGENT_UP && !host.is_drained &&
-                                 freezes_find_over(table, halt.entry->id) == NULL;
+        status->halt.can_retry = member_can_retry(table, halt.entry->id, halt.host);
     }
 }
 
@@ -145,8 +149,9 @@ static void describe_cause(struct lock_table *table, const struct job_summary *s
 {
     struct job_cause *cause = &status->cause;
     if (slice_is_present(status->constraints.job) && slice_is_present(cause->holder)) {
-        cause->agent =
-            agent_state_of(table, summary->is_rolling ? name_copy_get(&summary->worst) : status->id, cause->holder);
+        const struct slice id = summary->is_rolling ? name_copy_get(&summary->worst) : status->id;
+        cause->agent = agent_state_of(table, id, cause->holder);
+        cause->can_retry = member_can_retry(table, id, cause->holder);
     }
     if (cause->kind == CAUSE_LAST_PROBLEM && status->history.problem.view.record.reason == FIRING_REASON_DEPENDENCY) {
         cause->parent = ancestors_find_blocking(table, summary->permit, status->constraints.after);

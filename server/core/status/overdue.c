@@ -1,4 +1,4 @@
-/* A timetable's expected_every_ms. It is judged apart from a job's state, because no pause or skip excuses it, and makes any job
+/* A timetable's expected_every_ms, or the one success that an `@at` job owes. It is judged apart from a job's state, because no pause or skip excuses it, and makes any job
  * fail that has no other problem. */
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
@@ -18,12 +18,35 @@ static bool member_is_skipping(struct schedule_draft *draft)
     return false;
 }
 
+/* The instant of an `@at` job that a pause has kept from running; 0: there is none. No later firing would make up for it. */
+static int64_t only_firing_paused_s(struct schedule_draft *draft)
+{
+    const struct schedule_image *image = &draft->image;
+    bool is_once = image->has_timetable && !timetable_repeats(&image->timetable.definition);
+    for (size_t i = 0; is_once && ledger_reach(draft, i); i++) {
+        const struct firing_image *record = &draft->firings[i];
+        if (record->state == FIRING_SUCCEEDED || record->planned_s * 1000 < image->timetable.changed_wall_ms) {
+            break;
+        }
+        if (record->trigger == 0 && record->state == FIRING_MISSED && record->reason == FIRING_REASON_FROZEN) {
+            return record->planned_s;
+        }
+    }
+    return 0;
+}
+
 unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue)
 {
     struct schedule_draft *draft = &derivation->table->draft;
     const struct schedule_image *image = &draft->image;
+    bool counts = !schedule_has_job(image) || image->rolling.membership == MEMBERSHIP_ACTIVE;
+    int64_t paused_s = counts ? only_firing_paused_s(draft) : 0;
+    if (paused_s != 0) {
+        *overdue = (struct overdue){.since_wall_ms = paused_s * 1000};
+        return PART_OVERDUE;
+    }
     uint64_t expected_ms = image->has_timetable ? image->timetable.info.expected_every_ms : 0;
-    if (expected_ms == 0 || (schedule_has_job(image) && image->rolling.membership != MEMBERSHIP_ACTIVE)) {
+    if (expected_ms == 0 || !counts) {
         return 0;
     }
     int64_t due_wall_ms =

@@ -120,3 +120,34 @@ SCENARIO(a_drain_or_pause_of_over_a_week_is_a_note)
                 "{'notes': [{'code': 'old_drain', 'next': ['baton undrain a']}, {'code': 'old_pause'}]}");
     expect_json(http("GET /status?prefix=web."), "{'notes': []}");
 }
+
+SCENARIO(a_firing_is_lost_once_no_host_will_ask_for_it)
+{
+    agent_start("a", "jobs: [{job: declined, " NIGHTLY ", only_if: 'false', shell: work 1s},"
+                     "       {job: waiting, " NIGHTLY ", only_if: 'false', window: 1h, estimate: 40m, shell: work 1s},"
+                     "       {job: spread, " NIGHTLY ", jitter: 30m, shell: work 1s}]");
+    struct agent *late = agent_start("b", "jobs: [{job: unasked, " NIGHTLY ", shell: work 1s}]");
+    agent_stop(late);
+    advance_to("03:01:20");
+    expect(entry_of("problems", "declined") == NULL);
+    agent_launch(late);
+    advance_to("03:02");
+    expect_json(http("GET /status"), "{'problems': [{'name': 'declined', 'code': 'declined'}, {'name': 'unasked', "
+                                     "'code': 'nobody_asked'}]}");
+    expect_contains(baton_ok("status waiting"), "waits for its condition to be met");
+    follow_advice("unasked");
+    expect(entry_of("problems", "unasked") == NULL);
+    advance_to("03:21");
+    expect_json(entry_of("problems", "waiting"), "{'code': 'declined'}");
+}
+
+SCENARIO(no_pause_excuses_the_loss_of_an_only_firing)
+{
+    agent_start("a", "jobs: [{job: once, cron: '@at 2027-03-01T03:00:00Z', window: 5m, shell: work 1s}]");
+    pause_job("once");
+    advance_to("03:06");
+    expect_json(entry_of("problems", "once"),
+                "{'code': 'frozen', 'next': ['baton resume once', 'baton trigger once']}");
+    follow_advice("once");
+    baton_ok("status");
+}

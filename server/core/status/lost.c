@@ -1,0 +1,56 @@
+/* An open firing is lost once no host will ask for it again, which may be long before the ledger closes it. Agents declare for how
+ * long they ask; client/firing/firing.c has their side of these rules. */
+#include "core/ledger/declarers.h"
+#include "core/model/ledger.h"
+#include "core/status/derive.h"
+
+/* Whether its hosts keep asking until the window ends, even if the job has no explicit one. */
+static bool hosts_persist(const struct schedule_image *image, const struct firing_image *record)
+{
+    const struct constraints *constraints = &image->rolling.constraints;
+    switch (record->reason) {
+    case FIRING_REASON_DECLINED:
+        return schedule_has_job(image) || slice_is_present(constraints->after);
+    case FIRING_REASON_PREVIOUS_RUNNING:
+    case FIRING_REASON_COOLING_DOWN:
+        return schedule_has_job(image) || record->trigger != 0;
+    case FIRING_REASON_GROUP_FULL:
+        return !constraints_are_empty(constraints) || record->trigger != 0;
+    default:
+        return !firing_reason_is_failure(record->reason) || !constraints_are_empty(constraints) || record->trigger != 0;
+    }
+}
+
+/* 0: until the window ends. */
+static int64_t last_request_wall_ms(const struct schedule_image *image, const struct firing_image *record)
+{
+    const struct job_info *info = &image->timetable.info;
+    bool is_unasked = record->reason == FIRING_REASON_NOBODY_ASKED || record->reason == FIRING_REASON_SERVICE_DOWN;
+    uint64_t within_ms = is_unasked                     ? (record->trigger == 0 ? info->first_request_within_ms : 0)
+                         : hosts_persist(image, record) ? 0
+                                                        : info->last_request_within_ms;
+    if (within_ms == 0) {
+        return 0;
+    }
+    int64_t from_wall_ms = record->attempts > 0
+                               ? record->ended_wall_ms + (int64_t)image->timetable.definition.retry_delay_ms
+                               : record->planned_s * 1000;
+    return from_wall_ms + (int64_t)within_ms;
+}
+
+int64_t firing_lost_wall_ms(struct derivation *derivation, const struct firing_image *record)
+{
+    const struct schedule_image *image = &derivation->table->draft.image;
+    if (!firing_is_waiting(record) || record->reason == FIRING_REASON_DRAINED ||
+        !timetable_depends_on_agents(derivation->table, image)) {
+        return 0;
+    }
+    int64_t last_wall_ms = record->window_end_ms;
+    if (image->timetable.definition.window_ms != 0) {
+        last_wall_ms -= (int64_t)image->timetable.info.estimate_ms;
+    }
+    int64_t request_wall_ms = last_request_wall_ms(image, record);
+    last_wall_ms = request_wall_ms != 0 && request_wall_ms < last_wall_ms ? request_wall_ms : last_wall_ms;
+    int64_t lost_wall_ms = last_wall_ms + STATUS_START_MS;
+    return lost_wall_ms < record->window_end_ms && return_is_overdue(derivation, lost_wall_ms) ? lost_wall_ms : 0;
+}
