@@ -94,7 +94,9 @@ void runs_observe(const struct event *event)
     }
 }
 
-/* ---- commands: `id` is the token of a job's run, and 0 for a check ---- */
+/* ---- commands: `id` is the token of a job's run, VERIFY_ID more for its `verify`, and 0 for other checks ---- */
+
+#define VERIFY_ID (UINT64_C(1) << 62)
 
 static const char *variable_find(char *const *environment, const char *prefix)
 {
@@ -109,15 +111,6 @@ static bool has_program(const struct machine *machine, const char *name)
 {
     int job = job_find(name, strlen(name));
     return job == NONE || !has_condition(host_of(machine), job, CONDITION_NO_PROGRAM);
-}
-
-static int verify_play(const struct host *host, int job, struct run *run)
-{
-    if (has_condition(host, job, CONDITION_UNHEALTHY) || os_now_ms() < host->ready_ms[job]) {
-        return 1;
-    }
-    run->verified_ms = os_now_ms();
-    return 0;
 }
 
 static int reboot_play(struct host *host, int job, struct run *run)
@@ -145,7 +138,10 @@ static int check_play(struct host *host, int job, const char *name)
         run->needs_reboot = chance(60);
         return run->needs_reboot ? 0 : 1;
     }
-    return strcmp(name, "verify") == 0 ? verify_play(host, job, run) : reboot_play(host, job, run);
+    if (strcmp(name, "verify") == 0) {
+        return has_condition(host, job, CONDITION_UNHEALTHY) || os_now_ms() < host->ready_ms[job] ? 1 : 0;
+    }
+    return reboot_play(host, job, run);
 }
 
 static void check_begin(struct host *host, const char *name, char *const *environment, struct os_command *command)
@@ -160,6 +156,7 @@ static void check_begin(struct host *host, const char *name, char *const *enviro
         command->output = outputs[stage];
     } else {
         command->exit_code = check_play(host, job, name);
+        command->id = strcmp(name, "verify") == 0 ? VERIFY_ID + host->turns[job] : 0;
     }
 }
 
@@ -209,6 +206,9 @@ static bool command_may_exit(struct os_command *command)
 
 static void command_end(const struct os_command *command, enum os_command_end end)
 {
+    if (command->id > VERIFY_ID && end == OS_COMMAND_EXITED && command->exit_code == 0) {
+        run_find(command->id - VERIFY_ID)->verified_ms = os_now_ms();
+    }
     struct run *run = run_find(command->id);
     if (run != NULL) {
         run->ended_ms = os_now_ms();

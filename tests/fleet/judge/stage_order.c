@@ -29,11 +29,14 @@ static bool member_is_waiting(const struct history *history, const struct firing
            !spans_touch(holds[HOLD_SKIP], from_ms, at_ms);
 }
 
+/* A host that has removed the job from its file is no member. */
 static bool member_is_running(const struct history *history, const struct grant *start, int host)
 {
+    const struct fact *listed = &history->jobs[start->run->job].members[host].listed;
     for (const struct grant *other = &history->grants[start->oldest_live]; other < start; other++) {
         int64_t until_ms = time_min(time_min(other->running_until_ms, other->run->unlocked_ms), other->run->revoked_ms);
-        if (other->firing == start->firing && other->host == host && until_ms > start->run->granted_ms) {
+        if (other->firing == start->firing && other->host == host && until_ms > start->run->granted_ms &&
+            spans_cover(listed->surely, other->run->granted_ms, start->run->granted_ms)) {
             return true;
         }
     }
