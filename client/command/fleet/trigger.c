@@ -77,6 +77,11 @@ static void none_remaining_report(struct request *request, const struct trigger 
     if (is_open) {
         command_complain("nothing was triggered, because the hosts that remain still have their turn: %s",
                          result_string(round, "text"));
+        if (strstr(result_string(round, "text"), "waiting: paused") != NULL) {
+            command_complain(
+                "a host without a window has skipped a firing that came due during a pause: to run it, trigger "
+                "the job without --remaining");
+        }
     } else {
         command_complain("nothing was triggered, because no host remains: %s",
                          json_is_object(round)
