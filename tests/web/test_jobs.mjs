@@ -153,3 +153,30 @@ export async function during_an_upgrade_it_lists_schedules_without_states() {
     await page.locator("#job", { hasText: "revoked, not yet free" }).waitFor();
     equal(page.faults.filter((fault) => !/status of (404|503)/.test(fault)), [], "faults of the page, but for the missing routes");
 }
+
+export async function a_job_is_acknowledged_and_has_a_history_with_days_at_midnight() {
+    const { at } = await shared();
+    const job = unique("acked");
+    await run(at, job, "host-a", undefined, { outcome: "succeeded" });
+    await run(at, job, "host-a", undefined, { outcome: "failed", exit_code: 3 });
+    const page = await open(at);
+    await page.goto(`${at}/#/jobs/${job}`);
+    await act(page, "Acknowledge…", "Acknowledge");
+    await page.getByText("Acknowledged by ops: “maintenance”.").waitFor();
+    await act(page, "End the acknowledgement…", "End the acknowledgement");
+    const history = page.getByRole("region", { name: "History" });
+    await history.getByRole("row", { name: /unacknowledged by ops: maintenance/ }).waitFor();
+    equal(await history.locator(".outcome").allInnerTexts(), ["unacknowledged", "acknowledged", "failed", "succeeded"], "the history");
+    equal(await page.locator(".durations span").count(), 2, "the bars");
+    await page.locator("#job-window").selectOption({ label: "7 days" });
+    const days = await page.locator("#job .axis .day").evaluateAll((labels) => labels.map((label) => {
+        const weekMs = 7 * 86400000;
+        const ms = Date.now() - weekMs + (parseFloat(label.style.left) / 100) * (weekMs * 4 / 3) + 300000;
+        return [label.textContent === new Date(ms).toLocaleString([], { month: "short", day: "numeric" }), new Date(ms).getHours()].join();
+    }));
+    equal([...new Set(days)], ["true,0"], "each label stands at the start of its day");
+    await lookForBarriers(page, "a job with a history", "#job");
+    await shoot(page, "job-history");
+    await purge(at, [job]);
+    await close(page);
+}
