@@ -9,7 +9,7 @@ BEGIN {
 
 function escaped(text) {
     gsub(/[\\*_`~<>]/, "\\\\&", text)
-    sub(/^-/, "\\-", text)
+    sub(/^[-[|\]:#.;]/, "\\\\&", text)
     return text
 }
 
