@@ -247,7 +247,8 @@ class Locks
     {
         const std::string code = result.code;
         const std::string obstacle = result.blocked_by;
-        return code == "group_full" || code == "cooling_down" || obstacle == "halt" || obstacle == "host_down" || obstacle == "reboot";
+        return code == "group_full" || code == "cooling_down" || obstacle == "halt" || obstacle == "host_down" ||
+               obstacle == "reboot";
     }
 
     // ThemisDB asks only during the firing's minute, and a round takes longer. So the job's thread waits here, also through an outage

@@ -135,8 +135,8 @@ static bool scrape_gather_fleet(struct service *service, struct lock_table *tabl
     uint64_t end_ns = loop_mono_ns(service->options.loop) + STATUS_PORTION_NS;
     struct problem_search *search = &service->scrapes->search;
     if (search->list == NULL) {
-        *search =
-            (struct problem_search){.service = service, .list = &service->scrapes->problems, .permit = permit, .wall_ms = now.wall_ms};
+        *search = (struct problem_search){
+            .service = service, .list = &service->scrapes->problems, .permit = permit, .wall_ms = now.wall_ms};
         job_scope_init(&search->scope, permit, slice_of(NULL));
     }
     while (!search->is_done && loop_mono_ns(service->options.loop) < end_ns) {

@@ -73,8 +73,8 @@ struct sync {
     struct baton *next_client;
     json_t *next_timetables;
     struct listing next_listing;
-    json_t *next_doubted; /* an array of schedules, or NULL */
-    json_t *next_successes;   /* an array of [schedule, holder, token, exit code], or NULL */
+    json_t *next_doubted;   /* an array of schedules, or NULL */
+    json_t *next_successes; /* an array of [schedule, holder, token, exit code], or NULL */
     bool is_closing;
 
     struct baton *client; /* NULL: not configured yet */
