@@ -13,14 +13,14 @@ import (
 
 const minSecretLength = 4 // Shorter values, such as "1" or "no", occur in any text.
 
-const secretValue = `(?:"(?:\\.|[^"\\\n])*\S*|'(?:\\.|[^'\\\n])*\S*|\S+)`
-
 var (
 	secretName = regexp.MustCompile(`(?i)PASS|PWD|SECRET|TOKEN|KEY`)
 	shellName  = regexp.MustCompile(`^(OLD)?PWD$`)
 	errorName  = regexp.MustCompile(`(Error|Exception)$`)
-	assignment = regexp.MustCompile(`(?i)([\w-]{0,3}(?:PASS|PWD|SECRET|TOKEN|KEY)[\w-]{0,64})((?:=| = |[\\"']+ *: *| *: +))` + secretValue)
-	bearer     = regexp.MustCompile(`(?i)(Bearer +)` + secretValue)
+	valueLabel = regexp.MustCompile(`(?i)([\w-]{0,3}(?:PASS|PWD|SECRET|TOKEN|KEY)[\w-]{0,64})(=| = |[\\"']+ *: *| *: +)|Bearer +`)
+	quotedPart = regexp.MustCompile(`^(?:"(?:\\.|[^"\\\n])*|'(?:\\.|[^'\\\n])*)`)
+	plainPart  = regexp.MustCompile(`^\S*`)
+	pathStart  = regexp.MustCompile(`^["']?/`)
 	// A password may hold an unescaped @ or /, unless what precedes the / is a port.
 	urlPassword    = regexp.MustCompile(`(://[^\s/:]*:)(?:(?:\d*[^\s\d/@]|/)[^\s@]{0,256})?[^\s/]*@`)
 	escapeSequence = regexp.MustCompile(`\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]*(?:\x07|\x1b\\))`)
@@ -32,15 +32,34 @@ func plainText(text string) string {
 	return strings.TrimSpace(controlCode.ReplaceAllString(escapeSequence.ReplaceAllString(text, ""), " "))
 }
 
-// A colon also follows the name of an error, such as KeyError.
-func maskAssignment(match string) string {
-	parts := assignment.FindStringSubmatch(match)
+// PWD is the shell's directory, but also an ODBC password. A colon also follows the name of an error, such as KeyError.
+func isHarmless(label, value string) bool {
+	parts := valueLabel.FindStringSubmatch(label)
 	name, separator := parts[1], parts[2]
-	kept := name + separator
-	if shellName.MatchString(name) || (strings.Contains(separator, ":") && errorName.MatchString(name)) {
-		return kept + assignment.ReplaceAllStringFunc(match[len(kept):], maskAssignment)
+	if shellName.MatchString(name) {
+		return pathStart.MatchString(value)
 	}
-	return kept + "***"
+	return strings.Contains(separator, ":") && errorName.MatchString(name)
+}
+
+// A value ends at white space outside its opening quotes. It may hold the next label, so values can overlap.
+func maskValues(text string) string {
+	var kept strings.Builder
+	end := 0
+	for _, label := range valueLabel.FindAllStringIndex(text, -1) {
+		start := label[1]
+		rest := start + len(quotedPart.FindString(text[start:]))
+		if rest < end || isHarmless(text[label[0]:start], text[start:]) {
+			continue
+		}
+		if stop := rest + len(plainPart.FindString(text[rest:])); stop > start {
+			if start > end {
+				kept.WriteString(text[end:start] + "***")
+			}
+			end = stop
+		}
+	}
+	return kept.String() + text[end:]
 }
 
 func maskSecrets(text string) string {
@@ -57,8 +76,7 @@ func maskSecrets(text string) string {
 			text = strings.ReplaceAll(text, secret, "***")
 		}
 	}
-	text = bearer.ReplaceAllString(urlPassword.ReplaceAllString(text, "${1}***@"), "${1}***")
-	return assignment.ReplaceAllStringFunc(text, maskAssignment)
+	return maskValues(urlPassword.ReplaceAllString(text, "${1}***@"))
 }
 
 // lastLines returns the last lines that fit; only a long one is cut.

@@ -50,13 +50,18 @@ static bool name_is(const char *name, size_t len, const char *other)
     return len == strlen(other) && strncmp(name, other, len) == 0;
 }
 
+static bool is_shell_name(const char *name, size_t len)
+{
+    return name_is(name, len, "PWD") || name_is(name, len, "OLDPWD");
+}
+
 static bool is_secret_name(const char *name, size_t len)
 {
     static const char *const words[] = {"PASS", "PWD", "SECRET", "TOKEN", "KEY"};
     for (size_t at = 0; at < len; at++) {
         for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
             if (strlen(words[i]) <= len - at && strncasecmp(name + at, words[i], strlen(words[i])) == 0) {
-                return !name_is(name, len, "PWD") && !name_is(name, len, "OLDPWD");
+                return true;
             }
         }
     }
@@ -79,7 +84,8 @@ static void mark_variables(struct source *source, char *const *variables)
 {
     for (; *variables != NULL; variables++) {
         const char *equals = strchr(*variables, '=');
-        if (equals != NULL && is_secret_name(*variables, (size_t)(equals - *variables))) {
+        size_t len = equals != NULL ? (size_t)(equals - *variables) : 0;
+        if (equals != NULL && is_secret_name(*variables, len) && !is_shell_name(*variables, len)) {
             mark_value(source, equals + 1);
         }
     }
@@ -105,6 +111,16 @@ static const char *find_name_before(const struct source *source, const char *end
     return end;
 }
 
+/* PWD is the shell's directory, but also the password of an ODBC connection string. The caller goes on at `value`, which may be the
+ * next name. */
+static void mark_if_secret(struct source *source, const char *name, size_t len, const char *value)
+{
+    bool is_path = value[*value == '"' || *value == '\'' ? 1 : 0] == '/';
+    if (is_secret_name(name, len) && !(is_path && is_shell_name(name, len))) {
+        mark(source, value, skip_value(value));
+    }
+}
+
 /* NAME=value and NAME = value. */
 static void mark_assignments(struct source *source)
 {
@@ -112,11 +128,8 @@ static void mark_assignments(struct source *source)
         bool is_spaced = at > source->bytes && at[-1] == ' ' && at[1] == ' ';
         const char *end = is_spaced ? at - 1 : at;
         const char *name = find_name_before(source, end);
-        const char *value = at += is_spaced ? 2 : 1;
-        if (is_secret_name(name, (size_t)(end - name))) {
-            at = skip_value(value);
-            mark(source, value, at);
-        }
+        at += is_spaced ? 2 : 1;
+        mark_if_secret(source, name, (size_t)(end - name), at);
     }
 }
 
@@ -139,10 +152,8 @@ static void mark_members(struct source *source)
         }
         const char *name = find_name_before(source, end);
         const char *value = at + strspn(at, " \t");
-        if ((end < last || value > at) && is_secret_name(name, (size_t)(end - name)) &&
-            !ends_with(name, end, "Error") && !ends_with(name, end, "Exception")) {
-            at = skip_value(value);
-            mark(source, value, at);
+        if ((end < last || value > at) && !ends_with(name, end, "Error") && !ends_with(name, end, "Exception")) {
+            mark_if_secret(source, name, (size_t)(end - name), value);
         }
     }
 }

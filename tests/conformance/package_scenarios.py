@@ -141,6 +141,8 @@ def test_report_output_sends_the_last_lines_masked(driver: Driver) -> None:
     check(text.endswith('10%\n> ***\ns3://id:***@h http://h:80/a@b\n--key-id=*** secret = *** Get "/?token=*** refused'), f"the end of {text!r}")
     text = reported('\n{"password": "a b"} DB_PWD=c OLDPWD=/srv token: d Bearer e KeyError: id')
     check(text.endswith('{"password": *** DB_PWD=*** OLDPWD=/srv token: *** Bearer *** KeyError: id'), f"the end of {text!r}")
+    text = reported('\n{"secret": {"password": "a b"}} bearer token: password: c key=pass="d e" UID=sa;PWD=f "PWD": "g" "PWD": "/srv"')
+    check(text.endswith('{"secret": *** *** bearer *** *** *** key=*** UID=sa;PWD=*** "PWD": *** "PWD": "/srv"'), f"the end of {text!r}")
     equal(reported("€" * 400 + secret + "€" * 338 + "!"), "€€***" + "€" * 338 + "!", "a line that is cut where the secret was")
     equal(reported("x" * 2000 + "\nexit 1"), "x" * 1017 + "\nexit 1", "a long line before a short one")
 

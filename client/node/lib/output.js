@@ -10,9 +10,8 @@ const MAX_CAUSES = 4;
 const MIN_SECRET_LENGTH = 4;
 const SECRET_NAME = /PASS|PWD|SECRET|TOKEN|KEY/i;
 const SHELL_NAMES = ["PWD", "OLDPWD"];
-const VALUE = /(?:"(?:\\.|[^"\\\n])*\S*|'(?:\\.|[^'\\\n])*\S*|\S+)/.source;
-const ASSIGNMENT = new RegExp(/([\w-]{0,3}(?:PASS|PWD|SECRET|TOKEN|KEY)[\w-]{0,64})((?:=| = |[\\"']+ *: *| *: +))/.source + VALUE, "gi");
-const BEARER = new RegExp(`(Bearer +)${VALUE}`, "gi");
+const LABEL = /([\w-]{0,3}(?:PASS|PWD|SECRET|TOKEN|KEY)[\w-]{0,64})(=| = |[\\"']+ *: *| *: +)|Bearer +/gi;
+const QUOTED = /^(?:"(?:\\.|[^"\\\n])*|'(?:\\.|[^'\\\n])*)/;
 /** A password may hold an unescaped @ or /, unless what precedes the / is a port. */
 const URL_PASSWORD = /(:\/\/[^\s/:]*:)(?:(?:\d*[^\s\d/@]|\/)[^\s@]{0,256})?[^\s/]*@/g;
 // eslint-disable-next-line no-control-regex
@@ -28,16 +27,33 @@ function plain(text) {
 }
 
 /**
- * A colon also follows the name of an error, such as TokenExpiredError.
- * @param {string} match
- * @param {string} name
- * @param {string} separator
+ * PWD is the shell's directory, but also an ODBC password. A colon also follows the name of an error, such as TokenExpiredError.
+ * @param {string[]} label
+ * @param {string} value
+ * @returns {boolean}
+ */
+function isHarmless([, name = "", separator = ""], value) {
+    return SHELL_NAMES.includes(name) ? /^["']?\//.test(value) : separator.includes(":") && /(Error|Exception)$/.test(name);
+}
+
+/**
+ * A value ends at white space outside its opening quotes. It may hold the next label, so values can overlap.
+ * @param {string} text
  * @returns {string}
  */
-function maskedAssignment(match, name, separator) {
-    const isHarmless = SHELL_NAMES.includes(name) || (separator.includes(":") && /(Error|Exception)$/.test(name));
-    const kept = name + separator;
-    return kept + (isHarmless ? match.slice(kept.length).replace(ASSIGNMENT, maskedAssignment) : "***");
+function maskedValues(text) {
+    let kept = "";
+    let end = 0;
+    for (const label of text.matchAll(LABEL)) {
+        const start = (label.index ?? 0) + label[0].length;
+        const value = text.slice(start);
+        const rest = start + (QUOTED.exec(value)?.[0].length ?? 0);
+        if (rest >= end && /^\S/.test(value) && !isHarmless(label, value)) {
+            kept += start > end ? `${text.slice(end, start)}***` : "";
+            end = rest + text.slice(rest).search(/\s|$/);
+        }
+    }
+    return kept + text.slice(end);
 }
 
 /**
@@ -48,14 +64,12 @@ function masked(text) {
     const secrets = Object.entries(process.env)
         .filter(([name]) => SECRET_NAME.test(name) && !SHELL_NAMES.includes(name))
         .map(([, value]) => plain(value ?? ""));
-    return secrets
+    const withoutVariables = secrets
         .flatMap((secret) => [secret, ...secret.split("\n")])
         .filter((secret) => secret.length >= MIN_SECRET_LENGTH)
         .sort((a, b) => b.length - a.length)
-        .reduce((rest, secret) => rest.replaceAll(secret, "***"), text)
-        .replace(URL_PASSWORD, "$1***@")
-        .replace(BEARER, "$1***")
-        .replace(ASSIGNMENT, maskedAssignment);
+        .reduce((rest, secret) => rest.replaceAll(secret, "***"), text);
+    return maskedValues(withoutVariables.replace(URL_PASSWORD, "$1***@"));
 }
 
 /**

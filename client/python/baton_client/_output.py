@@ -11,9 +11,9 @@ from ._lease import MAX_MESSAGE_BYTES, describe
 MIN_SECRET_LENGTH = 4  # shorter values, such as "1" or "no", occur in any text
 SECRET_NAME = re.compile(r"PASS|PWD|SECRET|TOKEN|KEY", re.IGNORECASE)
 SHELL_NAMES = ("PWD", "OLDPWD")
-VALUE = r"""(?:"(?:\\.|[^"\\\n])*\S*|'(?:\\.|[^'\\\n])*\S*|\S+)"""
-ASSIGNMENT = re.compile(r"""([\w-]{0,3}(?:PASS|PWD|SECRET|TOKEN|KEY)[\w-]{0,64})((?:=| = |[\\"']+ *: *| *: +))""" + VALUE, re.IGNORECASE)
-BEARER = re.compile(r"(Bearer +)" + VALUE, re.IGNORECASE)
+LABEL = re.compile(r"""([\w-]{0,3}(?:PASS|PWD|SECRET|TOKEN|KEY)[\w-]{0,64})(=| = |[\\"']+ *: *| *: +)|Bearer +""", re.IGNORECASE)
+QUOTED = re.compile(r""""(?:\\.|[^"\\\n])*|'(?:\\.|[^'\\\n])*""")
+SPACE = re.compile(r"\s")
 # A password may hold an unescaped @ or /, unless what precedes the / is a port.
 URL_PASSWORD = re.compile(r"(://[^\s/:]*:)(?:(?:\d*[^\s\d/@]|/)[^\s@]{0,256})?[^\s/]*@")
 ESCAPE_SEQUENCE = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b\n]*(?:\x07|\x1b\\))")
@@ -24,12 +24,28 @@ def _plain(text: str) -> str:
     return CONTROL.sub(" ", ESCAPE_SEQUENCE.sub("", re.sub(r"\r\n?", "\n", text))).strip()
 
 
-def _masked_assignment(match: re.Match[str]) -> str:
-    """A colon also follows the name of an exception, such as KeyError."""
-    name, separator = match.groups()
-    is_harmless = name in SHELL_NAMES or (":" in separator and name.endswith(("Error", "Exception")))
-    kept = name + separator
-    return kept + (ASSIGNMENT.sub(_masked_assignment, match[0][len(kept) :]) if is_harmless else "***")
+def _is_harmless(label: re.Match[str]) -> bool:
+    """PWD is the shell's directory, but also an ODBC password. A colon also follows the name of an exception, such as KeyError."""
+    name, separator = label.groups("")
+    if name in SHELL_NAMES:
+        return label.string.startswith(("/", '"/', "'/"), label.end())
+    return ":" in separator and name.endswith(("Error", "Exception"))
+
+
+def _masked_values(text: str) -> str:
+    """A value ends at white space outside its opening quotes. It may hold the next label, so values can overlap."""
+    kept, end = "", 0
+    for label in LABEL.finditer(text):
+        start = label.end()
+        quoted = QUOTED.match(text, start)
+        rest = quoted.end() if quoted else start
+        if rest < end or not text[start : start + 1].strip() or _is_harmless(label):
+            continue
+        if start > end:
+            kept += text[end:start] + "***"
+        space = SPACE.search(text, rest)
+        end = space.start() if space else len(text)
+    return kept + text[end:]
 
 
 def _masked(text: str) -> str:
@@ -38,7 +54,7 @@ def _masked(text: str) -> str:
     for secret in sorted(secrets, key=len, reverse=True):
         if len(secret) >= MIN_SECRET_LENGTH:
             text = text.replace(secret, "***")
-    return ASSIGNMENT.sub(_masked_assignment, BEARER.sub(r"\1***", URL_PASSWORD.sub(r"\1***@", text)))
+    return _masked_values(URL_PASSWORD.sub(r"\1***@", text))
 
 
 def last_lines(error: BaseException) -> str:
