@@ -163,6 +163,7 @@ void observation_add_job(struct observation *observation, const json_t *job)
         .problem_ms = instant_of(json_object_get(job, "last_problem"), "at"),
         .success_ms = instant_of(job, "last_success_at"),
         .in_a_row = UINT64_MAX,
+        .has_timetable = result_string(job, "cron")[0] != 0 || json_is_integer(json_object_get(job, "every_ms")),
     };
     bool is_rolling = result_has_string(json_object_get(job, "constraints"), "hosts", "each");
     if (strcmp(state, "stuck") == 0) {

@@ -48,6 +48,7 @@ struct sighting {
     char *root;         /* the key of the subject whose problem has caused this one, or NULL */
     bool is_listed;     /* among the service's problems */
     bool is_acknowledged;
+    bool has_timetable;
     bool lacks_success; /* PHASE_CLEAR, but not by a success */
     bool is_left_out;   /* the job goes on without the culprit of its entry */
     char *details;      /* a JSON object of facts such as reason, text, host and source, or NULL */
@@ -56,11 +57,12 @@ struct sighting {
 
 /* Starts as all zeros. A job, host or agent of the record that has no sighting was deleted. */
 struct observation {
-    int64_t now_ms;     /* before the first list was read */
-    bool has_cluster;   /* the cluster was checked, so its problems without a sighting are over */
-    bool has_problems;  /* the service lists them, as it does since version 6 */
-    bool follows_gap;   /* the service did not respond, or this notifier was not active, before this one */
-    json_t *unreturned; /* an object whose keys are the hosts that did not return from a reboot, or NULL */
+    int64_t now_ms;      /* before the first list was read */
+    bool has_cluster;    /* the cluster was checked, so its problems without a sighting are over */
+    bool has_problems;   /* the service lists them, as it does since version 6 */
+    bool lacks_problems; /* that list was truncated */
+    bool follows_gap;    /* the service did not respond, or this notifier was not active, before this one */
+    json_t *unreturned;  /* an object whose keys are the hosts that did not return from a reboot, or NULL */
     struct sighting *list;
     size_t count;
     size_t sorted; /* how many are in order of key, without duplicates */
@@ -78,7 +80,7 @@ void observation_add_job(struct observation *observation, const json_t *job);
 void observation_add_host(struct observation *observation, const json_t *host);
 
 /* problems.c. After the sort: makes the sightings agree with `problems`, the entries of that member of GET /status, and sorts again.
- * `is_complete`: no problem is missing. Those of the notifier `own_name` are left out. */
+ * `is_complete`: no problem is missing. That the notifier `own_name` is down is left out. */
 void observation_apply_problems(struct observation *observation, const json_t *problems, bool is_complete,
                                 const char *own_name);
 

@@ -42,7 +42,8 @@ static void problem_add(struct observation *observation, const json_t *problem, 
     const char *text = result_string(problem, "text");
     bool is_job = result_has_string(problem, "kind", "job");
     if (!is_job && !result_has_string(problem, "kind", "host")) {
-        if ((name == NULL || strcmp(name, own_name) != 0) && !json_is_true(json_object_get(problem, "acknowledged"))) {
+        bool is_own_silence = name != NULL && strcmp(name, own_name) == 0 && strcmp(code, "notifier_down") == 0;
+        if (!is_own_silence && !json_is_true(json_object_get(problem, "acknowledged"))) {
             observation_add_cluster_problem(observation, name, code, text);
         }
         return;
@@ -122,6 +123,7 @@ static void problem_mark(struct observation *observation, const json_t *problem)
 void observation_apply_problems(struct observation *observation, const json_t *problems, bool is_complete,
                                 const char *own_name)
 {
+    observation->lacks_problems = !is_complete;
     for (size_t i = 0; i < json_array_size(problems); i++) {
         problem_add(observation, json_array_get(problems, i), own_name);
     }

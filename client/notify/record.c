@@ -107,20 +107,41 @@ static void entry_observe(struct entry *entry, struct update *update, const stru
     }
 }
 
+static bool entry_is_removal(const struct entry *entry)
+{
+    return entry->problem == PROBLEM_UNUSED || (entry->problem == PROBLEM_DOWN && entry->key[0] == SUBJECT_JOB);
+}
+
+/* The episode goes on with a problem that it had before, if there was one. */
+static void entry_cancel_removal(struct entry *entry)
+{
+    unsigned others = 0;
+    for (int r = 0; r < RECEIVERS; r++) {
+        entry->untold[r] &= ~(unsigned)(PROBLEM_UNUSED | PROBLEM_DOWN);
+        others |= entry->told[r] | entry->untold[r];
+    }
+    entry->problem = others & -others; /* the lowest bit */
+}
+
 static void entry_update(struct entry *entry, struct update *update, const struct sighting *sighting)
 {
+    const struct observation *observation = update->observation;
+    if (sighting != NULL && sighting->has_timetable && entry_is_removal(entry)) {
+        entry_cancel_removal(entry);
+    }
     if (sighting != NULL) {
         entry_observe(entry, update, sighting);
     } else if (!key_is_fault(entry->key)) {
         entry->phase = PHASE_GONE;
-    } else if (entry->key[0] == SUBJECT_CLUSTER ? update->observation->has_cluster
-                                                : update->observation->has_problems) {
+    } else if (entry->key[0] == SUBJECT_CLUSTER ? observation->has_cluster
+                                                : observation->has_problems && !observation->lacks_problems) {
         entry->phase = PHASE_CLEAR;
-        entry->clear_ms = entry->clear_ms != 0 ? entry->clear_ms : update->observation->now_ms;
+        entry->clear_ms = entry->clear_ms != 0 ? entry->clear_ms : observation->now_ms;
     }
-    bool is_removal =
-        entry->problem == PROBLEM_UNUSED || (entry->problem == PROBLEM_DOWN && entry->key[0] == SUBJECT_JOB);
-    entry->phase = is_removal ? PHASE_GONE : entry->phase;
+    if (entry_is_removal(entry)) {
+        /* The event of a removal may be out of date, so the next observation, which looks the job up, decides. */
+        entry->phase = sighting != NULL && sighting->phase == PHASE_GONE ? PHASE_SILENT : PHASE_GONE;
+    }
     entry->broken_ms = entry->phase == PHASE_BROKEN ? entry->broken_ms : 0;
     for (int r = 0; r < RECEIVERS; r++) {
         if (!update->rules->has_receiver[r]) {

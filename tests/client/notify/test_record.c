@@ -382,6 +382,42 @@ static void test_deleted_jobs_are_reported_once(void **state)
     EXPECT(100, "");
 }
 
+static void test_a_job_that_is_declared_again_is_not_reported_as_removed(void **state)
+{
+    struct world *world = *state;
+    struct sighting removal = {.phase = PHASE_GONE, .problem = PROBLEM_DOWN, .since_ms = START + 9000};
+    observation_add(&world->next, SUBJECT_JOB, "back", removal, NULL);
+    observation_add(&world->next, SUBJECT_JOB, "locked", removal, NULL);
+    EXPECT(10, "");
+    take_over(world);
+    add(world, observation_add_job, json_pack("{s:s, s:s, s:s}", "id", "back", "state", "new", "cron", "@daily"));
+    JOB("locked", .state = "ok");
+    EXPECT(12, "deleted:locked");
+    EXPECT(400, "");
+}
+
+static void test_a_truncated_list_ends_no_problem_of_a_host(void **state)
+{
+    struct world *world = *state;
+    apply_problems(world, "[{\"kind\": \"host\", \"name\": \"h\", \"code\": \"cloned\"}]");
+    EXPECT(10, "broken:h/cloned");
+    for (int at_s = 100; at_s <= 400; at_s += 100) {
+        world->next.has_problems = true;
+        observation_apply_problems(&world->next, NULL, at_s > 200, "baton.notify");
+        EXPECT(at_s, at_s == 400 ? "recovered:h/cloned" : "");
+    }
+}
+
+static void test_a_notifier_reports_its_broken_receiver_but_not_its_own_silence(void **state)
+{
+    struct world *world = *state;
+    for (int at_s = 10; at_s <= 50; at_s += 40) {
+        apply_problems(world, "[{\"kind\": \"cluster\", \"name\": \"baton.notify\", \"code\": \"undelivered\"},"
+                              " {\"kind\": \"cluster\", \"name\": \"baton.notify\", \"code\": \"notifier_down\"}]");
+        EXPECT(at_s, at_s == 50 ? "broken:baton.notify/undelivered" : "");
+    }
+}
+
 static void host(struct world *world, const char *state, const char *first, const char *second, int down_s)
 {
     add(world, observation_add_host,
@@ -525,6 +561,9 @@ int main(void)
         TEST(test_more_broken_jobs_than_the_record_holds),
         TEST(test_every_truncation_of_a_record_is_rejected),
         TEST(test_an_outage_is_reported_once_after_two_minutes),
+        TEST(test_a_job_that_is_declared_again_is_not_reported_as_removed),
+        TEST(test_a_truncated_list_ends_no_problem_of_a_host),
+        TEST(test_a_notifier_reports_its_broken_receiver_but_not_its_own_silence),
         TEST(test_back_off),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
