@@ -271,6 +271,7 @@ void model_heartbeat(struct contract_model *model, const struct contract_command
     if (agent != NULL && meant.keeps_report) {
         meant.report = agent->report;
         model_text(meant.report.rejection, command->presence.report.rejection);
+        meant.is_stopping = meant.is_stopping && !model_agent_is(agent, "up");
     }
     const char *refusal = refuse_heartbeat(model, agent, presence);
     if (refusal != NULL) {

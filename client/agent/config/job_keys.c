@@ -69,7 +69,8 @@ static bool read_key(struct loader *loader, const struct key *key, const struct 
                check_run_command(loader, value, *(char ***)((char *)&job->spec + key->member));
     }
     if (reader.is_too_long) {
-        return loader_fail(loader, mapping->place, "job \"%.60s\"%s", job->spec.id, reader.why + strlen(reader.label));
+        (void)loader_fail(loader, mapping->place, "job \"%.60s\"%s", job->spec.id, reader.why + strlen(reader.label));
+        return rejection_explain(loader, reader.why); /* it names the key and the limit, but not the value */
     }
     const struct value *at_fault = given != NULL ? given : mapping;
     for (int i = 0; given != NULL && given->first != NULL && i <= reader.entry; i++) {

@@ -73,6 +73,8 @@ static struct heartbeat_command heartbeat_expand(const struct lock_table *table,
         command.report.jobs = agent->list->image.jobs;
         command.report.definitions = agent->list->image.definitions;
         command.report.rejection = given->report.rejection;
+        /* It may be a second process beside the one that is up. If that has died instead, it times out. */
+        command.is_stopping = given->is_stopping && agent->image.state != AGENT_UP;
     }
     return command;
 }
@@ -224,7 +226,7 @@ void apply_heartbeat(struct lock_table *table, bool no_growth, const struct hear
     if (is_adopted || (moves && agent != NULL)) {
         image.seen_wall_ms = table->numbers.wall_ms;
         image.since_wall_ms = moves ? table->numbers.wall_ms : image.since_wall_ms;
-        image.up_index = agent == NULL || (moves && !command->is_stopping) ? table->numbers.index : image.up_index;
+        image.up_index = agent == NULL || (moves && !expanded.is_stopping) ? table->numbers.index : image.up_index;
         image.state = heartbeat.state;
         agent = agents_put(table, &image, agent);
         if (moves) {

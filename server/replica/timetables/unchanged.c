@@ -44,13 +44,14 @@ void unchanged_note_packed(struct replica *replica, const struct command *comman
     }
 }
 
-/* A heartbeat counts when it arrives, whether or not it needs an entry. */
+/* A heartbeat counts when it arrives, whether or not it needs an entry. A failed start is no sign of life. */
 static bool answer_heartbeat(struct replica *replica, const struct heartbeat_command *heartbeat,
                              struct outcome *outcome)
 {
     bool is_unchanged = lock_table_heartbeat_is_unchanged(replica->table, heartbeat, outcome);
     bool is_current = *written_at(replica, heartbeat->host) <= replica->raft.last_applied;
-    if (outcome->code == OUTCOME_DONE || (!is_current && outcome->code == OUTCOME_UNKNOWN_REVISION)) {
+    if (!heartbeat->keeps_report &&
+        (outcome->code == OUTCOME_DONE || (!is_current && outcome->code == OUTCOME_UNKNOWN_REVISION))) {
         seen_note(replica, heartbeat->host, heartbeat->agent);
     }
     return is_unchanged && is_current && members_have_majority(replica);

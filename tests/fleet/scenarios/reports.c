@@ -26,6 +26,7 @@ SCENARIO(a_rejected_reload_is_a_problem_that_quotes_nothing)
         {", hunter2: 1}", ":2: unknown key"},
         {", shel: hunter2}", ":2: unknown key: is \"shell\" meant?"},
         {", ttl: hunter2}", ":2: ttl: the value is invalid"},
+        {", ttl: 9000d}", ":2: ttl: locks and durations are limited to"},
         {", limit: hunter2}", ":2: limit: there is no \"…\" in limits"},
         {", user: \"hunter2}", ": invalid YAML"},
     };
@@ -57,6 +58,23 @@ SCENARIO(an_agent_that_cannot_start_says_why_and_keeps_its_jobs)
     agent_edit(a, "name: main\n" BACKUP "}");
     agent_launch(a);
     expect_nothing_shown();
+}
+
+SCENARIO(a_failed_start_neither_stops_a_live_agent_nor_keeps_a_dead_one_up)
+{
+    const char *report =
+        "POST /heartbeats {'host': 'a', 'agent': 'main', 'stopping': true, 'rejected': 'invalid YAML'}";
+    struct agent *a = agent_start("a", "name: main\n" BACKUP "}");
+    http("%s", report);
+    expect_json(http("GET /hosts/a"), "{'state': 'up'}");
+    advance_by(MINUTE_MS);
+    expect_nothing_shown();
+    agent_kill(a);
+    for (int i = 0; i < 8; i++) {
+        advance_by(5 * SECOND_MS);
+        http("%s", report);
+    }
+    expect_contains(json_text(entry("problems", "file_rejected"), "text"), "is not running");
 }
 
 SCENARIO(an_agent_that_cannot_read_its_name_reports_nothing)
