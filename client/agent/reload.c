@@ -242,16 +242,20 @@ static void log_errors(struct agent *agent)
     }
 }
 
-static bool has_schedule(const void *agent, const char *schedule)
+static enum archive_retention retention_of(const void *agent, const char *schedule)
 {
-    return agent_find_job_state(agent, schedule) != NULL;
+    const struct job_state *job_state = agent_find_job_state(agent, schedule);
+    if (job_state == NULL) {
+        return ARCHIVE_ORPHAN;
+    }
+    return job_state->job != NULL && job_state->job->spec.keep_output == 0 ? ARCHIVE_DELETE : ARCHIVE_KEEP;
 }
 
 static void tend_archive(struct agent *agent)
 {
     char path[PATH_MAX];
     if (state_directory_find(path)) {
-        archive_sweep(path, has_schedule, agent);
+        archive_sweep(path, retention_of, agent);
         return;
     }
     for (int i = 0; i < agent->config->job_count; i++) {

@@ -143,16 +143,18 @@ void archive_end(int fd)
     }
 }
 
-void archive_sweep(const char *state_directory, bool (*is_wanted)(const void *context, const char *schedule),
+void archive_sweep(const char *state_directory,
+                   enum archive_retention (*retention_of)(const void *context, const char *schedule),
                    const void *context)
 {
     DIR *archive = enter_archive(state_directory, false);
     char schedule[BATON_NAME_MAX + 1];
     for (const char *name; archive != NULL && (name = next_schedule(archive, schedule)) != NULL;) {
         struct stat status;
-        DIR *directory = is_wanted(context, schedule) ? NULL : enter(dirfd(archive), name, false);
+        enum archive_retention retention = retention_of(context, schedule);
+        DIR *directory = retention == ARCHIVE_KEEP ? NULL : enter(dirfd(archive), name, false);
         if (directory != NULL && fstat(dirfd(directory), &status) == 0 &&
-            time(NULL) - status.st_mtime > (time_t)ARCHIVE_ORPHAN_DAYS * DAY_S) {
+            (retention == ARCHIVE_DELETE || time(NULL) - status.st_mtime > (time_t)ARCHIVE_ORPHAN_DAYS * DAY_S)) {
             delete_runs(directory, UINT64_MAX);
             (void)unlinkat(dirfd(archive), name, AT_REMOVEDIR);
         }

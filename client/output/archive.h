@@ -31,8 +31,15 @@ struct archive_run {
 int archive_begin(const char *state_directory, const struct archive_run *run, uint64_t keep);
 void archive_end(int fd); /* unlocks and closes it; -1 is allowed */
 
-/* Deletes the output of each schedule that is not wanted, and has not run for ARCHIVE_ORPHAN_DAYS. */
-void archive_sweep(const char *state_directory, bool (*is_wanted)(const void *context, const char *schedule),
+enum archive_retention {
+    ARCHIVE_KEEP,
+    ARCHIVE_ORPHAN, /* until the schedule has not run for ARCHIVE_ORPHAN_DAYS */
+    ARCHIVE_DELETE,
+};
+
+/* Deletes the output of each schedule whose retention is over. */
+void archive_sweep(const char *state_directory,
+                   enum archive_retention (*retention_of)(const void *context, const char *schedule),
                    const void *context);
 
 /* ---- reading ---- */

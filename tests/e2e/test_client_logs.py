@@ -1,6 +1,7 @@
 """`baton logs` with `keep_output`, and checks of a job file for CI."""
 
 import pathlib
+import signal
 import stat
 import subprocess
 
@@ -46,6 +47,14 @@ def test_the_last_runs_are_kept_private_and_found_from_elsewhere() -> None:
     arguments = errors.partition(f"ssh {host} ")[2].partition("baton ")[2].split()
     equal(baton(state, *arguments)[1], "3\nhealthy\n", f"the command in {errors}")
     check("keep_output" in baton(state, "logs", schedule, "--firing", "2001-01-01")[2], "nothing is kept of that day")
+    other = state / "output" / f"{schedule}@eu.d"
+    other.mkdir()
+    (other / f"1-0-{1 << 50}.log").write_text("another job\n")
+    equal(baton(state, "logs", schedule)[1], "3\nhealthy\n", "beside a job with a similar name")
+    agent.configure([yearly(schedule, "true", keep_output=0)])
+    agent.signal(signal.SIGHUP)
+    wait_for(lambda: list(state.glob("output/*")) == [other], "keep_output: 0 deletes the output")
+    equal(baton(state, "logs", schedule)[:2], (1, ""), "without output of its own")
     stop(agent)
 
 

@@ -22,6 +22,7 @@ struct search {
     const char *firing; /* the value of --firing; NULL: none */
     struct datetime_span span;
     bool follows;
+    bool is_exact; /* a schedule JOB@NAME is another job, not a member of this one */
     char own_directory[PATH_MAX];
     /* Of the last look at the archives. */
     uint64_t token;        /* the run that is wanted; 0: the newest within the span */
@@ -41,6 +42,9 @@ static bool is_within(const struct search *search, int64_t at_s)
 static void consider(void *context, const struct archive_run *run)
 {
     struct search *search = context;
+    if (search->is_exact && strcmp(run->schedule, search->job) != 0) {
+        return;
+    }
     bool is_wanted = search->token != 0 ? run->token == search->token : is_within(search, run->planned_s);
     bool is_of_same = search->directory == search->visited && strcmp(run->schedule, search->run.schedule) == 0;
     if (is_wanted && (search->directory == NULL ||
@@ -201,11 +205,27 @@ static bool explain_members(const struct search *search)
 
 /* ---- the command ---- */
 
+/* Only a rolling job has members. If the service doesn't say what the job is, its own files go first. */
+static void choose_schedules(struct search *search)
+{
+    json_t *job = request_peek(search->request.client, request_path("/status/", search->job, ""));
+    search->is_exact = true;
+    if (json_object_get(job, "id") != NULL) {
+        search->is_exact = !result_has_string(json_object_get(job, "constraints"), "hosts", "each");
+    } else if (!find_file(search, 0)) {
+        search->is_exact = false;
+    }
+    json_decref(job);
+}
+
 static void show(struct search *search)
 {
     char schedule[BATON_NAME_MAX + 1];
     const struct datetime_span span = search->span;
     search->span = (struct datetime_span){INT64_MIN, INT64_MAX};
+    if (find_file(search, 0)) {
+        choose_schedules(search);
+    }
     bool has_any = find_file(search, 0);
     search->span = span;
     (void)snprintf(schedule, sizeof schedule, "%s", has_any ? search->run.schedule : search->job);
