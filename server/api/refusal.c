@@ -163,6 +163,9 @@ static bool field_is(const char *field, const char *name)
 /* What can be wrong with a field is told when it is parsed, but for these, which depend on the state. */
 static const char *field_detail(enum api_route route, const char *field)
 {
+    if (field_is(field, "ttl_ms") && route == API_FLEETLOCK_LOCK) {
+        return "This group's schedule is a notifier's, whose lock must expire. Rename the group or the notifier.";
+    }
     if (field_is(field, "ttl_ms")) {
         return "Send ttl_ms, or an estimated_duration_ms above 0: the schedule has no estimate to derive a TTL from.";
     }

@@ -112,7 +112,7 @@ static const char *answer_endless(const struct contract_model *model, struct con
 static const char *refuse_ttl(const struct contract_body *body, bool is_limited, struct terms *terms,
                               struct contract_answer *answer)
 {
-    if (body->is_endless) {
+    if (body->is_endless && !is_limited) {
         return NULL;
     }
     terms->estimate_ms = terms->policy.estimate_ms;
@@ -120,7 +120,7 @@ static const char *refuse_ttl(const struct contract_body *body, bool is_limited,
         terms->estimate_ms = body->estimate_ms;
     }
     uint64_t minimum_ms = terms->estimate_ms + terms->policy.margin_ms;
-    if (!body->has_ttl && terms->estimate_ms == 0) {
+    if (body->is_endless || (!body->has_ttl && terms->estimate_ms == 0)) {
         answer->field = "ttl_ms";
         return "invalid_field";
     }
@@ -667,8 +667,8 @@ static const char *decide(struct contract_model *model, const struct contract_co
         answer->field = "holder";
         return "invalid_field";
     }
-    const char *refusal = refuse_ttl(
-        &command->body, model->rules >= 6 && model_is_notifier(model_schedule(model, command->name)), terms, answer);
+    const char *refusal =
+        refuse_ttl(&command->body, model->rules >= 6 && schedule != NULL && schedule->is_notifier, terms, answer);
     if (refusal == NULL) {
         const struct contract_body *body = &command->body;
         terms->is_named =

@@ -130,6 +130,19 @@ static void a_notifier_needs_its_policy_and_a_name_without_a_ledger(void **state
     fixture_close(&f);
 }
 
+static void a_notifier_has_no_lock_without_an_end(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    (void)notifier(0);
+    expect_code(fixture_apply(&f, &command), OUTCOME_DONE);
+    command = (struct command){COMMAND_ACQUIRE,
+                               .acquire = {.schedule_id = TEXT("job"), .holder = TEXT("h"), .is_endless = true}};
+    expect_code(fixture_apply(&f, &command), OUTCOME_INVALID_FIELD);
+    fixture_close(&f);
+}
+
 static void a_member_needs_the_policy_of_its_job(void **state)
 {
     (void)state;
@@ -313,6 +326,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_acquire_names_its_bad_field),
         cmocka_unit_test(other_commands_name_their_bad_field),
+        cmocka_unit_test(a_notifier_has_no_lock_without_an_end),
         cmocka_unit_test(a_notifier_needs_its_policy_and_a_name_without_a_ledger),
         cmocka_unit_test(a_member_needs_the_policy_of_its_job),
         cmocka_unit_test(nothing_is_added_to_a_full_state),

@@ -245,7 +245,7 @@ static uint64_t add_saturated(uint64_t a, uint64_t b)
 static bool acquire_refuses_ttl(struct acquisition *acquisition)
 {
     const struct acquire_command *command = acquisition->command;
-    if (command->is_endless) {
+    if (command->is_endless && !draft_is_limited_notifier(acquisition->table)) {
         return false;
     }
     const struct policy *policy = acquisition->policy;
@@ -254,7 +254,7 @@ static bool acquire_refuses_ttl(struct acquisition *acquisition)
         estimate_ms = command->estimate_ms;
     }
     uint64_t minimum_ms = add_saturated(estimate_ms, policy->margin_ms);
-    if (!command->has_ttl && estimate_ms == 0) {
+    if (command->is_endless || (!command->has_ttl && estimate_ms == 0)) {
         acquisition->field = "ttl_ms";
         return refuse(acquisition, OUTCOME_INVALID_FIELD);
     }

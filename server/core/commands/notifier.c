@@ -77,7 +77,7 @@ void apply_put_notifier(struct lock_table *table, bool no_growth, const struct p
 
 bool draft_is_limited_notifier(const struct lock_table *table)
 {
-    return table->numbers.rules_version >= RULES_VERSION_NOTIFIER_WORK && schedule_is_notifier(&table->draft.image);
+    return table->numbers.rules_version >= RULES_VERSION_NOTIFIER_WORK && table->draft.image.is_notifier;
 }
 
 uint64_t notifier_limit_ttl_ms(const struct lock_table *table, uint64_t ttl_ms, uint64_t minimum_ms)

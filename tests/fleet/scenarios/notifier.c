@@ -121,6 +121,19 @@ SCENARIO(a_lock_that_is_held_without_work_stops_the_pings_and_is_a_problem)
     expect(problem_of("notifier_down") == NULL);
 }
 
+SCENARIO(a_timetable_on_a_notifier_neither_lifts_the_ttl_limit_nor_hides_its_silence)
+{
+    struct process *first = baton_start("first", NOTIFY);
+    advance_by(MINUTE_MS);
+    process_signal(first, SIGTERM);
+    advance_by(SECOND_MS);
+    http("PUT /schedules/baton.notify/timetable {'cron': '0 3 1 1 *', 'holder': 'web-1'}");
+    json_t *grant = http("POST /locks/baton.notify {'holder': 'web-1', 'ttl_ms': 604800000}");
+    expect_json(grant, "{'ttl_ms': 30000}"); /* a job's default margin */
+    advance_by(3 * MINUTE_MS);
+    expect(problem_of("notifier_down") != NULL);
+}
+
 SCENARIO(a_notifier_that_was_stopped_is_a_problem_until_it_is_retired)
 {
     http("PUT /notifiers/never.started {}");
