@@ -5,6 +5,7 @@
 
 #include "command/api/rolling.h"
 #include "command/fleet/lookup.h"
+#include "common/errors.h"
 #include "common/text.h"
 #include "lib/result.h"
 #include "time/datetime.h"
@@ -108,6 +109,10 @@ void history_add_firings(struct request *request, const char *id, const json_t *
     const json_t *rounds = json_object_get(response, "rounds");
     for (size_t i = 0; i < json_array_size(rounds); i++) {
         firings_add(rows, json_object_get(json_array_get(rounds, i), "hosts"), &request->output);
+    }
+    if (field_flag(response, "more")) {
+        command_complain("only the newest %zu rounds are shown: baton history %s@HOST has a host's older firings",
+                         json_array_size(rounds), id);
     }
     if (json_array_size(rounds) == 0) {
         json_decref(response);
