@@ -150,6 +150,7 @@ struct job_status {
     struct job_history history;
     int64_t success_wall_ms;  /* 0: never */
     int64_t hostless_wall_ms; /* since when it is without a host, by the rule of that state; 0: it is not */
+    bool is_policy_overdue;   /* even if another cause is shown */
     bool has_timetable;
     struct timetable_definition definition;
     int64_t next_s; /* 0: none */
@@ -252,7 +253,9 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
                    struct job_status *status); /* false: it is no job */
 
 /* The causes of a job that has a problem. */
-void status_job_causes(const struct job_summary *summary, const struct job_status *status, struct job_causes *causes);
+void status_job_causes(const struct lock_table *table, const struct job_summary *summary,
+                       const struct job_status *status, struct job_causes *causes);
+bool causes_cover_absence(struct slice hashes, struct slice host); /* of an acknowledgement */
 
 /* The first job behind `after` that has an acknowledgement which has not expired; absent: none. */
 struct slice status_next_acknowledged(const struct lock_table *table, struct slice after, struct status_time now);

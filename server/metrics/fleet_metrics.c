@@ -41,6 +41,33 @@ static void gather_jobs(struct fleet_metrics *metrics, struct lock_table *table,
     }
 }
 
+static void put_ack(struct fleet_metrics *metrics, const struct job_status *job, struct slice host)
+{
+    struct labels labels;
+    labels_clear(&labels);
+    labels_add_slice(&labels, "host", host);
+    labels_add_slice(&labels, "schedule", job->id);
+    labels_add(&labels, "state", job_state_names[job->state]);
+    exposition_number(&metrics->ack_samples, ack_family, &labels, 1);
+}
+
+/* A series for the host that causes the job's state, and one for each further down host that the acknowledgement covers. */
+static void put_acks(struct fleet_metrics *metrics, struct lock_table *table, const struct job_status *job)
+{
+    bool is_of_holder = job->cause.kind == CAUSE_HOST_DOWN || job->cause.kind == CAUSE_MEMBER_DOWN;
+    const struct slice root = is_of_holder ? job->cause.holder : job->absent_host.name;
+    const struct slice first = slice_is_present(root) ? root : slice_of("");
+    put_ack(metrics, job, first);
+    struct job_host hosts[STATUS_DETAILS];
+    size_t n = status_job_hosts(table, &metrics->acknowledged, hosts);
+    for (const struct job_host *host = hosts; host < hosts + n; host++) {
+        if (host->has_agent && host->state == AGENT_DOWN && !slice_equal(host->name, first) &&
+            causes_cover_absence(job->ack->causes, host->name)) {
+            put_ack(metrics, job, host->name);
+        }
+    }
+}
+
 static void gather_acks(struct fleet_metrics *metrics, struct lock_table *table, const struct permit *permit,
                         struct status_time now)
 {
@@ -57,14 +84,7 @@ static void gather_acks(struct fleet_metrics *metrics, struct lock_table *table,
     struct job_status job;
     if (!metrics->is_summarizing && status_of_job(table, summary, now, &job) && job.ack != NULL &&
         permit_covers(permit, job.id)) {
-        bool is_of_holder = job.cause.kind == CAUSE_HOST_DOWN || job.cause.kind == CAUSE_MEMBER_DOWN;
-        const struct slice host = is_of_holder ? job.cause.holder : job.absent_host.name;
-        struct labels labels;
-        labels_clear(&labels);
-        labels_add_slice(&labels, "host", slice_is_present(host) ? host : slice_of(""));
-        labels_add_slice(&labels, "schedule", job.id);
-        labels_add(&labels, "state", job_state_names[job.state]);
-        exposition_number(&metrics->ack_samples, ack_family, &labels, 1);
+        put_acks(metrics, table, &job);
     }
 }
 

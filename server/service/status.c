@@ -122,7 +122,7 @@ static void prepare_ack(struct request *request, const struct job_summary *summa
                            answer);
         return;
     }
-    status_job_causes(summary, &job, &causes);
+    status_job_causes(replica_table(request->service->replica), summary, &job, &causes);
     if (causes.has_more) {
         api_render_problem(API_INVALID_FIELD, "schedule_id",
                            "The job has problems on too many hosts for one acknowledgement. Pause it instead.", answer);

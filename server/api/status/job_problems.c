@@ -43,6 +43,9 @@ void job_add_problem(const struct job_status *job, struct problem_list *list)
     problem->code = job_describe_cause(job, &problem->text);
     problem->since_wall_ms = job->since_wall_ms;
     problem->is_acknowledged = job->ack != NULL;
+    if (job->ack != NULL) {
+        buffer_append_slice(&problem->ack_causes, job->ack->causes);
+    }
     problem->advice = job_advice(job);
     lines_add(&problem->hosts, job->cause.kind == CAUSE_NO_HOST ? job->absent_host.name : job->cause.holder);
     if (job_missed_for(job, FIRING_REASON_SERVICE_DOWN)) {

@@ -2,6 +2,7 @@
 
 #include "api/json.h"
 #include "core/model/fleet.h"
+#include "core/status.h"
 
 #define ROOTS_MAX 8 /* in a chain; parents may form a cycle */
 
@@ -136,6 +137,7 @@ void problem_list_close(struct problem_list *list)
         buffer_close(&problem->jobs);
         buffer_close(&problem->hosts);
         buffer_close(&problem->root_name);
+        buffer_close(&problem->ack_causes);
         advice_close(&problem->advice);
     }
     buffer_close(&list->entries);
@@ -176,7 +178,8 @@ static void problem_merge(struct problem *root, struct problem *effect)
     lines_add_all(&root->advice.commands, commands);
 }
 
-/* A host's problem is shown as the cause of its jobs' problems, so it is acknowledged once all of those are. */
+/* A host's problem is shown as the cause of its jobs' problems, so it is acknowledged once all of those are. A job has one
+ * root, but its acknowledgement may cover more hosts. */
 static bool host_is_acknowledged(const struct problem_list *list, const struct problem *host)
 {
     bool has_effect = false;
@@ -189,6 +192,8 @@ static bool host_is_acknowledged(const struct problem_list *list, const struct p
             }
             has_effect = true;
         }
+        has_effect = has_effect || (effect->is_acknowledged &&
+                                    causes_cover_absence(buffer_slice(&effect->ack_causes), buffer_slice(&host->name)));
     }
     return has_effect;
 }

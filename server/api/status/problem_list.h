@@ -36,6 +36,7 @@ struct problem {
     struct advice advice;
     bool is_note;
     bool is_acknowledged;
+    struct buffer ack_causes; /* the hashes of a job's acknowledgement */
     /* What has caused it. If the list has a problem of that subject, this one becomes part of it. */
     enum problem_kind root_kind;
     struct buffer root_name; /* empty: nothing */

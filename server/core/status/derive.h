@@ -93,6 +93,9 @@ struct slice job_unable_host(const struct lock_table *table,
 uint32_t job_definition_on(const struct lock_table *table, struct slice id, struct slice host);
 /* Of a job that is not rolling: if its agents that are up differ, replaces the hosts of `notes` by the minority. */
 void job_find_differing(const struct lock_table *table, struct slice id, struct job_notes *notes);
+/* Visits the host of each agent that lists the job. */
+void job_visit_hosts(const struct lock_table *table, struct slice id, void (*visit)(void *arg, struct slice host),
+                     void *arg);
 bool job_is_listed(const struct lock_table *table, struct slice id);
 struct job_host job_host_named(const struct lock_table *table, struct slice id, struct slice host);
 size_t job_list_hosts(const struct lock_table *table, struct slice id, struct job_host hosts[STATUS_DETAILS]);

@@ -166,6 +166,15 @@ void job_find_differing(const struct lock_table *table, struct slice id, struct 
     }
 }
 
+void job_visit_hosts(const struct lock_table *table, struct slice id, void (*visit)(void *arg, struct slice host),
+                     void *arg)
+{
+    struct job_agents at = {.lists = job_lists_seek(table, id)};
+    for (const struct table_agent *agent; (agent = job_agents_next(&at)) != NULL;) {
+        visit(arg, agent->image.host);
+    }
+}
+
 bool job_is_listed(const struct lock_table *table, struct slice id)
 {
     struct listing_cursor at = job_lists_seek(table, id);

@@ -173,12 +173,17 @@ static int64_t overdue_wall_ms(const struct lock_table *table, uint64_t overdue_
     return (table->numbers.wall_ms + (int64_t)overdue_ms - (int64_t)table->numbers.now_ms) / 1000 * 1000;
 }
 
+static uint64_t policy_overdue_ms(const struct lock_table *table)
+{
+    const struct schedule_image *image = &table->draft.image;
+    return image->has_policy && !image->has_timetable ? policy_view_of(table, &table->draft).overdue_ms : UINT64_MAX;
+}
+
 bool job_check_overdue(struct derivation *derivation, struct job_status *status)
 {
     const struct lock_table *table = derivation->table;
     const struct schedule_image *image = &table->draft.image;
-    uint64_t overdue_ms =
-        image->has_policy && !image->has_timetable ? policy_view_of(table, &table->draft).overdue_ms : UINT64_MAX;
+    uint64_t overdue_ms = policy_overdue_ms(table);
     if (derivation_has_reached(derivation, derivation->now.now_ms, overdue_ms)) {
         status_add_cause(
             status, overdue_wall_ms(table, overdue_ms),
@@ -250,6 +255,7 @@ bool job_derive_own_state(struct derivation *derivation, struct job_status *stat
     status->history = job_derive_history(derivation);
     status->since_wall_ms = status->history.since_wall_ms;
     status->hostless_wall_ms = no_host_wall_ms(derivation);
+    status->is_policy_overdue = derivation->now.now_ms >= policy_overdue_ms(derivation->table);
     if (check_stuck(derivation, status)) {
         status->state = JOB_STUCK;
     } else if (check_failing(derivation, status)) {

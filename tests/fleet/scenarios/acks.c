@@ -108,6 +108,57 @@ SCENARIO(an_ack_covers_the_host_that_causes_the_problem)
     expect(is_acknowledged("backup"));
 }
 
+SCENARIO(an_ack_of_no_host_covers_all_absent_hosts_and_no_later_one)
+{
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 0);
+    agent_kill(agent_start("a", BACKUP));
+    agent_kill(agent_start("b", BACKUP));
+    advance_by(5 * MINUTE_MS);
+    baton_ok("ack backup --reason 'in repair' --for 1d");
+    expect(is_acknowledged("backup"));
+    agent_kill(agent_start("c", BACKUP));
+    advance_by(5 * MINUTE_MS);
+    expect_json(http("GET /status/backup"), "{'state': 'no_host', 'acknowledgement': null}");
+}
+
+SCENARIO(an_ack_of_a_rolling_job_covers_all_hosts_that_are_down)
+{
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 0);
+    agent_start("a", format(ROLLING, "continue"));
+    agent_kill(agent_start("b", format(ROLLING, "continue")));
+    agent_kill(agent_start("c", format(ROLLING, "continue")));
+    advance_by(5 * MINUTE_MS);
+    baton_ok("ack patch --reason 'in repair'");
+    expect(is_acknowledged("patch"));
+}
+
+SCENARIO(an_ack_of_a_failure_does_not_cover_being_overdue)
+{
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 0);
+    agent_start("a", "jobs: [{job: backup, cron: '*/10 * * * *', expected_every: 1h, command: [dump]}]");
+    advance_to("03:01");
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 3);
+    advance_to("03:11");
+    baton_ok("ack backup --reason known");
+    advance_to("03:55");
+    expect(is_acknowledged("backup"));
+    advance_to("04:05");
+    expect(!is_acknowledged("backup"));
+}
+
+SCENARIO(an_ack_of_an_overrun_does_not_cover_a_missed_firing)
+{
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 0);
+    agent_start("a", "jobs: [{job: backup, cron: '0 * * * *', command: [dump]}]");
+    advance_to("03:01");
+    program_install(EVERY_HOST, "dump", 300 * MINUTE_MS, 0);
+    advance_to("04:30");
+    baton_ok("ack backup --reason slow");
+    expect(is_acknowledged("backup"));
+    advance_to("06:30");
+    expect_json(http("GET /status/backup"), "{'state': 'stuck', 'acknowledgement': null}");
+}
+
 SCENARIO(the_history_has_firings_and_actions)
 {
     program_install(EVERY_HOST, "dump", 90 * SECOND_MS, 0);
