@@ -6844,7 +6844,7 @@ components:
         last_down_at: *host_last_down_at
         version: *host_version
         rejected:
-          description: Only if it has rejected its file. The file, the line and the cause.
+          description: Only if it has rejected its file. The file, the line and the cause, if the token covers all of its jobs.
           type: string
           maxLength: 1024
         job_count:

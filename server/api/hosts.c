@@ -71,8 +71,8 @@ static void put_agents(struct json_writer *json, const struct api_host *host)
                                               .seen_wall_ms = agent->seen_wall_ms,
                                               .last_down_wall_ms = agent->image->last_down_wall_ms});
         json_put_number(json, "job_count", agent->n_jobs);
-        if (slice_is_present(agent->image->rejection)) {
-            json_put_text(json, "rejected", agent->image->rejection);
+        if (slice_is_present(agent->rejection)) {
+            json_put_text(json, "rejected", agent->rejection);
         }
         json_end(json, '}');
     }

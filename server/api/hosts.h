@@ -39,6 +39,7 @@ struct api_agent {
     const struct agent_image *image;
     int64_t seen_wall_ms;
     size_t n_jobs;
+    struct slice rejection; /* as far as the client may see it */
 };
 
 struct api_cannot_start {

@@ -128,3 +128,14 @@ void job_scope_unite(const struct job_scope *scope, const struct agent_view *age
     }
     jobs->n_steps = merge.n_steps;
 }
+
+struct slice permit_view_rejection(const struct permit *permit, const struct agent_view *agent)
+{
+    if (!slice_is_present(agent->image->rejection)) {
+        return agent->image->rejection;
+    }
+    struct job_scope scope;
+    job_scope_init(&scope, permit, slice_of(NULL));
+    return job_scope_count(&scope, agent->jobs) == job_list_size(agent->jobs) ? agent->image->rejection
+                                                                              : slice_of("The reason is in its log.");
+}

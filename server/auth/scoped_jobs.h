@@ -20,6 +20,9 @@ bool job_scope_covers(const struct job_scope *scope, struct slice id);
 size_t job_scope_seek(const struct job_scope *scope, const struct job_list *list, size_t position);
 size_t job_scope_count(const struct job_scope *scope, const struct job_list *list);
 
+/* Why the agent has rejected its file; absent: it has not. The text may be about any of its jobs, so `permit` must cover all. */
+struct slice permit_view_rejection(const struct permit *permit, const struct agent_view *agent);
+
 /* The covered jobs of several agents, ascending and each once. */
 struct job_union {
     struct slice *ids; /* in: room for `max` */

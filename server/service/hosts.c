@@ -108,7 +108,8 @@ static size_t host_describe(const struct request *request, const struct job_scop
         shown->agents[i] =
             (struct api_agent){.image = agent->image,
                                .seen_wall_ms = replica_agent_seen_wall_ms(service->replica, agent->image),
-                               .n_jobs = job_scope_count(scope, agent->jobs)};
+                               .n_jobs = job_scope_count(scope, agent->jobs),
+                               .rejection = permit_view_rejection(token_permit(request->token), agent)};
     }
     describe_cannot_start(scope, service->host_problems, shown);
     describe_running(request, replica_table(service->replica), is_listed ? LIMIT_LIST_HOST_JOBS : LIMIT_LIST, shown);

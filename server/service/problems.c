@@ -21,11 +21,16 @@ static void append_instant(struct buffer *text, int64_t wall_ms)
 
 /* ---- drains and pauses ---- */
 
-static void note_old_hold(const struct problem_search *search, struct slice name, const struct freeze_view *hold)
+static void note_old_hold(struct problem_search *search, struct slice name, const struct freeze_view *hold)
 {
     if (search->wall_ms - hold->created_wall_ms <= OLD_HOLD_MS) {
         return;
     }
+    if (search->n_notes == LIMIT_LIST) {
+        search->list->is_truncated = true;
+        return;
+    }
+    search->n_notes++;
     struct problem *note = problem_list_add_note(search->list, hold->is_drain ? PROBLEM_OF_HOST : PROBLEM_OF_JOB, name,
                                                  hold->is_drain ? "old_drain" : "old_pause");
     note->since_wall_ms = hold->created_wall_ms;
@@ -35,7 +40,7 @@ static void note_old_hold(const struct problem_search *search, struct slice name
     advice_add(&note->advice, hold->is_drain ? "undrain" : is_wide ? "unfreeze" : "resume", name);
 }
 
-static void search_pauses(const struct problem_search *search, struct lock_table *table)
+static void search_pauses(struct problem_search *search, struct lock_table *table)
 {
     struct freeze_view *freezes = search->service->page.freezes;
     bool has_more;
@@ -99,13 +104,14 @@ static struct problem *add_agent_problem(const struct problem_search *search, co
     return problem;
 }
 
-static void add_rejection(const struct problem_search *search, const struct agent_image *agent)
+static void add_rejection(const struct problem_search *search, const struct agent_view *view)
 {
+    const struct agent_image *agent = view->image;
+    const struct slice text = permit_view_rejection(search->permit, view);
     struct problem *problem = add_agent_problem(search, agent, "file_rejected");
     problem->since_wall_ms = agent->rejected_wall_ms;
     buffer_printf(&problem->text, "Agent %.*s has rejected its file, and %s. %.*s", SLICE_PRINT(agent->name),
-                  agent->state == AGENT_UP ? "keeps its previous jobs" : "is not running",
-                  SLICE_PRINT(agent->rejection));
+                  agent->state == AGENT_UP ? "keeps its previous jobs" : "is not running", SLICE_PRINT(text));
     if (agent->state != AGENT_UP) {
         struct advice forget = {0};
         advice_add(&forget, "host rm", agent->host);
@@ -130,7 +136,7 @@ static void add_host_problems(const struct problem_search *search, const struct 
     add_down_host(search, host);
     for (const struct agent_view *agent = host->agents; agent < host->agents + host->n_agents; agent++) {
         if (slice_is_present(agent->image->rejection)) {
-            add_rejection(search, agent->image);
+            add_rejection(search, agent);
         }
         if (agent->image->state == AGENT_UP && agent_has_clone(agent->image, search->wall_ms)) {
             add_clone(search, agent->image);
@@ -220,13 +226,25 @@ static void add_notifier_problem(void *arg, const struct notifier_fault *fault)
     advice_set_alternative(&problem->advice, "To retire the notifier once it is stopped", &purge);
 }
 
-static void search_notifiers(struct problem_search *search, struct lock_table *table)
+/* False: there are more. */
+static bool search_notifiers(struct problem_search *search, struct lock_table *table)
 {
     const struct status_time now = service_status_time(search->service);
+    bool is_complete = true;
     for (size_t i = 0; i < search->scope.n; i++) {
-        search->list->is_truncated |=
-            !status_visit_notifiers(table, search->scope.prefixes[i], now, add_notifier_problem, search);
+        is_complete &= status_visit_notifiers(table, search->scope.prefixes[i], now, add_notifier_problem, search);
     }
+    return is_complete;
+}
+
+/* No later page has the rest, and all that is listed may be acknowledged. */
+static void add_truncation(struct problem_list *list)
+{
+    list->is_truncated = true;
+    struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(NULL), "list_truncated");
+    buffer_printf(&problem->text, "Not all hosts or notifiers were checked, because there are too many to list.");
+    advice_add(&problem->advice, "hosts", slice_of(NULL));
+    problem->advice.only_reads = true;
 }
 
 void problem_search_step(struct problem_search *search, struct lock_table *table)
@@ -234,11 +252,12 @@ void problem_search_step(struct problem_search *search, struct lock_table *table
     search->n_visited = 0;
     lock_table_visit_hosts(table, name_copy_get(&search->last_host), visit_host, search);
     bool has_more = search->n_visited == STEP_HOSTS;
-    search->is_done = !has_more || problem_list_size(search->list) >= LIMIT_LIST;
+    search->is_done = !has_more || problem_list_size(search->list) - search->n_notes >= LIMIT_LIST;
     if (search->is_done) {
-        search->list->is_truncated |= has_more;
         search_cluster(search, table);
-        search_notifiers(search, table);
+        if (!search_notifiers(search, table) || has_more) {
+            add_truncation(search->list);
+        }
         search_pauses(search, table);
     }
 }
@@ -255,11 +274,11 @@ static bool repeats_series(const struct problem *problem, const struct problem *
 void problems_render_metrics(const struct problem_list *list, struct buffer *text)
 {
     static const char family[] = "baton_problem";
-    exposition_family(text, family, "gauge", "1 for each unacknowledged problem of a host or the cluster.");
+    exposition_family(text, family, "gauge", "1 for each problem of a host or the cluster.");
     const struct problem *before = NULL;
     for (size_t i = 0; i < problem_list_size(list); i++) {
         const struct problem *problem = problem_list_at(list, i);
-        if (problem->is_note || problem->is_acknowledged || repeats_series(problem, before)) {
+        if (problem->is_note || repeats_series(problem, before)) {
             continue;
         }
         struct labels labels;

@@ -17,6 +17,7 @@ struct problem_search {
     int64_t wall_ms;
     struct name_copy last_host;
     size_t n_visited; /* in this step */
+    size_t n_notes;
     bool is_done;
 };
 void problem_search_step(struct problem_search *search, struct lock_table *table);

@@ -154,6 +154,9 @@ def check_scoped_view(node: Node, web: str) -> None:
     (host,) = page["hosts"]
     equal((host["jobs"], [agent["name"] for agent in host["agents"]], host["running"], host["cannot_start"]),
           (["web.a", "www.a"], ["ops", "web"], [], []), "its part of a host")  # fmt: skip
+    for path in ("/hosts/h1", "/status"):
+        check("about x" in str(done(node.request("GET", path))), f"{path} has the rejection")
+        check("about x" not in str(done(node.request("GET", path, headers=bearer(web)))), f"{path} hides that of a shared file")
     for name in ("h3", "idle"):
         problem(node.request("GET", f"/hosts/{name}", headers=bearer(web)), 404, "not_found")
     problem(node.request("GET", "/notifiers/db.notify", headers=bearer(web)), 403, "forbidden")
@@ -172,7 +175,8 @@ def test_prefixes_holders_and_quotas_apply_to_hosts() -> None:
             done(follower.acquire("db.a", holder="h1"))
             done(beat(follower, "h3", jobs=["db.a"]))
             equal(done(follower.request("PUT", "/hosts/idle/drain"))["drain"]["actor"], "root", "the default actor")
-            done(beat(follower, "h1", "ops", jobs=["web.a", "www.a", "x"], cannot_start=[{"id": "x", "message": "m"}]))
+            done(beat(follower, "h1", "ops", jobs=["web.a", "www.a", "x"], rejected="about x",
+                      cannot_start=[{"id": "x", "message": "m"}]))  # fmt: skip
             equal(done(beat(follower, "h1", "web", web, jobs=["db.b", "web.a"]))["ignored"], 1, "a job outside the prefixes")
             done(beat(follower, "h2", "web", web, jobs=["web.a"]))
             events = reader.wait_kind("host", "host", "host")
