@@ -143,7 +143,7 @@ SCENARIO(a_firing_is_lost_once_no_host_will_ask_for_it)
 
 SCENARIO(no_pause_excuses_the_loss_of_an_only_firing)
 {
-    agent_start("a", "jobs: [{job: once, cron: '@at 2027-03-01T03:00:00Z', window: 5m, shell: work 1s}]");
+    agent_start("a", "jobs: [{job: once, cron: '@at 2027-03-01 03:00', window: 5m, shell: work 1s}]");
     pause_job("once");
     advance_to("03:06");
     expect_json(entry_of("problems", "once"),
