@@ -40,7 +40,10 @@ static void beat(struct fleet *fleet, unsigned i, bool is_stopping)
 {
     char jobs[16];
     (void)snprintf(jobs, sizeof jobs, "%s\n", ids[i]);
-    const struct agent_report report = {slice_of("1"), 24 * HOUR_MS, slice_of(jobs), slice_of("")};
+    const struct agent_report report = {.version = slice_of("1"),
+                                        .forget_after_ms = 24 * HOUR_MS,
+                                        .jobs = slice_of(jobs),
+                                        .cannot_start = slice_of("")};
     const struct heartbeat_command heartbeat = {slice_of(hosts[i]), slice_of("a"), .report = report,
                                                 .is_stopping = is_stopping};
     expect_code(apply(fleet, (struct command){COMMAND_HEARTBEAT, .heartbeat = heartbeat}), OUTCOME_DONE);
