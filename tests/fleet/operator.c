@@ -192,6 +192,19 @@ static void advice_await(void *arg)
     }
 }
 
+static void advice_enqueue(const struct finding *finding)
+{
+    for (const char *rest = finding->next; rest != NULL;) {
+        const char *end = strstr(rest, " && ");
+        char line[2048];
+        (void)snprintf(line, sizeof line, "%.*s", (int)(end != NULL ? (size_t)(end - rest) : strlen(rest)), rest);
+        struct action *action = operator_enqueue(line);
+        action->is_advice = true;
+        action->advised_for = finding->name;
+        rest = end != NULL ? end + strlen(" && ") : NULL;
+    }
+}
+
 /* Jobs of one group may advise the same command. */
 static void advice_follow(void *arg)
 {
@@ -203,9 +216,7 @@ static void advice_follow(void *arg)
             first++;
         }
         if (first == finding && is_problem(finding) && finding->next[0] != 0) {
-            struct action *action = operator_enqueue(finding->next);
-            action->is_advice = true;
-            action->advised_for = finding->name;
+            advice_enqueue(finding);
         }
     }
     advice_await(NULL);

@@ -92,9 +92,18 @@ static void source_describe(struct finding *finding, const json_t *job)
 
 void finding_set_commands(struct finding *finding, const json_t *object, const char *key)
 {
-    finding->commands = json_object_get(object, key);
-    const char *first = json_string_value(json_array_get(finding->commands, 0));
-    (void)snprintf(finding->command, sizeof finding->command, "%s", first != NULL ? first : "");
+    const json_t *commands = json_object_get(object, key);
+    size_t length = 0;
+    finding->command[0] = 0;
+    for (size_t i = 0; i < json_array_size(commands); i++) {
+        const char *command = json_string_value(json_array_get(commands, i));
+        const char *separator = i > 0 ? " && " : "";
+        if (command == NULL || length + strlen(separator) + strlen(command) >= sizeof finding->command) {
+            break; /* part of a command is another command */
+        }
+        length +=
+            (size_t)snprintf(finding->command + length, sizeof finding->command - length, "%s%s", separator, command);
+    }
     (void)snprintf(finding->retry, sizeof finding->retry, "%s", result_string(object, "alternative"));
 }
 
@@ -109,7 +118,7 @@ void finding_of_job(struct finding *finding, const struct output *output, const 
                                 .output = ""};
     (void)show_value(output, &since_field, job, finding->since, sizeof finding->since);
     finding_set_commands(finding, job, "next_commands");
-    if (finding->commands == NULL) {
+    if (json_object_get(job, "next_commands") == NULL) {
         advice_for_old_job(finding, job);
     }
     source_describe(finding, job);
@@ -216,7 +225,7 @@ static void affected_print(const struct finding *finding, const struct output *o
 /* Not wrapped, so that it can be copied. */
 static void command_print(const char *command, const struct output *output)
 {
-    char *escaped = text_escape(command != NULL ? command : "");
+    char *escaped = text_escape(command);
     if (escaped[0] != 0) {
         (void)fprintf(output->file, "  Next: %s\n", escaped);
     }
@@ -246,8 +255,5 @@ void finding_print(const struct finding *finding, const struct output *output)
     finding_print_line(output, "  ", finding->source);
     affected_print(finding, output);
     command_print(finding->command, output);
-    for (size_t i = 1; i < json_array_size(finding->commands); i++) {
-        command_print(json_string_value(json_array_get(finding->commands, i)), output);
-    }
     finding_print_line(output, "  ", finding->retry);
 }

@@ -12,12 +12,11 @@ struct finding {
     const char *cause;
     const char *output; /* what the job has reported */
     char since[64];
-    char round[2048];  /* "Round: 2 of 3; …", unless the cause says that */
-    char source[1024]; /* "Defined in FILE:LINE: description", if there is a cause */
-    char hint[512];    /* where the output is, if it was not reported */
-    char command[2048];
+    char round[2048];       /* "Round: 2 of 3; …", unless the cause says that */
+    char source[1024];      /* "Defined in FILE:LINE: description", if there is a cause */
+    char hint[512];         /* where the output is, if it was not reported */
+    char command[2048];     /* one shell line: several commands are joined with && */
     char retry[1024];       /* a further command, with its purpose */
-    const json_t *commands; /* `command` and those that follow it; may be NULL */
     const json_t *affected; /* the ids of jobs; may be NULL */
     char ack[1536];         /* who has acknowledged it, and why; "": nobody */
     bool is_quiet;          /* a note, or acknowledged */

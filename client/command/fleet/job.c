@@ -206,10 +206,6 @@ static void job_print(const struct output *output, const json_t *job)
     lines_add(table, "output", result_string(json_object_get(job, "last_problem"), "message"));
     lines_add(table, "output", finding.hint);
     lines_add(table, "next command", finding.command);
-    for (size_t i = 1; i < json_array_size(finding.commands); i++) {
-        const char *command = json_string_value(json_array_get(finding.commands, i));
-        lines_add(table, "then", command != NULL ? command : "");
-    }
     lines_add(table, "alternative", finding.retry);
     table_close(table);
 }

@@ -140,6 +140,13 @@ static void advice_judge_effect(const struct verdict *verdict, const struct jour
                    finding->state, finding->cause);
 }
 
+/* Advice takes effect with the last of its commands. */
+static bool advice_ends_with(const struct finding *finding, const char *command)
+{
+    const char *last = strrchr(finding->next, '&');
+    return strcmp(last != NULL ? last + strlen("& ") : finding->next, command) == 0;
+}
+
 static void advice_judge_action(const struct verdict *verdict, const struct journal_entry *entry)
 {
     const struct history *history = verdict->history;
@@ -147,7 +154,7 @@ static void advice_judge_action(const struct verdict *verdict, const struct jour
     size_t next = probes_search(history, action->began_ms + 1);
     const struct finding *finding =
         next > 0 ? probe_find_finding(&history->probes[next - 1], action->advised_for) : NULL;
-    if (finding == NULL || next == history->probe_count || strcmp(finding->next, action->line) != 0) {
+    if (finding == NULL || next == history->probe_count || !advice_ends_with(finding, action->line)) {
         return; /* an earlier command may have changed the advice */
     }
     if (action->exit_code == 0 || action->verb == VERB_READ) {
