@@ -3,6 +3,8 @@
 #include <inttypes.h>
 #include <signal.h>
 
+enum { JOINS_MAX = 3 };
+
 static const char *job_name(const struct incident *incident)
 {
     return fleet.journal.jobs[incident->job];
@@ -68,9 +70,10 @@ static bool cut_begin(struct incident *incident)
     return true;
 }
 
+/* A seed's time grows faster than its fleet. */
 static bool host_join(struct incident *incident)
 {
-    int index = host_add(NULL);
+    int index = fleet.journal.machine_count < fleet.options.hosts + JOINS_MAX ? host_add(NULL) : NONE;
     (void)incident;
     if (index != NONE) {
         host_boot(&fleet.hosts[index]);
