@@ -40,7 +40,7 @@ static bool details_add_request_limits(json_t *details, const struct config_job 
     const struct spec *spec = &job->spec;
     json_int_t checks_ms = spec->only_if != NULL && spec->skip_if != NULL ? (json_int_t)CHECK_LIMIT_S * 1000 : 0;
     json_int_t on_time_ms = (json_int_t)firing_on_time_ms(spec->jitter_ms, spec->wait_ms) + checks_ms;
-    bool catches_up = spec->makes_up || spec->is_rolling || timetable_is_at(&job->timetable);
+    bool catches_up = config_job_catches_up(job);
     bool waits = spec->window_ms != 0 && !spec->skips_if_blocked;
     return json_object_set_new(details, "first_request_within_ms", json_integer(catches_up ? 0 : on_time_ms)) == 0 &&
            json_object_set_new(details, "last_request_within_ms", json_integer(waits ? 0 : on_time_ms)) == 0;

@@ -255,7 +255,7 @@ static bool take_up_next(struct job_state *job_state, const struct moment *now, 
     job_state->dealt_to_s = planned_s;
     plan_after(job_state, planned_s);
     int64_t late_ms = now->wall_ms - MAX(planned_s * SECOND_MS, job_state->excused_ms);
-    if (late_ms > on_time_ms(job_state->job) && !job_state->job->spec.makes_up && !job_state->job->spec.is_rolling) {
+    if (late_ms > on_time_ms(job_state->job) && !config_job_catches_up(job_state->job)) {
         return drop(job_state, planned_s, SKIP_MISSED, "", miss);
     }
     bool is_catch_up = late_ms > FIRING_ON_TIME_MS || planned_s <= job_state->new_until_s;

@@ -141,6 +141,9 @@ char **config_job_environment(const struct config_job *job);
 /* Equal on hosts whose files agree about the job, but for a fixed stage. Too short to confirm a guess of a secret. */
 uint16_t config_job_hash(const struct config_job *job);
 
+/* Whether a host that is late still asks for a firing. */
+bool config_job_catches_up(const struct config_job *job);
+
 /* Who asks, and where: the file's settings, else the environment's. Borrows from `config`. */
 struct baton_options config_client_options(const struct config *config);
 

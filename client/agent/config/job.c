@@ -61,6 +61,11 @@ static bool read_spec(struct loader *loader, const struct value *mapping, const 
            loader_fail(loader, value_or_default(mapping, defaults, reader.label)->place, "%s", reader.why);
 }
 
+bool config_job_catches_up(const struct config_job *job)
+{
+    return job->spec.makes_up || job->spec.is_rolling || timetable_is_at(&job->timetable);
+}
+
 bool job_check_times(struct loader *loader, struct config_job *job)
 {
     struct spec *spec = &job->spec;

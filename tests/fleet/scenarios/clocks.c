@@ -191,3 +191,13 @@ SCENARIO(a_run_by_hand_is_not_taken_for_other_zone_rules)
     run_at("03:00:05+1d");
     expect_runs("backup 03:30 on office at 02:57", "backup 03:00+1d on office next");
 }
+
+SCENARIO(a_host_that_wakes_late_runs_an_only_firing_within_its_window)
+{
+    set_clock("a", "01:00");
+    agent_start("a", "jobs: [{job: once, cron: '@at 2027-03-01 03:00', window: 15m, shell: work 1s}]");
+    advance_to("03:05");
+    set_clock("a", "03:05");
+    advance_to("03:07");
+    expect_runs("once 03:00 on a at 03:05..03:07");
+}
