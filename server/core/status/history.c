@@ -257,14 +257,16 @@ static void history_set_problem(struct job_history *history, const struct deriva
     }
 }
 
-/* A trigger may wait, and run after a later firing has failed. */
+/* A trigger may wait, and run after a later firing has failed, or in place of one that never started. */
 static void history_add_success(struct job_history *history, const struct firing_image *record)
 {
     if (!history->has_finished && record->ended_wall_ms > record->started_wall_ms) {
         history->success_ms = (uint64_t)(record->ended_wall_ms - record->started_wall_ms);
     }
     bool stands_in = record->trigger != 0 && record->rerun_of_s == 0;
-    if (history->problem_wall_ms == 0 || (stands_in && record->started_wall_ms > history->problem_wall_ms)) {
+    const struct firing_image *problem = &history->problem.view.record;
+    int64_t owed_wall_ms = problem->attempts == 0 ? problem->planned_s * 1000 : history->problem_wall_ms;
+    if (history->problem_wall_ms == 0 || (stands_in && record->started_wall_ms > owed_wall_ms)) {
         history->n_problems = 0;
         history->since_wall_ms = record->ended_wall_ms;
     }

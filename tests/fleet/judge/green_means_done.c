@@ -120,9 +120,18 @@ static int64_t turn_find_successor(const struct history *history, const struct f
     int64_t until_ms = firing->settled_until_ms;
     for (const struct firing *next = firing + 1; next < job->firings + job->firing_count && next->due_ms < until_ms;
          next++) {
-        bool is_of_older = next->rerun_ms != 0 && next->rerun_ms + firing->spec->period_ms <= firing->due_ms;
+        bool is_of_older = next->rerun_ms != 0 && next->rerun_ms < firing->due_ms &&
+                           next->rerun_ms + firing->spec->period_ms <= firing->due_ms;
         if (!is_of_older && (next->target == NONE || next->target == turn)) {
             until_ms = next->due_ms;
+        }
+    }
+    /* A trigger that has waited does the work of a firing that came due meanwhile. */
+    for (const struct firing *older = job->firings; older < firing; older++) {
+        const struct turn *stand_in = &older->turns[turn];
+        if (older->id.trigger != 0 && older->rerun_ms == 0 && stand_in->succeeded_ms != NEVER &&
+            stand_in->granted_ms > time_max(firing->due_ms, firing->turns[turn].unlocked_ms)) {
+            until_ms = time_min(until_ms, stand_in->granted_ms);
         }
     }
     for (size_t i = 0; i < job->grant_count && job->grants[i]->run->granted_ms < until_ms; i++) {

@@ -151,3 +151,20 @@ SCENARIO(no_pause_excuses_the_loss_of_an_only_firing)
     follow_advice("once");
     baton_ok("status");
 }
+
+SCENARIO(a_trigger_that_has_waited_makes_up_for_a_miss_also_once_that_is_closed)
+{
+    struct agent *agent = agent_start("a", "jobs: [{job: export, cron: '0 * * * *', shell: work 1s}]");
+    advance_to("03:50");
+    agent_stop(agent);
+    baton_ok("trigger export");
+    advance_to("04:10");
+    agent_launch(agent);
+    advance_to("04:12");
+    baton_ok("status");
+    pause_job("export");
+    advance_to("05:01");
+    resume_job("export");
+    expect_firing("export", "04:00", "{'state': 'missed'}");
+    expect(entry_of("problems", "export") == NULL);
+}
