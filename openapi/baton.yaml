@@ -5483,6 +5483,7 @@ components:
                   `occurrences_cleared`, `purged`, `drained`, `undrained`, `host_removed`, `member_added`, `member_removed`,
                   `leadership_transferred`, or `policy`, `timetable` or `group` with `_set` or `_deleted`. More may be added.
                 type: string
+                maxLength: 64
               subject:
                 description: The schedule, scope, host, group or member; empty for a transfer to any member.
                 type: string
@@ -5512,6 +5513,7 @@ components:
         next:
           description: The cursor to pass as `after` for the next page; null on the last page.
           type: [string, "null"]
+          maxLength: 20
     Resumed:
       type: object
       additionalProperties: false
@@ -6392,15 +6394,18 @@ components:
         next_commands:
           description: Only if there are any. The commands that end its problem, halt or pause, in order.
           type: array
-          items: {type: string}
+          maxItems: 64
+          items: {type: string, maxLength: 4096}
         alternative: {$ref: "#/components/schemas/StatusEntry/properties/alternative"}
         problems:
           description: Only with the detail. Its problem, if it has one.
           type: array
+          maxItems: 16
           items: {$ref: "#/components/schemas/StatusEntry"}
         notes:
           description: Only with the detail. Its notes.
           type: array
+          maxItems: 16
           items: {$ref: "#/components/schemas/StatusEntry"}
         recent:
           description: The newest 20 firings, or the runs if the job has no ledger. Of a rolling job, up to 100 of its `hosts`.
@@ -6558,34 +6563,43 @@ components:
         kind:
           description: "What it is about: `job`, `host` or `cluster`. Later versions may add kinds."
           type: string
+          maxLength: 64
         name:
           description: The job, host or node; null for the whole cluster.
           type: [string, "null"]
+          maxLength: 256
         code:
           description: The cause, such as `exit_code`, `down` or `slow_run`. The manual's page on job status lists the codes.
           type: string
+          maxLength: 64
         text:
           description: The cause in words, without job output.
           type: string
+          maxLength: 16384
         since:
           description: When it began; null if that is unknown.
           type: [string, "null"]
           format: date-time
+          maxLength: 24
         jobs:
           description: The jobs that it affects.
           type: array
-          items: {type: string}
+          maxItems: 2048
+          items: {type: string, maxLength: 256}
         hosts:
           description: The hosts that it affects.
           type: array
-          items: {type: string}
+          maxItems: 2048
+          items: {type: string, maxLength: 256}
         next:
           description: The commands that end it once the fault is repaired, in order, quoted for a shell.
           type: array
-          items: {type: string}
+          maxItems: 8192
+          items: {type: string, maxLength: 4096}
         alternative:
           description: Only if there is one. A further command, after its purpose.
           type: string
+          maxLength: 4096
         acknowledged:
           description: Whether an admin has acknowledged it. It then raises no alert.
           type: boolean
@@ -6639,10 +6653,12 @@ components:
             What is wrong, within the token and `prefix`, whatever `state` selects. It covers the first `limit` jobs with a
             problem behind `after`, and on the first page also hosts and the cluster. One cause is listed once.
           type: array
+          maxItems: 65536
           items: {$ref: "#/components/schemas/StatusEntry"}
         notes:
           description: What deserves a look but is no problem, for up to `limit` jobs. Only the first page has notes.
           type: array
+          maxItems: 8192
           items: {$ref: "#/components/schemas/StatusEntry"}
         truncated:
           description: Only if true. There may be more problems or notes than are listed.
@@ -7633,7 +7649,8 @@ components:
         notes:
           description: Only if there are any. What does not degrade the node yet, in the form of `reasons`.
           type: array
-          items: {type: string}
+          maxItems: 128
+          items: {type: string, maxLength: 4096}
     HealthUnavailable:
       description: The health of a node that can't serve.
       type: object
