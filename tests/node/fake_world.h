@@ -70,13 +70,13 @@ struct replica {
     struct replica_status status;
     struct operation *cancelled; /* the last one */
     size_t cancels;
-    uint64_t waiting;                /* what replica_waiting says */
-    uint64_t now_ms;                 /* what replica_now_estimate_ms says */
-    int64_t wall_ms;                 /* what replica_wall_time says */
-    const char *rules_wait_for;      /* what keeps the rules from being raised; NULL: nothing */
-    uint32_t rules_wait_for_version; /* which was asked for last */
-    uint32_t rules_supported;        /* `rules_wait_for` applies only above it */
-    struct replica_image *image;     /* wants the table, or has it */
+    uint64_t waiting;            /* what replica_waiting says */
+    uint64_t now_ms;             /* what replica_now_estimate_ms says */
+    int64_t wall_ms;             /* what replica_wall_time says */
+    const char *rules_wait_for;  /* what keeps the rules from being raised; NULL: nothing */
+    uint32_t versions_asked_for; /* a bit for each */
+    uint32_t rules_supported;    /* `rules_wait_for` applies only above it */
+    struct replica_image *image; /* wants the table, or has it */
     struct lock_table_frozen *frozen;
 };
 

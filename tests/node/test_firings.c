@@ -65,7 +65,7 @@ static void an_old_cluster_gets_a_timetable_without_the_dst_marker(void **state)
         const struct timetable_definition *definition = &command->put_timetable.declaration.definition;
         assert_true(slice_equal(definition->cron, slice_of(is_old ? "* 2 * * *" : "DST=cron * 2 * * *")));
         assert_int_equal(timetable_has_marker(definition), !is_old);
-        assert_int_equal(rig.replica.rules_wait_for_version, 5);
+        assert_true(rig.replica.versions_asked_for & 1U << 5);
         drop(&rig, &exchange);
     }
     rig_close(&rig);

@@ -346,7 +346,7 @@ static void who_keeps_the_rules_back_is_named(void **state)
     fake_replica_decide(&rig.replica, OPERATION_NOT_READY, NULL);
     assert_int_equal(exchange.status, 503);
     assert_true(exchange_body_has(&exchange, rig.replica.rules_wait_for));
-    assert_true(rig.replica.rules_wait_for_version >= 1);
+    assert_true(rig.replica.versions_asked_for >= 1U << 1);
     exchange_close(&exchange);
     rig_ask(&rig, &exchange, "GET", "/locks", ""); /* a read needs no rules */
     fake_replica_decide_read(&rig.replica, OPERATION_NOT_READY);

@@ -193,11 +193,11 @@ static void waiting_needs_newer_rules_than_the_acquire(void **state)
     fake_replica_decide(&rig.replica, OPERATION_NOT_READY, NULL);
     assert_int_equal(exchange.status, 503);
     assert_true(exchange_body_has(&exchange, "Wait for n3."));
-    assert_int_equal(rig.replica.rules_wait_for_version, 2);
+    assert_true(rig.replica.versions_asked_for & 1U << 2);
     exchange_close(&exchange);
     rig_ask(&rig, &exchange, "POST", "/locks/a", ACQUIRE_BODY);
     fake_replica_decide(&rig.replica, OPERATION_NOT_READY, NULL);
-    assert_int_equal(rig.replica.rules_wait_for_version, 1);
+    assert_true(rig.replica.versions_asked_for & 1U << 1);
     exchange_close(&exchange);
     rig_close(&rig);
 }
