@@ -5153,6 +5153,7 @@ components:
           format: int64
           minimum: 1
           maximum: 31536000000
+          examples: [86400000]
     StopRequest:
       description: Who stops a job and why, for its runs and the log.
       type: object

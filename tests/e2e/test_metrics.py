@@ -35,6 +35,7 @@ FAMILIES = {
 
 # What all nodes know alike, and the leader tells.
 LEADER_FAMILIES = {
+    "baton_problem",
     "baton_raft_voters", "baton_raft_voters_reachable", "baton_waiting_requests", "baton_locks_held", "baton_schedules",
     "baton_policies", "baton_groups", "baton_freezes", "baton_freeze_created_timestamp_seconds", "baton_events_total",
     "baton_schedule_last_success_timestamp_seconds", "baton_schedule_last_run_duration_seconds", "baton_schedule_overdue",

@@ -69,7 +69,7 @@ def alerts_do_what_their_tests_say():
 
 def each_alert_is_tested_and_explained():
     tests = [test for path in TESTS for test in yaml.safe_load(path.read_text(encoding="utf-8"))["tests"]]
-    tested = {(case["alertname"], bool(case["exp_alerts"])) for test in tests for case in test["alert_rule_test"]}
+    tested = {(case["alertname"], bool(case["exp_alerts"])) for test in tests for case in test.get("alert_rule_test", [])}
     assert tested == {(name, fires) for name in alerts() for fires in (True, False)}, "each fires in a test, and is quiet in one"
     explained = dict(re.findall(r"^### (Baton\w+)\n\n((?:.+\n)+)", PAGE, re.MULTILINE))
     assert set(explained) == set(alerts()), f"the runbook lacks or has too many: {set(explained) ^ set(alerts())}"

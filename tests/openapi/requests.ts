@@ -14,6 +14,7 @@ export const minimal: { [Name in Extract<keyof Schemas, `${string}Request`>]: Sc
     TimetableRequest: { cron: "0 3 * * *" },
     TriggerRequest: {},
     StopRequest: {},
+    AckRequest: { reason: "known" },
     GroupRequest: { slots: 1 },
     FreezeRequest: { actor: "alice", reason: "release", ttl_ms: 60000 },
     HeartbeatRequest: { host: "web-1", agent: "agent", jobs: [] },

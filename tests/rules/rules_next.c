@@ -12,6 +12,9 @@ uint32_t rules_version_newest(void)
 
 uint32_t rules_version_needed(const struct command *command)
 {
+    if (slice_is_present(command->origin.actor) && command->kind != COMMAND_PUT_SCHEDULE) {
+        return RULES_VERSION_ACTIONS;
+    }
     switch (command->kind) {
     case COMMAND_RULES:
         return command->rules.version;
