@@ -18,6 +18,7 @@ LABEL = re.compile(r'([a-zA-Z_][a-zA-Z0-9_]*)="((?:[^"\\]|\\.)*)"(?:,|$)')
 
 # Of every node; "baton_tls_certificate_expiry_timestamp_seconds" as well where there is one: test_tls.
 FAMILIES = {
+    "baton_problem",
     "baton_disk_slow", "baton_raft_members_rolled_back", "baton_clock_agreed", "baton_clock_offset_seconds",
     "baton_timezone_mismatches",
     "baton_build_info", "baton_raft_has_leader", "baton_raft_is_leader", "baton_raft_term", "baton_raft_commit_index",
@@ -35,7 +36,6 @@ FAMILIES = {
 
 # What all nodes know alike, and the leader tells.
 LEADER_FAMILIES = {
-    "baton_problem",
     "baton_raft_voters", "baton_raft_voters_reachable", "baton_waiting_requests", "baton_locks_held", "baton_schedules",
     "baton_policies", "baton_groups", "baton_freezes", "baton_freeze_created_timestamp_seconds", "baton_events_total",
     "baton_schedule_last_success_timestamp_seconds", "baton_schedule_last_run_duration_seconds", "baton_schedule_overdue",
