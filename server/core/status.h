@@ -55,6 +55,7 @@ struct job_cause {
     /* Only status_of_job fills these. */
     enum agent_state agent; /* of `holder` in a rolling job; AGENT_UP also if it has none */
     bool can_retry;         /* that host would run a trigger */
+    bool is_drained;        /* that host */
     struct slice parent;    /* after a miss as `dependency`: the job that has to run first; absent: none, by now */
     bool is_parent_rolling;
 };
@@ -64,7 +65,7 @@ struct job_firing {
     struct firing_view view;
     struct slice host; /* among the recent firings of a rolling job; else absent */
     bool is_run;
-    bool is_open;            /* of a problem: the ledger has yet to close it */
+    bool is_open;            /* of a problem: the ledger has yet to close it, or a rerun of it */
     bool has_expired;        /* of a run */
     bool is_unreturned;      /* of a problem: its lock expired during a reboot */
     struct slice occurrence; /* of a run; absent: none */

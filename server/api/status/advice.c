@@ -171,6 +171,20 @@ static void advise_for_failure(struct advice *advice, const struct job_status *j
     }
 }
 
+/* The host that has to run again would take no trigger. */
+static void advise_for_drained(struct advice *advice, const struct job_status *job)
+{
+    if (job->cause.agent == AGENT_UP) {
+        advice_add(advice, "undrain", job->cause.holder);
+        advise_for_failure(advice, job);
+        return;
+    }
+    struct advice forget = {0};
+    advice_add(&forget, "host rm", job->cause.holder);
+    advise_reading(advice, "hosts", job->cause.holder);
+    advice_set_alternative(advice, "If it stays away", &forget);
+}
+
 struct advice job_advice(const struct job_status *job)
 {
     struct advice advice = {0};
@@ -195,6 +209,8 @@ struct advice job_advice(const struct job_status *job)
         }
     } else if (job->state == JOB_NO_HOST || job->cause.kind == CAUSE_CANNOT_START) {
         advise_reading(&advice, "hosts --prefix", job->id);
+    } else if (job->state == JOB_FAILING && job->cause.kind == CAUSE_LAST_PROBLEM && job->cause.is_drained) {
+        advise_for_drained(&advice, job);
     } else if (job->state == JOB_FAILING) {
         advise_for_failure(&advice, job);
     }

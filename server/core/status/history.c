@@ -239,13 +239,26 @@ static void show_failed_start(const struct schedule_image *image, struct firing_
     }
 }
 
+/* Reruns are newer than their original, so they stand before it. */
+static bool ledger_has_open_rerun(const struct schedule_draft *draft, size_t position)
+{
+    const struct firing_image *record = &draft->firings[position];
+    int64_t instant_s = record->trigger != 0 ? record->rerun_of_s : record->planned_s;
+    for (const struct firing_image *newer = draft->firings; instant_s != 0 && newer < record; newer++) {
+        if (newer->rerun_of_s == instant_s && !firing_is_closed(newer)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void history_set_problem(struct job_history *history, const struct derivation *derivation,
-                                const struct finding *finding)
+                                const struct finding *finding, size_t position)
 {
     const struct schedule_draft *draft = &derivation->table->draft;
     const struct firing_image *record = &finding->view.record;
     history->problem_wall_ms = finding->wall_ms;
-    history->problem.is_open = finding->is_open;
+    history->problem.is_open = finding->is_open || ledger_has_open_rerun(draft, position);
     history->problem.view = record->state == FIRING_OPEN ? finding->view : firing_view_of(draft, record);
     if (!derivation->is_brief && record->state == FIRING_MISSED && record->reason == FIRING_REASON_COULD_NOT_START) {
         show_failed_start(&draft->image, &history->problem.view);
@@ -301,7 +314,7 @@ static struct job_history history_of_ledger(struct derivation *derivation)
             history_add_success(&history, record);
         } else if (finding.verdict == VERDICT_PROBLEM) {
             if (history.problem_wall_ms == 0) {
-                history_set_problem(&history, derivation, &finding);
+                history_set_problem(&history, derivation, &finding, i);
             }
             if (!history.has_finished) {
                 history.n_problems += finding.view.record.count;

@@ -152,6 +152,7 @@ static void describe_cause(struct lock_table *table, const struct job_summary *s
         const struct slice id = summary->is_rolling ? name_copy_get(&summary->worst) : status->id;
         cause->agent = agent_state_of(table, id, cause->holder);
         cause->can_retry = member_can_retry(table, id, cause->holder);
+        cause->is_drained = job_host_named(table, id, cause->holder).is_drained;
     }
     if (cause->kind == CAUSE_LAST_PROBLEM && status->history.problem.view.record.reason == FIRING_REASON_DEPENDENCY) {
         cause->parent = ancestors_find_blocking(table, summary->permit, status->constraints.after);

@@ -168,3 +168,31 @@ SCENARIO(a_trigger_that_has_waited_makes_up_for_a_miss_also_once_that_is_closed)
     expect_firing("export", "04:00", "{'state': 'missed'}");
     expect(entry_of("problems", "export") == NULL);
 }
+
+SCENARIO(the_advice_works_while_a_rerun_is_open)
+{
+    program_install(EVERY_HOST, "export", SECOND_MS, 3);
+    agent_start("a", "jobs: [{job: export, " NIGHTLY ", shell: export}]");
+    advance_to("03:01");
+    program_install(EVERY_HOST, "export", 30 * SECOND_MS, 0);
+    baton_ok("trigger export --firing %s", occurrence_of("03:00"));
+    expect_json(entry_of("problems", "export"), "{'next': ['baton trigger export']}");
+}
+
+SCENARIO(the_advice_clears_the_miss_of_a_drained_host)
+{
+    static const char yaml[] =
+        "jobs: [{job: patch, " NIGHTLY ", window: 5m, hosts: each, on_error: continue, %s shell: work 1s}]";
+    agent_start("a", format(yaml, "skip_if: 'true',"));
+    struct agent *b = agent_start("b", format(yaml, "skip_if: 'false',"));
+    agent_stop(b);
+    advance_to("03:06");
+    baton_ok("drain b");
+    expect_json(entry_of("problems", "patch"),
+                "{'next': ['baton hosts b'], 'alternative': 'If it stays away: baton host rm b'}");
+    agent_launch(b);
+    advance_to("03:07");
+    expect_json(entry_of("problems", "patch"), "{'next': ['baton undrain b', 'baton trigger patch --remaining']}");
+    follow_advice("patch");
+    expect(entry_of("problems", "patch") == NULL);
+}
