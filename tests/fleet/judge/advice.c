@@ -115,6 +115,24 @@ static struct breach breach_make_for_advice(const struct history *history, const
     return breach;
 }
 
+/* Advice that only reads relies on the repair, and a host that is gone for good gets none. */
+static bool finding_awaits_host(const struct history *history, const struct finding *finding, int64_t at_ms)
+{
+    int named = history_find_host(history, strrchr(finding->next, ' ') + 1);
+    if (named != NONE) {
+        return spans_contain(history->hosts[named].away.surely, at_ms);
+    }
+    int job = strcmp(finding->state, "no_host") == 0 ? history_find_job(history, finding->name) : NONE;
+    for (int host = 0; job != NONE && host < history->journal->machine_count; host++) {
+        if (history->machines[host].host == host &&
+            spans_contain(history->jobs[job].members[host].listed.surely, at_ms) &&
+            !spans_contain(history->hosts[host].away.surely, at_ms)) {
+            return false;
+        }
+    }
+    return job != NONE;
+}
+
 static void advice_judge_effect(const struct verdict *verdict, const struct journal_entry *entry,
                                 const struct finding *finding)
 {
@@ -123,7 +141,8 @@ static void advice_judge_effect(const struct verdict *verdict, const struct jour
     bool has_run = true;
     size_t last = probes_search(history, time_add(action_find_effect(history, entry, &has_run), GRACE_MS));
     if (last == history->probe_count ||
-        history_has_news(history, entry, history_find_job(history, finding->name), history->probes[last].at_ms)) {
+        history_has_news(history, entry, history_find_job(history, finding->name), history->probes[last].at_ms) ||
+        (action->verb == VERB_READ && finding_awaits_host(history, finding, history->probes[last].at_ms))) {
         return;
     }
     for (size_t i = probes_search(history, entry->at_ms); i <= last; i++) {

@@ -150,6 +150,12 @@ static int64_t turn_find_abandonment(const struct history *history, const struct
     const struct job_spec *spec = firing->spec;
     bool may_wait =
         spec->window_ms > 0 || spec->is_rolling || spec->parent_count > 0 || spec->has_limit || firing->id.trigger != 0;
+    for (int i = 0; spec->group != 0 && i < history->journal->machine_count; i++) {
+        const struct spans *holds = history->jobs[firing->job].holds[i];
+        int64_t asked_ms = firing->due_ms + spec->jitter_ms + EDGE_MS;
+        may_wait |= spans_touch(holds[HOLD_HALT], firing->due_ms, asked_ms) ||
+                    spans_touch(holds[HOLD_GROUP], firing->due_ms, asked_ms);
+    }
     int64_t at_ms =
         may_wait ? turn_find_chance(history, firing, turn, false).at_ms : firing->due_ms + spec->jitter_ms + ON_TIME_MS;
     for (int i = 0; i < history->journal->machine_count && at_ms != NEVER; i++) {

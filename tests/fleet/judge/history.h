@@ -203,7 +203,7 @@ void probes_derive(struct history *history);
 const struct action *entry_find_action(const struct journal_entry *entry, enum verb verb);
 
 /* Applies a command that begins a state, which lasts until `until_ms`, or that ends it. */
-void fact_begin(struct arena *arena, struct fact *fact, const struct journal_entry *entry);
+void fact_begin(const struct history *history, struct fact *fact, const struct journal_entry *entry);
 void fact_end(struct fact *fact, const struct journal_entry *entry);
 
 /* Whether an action on a job covers this host. */

@@ -22,12 +22,23 @@ void fact_end(struct fact *fact, const struct journal_entry *entry)
     spans_truncate(&fact->possibly, entry->at_ms + EDGE_MS);
 }
 
-void fact_begin(struct arena *arena, struct fact *fact, const struct journal_entry *entry)
+/* Time without a leader does not count towards the end, and a change of leader may delay it further. */
+static int64_t action_find_latest_end(const struct history *history, const struct action *action)
 {
+    if (action->until_ms == NEVER || spans_cover(history->service, action->began_ms, action->until_ms)) {
+        return action->until_ms;
+    }
+    return spans_advance(history->service, action->began_ms, action->until_ms - action->began_ms + GRACE_MS);
+}
+
+void fact_begin(const struct history *history, struct fact *fact, const struct journal_entry *entry)
+{
+    struct arena *arena = history->arena;
     const struct action *action = entry->action;
     fact_end(fact, entry); /* the new end replaces an earlier one */
     spans_add(arena, &fact->surely, entry->at_ms + EDGE_MS, time_add(action->until_ms, -EDGE_MS));
-    spans_add(arena, &fact->possibly, action->began_ms - EDGE_MS, time_add(action->until_ms, EDGE_MS));
+    spans_add(arena, &fact->possibly, action->began_ms - EDGE_MS,
+              time_add(action_find_latest_end(history, action), EDGE_MS));
 }
 
 const struct job_file *machine_find_file(const struct machine *machine, int64_t at_ms)
@@ -217,7 +228,7 @@ static void host_apply_action(struct history *history, const struct journal_entr
     struct host *host = &history->hosts[history->machines[entry->action->machine].host];
     if (entry_find_action(entry, VERB_DRAIN) != NULL ||
         (entry_find_action(entry, VERB_RESUME_HALT) != NULL && entry->action->is_without)) {
-        fact_begin(arena, &host->drained, entry);
+        fact_begin(history, &host->drained, entry);
     } else if (entry_find_action(entry, VERB_UNDRAIN) != NULL) {
         fact_end(&host->drained, entry);
     } else if (entry_find_action(entry, VERB_HOST_RM) != NULL) {

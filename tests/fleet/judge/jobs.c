@@ -200,7 +200,7 @@ static void job_apply_action(struct history *history, const struct journal_entry
     struct fact *paused =
         action->machine == NONE ? &job->paused : &job->members[history->machines[action->machine].host].paused;
     if (entry_find_action(entry, VERB_PAUSE) != NULL) {
-        fact_begin(history->arena, paused, entry);
+        fact_begin(history, paused, entry);
     } else if (entry_find_action(entry, VERB_RESUME) != NULL) {
         fact_end(paused, entry);
         for (int host = 0; action->machine == NONE && host < MACHINES_MAX; host++) {
@@ -222,7 +222,7 @@ static void jobs_derive_pauses(struct history *history)
     for (size_t i = 0; i < journal->entry_count; i++) {
         const struct journal_entry *entry = &journal->entries[i];
         if (entry_find_action(entry, VERB_FREEZE) != NULL) {
-            fact_begin(history->arena, &frozen, entry);
+            fact_begin(history, &frozen, entry);
         } else if (entry_find_action(entry, VERB_UNFREEZE) != NULL) {
             fact_end(&frozen, entry);
         } else if (entry->kind == ENTRY_ACTION && entry->action->job != NONE) {
