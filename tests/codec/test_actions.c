@@ -18,9 +18,9 @@
 
 static const struct command commands[] = {
     {COMMAND_PUT_FREEZE, .put_freeze = {TEXT("db.*"), TEXT("ops"), TEXT("why"), 5000},
-     .origin = {TEXT("ops"), TEXT("why")}},
+     .origin = {.actor = TEXT("ops"), .reason = TEXT("why")}},
     {COMMAND_DELETE_FREEZE, .delete_freeze = {TEXT("db.*")}, .origin = {TEXT("bob"), .token_name = TEXT("admin")}},
-    {COMMAND_DELETE_ACK, .delete_ack = {TEXT("db.a")}, .origin = {TEXT("bob")}},
+    {COMMAND_DELETE_ACK, .delete_ack = {TEXT("db.a")}, .origin = {.actor = TEXT("bob")}},
     {COMMAND_PUT_ACK,
      .put_ack = {TEXT("db.a"),
                  TEXT("\0\xff"
@@ -57,7 +57,8 @@ static void the_causes_of_an_ack_are_bounded(void **state)
     } cases[] = {
         {sizeof hashes - ACK_CAUSE_BYTES, true}, {sizeof hashes, false}, {ACK_CAUSE_BYTES + 1, false}, {0, false}};
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
-        const struct command ack = {COMMAND_PUT_ACK, .put_ack = {TEXT("j"), {.base = hashes, .len = cases[i].len}}};
+        const struct command ack = {COMMAND_PUT_ACK,
+                                    .put_ack = {TEXT("j"), .causes = {.base = hashes, .len = cases[i].len}}};
         assert_int_equal(fixture_command_is_taken(*state, ack), cases[i].is_taken);
     }
 }

@@ -32,7 +32,7 @@ static const struct command commands[] = {
     {COMMAND_HEARTBEAT, .heartbeat = {TEXT("h3"), TEXT("a"), .revision = 77, .is_stopping = true}},
     {COMMAND_PUT_TIMETABLE,
      .put_timetable = {TEXT("db.a"), TEXT("h1"),
-                       .declaration = {DEFINITION, {5, TEXT("what"), TEXT("f:1")}, .has_estimate = true}}},
+                       .declaration = {DEFINITION, {5, TEXT("what"), .source = TEXT("f:1")}, .has_estimate = true}}},
     {COMMAND_AGENT_TIMEOUT, .agent_timeout = {TEXT("h2"), TEXT("a"), .last_seen_wall_ms = 5}},
     {COMMAND_AGENT_TIMEOUT, .agent_timeout = {TEXT("h3"), TEXT("a"), .forgets = true}},
     {COMMAND_PUT_DRAIN, .put_drain = {TEXT("h1"), TEXT("ops"), TEXT("reboot"), 0}},

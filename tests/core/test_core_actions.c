@@ -84,7 +84,8 @@ static void a_query_selects_by_job_and_by_permit(void **state)
     for (size_t i = 0; i < sizeof scopes / sizeof scopes[0]; i++) {
         assert_int_equal(apply(&f, signed_by(pause_of(scopes[i]), "x")), OUTCOME_DONE);
     }
-    const struct command drain = {COMMAND_PUT_DRAIN, .put_drain = {slice_of("db.a"), slice_of("y"), slice_of("why")}};
+    const struct command drain = {COMMAND_PUT_DRAIN,
+                                  .put_drain = {slice_of("db.a"), slice_of("y"), .reason = slice_of("why")}};
     assert_int_equal(apply(&f, signed_by(drain, "y")), OUTCOME_DONE);
     expect_actions(&f, (struct action_query){.job = slice_of("db.a")}, "*:x db.*:x db.a:x db.a@h1:x ");
     expect_actions(&f, (struct action_query){.job = slice_of("db.a@h2")}, "*:x db.*:x db.a:x ");

@@ -25,7 +25,8 @@ static struct acquire_command *member_acquire(struct fixture *f)
 static struct heartbeat_command *heartbeat(void)
 {
     command = (struct command){
-        COMMAND_HEARTBEAT, .heartbeat = {TEXT("h1"), TEXT("a"), .report = {TEXT("1"), 1000, TEXT("job\n"), TEXT("")}}};
+        COMMAND_HEARTBEAT,
+        .heartbeat = {TEXT("h1"), TEXT("a"), .report = {TEXT("1"), 1000, TEXT("job\n"), .cannot_start = TEXT("")}}};
     return &command.heartbeat;
 }
 
