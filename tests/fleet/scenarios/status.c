@@ -15,6 +15,10 @@ static const char *next_command(const char *job)
 static void follow_advice(const char *job, const char *wanted)
 {
     expect_text(next_command(job), wanted);
+    static const char separator[] = " && baton ";
+    for (const char *end; (end = strstr(wanted, separator)) != NULL; wanted = end + strlen(separator)) {
+        baton_ok("%.*s", (int)(end - wanted), wanted);
+    }
     baton_ok("%s", wanted);
 }
 
@@ -149,12 +153,10 @@ SCENARIO(a_child_runs_again_after_its_oldest_missing_ancestor)
                      "       {job: diff, cron: '10 * * * *', after: [index], window: 5m, shell: work 1s}]");
     baton_ok("pause full --for 10m");
     advance_to("03:16");
-    follow_advice("diff", "trigger full");
+    follow_advice("diff", "trigger full && baton trigger diff");
     advance_to("03:17");
-    follow_advice("diff", "trigger index");
+    follow_advice("diff", "trigger index && baton trigger diff");
     advance_to("03:18");
-    follow_advice("diff", "trigger diff");
-    advance_to("03:19");
     baton_ok("status");
 }
 
