@@ -183,8 +183,9 @@ void fleet_metrics_render(const struct fleet_metrics *metrics, struct buffer *te
     }
     exposition_family(text, job_family, "gauge", "1 for the current state of a job with a policy or a timetable.");
     buffer_append_slice(text, buffer_slice(&metrics->job_samples));
-    exposition_family(text, ack_family, "gauge",
-                      "1 for each job whose problem is acknowledged, with the absent host that causes it.");
+    exposition_family(
+        text, ack_family, "gauge",
+        "1 for each job whose problem is acknowledged, and for each absent host that causes it (up to 20).");
     buffer_append_slice(text, buffer_slice(&metrics->ack_samples));
     put_presence(text, "baton_hosts", metrics->hosts, "Hosts with an agent, by state.");
     exposition_family(text, "baton_hosts_drained", "gauge", "Drained hosts, with or without an agent.");

@@ -10,6 +10,7 @@ import time
 import yaml
 
 import marks
+import test_rounds_api
 from harness import ROOT, check, equal, unique, wait_for
 from ledger import declare, granted, release
 from ledger import name as occurrence_at
@@ -142,6 +143,11 @@ def test_alerts_come_and_go_with_their_causes():
         put(node, "late", expected_every_ms=3600000)
         wait_for(lambda: ("BatonScheduleOverdue", "late") not in firing(prometheus), "it isn't overdue any more")
         wait_for(lambda: ("BatonHostDown", "silent") in firing(prometheus), "an agent is down", 90, pause=0.5)
+        done(node.request("PUT", "/schedules/broken/ack", {"reason": "known"}))
+        done(beat(node, "a", jobs=["patch@a"]))
+        test_rounds_api.join(node, "patch", "a", reboots=True)
+        turn = granted(test_rounds_api.ask(node, "patch", "a"))
+        done(node.request("POST", "/locks/patch@a/renew", {"token": turn["token"], "phase": "rebooting"}))
         check_metrics(cluster)
 
         wait_for(lambda: ("BatonQuorumAtRisk", "baton") in firing(prometheus), "one of three is dead")
