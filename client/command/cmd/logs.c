@@ -231,13 +231,17 @@ static void show(struct search *search)
     (void)snprintf(schedule, sizeof schedule, "%s", has_any ? search->run.schedule : search->job);
     struct baton_result result;
     json_t *ledger = read_ledger(search, schedule, &result);
-    bool has_answer = result.status == BATON_OK || request_is_not_found(&result);
+    bool has_answer = (result.status == BATON_OK && json_is_array(json_object_get(ledger, "firings"))) ||
+                      request_is_not_found(&result);
     const json_t *firing = last_started(search, json_object_get(ledger, "firings"), NULL);
     if (find_file(search, token_of(firing))) {
         if (!has_answer) {
             command_complain("the service did not say which run was the last, so this is the last one on this host");
         }
         print_file(search);
+    } else if (!has_answer && search->denied == NULL && result.status == BATON_OK) {
+        command_complain("the response has no firings: check that the endpoint is a baton node");
+        request_fail(&search->request, EXIT_UNAVAILABLE);
     } else if (!has_answer && search->denied == NULL) {
         request_report_error(&search->request, &result, ledger);
     } else {
