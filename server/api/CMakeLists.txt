@@ -26,6 +26,7 @@ baton_room(api
         route.c
         status/actions.c
         status/advice.c
+        status/commands.c
         status/job_problems.c
         status/jobs.c
         status/problem_list.c

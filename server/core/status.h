@@ -44,6 +44,17 @@ enum job_cause_kind {
     CAUSE_CANNOT_START, /* a warning in the states new and ok: every available agent says so */
 };
 
+#define STATUS_ANCESTORS LIMIT_PARENTS
+
+/* Each job comes after those that it waits for. */
+struct ancestors {
+    struct ancestor {
+        struct slice id;
+        bool is_rolling;
+    } list[STATUS_ANCESTORS];
+    size_t count;
+};
+
 struct job_cause {
     enum job_cause_kind kind;
     struct slice holder;  /* absent: none */
@@ -56,8 +67,8 @@ struct job_cause {
     enum agent_state agent; /* of `holder` in a rolling job; AGENT_UP also if it has none */
     bool can_retry;         /* that host would run a trigger */
     bool is_drained;        /* that host */
-    struct slice parent;    /* after a miss as `dependency`: the job that has to run first; absent: none, by now */
-    bool is_parent_rolling;
+    struct ancestors
+        ancestors; /* after a miss as `dependency`: the jobs that have to run first; there may be none by now */
 };
 
 /* A firing, or a run that is shown as one. */

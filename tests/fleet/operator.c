@@ -12,6 +12,10 @@ struct command {
     struct command *next;
     struct action action;
     int64_t for_ms;
+    bool waits; /* `trigger --wait`, which gets a terminal of its own once the trigger is open */
+    bool is_recorded;
+    struct buffer printed; /* its standard output so far */
+    const char *rest;      /* the advice that follows its success */
     const char *words[WORDS_MAX + 1];
 };
 
@@ -55,6 +59,8 @@ static void command_read_word(struct command *command, const char *word, const c
         action->machine = host_find(value);
     } else if (strcmp(word, "--remaining") == 0) {
         action->is_for_remaining = true;
+    } else if (strcmp(word, "--wait") == 0) {
+        command->waits = true;
     } else if (strcmp(word, "--force") == 0) {
         action->is_forced = true;
     } else if (strcmp(word, "--for") == 0) {
@@ -85,7 +91,10 @@ static struct command *command_parse(const char *line)
 
 /* ---- typing ---- */
 
+static const char trigger_prefix[] = "trigger-";
+
 static void operator_go_on(void *arg);
+static void advice_enqueue(const char *commands, char *name);
 
 static void host_undrain(void *arg)
 {
@@ -107,16 +116,14 @@ static void drain_track(const struct action *action)
     }
 }
 
-static void command_exited(void *context, int status, const char *output)
+static void command_record(struct command *command, int exit_code, const char *output)
 {
-    static const char trigger[] = "trigger-";
-    struct command *command = context;
     struct action *action = &command->action;
-    const char *opened = action->verb == VERB_TRIGGER ? strstr(output, trigger) : NULL;
-    CHECK(WIFEXITED(status));
-    action->exit_code = WEXITSTATUS(status);
+    const char *opened = action->verb == VERB_TRIGGER ? strstr(output, trigger_prefix) : NULL;
+    command->is_recorded = true;
+    action->exit_code = exit_code;
     action->output = text_of(output);
-    action->trigger = opened != NULL ? strtoull(opened + strlen(trigger), NULL, 10) : 0;
+    action->trigger = opened != NULL ? strtoull(opened + strlen(trigger_prefix), NULL, 10) : 0;
     action->until_ms = command->for_ms != 0 ? os_now_ms() + command->for_ms : NEVER;
     record((struct journal_entry){.kind = ENTRY_ACTION, .action = action});
     if (action->exit_code == 0 && (action->verb == VERB_DRAIN || action->verb == VERB_UNDRAIN || action->is_without)) {
@@ -127,6 +134,35 @@ static void command_exited(void *context, int status, const char *output)
     if (operator.queue != NULL) {
         after(draw(SECOND_MS, 10 * SECOND_MS), operator_go_on, NULL);
     }
+}
+
+static void command_exited(void *context, int status, const char *output)
+{
+    struct command *command = context;
+    CHECK(WIFEXITED(status));
+    if (!command->is_recorded) {
+        command_record(command, WEXITSTATUS(status), output);
+    }
+    buffer_close(&command->printed);
+    if (command->rest != NULL && WEXITSTATUS(status) == 0) {
+        advice_enqueue(command->rest, command->action.advised_for);
+    }
+}
+
+/* A `--remaining` that opens nothing prints nothing while it waits for the round. */
+static void command_detach(void *arg)
+{
+    struct command *command = arg;
+    if (command->is_recorded) {
+        return;
+    }
+    if (command->printed.len == 0 && os_now_ms() < command->action.began_ms + 10 * SECOND_MS) {
+        after(100, command_detach, command);
+        return;
+    }
+    char output[512];
+    (void)snprintf(output, sizeof output, "%.*s", SLICE_PRINT(buffer_slice(&command->printed)));
+    command_record(command, 0, output);
 }
 
 static void operator_go_on(void *arg)
@@ -141,14 +177,18 @@ static void operator_go_on(void *arg)
                                        .environment =
                                            (const char *[]){cluster_endpoints(), "BATON_CLIENT_CONFIG=/dev/null", NULL},
                                        .captures_output = true,
+                                       .copies = {&command->printed},
                                        .exited = command_exited,
                                        .context = command};
     operator.is_typing = true;
     command->action.began_ms = os_now_ms();
     (void)machine_spawn(&fleet.office, &program);
+    if (command->waits) {
+        after(100, command_detach, command);
+    }
 }
 
-static struct action *operator_enqueue(const char *line)
+static struct command *operator_enqueue(const char *line)
 {
     struct command **last = &operator.queue;
     if (*last == NULL) {
@@ -158,7 +198,7 @@ static struct action *operator_enqueue(const char *line)
         last = &(*last)->next;
     }
     *last = command_parse(line);
-    return &(*last)->action;
+    return *last;
 }
 
 void operator_type(const char *format, ...)
@@ -192,16 +232,20 @@ static void advice_await(void *arg)
     }
 }
 
-static void advice_enqueue(const struct finding *finding)
+static void advice_enqueue(const char *commands, char *name)
 {
-    for (const char *rest = finding->next; rest != NULL;) {
+    for (const char *rest = commands; rest != NULL;) {
         const char *end = strstr(rest, " && ");
         char line[2048];
         (void)snprintf(line, sizeof line, "%.*s", (int)(end != NULL ? (size_t)(end - rest) : strlen(rest)), rest);
-        struct action *action = operator_enqueue(line);
-        action->is_advice = true;
-        action->advised_for = finding->name;
+        struct command *command = operator_enqueue(line);
+        command->action.is_advice = true;
+        command->action.advised_for = name;
         rest = end != NULL ? end + strlen(" && ") : NULL;
+        if (command->waits) {
+            command->rest = rest;
+            return;
+        }
     }
 }
 
@@ -216,7 +260,7 @@ static void advice_follow(void *arg)
             first++;
         }
         if (first == finding && is_problem(finding) && finding->next[0] != 0) {
-            advice_enqueue(finding);
+            advice_enqueue(finding->next, finding->name);
         }
     }
     advice_await(NULL);

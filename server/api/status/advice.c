@@ -124,13 +124,17 @@ static void advise_rerun(struct advice *advice, const struct job_status *job)
     }
 }
 
-/* The parent's success lets the child's next firing start, and a trigger of the child waits for it. A rerun would wait for the
- * parent's firing of that time. */
+/* The parents' success lets the child start. Its trigger is opened only then, since its window may be shorter than their runs. A
+ * rerun would wait for the parents' firings of that time. */
 static void advise_for_child(struct advice *advice, const struct job_status *job)
 {
-    if (slice_is_present(job->cause.parent)) {
-        advice_add(advice, "trigger", job->cause.parent);
-        advice->begins_with_root = true;
+    for (size_t i = 0; i < job->cause.ancestors.count; i++) {
+        const struct ancestor *ancestor = &job->cause.ancestors.list[i];
+        advice_add(advice, "trigger", ancestor->id);
+        if (ancestor->is_rolling) {
+            advice_add_option(advice, "--remaining", NONE);
+        }
+        advice_add_option(advice, "--wait", NONE);
     }
     if (round_is_unfinished(job)) {
         advice_add(advice, "trigger", job->id);

@@ -18,7 +18,7 @@ static void problem_find_root(struct problem *problem, const struct job_status *
     } else if (job_missed_for(job, FIRING_REASON_HALTED)) {
         problem_set_root(problem, PROBLEM_OF_JOB, job->halt.job);
     } else if (job_missed_for(job, FIRING_REASON_DEPENDENCY)) {
-        problem_set_root(problem, PROBLEM_OF_JOB, cause->parent);
+        problem_set_root(problem, PROBLEM_OF_JOB, cause->ancestors.list[0].id);
     }
 }
 

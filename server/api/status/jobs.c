@@ -219,10 +219,10 @@ static void put_cause(struct json_writer *json, const struct job_status *job)
                           job_missed_for(job, FIRING_REASON_HALTED) ? halting_host(job) : job->cause.holder);
     json_put_text(json, "text", buffer_slice(&text));
     put_agent_unless_up(json, job_missed_for(job, FIRING_REASON_HALTED) ? AGENT_UP : job->cause.agent);
-    if (slice_is_present(job->cause.parent)) {
+    if (job->cause.ancestors.count > 0) {
         json_begin(json, "parent", '{');
-        json_put_text(json, "id", job->cause.parent);
-        json_put_flag(json, "rolling", job->cause.is_parent_rolling);
+        json_put_text(json, "id", job->cause.ancestors.list[0].id);
+        json_put_flag(json, "rolling", job->cause.ancestors.list[0].is_rolling);
         json_end(json, '}');
     }
     json_end(json, '}');

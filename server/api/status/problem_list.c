@@ -8,96 +8,12 @@
 
 const char *const problem_kind_names[PROBLEM_KINDS] = {"job", "host", "cluster"};
 
-void lines_add(struct buffer *lines, struct slice line)
-{
-    struct slice rest = buffer_slice(lines);
-    for (struct slice other; lines_next(&rest, &other);) {
-        if (slice_equal(other, line)) {
-            return;
-        }
-    }
-    if (line.len > 0) {
-        buffer_printf(lines, "%.*s\n", SLICE_PRINT(line));
-    }
-}
-
 static void lines_add_all(struct buffer *lines, struct slice others)
 {
     for (struct slice line; lines_next(&others, &line);) {
         lines_add(lines, line);
     }
 }
-
-static void put_lines(struct json_writer *json, const char *key, const struct buffer *lines)
-{
-    struct slice rest = buffer_slice(lines);
-    json_begin(json, key, '[');
-    for (struct slice line; lines_next(&rest, &line);) {
-        json_put_text(json, NULL, line);
-    }
-    json_end(json, ']');
-}
-
-/* ---- commands ---- */
-
-static void append_quoted(struct buffer *text, struct slice word)
-{
-    static const char safe[] = "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789._:@~/-";
-    bool needs_quotes = word.len == 0 || word.base[0] == '~';
-    for (size_t i = 0; i < word.len; i++) {
-        needs_quotes |= memchr(safe, word.base[i], sizeof safe - 1) == NULL;
-    }
-    buffer_append(text, "'", needs_quotes ? 1 : 0);
-    for (size_t i = 0; i < word.len; i++) {
-        buffer_append(text, "'\\'", word.base[i] == '\'' ? 3 : 0);
-        buffer_append(text, &word.base[i], 1);
-    }
-    buffer_append(text, "'", needs_quotes ? 1 : 0);
-}
-
-void advice_add(struct advice *advice, const char *verb, struct slice argument)
-{
-    buffer_printf(&advice->commands, "baton %s", verb);
-    if (slice_is_present(argument)) {
-        buffer_printf(&advice->commands, slice_begins(argument, slice_of("-")) ? " -- " : " ");
-        append_quoted(&advice->commands, argument);
-    }
-    buffer_printf(&advice->commands, "\n");
-}
-
-void advice_add_option(struct advice *advice, const char *option, struct slice value)
-{
-    CHECK(advice->commands.len > 0);
-    advice->commands.len--;
-    buffer_printf(&advice->commands, " %s", option);
-    if (slice_is_present(value)) {
-        buffer_printf(&advice->commands, slice_begins(value, slice_of("-")) ? "=" : " ");
-        append_quoted(&advice->commands, value);
-    }
-    buffer_printf(&advice->commands, "\n");
-}
-
-void advice_set_alternative(struct advice *advice, const char *purpose, struct advice *other)
-{
-    buffer_printf(&advice->alternative, "%s: %.*s", purpose, (int)other->commands.len - 1, other->commands.base);
-    advice_close(other);
-}
-
-void advice_close(struct advice *advice)
-{
-    buffer_close(&advice->commands);
-    buffer_close(&advice->alternative);
-}
-
-void render_advice(struct json_writer *json, const char *key, const struct advice *advice)
-{
-    put_lines(json, key, &advice->commands);
-    if (advice->alternative.len > 0) {
-        json_put_text(json, "alternative", buffer_slice(&advice->alternative));
-    }
-}
-
-/* ---- the list ---- */
 
 size_t problem_list_size(const struct problem_list *list)
 {
@@ -163,19 +79,7 @@ static void problem_merge(struct problem *root, struct problem *effect)
     effect->is_merged = true;
     buffer_append_slice(&root->jobs, buffer_slice(&effect->jobs));
     lines_add_all(&root->hosts, buffer_slice(&effect->hosts));
-    if (effect->advice.only_reads) {
-        return;
-    }
-    if (root->advice.only_reads) {
-        buffer_clear(&root->advice.commands);
-        root->advice.only_reads = false;
-    }
-    struct slice commands = buffer_slice(&effect->advice.commands);
-    struct slice first;
-    if (effect->advice.begins_with_root) {
-        (void)lines_next(&commands, &first);
-    }
-    lines_add_all(&root->advice.commands, commands);
+    advice_merge(&root->advice, &effect->advice);
 }
 
 /* A host's problem is shown as the cause of its jobs' problems, so it is acknowledged once all of those are. A job has one
@@ -235,8 +139,8 @@ static void put_entries(struct json_writer *json, const char *key, const struct 
         json_put_word(json, "code", problem->code);
         json_put_text(json, "text", buffer_slice(&problem->text));
         json_put_instant_or_null(json, "since", problem->since_wall_ms != 0, problem->since_wall_ms);
-        put_lines(json, "jobs", &problem->jobs);
-        put_lines(json, "hosts", &problem->hosts);
+        render_lines(json, "jobs", &problem->jobs);
+        render_lines(json, "hosts", &problem->hosts);
         render_advice(json, "next", &problem->advice);
         json_put_flag(json, "acknowledged", problem->is_acknowledged);
         json_end(json, '}');

@@ -4,25 +4,11 @@
 #ifndef BATON_API_STATUS_PROBLEM_LIST_H
 #define BATON_API_STATUS_PROBLEM_LIST_H
 
-#include "api/api.h"
+#include "api/status/commands.h"
 
 enum problem_kind { PROBLEM_OF_JOB, PROBLEM_OF_HOST, PROBLEM_OF_CLUSTER };
 #define PROBLEM_KINDS (PROBLEM_OF_CLUSTER + 1)
 extern const char *const problem_kind_names[PROBLEM_KINDS]; /* "job", … */
-
-/* Commands that end a problem, the safest first. */
-struct advice {
-    struct buffer commands;    /* lines */
-    struct buffer alternative; /* a further command, with its purpose */
-    bool only_reads;           /* no command can repair it, so these show where to look */
-    bool begins_with_root;     /* the first command is about another job, which has its own if it has a problem */
-};
-/* Appends the line "baton VERB ARGUMENT", quoted for a shell; advice_add_option extends that line. `value` may be absent. */
-void advice_add(struct advice *advice, const char *verb, struct slice argument);
-void advice_add_option(struct advice *advice, const char *option, struct slice value);
-/* Makes the only command of `other` the alternative, after `purpose`. Closes `other`. */
-void advice_set_alternative(struct advice *advice, const char *purpose, struct advice *other);
-void advice_close(struct advice *advice);
 
 /* A problem or a note. It owns its texts, because the table changes while a list is made. */
 struct problem {
@@ -57,11 +43,6 @@ size_t problem_list_size(const struct problem_list *list);
 struct problem *problem_list_at(const struct problem_list *list, size_t position);
 void problem_list_close(struct problem_list *list);
 
-/* Appends a line, unless `lines` has it already or it is absent. */
-void lines_add(struct buffer *lines, struct slice line);
-
-struct json_writer;
-void render_advice(struct json_writer *json, const char *key, const struct advice *advice); /* and `alternative` */
 /* The members `problems` and `notes`. Merges each problem into its root first. */
 void render_problem_list(struct json_writer *json, struct problem_list *list);
 

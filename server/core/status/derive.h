@@ -110,9 +110,9 @@ bool job_may_have_notes(struct derivation *derivation, const struct job_history 
 
 /* ---- ancestors.c ---- */
 
-/* The job to trigger so that one with these parents can start: the first parent that has not succeeded, or the ancestor that this one
- * would wait for. Absent: all have succeeded. */
-struct slice ancestors_find_blocking(struct lock_table *table, const struct permit *permit, struct slice after);
+/* The jobs to trigger so that one with these parents can start: the parents that have not succeeded, and the ancestors that those
+ * would wait for. */
+struct ancestors ancestors_find_blocking(struct lock_table *table, const struct permit *permit, struct slice after);
 
 /* ---- member_walk.c ---- */
 

@@ -155,8 +155,7 @@ static void describe_cause(struct lock_table *table, const struct job_summary *s
         cause->is_drained = job_host_named(table, id, cause->holder).is_drained;
     }
     if (cause->kind == CAUSE_LAST_PROBLEM && status->history.problem.view.record.reason == FIRING_REASON_DEPENDENCY) {
-        cause->parent = ancestors_find_blocking(table, summary->permit, status->constraints.after);
-        cause->is_parent_rolling = slice_is_present(cause->parent) && job_is_rolling(table, cause->parent);
+        cause->ancestors = ancestors_find_blocking(table, summary->permit, status->constraints.after);
     }
 }
 

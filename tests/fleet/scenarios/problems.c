@@ -48,8 +48,9 @@ SCENARIO(a_failed_parent_is_listed_with_its_children)
     agent_start("a", "jobs: [{job: dump, " NIGHTLY ", shell: dump},"
                      "       {job: copy, " NIGHTLY ", after: [dump], window: 5m, shell: work 1s}]");
     advance_to("03:06");
-    expect_json(http("GET /status"), "{'problems': [{'name': 'dump', 'jobs': ['dump', 'copy'], 'next': "
-                                     "['baton trigger dump --firing 2027-03-01T03:00:00Z', 'baton trigger copy']}]}");
+    expect_json(http("GET /status"),
+                "{'problems': [{'name': 'dump', 'jobs': ['dump', 'copy'], 'next': "
+                "['baton trigger dump --firing 2027-03-01T03:00:00Z --wait', 'baton trigger copy']}]}");
     program_install(EVERY_HOST, "dump", SECOND_MS, 0);
     follow_advice("dump");
     baton_ok("status");

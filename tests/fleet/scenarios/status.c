@@ -17,7 +17,7 @@ static void follow_advice(const char *job, const char *wanted)
     expect_text(next_command(job), wanted);
     static const char separator[] = " && baton ";
     for (const char *end; (end = strstr(wanted, separator)) != NULL; wanted = end + strlen(separator)) {
-        baton_ok("%.*s", (int)(end - wanted), wanted);
+        expect_int(process_wait(baton_start("office", "%.*s", (int)(end - wanted), wanted), HOUR_MS)->exit_code, 0);
     }
     baton_ok("%s", wanted);
 }
@@ -146,18 +146,28 @@ SCENARIO(the_hosts_that_a_window_left_out_are_triggered)
     baton_ok("status");
 }
 
-SCENARIO(a_child_runs_again_after_its_oldest_missing_ancestor)
+SCENARIO(a_child_runs_again_after_its_missing_ancestors)
 {
-    agent_start("a", "jobs: [{job: full, " NIGHTLY ", shell: work 1s},"
-                     "       {job: index, " NIGHTLY ", after: [full], window: 5m, shell: work 1s},"
+    agent_start("a", "jobs: [{job: full, " NIGHTLY ", shell: work 10m},"
+                     "       {job: index, " NIGHTLY ", after: [full], window: 5m, shell: work 10m},"
                      "       {job: diff, cron: '10 * * * *', after: [index], window: 5m, shell: work 1s}]");
     baton_ok("pause full --for 10m");
     advance_to("03:16");
-    follow_advice("diff", "trigger full && baton trigger diff");
-    advance_to("03:17");
-    follow_advice("diff", "trigger index && baton trigger diff");
-    advance_to("03:18");
+    follow_advice("diff", "trigger full --wait && baton trigger index --wait && baton trigger diff");
+    advance_to("03:38");
     baton_ok("status");
+}
+
+SCENARIO(one_list_of_commands_reruns_a_parent_and_its_descendants_in_order)
+{
+    agent_start("a", "jobs: [{job: parent, " NIGHTLY ", shell: fail 1s},"
+                     "       {job: child, " NIGHTLY ", after: [parent], window: 5m, shell: work 1s},"
+                     "       {job: other-child, " NIGHTLY ", after: [parent], window: 5m, shell: work 1s},"
+                     "       {job: a-grandchild, " NIGHTLY ", after: [child], window: 5m, shell: work 1s}]");
+    advance_to("03:07");
+    expect_json(json_array_get(json_object_get(http("GET /status"), "problems"), 0),
+                "{'next': ['baton trigger parent --firing 2027-03-01T03:00:00Z --wait', 'baton trigger child --wait',"
+                "          'baton trigger a-grandchild', 'baton trigger other-child']}");
 }
 
 /* ---- members without agents ---- */

@@ -1,0 +1,30 @@
+/* commands: the command lines that status prints after "Next:". advice.c chooses those of a job. */
+#ifndef BATON_API_STATUS_COMMANDS_H
+#define BATON_API_STATUS_COMMANDS_H
+
+#include "api/api.h"
+
+/* Commands that end a problem, the safest first. */
+struct advice {
+    struct buffer commands;    /* lines */
+    struct buffer alternative; /* a further command, with its purpose */
+    bool only_reads;           /* no command can repair it, so these show where to look */
+    bool begins_with_root;     /* the first command is about another job, which has its own if it has a problem */
+};
+/* Appends the line "baton VERB ARGUMENT", quoted for a shell; advice_add_option extends that line. `value` may be absent. */
+void advice_add(struct advice *advice, const char *verb, struct slice argument);
+void advice_add_option(struct advice *advice, const char *option, struct slice value);
+/* Makes the only command of `other` the alternative, after `purpose`. Closes `other`. */
+void advice_set_alternative(struct advice *advice, const char *purpose, struct advice *other);
+/* Appends the commands of a problem that this one has caused. */
+void advice_merge(struct advice *advice, const struct advice *effect);
+void advice_close(struct advice *advice);
+
+/* Appends a line, unless `lines` has it already or it is absent. */
+void lines_add(struct buffer *lines, struct slice line);
+
+struct json_writer;
+void render_lines(struct json_writer *json, const char *key, const struct buffer *lines);   /* as an array */
+void render_advice(struct json_writer *json, const char *key, const struct advice *advice); /* and `alternative` */
+
+#endif
