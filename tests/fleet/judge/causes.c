@@ -76,7 +76,8 @@ static unsigned turn_find_run_causes(const struct history *history, const struct
     return causes;
 }
 
-static unsigned turn_find_hold_causes(const struct history *history, const struct firing *firing, int turn)
+static unsigned turn_find_hold_causes(const struct history *history, const struct firing *firing, int turn,
+                                      int64_t until_ms)
 {
     static const enum cause of_hold[HOLD_COUNT] = {
         [HOLD_AGENT_AWAY] = CAUSE_NOBODY_ASKED,
@@ -101,7 +102,7 @@ static unsigned turn_find_hold_causes(const struct history *history, const struc
     for (int machine = 0; machine < history->journal->machine_count; machine++) {
         const struct spans *holds = history->jobs[firing->job].holds[machine];
         for (int hold = 0; hold < HOLD_COUNT && turn_has_machine(history, firing, turn, machine); hold++) {
-            if (spans_touch(holds[hold], firing->due_ms - EDGE_MS, firing->closes_ms)) {
+            if (spans_touch(holds[hold], firing->due_ms - EDGE_MS, until_ms)) {
                 causes |= CAUSE_BIT(of_hold[hold]);
             }
         }
@@ -109,24 +110,27 @@ static unsigned turn_find_hold_causes(const struct history *history, const struc
     return causes;
 }
 
+unsigned turn_find_miss_causes(const struct history *history, const struct firing *firing, int turn, int64_t until_ms)
+{
+    unsigned causes = turn_find_hold_causes(history, firing, turn, until_ms);
+    if (firing->spec->parent_count > 0 &&
+        !spans_cover(parents_find_success(history, firing), firing->due_ms, until_ms - 1)) {
+        causes |= CAUSE_BIT(CAUSE_DEPENDENCY);
+    }
+    if ((causes & CAUSE_BIT(CAUSE_STAGE)) != 0) {
+        causes |= CAUSE_BIT(CAUSE_GROUP_FULL); /* that the window closed before its turn is true as well */
+    }
+    return causes;
+}
+
 unsigned turn_find_causes(const struct history *history, const struct firing *firing, int turn)
 {
     unsigned causes = turn_find_run_causes(history, firing, turn);
-    unsigned holds = turn_find_hold_causes(history, firing, turn);
+    unsigned misses = turn_find_miss_causes(history, firing, turn, firing->closes_ms);
     if (firing->turns[turn].cancelled_ms != NEVER) {
         causes |= CAUSE_BIT(CAUSE_CANCELLED) | CAUSE_BIT(CAUSE_STOPPED);
     }
-    if (firing->turns[turn].attempts > 0) {
-        return causes | (holds & CAUSE_BIT(CAUSE_COULD_NOT_START));
-    }
-    if (firing->spec->parent_count > 0 &&
-        !spans_cover(parents_find_success(history, firing), firing->due_ms, firing->closes_ms - 1)) {
-        causes |= CAUSE_BIT(CAUSE_DEPENDENCY);
-    }
-    if ((holds & CAUSE_BIT(CAUSE_STAGE)) != 0) {
-        causes |= CAUSE_BIT(CAUSE_GROUP_FULL); /* that the window closed before its turn is true as well */
-    }
-    return causes | holds;
+    return causes | (firing->turns[turn].attempts > 0 ? misses & CAUSE_BIT(CAUSE_COULD_NOT_START) : misses);
 }
 
 /* Without an estimate, the limit depends on which successes the service retains. */

@@ -43,6 +43,9 @@ enum cause cause_parse(const char *code);
 /* The set of causes that could truly be given for a turn that has not succeeded. */
 unsigned turn_find_causes(const struct history *history, const struct firing *firing, int turn);
 
+/* Those that may have kept it from starting until this instant. */
+unsigned turn_find_miss_causes(const struct history *history, const struct firing *firing, int turn, int64_t until_ms);
+
 /* From when a run is overrunning, by the reference of status. The time of outages doesn't count toward `surely`. */
 struct fact grant_find_overrun(const struct history *history, const struct job *job, size_t index);
 

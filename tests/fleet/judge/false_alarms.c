@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "causes.h"
+#include "chances.h"
 #include "parents.h"
 #include "verdict.h"
 
@@ -33,6 +34,27 @@ static int64_t job_find_recovery(const struct job *job, int turn, int64_t due_ms
         }
     }
     return recovery_ms;
+}
+
+/* Nobody can know that an agent will return and take up a lost firing. So a firing that starts late was truly missed for as long as
+ * the machine that starts it was not heard. */
+static void evidence_add_late_start(const struct history *history, struct evidence *evidence, const struct grant *grant)
+{
+    const struct firing *firing = grant->firing;
+    int turn = firing_find_turn(firing, grant->host);
+    int64_t granted_ms = grant->run->granted_ms;
+    if (grant->run->machine == NONE || granted_ms != firing->turns[turn].granted_ms) {
+        return;
+    }
+    for (int hold = 0; hold < HOLD_COUNT; hold++) {
+        struct spans unheard = history->jobs[firing->job].holds[grant->run->machine][hold];
+        unheard = spans_intersect(history->arena, unheard, spans_make(history->arena, firing->due_ms, granted_ms));
+        if ((HOLDS_UNHEARD & HOLD_BIT(hold)) != 0 && unheard.count > 0) {
+            int64_t back_ms = unheard.items[unheard.count - 1].to_ms;
+            evidence_add(history->arena, evidence, turn_find_miss_causes(history, firing, turn, back_ms),
+                         firing->due_ms, back_ms);
+        }
+    }
 }
 
 static void evidence_add_firing(const struct history *history, struct evidence *evidence, const struct firing *firing)
@@ -112,7 +134,9 @@ static struct evidence job_find_evidence(const struct history *history, int inde
             evidence_add(history->arena, &evidence, CAUSE_BIT(CAUSE_OVERRUN), overrun.items[0].from_ms,
                          overrun.items[0].to_ms);
         }
-        if (job->grants[i]->firing == NULL && run->recorded_success_ms > run->unlocked_ms) {
+        if (job->grants[i]->firing != NULL) {
+            evidence_add_late_start(history, &evidence, job->grants[i]);
+        } else if (run->recorded_success_ms > run->unlocked_ms) {
             evidence_add_unknown(history, &evidence, job, (struct span){run->granted_ms, run->unlocked_ms});
         }
     }

@@ -679,6 +679,18 @@ static void failure_outlasts_success(struct builder *builder, bool is_broken)
     add_probes(builder, 101, is_broken ? 120 : 112, "failing", "exit_code");
 }
 
+static void lost_firing_is_taken_up(struct builder *builder, bool is_broken)
+{
+    add_action(builder, 10, VERB_TRIGGER, JOB, NONE)->trigger = 1;
+    add_run(builder, JOB, A, 10, 11, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
+    for (int machine = A; machine <= C; machine++) {
+        add_event(builder, 50, ENTRY_CUT_OFF, machine, true);
+    }
+    add_event(builder, is_broken ? 70 : 100, ENTRY_CUT_OFF, A, false);
+    add_run(builder, JOB, A, 100, 101, COMMAND_SUCCEEDED);
+    add_probes(builder, 62, 100, "failing", "nobody_asked");
+}
+
 static void drained_host_is_down(struct builder *builder, bool is_broken)
 {
     add_action(builder, 10, VERB_DRAIN, NONE, is_broken ? A : B);
@@ -819,6 +831,7 @@ static const struct test_case cases[] = {
     CASE(failure_has_another_cause, "5.cause-not-named", "cause-holder_lost"),
     CASE(failure_has_another_cause, "5.false-cause", "cause-holder_lost"),
     CASE(failure_outlasts_success, "5.false-cause", "cause-exit_code"),
+    CASE(lost_firing_is_taken_up, "5.false-cause", "cause-nobody_asked"),
     CASE(drained_host_is_down, "5.drained-host-is-problem", "host"),
     CASE(rebooting_host_is_down, "5.false-cause", "rebooting"),
     CASE(advice_changes_nothing, "5.advice-does-not-clear", "cause-exit_code"),
