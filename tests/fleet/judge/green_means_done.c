@@ -266,14 +266,15 @@ static void machine_judge_problems(const struct verdict *verdict, int index)
 {
     struct arena *arena = verdict->history->arena;
     const struct machine *machine = &verdict->history->machines[index];
-    struct spans drained = verdict->history->hosts[machine->host].drained.possibly;
+    const struct host *host = &verdict->history->hosts[machine->host];
+    struct spans excused = spans_unite(arena, host->drained.possibly, host->rebooting.possibly);
     struct problem problem = {.kind = "rejected-file", .job = NONE, .machine = index, .keyword = "reject"};
-    problem.spans = spans_subtract(arena, spans_intersect(arena, machine->rejecting, machine->connected), drained);
+    problem.spans = spans_subtract(arena, spans_intersect(arena, machine->rejecting, machine->connected), excused);
     /* Clones overwrite each other's report, and their own problem shows all that time. */
-    problem.spans = spans_subtract(arena, problem.spans, verdict->history->hosts[machine->host].cloned);
+    problem.spans = spans_subtract(arena, problem.spans, host->cloned);
     problem_judge(verdict, &problem);
     problem = (struct problem){.kind = "clone", .job = NONE, .machine = index, .keyword = "share"};
-    problem.spans = spans_subtract(arena, verdict->history->hosts[index].cloned, drained);
+    problem.spans = spans_subtract(arena, verdict->history->hosts[index].cloned, excused);
     problem_judge(verdict, &problem);
 }
 

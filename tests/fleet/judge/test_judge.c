@@ -648,6 +648,13 @@ static void machine_is_cloned(struct builder *builder, bool is_broken)
     add_probes(builder, 0, 30, "ok", "");
 }
 
+static void clone_is_rebooting(struct builder *builder, bool is_broken)
+{
+    add_reboot(builder, JOB, is_broken ? B : A, 60, 90);
+    add_event(builder, 10, ENTRY_AGENT_STARTED, CLONE_OF_A, true);
+    add_probes(builder, 62, 65, "ok", "");
+}
+
 static void receiver_refuses(struct builder *builder, bool is_broken)
 {
     add_event(builder, 10, ENTRY_RECEIVER, NONE, false);
@@ -826,6 +833,7 @@ static const struct test_case cases[] = {
     CASE(overrun_is_not_shown, "5.problem-not-shown", "overrun"),
     CASE(file_is_rejected, "5.problem-not-shown", "rejected-file"),
     CASE(machine_is_cloned, "5.problem-not-shown", "clone"),
+    CASE(clone_is_rebooting, "5.problem-not-shown", "clone"),
     CASE(receiver_refuses, "5.problem-not-shown", "undelivered"),
     CASE(problem_exits_with_0, "5.wrong-exit-code", "failed"),
     CASE(failure_has_another_cause, "5.cause-not-named", "cause-holder_lost"),
