@@ -6009,7 +6009,7 @@ components:
           enum:
             [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped, unverified,
              nobody_asked, previous_running, frozen, group_full, cooling_down, could_not_start, service_down, drained,
-             halted, declined, skipped, hosts_busy, dependency, cancelled, stage, null]
+             halted, declined, skipped, hosts_busy, dependency, cancelled, stage, rebooting, null]
         attempts:
           description: The number of attempts started.
           type: integer
@@ -6062,7 +6062,7 @@ components:
           enum:
             [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped, unverified,
              nobody_asked, previous_running, frozen, group_full, cooling_down, could_not_start, service_down, drained,
-             halted, declined, skipped, hosts_busy, dependency, cancelled, stage]
+             halted, declined, skipped, hosts_busy, dependency, cancelled, stage, rebooting]
         trigger:
           description: Only for a firing that an admin triggered.
           type: boolean

@@ -499,7 +499,7 @@ static const char *reason_of_obstacle(const struct contract_model *model, const 
     }
     if (model_text_equal(obstacle, "reboot") && answer->has_freeze) {
         (void)snprintf(message, CONTRACT_TEXT, "%.20s is rebooting", answer->freeze.actor);
-        return "hosts_busy";
+        return "rebooting";
     }
     if (turn->hold == HOLD_STAGE || turn->hold == HOLD_FAULT) {
         return "stage";
@@ -534,9 +534,9 @@ static bool replaces(const struct contract_schedule *schedule, const char *reaso
         return model_text_equal(firing->reason, "nobody_asked") ||
                (is_inherited && model_text_equal(firing->reason, "dependency"));
     }
-    bool is_decline = model_text_equal(reason, "declined") || model_text_equal(reason, "hosts_busy");
+    bool is_of_one_host = strstr("declined hosts_busy rebooting", reason) != NULL;
     return !model_text_equal(firing->reason, reason) &&
-           !(is_decline && model_text_equal(firing->reason, "could_not_start"));
+           !(is_of_one_host && model_text_equal(firing->reason, "could_not_start"));
 }
 
 static void record_refusal(struct contract_model *model, const struct terms *terms,

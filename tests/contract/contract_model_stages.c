@@ -268,7 +268,7 @@ static bool is_expected_to_ask(const struct contract_model *model, const struct 
                                const struct contract_firing *record)
 {
     return is_to_come(model, member, record) &&
-           strstr("declined hosts_busy frozen could_not_start", record->reason) == NULL;
+           strstr("declined hosts_busy rebooting frozen could_not_start", record->reason) == NULL;
 }
 
 const char *model_refuse_order(const struct contract_model *model, const struct model_turn *turn,

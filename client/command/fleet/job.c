@@ -125,6 +125,7 @@ static const char *describe_wait(const char *reason)
         {"hosts_busy", "a host that is below its limit of jobs"},
         {"dependency", "a job that it runs after"},
         {"stage", "an earlier stage"},
+        {"rebooting", "the end of a reboot"},
     };
     for (size_t i = 0; i < sizeof phrases / sizeof phrases[0]; i++) {
         if (strcmp(reason, phrases[i][0]) == 0) {

@@ -68,8 +68,8 @@ static const json_t *host_waiting_for(const json_t *round, const char *reason)
 /* A host that waits for something other than its turn, or NULL. A drained one counts only if no other host takes part. */
 static const json_t *host_blocked(const json_t *round)
 {
-    static const char *const reasons[] = {"frozen",   "halted",     "dependency",
-                                          "declined", "hosts_busy", "could_not_start"};
+    static const char *const reasons[] = {"frozen",     "halted",    "dependency",     "declined",
+                                          "hosts_busy", "rebooting", "could_not_start"};
     const json_t *host = NULL;
     for (size_t i = 0; i < sizeof reasons / sizeof reasons[0] && host == NULL; i++) {
         host = host_waiting_for(round, reasons[i]);

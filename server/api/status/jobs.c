@@ -40,6 +40,7 @@ static const char *const reason_phrases[FIRING_REASONS] = {
     [FIRING_REASON_STOPPED] = "was stopped by an admin",
     [FIRING_REASON_UNVERIFIED] = "was not verified",
     [FIRING_REASON_STAGE] = "was missed because an earlier stage had not finished",
+    [FIRING_REASON_REBOOTING] = "was missed because its host was rebooting",
 };
 
 /* Where a host of a rolling job needs other words. */
@@ -47,6 +48,7 @@ static const char *const member_phrases[FIRING_REASONS] = {
     [FIRING_REASON_NOBODY_ASKED] = "was missed because that host did not ask for it",
     [FIRING_REASON_GROUP_FULL] = "was missed because the window closed before its turn",
     [FIRING_REASON_HOSTS_BUSY] = "was missed because that host was at its limit of jobs",
+    [FIRING_REASON_REBOOTING] = "was missed because that host was rebooting",
 };
 
 /* The host whose halt made the job miss its last firing; absent: none, or unknown. Once the halt has ended, only the message of

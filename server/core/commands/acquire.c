@@ -38,7 +38,7 @@ static enum firing_reason reason_of_refusal(const struct acquisition *acquisitio
         return FIRING_REASON_STAGE;
     }
     if (acquisition->obstacle == OBSTACLE_REBOOT && acquisition->code == OUTCOME_FROZEN) {
-        return FIRING_REASON_HOSTS_BUSY;
+        return FIRING_REASON_REBOOTING;
     }
     if (acquisition->obstacle != OBSTACLE_NONE) {
         return acquisition->obstacle == OBSTACLE_DECLINED ? acquisition->command->decline

@@ -30,6 +30,7 @@ enum reason_source reason_source_of_refusal(enum firing_reason reason, bool is_o
         return is_of_parent ? SOURCE_SKIPPED_PARENT : SOURCE_NO_CANDIDATE;
     case FIRING_REASON_DECLINED:
     case FIRING_REASON_HOSTS_BUSY:
+    case FIRING_REASON_REBOOTING:
         return SOURCE_DECLINE;
     default:
         return SOURCE_REFUSAL;

@@ -30,6 +30,7 @@ static const char *const reason_names[FIRING_REASONS] = {
     "stopped",
     "unverified",
     "stage",
+    "rebooting",
 };
 
 const char *firing_state_name(enum firing_state state)

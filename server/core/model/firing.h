@@ -61,8 +61,9 @@ enum firing_reason {
     FIRING_REASON_UNVERIFIED, /* from here on since rules 6 */
     /* Missed. */
     FIRING_REASON_STAGE,
+    FIRING_REASON_REBOOTING,
 };
-#define FIRING_REASONS (FIRING_REASON_STAGE + 1)
+#define FIRING_REASONS (FIRING_REASON_REBOOTING + 1)
 
 const char *firing_state_name(enum firing_state state);    /* "open", … */
 const char *firing_reason_name(enum firing_reason reason); /* "exit_code", …; "" for NONE */
@@ -76,7 +77,8 @@ static inline bool firing_reason_is_failure(enum firing_reason reason)
 
 static inline bool firing_reason_is_miss(enum firing_reason reason)
 {
-    return (reason >= FIRING_REASON_NOBODY_ASKED && reason <= FIRING_REASON_CANCELLED) || reason == FIRING_REASON_STAGE;
+    return (reason >= FIRING_REASON_NOBODY_ASKED && reason <= FIRING_REASON_CANCELLED) ||
+           reason == FIRING_REASON_STAGE || reason == FIRING_REASON_REBOOTING;
 }
 
 /* A host may give it for not running a firing. */

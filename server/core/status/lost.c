@@ -15,6 +15,7 @@ static bool hosts_persist(const struct schedule_image *image, const struct firin
     case FIRING_REASON_COOLING_DOWN:
         return schedule_has_job(image) || record->trigger != 0;
     case FIRING_REASON_GROUP_FULL:
+    case FIRING_REASON_REBOOTING:
         return !constraints_are_empty(constraints) || record->trigger != 0;
     default:
         return !firing_reason_is_failure(record->reason) || !constraints_are_empty(constraints) || record->trigger != 0;

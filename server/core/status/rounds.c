@@ -115,7 +115,7 @@ static struct round_note note_of(const struct lock_table *table, struct slice ho
                             : record->state == FIRING_MISSED && reason_is_excused(record->reason, true)) {
         note.result = ROUND_SKIPPED;
     }
-    bool may_await_reboot = is_unstarted && (note_awaits_turn(&note) || note.reason == FIRING_REASON_HOSTS_BUSY);
+    bool may_await_reboot = is_unstarted && (note_awaits_turn(&note) || note.reason == FIRING_REASON_REBOOTING);
     const struct slice rebooting = may_await_reboot ? find_awaited_reboot(table, host) : slice_of(NULL);
     if (slice_is_present(rebooting)) {
         note.step = TURN_AWAITS_REBOOT;

@@ -85,7 +85,7 @@ static void mark_progress(struct marking *marking)
 /* The reasons with which a host has said that it won't ask for now, or was told so. */
 static bool stands_aside(enum firing_reason reason)
 {
-    return firing_reason_is_decline(reason) || reason == FIRING_REASON_FROZEN ||
+    return firing_reason_is_decline(reason) || reason == FIRING_REASON_FROZEN || reason == FIRING_REASON_REBOOTING ||
            reason == FIRING_REASON_COULD_NOT_START;
 }
 

@@ -71,6 +71,7 @@ const REASONS = {
     host_down: "its agent is down or has stopped",
     unverified: "the host was not verified in time",
     stage: "an earlier stage had not finished",
+    rebooting: "the host was rebooting",
 };
 
 /** @type {Record<string, string | undefined>} Where one host of a rolling job needs other words. */

@@ -32,6 +32,7 @@ enum cause cause_parse(const char *code)
         [CAUSE_HOST_DOWN] = "host_down",
         [CAUSE_OVERRUN] = "overrun",
         [CAUSE_STAGE] = "stage",
+        [CAUSE_REBOOTING] = "rebooting",
         [CAUSE_UNVERIFIED] = "unverified",
     };
     for (int cause = 0; cause < CAUSE_UNKNOWN; cause++) {
@@ -94,7 +95,7 @@ static unsigned turn_find_hold_causes(const struct history *history, const struc
         [HOLD_DECLINE] = CAUSE_DECLINED,
         [HOLD_SKIP] = CAUSE_DECLINED,
         [HOLD_NO_PROGRAM] = CAUSE_COULD_NOT_START,
-        [HOLD_OWN_REBOOT] = CAUSE_HOSTS_BUSY,
+        [HOLD_OWN_REBOOT] = CAUSE_REBOOTING,
         [HOLD_REBOOT] = CAUSE_GROUP_FULL,
         [HOLD_STAGE] = CAUSE_STAGE,
     };

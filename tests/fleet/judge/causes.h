@@ -33,6 +33,7 @@ enum cause {
     CAUSE_HOST_DOWN,
     CAUSE_OVERRUN,
     CAUSE_STAGE,
+    CAUSE_REBOOTING,
     CAUSE_UNVERIFIED,
     CAUSE_UNKNOWN, /* a code that the judge has yet to learn */
     CAUSE_COUNT,

@@ -302,7 +302,7 @@ SCENARIO(a_host_waits_while_it_reboots_for_another_job_and_then_joins_the_round)
     json_int_t token = peer_acquire("patch@peer", "'constraints': {'job': 'patch', 'reboots': true}");
     http("POST /locks/patch@peer/renew {'token': %d, 'phase': 'rebooting'}", (int)token);
     advance_to("03:05");
-    expect_firing("compact@peer", "03:00", "{'pending_reason': 'hosts_busy'}");
+    expect_firing("compact@peer", "03:00", "{'pending_reason': 'rebooting'}");
     expect_json(health_of(agent, "compact@peer"), "{'standbys': 1}");
     agent_stop(agent);
     advance_to("03:10");
