@@ -210,12 +210,13 @@ struct part_problem {
     uint8_t occurrence[LIMIT_OCCURRENCE_BYTES];
 };
 
-/* Reads one job, in steps if it is rolling. Its members are private, and its slices point into itself. */
+/* Reads one job, in steps if it is rolling. Its members but `wants_causes` are private, and its slices point into itself. */
 struct job_summary {
     struct member_walk walk;
     const struct permit *permit; /* a halt by a job outside of it shows no names */
     bool is_rolling;
-    bool is_counting; /* in the second walk */
+    bool wants_causes; /* set for a job that has an acknowledgement; set it before the first step to make one */
+    bool is_counting;  /* in the second walk */
     struct part_tally tally;
     /* The part that gives the job its state. */
     struct name_copy worst;
@@ -264,8 +265,8 @@ bool job_summary_step(struct job_summary *summary, struct lock_table *table,
 bool status_of_job(struct lock_table *table, const struct job_summary *summary, struct status_time now,
                    struct job_status *status); /* false: it is no job */
 
-/* The causes of a job that has a problem. */
-void status_job_causes(const struct lock_table *table, const struct job_summary *summary,
+/* The causes of a job that has a problem, shown or not. It needs `wants_causes`. */
+void status_job_causes(struct lock_table *table, const struct job_summary *summary, struct status_time now,
                        const struct job_status *status, struct job_causes *causes);
 bool causes_cover_absence(struct slice hashes, struct slice host); /* of an acknowledgement */
 

@@ -122,7 +122,7 @@ static void prepare_ack(struct request *request, const struct job_summary *summa
                            answer);
         return;
     }
-    status_job_causes(replica_table(request->service->replica), summary, &job, &causes);
+    status_job_causes(replica_table(request->service->replica), summary, now, &job, &causes);
     if (causes.has_more) {
         api_render_problem(API_INVALID_FIELD, "schedule_id",
                            "The job has problems on too many hosts for one acknowledgement. Pause it instead.", answer);
@@ -286,6 +286,7 @@ static void response_begin(struct job_page *page, const struct request *request,
         rounds_begin(page, &request->parsed);
     } else {
         job_summary_begin(&page->summary, table, token_permit(request->token), request->parsed.schedule_id);
+        page->summary.wants_causes |= request->parsed.route == API_ACK_PUT;
     }
 }
 

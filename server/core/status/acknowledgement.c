@@ -1,8 +1,12 @@
-/* An acknowledgement holds while every cause of the job's problem, with its host, is one that it has stored. Unless it has a period,
- * a success ends it; in a rolling job that is so for each host by itself. */
+/* An acknowledgement holds while every cause that the job has, with its host, is one that it has stored. A status shows only one cause,
+ * so each is looked for by itself, whatever the state. Unless it has a period, a success ends an acknowledgement; in a rolling job that
+ * is so for each host by itself. */
+#include <stdio.h>
+
 #include "base/checksum.h"
 #include "core/status/derive.h"
 #include "core/store/actions.h"
+#include "core/store/draft.h"
 #include "core/store/fleet.h"
 
 static bool state_is_problem(enum job_state state)
@@ -69,56 +73,124 @@ static void causes_add(struct job_causes *causes, const char *cause, struct slic
     }
 }
 
-/* The state `stuck` hides the last problem. That of an absent host is left out, since its misses have no other cause. */
-static void causes_add_hidden_problem(struct job_causes *causes, const struct job_status *status, uint64_t success_ms)
+/* ---- the causes of the schedule in the draft ---- */
+
+struct cause_search {
+    struct job_causes *causes;
+    const struct lock_table *table;
+    uint64_t success_ms;
+    size_t n_overruns;
+    struct slice overrunning[LIMIT_SLOTS];
+};
+
+/* A host's first overrun does not cover its second one in another slot. */
+static void search_add_lock(void *arg, int64_t since_wall_ms, struct job_cause cause)
 {
-    const struct firing_image *record = &status->history.problem.view.record;
-    if (status->state == JOB_STUCK && status->history.n_problems > 0) {
-        causes_add(causes, firing_reason_name(record->reason), record->holder, success_ms);
+    struct cause_search *search = arg;
+    char name[32] = "host_down";
+    (void)since_wall_ms;
+    if (cause.kind == CAUSE_OVERRUN) {
+        size_t n_earlier = 0;
+        for (size_t i = 0; i < search->n_overruns; i++) {
+            n_earlier += slice_equal(search->overrunning[i], cause.holder) ? 1 : 0;
+        }
+        CHECK(search->n_overruns < LIMIT_SLOTS);
+        search->overrunning[search->n_overruns++] = cause.holder;
+        (void)snprintf(name, sizeof name, "overrun %zu", n_earlier);
+    }
+    causes_add(search->causes, name, cause.holder, search->success_ms);
+}
+
+static void search_add_absent_host(void *arg, struct slice host)
+{
+    struct cause_search *search = arg;
+    if (drains_find(search->table, host) == NULL) {
+        causes_add(search->causes, "no_host", host, 0);
     }
 }
 
-/* A host that misses its turn because of another one adds no cause. */
-void causes_add_part(struct job_causes *causes, const struct lock_table *table, const struct job_status *status,
-                     const struct part *part, enum standing standing)
+/* What only follows from another cause is none: a turn that is missed because of another host, and what an absence costs. */
+static bool problem_is_cause(const struct derivation *derivation, enum firing_reason reason, bool is_absent)
 {
+    if (is_absent) {
+        return firing_reason_is_failure(reason) && reason != FIRING_REASON_HOLDER_LOST;
+    }
+    return !derivation->is_part || reason_blame(reason) > 0;
+}
+
+/* `own` is from job_derive_own_state, and `state` is that of the job. */
+static void causes_add_schedule(struct job_causes *causes, struct derivation *derivation, const struct job_status *own,
+                                enum job_state state, bool counts)
+{
+    const struct lock_table *table = derivation->table;
     const struct schedule_image *image = &table->draft.image;
-    uint64_t success_ms = image->has_success ? image->last_success_ms : 0;
-    if (standing == STANDING_COUNTED && state_is_problem(status->state)) {
-        if (status->cause.kind != CAUSE_LAST_PROBLEM || reason_blame(status->history.problem.view.record.reason) > 0) {
-            causes_add(causes, cause_name(status), status->cause.holder, success_ms);
-        }
-        causes_add_hidden_problem(causes, status, success_ms);
-        if (job_holder_down_wall_ms(table, part->id, part->host) != 0) {
-            causes_add(causes, "host_down", part->host, success_ms);
-        }
+    const struct firing_image *problem = &own->history.problem.view.record;
+    struct cause_search search = {
+        .causes = causes, .table = table, .success_ms = image->has_success ? image->last_success_ms : 0};
+    if (state == JOB_NO_HOST) {
+        job_visit_hosts(table, image->id, search_add_absent_host, &search);
     }
-    if ((part->marks & PART_OVERDUE) != 0 && drains_find(table, part->host) == NULL) {
-        causes_add(causes, "overdue", part->host, success_ms);
-    }
-}
-
-static void causes_add_absent_host(void *arg, struct slice host)
-{
-    causes_add(arg, "no_host", host, 0);
-}
-
-void status_job_causes(const struct lock_table *table, const struct job_summary *summary,
-                       const struct job_status *status, struct job_causes *causes)
-{
-    *causes = summary->causes;
-    if (causes->n == 0 || status->state == JOB_NO_HOST) {
-        causes_add(causes, cause_name(status), status->cause.holder, status->success_ms);
-    }
-    if (status->state == JOB_NO_HOST) {
-        job_visit_hosts(table, status->id, causes_add_absent_host, causes);
-    }
-    if (summary->is_rolling) {
+    if (!counts) {
         return;
     }
-    causes_add_hidden_problem(causes, status, status->success_ms);
-    if (status->is_policy_overdue || status->overdue.since_wall_ms != 0) {
-        causes_add(causes, "overdue", slice_of(NULL), status->success_ms);
+    job_visit_stuck(derivation, &own->history, search_add_lock, &search);
+    bool is_down = member_absence_wall_ms(derivation) != 0;
+    if (is_down) {
+        causes_add(causes, "host_down", part_host(table), search.success_ms);
+    }
+    if (image->rolling.halt.token != 0) {
+        causes_add(causes, firing_reason_name(problem->reason), image->rolling.halt.holder, search.success_ms);
+    }
+    if (own->history.n_problems > 0 && problem_is_cause(derivation, problem->reason, is_down || state == JOB_NO_HOST)) {
+        causes_add(causes, firing_reason_name(problem->reason), problem->holder, search.success_ms);
+    }
+    if (own->is_policy_overdue) {
+        causes_add(causes, "overdue", schedule_has_job(image) ? part_host(table) : slice_of(NULL), search.success_ms);
+    }
+}
+
+void summary_add_causes(struct job_summary *summary, struct derivation *derivation)
+{
+    const struct lock_table *table = derivation->table;
+    const struct schedule_image *image = &table->draft.image;
+    struct job_status own;
+    unsigned marks = part_derive(derivation, &own);
+    if (!schedule_has_job(image) && (summary->tally.marks & PART_PLANNED) == 0 && own.is_policy_overdue) {
+        causes_add(&summary->causes, "overdue", slice_of(NULL), summary->success_ms);
+    }
+    if (marks == 0) {
+        return;
+    }
+    const struct part part = {image->id, part_host(table), own.state, marks};
+    struct part_tally alone = {0};
+    enum standing standing = tally_add(&alone, table, &part);
+    enum job_state state = tally_state(&summary->tally);
+    bool gives_state = standing == summary->tally.standing && state != JOB_PAUSED && state != JOB_NO_HOST;
+    causes_add_schedule(&summary->causes, derivation, &own, state, standing == STANDING_COUNTED || gives_state);
+    if (marks_are_overdue(alone.marks | (summary->tally.marks & PART_ON_TIME))) {
+        causes_add(&summary->causes, "overdue", part.host, image->has_success ? image->last_success_ms : 0);
+    }
+}
+
+/* ---- the job ---- */
+
+void status_job_causes(struct lock_table *table, const struct job_summary *summary, struct status_time now,
+                       const struct job_status *status, struct job_causes *causes)
+{
+    CHECK(summary->wants_causes);
+    *causes = summary->causes;
+    if (!summary->is_rolling) {
+        struct derivation derivation = {.table = table, .now = now};
+        struct job_status own;
+        (void)table_open_draft(table, status->id);
+        (void)job_derive_own_state(&derivation, &own);
+        causes_add_schedule(causes, &derivation, &own, status->state, true);
+        if (status->overdue.since_wall_ms != 0) {
+            causes_add(causes, "overdue", slice_of(NULL), status->success_ms);
+        }
+    }
+    if (causes->n == 0 || status->state == JOB_NO_HOST) {
+        causes_add(causes, cause_name(status), status->cause.holder, status->success_ms);
     }
 }
 
@@ -126,13 +198,13 @@ const struct action_image *job_find_ack(const struct derivation *derivation, con
                                         const struct job_status *status)
 {
     const struct table_action *stored =
-        state_is_problem(status->state) ? acks_find(derivation->table, status->id) : NULL;
+        summary->wants_causes && state_is_problem(status->state) ? acks_find(derivation->table, status->id) : NULL;
     if (stored == NULL || derivation->now.now_ms >= ack_deadline_ms(&stored->image)) {
         return NULL;
     }
     const struct action_image *ack = &stored->image;
     struct job_causes causes;
-    status_job_causes(derivation->table, summary, status, &causes);
+    status_job_causes(derivation->table, summary, derivation->now, status, &causes);
     bool holds = !causes.has_more && (ack->ttl_ms != 0 || causes.success_ms <= ack->at_ms);
     for (size_t i = 0; holds && i < causes.n; i++) {
         holds = hashes_contain(ack->causes, causes.hashes[i]);

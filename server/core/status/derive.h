@@ -47,6 +47,10 @@ bool job_derive_state(struct derivation *derivation, struct job_status *status);
 /* The same for any schedule, and as if it had a host. Returns whether it has none. */
 bool job_derive_own_state(struct derivation *derivation, struct job_status *status);
 bool job_check_overdue(struct derivation *derivation, struct job_status *status); /* if so, it adds that cause */
+/* Visits each lock that overruns, and each whose holder is down. */
+typedef void cause_visit(void *arg, int64_t since_wall_ms, struct job_cause cause);
+void job_visit_stuck(struct derivation *derivation, const struct job_history *history, cause_visit *visit, void *arg);
+int64_t member_absence_wall_ms(struct derivation *derivation); /* since when that has been a problem; 0: it is none */
 uint64_t job_estimate_ms(const struct lock_table *table,
                          const struct grant_image *grant); /* NULL: of the job. 0: none */
 int64_t job_usual_ms(const struct schedule_image *image, const struct job_history *history); /* -1: unknown */
@@ -171,8 +175,7 @@ enum job_state state_if_overdue(enum job_state state, unsigned marks);
 
 /* ---- acknowledgement.c ---- */
 
-void causes_add_part(struct job_causes *causes, const struct lock_table *table, const struct job_status *status,
-                     const struct part *part, enum standing standing);
+void summary_add_causes(struct job_summary *summary, struct derivation *derivation); /* in the second walk */
 const struct action_image *job_find_ack(const struct derivation *derivation, const struct job_summary *summary,
                                         const struct job_status *status);
 

@@ -1,7 +1,8 @@
 /* A rolling job as one job. The first walk over its parts finds the state and the rounds to show; the second counts these rounds
- * and the conflicts. */
+ * and the conflicts, and collects the causes for an acknowledgement. */
 #include "core/ledger/declarers.h"
 #include "core/status/derive.h"
+#include "core/store/actions.h"
 #include "core/store/fleet.h"
 #include "core/store/job.h"
 #include "core/store/view.h"
@@ -145,7 +146,6 @@ static void summary_add_part(struct job_summary *summary, const struct lock_tabl
     summary->hostless_wall_ms = MAX(summary->hostless_wall_ms, status->hostless_wall_ms);
     int64_t usual_ms = job_usual_ms(image, &status->history);
     summary->usual_ms = MAX(summary->usual_ms, usual_ms);
-    causes_add_part(&summary->causes, table, status, &part, standing);
     if (standing == STANDING_COUNTED && summary->unable.len == 0) {
         name_copy_set(&summary->unable, job_unable_host(table, image->id));
     }
@@ -233,6 +233,9 @@ static void summary_visit_second(void *arg, struct derivation *derivation, uint3
     }
     (void)round_add_host(&summary->round, table, &view);
     (void)round_add_host(&summary->problem_round, table, &view);
+    if (summary->wants_causes) {
+        summary_add_causes(summary, derivation);
+    }
     if (table->draft.image.rolling.membership != MEMBERSHIP_ACTIVE) {
         return;
     }
@@ -247,6 +250,7 @@ void job_summary_begin(struct job_summary *summary, const struct lock_table *tab
                        struct slice id)
 {
     *summary = (struct job_summary){.permit = permit, .is_rolling = job_is_rolling(table, id), .usual_ms = -1};
+    summary->wants_causes = acks_find(table, id) != NULL;
     name_copy_set(&summary->walk.job, id);
 }
 

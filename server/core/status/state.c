@@ -11,8 +11,9 @@
 const char *const job_state_names[JOB_STATES] = {"paused", "no_host", "stuck", "failing", "new", "ok"};
 
 /* Of several causes of one state the oldest counts. */
-static void status_add_cause(struct job_status *status, int64_t since_wall_ms, struct job_cause cause)
+static void status_add_cause(void *arg, int64_t since_wall_ms, struct job_cause cause)
 {
+    struct job_status *status = arg;
     if (status->cause.kind == CAUSE_NONE || since_wall_ms < status->since_wall_ms) {
         status->since_wall_ms = since_wall_ms;
         status->cause = cause;
@@ -125,12 +126,12 @@ const struct run_image *job_started_run(const struct schedule_image *image, cons
 }
 
 /* Goes by the table's time, which moves every second while a lock is held, and stands still while no holder can report. */
-static bool check_stuck(struct derivation *derivation, struct job_status *status)
+void job_visit_stuck(struct derivation *derivation, const struct job_history *history, cause_visit *visit, void *arg)
 {
     const struct lock_table *table = derivation->table;
     const struct schedule_image *image = &table->draft.image;
     uint64_t successes[DRAFT_RUNS];
-    size_t n_successes = image->n_grants == 0 ? 0 : sort_successes(image, &status->history, successes);
+    size_t n_successes = image->n_grants == 0 ? 0 : sort_successes(image, history, successes);
     for (const struct grant_image *grant = image->grants; grant < image->grants + image->n_grants; grant++) {
         const struct run_image *run = job_started_run(image, grant);
         if (run == NULL || grant->deadline_ms == SCHEDULE_NEVER_MS) {
@@ -138,8 +139,8 @@ static bool check_stuck(struct derivation *derivation, struct job_status *status
         }
         int64_t down_wall_ms = job_holder_down_wall_ms(table, image->id, run->holder);
         if (down_wall_ms != 0) {
-            status_add_cause(status, down_wall_ms > run->acquired_wall_ms ? down_wall_ms : run->acquired_wall_ms,
-                             (struct job_cause){.kind = CAUSE_HOST_DOWN, .holder = run->holder, .token = run->token});
+            visit(arg, down_wall_ms > run->acquired_wall_ms ? down_wall_ms : run->acquired_wall_ms,
+                  (struct job_cause){.kind = CAUSE_HOST_DOWN, .holder = run->holder, .token = run->token});
         }
         if (grant->phase != PHASE_NONE) { /* verify_timeout bounds it */
             continue;
@@ -154,11 +155,12 @@ static bool check_stuck(struct derivation *derivation, struct job_status *status
         overrun.is_estimate = overrun.expected_ms != 0;
         overrun.expected_ms = overrun.is_estimate ? overrun.expected_ms : successes[n_successes - 1];
         uint64_t limit_ms = (overrun.is_estimate ? 2 : 3) * overrun.expected_ms + STATUS_OVERRUN_MS;
-        if (derivation_has_reached(derivation, table->numbers.now_ms, grant->granted_ms + limit_ms + 1)) {
-            status_add_cause(status, run->acquired_wall_ms + (int64_t)limit_ms, overrun);
+        int64_t since_wall_ms = run->acquired_wall_ms + (int64_t)limit_ms;
+        if (derivation_has_reached(derivation, table->numbers.now_ms, grant->granted_ms + limit_ms + 1) &&
+            (down_wall_ms == 0 || since_wall_ms < down_wall_ms)) {
+            visit(arg, since_wall_ms, overrun);
         }
     }
-    return status->cause.kind != CAUSE_NONE;
 }
 
 /* ---- failing ---- */
@@ -192,12 +194,12 @@ bool job_check_overdue(struct derivation *derivation, struct job_status *status)
     return status->cause.kind != CAUSE_NONE;
 }
 
-/* Since when the member's absence has been a problem; 0: it is none. */
-static int64_t absence_wall_ms(struct derivation *derivation)
+int64_t member_absence_wall_ms(struct derivation *derivation)
 {
     const struct lock_table *table = derivation->table;
     const struct schedule_image *image = &table->draft.image;
-    const struct agent_image *agent = member_absent_agent(table, image->id);
+    const struct agent_image *agent =
+        image->rolling.membership == MEMBERSHIP_ACTIVE ? member_absent_agent(table, image->id) : NULL;
     if (agent == NULL) {
         return 0;
     }
@@ -226,8 +228,7 @@ static bool check_failing(struct derivation *derivation, struct job_status *stat
         status_add_cause(status, history->since_wall_ms, cause);
     }
     bool is_explained = history->n_problems > 0 && history->problem.is_unreturned;
-    int64_t absent_wall_ms =
-        image->rolling.membership == MEMBERSHIP_ACTIVE && !is_explained ? absence_wall_ms(derivation) : 0;
+    int64_t absent_wall_ms = is_explained ? 0 : member_absence_wall_ms(derivation);
     if (absent_wall_ms != 0) {
         cause = (struct job_cause){.kind = CAUSE_MEMBER_DOWN, .holder = part_host(table)};
         status_add_cause(status, absent_wall_ms, cause);
@@ -256,7 +257,8 @@ bool job_derive_own_state(struct derivation *derivation, struct job_status *stat
     status->since_wall_ms = status->history.since_wall_ms;
     status->hostless_wall_ms = no_host_wall_ms(derivation);
     status->is_policy_overdue = derivation->now.now_ms >= policy_overdue_ms(derivation->table);
-    if (check_stuck(derivation, status)) {
+    job_visit_stuck(derivation, &status->history, status_add_cause, status);
+    if (status->cause.kind != CAUSE_NONE) {
         status->state = JOB_STUCK;
     } else if (check_failing(derivation, status)) {
         status->state = JOB_FAILING;

@@ -159,6 +159,71 @@ SCENARIO(an_ack_of_an_overrun_does_not_cover_a_missed_firing)
     expect_json(http("GET /status/backup"), "{'state': 'stuck', 'acknowledgement': null}");
 }
 
+static void take_slot(const char *holder)
+{
+    http("POST /locks/backup {'holder': '%s', 'ttl_ms': 43200000, 'overlap': true}", holder);
+}
+
+SCENARIO(an_ack_of_an_overrun_covers_no_overrun_in_another_slot)
+{
+    http("PUT /schedules/backup {'slots': 3, 'estimated_duration_ms': 60000}");
+    take_slot("a");
+    const char *holders[] = {"b", "a"};
+    for (int i = 0; i < 2; i++) {
+        advance_by(4 * MINUTE_MS);
+        baton_ok("ack backup --reason slow");
+        take_slot(holders[i]);
+        advance_by(2 * MINUTE_MS);
+        expect(is_acknowledged("backup"));
+        advance_by(2 * MINUTE_MS);
+        expect(!is_acknowledged("backup"));
+    }
+}
+
+SCENARIO(an_ack_of_a_rolling_job_does_not_cover_being_overdue_by_its_policy)
+{
+    http("PUT /schedules/patch {'expected_every_ms': 600000}");
+    json_t *grant = http("POST /locks/patch@a {'holder': 'a', 'ttl_ms': 60000, 'constraints': {'job': 'patch'}}");
+    peer_release("patch@a", json_integer_value(json_object_get(grant, "token")), "failed&exit_code=3");
+    baton_ok("ack patch --reason known");
+    advance_by(9 * MINUTE_MS);
+    expect(is_acknowledged("patch"));
+    advance_by(2 * MINUTE_MS);
+    expect(!is_acknowledged("patch"));
+    baton_ok("ack patch --reason known");
+    expect(is_acknowledged("patch"));
+}
+
+SCENARIO(an_ack_of_no_host_covers_no_member_that_stops_later)
+{
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 0);
+    advance_to("03:01");
+    agent_stop(agent_start("a", format(ROLLING, "continue")));
+    advance_by(5 * MINUTE_MS);
+    baton_ok("ack patch --reason 'in repair' --for 1d");
+    expect(is_acknowledged("patch"));
+    agent_stop(agent_start("b", format(ROLLING, "continue")));
+    advance_by(5 * MINUTE_MS);
+    expect_json(http("GET /status/patch"), "{'state': 'no_host', 'acknowledgement': null}");
+    baton_ok("ack patch --reason 'in repair' --for 2d");
+    advance_to("04:05+1d");
+    expect(is_acknowledged("patch"));
+}
+
+SCENARIO(an_ack_of_no_host_covers_misses_but_no_failure_of_another_client)
+{
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 0);
+    agent_stop(agent_start("a", "jobs: [{job: backup, cron: '*/10 * * * *', command: [dump]}]"));
+    advance_by(2 * MINUTE_MS + 30 * SECOND_MS);
+    baton_ok("ack backup --reason 'in repair'");
+    advance_to("03:30:01");
+    expect(is_acknowledged("backup"));
+    peer_release("backup", peer_acquire("backup", format("'occurrence': '%s'", occurrence_of("03:30"))),
+                 "failed&exit_code=3");
+    advance_to("03:32");
+    expect_json(http("GET /status/backup"), "{'state': 'no_host', 'acknowledgement': null}");
+}
+
 SCENARIO(the_history_has_firings_and_actions)
 {
     program_install(EVERY_HOST, "dump", 90 * SECOND_MS, 0);
