@@ -232,16 +232,6 @@ bool request_prepare_declaration(struct request *request)
     }
 }
 
-static bool cluster_records_actions(struct replica *replica)
-{
-    const struct lock_table *table = replica_table(replica);
-    struct lock_table_counts counts = {0};
-    if (table != NULL) {
-        lock_table_count(table, &counts);
-    }
-    return counts.rules_version >= RULES_VERSION_ACTIONS;
-}
-
 bool request_prepare_origin(struct request *request)
 {
     struct api_request *parsed = &request->parsed;
@@ -259,8 +249,6 @@ bool request_prepare_origin(struct request *request)
         request_refuse(request, API_NOT_FOUND, detail);
         return false;
     }
-    if (is_ack || (awaited == NULL && cluster_records_actions(replica))) {
-        parsed->command.origin = parsed->origin;
-    }
+    parsed->command.origin = parsed->origin;
     return true;
 }

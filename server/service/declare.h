@@ -8,7 +8,7 @@
  * the optional fields of a declaration, a withdrawal, an acquire or a release, so that jobs keep running. It never drops a
  * restriction, but refuses the request. False: the request was answered and freed. */
 bool request_prepare_declaration(struct request *request);
-/* Puts an admin's origin into the command, if the cluster records actions. False: the request needs that, and was refused. */
+/* Puts an admin's origin into the command; the replica drops it in an older cluster. False: the request needs it, and was refused. */
 bool request_prepare_origin(struct request *request) MUST_CHECK;
 
 #endif

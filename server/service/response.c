@@ -202,7 +202,9 @@ static const char *not_ready_detail(const struct request *request)
     struct service *service = request->service;
     const char *rules = NULL;
     if (api_route_kind(request->parsed.route) == API_KIND_WRITE && !service->stopping) {
-        uint32_t needed = rules_version_needed(&request->parsed.command);
+        struct command command = request->parsed.command;
+        command.origin = (struct origin){0}; /* an older cluster does without it */
+        uint32_t needed = rules_version_needed(&command);
         bool is_newer = request->parsed.wait_ms > 0 || request->token != NULL;
         if (is_newer && needed < RULES_VERSION_GROUPS) { /* waiting and tokens came with them */
             needed = RULES_VERSION_GROUPS;

@@ -185,7 +185,9 @@ static void an_old_cluster_has_no_hosts_and_gets_no_new_fields(void **state)
     };
     for (size_t i = 0; i < sizeof requests / sizeof requests[0]; i++) {
         rig_ask(&rig, &exchange, requests[i][0], requests[i][1], requests[i][2]);
-        assert_true(rules_version_needed(&rig.replica.operations[0]->command) < RULES_VERSION_FLEET);
+        struct command command = rig.replica.operations[0]->command;
+        command.origin = (struct origin){0}; /* the replica drops it */
+        assert_true(rules_version_needed(&command) < RULES_VERSION_FLEET);
         fake_replica_decide(&rig.replica, OPERATION_NO_LEADER, NULL);
         exchange_close(&exchange);
     }

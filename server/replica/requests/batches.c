@@ -80,6 +80,7 @@ static bool packing_add(struct replica *replica, struct packing *packing, const 
                         const struct item *item)
 {
     struct command command = *asked;
+    feature_version_fit_origin(feature_version_in_force(replica), &command);
     reconfigure_complete(replica, &command);
     if (item->waiter != NULL) {
         facts_refresh(replica, packing->stamp.wall, &command.acquire);

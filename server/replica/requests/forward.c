@@ -17,13 +17,14 @@
 #include "replica/requests/operations.h"
 #include "replica/requests/wait_cancel.h"
 #include "replica/requests/wait_ops.h"
+#include "replica/state/feature_version.h"
 #include "replica/state/member.h"
 #include "replica/state/state.h"
 #include "replica/wait/queue.h"
 
 /* ---- the side that asks ---- */
 
-static size_t fill_frame(const struct replica *replica, struct frame_operation **filled)
+static size_t fill_frame(const struct replica *replica, const struct member *leader, struct frame_operation **filled)
 {
     const struct operations *operations = replica->operations;
     size_t capacity = 64;
@@ -36,6 +37,7 @@ static size_t fill_frame(const struct replica *replica, struct frame_operation *
         struct frame_operation next = {
             .number = operations->next_number + n + 1, .command = operation->command, .permit = operation->permit};
         next.wait_ms = operation->waiter == NULL ? 0 : wait_ops_left_ms(replica, operation->waiter);
+        feature_version_fit_origin(leader->rules_newest, &next.command);
         bytes += frame_operation_size(&next);
         if (bytes > LIMIT_FRAME_OPERATIONS_BYTES) {
             break;
@@ -56,7 +58,7 @@ static bool send_frame(struct replica *replica, struct member *leader)
 {
     struct operations *operations = replica->operations;
     struct frame_operation *list;
-    size_t n = fill_frame(replica, &list);
+    size_t n = fill_frame(replica, leader, &list);
     struct frame frame = {
         .kind = FRAME_OPERATIONS,
         .operations = {.sequence = operations->next_sequence + 1, .operations = list, .n_operations = n},

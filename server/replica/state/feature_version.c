@@ -24,7 +24,20 @@ uint32_t feature_version_in_force(const struct replica *replica)
 
 bool feature_version_allows(const struct replica *replica, const struct command *command)
 {
-    return rules_version_needed(command) <= feature_version_in_force(replica);
+    uint32_t in_force = feature_version_in_force(replica);
+    if (rules_version_needed(command) <= in_force) {
+        return true;
+    }
+    struct command fitted = *command;
+    feature_version_fit_origin(in_force, &fitted);
+    return rules_version_needed(&fitted) <= in_force;
+}
+
+void feature_version_fit_origin(uint32_t version, struct command *command)
+{
+    if (version < RULES_VERSION_ACTIONS) {
+        command->origin = (struct origin){0};
+    }
 }
 
 bool feature_version_allows_wait(const struct replica *replica)

@@ -224,6 +224,30 @@ SCENARIO(an_ack_of_no_host_covers_misses_but_no_failure_of_another_client)
     expect_json(http("GET /status/backup"), "{'state': 'no_host', 'acknowledgement': null}");
 }
 
+/* In the next two, the request arrives before its node has applied the entry that enabled the feature version. */
+SCENARIO(an_action_is_recorded_while_the_node_replays_its_log)
+{
+    node_kill(0);
+    node_start(0);
+    baton_ok("drain web-1 --actor alice --reason repair");
+    expect_contains(baton_ok("history --actions"), "by alice: repair");
+}
+
+SCENARIO_WITH_NODES(an_action_is_recorded_while_all_members_replay_their_logs, 3)
+{
+    for (int asked = 1; asked <= 3; asked++) {
+        peer_acquire("backup", "");
+        for (int node = 0; node < 3; node++) {
+            node_kill(node);
+            node_start(node);
+        }
+        advance_by(2 * SECOND_MS); /* they have no leader yet */
+        baton_ok("BATON_ENDPOINT=http://n%d revoke backup --force --actor alice --reason hung", asked);
+        advance_by(10 * SECOND_MS);
+    }
+    expect_int(count_of(baton_ok("history --actions"), "by alice: hung"), 3);
+}
+
 SCENARIO(the_history_has_firings_and_actions)
 {
     program_install(EVERY_HOST, "dump", 90 * SECOND_MS, 0);
