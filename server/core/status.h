@@ -63,6 +63,7 @@ struct job_cause {
     size_t n_others;               /* OVERDUE: hosts beside `holder` */
     int64_t certificate_expired_s; /* the service adds it, if that may have kept the hosts away */
     uint64_t token;                /* HOST_DOWN, OVERRUN: of the lock */
+    int64_t absent_wall_ms;        /* HOST_DOWN, MEMBER_DOWN: since when `holder` is; else 0 */
     /* Only status_of_job fills these. */
     enum agent_state agent; /* of `holder` in a rolling job; AGENT_UP also if it has none */
     bool can_retry;         /* that host would run a trigger */

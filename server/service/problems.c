@@ -83,7 +83,7 @@ static void add_down_host(const struct problem_search *search, const struct host
     buffer_printf(&problem->text, "No heartbeat since ");
     append_instant(&problem->text, replica_agent_seen_wall_ms(search->service->replica, down));
     buffer_printf(&problem->text, ".");
-    append_certificate_lapse(&problem->text, service_certificate_lapse_s(search->service, search->wall_ms));
+    append_certificate_lapse(&problem->text, service_certificate_lapse_s(search->service, down->since_wall_ms));
     problem->since_wall_ms = down->since_wall_ms;
     advice_add(&problem->advice, "hosts", host->name);
     problem->advice.only_reads = true;
@@ -252,7 +252,7 @@ void problem_search_step(struct problem_search *search, struct lock_table *table
     search->n_visited = 0;
     lock_table_visit_hosts(table, name_copy_get(&search->last_host), visit_host, search);
     bool has_more = search->n_visited == STEP_HOSTS;
-    search->is_done = !has_more || problem_list_size(search->list) - search->n_notes >= LIMIT_LIST;
+    search->is_done = !has_more || problem_list_size(search->list) - search->n_notes > LIMIT_LIST;
     if (search->is_done) {
         search_cluster(search, table);
         if (!search_notifiers(search, table) || has_more) {

@@ -49,7 +49,7 @@ struct status_time service_status_time(struct service *service)
 /* ---- one job ---- */
 
 /* When its hosts failed to reach the service; 0: that is not its problem. */
-static int64_t silence_wall_ms(const struct job_status *job, int64_t wall_ms)
+static int64_t silence_wall_ms(const struct job_status *job)
 {
     const struct firing_image *record = &job->history.problem.view.record;
     if (job_missed_for(job, FIRING_REASON_NOBODY_ASKED) || job_missed_for(job, FIRING_REASON_SERVICE_DOWN)) {
@@ -58,8 +58,7 @@ static int64_t silence_wall_ms(const struct job_status *job, int64_t wall_ms)
     if (job_missed_for(job, FIRING_REASON_HOLDER_LOST)) {
         return record->ended_wall_ms;
     }
-    enum job_cause_kind kind = job->cause.kind;
-    return kind == CAUSE_NO_HOST || kind == CAUSE_HOST_DOWN || kind == CAUSE_MEMBER_DOWN ? wall_ms : 0;
+    return job->cause.kind == CAUSE_NO_HOST ? job->since_wall_ms - STATUS_NO_HOST_MS : job->cause.absent_wall_ms;
 }
 
 static bool find_job(struct service *service, const struct job_summary *summary, struct status_time now,
@@ -67,7 +66,7 @@ static bool find_job(struct service *service, const struct job_summary *summary,
 {
     bool is_job = status_of_job(replica_table(service->replica), summary, now, job);
     if (is_job) {
-        job->cause.certificate_expired_s = service_certificate_lapse_s(service, silence_wall_ms(job, now.wall_ms));
+        job->cause.certificate_expired_s = service_certificate_lapse_s(service, silence_wall_ms(job));
     }
     return is_job;
 }

@@ -458,6 +458,11 @@ static void fake_work(void *impl, struct work *work)
     fake->work = work;
 }
 
+static int64_t fake_loop_wall_ms(void *impl)
+{
+    return ((const struct fake_loop *)impl)->wall_ms;
+}
+
 static int64_t fake_wall_ms(void *data)
 {
     (void)data;
@@ -476,7 +481,7 @@ void fake_loop_open(struct fake_loop *fake)
     fake->loop = (struct loop){
         .impl = fake,
         .mono_ns = fake_mono_ns,
-        .wall_ms = fake_wall_ms,
+        .wall_ms = fake_loop_wall_ms,
         .random = fake_random,
         .timer_open = fake_timer_open,
         .timer_start = fake_timer_start,

@@ -99,6 +99,7 @@ void fake_replica_lend(struct replica *replica, bool closes); /* the table, or n
 struct fake_loop {
     struct loop loop;
     uint64_t now_ns;
+    int64_t wall_ms;
     uint8_t random; /* the next byte */
     struct timer *timers;
     struct post *posts;

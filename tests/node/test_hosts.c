@@ -10,6 +10,7 @@
 
 #include "base/limits.h"
 #include "core/model/feature_version.h"
+#include "metrics/health.h"
 #include "service_rig.h"
 
 static struct rig rig;
@@ -199,6 +200,145 @@ static void an_old_cluster_has_no_hosts_and_gets_no_new_fields(void **state)
     exchange_close(&exchange);
 }
 
+/* ---- problems ---- */
+
+#define START_S 1700000000 /* the wall clock at a `now_ms` of 0 */
+
+static bool shows(const char *path, const char *text)
+{
+    struct exchange exchange;
+    rig.replica.now_ms = now_ms;
+    rig.replica.wall_ms = START_S * INT64_C(1000) + (int64_t)now_ms;
+    rig_read(&rig, &exchange, path);
+    fake_loop_settle(&rig.world);
+    assert_int_equal(exchange.status, 200);
+    bool is_shown = exchange_body_has(&exchange, text);
+    exchange_close(&exchange);
+    return is_shown;
+}
+
+static void assert_truncated(const char *path, bool is_truncated)
+{
+    assert_int_equal(shows(path, "{\"kind\":\"cluster\",\"name\":null,\"code\":\"list_truncated\""), is_truncated);
+    assert_int_equal(shows(path, "\"truncated\":true"), is_truncated);
+}
+
+static void report_numbered(unsigned first, unsigned end, enum agent_state state)
+{
+    for (unsigned i = first; i < end; i++) {
+        char host[16];
+        (void)snprintf(host, sizeof host, "h%04u", i);
+        report(host, "a", slice_of("job\n"), state);
+    }
+}
+
+static uint64_t acquire(const char *id, const char *holder)
+{
+    struct schedule_view view;
+    apply(&(struct command){.kind = COMMAND_ACQUIRE,
+                            .acquire = {.schedule_id = slice_of(id),
+                                        .holder = slice_of(holder),
+                                        .idempotency_key = slice_of("k"),
+                                        .has_ttl = true,
+                                        .ttl_ms = 3600000}});
+    lock_table_view(rig.replica.table, slice_of(id), &view);
+    return view.holders[0].token;
+}
+
+static void hosts_that_were_not_checked_are_a_problem(void **state)
+{
+    (void)state;
+    report_numbered(0, LIMIT_LIST, AGENT_DOWN);
+    report_numbered(LIMIT_LIST, LIMIT_LIST + 300, AGENT_UP);
+    assert_truncated("/status", false);
+    report_numbered(LIMIT_LIST, LIMIT_LIST + 300, AGENT_DOWN);
+    assert_truncated("/status", true);
+    assert_truncated("/status?limit=1", true);
+    assert_truncated("/status?prefix=other", false);
+}
+
+static void notifiers_that_were_not_checked_are_a_problem(void **state)
+{
+    (void)state;
+    for (unsigned i = 0; i <= LIMIT_LIST; i++) {
+        char id[16];
+        (void)snprintf(id, sizeof id, "n%04u", i);
+        if (i == LIMIT_LIST) {
+            assert_truncated("/status", false);
+        }
+        struct command put = {.kind = COMMAND_PUT_NOTIFIER, .put_notifier = {.schedule_id = slice_of(id)}};
+        apply(&put);
+        put.put_notifier.token = acquire(id, "h");
+        put.put_notifier.state = slice_of("state");
+        apply(&put);
+    }
+    assert_truncated("/status", true);
+    assert_truncated("/status?prefix=n0", false);
+}
+
+static void use_certificate(int64_t until_s)
+{
+    const struct certificate_period periods[CERTIFICATE_ROLES] = {{.from_s = START_S, .until_s = START_S + until_s}};
+    rig.world.wall_ms = START_S * INT64_C(1000) + (int64_t)now_ms;
+    service_note_certificates(rig.service, periods);
+}
+
+/* The host `name` falls silent with the jobs NAME.idle, which is then without a host, and NAME.held, which is stuck. */
+static void fall_silent(const char *name, uint64_t at_s)
+{
+    char idle[32];
+    char held[32];
+    char jobs[80];
+    (void)snprintf(idle, sizeof idle, "%s.idle", name);
+    (void)snprintf(held, sizeof held, "%s.held", name);
+    (void)snprintf(jobs, sizeof jobs, "%s\n%s\n", held, idle);
+    now_ms = at_s * 1000;
+    report(name, "a", slice_of(jobs), AGENT_UP);
+    struct command put = {.kind = COMMAND_PUT_TIMETABLE,
+                          .put_timetable = {.schedule_id = slice_of(idle), .holder = slice_of(name)}};
+    struct timetable_definition *definition = &put.put_timetable.declaration.definition;
+    *definition = (struct timetable_definition){.every_ms = 60000, .timezone = slice_of("UTC"), .max_attempts = 1};
+    put.put_timetable.facts.declared_hash = timetable_instants_hash(definition);
+    apply(&put);
+    (void)acquire(held, name);
+    report(name, "a", slice_of(jobs), AGENT_DOWN);
+}
+
+static void assert_blames_certificate(const char *name, bool is_blamed)
+{
+    static const char sentence[] = "A certificate of the service expired at 2023-11-14T22:30:00Z, so hosts could not";
+    static const char *const reads[][3] = {{"/status?prefix=", ".", "\"code\":\"down\""},
+                                           {"/status/", ".idle", "\"state\":\"no_host\""},
+                                           {"/status/", ".held", "\"state\":\"stuck\""}};
+    for (size_t i = 0; i < sizeof reads / sizeof reads[0]; i++) {
+        char path[64];
+        (void)snprintf(path, sizeof path, "%s%s%s", reads[i][0], name, reads[i][1]);
+        if (!shows(path, reads[i][2])) {
+            fail_msg("expected %s in %s", reads[i][2], path);
+        }
+        assert_int_equal(shows(path, sentence), is_blamed);
+    }
+}
+
+static void a_certificate_is_blamed_for_the_hosts_that_fell_silent_while_it_had_expired(void **state)
+{
+    (void)state;
+    use_certificate(1000);
+    fall_silent("before", 950);
+    fall_silent("during", 1100);
+    now_ms = 1500000;
+    assert_blames_certificate("during", true);
+    assert_blames_certificate("before", false);
+    use_certificate(100000000);
+    fall_silent("after", 1600);
+    now_ms = 2000000;
+    assert_blames_certificate("during", true);
+    assert_blames_certificate("before", false);
+    assert_blames_certificate("after", false);
+}
+
+/* ---- the log ---- */
+
 static void record_host(unsigned number, enum agent_state state)
 {
     char host[16];
@@ -233,10 +373,16 @@ static void the_leader_logs_a_limited_number_of_agents(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        TEST(one_agent_does_not_hide_the_death_of_another),   TEST(the_agent_that_left_last_gives_the_state),
-        TEST(a_list_shows_the_first_jobs_of_a_host),          TEST(merging_the_jobs_of_a_host_is_bounded),
-        TEST(a_long_list_takes_several_turns_and_ends_early), TEST(an_old_cluster_has_no_hosts_and_gets_no_new_fields),
+        TEST(one_agent_does_not_hide_the_death_of_another),
+        TEST(the_agent_that_left_last_gives_the_state),
+        TEST(a_list_shows_the_first_jobs_of_a_host),
+        TEST(merging_the_jobs_of_a_host_is_bounded),
+        TEST(a_long_list_takes_several_turns_and_ends_early),
+        TEST(an_old_cluster_has_no_hosts_and_gets_no_new_fields),
         TEST(the_leader_logs_a_limited_number_of_agents),
+        TEST(hosts_that_were_not_checked_are_a_problem),
+        TEST(notifiers_that_were_not_checked_are_a_problem),
+        TEST(a_certificate_is_blamed_for_the_hosts_that_fell_silent_while_it_had_expired),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

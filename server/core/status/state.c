@@ -140,7 +140,10 @@ void job_visit_stuck(struct derivation *derivation, const struct job_history *hi
         int64_t down_wall_ms = job_holder_down_wall_ms(table, image->id, run->holder);
         if (down_wall_ms != 0) {
             visit(arg, down_wall_ms > run->acquired_wall_ms ? down_wall_ms : run->acquired_wall_ms,
-                  (struct job_cause){.kind = CAUSE_HOST_DOWN, .holder = run->holder, .token = run->token});
+                  (struct job_cause){.kind = CAUSE_HOST_DOWN,
+                                     .holder = run->holder,
+                                     .token = run->token,
+                                     .absent_wall_ms = down_wall_ms});
         }
         if (grant->phase != PHASE_NONE) { /* verify_timeout bounds it */
             continue;
@@ -230,7 +233,8 @@ static bool check_failing(struct derivation *derivation, struct job_status *stat
     bool is_explained = history->n_problems > 0 && history->problem.is_unreturned;
     int64_t absent_wall_ms = is_explained ? 0 : member_absence_wall_ms(derivation);
     if (absent_wall_ms != 0) {
-        cause = (struct job_cause){.kind = CAUSE_MEMBER_DOWN, .holder = part_host(table)};
+        cause =
+            (struct job_cause){.kind = CAUSE_MEMBER_DOWN, .holder = part_host(table), .absent_wall_ms = absent_wall_ms};
         status_add_cause(status, absent_wall_ms, cause);
     }
     if (image->rolling.halt.token != 0) {
