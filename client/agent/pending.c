@@ -21,6 +21,7 @@ void pending_apply_job(struct pending *pending, const struct config_job *job)
         /* The service enforces those that an edit removes until it has the new declaration. */
         .has_constraints = firing->rules.has_constraints || spec_has_constraints(&job->spec),
         .has_checks = spec_has_checks(&job->spec),
+        .has_stage = spec_has_stage(&job->spec),
         .reports_stage = job->spec.stage != NULL,
         .attempts = job->spec.attempts,
         .retry_delay_ms = job->spec.retry_delay_ms,

@@ -235,6 +235,15 @@ static void plan_obstacle_poll(const struct step *step)
     ask_after(step, MIN(pause_ms, time_until(step, firing->standby_until_ms)));
 }
 
+/* Its last request is a skip, or the later stages would wait for it once the pause or drain has ended. */
+static void give_up_turn(const struct step *step)
+{
+    struct firing *firing = step->firing;
+    reset_standby(firing);
+    firing->is_settled = false;
+    firing->decline = (struct decline){DECLINE_SKIP, .message = "it came due during a pause or drain"};
+}
+
 static void handle_refusal(const struct step *step, const struct firing_response *response)
 {
     struct firing *firing = step->firing;
@@ -243,6 +252,9 @@ static void handle_refusal(const struct step *step, const struct firing_response
     firing->is_blocked = refusal_is_blocked(result);
     firing->is_settled = time_until(step, firing->standby_until_ms) == 0;
     if (firing->is_settled) {
+        if (step->rules->has_stage && refusal_is_freeze(result)) {
+            give_up_turn(step);
+        }
         return;
     }
     firing->poll_until_ms = firing->poll_until_ms != 0 ? firing->poll_until_ms : step->now->boot_ms + POLLING_MS;
@@ -376,9 +388,11 @@ static void handle_response(struct step *step, const struct firing_response *res
     const struct baton_result *result = response->result;
     struct firing *firing = step->firing;
     bool is_decline = firing->decline.reason != DECLINE_NONE;
-    /* During an outage only a standby repeats its decline, and only until the next check is due. */
-    bool drops_decline =
-        is_decline && (!step->rules->stands_by || step->now->boot_ms >= firing->declined_ms + FIRING_RECHECK_MS);
+    /* During an outage only a standby repeats its decline, and only until the next check is due. No check follows a skip, and the later
+     * stages wait for it. */
+    bool is_awaited = step->rules->has_stage && firing->decline.reason == DECLINE_SKIP && is_persistent(step->rules);
+    bool drops_decline = is_decline && !is_awaited &&
+                         (!step->rules->stands_by || step->now->boot_ms >= firing->declined_ms + FIRING_RECHECK_MS);
     firing->fresh_until_ms = 0;
     if (result->status == BATON_UNAVAILABLE && !drops_decline) {
         handle_outage(step, result);

@@ -70,6 +70,11 @@ bool refusal_is_frozen(const struct baton_result *result)
     return has_code(result, "frozen");
 }
 
+bool refusal_is_freeze(const struct baton_result *result)
+{
+    return refusal_is_frozen(result) && result->blocked_by[0] == 0;
+}
+
 bool refusal_wants_stage(const struct baton_result *result)
 {
     return is_blocked_by(result, "stage_report");
@@ -77,6 +82,5 @@ bool refusal_wants_stage(const struct baton_result *result)
 
 bool refusal_has_taken_stage(const struct baton_result *result)
 {
-    bool is_freeze = refusal_is_frozen(result) && result->blocked_by[0] == 0;
-    return is_temporary(result) && !is_freeze && !refusal_wants_stage(result);
+    return is_temporary(result) && !refusal_is_freeze(result) && !refusal_wants_stage(result);
 }

@@ -35,6 +35,9 @@ bool refusal_is_parent(const struct baton_result *result);
 /* A freeze, a drain, a halt or a parent. The service lets no request wait for these. */
 bool refusal_is_frozen(const struct baton_result *result);
 
+/* A pause or a drain, rather than a constraint that has the same code. */
+bool refusal_is_freeze(const struct baton_result *result);
+
 /* Whether the service asks for a new output of the stage command. */
 bool refusal_wants_stage(const struct baton_result *result);
 

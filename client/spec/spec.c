@@ -10,6 +10,11 @@ bool spec_has_constraints(const struct spec *spec)
     return spec->is_rolling || spec->constraints.group != NULL || spec->constraints.after != NULL;
 }
 
+bool spec_has_stage(const struct spec *spec)
+{
+    return spec->stage != NULL || (spec->constraints.flags & BATON_FIXED_STAGE) != 0;
+}
+
 bool spec_has_checks(const struct spec *spec)
 {
     return spec->only_if != NULL || spec->skip_if != NULL || spec->stage != NULL;

@@ -57,6 +57,7 @@ static void assert_firing_equal(const struct firing_image *a, const struct firin
     SAME(rerun_of_s);
     SAME(is_forced);
     SAME(is_solo);
+    SAME(is_given_up);
     SAME(continues_s);
     SAME(state);
     SAME(reason);

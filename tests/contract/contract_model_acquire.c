@@ -554,9 +554,15 @@ static void record_refusal(struct contract_model *model, const struct terms *ter
         schedule == NULL || !schedule->has_timetable
             ? NULL
             : refused_firing(model, schedule, &command->facts, terms->occurrence, &answer->notes);
-    if (firing != NULL && model_firing_is(firing, "open") && firing->attempts == 0 && !firing->is_claimed &&
-        replaces(schedule, reason, firing, &answer->notes) &&
-        (model->rules < 5 || !model_ledger_is_over(model, schedule, firing))) {
+    bool is_awaited = firing != NULL && model_firing_is(firing, "open") && firing->attempts == 0 &&
+                      !firing->is_claimed && (model->rules < 5 || !model_ledger_is_over(model, schedule, firing));
+    bool gives_up = is_awaited && command->decline != NULL && model_is_skip_in_stage(schedule, command->decline) &&
+                    model_text_equal(answer->code, "frozen") && answer->notes.blocked_by == NULL;
+    if (is_awaited && firing->is_given_up != gives_up) {
+        firing->is_given_up = gives_up;
+        schedule->timetable.idle_since_s = 0;
+    }
+    if (is_awaited && replaces(schedule, reason, firing, &answer->notes)) {
         firing->reason = reason;
         model_ledger_explain(schedule, firing, message);
         model->counts.refusals_drained += model_text_equal(reason, "drained");

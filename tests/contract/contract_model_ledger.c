@@ -223,6 +223,7 @@ void model_ledger_enter(struct contract_model *model, struct contract_schedule *
     bool is_news = !model_firing_is(firing, state) && !(firing->was_missed && model_text_equal(state, "missed"));
     firing->state = state;
     firing->has_moved = true;
+    firing->is_given_up &= model_text_equal(state, "open");
     if (is_news && (model_firing_is(firing, "missed") || model_firing_is(firing, "failed"))) {
         announce(model, schedule, firing);
     }
@@ -409,6 +410,7 @@ void model_ledger_settle(struct contract_model *model, struct contract_schedule 
         model_ledger_enter(model, schedule, firing, "succeeded");
     } else if (is_claimed) {
         firing->is_claimed = true;
+        firing->is_given_up = false;
     } else if (running != NULL) {
         firing->reason = model->rules >= 5 && is_miss(firing->reason) ? firing->reason : NULL;
         attribute(firing, running);

@@ -146,7 +146,7 @@ static bool is_to_come(const struct contract_model *model, const struct contract
                        const struct contract_firing *record)
 {
     return record != NULL && model_firing_is(record, "open") && !record->is_claimed &&
-           !model_text_equal(record->reason, "skipped") && is_present(model, member);
+           !model_text_equal(record->reason, "skipped") && !record->is_given_up && is_present(model, member);
 }
 
 static bool is_unfinished(const struct contract_model *model, const struct contract_schedule *member,

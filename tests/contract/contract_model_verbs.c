@@ -45,7 +45,8 @@ static struct contract_firing newest_round(const struct model_schedules *all)
 static bool is_remaining(const struct contract_schedule *schedule, const struct contract_firing *round)
 {
     for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
-        bool will_run = model_firing_is(at, "open") && (at->is_claimed || !model_text_equal(at->reason, "skipped"));
+        bool will_run = model_firing_is(at, "open") &&
+                        (at->is_claimed || !(model_text_equal(at->reason, "skipped") || at->is_given_up));
         if (!is_later(round, at) && !at->is_ahead &&
             (will_run || model_firing_is(at, "running") || model_firing_is(at, "succeeded"))) {
             return false;

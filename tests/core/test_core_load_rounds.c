@@ -45,6 +45,7 @@ static void open_member(struct specimen *specimen)
     X(rebooting, (grants[0].phase = PHASE_REBOOTING, grants[0].has_reboot = true))                                     \
     X(unverified, runs[0].report.failure = FIRING_REASON_UNVERIFIED)                                                   \
     X(solo, record.is_solo = true)                                                                                     \
+    X(given_up, record.is_given_up = true)                                                                             \
     X(remaining, record.continues_s = T0_S)                                                                            \
     X(waits_for_stage, record.reason = FIRING_REASON_STAGE)
 SOUND(CHANGE_DEFINE)
@@ -67,6 +68,7 @@ SOUND(CHANGE_DEFINE)
     X(unknown_phase, (grants[0].phase = PHASE_REBOOTING + 1, grants[0].has_reboot = true))                             \
     X(reboot_of_no_job, (rebooting(specimen), image->rolling = (struct rolling_image){0}))                             \
     X(solo_instant, (record.is_solo = true, record.trigger = record.trigger_key = 0))                                  \
+    X(given_up_miss, (record.is_given_up = true, record.state = FIRING_MISSED))                                        \
     X(early_round, record.continues_s = -1)
 UNSOUND(CHANGE_DEFINE)
 

@@ -146,7 +146,7 @@ enum baton_status ask_send(struct ask *ask, struct run *run, uint64_t wait_ms)
         ask_close(ask);
     }
     if (strcmp(reply->result.blocked_by, "declined") == 0) {
-        (void)snprintf(reply->result.text, sizeof reply->result.text, "%s", run->decline.message);
+        (void)snprintf(reply->result.text, sizeof reply->result.text, "%s", run->firing.decline.message);
     } else if (run->naming.awaits_trigger && strcmp(reply->result.code, "outside_window") == 0) {
         (void)snprintf(reply->result.text, sizeof reply->result.text, "no firing is due, and no trigger is open");
     }

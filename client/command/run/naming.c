@@ -157,6 +157,7 @@ bool naming_open(struct naming *naming, struct firing *firing, const struct run_
                   .is_member = options->spec.is_rolling,
                   .has_constraints = spec_has_constraints(&options->spec),
                   .has_checks = spec_has_checks(&options->spec),
+                  .has_stage = spec_has_stage(&options->spec),
                   .reports_stage = options->spec.stage != NULL,
                   .attempts = options->spec.attempts,
                   .retry_delay_ms = options->spec.retry_delay_ms,

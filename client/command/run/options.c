@@ -183,8 +183,7 @@ static bool check_naming(const struct run_options *options)
     } else if (!has_timetable && occurrence == NULL && (options->spec.has_attempts || options->standby)) {
         command_complain("%s needs to know the firing: add --cron EXPR, --every DUR or --occurrence",
                          options->standby ? "--standby" : "--attempts");
-    } else if (!has_timetable && occurrence == NULL &&
-               (options->spec.stage != NULL || (options->spec.constraints.flags & BATON_FIXED_STAGE) != 0)) {
+    } else if (!has_timetable && occurrence == NULL && spec_has_stage(&options->spec)) {
         command_complain(
             "--stage orders the hosts of a round, so it needs a timetable: add --cron EXPR or --every DUR");
     } else {

@@ -79,6 +79,8 @@ struct traces acquire_leave_traces(const struct acquisition *acquisition)
         struct firing_request request = request_of(acquisition);
         request.message = message_of_refusal(acquisition);
         request.is_of_parent = acquisition->obstacle == OBSTACLE_PARENT_SKIPPED;
+        request.is_frozen_skip = acquisition->command->decline == FIRING_REASON_SKIPPED &&
+                                 (acquisition->freeze != NULL || acquisition->drain != NULL);
         enum firing_reason reason = reason_of_refusal(acquisition);
         traces.is_mismatch = firing_note_unplanned(acquisition->draft, &request);
         traces.is_refusal = reason != FIRING_REASON_NONE && firing_note_refusal(acquisition->table, &request, reason);

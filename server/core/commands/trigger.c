@@ -87,8 +87,7 @@ static bool is_remaining(struct schedule_draft *draft, const struct firing_image
 {
     for (size_t i = 0; ledger_reach(draft, i) && !is_newer(round, &draft->firings[i]); i++) {
         const struct firing_image *record = &draft->firings[i];
-        bool has_skipped = firing_is_waiting(record) && record->reason == FIRING_REASON_SKIPPED;
-        bool is_to_come = !firing_is_closed(record) && !has_skipped;
+        bool is_to_come = firing_is_waiting(record) ? firing_is_to_come(record) : !firing_is_closed(record);
         if (!record->is_ahead && (record->state == FIRING_SUCCEEDED || is_to_come)) {
             return false;
         }

@@ -50,6 +50,7 @@ static void move(struct lock_table *table, size_t position, enum firing_state st
     bool was_missed = firing_has_been_missed(record);
     bool is_new = state == FIRING_MISSED ? !was_missed : record->state != state;
     record->state = state;
+    record->is_given_up &= state == FIRING_OPEN;
     record->was_missed = keeps_reasons(table) && was_missed && state != FIRING_MISSED && state != FIRING_SUCCEEDED;
     bool is_planned = record->trigger == 0 && !record->is_ahead && !record->is_unplanned;
     if (draft->image.has_timetable && is_planned && firing_is_closed(record) &&
@@ -224,6 +225,7 @@ void firing_settle(struct lock_table *table, size_t position)
     const struct occurrence_runs runs = draft_find_runs(draft, &key);
     if (history.newest != NULL) {
         record->is_claimed = runs.running != NULL && runs.running->is_unconfirmed;
+        record->is_given_up &= !record->is_claimed;
         record->attempts = history.attempts - (record->is_claimed && history.attempts > 0 ? 1 : 0);
     }
     if (history.success != NULL || runs.closing != NULL) {
@@ -378,6 +380,15 @@ static bool open_for_refusal(struct lock_table *table, const struct firing_reque
     return true;
 }
 
+/* A skip that meets a pause or drain keeps that reason, so the later stages need a mark of their own to go on when it ends. */
+static bool note_giving_up(const struct lock_table *table, struct firing_image *record,
+                           const struct firing_request *request)
+{
+    bool was_given_up = record->is_given_up;
+    record->is_given_up = request->is_frozen_skip && is_skip_in_stage(table, FIRING_REASON_SKIPPED);
+    return record->is_given_up != was_given_up;
+}
+
 bool firing_note_refusal(struct lock_table *table, const struct firing_request *request, enum firing_reason reason)
 {
     struct schedule_draft *draft = &table->draft;
@@ -389,10 +400,13 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
     enum reason_source source = is_skip_in_stage(table, reason)
                                     ? SOURCE_SKIP_IN_STAGE
                                     : reason_source_of_refusal(reason, request->is_of_parent);
-    if (record != NULL && firing_is_waiting(record) && record->attempts == 0 && record->reason != reason &&
-        !(keeps_reasons(table) && window_is_over(table, record)) && firing_offer_reason(record, source, reason)) {
-        keep_note(table, record, request->message);
-        has_changed = true;
+    if (record != NULL && firing_is_waiting(record) && record->attempts == 0 &&
+        !(keeps_reasons(table) && window_is_over(table, record))) {
+        has_changed |= note_giving_up(table, record, request);
+        if (record->reason != reason && firing_offer_reason(record, source, reason)) {
+            keep_note(table, record, request->message);
+            has_changed = true;
+        }
     }
     if (has_changed) {
         draft->image.timetable.idle_since_s = 0;

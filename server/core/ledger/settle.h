@@ -28,6 +28,7 @@ struct firing_request {
     struct slice holder;
     struct slice message; /* of a refusal; absent: none */
     bool is_of_parent;    /* the reason of the refusal is passed on from a parent */
+    bool is_frozen_skip;  /* the host skips the firing, and was refused for a pause or drain */
 };
 
 /* They were resolved against the schedule's timetable, and are plausible. */

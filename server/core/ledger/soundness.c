@@ -105,6 +105,9 @@ static bool reason_is_sound(const struct firing_image *record, const struct tabl
     if (record->was_missed && (!keeps_reasons || record->state == FIRING_MISSED || record->state == FIRING_SUCCEEDED)) {
         return false;
     }
+    if (record->is_given_up && (!firing_is_waiting(record) || numbers->rules_version < RULES_VERSION_ROUNDS)) {
+        return false;
+    }
     if ((record->reason >= FIRING_REASON_DRAINED && numbers->rules_version < RULES_VERSION_FLEET) ||
         (record->reason >= FIRING_REASON_UNVERIFIED && numbers->rules_version < RULES_VERSION_ROUNDS)) {
         return false;

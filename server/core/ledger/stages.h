@@ -2,6 +2,7 @@
  *
  * Stages. A member waits while one with a lower stage is running or has yet to run. Drained, paused, skipped and absent members are not
  * waited for. But a stage in which a member has failed or is absent holds the later ones until one of its members succeeds.
+ * A member that gives a firing up during a pause or drain says so with a skip, and is not waited for afterwards either, unless it asks again.
  * A forced trigger passes pauses, so it waits for paused members too. A trigger for the remaining hosts leaves out those that have an open
  * firing, so it waits for the lower stages in any round.
  *

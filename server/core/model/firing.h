@@ -135,6 +135,8 @@ struct firing_image {
     bool is_forced;    /* of a trigger, since rules 5: it passes freezes */
     bool is_solo;      /* of a trigger, since rules 6: it was for this member alone */
     bool was_missed;   /* since rules 5: a late grant has taken it out of the state missed, and it has not succeeded */
+    /* Of an open record, since rules 6: its member, which has a stage, has skipped it during a pause or drain and not asked since. */
+    bool is_given_up;
     /* The run that decided. Without one the token and the rest are 0, and the holder is absent. */
     bool has_exit_code;
     int32_t exit_code;

@@ -165,6 +165,7 @@ void unpack_rolling(struct packed *in, struct rolling_image *rolling)
 #define RECORD_IS_CLAIMED    64u
 #define RECORD_WAS_MISSED    128u
 #define RECORD_HAS_LOCAL     256u
+#define RECORD_IS_GIVEN_UP   512u
 #define RECORD_STATE_BITS    3u
 #define RECORD_LENGTH_BYTES  2u
 
@@ -174,7 +175,7 @@ static unsigned record_flags(const struct firing_image *record)
            (firing_is_range(record) ? RECORD_IS_RANGE : 0) | (record->trigger != 0 ? RECORD_IS_TRIGGER : 0) |
            (record->is_ahead ? RECORD_IS_AHEAD : 0) | (record->is_unplanned ? RECORD_IS_UNPLANNED : 0) |
            (record->is_claimed ? RECORD_IS_CLAIMED : 0) | (record->was_missed ? RECORD_WAS_MISSED : 0) |
-           (record->local_s != 0 ? RECORD_HAS_LOCAL : 0);
+           (record->local_s != 0 ? RECORD_HAS_LOCAL : 0) | (record->is_given_up ? RECORD_IS_GIVEN_UP : 0);
 }
 
 static void pack_record(struct packing *out, struct firing_image *record)
@@ -224,6 +225,7 @@ static void unpack_record(struct packed *in, struct firing_image *record)
                                     .is_unplanned = (flags & RECORD_IS_UNPLANNED) != 0,
                                     .is_claimed = (flags & RECORD_IS_CLAIMED) != 0,
                                     .was_missed = (flags & RECORD_WAS_MISSED) != 0,
+                                    .is_given_up = (flags & RECORD_IS_GIVEN_UP) != 0,
                                     .has_exit_code = (flags & RECORD_HAS_EXIT_CODE) != 0};
     record->planned_s = take_signed(in);
     record->first_s = record->planned_s;

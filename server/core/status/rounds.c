@@ -111,7 +111,7 @@ static struct round_note note_of(const struct lock_table *table, struct slice ho
     if (is_unstarted && drains_find(table, host) != NULL) {
         note.result = ROUND_SKIPPED;
         note.reason = FIRING_REASON_DRAINED;
-    } else if (is_unstarted ? record->reason == FIRING_REASON_SKIPPED
+    } else if (is_unstarted ? !firing_is_to_come(record)
                             : record->state == FIRING_MISSED && reason_is_excused(record->reason, true)) {
         note.result = ROUND_SKIPPED;
     }

@@ -98,8 +98,7 @@ static bool mark_turn(struct marking *marking, const struct firing_image *record
     uint64_t round = firing_round(record);
     uint32_t stage = rolling_stage(rolling);
     bool is_running = record->state == FIRING_RUNNING || record->is_claimed;
-    bool is_to_come = firing_is_waiting(record) && record->reason != FIRING_REASON_SKIPPED && !marking->is_drained &&
-                      !marking->entry->is_absent;
+    bool is_to_come = firing_is_to_come(record) && !marking->is_drained && !marking->entry->is_absent;
     if (record->is_solo) {
         return is_running || is_to_come;
     }

@@ -86,8 +86,7 @@ static struct spans host_find_holds(const struct history *history, const struct 
 }
 
 /* A member that never starts is waited for only while something keeps it from starting. Otherwise it has skipped, and counts as
- * finished. One without a program is waited for to the end. So is one without a window, once the pause or drain has ended for which it
- * gave the firing up: guarantees.md has that bound. */
+ * finished. One without a program is waited for to the end. */
 static struct part member_find_part(const struct history *history, const struct firing *firing, int host)
 {
     struct arena *arena = history->arena;
@@ -95,9 +94,7 @@ static struct part member_find_part(const struct history *history, const struct 
     const struct turn *turn = &firing->turns[host];
     struct spans window = spans_make(arena, firing->due_ms - EDGE_MS, firing->closes_ms);
     unsigned mute = HOLDS_UNHEARD | HOLD_BIT(HOLD_OWN_RUN) | HOLD_BIT(HOLD_LIMIT) | HOLD_BIT(HOLD_OWN_REBOOT);
-    unsigned final =
-        firing->spec->window_ms == 0 && turn->attempts == 0 ? HOLD_BIT(HOLD_PAUSE) | HOLD_BIT(HOLD_DRAIN) : 0;
-    struct spans unable = host_find_holds(history, firing, host, final | HOLD_BIT(HOLD_NO_PROGRAM), window);
+    struct spans unable = host_find_holds(history, firing, host, HOLD_BIT(HOLD_NO_PROGRAM), window);
     struct spans silent = spans_unite(arena, host_find_holds(history, firing, host, mute, window),
                                       spans_latch(arena, unable, (struct spans){0}));
     struct spans waiting = spans_make(arena, firing->due_ms, turn->granted_ms);

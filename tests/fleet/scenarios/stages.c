@@ -67,6 +67,94 @@ SCENARIO(a_stage_is_determined_anew_after_a_pause)
     expect_runs("patch@b 03:00 on b at 03:10..03:10:15", "patch@a 03:00 on a next");
 }
 
+#define WITHOUT_WINDOW(keys) "jobs: [{job: patch, " NIGHTLY ", hosts: each, shell: work 5m, " keys "}]"
+
+SCENARIO(a_host_that_a_pause_has_cost_its_turn_holds_no_stage_afterwards)
+{
+    set_stages("0123");
+    agent_start("a", WITHOUT_WINDOW("stage: 0"));
+    agent_start("b", WITHOUT_WINDOW("stage: is-stage"));
+    agent_start("c", WITHOUT_WINDOW("stage: 2"));
+    agent_start("d", WITHOUT_WINDOW("stage: 3"));
+    pause_job("patch@a");
+    pause_job("patch@b");
+    advance_to("03:02");
+    resume_job("patch@a");
+    resume_job("patch@b");
+    advance_to("03:11");
+    expect_runs("patch@c 03:00 on c at 03:00..03:00:06", "patch@d 03:00 on d next");
+    expect_firing("patch@a", "03:00", "{'pending_reason': 'frozen'}");
+    expect_json(http("GET /status/patch"), "{'round': {'succeeded': 2, 'skipped': 2, 'waiting': 0}}");
+    baton_ok("trigger patch --remaining");
+    advance_to("03:22");
+    expect_text(attempts_of("patch@a"), "a succeeded");
+    expect_text(attempts_of("patch@b"), "b succeeded");
+}
+
+SCENARIO(a_host_that_a_drain_has_cost_its_turn_holds_no_stage_afterwards)
+{
+    agent_start("a", WITHOUT_WINDOW("stage: 0"));
+    agent_start("b", WITHOUT_WINDOW("stage: 1, only_if: is-healthy"));
+    agent_start("c", WITHOUT_WINDOW("stage: 2"));
+    program_install("b", "is-healthy", 0, 1);
+    baton_ok("drain a");
+    advance_to("04:01");
+    baton_ok("undrain a");
+    advance_to("04:02:10");
+    program_install("b", "is-healthy", 0, 0);
+    advance_to("04:14");
+    expect_runs("patch@b 03:00 on b at 04:02:30..04:02:40", "patch@c 03:00 on c next");
+    expect_firing("patch@a", "03:00", "{'pending_reason': 'drained'}");
+}
+
+SCENARIO(a_run_that_a_pause_has_cost_its_turn_holds_no_stage_afterwards)
+{
+    const char *line = "run patch --cron '0 3 * * *' --each-host --stage 0 -- work 5m";
+    pause_job("patch@a");
+    process_wait(baton_start("a", "%s", line), SECOND_MS); /* the service learns of its member */
+    agent_start("b", WITHOUT_WINDOW("stage: 1"));
+    agent_start("c", WITHOUT_WINDOW("stage: 2"));
+    advance_to("03:00");
+    struct process *run = baton_start("a", "%s", line);
+    advance_to("03:02");
+    expect_exit(run, 0, "03:00");
+    expect_json(status_file_of(run), "{'code': 'frozen'}");
+    resume_job("patch@a");
+    advance_to("03:11");
+    expect_runs("patch@b 03:00 on b at 03:00..03:00:06", "patch@c 03:00 on c next");
+}
+
+SCENARIO(a_host_that_asks_again_after_a_pause_is_waited_for_again)
+{
+    agent_start("a", WITHOUT_WINDOW("stage: 0"));
+    struct agent *second = agent_start("b", WITHOUT_WINDOW("stage: 1, only_if: is-healthy"));
+    agent_start("c", WITHOUT_WINDOW("stage: 2"));
+    program_install("b", "is-healthy", 0, 0);
+    pause_job("patch@b");
+    advance_to("03:02");
+    resume_job("patch@b");
+    program_install("b", "is-healthy", 0, 1);
+    agent_stop(second);
+    agent_launch(second);
+    advance_to("03:10");
+    expect_runs("patch@a 03:00 on a at 03:00");
+}
+
+SCENARIO(a_skip_that_meets_a_pause_or_an_outage_holds_no_stage_afterwards)
+{
+    agent_start("a", PATCH("stage: 0, skip_if: 'true', shell: work 5m"));
+    agent_start("b", PATCH("stage: 0, skip_if: 'true', on_error: continue, shell: work 5m"));
+    agent_start("c", PATCH("stage: 1, shell: work 5m"));
+    pause_job("patch@a");
+    proxy_refuse("patch@b", 503, "{}");
+    advance_to("03:02");
+    resume_job("patch@a");
+    expect_no_runs();
+    proxy_pass();
+    advance_to("03:08");
+    expect_runs("patch@c 03:00 on c at 03:02..03:02:40");
+}
+
 SCENARIO(a_host_that_declines_still_reports_its_stage)
 {
     set_stages("123");
