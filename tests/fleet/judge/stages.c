@@ -22,7 +22,18 @@ static void stages_switch(struct arena *arena, struct spans stages[STAGE_UNDECLA
     spans_add(arena, &stages[stage], at_ms, NEVER);
 }
 
-/* The service may go by an earlier output until the host has had the time to send a later one. A host that has left the job, or was
+/* Whether the host may be working on a trigger of its own, which belongs to no round. */
+static bool member_may_be_triggered(const struct job *job, int host, int64_t at_ms)
+{
+    for (const struct firing *firing = job->firings; firing < job->firings + job->firing_count; firing++) {
+        if (firing->target == host && firing->due_ms - EDGE_MS <= at_ms && at_ms <= turn_find_end(firing, host)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The service may go by an earlier output until the host has had the time to send a later one in a round. A host that has left the job, or was
  * forgotten, may have no stage until its next output. No edit changes the key itself. */
 static void member_derive_stages(struct history *history, int index, int host, const struct job_spec *spec)
 {
@@ -34,7 +45,11 @@ static void member_derive_stages(struct history *history, int index, int host, c
     for (size_t i = 0; i < history->journal->entry_count && member->has_stage_command; i++) {
         const struct journal_entry *entry = &history->journal->entries[i];
         if (entry->kind == ENTRY_STAGE && entry->job == index && history->machines[entry->machine].host == host) {
-            stages_switch(arena, printed, entry->stage, entry->at_ms);
+            if (member_may_be_triggered(&history->jobs[index], host, entry->at_ms)) {
+                spans_add(arena, &printed[entry->stage], entry->at_ms, NEVER);
+            } else {
+                stages_switch(arena, printed, entry->stage, entry->at_ms);
+            }
             spans_add(arena, &member->reports, entry->at_ms, entry->at_ms + 1);
         }
     }
