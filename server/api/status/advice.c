@@ -153,6 +153,17 @@ static void advise_for_overdue(struct advice *advice, const struct job_status *j
     }
 }
 
+/* No agent of that host would run a trigger. It has the job under `baton run`, or has lost it without a withdrawal. */
+static void advise_for_unlisted(struct advice *advice, const struct job_status *job)
+{
+    struct advice removal = {0};
+    advise_for_culprit(&removal, "schedule rm", job);
+    advice_add_option(&removal, "--timetable", NONE);
+    advise_for_culprit(advice, "firings", job);
+    advice->only_reads = true;
+    advice_set_alternative(advice, "If that host no longer has the job", &removal);
+}
+
 static void advise_for_failure(struct advice *advice, const struct job_status *job)
 {
     if (job->cause.kind == CAUSE_OVERDUE && job->has_timetable && job->has_agent) {
@@ -162,6 +173,9 @@ static void advise_for_failure(struct advice *advice, const struct job_status *j
         advice_add_option(advice, "--halt", NONE);
     } else if (job->cause.kind == CAUSE_MEMBER_DOWN) {
         advice_add(advice, "drain", job->cause.holder);
+    } else if (job->cause.kind == CAUSE_LAST_PROBLEM && job->cause.is_unlisted && job->has_agent &&
+               !job->is_caused_by_plain) {
+        advise_for_unlisted(advice, job);
     } else if (job_missed_for(job, FIRING_REASON_DEPENDENCY)) {
         advise_for_child(advice, job);
     } else if (job->has_timetable && (job->has_agent || job_missed_for(job, FIRING_REASON_SERVICE_DOWN))) {

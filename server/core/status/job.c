@@ -150,9 +150,11 @@ static void describe_cause(struct lock_table *table, const struct job_summary *s
     struct job_cause *cause = &status->cause;
     if (slice_is_present(status->constraints.job) && slice_is_present(cause->holder)) {
         const struct slice id = summary->is_rolling ? name_copy_get(&summary->worst) : status->id;
+        const struct job_host host = job_host_named(table, id, cause->holder);
         cause->agent = agent_state_of(table, id, cause->holder);
         cause->can_retry = member_can_retry(table, id, cause->holder);
-        cause->is_drained = job_host_named(table, id, cause->holder).is_drained;
+        cause->is_drained = host.is_drained;
+        cause->is_unlisted = !host.has_agent;
     }
     if (cause->kind == CAUSE_LAST_PROBLEM && status->history.problem.view.record.reason == FIRING_REASON_DEPENDENCY) {
         cause->ancestors = ancestors_find_blocking(table, summary->permit, status->constraints.after);

@@ -122,7 +122,14 @@ static bool finding_awaits_host(const struct history *history, const struct find
     if (named != NONE) {
         return spans_contain(history->hosts[named].away.surely, at_ms);
     }
-    int job = strcmp(finding->state, "no_host") == 0 ? history_find_job(history, finding->name) : NONE;
+    int job = history_find_job(history, finding->name);
+    const char *member = strrchr(finding->next, '@');
+    named = job != NONE && member != NULL ? history_find_host(history, member + 1) : NONE;
+    if (named != NONE) { /* only a clone that is gone had the job there */
+        const struct fact *listed = &history->jobs[job].members[named].listed;
+        return spans_contain(listed->possibly, at_ms) && !spans_contain(listed->surely, at_ms);
+    }
+    job = strcmp(finding->state, "no_host") == 0 ? job : NONE;
     for (int host = 0; job != NONE && host < history->journal->machine_count; host++) {
         if (history->machines[host].host == host &&
             spans_contain(history->jobs[job].members[host].listed.surely, at_ms) &&

@@ -100,28 +100,44 @@ static struct version *job_add_version(struct arena *arena, struct job *job, con
     return &job->versions[job->version_count++];
 }
 
-/* The service may go by a file until it has surely heard of another one from that host, or has forgotten the host. */
+/* The service may go by a file until it has surely heard of another one in `heard`, or has forgotten the host. */
 static struct spans load_find_claim(const struct history *history, const struct machine *machine,
-                                    const struct load *load)
+                                    const struct load *load, struct spans heard)
 {
     struct arena *arena = history->arena;
-    const struct host *host = &history->hosts[machine->host];
     struct spans in_use =
         spans_intersect(arena, spans_make(arena, load->span.from_ms, load->span.to_ms), machine->alive);
-    struct spans replaced = spans_delay(arena, spans_subtract(arena, host->connected, in_use), NOTICE_MS);
-    return spans_latch(arena, in_use, spans_unite(arena, replaced, host->forgotten.surely));
+    struct spans replaced = spans_delay(arena, spans_subtract(arena, heard, in_use), NOTICE_MS);
+    return spans_latch(arena, in_use, spans_unite(arena, replaced, history->hosts[machine->host].forgotten.surely));
+}
+
+/* When the machine is connected, or a clone of it that has the job. One that lacks the job has nothing to withdraw. */
+static struct spans machine_find_withdrawers(const struct history *history, const struct machine *machine, int job)
+{
+    struct arena *arena = history->arena;
+    struct spans heard = machine->connected;
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        const struct machine *other = &history->machines[i];
+        if (other != machine && other->host == machine->host) {
+            heard = spans_unite(arena, heard,
+                                spans_intersect(arena, machine_find_listing(arena, other, job), other->connected));
+        }
+    }
+    return heard;
 }
 
 static void jobs_add_claims(struct history *history, const struct machine *machine, const struct load *load)
 {
     struct arena *arena = history->arena;
-    struct spans claim = load_find_claim(history, machine, load);
+    struct spans claim = load_find_claim(history, machine, load, history->hosts[machine->host].connected);
     for (int i = 0; i < history->journal->job_count; i++) {
         if (load->file->jobs[i].is_listed) {
             struct version *version = job_add_version(arena, &history->jobs[i], &load->file->jobs[i]);
             struct fact *listed = &history->jobs[i].members[machine->host].listed;
+            struct spans declared =
+                load_find_claim(history, machine, load, machine_find_withdrawers(history, machine, i));
             version->claimed = spans_unite(arena, version->claimed, claim);
-            listed->possibly = spans_unite(arena, listed->possibly, claim);
+            listed->possibly = spans_unite(arena, listed->possibly, declared);
         }
     }
 }

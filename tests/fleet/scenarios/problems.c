@@ -197,3 +197,18 @@ SCENARIO(the_advice_clears_the_miss_of_a_drained_host)
     follow_advice("patch");
     expect(entry_of("problems", "patch") == NULL);
 }
+
+SCENARIO(a_member_that_only_a_vanished_clone_had_is_not_sent_a_trigger)
+{
+    const char *file = "name: twin\njobs: [{job: patch, " NIGHTLY ", window: 10m, hosts: each, shell: work 1m}]";
+    agent_start("a", file);
+    agent_start("b", "name: twin\njobs: [{job: other, " MANUAL ", shell: work 1m}]");
+    agent_kill(agent_start("b", file));
+    advance_to("03:15");
+    expect_json(http("GET /status/patch"),
+                "{'state': 'failing', 'cause': {'code': 'nobody_asked'}, 'next_commands': ['baton firings patch@b'], "
+                "'alternative': 'If that host no longer has the job: baton schedule rm patch@b --timetable'}");
+    baton_ok("firings patch@b");
+    baton_ok("schedule rm patch@b --timetable");
+    expect_int(baton("status")->exit_code, 0);
+}
