@@ -84,6 +84,12 @@ struct job_firing {
     struct slice occurrence; /* of a run; absent: none */
 };
 
+/* The member has declined because its stage command failed. Clients begin that message with the name of the key. */
+static inline bool firing_lacks_stage(const struct firing_view *view)
+{
+    return view->record.reason == FIRING_REASON_DECLINED && slice_begins(view->message, slice_of("stage "));
+}
+
 struct job_history {
     uint64_t n_problems; /* since the last success; the job is failing unless 0 */
     int64_t since_wall_ms;

@@ -539,6 +539,16 @@ static bool replaces(const struct contract_schedule *schedule, const char *reaso
            !(is_of_one_host && model_text_equal(firing->reason, "could_not_start"));
 }
 
+/* A member that reports its stage declines again, with another message than the record has. */
+static bool rewords(const struct contract_schedule *schedule, const char *reason, const struct contract_firing *firing,
+                    const char *message)
+{
+    const struct contract_firing_answer *note = &schedule->timetable.note;
+    return schedule->rolling.constraints.staging == CONTRACT_STAGE_REPORTED && model_text_equal(reason, "declined") &&
+           model_text_equal(firing->reason, reason) && note->firing.planned_s == firing->planned_s &&
+           note->firing.trigger == firing->trigger && message[0] != '\0' && !model_text_equal(note->message, message);
+}
+
 static void record_refusal(struct contract_model *model, const struct terms *terms,
                            const struct contract_answer *answer)
 {
@@ -562,7 +572,8 @@ static void record_refusal(struct contract_model *model, const struct terms *ter
         firing->is_given_up = gives_up;
         schedule->timetable.idle_since_s = 0;
     }
-    if (is_awaited && replaces(schedule, reason, firing, &answer->notes)) {
+    if (is_awaited &&
+        (replaces(schedule, reason, firing, &answer->notes) || rewords(schedule, reason, firing, message))) {
         firing->reason = reason;
         model_ledger_explain(schedule, firing, message);
         model->counts.refusals_drained += model_text_equal(reason, "drained");

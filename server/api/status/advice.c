@@ -178,6 +178,10 @@ static void advise_for_failure(struct advice *advice, const struct job_status *j
         advise_for_unlisted(advice, job);
     } else if (job_missed_for(job, FIRING_REASON_DEPENDENCY)) {
         advise_for_child(advice, job);
+    } else if (job_missed_for(job, FIRING_REASON_DECLINED) && job->history.problem.view.record.state == FIRING_OPEN) {
+        advise_for_culprit(advice, "firings",
+                           job); /* the host tries its stage command again, and a trigger would ignore the stages */
+        advice->only_reads = true;
     } else if (job->has_timetable && (job->has_agent || job_missed_for(job, FIRING_REASON_SERVICE_DOWN))) {
         advise_rerun(advice, job);
     } else if (job_missed_for(job, FIRING_REASON_GROUP_FULL) && slice_is_present(job->group)) {

@@ -84,9 +84,10 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
                           : problem->is_run               ? "The last run"
                                                           : "The last firing";
     buffer_printf(text, "%s", lead);
-    bool lacks_stage =
-        record->reason == FIRING_REASON_DECLINED && slice_begins(problem->view.message, slice_of("stage "));
-    const char *phrase = lacks_stage ? "was missed because its stage command failed" : reason_phrases[record->reason];
+    bool lacks_stage = firing_lacks_stage(&problem->view);
+    const char *phrase = !lacks_stage                   ? reason_phrases[record->reason]
+                         : record->state == FIRING_OPEN ? "cannot start because its stage command fails"
+                                                        : "was missed because its stage command failed";
     if (slice_is_present(job->constraints.job) && !firing_reason_is_failure(record->reason)) {
         phrase = member_phrases[record->reason] != NULL ? member_phrases[record->reason] : phrase;
         buffer_printf(text, "%s on %.*s %s", subject, SLICE_PRINT(record->holder), phrase);

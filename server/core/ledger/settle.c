@@ -389,6 +389,16 @@ static bool note_giving_up(const struct lock_table *table, struct firing_image *
     return record->is_given_up != was_given_up;
 }
 
+/* Status tells a stage command that fails from a condition that does not hold by the message, so that must be the latest. */
+static bool note_is_outdated(const struct lock_table *table, const struct firing_image *record, struct slice message)
+{
+    const struct schedule_image *image = &table->draft.image;
+    const struct refusal_note *note = &image->timetable.note;
+    return image->rolling.constraints.staging == STAGING_REPORTED && record->reason == FIRING_REASON_DECLINED &&
+           note->planned_s == record->planned_s && note->trigger == record->trigger && slice_is_present(message) &&
+           !slice_equal(note->message, message);
+}
+
 bool firing_note_refusal(struct lock_table *table, const struct firing_request *request, enum firing_reason reason)
 {
     struct schedule_draft *draft = &table->draft;
@@ -403,7 +413,8 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
     if (record != NULL && firing_is_waiting(record) && record->attempts == 0 &&
         !(keeps_reasons(table) && window_is_over(table, record))) {
         has_changed |= note_giving_up(table, record, request);
-        if (record->reason != reason && firing_offer_reason(record, source, reason)) {
+        if (record->reason != reason ? firing_offer_reason(record, source, reason)
+                                     : note_is_outdated(table, record, request->message)) {
             keep_note(table, record, request->message);
             has_changed = true;
         }

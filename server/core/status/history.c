@@ -154,6 +154,16 @@ static int64_t unstartable_wall_ms(struct derivation *derivation, const struct f
                : 0;
 }
 
+/* It holds back all members, so it is a problem from the first failure on, like a missing program. */
+static bool stage_command_fails(const struct schedule_draft *draft, const struct firing_image *record)
+{
+    if (!firing_is_waiting(record) || draft->image.rolling.constraints.staging != STAGING_REPORTED) {
+        return false;
+    }
+    const struct firing_view view = firing_view_of(draft, record);
+    return firing_lacks_stage(&view);
+}
+
 /* ---- the ledger ---- */
 
 /* What one record means for its job. */
@@ -211,6 +221,10 @@ static struct finding finding_of(struct derivation *derivation, const struct fir
         finding.wall_ms = unstartable_wall_ms(derivation, record, &finding.view);
         finding.view.record.state = FIRING_OPEN;
         finding.view.record.reason = FIRING_REASON_COULD_NOT_START;
+    } else if (!is_superseded && stage_command_fails(&derivation->table->draft, record) &&
+               firing_lost_wall_ms(derivation, record) == 0) {
+        finding.wall_ms = record->planned_s * 1000;
+        finding.view = firing_view_of(&derivation->table->draft, record);
     }
     if (finding.wall_ms == 0 && !is_superseded) {
         finding.wall_ms = firing_lost_wall_ms(derivation, record);

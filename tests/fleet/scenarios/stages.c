@@ -205,6 +205,37 @@ SCENARIO(a_broken_stage_command_holds_the_round_and_its_output_stays_on_the_host
     expect_runs("patch@b 03:00 on b at 03:05..03:06", "patch@a 03:00 on a next");
 }
 
+SCENARIO(a_broken_stage_command_is_a_problem_until_it_is_repaired)
+{
+    set_stages("12");
+    program_install(EVERY_HOST, "is-healthy", 0, 1);
+    start_agents(2, PATCH("stage: is-stage, only_if: is-healthy, shell: work 5m"));
+    advance_to("03:01:10");
+    expect_int(baton("status")->exit_code, 0);
+    program_install("b", "is-stage", 0, 2);
+    advance_to("03:02:10");
+    const struct process *status = baton("status");
+    expect_int(status->exit_code, 1);
+    expect_contains(output_of(status), "on b cannot start because its stage command fails.");
+    expect_contains(output_of(status), "\tstage exited with 2\tbaton firings patch@b\n");
+    set_stages("12");
+    advance_to("03:03:10");
+    expect_int(baton("status")->exit_code, 0);
+    program_install(EVERY_HOST, "is-healthy", 0, 0);
+    program_print("a", "is-stage", "\n");
+    advance_to("03:04:10");
+    status = baton("status");
+    expect_contains(output_of(status), "on a cannot start because its stage command fails.");
+    expect_contains(output_of(status), "stage must print one whole number");
+    baton_ok("drain a");
+    expect_int(baton("status")->exit_code, 0);
+    baton_ok("undrain a");
+    set_stages("12");
+    advance_to("03:20");
+    expect_int(execution_count("work"), 2);
+    expect_int(baton("status")->exit_code, 0);
+}
+
 SCENARIO(a_trigger_of_one_host_needs_no_stage)
 {
     program_install("a", "is-stage", 0, 2);
