@@ -248,6 +248,23 @@ static void write_list(FILE *out, const char *label, const json_t *list, const c
     (void)fputs(count > 0 ? "\n" : "", out);
 }
 
+/* "web-2 is degraded (file_rejected)" of a host, and "is degraded (n1/disk_low)" of the cluster. */
+static void write_fault(FILE *out, const struct change *change, bool is_slack)
+{
+    char *name = allocated(strdup(change->key + 1));
+    char *slash = change->key[0] == SUBJECT_HOST_FAULT ? strrchr(name, '/') : NULL;
+    if (slash != NULL) {
+        *slash = 0;
+        write_harmless(out, name, is_slack, "");
+        (void)fputc(' ', out);
+    }
+    write_predicate(out, change);
+    (void)fputs(" (", out);
+    write_harmless(out, slash != NULL ? slash + 1 : name, is_slack, "");
+    (void)fputc(')', out);
+    free(name);
+}
+
 /* malloc'd. */
 static char *paragraph_of(const struct change *change, const json_t *details, bool is_slack, size_t quote_bytes)
 {
@@ -256,10 +273,7 @@ static char *paragraph_of(const struct change *change, const json_t *details, bo
     const char *subject = subject_name(change);
     (void)fprintf(out, "\n%c%s ", toupper(subject[0]), subject + 1);
     if (key_is_fault(change->key)) {
-        write_predicate(out, change);
-        (void)fputs(" (", out);
-        write_harmless(out, change->key + 1, is_slack, "");
-        (void)fputc(')', out);
+        write_fault(out, change, is_slack);
     } else if (json_object_get(details, "without") != NULL) {
         write_harmless(out, change->key + 1, is_slack, "");
         (void)fputs(" goes on without ", out);

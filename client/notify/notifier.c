@@ -33,7 +33,7 @@ struct delivery {
     enum outage_news news;
 };
 
-/* Since when a receiver has not accepted what it is owed. */
+/* Since when a receiver has not accepted what it is owed. Only a delivery ends it, even if the message has become obsolete. */
 struct backlog {
     uint64_t since_ms; /* 0: it is owed nothing */
     char error[sizeof(struct attempt){0}.error + 16];
@@ -227,15 +227,30 @@ static void notifier_send_notices(struct notifier *notifier)
     }
 }
 
+/* Without it, a repaired receiver would count as broken until the next problem. */
+static void notifier_send_probe(struct notifier *notifier, struct receiver *receiver)
+{
+    static const struct notice probe = {"ok", "Alerts are delivered again",
+                                        "An earlier message could not be delivered, and is no longer needed."};
+    if (receiver_is_ready(receiver, run_boot_ms())) {
+        receiver_start(receiver, message_of_notice(receiver_format(receiver), &probe), notifier->done_fd);
+    }
+}
+
 static void notifier_send_digests(struct notifier *notifier, const struct observation *observation)
 {
     for (int r = 0; r < RECEIVERS && term_is_live(&notifier->term); r++) {
         struct receiver *receiver = &notifier->setup->receivers[r];
         struct backlog *backlog = &notifier->backlogs[r];
         struct digest due;
-        if (!receiver_is_configured(receiver) ||
-            !record_digest(&notifier->term.record, &notifier->setup->rules, r, observation->now_ms, &due)) {
+        if (!receiver_is_configured(receiver)) {
             backlog->since_ms = 0;
+            continue;
+        }
+        if (!record_digest(&notifier->term.record, &notifier->setup->rules, r, observation->now_ms, &due)) {
+            if (backlog->since_ms != 0) {
+                notifier_send_probe(notifier, receiver);
+            }
             continue;
         }
         backlog->since_ms = backlog->since_ms != 0 ? backlog->since_ms : run_boot_ms();

@@ -100,6 +100,49 @@ SCENARIO(failed_delivery_stops_all_pings_and_is_a_problem_also_after_a_takeover)
     expect_int(count_pings_within(2), 4);
 }
 
+SCENARIO(a_refusing_receiver_is_broken_until_a_delivery_succeeds)
+{
+    baton_start("first", NOTIFY " --heartbeat-file switch");
+    advance_by(MINUTE_MS);
+    webhook_respond(403);
+    peer_fails("backup");
+    advance_by(MINUTE_MS);
+    baton_ok("ack backup --reason known");
+    advance_by(5 * MINUTE_MS);
+    expect_contains(json_text(problem_of("undelivered"), "text"), "webhook: HTTP status 403");
+    expect_int(baton("status")->exit_code, 1);
+    expect_int(count_pings_within(3), 0);
+    webhook_respond(200);
+    advance_by(2 * MINUTE_MS);
+    expect(problem_of("undelivered") == NULL);
+    expect_int(count_pings_within(2), 2);
+}
+
+SCENARIO(a_receiver_that_is_repaired_after_its_message_became_obsolete_is_no_problem)
+{
+    baton_start("first", NOTIFY " --heartbeat-file switch");
+    advance_by(MINUTE_MS);
+    webhook_respond(403);
+    peer_fails("backup");
+    advance_by(MINUTE_MS);
+    baton_ok("ack backup --reason known");
+    advance_by(SECOND_MS * 5);
+    webhook_respond(200);
+    expect_int(count_pings_within(10), 10);
+    expect(problem_of("undelivered") == NULL);
+    expect_text(webhook_changes(), "baton ok");
+}
+
+SCENARIO(a_message_names_the_host_that_has_rejected_its_file)
+{
+    struct agent *agent = agent_start("web-2", "jobs: []");
+    baton_start("alerts", NOTIFY);
+    agent_reload(agent, "jobs: [");
+    advance_by(MINUTE_MS);
+    expect_contains(json_text(webhook_message("web-2/file_rejected", "degraded"), "text"),
+                    "Host web-2 is degraded (file_rejected): ");
+}
+
 SCENARIO(a_lock_that_is_held_without_work_stops_the_pings_and_is_a_problem)
 {
     struct process *first = baton_start("first", NOTIFY);
