@@ -94,24 +94,18 @@ static void add_down_host(const struct problem_search *search, const struct host
     }
 }
 
-/* Only a repair on the host ends it. */
-static struct problem *add_agent_problem(const struct problem_search *search, const struct agent_image *agent,
-                                         const char *code)
-{
-    struct problem *problem = problem_list_add(search->list, PROBLEM_OF_HOST, agent->host, code);
-    advice_add(&problem->advice, "hosts", agent->host);
-    problem->advice.only_reads = true;
-    return problem;
-}
-
+/* Only a repair on the host ends it, so the text has the steps. */
 static void add_rejection(const struct problem_search *search, const struct agent_view *view)
 {
     const struct agent_image *agent = view->image;
     const struct slice text = permit_view_rejection(search->permit, view);
-    struct problem *problem = add_agent_problem(search, agent, "file_rejected");
+    struct problem *problem = problem_list_add(search->list, PROBLEM_OF_HOST, agent->host, "file_rejected");
     problem->since_wall_ms = agent->rejected_wall_ms;
     buffer_printf(&problem->text, "Agent %.*s has rejected its file, and %s. %.*s", SLICE_PRINT(agent->name),
                   agent->state == AGENT_UP ? "keeps its previous jobs" : "is not running", SLICE_PRINT(text));
+    bool is_sentence = text.len > 0 && strchr(".?", text.base[text.len - 1]) != NULL;
+    buffer_printf(&problem->text, "%s Fix the file, check it with `baton agent --check`, and %s the agent.",
+                  is_sentence ? "" : ".", agent->state == AGENT_UP ? "reload" : "start");
     if (agent->state != AGENT_UP) {
         struct advice forget = {0};
         advice_add(&forget, "host rm", agent->host);
@@ -121,7 +115,9 @@ static void add_rejection(const struct problem_search *search, const struct agen
 
 static void add_clone(const struct problem_search *search, const struct agent_image *agent)
 {
-    struct problem *problem = add_agent_problem(search, agent, "cloned");
+    struct problem *problem = problem_list_add(search->list, PROBLEM_OF_HOST, agent->host, "cloned");
+    advice_add(&problem->advice, "hosts", agent->host);
+    problem->advice.only_reads = true;
     problem->since_wall_ms = agent->cloned_wall_ms;
     buffer_printf(
         &problem->text,

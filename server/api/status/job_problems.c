@@ -62,8 +62,8 @@ static void note_conflicts(const struct job_status *job, struct problem_list *li
     struct problem *note = problem_list_add_note(list, PROBLEM_OF_JOB, job->id,
                                                  job->n_conflicts > 0 ? "timetables_differ" : "definitions_differ");
     size_t n_named = 0;
-    buffer_printf(&note->text, "Its hosts differ: there is %s on ",
-                  job->n_conflicts > 0 ? "another timetable or other constraints" : "another definition");
+    buffer_printf(&note->text, "%s on ",
+                  job->n_conflicts > 0 ? "The timetable or a constraint" : "The job's definition");
     for (; n_named < STATUS_NAMED && slice_is_present(job->notes.differing[n_named]); n_named++) {
         buffer_printf(&note->text, "%s%.*s", n_named > 0 ? ", " : "", SLICE_PRINT(job->notes.differing[n_named]));
         lines_add(&note->hosts, job->notes.differing[n_named]);
@@ -71,12 +71,11 @@ static void note_conflicts(const struct job_status *job, struct problem_list *li
     if (job->notes.n_differing > n_named) {
         buffer_printf(&note->text, "%s%zu more", n_named > 0 ? " and " : "", job->notes.n_differing - n_named);
     }
-    buffer_printf(&note->text, ". Give all hosts the same definition");
-    if (job->info.source.len > 0) {
-        buffer_printf(&note->text, " (%.*s)", SLICE_PRINT(job->info.source));
+    buffer_printf(&note->text, " differs from %s. Compare the hosts' files, and correct the wrong one.",
+                  job->n_conflicts > 0 ? "the one in force" : "that on the other hosts");
+    if (job->n_conflicts > 0) {
+        advice_add(&note->advice, "schedule get", job->id);
     }
-    buffer_printf(&note->text, ".");
-    advice_add(&note->advice, job->n_conflicts > 0 ? "schedule get" : "status", job->id);
 }
 
 static void note_slow_run(const struct job_status *job, struct problem_list *list)

@@ -34,7 +34,8 @@ SCENARIO(a_rejected_reload_is_a_problem_that_quotes_nothing)
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         agent_reload(a, format(BACKUP "%s", cases[i][0]));
         const json_t *problem = entry("problems", "file_rejected");
-        expect_json(problem, "{'kind': 'host', 'name': 'a'}");
+        expect_json(problem, "{'kind': 'host', 'name': 'a', 'next': []}");
+        expect_contains(json_text(problem, "text"), "check it with `baton agent --check`, and reload the agent.");
         expect_contains(json_text(problem, "text"), a->path);
         expect_contains(json_text(problem, "text"), cases[i][1]);
         expect_lacks(json_text(problem, "text"), "hunter2");
@@ -127,6 +128,9 @@ SCENARIO(the_host_whose_job_differs_is_named)
     expect_json(http("GET /status"),
                 "{'problems': [], 'notes': [{'name': 'backup', 'code': 'definitions_differ', 'hosts': ['c']}, "
                 "{'name': 'patch', 'code': 'definitions_differ', 'hosts': ['c']}]}");
+    expect_json(entry("notes", "definitions_differ"), "{'next': []}");
+    expect_contains(baton_ok("status backup"), "definition on c differs from that on the other hosts.");
+    expect_lacks(json_text(entry("notes", "definitions_differ"), "text"), c->path);
     agent_reload(c, same);
     expect_nothing_shown();
 }
