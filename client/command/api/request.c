@@ -73,6 +73,9 @@ void request_report_error(struct request *request, const struct baton_result *re
         request_fail(request, EXIT_REFUSED);
     } else if (request_is_not_found(result) && request->what != NULL) {
         (void)snprintf(text, sizeof text, "there is no %s %s", request->what, request->arguments.list[0]);
+    } else if (strcmp(result->code, "firing_open") == 0) {
+        (void)snprintf(text, sizeof text, "this firing, or a rerun of it, is still open: wait, or use baton stop %s",
+                       request->arguments.list[0]);
     } else {
         explain(result, problem, text, sizeof text);
     }

@@ -46,6 +46,42 @@ static const struct sentence sentences[] = {
     {"group_full", NULL, "other schedules hold all slots of group ", group, ": try again later, or give --wait DUR"},
 };
 
+/* The requests that the service's sentences recommend. Of two that begin alike, the longer is first. */
+static const struct {
+    const char *request;
+    const char *command;
+} equivalents[] = {
+    {"GET /health", "baton health"},
+    {"GET /cluster", "baton cluster"},
+    {"DELETE /cluster/members/", "baton member rm "},
+    {"GET /status", "baton status"},
+    {"GET /hosts?state=drained", "baton hosts"},
+    {"GET /hosts", "baton hosts"},
+    {"GET /timetables", "baton schedule list"},
+    {"GET /groups", "baton group list"},
+    {"PUT /groups/", "baton group set "},
+    {"GET /freezes", "baton freezes"},
+    {"DELETE /freezes/", "baton unfreeze "},
+};
+
+static void detail_translate(const char *detail, char *text, size_t size)
+{
+    enum { EQUIVALENTS = sizeof equivalents / sizeof equivalents[0] };
+    text[0] = 0;
+    for (size_t len = 0; *detail != 0 && len < size;) {
+        size_t i = 0;
+        while (i < EQUIVALENTS && strncmp(detail, equivalents[i].request, strlen(equivalents[i].request)) != 0) {
+            i++;
+        }
+        if (i < EQUIVALENTS) {
+            len += (size_t)snprintf(text + len, size - len, "%s", equivalents[i].command);
+            detail += strlen(equivalents[i].request);
+        } else {
+            len += (size_t)snprintf(text + len, size - len, "%c", *detail++);
+        }
+    }
+}
+
 void explain(const struct baton_result *result, const json_t *problem, char *text, size_t size)
 {
     static const struct output plain;
@@ -64,5 +100,7 @@ void explain(const struct baton_result *result, const json_t *problem, char *tex
         return;
     }
     bool is_outage = common_exit(result) == EXIT_UNAVAILABLE;
-    (void)snprintf(text, size, "%s%s", is_outage ? "the lock service is unavailable: " : "", result->text);
+    char detail[2 * sizeof result->text];
+    detail_translate(result->text, detail, sizeof detail);
+    (void)snprintf(text, size, "%s%s", is_outage ? "the lock service is unavailable: " : "", detail);
 }

@@ -122,3 +122,13 @@ SCENARIO(at_fires_once)
     expect_int(past->exit_code, 0);
     expect_contains(errors_of(past), "in the past");
 }
+
+SCENARIO(a_refusal_recommends_a_command_and_no_request)
+{
+    agent_start("a", "jobs: [{job: export, " NIGHTLY ", shell: fail 1m}]");
+    advance_to("03:05");
+    baton_ok("trigger export --firing 2027-03-01T03:00:00Z");
+    expect_contains(errors_of(baton("trigger export --firing 2027-03-01T03:00:00Z --wait")), "baton stop export\n");
+    expect_contains(errors_of(baton("schedule set other --group heavy")), "with baton group set heavy,");
+    advance_by(2 * MINUTE_MS);
+}
