@@ -10,9 +10,13 @@
 #include "command/api/request.h"
 #include "command/api/suggest.h"
 #include "command/cmd/command.h"
+#include "command/fleet/lookup.h"
 #include "lib/result.h"
 #include "output/archive.h"
 #include "time/datetime.h"
+
+#define AGENT_DIRECTORY "/var/lib/baton-agent"
+#define CRON_DIRECTORY  "/var/lib/baton-cron"
 
 enum { FOLLOW_MS = 100, START_POLL_MS = 250, START_POLLS = 20, DIRECTORIES = 3, HOSTS_NAMED = 20 };
 
@@ -57,7 +61,7 @@ static void consider(void *context, const struct archive_run *run)
 /* Looks where the environment says, and where the packaged unit and that of `baton adopt` keep their state. */
 static bool find_file(struct search *search, uint64_t token)
 {
-    const char *const directories[DIRECTORIES] = {search->own_directory, "/var/lib/baton-agent", "/var/lib/baton-cron"};
+    const char *const directories[DIRECTORIES] = {search->own_directory, AGENT_DIRECTORY, CRON_DIRECTORY};
     search->token = token;
     search->directory = NULL;
     for (size_t i = search->own_directory[0] != 0 ? 0 : 1; i < DIRECTORIES; i++) {
@@ -168,10 +172,15 @@ static const char *as_word(const char *name, const char *placeholder)
 static void print_ssh(const struct search *search, const json_t *firing)
 {
     const char *host = result_string(firing, "holder");
-    command_complain("%s ran on %s (%s): ssh %s %sbaton logs %s --firing %s%s", search->job, host,
-                     result_string(firing, "state"), as_word(host, "HOST"), geteuid() != 0 ? "sudo " : "",
-                     as_word(search->job, "JOB"), as_word(result_string(firing, "planned_at"), "TIME"),
-                     search->follows ? " -f" : "");
+    if (result_has_string(firing, "state", "running")) {
+        command_complain("%s is running on %s:", search->job, host);
+    } else {
+        command_complain("%s ran on %s (%s):", search->job, host, result_string(firing, "state"));
+    }
+    /* Not wrapped, so that it can be copied. */
+    (void)fprintf(stderr, "  ssh %s %sbaton logs %s --firing %s%s\n", as_word(host, "HOST"),
+                  geteuid() != 0 ? "sudo " : "", as_word(search->job, "JOB"),
+                  as_word(result_string(firing, "planned_at"), "TIME"), search->follows ? " -f" : "");
 }
 
 static void explain_absence(const struct search *search, const json_t *firing)
@@ -179,10 +188,12 @@ static void explain_absence(const struct search *search, const json_t *firing)
     if (firing != NULL && !result_has_string(firing, "holder", baton_holder(search->request.client))) {
         print_ssh(search, firing);
     } else if (search->denied == NULL) {
-        command_complain(
-            "this host has kept no output of %s%s%s: keep_output: N in the agent's file keeps that of the last N "
-            "runs, in the agent's STATE_DIRECTORY (see baton logs --help)",
-            search->job, search->firing != NULL ? " for " : "", search->firing != NULL ? search->firing : "");
+        bool has_own = search->own_directory[0] != 0;
+        command_complain("this host has kept no output of %s%s%s in %s%s" AGENT_DIRECTORY " or " CRON_DIRECTORY
+                         ": the job needs keep_output: N in the agent's file, and this command the agent's "
+                         "STATE_DIRECTORY (see baton logs --help)",
+                         search->job, search->firing != NULL ? " for " : "",
+                         search->firing != NULL ? search->firing : "", search->own_directory, has_own ? ", " : "");
     }
 }
 
@@ -218,6 +229,13 @@ static void choose_schedules(struct search *search)
     json_decref(job);
 }
 
+/* False: that was reported, with similar names. */
+static bool job_is_known(struct search *search)
+{
+    json_decref(lookup_call(&search->request, &collection_jobs, "GET", "", NULL));
+    return search->request.code == 0;
+}
+
 static void show(struct search *search)
 {
     char schedule[BATON_NAME_MAX + 1];
@@ -244,15 +262,12 @@ static void show(struct search *search)
         request_fail(&search->request, EXIT_UNAVAILABLE);
     } else if (!has_answer && search->denied == NULL) {
         request_report_error(&search->request, &result, ledger);
-    } else {
+    } else if (firing != NULL || !has_answer || job_is_known(search)) {
         if (firing != NULL || !explain_members(search)) {
             explain_absence(search, firing);
         }
         if (search->denied != NULL) {
             command_complain("only the agent's user and root can read %s/output: use sudo", search->denied);
-        }
-        if (firing == NULL && has_answer) {
-            suggest_warn(search->request.client, &collection_jobs, search->job);
         }
         request_fail(&search->request, EXIT_REFUSED);
     }

@@ -2,6 +2,7 @@
 #include "command/fleet/history.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <time.h>
 
 #include "command/fleet/fleet.h"
@@ -21,8 +22,8 @@ struct selection {
 static const struct show_field fields[] = {
     {"START", "at", SHOW_INSTANT, false},
     {"HOST", "host", SHOW_TEXT, false},
-    {"LATE", "lateness_ms", SHOW_TIME, false},
-    {"DURATION", "duration_ms", SHOW_TIME, false},
+    {"LATE", "lateness_ms", SHOW_RUNTIME, false},
+    {"DURATION", "duration_ms", SHOW_RUNTIME, false},
     {"RESULT", "result", SHOW_OUTCOME, false},
     {"NOTE", "note", SHOW_TEXT, false},
     {NULL, NULL, SHOW_TEXT, false},
@@ -34,7 +35,7 @@ static const char about[] =
     "and why.\n"
     "\n"
     "With --since and no JOB, it prints a report with one row for each job: successes, problems, and the median and\n"
-    "longest duration of the successes. A note says where the retained records do not reach back that far.";
+    "longest duration of the successes. DATA SINCE says where the retained records do not reach back that far.";
 
 struct dated_row {
     int64_t at_ms;
@@ -72,6 +73,31 @@ static json_t *rows_select(const json_t *rows, const struct selection *selection
     return selected;
 }
 
+/* A terminal gets the lines of a run's output divided by bars. */
+static json_t *row_summarize(const struct output *output, json_t *row)
+{
+    const char *note = result_string(row, "note");
+    if (!output->is_terminal || strchr(note, '\n') == NULL) {
+        return json_incref(row);
+    }
+    char *text = NULL;
+    size_t size = 0;
+    FILE *joined = open_memstream(&text, &size);
+    if (joined == NULL) {
+        abort();
+    }
+    while (*note != 0) {
+        size_t len = strcspn(note, "\r\n");
+        (void)fprintf(joined, "%s%.*s", ftell(joined) > 0 ? " | " : "", (int)len, note);
+        note += len + strspn(note + len, "\r\n");
+    }
+    (void)fclose(joined);
+    json_t *summary = json_copy(row);
+    (void)json_object_set_new(summary, "note", json_string(text));
+    free(text);
+    return summary;
+}
+
 static void history_print(struct request *request, const struct selection *selection)
 {
     const char *id = selection->id;
@@ -91,8 +117,9 @@ static void history_print(struct request *request, const struct selection *selec
         json_decref(lookup_call(request, &collection_jobs, "GET", "", NULL)); /* reports that it is unknown */
     }
     if (request->code == 0) {
-        listing_print_response(request, json_pack("{s:o}", "history", rows_select(rows, selection)), "history",
-                               &(struct list_layout){.fields = fields, .none = "nothing is recorded"});
+        listing_print_response(
+            request, json_pack("{s:o}", "history", rows_select(rows, selection)), "history",
+            &(struct list_layout){.fields = fields, .none = "nothing is recorded", .summarize = row_summarize});
     }
     json_decref(job);
     json_decref(rows);
@@ -111,7 +138,8 @@ static bool since_parse(const char *text, int64_t *since_ms)
     } else if (datetime_parse_past(text, now.tv_sec, &span)) {
         *since_ms = span.first_s * 1000;
     } else {
-        command_complain("--since: \"%.100s\" is neither a duration such as 7d, nor a time such as " DATETIME_FORMS,
+        command_complain("--since: \"%.100s\" is neither a duration in d, h, m or s (a week is 7d), nor a time such "
+                         "as " DATETIME_FORMS,
                          text);
         return false;
     }

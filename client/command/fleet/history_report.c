@@ -10,11 +10,13 @@ static const struct show_field fields[] = {
     {"JOB", "id", SHOW_TEXT, false},
     {"SUCCESSES", "successes", SHOW_NUMBER, false},
     {"PROBLEMS", "problems", SHOW_NUMBER, false},
-    {"USUAL", "usual_duration_ms", SHOW_TIME, false},
-    {"LONGEST", "longest_duration_ms", SHOW_TIME, false},
-    {"NOTE", "note", SHOW_TEXT, false},
+    {"USUAL", "usual_duration_ms", SHOW_RUNTIME, false},
+    {"LONGEST", "longest_duration_ms", SHOW_RUNTIME, false},
+    {"DATA SINCE", "note", SHOW_TEXT, false},
     {NULL, NULL, SHOW_TEXT, false},
 };
+
+static const struct show_field reach = {"", "data_since", SHOW_INSTANT, false};
 
 /* How many of the row's firings since then are problems. A range of misses may begin earlier. */
 static int64_t row_count_problems(const json_t *row, bool is_rolling, int64_t since_ms)
@@ -41,7 +43,6 @@ static int compare_durations(const void *a, const void *b)
 /* `oldest_ms` is 0 without any record. */
 static void summary_set_reach(json_t *summary, const struct output *output, int64_t oldest_ms, int64_t since_ms)
 {
-    static const struct show_field reach = {"", "data_since", SHOW_INSTANT, false};
     char instant[64];
     (void)json_object_set_new(summary, "data_since",
                               oldest_ms > since_ms ? field_instant_new(oldest_ms / 1000) : json_null());
@@ -82,6 +83,18 @@ static json_t *job_summarize(const json_t *job, const json_t *rows, const struct
     return summary;
 }
 
+/* A terminal has the column's title, so the instant is enough, and the row fits on one line. */
+static json_t *summary_shorten(const struct output *output, json_t *summary)
+{
+    char instant[64];
+    json_t *row = json_copy(summary);
+    (void)show_value(output, &reach, summary, instant, sizeof instant);
+    if (output->is_terminal && instant[0] != 0) {
+        (void)json_object_set_new(row, "note", json_string(instant));
+    }
+    return row;
+}
+
 void history_report(struct request *request, int64_t since_ms)
 {
     json_t *summaries = json_array();
@@ -98,9 +111,9 @@ void history_report(struct request *request, int64_t since_ms)
     }
     pages_close(&pages);
     if (request->code == 0) {
-        listing_print_response(request,
-                               json_pack("{s:o, s:O}", "since", field_instant_new(since_ms / 1000), "jobs", summaries),
-                               "jobs", &(struct list_layout){.fields = fields, .none = "there are no jobs"});
+        listing_print_response(
+            request, json_pack("{s:o, s:O}", "since", field_instant_new(since_ms / 1000), "jobs", summaries), "jobs",
+            &(struct list_layout){.fields = fields, .none = "there are no jobs", .summarize = summary_shorten});
     }
     json_decref(summaries);
 }

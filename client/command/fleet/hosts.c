@@ -78,6 +78,17 @@ static void reboot_describe(const struct output *output, json_t *host)
     }
 }
 
+static void state_add_rejection(json_t *summary, const json_t *host)
+{
+    const json_t *agents = json_object_get(host, "agents");
+    for (size_t i = 0; i < json_array_size(agents); i++) {
+        if (json_object_get(json_array_get(agents, i), "rejected") != NULL) {
+            json_object_set_new(summary, "state", json_sprintf("%s, file rejected", result_string(host, "state")));
+            return;
+        }
+    }
+}
+
 static json_t *host_summary(const struct output *output, json_t *host)
 {
     json_t *summary = json_object();
@@ -88,6 +99,7 @@ static json_t *host_summary(const struct output *output, json_t *host)
     names_flatten(output, summary, "agents", "name", "down");
     if (output->is_terminal) { /* what the state already says gets no room */
         last_seen_shorten(summary);
+        state_add_rejection(summary, host);
         (void)json_object_del(summary, result_has_string(host, "state", "down") ? "agents" : "");
     }
     return summary;

@@ -236,7 +236,7 @@ static void others_print(const struct overview *overview)
         {"JOB", "id", SHOW_TEXT, false},
         {"STATE", "state", SHOW_TEXT, false},
         {"NEXT FIRING", "next_at", SHOW_INSTANT, false},
-        {"NOTE", "note", SHOW_TEXT, true},
+        {"NOTE", "note", SHOW_TEXT, false},
         {NULL, NULL, SHOW_TEXT, false},
     };
     static const char *const states[] = {"paused", "new,ok"};

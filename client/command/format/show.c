@@ -28,6 +28,17 @@ static void duration_value(const json_t *value, bool exact, char *text, size_t s
     }
 }
 
+static void runtime_value(const struct output *output, const json_t *value, char *text, size_t size)
+{
+    enum { TENTHS_BELOW_MS = 120000 }; /* where duration_format begins with minutes */
+    json_int_t ms = json_integer_value(value);
+    if (output->is_terminal && json_is_integer(value) && ms >= 0 && ms < TENTHS_BELOW_MS) {
+        (void)snprintf(text, size, "%.1fs", (double)ms / 1000);
+    } else {
+        duration_value(value, false, text, size);
+    }
+}
+
 static void words_value(const json_t *value, char *text, size_t size)
 {
     size_t len = 0;
@@ -82,6 +93,9 @@ enum table_colour show_value(const struct output *output, const struct show_fiel
     case SHOW_TIME:
         duration_value(value, field->kind == SHOW_DURATION, text, size);
         break;
+    case SHOW_RUNTIME:
+        runtime_value(output, value, text, size);
+        break;
     case SHOW_INSTANT:
         if (string != NULL && output->is_terminal) {
             show_local(string, text, size);
@@ -107,7 +121,8 @@ struct table *show_table(const struct output *output, const struct show_field *f
     struct table_column columns[TABLE_COLUMNS_MAX];
     int n = 0;
     for (; fields[n].title != NULL; n++) {
-        bool right = fields[n].kind == SHOW_NUMBER || fields[n].kind == SHOW_DURATION || fields[n].kind == SHOW_TIME;
+        enum show_kind kind = fields[n].kind;
+        bool right = kind == SHOW_NUMBER || kind == SHOW_DURATION || kind == SHOW_TIME || kind == SHOW_RUNTIME;
         columns[n] =
             (struct table_column){fields[n].title, right ? TABLE_RIGHT : TABLE_LEFT, .shrinks = fields[n].shrinks};
     }

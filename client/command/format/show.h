@@ -15,11 +15,12 @@ enum show_kind {
     SHOW_PLURAL,   /* a number, but nothing for 1 */
     SHOW_DURATION, /* exact: what somebody has set */
     SHOW_TIME,     /* a duration that passed or remains: coarse */
-    SHOW_INSTANT,  /* RFC 3339 in UTC; on a terminal local time to the second */
-    SHOW_OUTCOME,  /* how a run ended, coloured */
-    SHOW_YES,      /* a boolean: "yes" and "no" */
-    SHOW_FLAG,     /* a boolean: "yes" and nothing */
-    SHOW_WORDS,    /* an array of texts, with blanks between them */
+    SHOW_RUNTIME, /* as SHOW_TIME, but a terminal gets short ones in tenths of a second, so that they can be compared */
+    SHOW_INSTANT, /* RFC 3339 in UTC; on a terminal local time to the second */
+    SHOW_OUTCOME, /* how a run ended, coloured */
+    SHOW_YES,     /* a boolean: "yes" and "no" */
+    SHOW_FLAG,    /* a boolean: "yes" and nothing */
+    SHOW_WORDS,   /* an array of texts, with blanks between them */
 };
 
 struct show_field {

@@ -1,0 +1,58 @@
+"""What an operator reads on a terminal of 80 columns."""
+
+import re
+import signal
+
+from harness import check, equal, wait_for
+from program import OK, REFUSED, USAGE, Client
+from test_client_agent import fresh, nodes
+from test_client_agent_firings import new_path, stop, yearly
+from test_client_logs import keeping_agent
+
+
+def operator(**variables: str) -> Client:
+    return Client(nodes()[0], NO_COLOR="1", **variables)
+
+
+def test_logs_says_where_the_output_is_or_where_it_has_looked() -> None:
+    job, gate, elsewhere = fresh(), new_path("gate"), str(new_path("elsewhere"))
+    agent, _, host = keeping_agent(job, f"until [ -e {gate} ]; do sleep 0.1; done")
+    client = operator(STATE_DIRECTORY=elsewhere)
+    check(f"in {elsewhere}, /var/lib/baton-agent or" in client.refused("logs", job), "the directories")
+    check(client.refused("logs", job + "x").startswith(f"there is no job {job}x"), "a typo gets no other advice")
+    client.done("trigger", job)
+    wait_for(lambda: f"is running on {host}:" in client.run("logs", job)[2], "it runs")
+    shown = client.on_terminal("logs", job, "-f", columns=40, codes=(REFUSED,))
+    check(re.search(rf"^  ssh {host} (sudo )?baton logs {job} --firing \S+ -f$", shown, re.MULTILINE), shown)
+    gate.touch()
+    stop(agent)
+
+
+def test_the_history_and_the_report_are_readable() -> None:
+    job, client = fresh(), operator()
+    agent, _, _ = keeping_agent(job, "echo one; echo two; exit 3", report_output=True)
+    client.run("trigger", job, "--wait")
+    shown = client.on_terminal("history", job, columns=200)
+    check(re.search(r"\d\.\ds +\d+\.\ds +failed +exit code 3: one \| two$", shown, re.MULTILINE), shown)
+    check("one\\ntwo" in client.done("history", job), "a pipe keeps the lines")
+    report = client.on_terminal("history", "--since", "7d", columns=200)
+    check("DATA SINCE" in report and re.search(rf"^{job} .*\d  [-\d]+ [:\d]+$|^{job} .*-  [-\d]+ [:\d]+$", report, re.MULTILINE), report)
+    check("a week is 7d" in client.refused("history", "--since", "1w", code=USAGE), "weeks")
+    check("baton history --since 7d?" in client.refused("report", code=USAGE), "there is no command report")
+    stop(agent)
+
+
+def test_the_lists_show_who_paused_and_a_rejected_file() -> None:
+    job, client = fresh(), operator()
+    agent, _, host = keeping_agent(job, "true")
+    client.done("pause", job, "--for", "1h", "--reason", "schema change, see TICKET-1234", "--actor", "alice@a-long-host-name")
+    shown = client.on_terminal("status", "--prefix", job, codes=(OK, REFUSED))
+    check("alice@a-long-host-name" in shown and max(map(len, shown.splitlines())) <= 80, shown)
+    agent.configure([yearly(job, "true", unknown_key=1)])
+    agent.signal(signal.SIGHUP)
+    wait_for(lambda: "up, file rejected" in client.on_terminal("hosts", "--prefix", job), "the list shows the rejection")
+    equal(client.done("hosts", "--prefix", job).split("\t")[:2], [host, "up"], "a pipe")
+    agent.configure([yearly(job, "true")])
+    agent.signal(signal.SIGHUP)
+    wait_for(lambda: "rejected" not in client.on_terminal("hosts", "--prefix", job), "the file is accepted")
+    stop(agent)
