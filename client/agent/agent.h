@@ -135,7 +135,7 @@ uint64_t obstacles_work(struct agent *agent); /* returns the time until the next
 /* request.c */
 struct baton_timetable request_timetable(const struct config_job *job);                    /* borrows from `job` */
 struct baton *agent_open_client(const struct config *config, struct baton_result *result); /* NULL: `result` says why */
-/* For --check: complains of each job with reboot_if whose lock could not be extended for the reboot. */
+/* For --check: complains of each job whose ttl the service would refuse, or whose lock could not be extended for a reboot. */
 bool request_check_policies(const struct config *config); /* false: it has */
 /* Both give the request to the link, from which dispatch.c takes it back. */
 void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms);

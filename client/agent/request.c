@@ -2,10 +2,12 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "agent/agent.h"
 #include "command/run/run.h"
 #include "common/errors.h"
+#include "common/run_defaults.h"
 #include "common/text.h"
 #include "firing/refusal.h"
 #include "lib/acquire_body.h"
@@ -80,49 +82,95 @@ static struct baton_request request_of(const struct pending *pending, struct req
     return request;
 }
 
-/* False: the service did not tell. */
-static bool check_policy(struct baton *client, const struct config_job *job, bool *is_allowed,
-                         struct baton_result *result)
+/* ---- --check ---- */
+
+/* What the service goes by for a job's TTL. */
+struct ttl_policy {
+    bool is_known; /* false: these are the defaults, since the service did not tell */
+    uint64_t estimate_ms, margin_ms, most_ms;
+};
+
+static const struct ttl_policy default_policy = {.margin_ms = RUN_MARGIN_MS, .most_ms = UINT64_MAX};
+
+static struct ttl_policy get_policy(struct baton *client, const struct config_job *job, struct baton_result *result)
 {
     char path[sizeof "/schedules/" + BATON_NAME_MAX];
-    json_t *policy = NULL;
-    uint64_t most_ms = 0;
-    uint64_t ttl_ms = job->spec.verify_timeout_ms + job->spec.margin_ms;
+    json_t *response = NULL;
+    struct ttl_policy policy = default_policy;
     (void)snprintf(path, sizeof path, "/schedules/%s", job->spec.id);
     struct baton_call call = {.method = "GET", .path = path, .timeout_ms = POLICY_TIMEOUT_MS, .is_one_round = true};
-    bool has_policy =
-        baton_call(client, &call, &policy, result) == BATON_OK && result_number(policy, "max_ttl_ms", &most_ms);
-    json_decref(policy);
-    if (has_policy && most_ms < ttl_ms) {
-        *is_allowed = false;
+    if (baton_call(client, &call, &response, result) == BATON_OK) {
+        (void)result_number(response, "estimated_duration_ms", &policy.estimate_ms);
+        (void)result_number(response, "safety_margin_ms", &policy.margin_ms);
+        policy.most_ms = result_number(response, "max_ttl_ms", &policy.most_ms) ? policy.most_ms : UINT64_MAX;
+    }
+    json_decref(response);
+    policy.is_known = result->status == BATON_OK || result->http_status == 404;
+    return policy;
+}
+
+/* A job's `margin` is not sent, so it does not lower the service's. */
+static bool check_ttl(const struct config_job *job, const struct ttl_policy *policy)
+{
+    const struct spec *spec = &job->spec;
+    uint64_t least_ms = MAX(spec->estimate_ms, policy->estimate_ms) + policy->margin_ms;
+    if (spec->ttl_ms != 0 && spec->ttl_ms < least_ms) {
+        command_complain("%s:%d: warning: job \"%s\": the ttl is %s, and %sthe service demands %s for the estimate and "
+                         "its own margin: raise the ttl, or lower that with baton schedule set %s --margin",
+                         job->file->path, job->line, spec->id, DURATION_TEXT(spec->ttl_ms),
+                         policy->is_known ? "" : "without a policy ", DURATION_TEXT(least_ms), spec->id);
+        return false;
+    }
+    if (spec->ttl_ms > policy->most_ms) {
+        command_complain("%s:%d: warning: job \"%s\": the ttl is %s, and the policy allows %s: lower the ttl, or raise "
+                         "that with baton schedule set %s --max-ttl",
+                         job->file->path, job->line, spec->id, DURATION_TEXT(spec->ttl_ms),
+                         DURATION_TEXT(policy->most_ms), spec->id);
+        return false;
+    }
+    return true;
+}
+
+/* `failure` says why the policy is unknown. */
+static bool check_reboot_ttl(const struct config_job *job, const struct ttl_policy *policy,
+                             const struct baton_result *failure)
+{
+    uint64_t ttl_ms = job->spec.verify_timeout_ms + job->spec.margin_ms;
+    if (!policy->is_known) {
+        command_complain("%s:%d: warning: reboot_if: it is unknown whether the policy allows its TTL: %s",
+                         job->file->path, job->line, failure->text);
+    } else if (policy->most_ms < ttl_ms) {
         command_complain(
             "%s:%d: warning: reboot_if needs a TTL of %s for verify_timeout and margin, and the policy allows %s: "
             "raise it with baton schedule set %s --max-ttl",
-            job->file->path, job->line, DURATION_TEXT(ttl_ms), DURATION_TEXT(most_ms), job->spec.id);
+            job->file->path, job->line, DURATION_TEXT(ttl_ms), DURATION_TEXT(policy->most_ms), job->spec.id);
     }
-    return result->status == BATON_OK || result->http_status == 404;
+    return policy->is_known && policy->most_ms >= ttl_ms;
 }
 
+/* A file with a ttl is often checked far from any service, so that key alone sends nothing to the default endpoint. */
 bool request_check_policies(const struct config *config)
 {
+    bool has_endpoints = config_client_options(config).endpoints != NULL;
     bool is_allowed = true;
+    bool has_failed = false;
     struct baton *client = NULL;
-    struct baton_result result;
+    struct baton_result result = {0};
     for (const struct config_job *job = config->jobs; job < config->jobs + config->job_count; job++) {
-        if (job->spec.reboot_if == NULL) {
-            continue;
+        struct ttl_policy policy = default_policy;
+        if (!has_failed && (job->spec.reboot_if != NULL || (job->spec.ttl_ms != 0 && has_endpoints))) {
+            client = client != NULL ? client : agent_open_client(config, &result);
+            policy = client != NULL ? get_policy(client, job, &result) : policy;
+            has_failed = !policy.is_known;
         }
-        client = client != NULL ? client : agent_open_client(config, &result);
-        if (client == NULL || !check_policy(client, job, &is_allowed, &result)) {
-            command_complain("%s:%d: warning: reboot_if: it is unknown whether the policy allows its TTL: %s",
-                             job->file->path, job->line, result.text);
-            is_allowed = false;
-            break;
-        }
+        is_allowed &= check_ttl(job, &policy);
+        is_allowed &= job->spec.reboot_if == NULL || check_reboot_ttl(job, &policy, &result);
     }
     baton_close(client);
     return is_allowed;
 }
+
+/* ---- requests ---- */
 
 /* ---- sending ---- */
 

@@ -70,7 +70,7 @@ def test_three_hosts_share_a_system_crontab_and_one_dies_in_a_job():
         env = {"BATON_ENDPOINT": f"http://127.0.0.1:{cluster.nodes[0].http_port}"}
         baton("schedule", "set", "dump", "--margin", "200ms", env=env)
         arguments = ["--crontab", str(write_crontab(SYSTEM_CRONTAB.replace("@OUT@", str(out)))), "--system"]
-        checked = baton("agent", *arguments, "--check")
+        checked = baton("agent", *arguments, "--check", env=env)
         piped, with_input, failing, leap_day, dump = [line.split()[0] for line in checked.stdout.splitlines()]
         check(":4: warning: MAILTO" in checked.stderr and ":11: warning: @reboot" in checked.stderr, checked.stderr)
 

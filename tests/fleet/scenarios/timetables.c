@@ -63,6 +63,31 @@ SCENARIO(a_refused_declaration_warns_once_and_the_job_runs)
 
 #define CANARY JOBS "- {schedule: backup, cron: '0 13 * * *'}"
 
+SCENARIO(check_warns_of_a_ttl_that_the_service_would_refuse)
+{
+    const struct agent *a = agent_create("a", "defaults: {shell: work 1s}\njobs:\n"
+                                              "- {job: short, " NIGHTLY ", ttl: 20s, estimate: 5s, margin: 1s}\n"
+                                              "- {job: long, " NIGHTLY ", ttl: 10m}\n"
+                                              "- {job: free, " NIGHTLY ", estimate: 5s, margin: 1s}\n");
+    const char *check = format("agent --check --config %s", a->path);
+    const struct process *checked = baton("%s", check);
+    expect_int(checked->exit_code, 0);
+    expect_contains(errors_of(checked), "job \"short\": the ttl is 20s, and the service demands 35s");
+    expect_int(count_of(errors_of(checked), "the ttl is"), 1);
+    expect_int(baton("%s --strict", check)->exit_code, 78);
+    expect_lacks(errors_of(baton("%s --portable", check)), "the ttl is");
+    baton_ok("schedule set short --margin 15s");
+    expect_lacks(errors_of(baton("%s", check)), "the ttl is");
+    baton_ok("schedule set long --estimate 10m");
+    expect_contains(errors_of(baton("%s", check)), "job \"long\": the ttl is 10m, and the service demands 10m30s");
+    baton_ok("schedule set long --estimate 1m --max-ttl 5m");
+    expect_contains(errors_of(baton("%s", check)), "job \"long\": the ttl is 10m, and the policy allows 5m");
+    proxy_refuse("GET /schedules/", 503, "{}");
+    checked = baton("%s", check);
+    expect_contains(errors_of(checked), "job \"short\": the ttl is 20s, and without a policy the service demands 35s");
+    expect_int(count_of(errors_of(checked), "the ttl is"), 1);
+}
+
 SCENARIO(the_timetable_of_a_withdrawn_canary_gives_way_with_the_next_heartbeat)
 {
     agent_start("stable", JOBS AT_NOON("backup"));
