@@ -11,6 +11,7 @@ static struct {
     char *output; /* of the newest */
     struct status *status;
     const struct status *recorded;
+    bool is_repeated;
 } probe;
 
 static void probe_spawn(const char *option, void (*exited)(void *context, int status, const char *output))
@@ -52,26 +53,43 @@ static void probe_start(void *arg);
 static void probe_record(void)
 {
     probe.recorded = probe.status;
+    probe.is_repeated = false;
     record((struct journal_entry){.kind = ENTRY_STATUS, .status = probe.status});
     after(draw(50 * SECOND_MS, 60 * SECOND_MS), probe_start, NULL);
 }
 
+/* False: the job has another state in `jobs`, or is missing. */
+static bool finding_add_code(struct finding *finding, const json_t *jobs)
+{
+    for (size_t i = 0; i < json_array_size(jobs); i++) {
+        const json_t *job = json_array_get(jobs, i);
+        if (strcmp(json_string_value(json_object_get(job, "id")), finding->name) == 0) {
+            finding->code = text_of(json_string_value(json_object_get(json_object_get(job, "cause"), "code")));
+            return strcmp(json_string_value(json_object_get(job, "state")), finding->state) == 0;
+        }
+    }
+    return false;
+}
+
+/* A change between the two commands mixes two states, so the probe starts over. It does so once, which hides no lasting difference. */
 static void codes_read(void *context, int status, const char *output)
 {
     (void)context, (void)status;
     json_t *document = json_loads(output, 0, NULL);
-    const json_t *jobs = json_object_get(document, "jobs");
+    bool agrees = document != NULL;
     for (struct finding *finding = probe.status->findings; finding->kind != NULL; finding++) {
-        for (size_t i = 0; strcmp(finding->kind, "job") == 0 && i < json_array_size(jobs); i++) {
-            const json_t *job = json_array_get(jobs, i);
-            if (strcmp(json_string_value(json_object_get(job, "id")), finding->name) == 0) {
-                finding->code = text_of(json_string_value(json_object_get(json_object_get(job, "cause"), "code")));
-            }
+        if (strcmp(finding->kind, "job") == 0) {
+            agrees &= finding_add_code(finding, json_object_get(document, "jobs"));
         }
     }
-    probe.output[0] = document != NULL ? probe.output[0] : 0; /* the next probe tries again */
     json_decref(document);
-    probe_record();
+    probe.output[0] = agrees ? probe.output[0] : 0;
+    if (agrees || probe.is_repeated) {
+        probe_record();
+    } else {
+        probe.is_repeated = true;
+        probe_start(NULL);
+    }
 }
 
 static void probe_read(void *context, int status, const char *output)
