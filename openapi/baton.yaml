@@ -6271,6 +6271,11 @@ components:
           description: The file and line that declare the job.
           type: [string, "null"]
           maxLength: 256
+        failed_hosts:
+          description: Only if there are any, and not for a rolling job. Up to 20 hosts on which it has failed since its last success, for the reason of `last_problem`.
+          type: array
+          maxItems: 20
+          items: {type: string, maxLength: 256}
         acknowledgement:
           description: Present while an acknowledgement covers all causes and hosts of the job's problem.
           type: object

@@ -192,6 +192,8 @@ struct job_status {
     struct overdue overdue;
     uint64_t success_ms;            /* cluster time of the last success; 0: never */
     const struct action_image *ack; /* that covers all of its problems; NULL: none does */
+    size_t n_failed_hosts;          /* the first of job_visit_failed_hosts, by name; none for a rolling job */
+    struct slice failed_hosts[STATUS_DETAILS];
     size_t n_holders;
     struct job_holder holders[LIMIT_SLOTS];
 };

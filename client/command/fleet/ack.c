@@ -18,10 +18,15 @@ static bool cluster_takes_acks(struct request *request)
     return request->code == 0;
 }
 
-/* The response, or NULL after an error was reported. */
-static json_t *ack_call(struct request *request, const char *method, const json_t *body)
+/* The response, or NULL after an error was reported. Unless `covered` is NULL, it gets what status says about the job's problem. */
+static json_t *ack_call(struct request *request, const char *method, const json_t *body, json_t *covered)
 {
     json_t *job = cluster_takes_acks(request) ? lookup_call(request, &collection_jobs, "GET", "", NULL) : NULL;
+    if (covered != NULL) {
+        (void)json_object_set(covered, "cause", json_object_get(json_object_get(job, "cause"), "text"));
+        (void)json_object_set(covered, "hosts", json_object_get(job, "failed_hosts"));
+        (void)json_object_set(covered, "round", json_object_get(json_object_get(job, "round"), "text"));
+    }
     json_decref(job);
     return request->code != 0
                ? NULL
@@ -32,11 +37,20 @@ static void ack_put(struct request *request, json_t *body, uint64_t ttl_ms)
 {
     const struct show_field fields[] = {
         {"acknowledged", "schedule_id", SHOW_TEXT, false},
+        {"cause", "cause", SHOW_TEXT, false},
+        {"hosts", "hosts", SHOW_WORDS, false},
+        {"round", "round", SHOW_TEXT, false},
         {ttl_ms == OPTION_ABSENT ? "until a success, or" : "until", "expires_at", SHOW_INSTANT, false},
         {NULL, NULL, SHOW_TEXT, false},
     };
     request_set_number(body, "ttl_ms", ttl_ms);
-    request_print(request, ack_call(request, "PUT", body), fields);
+    json_t *covered = json_object();
+    json_t *response = ack_call(request, "PUT", body, covered);
+    if (response != NULL && !request->common.json) {
+        (void)json_object_update(response, covered);
+    }
+    json_decref(covered);
+    request_print(request, response, fields);
 }
 
 int fleet_ack(int argc, char **argv)
@@ -85,7 +99,7 @@ int fleet_unack(int argc, char **argv)
                                 .exits = "1    there is no such job, or it is not acknowledged",
                                 .records_actor = true};
     if (request_open(&request, &usage, argc, argv)) {
-        request_print(&request, ack_call(&request, "DELETE", NULL), NULL);
+        request_print(&request, ack_call(&request, "DELETE", NULL, NULL), NULL);
     }
     return request_close(&request);
 }

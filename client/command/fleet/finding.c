@@ -90,6 +90,18 @@ static void source_describe(struct finding *finding, const json_t *job)
     }
 }
 
+static void hosts_describe(struct finding *finding, const json_t *job)
+{
+    const json_t *hosts = json_object_get(job, "failed_hosts");
+    size_t count = finding_is_problem(job) ? json_array_size(hosts) : 0;
+    for (size_t i = 0, len = 0; count > 1 && i < count && len < sizeof finding->hosts; i++) {
+        const char *host = json_string_value(json_array_get(hosts, i));
+        len += (size_t)snprintf(finding->hosts + len, sizeof finding->hosts - len, "%s%s%s",
+                                i == 0 ? "Failed for the same reason on " : ", ", host != NULL ? host : "",
+                                i + 1 == count ? "." : "");
+    }
+}
+
 void finding_set_commands(struct finding *finding, const json_t *object, const char *key)
 {
     const json_t *commands = json_object_get(object, key);
@@ -122,6 +134,7 @@ void finding_of_job(struct finding *finding, const struct output *output, const 
         advice_for_old_job(finding, job);
     }
     source_describe(finding, job);
+    hosts_describe(finding, job);
     static const struct part ack[] = {{"Acknowledged by ", "actor", SHOW_TEXT, ""},
                                       {"until ", "expires_at", SHOW_INSTANT, ""},
                                       {"reason: ", "reason", SHOW_TEXT, ""},
@@ -248,6 +261,7 @@ void finding_print(const struct finding *finding, const struct output *output)
     finding_print_line(output, "", title);
     (void)fputs(output->has_colour ? table_colour_code(TABLE_PLAIN) : "", output->file);
     finding_print_line(output, "  ", finding->cause);
+    finding_print_line(output, "  ", finding->hosts);
     finding_print_line(output, "  ", finding->ack);
     output_print(finding, output);
     finding_print_line(output, "  ", finding->hint);

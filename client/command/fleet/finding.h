@@ -13,6 +13,7 @@ struct finding {
     const char *output; /* what the job has reported */
     char since[64];
     char round[2048];       /* "Round: 2 of 3; …", unless the cause says that */
+    char hosts[2048];       /* "It has failed in this way on a, b since …", if there are several */
     char source[1024];      /* "Defined in FILE:LINE: description", if there is a cause */
     char hint[512];         /* where the output is, if it was not reported */
     char command[2048];     /* one shell line: several commands are joined with && */

@@ -179,6 +179,7 @@ static void job_print(const struct output *output, const json_t *job)
     table_cell(table, finding_is_problem(job) ? TABLE_BAD : TABLE_PLAIN, finding.state);
     lines_add(table, "since", finding.since);
     lines_add(table, "cause", finding.cause);
+    lines_add(table, "also", finding.hosts);
     lines_add(table, "ack", finding.ack);
     phrases_add(table, output, "freeze", freeze, json_object_get(job, "freeze"));
     char halt[1024];

@@ -266,6 +266,17 @@ static void put_last_problem(struct json_writer *json, const struct job_status *
     json_end(json, '}');
 }
 
+static void put_failed_hosts(struct json_writer *json, const struct job_status *job)
+{
+    if (job->n_failed_hosts > 0) {
+        json_begin(json, "failed_hosts", '[');
+        for (size_t i = 0; i < job->n_failed_hosts; i++) {
+            json_put_text(json, NULL, job->failed_hosts[i]);
+        }
+        json_end(json, ']');
+    }
+}
+
 static void put_holders(struct json_writer *json, const struct job_status *job)
 {
     json_put_flag(json, "running", job->n_holders > 0);
@@ -411,6 +422,7 @@ static void put_job_members(struct json_writer *json, const struct job_status *j
     json_put_number(json, "consecutive_problems", job->history.n_problems);
     json_put_instant_or_null(json, "last_success_at", job->success_wall_ms != 0, job->success_wall_ms);
     put_last_problem(json, job);
+    put_failed_hosts(json, job);
     json_put_instant_or_null(json, "next_at", job->next_s > 0, job->next_s * 1000);
     json_put_text_or_null(json, "cron", job->definition.cron);
     json_put_number_or_null(json, "every_ms", job->definition.every_ms != 0, job->definition.every_ms);

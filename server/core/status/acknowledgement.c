@@ -1,6 +1,7 @@
 /* An acknowledgement holds while every cause that the job has, with its host, is one that it has stored. A status shows only one cause,
  * so each is looked for by itself, whatever the state. Unless it has a period, a success ends an acknowledgement; in a rolling job that
- * is so for each host by itself. */
+ * is so for each host by itself. A job that is not rolling moves between its hosts, so its failure is a cause on each host that has had
+ * it since the last success. */
 #include <stdio.h>
 
 #include "base/checksum.h"
@@ -79,6 +80,7 @@ struct cause_search {
     struct job_causes *causes;
     const struct lock_table *table;
     uint64_t success_ms;
+    enum firing_reason reason; /* of the newest problem */
     size_t n_overruns;
     struct slice overrunning[LIMIT_SLOTS];
 };
@@ -109,6 +111,12 @@ static void search_add_absent_host(void *arg, struct slice host)
     }
 }
 
+static void search_add_failed_host(void *arg, struct slice host)
+{
+    struct cause_search *search = arg;
+    causes_add(search->causes, firing_reason_name(search->reason), host, search->success_ms);
+}
+
 /* What only follows from another cause is none: a turn that is missed because of another host, and what an absence costs. */
 static bool problem_is_cause(const struct derivation *derivation, enum firing_reason reason, bool is_absent)
 {
@@ -125,8 +133,10 @@ static void causes_add_schedule(struct job_causes *causes, struct derivation *de
     const struct lock_table *table = derivation->table;
     const struct schedule_image *image = &table->draft.image;
     const struct firing_image *problem = &own->history.problem.view.record;
-    struct cause_search search = {
-        .causes = causes, .table = table, .success_ms = image->has_success ? image->last_success_ms : 0};
+    struct cause_search search = {.causes = causes,
+                                  .table = table,
+                                  .reason = problem->reason,
+                                  .success_ms = image->has_success ? image->last_success_ms : 0};
     if (state == JOB_NO_HOST) {
         job_visit_hosts(table, image->id, search_add_absent_host, &search);
     }
@@ -143,6 +153,9 @@ static void causes_add_schedule(struct job_causes *causes, struct derivation *de
     }
     if (own->history.n_problems > 0 && problem_is_cause(derivation, problem->reason, is_down || state == JOB_NO_HOST)) {
         causes_add(causes, firing_reason_name(problem->reason), problem->holder, search.success_ms);
+        if (!derivation->is_part) {
+            job_visit_failed_hosts(&derivation->table->draft, &own->history, search_add_failed_host, &search);
+        }
     }
     if (own->is_policy_overdue) {
         causes_add(causes, "overdue", schedule_has_job(image) ? part_host(table) : slice_of(NULL), search.success_ms);

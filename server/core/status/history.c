@@ -386,6 +386,34 @@ struct job_history job_derive_history(struct derivation *derivation)
     return history;
 }
 
+/* The runs have every attempt, and the ledger reaches further back. */
+void job_visit_failed_hosts(struct schedule_draft *draft, const struct job_history *history,
+                            void (*visit)(void *arg, struct slice host), void *arg)
+{
+    const struct schedule_image *image = &draft->image;
+    const enum firing_reason reason = history->problem.view.record.reason;
+    if (history->n_problems == 0) {
+        return;
+    }
+    for (size_t i = image->n_runs; i-- > 0;) {
+        const struct run_image *run = &image->runs[i];
+        if (run_verdict(run) == VERDICT_PROBLEM && firing_of_run(run).view.record.reason == reason &&
+            (!image->has_success || run->ended_ms > image->last_success_ms)) {
+            visit(arg, run->holder);
+        }
+    }
+    for (size_t i = 0; image->has_timetable && ledger_reach(draft, i); i++) {
+        const struct firing_image *record = &draft->firings[i];
+        if (record->state == FIRING_SUCCEEDED && record->rerun_of_s == 0) {
+            break;
+        }
+        if (record->state == FIRING_FAILED && record->reason == reason && slice_is_present(record->holder) &&
+            (!image->has_success || record->ended_wall_ms > image->last_success_wall_ms)) {
+            visit(arg, record->holder);
+        }
+    }
+}
+
 bool job_has_run_outside_ledger(struct schedule_draft *draft)
 {
     size_t n_runs = draft->image.n_runs;

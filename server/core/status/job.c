@@ -48,6 +48,20 @@ static void add_part_holders(void *arg, struct derivation *derivation, uint32_t 
     }
 }
 
+static void add_failed_host(void *arg, struct slice host)
+{
+    struct job_status *status = arg;
+    struct slice *hosts = status->failed_hosts;
+    size_t at = 0;
+    while (at < status->n_failed_hosts && slice_compare(hosts[at], host) < 0) {
+        at++;
+    }
+    if (status->n_failed_hosts < STATUS_DETAILS && (at == status->n_failed_hosts || !slice_equal(hosts[at], host))) {
+        memmove(&hosts[at + 1], &hosts[at], (status->n_failed_hosts++ - at) * sizeof *hosts);
+        hosts[at] = host;
+    }
+}
+
 static bool describe_schedule(struct derivation *derivation, struct job_status *status)
 {
     const struct schedule_image *image = &derivation->table->draft.image;
@@ -62,6 +76,9 @@ static bool describe_schedule(struct derivation *derivation, struct job_status *
         status->overdue = (struct overdue){0};
     }
     add_holders(image, status);
+    if (!schedule_has_job(image)) {
+        job_visit_failed_hosts(&derivation->table->draft, &status->history, add_failed_host, status);
+    }
     status->usual_ms = job_usual_ms(image, &status->history);
     status->success_wall_ms = image->has_success ? image->last_success_wall_ms : 0;
     status->success_ms = image->has_success ? image->last_success_ms : 0;
@@ -211,6 +228,7 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
     struct derivation derivation = {.table = table, .now = now};
     status->id = name_copy_get(&summary->walk.job);
     status->n_holders = 0;
+    status->n_failed_hosts = 0;
     status->freeze = (struct freeze_view){0};
     status->round = &summary->round;
     status->problem_round = &summary->problem_round;

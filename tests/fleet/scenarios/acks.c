@@ -64,6 +64,54 @@ SCENARIO(an_ack_with_a_period_outlasts_a_success_but_covers_no_other_host)
     expect(!is_acknowledged("backup"));
 }
 
+/* Runs the job on the one of a, b and c that is not drained. */
+static void run_only_on(const char *name)
+{
+    for (const char *other = "abc"; *other != 0; other++) {
+        baton("%s %c", *other == name[0] ? "undrain" : "drain", *other);
+    }
+    baton_ok("trigger backup");
+    advance_by(MINUTE_MS);
+}
+
+SCENARIO(an_ack_covers_every_host_that_has_failed_since_the_last_success)
+{
+    agent_start("a", BACKUP);
+    agent_start("b", BACKUP);
+    agent_start("c", BACKUP);
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 3);
+    advance_to("03:01");
+    run_only_on("c");
+    program_install("a", "dump", 10 * SECOND_MS, 0);
+    run_only_on("a");
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 3);
+    run_only_on("b");
+    for (int i = 0; i < 20; i++) { /* only the ledger still has b's failure */
+        run_only_on("a");
+    }
+    expect_json(http("GET /status/backup"), "{'failed_hosts': ['a', 'b']}");
+    expect_contains(output_of(baton("status backup")), "Failed for the same reason on a, b.");
+    expect_contains(baton_ok("ack backup --reason known"), "on a with exit code 3.\nhosts\ta b\n");
+    run_only_on("b");
+    expect(is_acknowledged("backup"));
+    run_only_on("a");
+    expect(is_acknowledged("backup"));
+    run_only_on("c");
+    expect(!is_acknowledged("backup"));
+    run_only_on("a");
+    expect(!is_acknowledged("backup"));
+}
+
+SCENARIO(an_ack_covers_the_hosts_of_all_attempts)
+{
+    for (const char *name = "abc"; *name != 0; name++) {
+        agent_start(format("%c", *name),
+                    "jobs: [{job: backup, " NIGHTLY ", attempts: 3, window: 1h, shell: fail 10s}]");
+    }
+    advance_to("03:30");
+    expect_contains(baton_ok("ack backup --reason known"), "hosts\ta b c\n");
+}
+
 SCENARIO(an_ack_of_a_rolling_job_covers_only_the_hosts_that_had_failed)
 {
     program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 0);
