@@ -63,14 +63,15 @@ struct job_cause {
     size_t n_others;               /* OVERDUE: hosts beside `holder` */
     int64_t certificate_expired_s; /* the service adds it, if that may have kept the hosts away */
     uint64_t token;                /* HOST_DOWN, OVERRUN: of the lock */
+    bool is_revoked;               /* that lock, which stays until it is released or expires */
     int64_t absent_wall_ms;        /* HOST_DOWN, MEMBER_DOWN: since when `holder` is; else 0 */
     /* Only status_of_job fills these. */
     enum agent_state agent; /* of `holder` in a rolling job; AGENT_UP also if it has none */
     bool can_retry;         /* that host would run a trigger */
     bool is_drained;        /* that host */
     bool is_unlisted;       /* no agent of that host lists the job */
-    struct ancestors
-        ancestors; /* after a miss as `dependency`: the jobs that have to run first; there may be none by now */
+    /* After a miss as `dependency`: the jobs that have to run first. There may be none by now. */
+    struct ancestors ancestors;
 };
 
 /* A firing, or a run that is shown as one. */

@@ -21,6 +21,7 @@ struct command {
 
 static struct {
     struct command *queue;
+    struct command *waiting; /* in terminals of their own */
     bool is_typing;
 } operator;
 
@@ -142,6 +143,12 @@ static void command_exited(void *context, int status, const char *output)
     CHECK(WIFEXITED(status));
     if (!command->is_recorded) {
         command_record(command, WEXITSTATUS(status), output);
+    } else {
+        struct command **link = &operator.waiting;
+        while (*link != command) {
+            link = &(*link)->next;
+        }
+        *link = command->next;
     }
     buffer_close(&command->printed);
     if (command->rest != NULL && WEXITSTATUS(status) == 0) {
@@ -163,6 +170,8 @@ static void command_detach(void *arg)
     char output[512];
     (void)snprintf(output, sizeof output, "%.*s", SLICE_PRINT(buffer_slice(&command->printed)));
     command_record(command, 0, output);
+    command->next = operator.waiting;
+    operator.waiting = command;
 }
 
 static void operator_go_on(void *arg)
@@ -249,6 +258,23 @@ static void advice_enqueue(const char *commands, char *name)
     }
 }
 
+/* Whether a line that the operator has typed is still going to trigger a job that this advice triggers too. */
+static bool advice_is_under_way(const struct finding *finding)
+{
+    for (const struct command *command = operator.waiting; command != NULL; command = command->next) {
+        for (int job = 0; job < fleet.journal.job_count; job++) {
+            char trigger[64];
+            (void)snprintf(trigger, sizeof trigger, "trigger %s", fleet.journal.jobs[job]);
+            bool is_typed =
+                command->action.job == job || (command->rest != NULL && strstr(command->rest, trigger) != NULL);
+            if (is_typed && strstr(finding->next, trigger) != NULL) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
 /* Jobs of one group may advise the same command. */
 static void advice_follow(void *arg)
 {
@@ -259,7 +285,7 @@ static void advice_follow(void *arg)
         while (first < finding && (!is_problem(first) || strcmp(first->next, finding->next) != 0)) {
             first++;
         }
-        if (first == finding && is_problem(finding) && finding->next[0] != 0) {
+        if (first == finding && is_problem(finding) && finding->next[0] != 0 && !advice_is_under_way(finding)) {
             advice_enqueue(finding->next, finding->name);
         }
     }

@@ -88,7 +88,9 @@ static void none_remaining_report(struct request *request, const struct trigger 
                              ? "all have succeeded in the newest round, or still have their turn in it"
                              : "the newest firing has succeeded or is still open");
     }
-    if (is_open && finding_warn_of_halt(job, "the round is")) {
+    const char *halting = result_string(json_object_get(job, "halt"), "host");
+    bool is_retrying = result_has_string(json_array_get(json_object_get(job, "holders"), 0), "holder", halting);
+    if (is_open && !is_retrying && finding_warn_of_halt(job, "the round is")) {
         request_fail(request, EXIT_REFUSED);
     }
     if (is_open && trigger->waits && request->code == 0) {

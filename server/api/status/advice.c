@@ -43,6 +43,16 @@ static void advise_going_without(struct advice *advice, struct slice job, struct
     advice_add_option(advice, "--without", host);
 }
 
+static bool job_runs_on(const struct job_status *job, struct slice host)
+{
+    for (size_t i = 0; i < job->n_holders; i++) {
+        if (slice_equal(job->holders[i].holder, host)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* A resume goes on without the failed host. A success there is the safer way to end the halt. */
 static void advise_for_halt(struct advice *advice, const struct job_status *job)
 {
@@ -60,7 +70,8 @@ static void advise_for_halt(struct advice *advice, const struct job_status *job)
         advice_add_option(waiver, "--halt", NONE);
     }
     if (halt->can_retry) {
-        if (is_own && counts[ROUND_MISSED] > 0 && counts[ROUND_WAITING] + counts[ROUND_RUNNING] == 0) {
+        bool has_closed_round = counts[ROUND_MISSED] > 0 && counts[ROUND_WAITING] + counts[ROUND_RUNNING] == 0;
+        if (is_own && (has_closed_round || job_runs_on(job, halt->host))) {
             advice_add(advice, "trigger", job->id);
             advice_add_option(advice, "--remaining", NONE);
         } else {
@@ -74,14 +85,21 @@ static void advise_for_halt(struct advice *advice, const struct job_status *job)
     }
 }
 
-/* The token keeps the command from revoking a later run. */
+/* The token keeps the command from revoking a later run. Only --force ends a revoked lock sooner, which is not safe. */
 static void advise_for_stuck(struct advice *advice, const struct job_status *job)
 {
     char token[24];
     (void)snprintf(token, sizeof token, "%" PRIu64, job->cause.token);
-    advise_for_culprit(advice, "revoke", job);
-    advice_add_option(advice, token, NONE);
-    advice_add_option(advice, "--reason", slice_of("stuck"));
+    struct advice forced = {0};
+    struct advice *revoke = job->cause.is_revoked ? &forced : advice;
+    advise_for_culprit(revoke, "revoke", job);
+    advice_add_option(revoke, token, NONE);
+    advice_add_option(revoke, "--reason", slice_of("stuck"));
+    if (job->cause.is_revoked) {
+        advice_add_option(&forced, "--force", NONE);
+        advise_reading(advice, "hosts", job->cause.holder);
+        advice_set_alternative(advice, "If the job is certainly dead", &forced);
+    }
 }
 
 /* Whether the job's problem is a host that is gone, and has failed or counts as absent. */
@@ -95,12 +113,14 @@ static bool job_has_lost_host(const struct job_status *job)
                : job->history.problem.view.record.state == FIRING_FAILED;
 }
 
-/* Whether `trigger --remaining` would run the host with the problem: nothing of the newest round is still to come. */
+/* Whether to advise `trigger --remaining`: several hosts have to run again, or a round is under way, in which the host with the
+ * problem may still have its turn. */
 static bool round_is_unfinished(const struct job_status *job)
 {
     const size_t *counts = job->round->counts;
     size_t n_left = counts[ROUND_FAILED] + counts[ROUND_MISSED];
-    return job_has_members(job) && n_left > 0 && (n_left > 1 || counts[ROUND_MISSED] > 0);
+    bool is_under_way = counts[ROUND_RUNNING] + counts[ROUND_WAITING] > 0;
+    return job_has_members(job) && (n_left > 1 || counts[ROUND_MISSED] > 0 || (is_under_way && n_left == 0));
 }
 
 /* Runs the firing again under its own name. One that is still open cannot be rerun, but a trigger makes up for it. So does a

@@ -198,6 +198,9 @@ void append_certificate_lapse(struct buffer *text, int64_t expired_s)
 const char *job_describe_cause(const struct job_status *job, struct buffer *text)
 {
     const char *code = describe_cause(job, text);
+    if (job->cause.is_revoked) {
+        buffer_printf(text, " The lock is revoked, and ends when that host releases it or at its deadline.");
+    }
     append_certificate_lapse(text, job->cause.certificate_expired_s);
     return code;
 }

@@ -143,6 +143,7 @@ void job_visit_stuck(struct derivation *derivation, const struct job_history *hi
                   (struct job_cause){.kind = CAUSE_HOST_DOWN,
                                      .holder = run->holder,
                                      .token = run->token,
+                                     .is_revoked = grant->is_revoking,
                                      .absent_wall_ms = down_wall_ms});
         }
         if (grant->phase != PHASE_NONE) { /* verify_timeout bounds it */
@@ -151,6 +152,7 @@ void job_visit_stuck(struct derivation *derivation, const struct job_history *hi
         struct job_cause overrun = {.kind = CAUSE_OVERRUN,
                                     .holder = run->holder,
                                     .token = run->token,
+                                    .is_revoked = grant->is_revoking,
                                     .expected_ms = job_estimate_ms(table, grant)};
         if (overrun.expected_ms == 0 && n_successes == 0) {
             continue;

@@ -56,6 +56,36 @@ SCENARIO(a_failed_parent_is_listed_with_its_children)
     baton_ok("status");
 }
 
+SCENARIO(a_host_whose_turn_is_under_way_is_not_triggered_again)
+{
+    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, shell: patch}]";
+    program_install(EVERY_HOST, "patch", 5 * MINUTE_MS, 0);
+    program_install("b", "patch", SECOND_MS, 3);
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    advance_to("03:10");
+    program_install("b", "patch", 5 * MINUTE_MS, 0);
+    follow_advice("patch");
+    follow_advice("patch");
+    advance_to("03:30");
+    expect_int(execution_count("patch"), 3);
+    baton_ok("status");
+}
+
+SCENARIO(a_revoked_lock_is_not_revoked_again)
+{
+    agent_start("a", "jobs: [{job: dump, " NIGHTLY ", estimate: 1m, ttl: 1h, shell: work 30m}]");
+    advance_to("03:05");
+    host("a")->is_cut_off = true;
+    baton_ok("drain a");
+    follow_advice("dump");
+    expect_json(json_find(json_object_get(http("GET /status"), "jobs"), "id", "dump"),
+                "{'next_commands': ['baton hosts a'],"
+                " 'alternative': 'If the job is certainly dead: baton revoke dump 1 --reason stuck --force'}");
+    host("a")->is_cut_off = false;
+    advance_to("03:40");
+}
+
 SCENARIO(the_way_out_of_a_halt_is_a_success_on_the_failed_host)
 {
     const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, on_error: stop, window: 5m, shell: patch}]";
