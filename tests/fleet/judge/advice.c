@@ -36,14 +36,41 @@ static const struct firing *action_find_firing(const struct history *history, co
     return NULL;
 }
 
-/* When the trigger has done what it can. NEVER if a fault may have spoiled it. */
-static int64_t firing_find_effect(const struct history *history, const struct firing *firing, bool *has_run)
+/* Whether a run of a parent was in the trigger's way, other than one that the advice started without waiting for it. */
+static bool firing_meets_parent(const struct history *history, const struct firing *firing, const char *advice)
+{
+    for (int i = 0; i < firing->spec->parent_count; i++) {
+        const struct job *parent = &history->jobs[firing->spec->parents[i]];
+        const char *command = strstr(advice, history->journal->jobs[firing->spec->parents[i]]);
+        const char *wait = command != NULL ? strstr(command, "--wait") : NULL;
+        bool is_overtaken = command != NULL && (wait == NULL || wait > command + strcspn(command, "&"));
+        for (size_t k = 0; !is_overtaken && k < parent->grant_count; k++) {
+            const struct run *run = parent->grants[k]->run;
+            if (run->granted_ms < firing->closes_ms && run->unlocked_ms > firing->due_ms + EDGE_MS) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* A trigger obeys the job's keys, so other runs can fill its window. Promise 4 judges whether they have. */
+static bool turn_meets_runs(const struct history *history, const struct firing *firing, int turn, const char *advice)
+{
+    const unsigned of_runs =
+        CAUSE_BIT(CAUSE_PREVIOUS_RUNNING) | CAUSE_BIT(CAUSE_GROUP_FULL) | CAUSE_BIT(CAUSE_HOSTS_BUSY);
+    return (turn_find_causes(history, firing, turn) & of_runs) != 0 || firing_meets_parent(history, firing, advice);
+}
+
+/* When the trigger has done what it can. NEVER if a fault or other runs may have spoiled it. */
+static int64_t firing_find_effect(const struct history *history, const struct firing *firing, const char *advice,
+                                  bool *has_run)
 {
     int64_t effect_ms = firing->due_ms;
     for (int i = 0; i < MACHINES_MAX; i++) {
         const struct turn *turn = &firing->turns[i];
         if (turn->is_possible && turn->recorded_ms == NEVER &&
-            (turn->attempts > 0 || firing->due_ms < history->calm_ms)) {
+            (turn->attempts > 0 || firing->due_ms < history->calm_ms || turn_meets_runs(history, firing, i, advice))) {
             return NEVER;
         }
         if (turn->is_possible) {
@@ -70,12 +97,13 @@ static bool history_has_news(const struct history *history, const struct journal
 }
 
 /* When the command has had its effect. A run that it has stopped keeps its lock for a while. */
-static int64_t action_find_effect(const struct history *history, const struct journal_entry *entry, bool *has_run)
+static int64_t action_find_effect(const struct history *history, const struct journal_entry *entry, const char *advice,
+                                  bool *has_run)
 {
     const struct action *action = entry->action;
     if (action->verb == VERB_TRIGGER) {
         const struct firing *firing = action_find_firing(history, action);
-        return firing != NULL ? firing_find_effect(history, firing, has_run) : NEVER;
+        return firing != NULL ? firing_find_effect(history, firing, advice, has_run) : NEVER;
     }
     int64_t effect_ms = entry->at_ms;
     for (size_t i = 0; action->job != NONE && i < history->jobs[action->job].grant_count; i++) {
@@ -146,7 +174,8 @@ static void advice_judge_effect(const struct verdict *verdict, const struct jour
     const struct history *history = verdict->history;
     const struct action *action = entry->action;
     bool has_run = true;
-    size_t last = probes_search(history, time_add(action_find_effect(history, entry, &has_run), GRACE_MS));
+    size_t last =
+        probes_search(history, time_add(action_find_effect(history, entry, finding->next, &has_run), GRACE_MS));
     if (last == history->probe_count ||
         history_has_news(history, entry, history_find_job(history, finding->name), history->probes[last].at_ms) ||
         (action->verb == VERB_READ && finding_awaits_host(history, finding, history->probes[last].at_ms))) {
