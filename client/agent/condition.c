@@ -31,7 +31,7 @@ void condition_start(struct agent *agent, struct pending *pending)
     hook_add_environment(&environment, pending, agent_config_of(agent, pending->job_state), job, user);
     bool has_expired = job->checks_expiry && user_has_expired(user, decline.message, sizeof decline.message);
     if (!environment.is_broken && !has_expired && (job->spec.user == NULL || user != NULL)) {
-        uint64_t left_ms = firing_left_ms(&pending->firing, agent->now.wall_ms);
+        uint64_t left_ms = firing_check_ms(&pending->firing, agent->now.wall_ms);
         pending->check = check_start(&(struct check_options){.only_if = job->spec.only_if,
                                                              .skip_if = job->spec.skip_if,
                                                              .stage = job->spec.stage,

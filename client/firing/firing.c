@@ -46,6 +46,11 @@ uint64_t firing_left_ms(const struct firing *firing, int64_t wall_ms)
     return firing->last_start_ms > wall_ms ? (uint64_t)(firing->last_start_ms - wall_ms) : 0;
 }
 
+uint64_t firing_check_ms(const struct firing *firing, int64_t wall_ms)
+{
+    return firing->is_blocked || firing->state == FIRING_RUNNING ? FOREVER : firing_left_ms(firing, wall_ms);
+}
+
 uint64_t firing_on_time_ms(uint64_t jitter_ms, uint64_t wait_ms)
 {
     return FIRING_ON_TIME_MS + jitter_ms + wait_ms;

@@ -216,6 +216,8 @@ const char *decline_reason_name(enum decline_reason reason);
 
 /* Until its last start; 0: nothing may start any more. */
 uint64_t firing_left_ms(const struct firing *firing, int64_t wall_ms);
+/* The time for its checks. Only those before a wait end with the window, since a later time-out would hide why the firing waited. */
+uint64_t firing_check_ms(const struct firing *firing, int64_t wall_ms);
 
 /* For how long after its planned instant a firing is on time. */
 uint64_t firing_on_time_ms(uint64_t jitter_ms, uint64_t wait_ms);

@@ -18,7 +18,7 @@ struct check_options {
     const char *user;         /* NULL: the caller */
     const char *directory;    /* NULL: the caller's */
     bool is_directory_optional;
-    uint64_t left_ms; /* until the firing's last start; the check times out shortly before */
+    uint64_t left_ms; /* from firing_check_ms; the check times out shortly before */
 };
 
 struct check;

@@ -159,3 +159,17 @@ SCENARIO(a_forced_rerun_passes_a_firing_that_waits_for_the_pause)
     expect_text(execution_variable(execution("work", 0), "BATON_PLANNED_AT"), tuesday);
     expect_text(execution_variable(execution("alert", 0), "BATON_PLANNED_AT"), tuesday);
 }
+
+SCENARIO(a_sound_check_that_the_end_of_the_window_overtakes_is_no_decline)
+{
+    json_int_t token = peer_acquire("other", GROUP_SLOT);
+    program_install(EVERY_HOST, "is-healthy", 5 * SECOND_MS, 0);
+    agent_start("a",
+                "jobs: [{job: backup, " NIGHTLY ", window: 10m, group: disk, only_if: is-healthy, shell: work 1m}]");
+    advance_to("03:09:27");
+    peer_release("other", token, "succeeded");
+    advance_to("03:11");
+    expect_int(execution_count("is-healthy"), 2);
+    expect_no_runs();
+    expect_firing("backup", "03:00", "{'state': 'missed', 'reason': 'group_full'}");
+}
