@@ -68,13 +68,13 @@ static void reboot_judge_other_runs(const struct verdict *verdict, const struct 
     }
 }
 
-/* The other hosts that hold a turn of the grant's job, as a bit set. */
+/* The other hosts that hold a turn of the grant's job, as a bit set. A slot may pass on within the same millisecond. */
 static unsigned grant_find_other_turns(const struct history *history, const struct grant *grant)
 {
     unsigned hosts = 0;
     for (const struct grant *other = &history->grants[grant->oldest_live]; other < grant; other++) {
         if (other->run->job == grant->run->job && other->host != NONE && other->host != grant->host &&
-            time_max(other->running_until_ms, other->run->unlocked_ms) >= grant->run->granted_ms) {
+            time_max(other->running_until_ms, other->run->unlocked_ms) > grant->run->granted_ms) {
             hosts |= 1U << other->host;
         }
     }

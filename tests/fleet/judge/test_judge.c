@@ -404,6 +404,16 @@ static void member_reboots_for_other_job(struct builder *builder, bool is_broken
     add_run(builder, JOB, B, 65, 66, COMMAND_SUCCEEDED);
 }
 
+static void slot_passes_on_beside_reboot(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    builder->job->stops_on_error = false;
+    builder->job->parallel.amount = 2;
+    add_reboot(builder, OTHER, A, 60, 70);
+    add_run(builder, JOB, B, 64, 65, COMMAND_SUCCEEDED)->unlocked_ms = minute(65) + (is_broken ? 1 : 0);
+    add_run(builder, JOB, C, 65, 66, COMMAND_SUCCEEDED)->granted_ms = minute(65);
+}
+
 /* ---- 3. In order ---- */
 
 static void drained_parent_runs(struct builder *builder, bool is_broken)
@@ -817,6 +827,7 @@ static const struct test_case cases[] = {
     CASE(reboot_precedes_consent, "2.reboot-without-consent", "rolling"),
     CASE(reboot_cuts_run_short, "2.reboot-during-run", "rolling"),
     CASE(rebooting_host_starts, "2.start-while-rebooting", "own-host"),
+    CASE(slot_passes_on_beside_reboot, "2.start-while-rebooting", "other-member"),
     CASE(member_reboots_for_other_job, "2.start-while-rebooting", "other-member"),
     CASE(drained_parent_runs, "3.parent-still-running", "parent-drained"),
     CASE(parent_fails, "3.parent-not-succeeded", "parent-planned"),
