@@ -97,6 +97,15 @@ static int64_t firing_find_catch_up(const struct history *history, const struct 
     return spec->is_rolling || spec->runs_misfire ? firing->due_ms + spec->period_ms : 0;
 }
 
+/* Without a window, a firing that comes due during a drain waits for an hour. NEVER: no such drain has lasted that long. */
+static int64_t firing_find_drain_limit(const struct firing *firing, struct spans drain)
+{
+    int64_t began_ms = spans_find_next(drain, firing->due_ms - EDGE_MS);
+    int64_t limit_ms = firing->due_ms + HOUR_MS - NOTICE_MS;
+    bool applies = firing->spec->window_ms == 0 && firing->id.trigger == 0 && began_ms <= firing->due_ms + NOTICE_MS;
+    return applies && spans_find_end(drain, began_ms) >= limit_ms ? limit_ms : NEVER;
+}
+
 int64_t firing_find_patience(const struct history *history, const struct firing *firing, int machine)
 {
     const struct job *job = &history->jobs[firing->job];
@@ -110,6 +119,7 @@ int64_t firing_find_patience(const struct history *history, const struct firing 
     int64_t listed_until_ms = spans_find_end(job->members[history->machines[machine].host].listed.surely, from_ms);
     int64_t awake_until_ms = holds_find_first(holds, HOLD_BIT(HOLD_AGENT_AWAY) | HOLD_BIT(HOLD_FROZEN), from_ms);
     int64_t until_ms = time_min(listed_until_ms, time_max(awake_until_ms, firing_find_catch_up(history, firing)));
+    until_ms = time_min(until_ms, firing_find_drain_limit(firing, holds[HOLD_DRAIN]));
     return time_min(until_ms, holds_find_first(holds, firing_find_final_holds(firing), from_ms));
 }
 

@@ -534,6 +534,20 @@ static void host_joins_parent(struct builder *builder, bool is_broken)
     }
 }
 
+static void oldest_was_drained(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    builder->job->window_ms = 0;
+    builder->job->period_ms = 4 * HOUR_MS;
+    add_run(builder, JOB, A, 60, 61, COMMAND_SUCCEEDED);
+    add_run(builder, JOB, B, 61, 62, COMMAND_SUCCEEDED);
+    add_run(builder, JOB, C, 62, 63, COMMAND_SUCCEEDED);
+    add_action(builder, 290, VERB_DRAIN, NONE, A);
+    add_run(builder, JOB, B, 300, 370, COMMAND_SUCCEEDED)->firing.planned_ms = minute(300);
+    add_action(builder, is_broken ? 350 : 365, VERB_UNDRAIN, NONE, A);
+    add_run(builder, JOB, C, 370, 371, COMMAND_SUCCEEDED)->firing.planned_ms = minute(300);
+}
+
 static void second_round(struct builder *builder, bool is_broken)
 {
     make_rolling(builder->job);
@@ -842,6 +856,7 @@ static const struct test_case cases[] = {
     CASE(agents_start_late, "4.firing-not-started", "waited-for-agent"),
     CASE(group_pause_fills_window, "4.firing-not-started", "single"),
     CASE(host_joins_parent, "4.firing-not-started", "child"),
+    CASE(oldest_was_drained, "4.oldest-not-first", "lost-its-turn"),
     CASE(second_round, "4.oldest-not-first", "rolling"),
     CASE(success_in_outage, "4.success-not-recorded", "outage"),
     CASE(failure_is_tolerated, "4.firing-not-started", "rolling"),
