@@ -69,7 +69,7 @@ struct job_cause {
     enum agent_state agent; /* of `holder` in a rolling job; AGENT_UP also if it has none */
     bool can_retry;         /* that host would run a trigger */
     bool is_drained;        /* that host */
-    bool is_unlisted;       /* no agent of that host lists the job */
+    bool is_unlisted;       /* that host has agents, and none lists the job */
     /* After a miss as `dependency`: the jobs that have to run first. There may be none by now. */
     struct ancestors ancestors;
 };
