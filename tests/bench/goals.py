@@ -109,7 +109,11 @@ def of_idle_agents(results):
 def of_status(results):
     yield Goal("counts and first page of problems of 100,000 jobs, ms", "≤", 100, results["status"]["elapsed_ms"])
     yield Goal("… after a host has changed", "≤", 100, results["status after a host has changed"]["elapsed_ms"])
-    yield Goal("… longest turn, also of a scrape, CPU ms", "≤", 10, [max(case["longest_cpu_ms"]) for case in results.values()], max)
+    own = [figures for case, figures in results.items() if not case.endswith("baton before")]
+    yield Goal("… longest turn, also of a scrape, CPU ms", "≤", 10, [max(figures["longest_cpu_ms"]) for figures in own], max)
+    for case in ("status", "status after a host has changed"):
+        if before := results.get(f"{case}, baton before"):
+            yield Goal(f"CPU of {case} ÷ baton before", "≤", 2, ratios(results[case]["cpu_ms"], before["cpu_ms"]))
 
 
 def of_rolling(results: dict[str, dict[str, list[float]]]) -> Iterator[Goal]:

@@ -85,7 +85,7 @@ def main():
         "agent-skips-10x": agent.measure_tenfold_skips,
         "job-output": lambda: job_output.measure(options.rounds),
         "idle-agents": lambda: idle_agents.measure(options.rounds),
-        "status": lambda: status.measure(options.rounds),
+        "status": lambda: status.measure(options.rounds, options.against),
         "rolling": lambda: rolling.measure(options.rounds, options.against),
         "run-skips": lambda: skips.measure(options.rounds),
         **{scene: functools.partial(storm.measure, scene, options.rounds, not options.no_peers, options.against) for scene in storm.SCENES},

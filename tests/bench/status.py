@@ -105,17 +105,29 @@ def time_request(node: Node, path: str, verify: Callable[[bytes], None], *, afte
     return figures | {"longest_cpu_ms": turns.end()["longest_cpu_ms"]}
 
 
-def measure(rounds: int) -> dict[str, dict[str, list[float]]]:
-    STARTED.clear()  # whose logs a failure shows
-    results = {}
+@contextlib.contextmanager
+def leader_with_jobs(binary: str | None) -> Iterator[Node]:
     with Guarded(TokenFile(), flags=TELLING) as cluster:
         Authority().guard(cluster)
+        for node in cluster.nodes:
+            node.binary = binary or node.binary
         leader = cluster.start().leader()
         with agents_up(leader):
             for firing in FIRINGS:
                 run_all(leader, firing)
-            for name, path, verify in (("status", PROBLEMS, check_problems), ("metrics", "/metrics", check_metrics)):
-                for case, after_change in ((name, False), (f"{name} after a host has changed", True)):
-                    seen = [time_request(leader, path, verify, after_change=after_change) for _ in range(rounds)]
-                    results[case] = {figure: [one[figure] for one in seen] for figure in seen[0]}
-    return results
+            yield leader
+
+
+def measure(rounds: int, against: str | None) -> dict[str, dict[str, list[float]]]:
+    STARTED.clear()  # whose logs a failure shows
+    seen: dict[str, list[Figures]] = {}
+    with contextlib.ExitStack() as stack:
+        leaders = {"": stack.enter_context(leader_with_jobs(None))}
+        if against is not None:
+            leaders[", baton before"] = stack.enter_context(leader_with_jobs(against))
+        for name, path, verify in (("status", PROBLEMS, check_problems), ("metrics", "/metrics", check_metrics)):
+            for case, after_change in ((name, False), (f"{name} after a host has changed", True)):
+                for _ in range(rounds):
+                    for build, leader in leaders.items():
+                        seen.setdefault(case + build, []).append(time_request(leader, path, verify, after_change=after_change))
+    return {case: {figure: [one[figure] for one in figures] for figure in figures[0]} for case, figures in seen.items()}
