@@ -51,6 +51,7 @@ struct ancestors {
     struct ancestor {
         struct slice id;
         bool is_rolling;
+        bool has_round; /* of its last planned instant, which a later edit of the timetable can prevent */
     } list[STATUS_ANCESTORS];
     size_t count;
 };
@@ -70,7 +71,7 @@ struct job_cause {
     bool can_retry;         /* that host would run a trigger */
     bool is_drained;        /* that host */
     bool is_unlisted;       /* that host has agents, and none lists the job */
-    /* After a miss as `dependency`: the jobs that have to run first. There may be none by now. */
+    /* The service adds these after a miss as `dependency`. There may be none by now. */
     struct ancestors ancestors;
 };
 
@@ -275,6 +276,16 @@ bool job_summary_step(struct job_summary *summary, struct lock_table *table,
 
 bool status_of_job(struct lock_table *table, const struct job_summary *summary, struct status_time now,
                    struct job_status *status); /* false: it is no job */
+
+struct ancestor_query {
+    const struct permit *permit;
+    struct slice after; /* the parents */
+    /* A timetable's last instant up to now, which the core can't compute. 0: there is none. */
+    int64_t (*last_instant_s)(void *arg, const struct timetable_definition *definition);
+    void *arg;
+};
+/* The jobs to trigger so that a child can start: the parents that have not succeeded, and the ancestors that those would wait for. */
+struct ancestors status_find_ancestors(struct lock_table *table, const struct ancestor_query *query);
 
 /* The causes of a job that has a problem, shown or not. It needs `wants_causes`. */
 void status_job_causes(struct lock_table *table, const struct job_summary *summary, struct status_time now,

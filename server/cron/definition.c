@@ -192,3 +192,13 @@ size_t cron_definition_continue(struct cron_cache *cache, const struct cron_defi
     }
     return n;
 }
+
+int64_t cron_definition_last_s(struct cron_cache *cache, const struct cron_definition *definition, int64_t now_ms)
+{
+    struct timetable timetable;
+    struct cron_problem problem;
+    int64_t last_s = 0;
+    bool exists = cron_definition_load(cache, definition, now_ms, &timetable, &problem) &&
+                  timetable_previous(&timetable, now_ms / 1000, &last_s);
+    return exists && last_s > 0 ? last_s : 0;
+}

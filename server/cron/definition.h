@@ -53,4 +53,7 @@ bool cron_definition_load(struct cron_cache *cache, const struct cron_definition
 size_t cron_definition_continue(struct cron_cache *cache, const struct cron_definition *definition, int64_t now_ms,
                                 int64_t *instants_s, size_t max);
 
+/* The last instant up to `now_ms`. 0: there is none, or the definition doesn't load. */
+int64_t cron_definition_last_s(struct cron_cache *cache, const struct cron_definition *definition, int64_t now_ms);
+
 #endif

@@ -61,6 +61,19 @@ static int64_t silence_wall_ms(const struct job_status *job)
     return job->cause.kind == CAUSE_NO_HOST ? job->since_wall_ms - STATUS_NO_HOST_MS : job->cause.absent_wall_ms;
 }
 
+static struct cron_definition cron_definition_of(const struct timetable_definition *definition)
+{
+    return (struct cron_definition){
+        .cron = definition->cron, .every_ms = definition->every_ms, .timezone = definition->timezone};
+}
+
+static int64_t find_last_instant_s(void *arg, const struct timetable_definition *definition)
+{
+    struct service *service = arg;
+    const struct cron_definition cron = cron_definition_of(definition);
+    return cron_definition_last_s(service->cron_cache, &cron, service_status_time(service).wall_ms);
+}
+
 static bool find_job(struct service *service, const struct job_summary *summary, struct status_time now,
                      struct job_status *job)
 {
@@ -68,14 +81,17 @@ static bool find_job(struct service *service, const struct job_summary *summary,
     if (is_job) {
         job->cause.certificate_expired_s = service_certificate_lapse_s(service, silence_wall_ms(job));
     }
+    if (is_job && job_missed_for(job, FIRING_REASON_DEPENDENCY)) {
+        const struct ancestor_query query = {summary->permit, job->constraints.after, find_last_instant_s, service};
+        job->cause.ancestors = status_find_ancestors(replica_table(service->replica), &query);
+    }
     return is_job;
 }
 
 static size_t find_upcoming(struct service *service, const struct job_status *job, int64_t wall_ms,
                             int64_t upcoming_s[STATUS_DETAILS])
 {
-    const struct cron_definition definition = {
-        .cron = job->definition.cron, .every_ms = job->definition.every_ms, .timezone = job->definition.timezone};
+    const struct cron_definition definition = cron_definition_of(&job->definition);
     upcoming_s[0] = job->next_s;
     return job->next_s == 0
                ? 0

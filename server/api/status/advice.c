@@ -151,7 +151,7 @@ static void advise_for_child(struct advice *advice, const struct job_status *job
     for (size_t i = 0; i < job->cause.ancestors.count; i++) {
         const struct ancestor *ancestor = &job->cause.ancestors.list[i];
         advice_add(advice, "trigger", ancestor->id);
-        if (ancestor->is_rolling) {
+        if (ancestor->has_round) {
             advice_add_option(advice, "--remaining", NONE);
         }
         advice_add_option(advice, "--wait", NONE);

@@ -1,34 +1,33 @@
-/* Which jobs keep a child from starting. The parents are judged as for a trigger of the child, by their newest planned firings. */
+/* Which jobs keep a child from starting. The parents are judged as for a trigger of the child, by their last planned instants. */
 #include "core/ledger/parents.h"
 #include "core/status/derive.h"
 #include "core/store/job.h"
-#include "core/store/slab.h"
 
-/* 0: it has no planned firing. */
-static int64_t newest_instant_s(struct lock_table *table, struct slice job)
+/* 0: no member has a planned firing. */
+static int64_t newest_round_s(const struct lock_table *table, struct slice job)
 {
     const struct pool progress = pool_of(POOL_PROGRESS, job);
-    const struct pool_mark *mark = pool_first(table, progress, 0);
-    const struct table_node *plain = mark == NULL ? table_find(table, job) : NULL;
-    if (plain != NULL) {
-        schedule_unpack(table_schedule(table, plain), &table->other);
-        return verdict_newest_instant_s(&table->other);
-    }
     int64_t instant_s = 0;
-    for (; mark != NULL; mark = pool_first(table, progress, pool_progress(instant_s + 1, PARENT_PENDING))) {
+    for (const struct pool_mark *mark = pool_first(table, progress, 0); mark != NULL;
+         mark = pool_first(table, progress, pool_progress(instant_s + 1, PARENT_PENDING))) {
         instant_s = (int64_t)(mark->value / PARENT_VERDICTS);
     }
     return instant_s;
 }
 
-/* `parent` is a line of `after`, so a newline follows it. */
-static bool parent_blocks(struct lock_table *table, struct slice parent)
+/* `parent->id` is a line of `after`, so a newline follows it. Fills the other members. */
+static bool parent_blocks(struct lock_table *table, const struct ancestor_query *query, struct ancestor *parent)
 {
-    struct parent_query query;
-    parents_find_plans(table, (struct slice){parent.base, parent.len + 1}, &query);
-    const struct parent_facts facts = {.instants_s = {newest_instant_s(table, parent)}};
+    struct parent_query parents;
+    parents_find_plans(table, (struct slice){parent->id.base, parent->id.len + 1}, &parents);
+    const struct timetable_plan *plan = &parents.plans[0];
+    const int64_t instant_s = plan->hash != 0 ? query->last_instant_s(query->arg, &plan->definition) : 0;
+    const struct parent_facts facts = {.instants_s = {instant_s}};
     struct slice blocking = {0};
-    (void)parents_judge(table, &query, &(struct child_firing){.facts = &facts, .trigger = LIMIT_NUMBER_MAX}, &blocking);
+    (void)parents_judge(table, &parents, &(struct child_firing){.facts = &facts, .trigger = LIMIT_NUMBER_MAX},
+                        &blocking);
+    parent->is_rolling = job_is_rolling(table, parent->id);
+    parent->has_round = newest_round_s(table, parent->id) >= instant_s && parent->is_rolling;
     return slice_is_present(blocking);
 }
 
@@ -50,26 +49,25 @@ static struct slice parents_of(struct lock_table *table, struct slice job)
 }
 
 /* A depth-first search. Its path and its result share one bound, which also ends a cycle of parents. */
-struct ancestors ancestors_find_blocking(struct lock_table *table, const struct permit *permit, struct slice after)
+struct ancestors status_find_ancestors(struct lock_table *table, const struct ancestor_query *query)
 {
     struct ancestors found = {0};
-    struct {
-        struct slice id;
-        struct slice parents; /* that are still to be visited */
-    } path[STATUS_ANCESTORS + 1] = {{.parents = after}};
+    struct ancestor path[STATUS_ANCESTORS + 1];
+    struct slice unvisited[STATUS_ANCESTORS + 1] = {query->after}; /* the parents of each job in the path */
     for (size_t depth = 0;;) {
-        struct slice parent;
-        if (depth + found.count < STATUS_ANCESTORS && lines_next(&path[depth].parents, &parent)) {
-            if (!ancestors_include(&found, parent) && parent_blocks(table, parent)) {
-                path[++depth].id = parent;
-                path[depth].parents = permit_covers(permit, parent) ? parents_of(table, parent) : slice_of(NULL);
+        struct ancestor parent = {0};
+        if (depth + found.count < STATUS_ANCESTORS && lines_next(&unvisited[depth], &parent.id)) {
+            if (!ancestors_include(&found, parent.id) && parent_blocks(table, query, &parent)) {
+                path[++depth] = parent;
+                unvisited[depth] =
+                    permit_covers(query->permit, parent.id) ? parents_of(table, parent.id) : slice_of(NULL);
             }
         } else if (depth == 0) {
             return found;
         } else {
-            const struct slice id = path[depth--].id;
-            if (!ancestors_include(&found, id)) {
-                found.list[found.count++] = (struct ancestor){id, job_is_rolling(table, id)};
+            parent = path[depth--];
+            if (!ancestors_include(&found, parent.id)) {
+                found.list[found.count++] = parent;
             }
         }
     }

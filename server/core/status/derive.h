@@ -116,12 +116,6 @@ void notes_name_differing(struct job_notes *notes, struct slice host); /* if the
 /* Whether the draft by itself has a note. The members of a job may also differ from each other. */
 bool job_may_have_notes(struct derivation *derivation, const struct job_history *history);
 
-/* ---- ancestors.c ---- */
-
-/* The jobs to trigger so that one with these parents can start: the parents that have not succeeded, and the ancestors that those
- * would wait for. */
-struct ancestors ancestors_find_blocking(struct lock_table *table, const struct permit *permit, struct slice after);
-
 /* ---- member_walk.c ---- */
 
 bool job_is_rolling(const struct lock_table *table, struct slice id);

@@ -173,9 +173,6 @@ static void describe_cause(struct lock_table *table, const struct job_summary *s
         cause->is_drained = host.is_drained;
         cause->is_unlisted = !host.has_agent && agents_count_of(table, cause->holder) > 0;
     }
-    if (cause->kind == CAUSE_LAST_PROBLEM && status->history.problem.view.record.reason == FIRING_REASON_DEPENDENCY) {
-        cause->ancestors = ancestors_find_blocking(table, summary->permit, status->constraints.after);
-    }
 }
 
 static void describe_constraints(const struct lock_table *table, struct job_status *status)

@@ -158,6 +158,21 @@ SCENARIO(a_child_runs_again_after_its_missing_ancestors)
     baton_ok("status");
 }
 
+SCENARIO(a_parent_whose_edit_has_left_its_last_firing_without_a_record_is_triggered)
+{
+    static const char yaml[] =
+        "jobs: [{job: full, cron: '%s', shell: work 1s},"
+        "       {job: each, cron: '%s', hosts: each, shell: work 1s},"
+        "       {job: diff, cron: '30 * * * *', after: [full, each], window: 5m, shell: work 1s}]";
+    struct agent *agent = agent_start("a", format(yaml, "0 3 * * *", "0 3 * * *"));
+    advance_to("03:20");
+    agent_reload(agent, format(yaml, "10 3 * * *", "10 3 * * *"));
+    advance_to("03:36");
+    follow_advice("diff", "trigger full --wait && baton trigger each --wait && baton trigger diff");
+    advance_to("03:38");
+    baton_ok("status");
+}
+
 SCENARIO(one_list_of_commands_reruns_a_parent_and_its_descendants_in_order)
 {
     agent_start("a", "jobs: [{job: parent, " NIGHTLY ", shell: fail 1s},"
