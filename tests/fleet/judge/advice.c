@@ -24,16 +24,12 @@ static bool finding_equals(const struct finding *a, const struct finding *b)
            strcmp(a->next, b->next) == 0;
 }
 
-/* `trigger --remaining` opens none if the newest round is still going to run on all of those hosts. */
-static const struct firing *action_find_firing(const struct history *history, const struct action *action)
+/* `trigger --remaining` opens no firing if its hosts are still going to run. It then relies on the newest one, and on all that
+ * are open. */
+static bool action_relies_on(const struct action *action, const struct firing *firing, bool is_newest)
 {
-    const struct job *job = &history->jobs[action->job];
-    for (size_t i = job_count_firings(job, action->began_ms); i-- > 0;) {
-        if (action->trigger == 0 || job->firings[i].id.trigger == action->trigger) {
-            return &job->firings[i];
-        }
-    }
-    return NULL;
+    return action->trigger != 0 ? firing->id.trigger == action->trigger
+                                : is_newest || firing->closes_ms > action->began_ms;
 }
 
 /* Whether a run of a parent was in the trigger's way, other than one that the advice started without waiting for it. */
@@ -102,8 +98,15 @@ static int64_t action_find_effect(const struct history *history, const struct jo
 {
     const struct action *action = entry->action;
     if (action->verb == VERB_TRIGGER) {
-        const struct firing *firing = action_find_firing(history, action);
-        return firing != NULL ? firing_find_effect(history, firing, advice, has_run) : NEVER;
+        const struct job *job = &history->jobs[action->job];
+        size_t count = job_count_firings(job, action->began_ms);
+        int64_t end_ms = 0;
+        for (size_t i = 0; i < count; i++) {
+            if (action_relies_on(action, &job->firings[i], i + 1 == count)) {
+                end_ms = time_max(end_ms, firing_find_effect(history, &job->firings[i], advice, has_run));
+            }
+        }
+        return end_ms != 0 ? end_ms : NEVER;
     }
     int64_t effect_ms = entry->at_ms;
     for (size_t i = 0; action->job != NONE && i < history->jobs[action->job].grant_count; i++) {
