@@ -188,7 +188,8 @@ static void advise_for_failure(struct advice *advice, const struct job_status *j
 {
     if (job->cause.kind == CAUSE_OVERDUE && job->has_timetable && job->has_agent) {
         advise_for_overdue(advice, job);
-    } else if (job->cause.kind == CAUSE_HALT && !job->cause.can_retry && job->has_agent) { /* within max_failures */
+    } else if (job->cause.kind == CAUSE_HALT && !job->cause.can_retry &&
+               (job->has_agent || !job->has_timetable)) { /* within max_failures */
         advice_add(advice, "resume", job->is_member ? job->constraints.job : job->id);
         advice_add_option(advice, "--halt", NONE);
     } else if (job->cause.kind == CAUSE_MEMBER_DOWN) {

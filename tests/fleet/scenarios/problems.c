@@ -72,6 +72,17 @@ SCENARIO(a_host_whose_turn_is_under_way_is_not_triggered_again)
     baton_ok("status");
 }
 
+SCENARIO(a_tolerated_failure_of_a_job_that_has_left_every_file_is_resumed)
+{
+    struct agent *agent =
+        agent_start("a", "jobs: [{job: patch, " NIGHTLY ", hosts: each, max_failures: 2, shell: fail 1s}]");
+    advance_to("03:01");
+    agent_reload(agent, "jobs: [{job: other, " MANUAL ", shell: work 1s}]");
+    advance_to("03:05");
+    follow_advice("patch");
+    baton_ok("status");
+}
+
 SCENARIO(a_revoked_lock_is_not_revoked_again)
 {
     agent_start("a", "jobs: [{job: dump, " NIGHTLY ", estimate: 1m, ttl: 1h, shell: work 30m}]");
