@@ -34,12 +34,19 @@ static void host_record(const struct host *host, enum entry_kind kind, bool is_o
 
 static void agent_tend(void *arg);
 
+/* An agent that rejects its file tries for up to 2 s to tell the service, before it exits. */
+static bool agent_is_starting(const struct host *host)
+{
+    bool has_typo = host->loaded != NULL && host->loaded->has_typo;
+    return host->agent != 0 && os_now_ms() < host->started_ms + (has_typo ? 3 : 1) * SECOND_MS;
+}
+
 /* An agent that has rejected its file is started again only with another one. */
 static void agent_exited(void *context, int status, const char *output)
 {
     struct host *host = context;
-    bool has_rejected_typo = host->loaded->has_typo && WIFEXITED(status) && WEXITSTATUS(status) == EX_CONFIG &&
-                             os_now_ms() < host->started_ms + SECOND_MS;
+    bool has_rejected_typo =
+        host->loaded->has_typo && WIFEXITED(status) && WEXITSTATUS(status) == EX_CONFIG && agent_is_starting(host);
     (void)output;
     if (!host->is_stopping && host->machine.is_on && !has_rejected_typo) {
         sim_fail(&fleet.world, "the agent of %s has ended unasked, with wait status %#x", host->machine.name, status);
@@ -74,7 +81,7 @@ static void agent_tend(void *arg)
         host->loaded == host->file) {
         return;
     }
-    if (host->machine.is_frozen || (host->agent != 0 && os_now_ms() < host->started_ms + SECOND_MS)) {
+    if (host->machine.is_frozen || agent_is_starting(host)) {
         after(5 * SECOND_MS, agent_tend, host);
         return;
     }
