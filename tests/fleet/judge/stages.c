@@ -33,6 +33,15 @@ static bool member_may_be_triggered(const struct job *job, int host, int64_t at_
     return false;
 }
 
+/* A paused or drained host takes no part in the round either. */
+static bool output_may_go_unreported(const struct history *history, int index, int host, int64_t at_ms)
+{
+    const struct job *job = &history->jobs[index];
+    return member_may_be_triggered(job, host, at_ms) ||
+           spans_touch(job->members[host].paused.possibly, at_ms, at_ms + NOTICE_MS) ||
+           spans_touch(history->hosts[host].drained.possibly, at_ms, at_ms + NOTICE_MS);
+}
+
 /* The service may go by an earlier output until the host has had the time to send a later one in a round. A host that has left the job, or was
  * forgotten, may have no stage until its next output. No edit changes the key itself. */
 static void member_derive_stages(struct history *history, int index, int host, const struct job_spec *spec)
@@ -45,7 +54,7 @@ static void member_derive_stages(struct history *history, int index, int host, c
     for (size_t i = 0; i < history->journal->entry_count && member->has_stage_command; i++) {
         const struct journal_entry *entry = &history->journal->entries[i];
         if (entry->kind == ENTRY_STAGE && entry->job == index && history->machines[entry->machine].host == host) {
-            if (member_may_be_triggered(&history->jobs[index], host, entry->at_ms)) {
+            if (output_may_go_unreported(history, index, host, entry->at_ms)) {
                 spans_add(arena, &printed[entry->stage], entry->at_ms, NEVER);
             } else {
                 stages_switch(arena, printed, entry->stage, entry->at_ms);

@@ -481,6 +481,18 @@ static void stage_changes_outside_round(struct builder *builder, bool is_broken)
     add_staged_run(builder, B, 2, 70, COMMAND_SUCCEEDED);
 }
 
+static void stage_changes_during_drain(struct builder *builder, bool is_broken)
+{
+    make_staged(builder);
+    builder->job->max_failures.amount = 1;
+    add_staged_run(builder, A, 1, 61, COMMAND_SUCCEEDED);
+    add_staged_run(builder, C, 2, 63, COMMAND_FAILED);
+    add_action(builder, is_broken ? 67 : 65, VERB_DRAIN, NONE, C);
+    add_stage(builder, 66, C, 0);
+    add_action(builder, 68, VERB_UNDRAIN, NONE, C);
+    add_staged_run(builder, B, 2, 70, COMMAND_SUCCEEDED);
+}
+
 static void leader_moves(struct builder *builder, bool is_broken)
 {
     make_staged(builder);
@@ -850,6 +862,7 @@ static const struct test_case cases[] = {
     CASE(canary_still_runs, "3.lower-stage-unfinished", "running"),
     CASE(tolerated_canary_fails, "3.lower-stage-failed", "failed"),
     CASE(stage_changes_outside_round, "3.lower-stage-failed", "failed"),
+    CASE(stage_changes_during_drain, "3.lower-stage-failed", "failed"),
     CASE(leader_moves, "3.stage-not-reported", "after-change"),
     CASE(stage_is_not_checked_again, "3.stage-not-reported", "before-start"),
     CASE(pause_ends_in_window, "4.firing-not-started", "waited-for-pause"),
