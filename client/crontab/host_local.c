@@ -1,5 +1,6 @@
 #include "crontab/host_local.h"
 
+#include <ctype.h>
 #include <errno.h>
 #include <fcntl.h>
 #include <spawn.h>
@@ -7,22 +8,115 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#define SEPARATORS " \t;&|(){}<>\"'`%"
+#define SEPARATORS " \t\n;&|(){}<>\"'`%"
+
+static bool is_in_url(const char *command, const char *at)
+{
+    const char *start = at;
+    while (start > command && strchr(SEPARATORS, start[-1]) == NULL) {
+        start--;
+    }
+    return memmem(start, (size_t)(at - start), "://", strlen("://")) != NULL;
+}
+
+/* What follows `word` as a word of its own or as the end of a path; NULL: there is none. */
+static const char *find_word(const char *command, const char *word)
+{
+    for (const char *at = command; (at = strstr(at, word)) != NULL; at++) {
+        if ((at == command || strchr(SEPARATORS "/", at[-1]) != NULL) && strchr(SEPARATORS, at[strlen(word)]) != NULL &&
+            !is_in_url(command, at)) {
+            return at + strlen(word);
+        }
+    }
+    return NULL;
+}
+
+static bool continues_name(char c)
+{
+    return isalnum((unsigned char)c) || c == '.' || c == '-' || c == '_';
+}
+
+/* root@localhost is only a mail address. */
+static bool has_host(const char *command, const char *host)
+{
+    for (const char *at = command; (at = strstr(at, host)) != NULL; at++) {
+        bool is_option_value = at - command >= 2 && at[-2] == '-' && at[-1] == 'h';
+        bool is_mail_address = at > command && at[-1] == '@' && !is_in_url(command, at);
+        if ((at == command || is_option_value || !continues_name(at[-1])) && !continues_name(at[strlen(host)]) &&
+            !is_mail_address) {
+            return true;
+        }
+    }
+    return false;
+}
 
 const char *host_local_program(const char *command)
 {
-    static const char *const programs[] = {
-        "run-parts",          "logrotate", "anacron", "e2scrub_all", "fstrim",       "checkarray",
-        "raid-check",         "sa1",       "sa2",     "debian-sa1",  "sessionclean", "tmpwatch",
-        "tmpreaper",          "updatedb",  "mandb",   "ntpdate",     "hwclock",      "apt-get",
-        "unattended-upgrade", "dnf",       "yum",     "certbot",     "freshclam",    "journalctl",
-        "systemctl"};
+    static const char *const programs[] = {"run-parts",
+                                           "logrotate",
+                                           "anacron",
+                                           "e2scrub_all",
+                                           "fstrim",
+                                           "checkarray",
+                                           "raid-check",
+                                           "sa1",
+                                           "sa2",
+                                           "debian-sa1",
+                                           "sessionclean",
+                                           "tmpwatch",
+                                           "tmpreaper",
+                                           "updatedb",
+                                           "mandb",
+                                           "ntpdate",
+                                           "hwclock",
+                                           "apt-get",
+                                           "apt",
+                                           "unattended-upgrade",
+                                           "unattended-upgrades",
+                                           "dnf",
+                                           "yum",
+                                           "zypper",
+                                           "certbot",
+                                           "freshclam",
+                                           "journalctl",
+                                           "systemctl",
+                                           "systemd-tmpfiles",
+                                           "reboot",
+                                           "shutdown",
+                                           "poweroff",
+                                           "nodetool",
+                                           "zpool",
+                                           "zfs",
+                                           "zfs-auto-snapshot",
+                                           "btrfs",
+                                           "mdadm",
+                                           "smartctl",
+                                           "xfs_fsr",
+                                           "e4defrag",
+                                           "swapoff",
+                                           "drop_caches",
+                                           "crictl"};
+    /* Programs that also do work that hosts can share. */
+    static const char *const actions[][2] = {
+        {"docker", "prune"},     {"docker", "restart"},  {"podman", "prune"},           {"podman", "restart"},
+        {"nerdctl", "prune"},    {"service", "restart"}, {"service", "reload"},         {"supervisorctl", "restart"},
+        {"nginx", "reload"},     {"etcdctl", "defrag"},  {"redis-cli", "bgrewriteaof"}, {"redis-cli", "BGREWRITEAOF"},
+        {"redis-cli", "bgsave"}, {"redis-cli", "BGSAVE"}};
+    static const char *const hosts[] = {"localhost", "localhost.localdomain", "127.0.0.1", "::1"};
     for (size_t i = 0; i < sizeof programs / sizeof programs[0]; i++) {
-        for (const char *at = command; (at = strstr(at, programs[i])) != NULL; at++) {
-            if ((at == command || strchr(SEPARATORS "/", at[-1]) != NULL) &&
-                strchr(SEPARATORS, at[strlen(programs[i])]) != NULL) {
-                return programs[i];
-            }
+        if (find_word(command, programs[i]) != NULL) {
+            return programs[i];
+        }
+    }
+    for (size_t i = 0; i < sizeof actions / sizeof actions[0]; i++) {
+        const char *rest = find_word(command, actions[i][0]);
+        if (rest != NULL && find_word(rest, actions[i][1]) != NULL) {
+            return actions[i][0];
+        }
+    }
+    for (size_t i = 0; i < sizeof hosts / sizeof hosts[0]; i++) {
+        if (has_host(command, hosts[i])) {
+            return hosts[i];
         }
     }
     return NULL;

@@ -4,7 +4,7 @@
 
 #include <stdbool.h>
 
-/* The name of a well-known per-host program in `command`; NULL: it has none. */
+/* A well-known per-host program in `command`, or its name for the host itself; NULL: it has none. */
 const char *host_local_program(const char *command);
 
 /* Whether `path` is a file in /etc/cron.d that dpkg installed. Reads the file lists of all packages. */

@@ -1,11 +1,13 @@
 /* What a job runs: its program, user and directory. What this host lacks is only a warning, because it
  * may be installed or mounted before the first firing. */
+#include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
 #include <unistd.h>
 
 #include "agent/config/loader.h"
 #include "agent/config/program.h"
+#include "crontab/host_local.h"
 #include "job/user.h"
 #include "lib/result.h"
 
@@ -31,6 +33,20 @@ static void warn_of_other_programs(struct loader *loader, const struct value *ma
             program.name = words[0];
             warn_of_program(loader, value->place, key->name, &program, user);
         }
+    }
+}
+
+static void warn_of_host_local(struct loader *loader, struct place place, char *const *words)
+{
+    char line[4096] = "";
+    for (size_t used = 0; *words != NULL && used < sizeof line; words++) {
+        used += (size_t)snprintf(line + used, sizeof line - used, "%s ", *words);
+    }
+    const char *what = host_local_program(line);
+    if (what != NULL) {
+        loader_warn(loader, place,
+                    "%s looks host-local, but runs on only one host: add hosts: each, or hosts: one if that is meant",
+                    what);
     }
 }
 
@@ -112,6 +128,9 @@ bool command_read(struct loader *loader, const struct value *mapping, const stru
         const struct program program = program_of(job);
         warn_of_program(loader, place, "command", &program, user);
         warn_of_other_programs(loader, mapping, defaults, job, user);
+    }
+    if (is_valid && !job->is_crontab_line && value_or_default(mapping, defaults, "hosts") == NULL) {
+        warn_of_host_local(loader, place, job->spec.command);
     }
     if (is_valid) {
         reboot_check_job(loader, mapping, defaults, job, user);

@@ -288,7 +288,7 @@ static void warn_of_host_local(struct reader *reader, const struct crontab_item 
     if (what != NULL && value_or_default(&reader->settings, &reader->defaults, "hosts") == NULL) {
         loader_warn(reader->loader, place_of(reader, item),
                     "%s looks host-local, but runs on only one host: leave it with cron, or add "
-                    "# baton: hosts=each parallel=all",
+                    "# baton: hosts=each, and parallel=all if the hosts need not take turns",
                     what);
     }
 }

@@ -72,6 +72,56 @@ static int set_up(void **state)
     return setenv("TZ", "Europe/Berlin", 1);
 }
 
+static int count_host_local_warnings(const char *before, const char *command, enum config_format format)
+{
+    char text[256];
+    int len = snprintf(text, sizeof text, "%s%s\n", before, command);
+    struct config *config = load_bytes(text, (size_t)len, format);
+    assert_non_null(config);
+    int count = 0;
+    for (int i = 0; i < config->warning_count; i++) {
+        count += strstr(config->warnings[i], format == CONFIG_YAML ? "add hosts: each" : "hosts=each") != NULL;
+    }
+    config_close(config);
+    return count;
+}
+
+static void test_per_node_maintenance_gets_a_warning_until_hosts_is_set(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *command;
+        int warnings;
+    } cases[] = {
+        {"nodetool compact", 1},
+        {"sleep 5;/sbin/reboot", 1},
+        {"/usr/bin/docker system prune -af", 1},
+        {"zpool scrub tank", 1},
+        {"curl -s http://localhost:8080/flush", 1},
+        {"mysql -hlocalhost -e optimize", 1},
+        {"psql postgres://shop@127.0.0.1/shop", 1},
+        {"curl http://[::1]/flush", 1},
+        {"redis-cli BGREWRITEAOF", 1},
+        {"docker run shop/report", 0},
+        {"report | mail root@localhost", 0},
+        {"curl https://localhost.example.org/reboot", 0},
+        {"test -e /run/reboot-required", 0},
+        {"ping 127.0.0.10 fe80::1", 0},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        const char *command = cases[i].command;
+        const char *yaml = "jobs:\n- job: a\n  cron: '@daily'\n  shell: ";
+        if (count_host_local_warnings("@daily ", command, CONFIG_CRONTAB) != cases[i].warnings ||
+            count_host_local_warnings(yaml, command, CONFIG_YAML) != cases[i].warnings ||
+            count_host_local_warnings("# baton: hosts=one\n@daily ", command, CONFIG_CRONTAB) != 0) {
+            fail_msg("%s", command);
+        }
+    }
+    const char *list = "command: [docker, image, prune]}]";
+    assert_int_equal(count_host_local_warnings("jobs: [{job: a, every: 1h, ", list, CONFIG_YAML), 1);
+    assert_int_equal(count_host_local_warnings("jobs: [{job: a, every: 1h, hosts: each, ", list, CONFIG_YAML), 0);
+}
+
 static void test_variables_apply_to_the_jobs_below(void **state)
 {
     (void)state;
@@ -309,6 +359,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_lists_limits_and_single_firings),
+        cmocka_unit_test(test_per_node_maintenance_gets_a_warning_until_hosts_is_set),
         cmocka_unit_test(test_variables_apply_to_the_jobs_below),
         cmocka_unit_test(test_percent_signs_and_backslashes),
         cmocka_unit_test(test_time_is_local_unless_cron_tz_says_otherwise),
