@@ -207,7 +207,7 @@ static int choose_file(struct agent *agent, const char *yaml, bool is_system)
     } else if (crontab == NULL && yaml == NULL) {
         command_complain("no jobs given: baton agent --config FILE, or --crontab FILE (see baton agent --help)");
     } else {
-        agent->options.is_tolerant = crontab != NULL;
+        agent->options.is_tolerant = true;
         agent->options.paths[0] = crontab != NULL ? crontab : yaml;
         agent->options.format = crontab == NULL ? CONFIG_YAML : is_system ? CONFIG_SYSTEM_CRONTAB : CONFIG_CRONTAB;
         return OPTIONS_GO_ON;

@@ -295,6 +295,8 @@ void job_state_cancel_surplus(struct job_state *job_state)
     for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
         if (job_state->job == NULL) {
             pending_cancel(pending, "its job was removed from the configuration");
+        } else if (job_state->job->problem != NULL) {
+            pending_cancel(pending, "its job has an error");
         } else if (surplus > 0 && is_waiting(pending)) {
             pending_cancel(pending, "too many firings are pending");
             surplus--;

@@ -85,7 +85,7 @@ struct job_state_miss {
 /* Makes what is due pending. True: it dropped and counted a firing instead; call it again. */
 bool job_state_advance(struct job_state *job_state, const struct moment *now, struct job_state_miss *miss);
 
-/* Cancels the firings of a job that was removed, and the oldest ones beyond JOB_STATE_PENDING_MAX. */
+/* Cancels the firings of a job that was removed or has an error, and the oldest ones beyond JOB_STATE_PENDING_MAX. */
 void job_state_cancel_surplus(struct job_state *job_state);
 
 /* How long the pending firings may still keep their edited line in force; 0: no longer. */

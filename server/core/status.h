@@ -71,6 +71,7 @@ struct job_cause {
     bool can_retry;         /* that host would run a trigger */
     bool is_drained;        /* that host */
     bool is_unlisted;       /* that host has agents, and none lists the job */
+    struct slice message;   /* CANNOT_START: what that host reports */
     /* The service adds these after a miss as `dependency`. There may be none by now. */
     struct ancestors ancestors;
 };

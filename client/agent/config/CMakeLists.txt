@@ -21,6 +21,7 @@ add_library(baton_agent_config STATIC
     rejection.c
     salvage.c
     settings.c
+    tags.c
     variables.c
     yaml_file.c
     yaml_syntax.c)

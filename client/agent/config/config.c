@@ -37,8 +37,8 @@ static bool fall_back(const struct loader *loader, struct config_files *files)
     for (int i = 0; i < files->count; i++) {
         file = files->list[i].path == loader->failed.file ? &files->list[i] : file;
     }
-    if (!loader->options->is_tolerant || file == NULL || (files->is_single && previous == NULL) ||
-        (file->error != NULL && file->text == NULL)) {
+    if (!loader->options->is_tolerant || files->format == CONFIG_YAML || file == NULL ||
+        (files->is_single && previous == NULL) || (file->error != NULL && file->text == NULL)) {
         return false;
     }
     free(file->text);

@@ -56,8 +56,8 @@ struct config_job {
     struct spec spec; /* its `cron` may come from a parent, or have gained the DST marker */
     const struct config_file *file;
     const char *prefix; /* of its file; NULL: none */
-    /* Set in a placeholder: a job that never fires, and shows a rejected file or line in the status. The service gets only
-     * `problem`, which quotes nothing. */
+    /* Set in a job that never starts, and shows an error in the status: a YAML job whose command has a tag, or the placeholder
+     * of a rejected crontab or line. The service gets only `problem`, which quotes nothing. */
     const char *problem, *error, *awaited_user;
 
     const char *schedule; /* what this host locks: the id, or ID@HOST if the job is rolling */
@@ -109,7 +109,7 @@ struct config {
 struct config_options {
     const char *paths[CONFIG_PATHS_MAX + 1];
     enum config_format format;
-    bool is_tolerant;              /* a crontab's error costs only its file or line */
+    bool is_tolerant;              /* an error costs only its crontab or line, and a YAML tag only its job */
     const struct config *previous; /* has the last valid texts; NULL at the start */
     const struct json_t *changing; /* its keys are paths that stay as in `previous`, as pipes do; NULL: read all */
     bool inherits;                 /* jobs get the agent's environment and directory */

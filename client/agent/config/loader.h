@@ -25,6 +25,7 @@ enum value_kind { VALUE_TEXT, VALUE_LIST, VALUE_MAPPING };
 struct value {
     enum value_kind kind;
     bool is_plain;      /* a YAML scalar without quotes */
+    bool has_tag;       /* YAML has taken a leading !WORD off it, or off an entry of its list */
     struct place place; /* of its key, if it has one */
     const char *key;    /* NULL unless it is an entry of a mapping */
     char *text;         /* NULL unless VALUE_TEXT */
@@ -95,6 +96,14 @@ bool rejection_explain(struct loader *loader, const char *cause);
 /* For `only_identity`: reads the entries of `mapping` that say who the agent is, and where its service is. The mapping may
  * lack those from `lost_line` on; 0: it is whole. */
 bool salvage_identity(struct loader *loader, struct value *mapping, int lost_line);
+
+/* ---- tags.c ---- */
+
+/* Gives each command of `mapping` that has a tag a harmless text, and warns of any other tag. */
+void tags_disarm(struct loader *loader, struct value *mapping);
+/* Sets the job's `problem` if one of its commands had a tag. Unless the load is tolerant, that is an error. */
+bool tags_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
+                    struct config_job *job);
 
 /* ---- keys.c ---- */
 

@@ -26,6 +26,20 @@ static const char *event_text(const struct reader *reader)
     return reader->event.type == YAML_SCALAR_EVENT ? (const char *)reader->event.data.scalar.value : NULL;
 }
 
+/* Those that only name a type, such as !!str, change nothing. */
+static bool event_has_tag(const yaml_event_t *event)
+{
+    static const char *const types[] = {YAML_STR_TAG, YAML_SEQ_TAG,   YAML_NULL_TAG,
+                                        YAML_INT_TAG, YAML_FLOAT_TAG, YAML_BOOL_TAG};
+    const yaml_char_t *tag = event->type == YAML_SCALAR_EVENT           ? event->data.scalar.tag
+                             : event->type == YAML_SEQUENCE_START_EVENT ? event->data.sequence_start.tag
+                                                                        : NULL;
+    for (size_t i = 0; tag != NULL && i < sizeof types / sizeof types[0]; i++) {
+        tag = strcmp((const char *)tag, types[i]) != 0 ? tag : NULL;
+    }
+    return tag != NULL;
+}
+
 static void reject(struct reader *reader, int line, const char *problem)
 {
     if (reader->problem == NULL) {
@@ -59,6 +73,7 @@ static bool read_list(struct reader *reader, struct value *list)
         if (!read_value(reader, list, NULL, event_line(reader))) {
             return false;
         }
+        list->has_tag = list->has_tag || list->last->has_tag;
     }
     if (has_only_texts) {
         char **word = client_arena_alloc(&reader->loader->config->arena, ((size_t)list->count + 1) * sizeof *word);
@@ -107,12 +122,7 @@ static bool read_value(struct reader *reader, struct value *parent, const char *
         return false;
     }
     value->is_plain = value->text != NULL && reader->event.data.scalar.style == YAML_PLAIN_SCALAR_STYLE;
-    const struct key *row =
-        key != NULL && value->text != NULL && reader->event.data.scalar.tag != NULL ? key_find(spec_keys, key) : NULL;
-    if (row != NULL && key_is_run_command(row) && reader->event.data.scalar.tag[0] == '!') {
-        reject(reader, line,
-               "YAML drops a leading !, which would invert the check: put the whole shell line in quotes");
-    }
+    value->has_tag = event_has_tag(&reader->event);
     return reader->event.type == YAML_SEQUENCE_START_EVENT  ? read_list(reader, value)
            : reader->event.type == YAML_MAPPING_START_EVENT ? read_mapping(reader, value)
                                                             : true;
@@ -168,11 +178,14 @@ static bool read_root(struct loader *loader, struct value *root)
         !settings_add_options(loader, defaults, SCOPE_DEFAULTS)) {
         return false;
     }
+    tags_disarm(loader, defaults);
     /* Like every default, the variables are checked only if a job uses them. */
     bool is_valid = keys_check(loader, defaults, SCOPE_DEFAULTS) && keys_read_agent(loader, root) &&
                     (jobs->count == 0 || variables_read(loader, &variables, value_get(defaults, "environment")));
     for (struct value *job = jobs->first; is_valid && job != NULL; job = job->next) {
-        is_valid = job_read(loader, job, defaults, variables, NULL) != NULL;
+        tags_disarm(loader, job);
+        struct config_job *added = job_read(loader, job, defaults, variables, NULL);
+        is_valid = added != NULL && tags_check_job(loader, job, defaults, added);
     }
     return is_valid && job_keys_check_defaults(loader, defaults) && parents_resolve(loader);
 }

@@ -106,6 +106,18 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
     buffer_printf(text, ".");
 }
 
+/* The placeholder of an invalid crontab has the same in its description. */
+static void describe_obstacle(const struct job_status *job, struct buffer *text)
+{
+    const struct slice message = job->cause.message;
+    const struct slice known = job->info.description;
+    bool is_known = known.len > 0 && known.len <= message.len &&
+                    memcmp(message.base + message.len - known.len, known.base, known.len) == 0;
+    if (message.len > 0 && !is_known) {
+        buffer_printf(text, " On %.*s: %.*s.", SLICE_PRINT(job->cause.holder), SLICE_PRINT(message));
+    }
+}
+
 void append_duration(struct buffer *text, uint64_t ms)
 {
     static const struct {
@@ -176,6 +188,7 @@ static const char *describe_cause(const struct job_status *job, struct buffer *t
             buffer_printf(text, "No available host can start it%s.",
                           job->next_s != 0 ? ", so its next firing will be missed" : "");
         }
+        describe_obstacle(job, text);
         return firing_reason_name(FIRING_REASON_COULD_NOT_START);
     case CAUSE_HALT:
     case CAUSE_LAST_PROBLEM:

@@ -219,6 +219,18 @@ static void describe_overdue(const struct lock_table *table, const struct job_su
     }
 }
 
+/* Why the host of the cause cannot start the job, or its member of a rolling one. */
+static struct slice find_obstacle(const struct lock_table *table, const struct job_status *status, bool is_rolling)
+{
+    const struct slice host = status->cause.holder;
+    uint8_t member[2 * LIMIT_NAME_BYTES + 1];
+    memcpy(member, status->id.base, status->id.len);
+    member[status->id.len] = '@';
+    memcpy(member + status->id.len + 1, host.base, host.len);
+    const struct slice id = {.base = member, .len = status->id.len + (is_rolling ? 1 + host.len : 0)};
+    return job_host_named(table, id, host).cannot_start;
+}
+
 bool status_of_job(struct lock_table *table, const struct job_summary *summary, struct status_time now,
                    struct job_status *status)
 {
@@ -256,6 +268,9 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
         status->cause.holder =
             summary->is_rolling ? name_copy_get(&summary->unable) : job_unable_host(table, status->id);
         status->cause.kind = slice_is_present(status->cause.holder) ? CAUSE_CANNOT_START : CAUSE_NONE;
+    }
+    if (status->cause.kind == CAUSE_CANNOT_START) {
+        status->cause.message = find_obstacle(table, status, summary->is_rolling);
     }
     if (status->overdue.since_wall_ms != 0 && state_if_overdue(status->state, PART_OVERDUE) != status->state) {
         describe_overdue(table, summary, status);

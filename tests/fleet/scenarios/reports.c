@@ -84,6 +84,56 @@ SCENARIO(an_agent_that_cannot_read_its_name_reports_nothing)
     expect(http("GET /hosts/a") == NULL);
 }
 
+/* ---- YAML tags ---- */
+
+SCENARIO(a_tag_on_a_command_stops_only_its_job)
+{
+    static const char *const keys[] = {
+        "shell: ! work 1m",
+        "shell: !work 1m",
+        "shell: !!work 1m",
+        "shell: ! \"work 1m\"",
+        "shell: ! [ -e file ]",
+        "command: [work, ! 1m]",
+        "command: ! [work, 1m]",
+        "shell: work 1m, only_if: ! true",
+        "shell: work 1m, skip_if: [! false]",
+        "shell: work 1m, hosts: each, verify: ! true",
+        "shell: work 1m, on_failure: ! true",
+    };
+    enum { KEYS = sizeof keys / sizeof keys[0] };
+    const char *yaml = "jobs:\n- {job: backup, " NIGHTLY ", shell: !!str work 1m}";
+    for (int i = 0; i < KEYS; i++) {
+        yaml = format("%s\n- {job: tagged-%d, " NIGHTLY ", %s}", yaml, i, keys[i]);
+    }
+    struct agent *a = agent_start("a", yaml);
+    const char *status = output_of(baton("status"));
+    expect_int(count_of(status, "YAML drops a leading !"), KEYS);
+    for (int i = 0; i < KEYS; i++) {
+        expect_contains(status, format("%s:%d: ", a->path, i + 3));
+    }
+    trigger_job("tagged-0");
+    advance_to("03:05");
+    expect_json(http("GET /status"), format("{'counts': {'ok': 1, 'failing': %d}}", KEYS));
+    expect_contains(output_of(baton("status tagged-1")), "YAML drops a leading !");
+    expect_runs("backup 03:00 on a at 03:00");
+    expect_int(process_wait(baton_start("a", "agent --config %s --check", a->path), MINUTE_MS)->exit_code, 78);
+}
+
+SCENARIO(a_tag_in_the_defaults_stops_the_jobs_that_inherit_it_until_it_is_quoted)
+{
+    const char *jobs = BACKUP "}\n- {job: own, " NIGHTLY ", shell: work 1m, only_if: null}";
+    struct agent *a = agent_start("a", jobs);
+    agent_reload(a, format("defaults: {only_if: ! true}\n%s", jobs));
+    advance_to("03:05");
+    expect_runs("own 03:00 on a at 03:00");
+    agent_reload(a, format("defaults: {only_if: 'true'}\n%s", jobs));
+    trigger_job("backup");
+    advance_to("03:10");
+    expect_runs("own 03:00 on a at 03:00", "backup trigger on a at 03:05..03:06");
+    expect_nothing_shown();
+}
+
 /* ---- clones ---- */
 
 SCENARIO(clones_are_a_problem_until_one_is_gone)
