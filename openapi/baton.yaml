@@ -4951,7 +4951,9 @@ components:
           maxLength: 40000
           pattern: "^[0-9a-f]+$"
         rejected:
-          description: Why the agent has rejected its file, in at most 1024 bytes of UTF-8. It is a problem of the host.
+          description: >-
+            Why the agent has rejected its file, in at most 1024 bytes of UTF-8. It is a problem of the host. A text that begins
+            with `over limit: ` says instead why the agent can't list all of its jobs. Sent without `jobs`, it keeps the stored list.
           examples: ["/etc/baton/agent.yaml:12: unknown key"]
           type: [string, "null"]
           minLength: 1
@@ -6867,6 +6869,10 @@ components:
         version: *host_version
         rejected:
           description: Only if it has rejected its file. The file, the line and the cause, if the token covers all of its jobs.
+          type: string
+          maxLength: 1024
+        over_limit:
+          description: Only if it can't list all of its jobs. The limit, if the token covers all of its listed jobs.
           type: string
           maxLength: 1024
         job_count:

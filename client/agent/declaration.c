@@ -4,6 +4,7 @@
 #include <string.h>
 
 #include "agent/agent.h"
+#include "agent/sync/heartbeat.h"
 #include "command/run/check.h"
 #include "lib/acquire_body.h"
 #include "lib/call.h"
@@ -71,16 +72,18 @@ static json_t *declaration_render(const struct agent *agent, const struct job_st
     return entry;
 }
 
-/* NULL: no memory. */
+/* Jobs with an error go first, so that they fit into any heartbeat. NULL: no memory. */
 static json_t *timetables_render(const struct agent *agent)
 {
     json_t *timetables = json_object();
-    for (int i = 0; i < agent->job_state_count; i++) {
-        const struct job_state *job_state = agent->job_states[i];
-        if (job_state->job != NULL &&
-            json_object_set_new(timetables, job_state->schedule, declaration_render(agent, job_state)) != 0) {
-            json_decref(timetables);
-            return NULL;
+    for (int pass = 0; pass < 2; pass++) {
+        for (int i = 0; i < agent->job_state_count; i++) {
+            const struct job_state *job_state = agent->job_states[i];
+            if (job_state->job != NULL && (job_state->job->problem != NULL) == (pass == 0) &&
+                json_object_set_new(timetables, job_state->schedule, declaration_render(agent, job_state)) != 0) {
+                json_decref(timetables);
+                return NULL;
+            }
         }
     }
     return timetables;
@@ -130,19 +133,28 @@ static json_t *heartbeat_render(struct agent *agent, json_t *timetables)
     json_t *ids = json_array();
     size_t bytes = 0;
     for (void *at = json_object_iter(timetables); at != NULL; at = json_object_iter_next(timetables, at)) {
-        bytes += strlen(json_object_iter_key(at)) + 1;
-        if (bytes > HEARTBEAT_ID_BYTES_MAX || json_array_size(ids) == HEARTBEAT_JOBS_MAX) {
-            log_event(&agent->log, LOG_WARNING, "too many jobs for a heartbeat", "listed",
-                      LOG_NUMBER((int64_t)json_array_size(ids)), "reason",
-                      "all jobs run, but baton hosts and the state no_host leave out the others: split the file", NULL);
-            break;
+        struct job_state *job_state = agent_find_job_state(agent, json_object_iter_key(at));
+        bytes += strlen(job_state->schedule) + 1;
+        job_state->is_unlisted = bytes > HEARTBEAT_ID_BYTES_MAX || json_array_size(ids) == HEARTBEAT_JOBS_MAX;
+        if (!job_state->is_unlisted) {
+            (void)json_array_append_new(ids, json_string(job_state->schedule));
         }
-        (void)json_array_append_new(ids, json_string(json_object_iter_key(at)));
     }
+    char limit[256] = "";
+    if (json_array_size(ids) < json_object_size(timetables)) {
+        log_event(&agent->log, LOG_WARNING, "too many jobs for a heartbeat", "listed",
+                  LOG_NUMBER((int64_t)json_array_size(ids)), "reason",
+                  "all jobs run, but baton hosts and the state no_host leave out the others: split the file", NULL);
+        (void)snprintf(limit, sizeof limit,
+                       HEARTBEAT_OVER_LIMIT
+                       "Only %zu of its %zu jobs fit into a heartbeat. Split them between several agents.",
+                       json_array_size(ids), json_object_size(timetables));
+    }
+    const char *rejection = agent->rejection[0] != 0 ? agent->rejection : limit;
     return json_pack("{s:s, s:s, s:s, s:I, s:o, s:o, s:I, s:o*, s:o*}", "host", config->holder, "agent", config->name,
                      "version", BATON_VERSION, "forget_after_ms", (json_int_t)config->forget_after_ms, "jobs", ids,
                      "cannot_start", obstacles_list(agent), "instance", (json_int_t)agent->instance, "definitions",
-                     definitions_render(agent, ids), "rejected", rejection_render(agent->rejection));
+                     definitions_render(agent, ids), "rejected", rejection_render(rejection));
 }
 
 void agent_declare(struct agent *agent)

@@ -51,6 +51,7 @@ struct job_state {
     bool lacks_service; /* the last request got no answer … */
     char why[512];      /* … for this reason */
     bool cannot_start;  /* by the last check of obstacles.c */
+    bool is_unlisted;   /* it did not fit into the heartbeat */
     bool has_timetable_warning;
     bool has_overlap_warning;
 

@@ -139,20 +139,27 @@ void obstacles_reset(struct obstacles *obstacles)
     obstacles->due_ms = 0;
 }
 
+/* Appends the jobs that have an error in their file, or the others. The service takes only jobs that the heartbeat lists. */
+static void list_append(const struct agent *agent, bool wants_errors, json_t *list)
+{
+    for (int i = 0; i < agent->config->job_count && json_array_size(list) < REPORTED_MAX; i++) {
+        const struct config_job *job = &agent->config->jobs[i];
+        const json_t *found = json_object_get(agent->obstacles->found, job->schedule);
+        const char *message =
+            json_string_value(found != NULL ? found : json_object_get(agent->obstacles->failed, job->schedule));
+        message = job->problem != NULL ? job->problem : message;
+        if (message != NULL && (job->problem != NULL) == wants_errors && !agent->job_states[i]->is_unlisted) {
+            (void)json_array_append_new(list,
+                                        json_pack("{s:s, s:o}", "id", job->schedule, "message", message_of(message)));
+        }
+    }
+}
+
 json_t *obstacles_list(const struct agent *agent)
 {
     json_t *list = json_array();
-    for (int i = 0; i < agent->config->job_count && json_array_size(list) < REPORTED_MAX; i++) {
-        const char *schedule = agent->config->jobs[i].schedule;
-        const json_t *found = json_object_get(agent->obstacles->found, schedule);
-        const char *message =
-            json_string_value(found != NULL ? found : json_object_get(agent->obstacles->failed, schedule));
-        const char *problem = agent->config->jobs[i].problem;
-        message = problem != NULL ? problem : message;
-        if (message != NULL) {
-            (void)json_array_append_new(list, json_pack("{s:s, s:o}", "id", schedule, "message", message_of(message)));
-        }
-    }
+    list_append(agent, true, list);
+    list_append(agent, false, list);
     return list;
 }
 

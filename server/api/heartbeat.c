@@ -111,6 +111,21 @@ bool take_revision(const struct given *given)
 
 /* ---- the whole report ---- */
 
+#define OVER_LIMIT "over limit: "
+
+bool api_rejection_is_limit(struct slice rejection)
+{
+    return slice_begins(rejection, slice_of(OVER_LIMIT));
+}
+
+struct slice api_rejection_text(struct slice rejection)
+{
+    size_t skipped = strlen(OVER_LIMIT);
+    return api_rejection_is_limit(rejection)
+               ? (struct slice){.base = rejection.base + skipped, .len = rejection.len - skipped}
+               : rejection;
+}
+
 struct slice api_line_id(struct slice line)
 {
     const uint8_t *space = memchr(line.base, ' ', line.len);
@@ -151,8 +166,8 @@ bool complete_heartbeat(struct heartbeat_command *heartbeat, struct api_answer *
                                      "A revision stands for jobs, cannot_start, version and forget_after_ms: send "
                                      "either those or the revision.");
     }
-    heartbeat->keeps_report =
-        !slice_is_present(report->jobs) && slice_is_present(report->rejection) && heartbeat->is_stopping;
+    heartbeat->keeps_report = !slice_is_present(report->jobs) && slice_is_present(report->rejection) &&
+                              (heartbeat->is_stopping || api_rejection_is_limit(report->rejection));
     report->jobs = heartbeat->keeps_report ? slice_of("") : report->jobs;
     if (!slice_is_present(report->jobs)) {
         return refuse(answer, API_INVALID_FIELD, slice_of("jobs"),

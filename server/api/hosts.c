@@ -72,7 +72,8 @@ static void put_agents(struct json_writer *json, const struct api_host *host)
                                               .last_down_wall_ms = agent->image->last_down_wall_ms});
         json_put_number(json, "job_count", agent->n_jobs);
         if (slice_is_present(agent->rejection)) {
-            json_put_text(json, "rejected", agent->rejection);
+            json_put_text(json, api_rejection_is_limit(agent->image->rejection) ? "over_limit" : "rejected",
+                          api_rejection_text(agent->rejection));
         }
         json_end(json, '}');
     }

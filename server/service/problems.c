@@ -1,5 +1,6 @@
 #include "service/problems.h"
 
+#include "api/hosts.h"
 #include "api/status/job_problems.h"
 #include "auth/scoped_list.h"
 #include "core/model/instant.h"
@@ -113,6 +114,16 @@ static void add_rejection(const struct problem_search *search, const struct agen
     }
 }
 
+static void add_over_limit(const struct problem_search *search, const struct agent_view *view)
+{
+    const struct agent_image *agent = view->image;
+    struct problem *problem = problem_list_add(search->list, PROBLEM_OF_HOST, agent->host, "over_limit");
+    problem->since_wall_ms = agent->rejected_wall_ms;
+    buffer_printf(
+        &problem->text, "Agent %.*s is over a limit: its jobs run, but the cluster lacks their full list. %.*s",
+        SLICE_PRINT(agent->name), SLICE_PRINT(api_rejection_text(permit_view_rejection(search->permit, view))));
+}
+
 static void add_clone(const struct problem_search *search, const struct agent_image *agent)
 {
     struct problem *problem = problem_list_add(search->list, PROBLEM_OF_HOST, agent->host, "cloned");
@@ -131,7 +142,10 @@ static void add_host_problems(const struct problem_search *search, const struct 
 {
     add_down_host(search, host);
     for (const struct agent_view *agent = host->agents; agent < host->agents + host->n_agents; agent++) {
-        if (slice_is_present(agent->image->rejection)) {
+        bool is_over_limit = api_rejection_is_limit(agent->image->rejection);
+        if (is_over_limit && agent->image->state == AGENT_UP) {
+            add_over_limit(search, agent);
+        } else if (!is_over_limit && slice_is_present(agent->image->rejection)) {
             add_rejection(search, agent);
         }
         if (agent->image->state == AGENT_UP && agent_has_clone(agent->image, search->wall_ms)) {

@@ -199,7 +199,8 @@ void feed_reset(struct sync *sync)
 
 static uint64_t list_due_ms(const struct sync *sync)
 {
-    bool polls = sync->news.state != HEARTBEAT_ACCEPTED || sync->news.has_more_triggers || !sync->listing.is_complete;
+    bool polls = sync->news.state != HEARTBEAT_ACCEPTED || sync->news.has_more_triggers || sync->news.is_over_limit ||
+                 !sync->listing.is_complete;
     return MIN(sync->feed.list_ms, polls ? sync->feed.poll_ms : SYNC_NEVER);
 }
 

@@ -1,5 +1,6 @@
 /* A configuration begins with the full form, and goes on with the short one. The service answers that with unknown_revision if
- * it has lost the agent, and the full form follows at once. */
+ * it has lost the agent, and the full form follows at once. While the service refuses the full form, each one is followed by a
+ * heartbeat without jobs. */
 #include "agent/sync/heartbeat.h"
 
 #include <errno.h>
@@ -32,8 +33,9 @@ enum {
 struct identity {
     struct baton *client; /* NULL: there is none */
     json_t *body;
-    bool is_known;      /* the service has accepted a heartbeat of it */
-    bool lacks_details; /* it has refused the fields of feature version 6 */
+    bool is_known;              /* the service has accepted a heartbeat of it */
+    bool lacks_details;         /* it has refused the fields of feature version 6 */
+    char fallback_revision[32]; /* what the service has while it refuses `body`; else "" */
 };
 
 /* Times are milliseconds on CLOCK_BOOTTIME. */
@@ -52,8 +54,9 @@ struct heartbeat {
     struct identity current;
     struct identity former; /* still to be reported as stopped */
     struct heartbeat_news news;
-    char revision[32]; /* under which the service has this agent; "": none */
-    bool is_changed;   /* the body is newer than that */
+    char revision[32];  /* under which the service has this agent; "": none */
+    bool is_changed;    /* the body is newer than that */
+    char reported[512]; /* the refusal of the body that the service has under that revision; "": none */
     bool has_epoch;
     uint64_t epoch;
     unsigned failures;
@@ -122,35 +125,82 @@ static enum baton_status post(struct identity *identity, struct baton_call call,
     return result->status;
 }
 
+/* A body with the agent's names and one more member. */
+static json_t *body_brief(const struct identity *identity, const char *key, const char *text)
+{
+    return json_pack("{s:s, s:s, s:s}", "host", result_string(identity->body, "host"), "agent",
+                     result_string(identity->body, "agent"), key, text);
+}
+
 /* False: the service did not respond. */
 static bool send_stop(struct identity *identity, uint64_t timeout_ms)
 {
-    struct baton_call call = {.body = identity->body, .timeout_ms = timeout_ms};
+    json_t *body = identity->fallback_revision[0] != 0 ? body_brief(identity, "revision", identity->fallback_revision)
+                                                       : json_incref(identity->body);
+    struct baton_call call = {.body = body, .timeout_ms = timeout_ms};
     struct baton_result result;
     json_t *response = NULL;
-    bool is_sent = !identity->is_known || (json_object_set_new(identity->body, "stopping", json_true()) == 0 &&
+    bool is_sent = !identity->is_known || (json_object_set_new(body, "stopping", json_true()) == 0 &&
                                            post(identity, call, &response, &result) != BATON_UNAVAILABLE);
     json_decref(response);
+    json_decref(body);
     return is_sent;
 }
 
-/* One round over the endpoints: during an outage, each attempt costs a node a new connection. Returns the response if it is a
- * success. */
-static json_t *send_form(struct heartbeat *heartbeat, bool is_full, struct baton_result *result)
+/* One round over the endpoints: during an outage, each attempt costs a node a new connection. Takes over `body`, and returns the
+ * response if it is a success. */
+static json_t *send_body(struct heartbeat *heartbeat, json_t *body, struct baton_result *result)
 {
-    json_t *full = heartbeat->current.body;
-    json_t *body = is_full ? json_incref(full)
-                           : json_pack("{s:s, s:s, s:s}", "host", result_string(full, "host"), "agent",
-                                       result_string(full, "agent"), "revision", heartbeat->revision);
     struct baton_call call = {.body = body, .timeout_ms = TIMEOUT_MS, .is_one_round = true};
     json_t *response = NULL;
     if (post(&heartbeat->current, call, &response, result) != BATON_OK) {
         json_decref(response);
         response = NULL;
-    } else if (is_full) {
-        heartbeat->is_changed = false;
     }
     json_decref(body);
+    return response;
+}
+
+static json_t *send_short(struct heartbeat *heartbeat, struct baton_result *result)
+{
+    return send_body(heartbeat, body_brief(&heartbeat->current, "revision", heartbeat->revision), result);
+}
+
+/* By a limit or a quota of the service, or by a proxy. */
+static bool is_report_refused(const struct baton_result *result)
+{
+    int status = result->http_status;
+    return status == 400 || status == 403 || status == 413 || status == 507;
+}
+
+/* Tells the service once why it lacks the list of jobs, and then only that the agent is alive. It keeps any earlier list. */
+static json_t *send_fallback(struct heartbeat *heartbeat, const char *refusal)
+{
+    char text[sizeof heartbeat->reported];
+    struct baton_result result = {0};
+    (void)snprintf(text, sizeof text, HEARTBEAT_OVER_LIMIT "%.480s", refusal);
+    result_make_utf8(text);
+    bool is_reported = heartbeat->revision[0] != 0 && strcmp(text, heartbeat->reported) == 0;
+    json_t *response = is_reported ? send_short(heartbeat, &result) : NULL;
+    if (response == NULL && !heartbeat->current.lacks_details) {
+        response = send_body(heartbeat, body_brief(&heartbeat->current, "rejected", text), &result);
+        result_clean(heartbeat->reported, sizeof heartbeat->reported, response != NULL ? text : "");
+    }
+    return response == NULL && !is_reported && heartbeat->revision[0] != 0 ? send_short(heartbeat, &result) : response;
+}
+
+/* `result` is that of the full form, also if the response is that of its fallback. */
+static json_t *send_full(struct heartbeat *heartbeat, struct baton_result *result)
+{
+    json_t *response = send_body(heartbeat, json_incref(heartbeat->current.body), result);
+    if (response != NULL) {
+        heartbeat->is_changed = false;
+        heartbeat->reported[0] = heartbeat->current.fallback_revision[0] = 0;
+    } else if (is_report_refused(result) && (response = send_fallback(heartbeat, result->text)) != NULL) {
+        heartbeat->is_changed = true;
+        result_clean(heartbeat->current.fallback_revision, sizeof heartbeat->current.fallback_revision,
+                     result_string(response, "revision"));
+    }
     return response;
 }
 
@@ -166,12 +216,15 @@ static void handle_loss(struct heartbeat *heartbeat)
     heartbeat->has_epoch = heartbeat->has_epoch && heartbeat->losses >= NAMESAKE_LOSSES;
 }
 
-static void handle_success(struct heartbeat *heartbeat, json_t *response)
+static void handle_success(struct heartbeat *heartbeat, json_t *response, const struct baton_result *result)
 {
     struct heartbeat_news *news = &heartbeat->news;
     uint64_t epoch;
     (void)result_number(response, "declare_epoch", &epoch);
-    if (!heartbeat->has_epoch || epoch != heartbeat->epoch) {
+    bool was_over_limit = news->is_over_limit;
+    news->is_over_limit = result->status != BATON_OK;
+    result_clean(news->text, sizeof news->text, news->is_over_limit ? result->text : "");
+    if (!heartbeat->has_epoch || epoch != heartbeat->epoch || (was_over_limit && !news->is_over_limit)) {
         news->declare_round++;
     }
     if (heartbeat->current.lacks_details && json_is_true(json_object_get(response, "takes_details"))) { /* an upgrade */
@@ -239,19 +292,16 @@ static void beat(struct heartbeat *heartbeat)
     struct baton_result result;
     heartbeat->losses = began_ms - heartbeat->lost_ms < NAMESAKE_QUIET_MS ? heartbeat->losses : 0;
     go_home(heartbeat);
-    json_t *response = send_form(heartbeat, is_full, &result);
+    json_t *response = is_full ? send_full(heartbeat, &result) : send_short(heartbeat, &result);
     if (!is_full && strcmp(result.code, "unknown_revision") == 0) {
         handle_loss(heartbeat);
         (void)json_object_set_new(heartbeat->current.body, "displaced", json_true());
-        response = send_form(heartbeat, true, &result);
+        response = send_full(heartbeat, &result);
         (void)json_object_del(heartbeat->current.body, "displaced");
-    } else if (is_full && result.http_status == 507 && heartbeat->revision[0] != 0) {
-        json_decref(send_form(heartbeat, false,
-                              &(struct baton_result){0})); /* no room for the change, but the agent is alive */
     }
     heartbeat->failures = is_outage(&result) ? heartbeat->failures + 1 : 0;
     if (response != NULL) {
-        handle_success(heartbeat, response);
+        handle_success(heartbeat, response, &result);
     } else {
         handle_failure(heartbeat, &result);
     }
@@ -272,6 +322,7 @@ static void replace_identity(struct heartbeat *heartbeat, struct identity next)
     struct identity *current = &heartbeat->current;
     if (current->client != NULL && has_same_name(current, &next) && shares_endpoint(current->client, next.client)) {
         next.is_known = current->is_known;
+        memcpy(next.fallback_revision, current->fallback_revision, sizeof next.fallback_revision);
     } else {
         heartbeat->revision[0] = 0;
         heartbeat->losses = 0;

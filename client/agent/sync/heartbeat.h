@@ -10,14 +10,18 @@
 
 #include "baton.h"
 
+/* Begins a heartbeat's `rejected` that is about the list of jobs, and not about the file. */
+#define HEARTBEAT_OVER_LIMIT "over limit: "
+
 /* A short outage changes no state. */
 enum heartbeat_state { HEARTBEAT_UNKNOWN, HEARTBEAT_ACCEPTED, HEARTBEAT_UNSUPPORTED, HEARTBEAT_FAILING };
 
 struct heartbeat_news {
     bool is_pending; /* the first heartbeat of the newest configuration has not ended yet */
     enum heartbeat_state state;
-    char text[512];    /* why it is unsupported or failing */
-    bool has_response; /* the service has accepted or refused the last heartbeat */
+    char text[512];     /* why it is unsupported, failing or over a limit */
+    bool has_response;  /* the service has accepted or refused the last heartbeat */
+    bool is_over_limit; /* the service takes the heartbeats, but not their list of jobs */
     bool is_drained;
     bool lacks_details;     /* the service has refused the fields of feature version 6 */
     bool has_namesake;      /* another agent keeps registering under the same host and name */

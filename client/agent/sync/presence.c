@@ -22,6 +22,12 @@ static void report_changes(struct sync *sync, const struct heartbeat_news *old, 
     } else if (news->state != old->state && old->state != HEARTBEAT_UNKNOWN) {
         inform(sync, "heartbeats accepted", "");
     }
+    if (news->is_over_limit && !old->is_over_limit) {
+        sync_warn(sync, "job list refused: jobs go on, but baton hosts and the state no_host leave out this list", "",
+                  news->text);
+    } else if (!news->is_over_limit && old->is_over_limit) {
+        inform(sync, "job list accepted", "");
+    }
     if (news->is_drained != old->is_drained) {
         inform(sync, news->is_drained ? "host drained: no job starts until baton undrain" : "host undrained", "");
     }

@@ -82,8 +82,12 @@ static void state_add_rejection(json_t *summary, const json_t *host)
 {
     const json_t *agents = json_object_get(host, "agents");
     for (size_t i = 0; i < json_array_size(agents); i++) {
-        if (json_object_get(json_array_get(agents, i), "rejected") != NULL) {
-            json_object_set_new(summary, "state", json_sprintf("%s, file rejected", result_string(host, "state")));
+        const json_t *agent = json_array_get(agents, i);
+        const char *note = json_object_get(agent, "rejected") != NULL     ? "file rejected"
+                           : json_object_get(agent, "over_limit") != NULL ? "over limit"
+                                                                          : NULL;
+        if (note != NULL) {
+            json_object_set_new(summary, "state", json_sprintf("%s, %s", result_string(host, "state"), note));
             return;
         }
     }
@@ -143,7 +147,7 @@ static void host_print(const struct output *output, const json_t *host)
     static const struct {
         const char *title;
         const char *key; /* of an object, or of an array of objects or names */
-        struct part parts[6];
+        struct part parts[7];
     } sections[] = {
         {"drain",
          "drain",
@@ -157,7 +161,8 @@ static void host_print(const struct output *output, const json_t *host)
           {"", "state", SHOW_TEXT, ""},
           {"since ", "since", SHOW_INSTANT, ""},
           {"version ", "version", SHOW_TEXT, ""},
-          {"has rejected ", "rejected", SHOW_TEXT, ""}}},
+          {"has rejected ", "rejected", SHOW_TEXT, ""},
+          {"is over a limit: ", "over_limit", SHOW_TEXT, ""}}},
         {"running",
          "running",
          {{"", "schedule_id", SHOW_TEXT, ""},

@@ -50,7 +50,7 @@ static bool answer_heartbeat(struct replica *replica, const struct heartbeat_com
 {
     bool is_unchanged = lock_table_heartbeat_is_unchanged(replica->table, heartbeat, outcome);
     bool is_current = *written_at(replica, heartbeat->host) <= replica->raft.last_applied;
-    if (!heartbeat->keeps_report &&
+    if (!(heartbeat->keeps_report && heartbeat->is_stopping) &&
         (outcome->code == OUTCOME_DONE || (!is_current && outcome->code == OUTCOME_UNKNOWN_REVISION))) {
         seen_note(replica, heartbeat->host, heartbeat->agent);
     }

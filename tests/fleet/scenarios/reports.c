@@ -134,6 +134,66 @@ SCENARIO(a_tag_in_the_defaults_stops_the_jobs_that_inherit_it_until_it_is_quoted
     expect_nothing_shown();
 }
 
+/* ---- limits ---- */
+
+static void refuse_job_lists(unsigned status)
+{
+    proxy_refuse("\"jobs\":[", status, "{\"code\": \"capacity\", \"detail\": \"The quota is reached.\"}");
+}
+
+SCENARIO(an_agent_whose_list_is_refused_stays_up_and_says_so)
+{
+    static const unsigned statuses[] = {400, 413, 507};
+    for (size_t i = 0; i < sizeof statuses / sizeof statuses[0]; i++) {
+        const char *name = format("host-%u", statuses[i]);
+        refuse_job_lists(statuses[i]);
+        struct agent *agent = agent_start(name, "jobs: [{job: backup, " MANUAL ", shell: work 1m}]");
+        advance_by(2 * MINUTE_MS);
+        expect_json(http("GET /hosts/%s", name), "{'state': 'up', 'jobs': []}");
+        expect_contains(json_text(entry("problems", "over_limit"), "text"), "The quota is reached.");
+        expect_contains(output_of(baton("hosts %s", name)), "The quota is reached.");
+        expect_int(count_of(warnings_of(agent), "job list refused"), 1);
+        proxy_pass();
+        advance_by(15 * SECOND_MS);
+        expect_json(http("GET /hosts/%s", name), "{'state': 'up', 'jobs': ['backup']}");
+        expect_nothing_shown();
+    }
+}
+
+SCENARIO(a_refused_list_leaves_the_last_one_in_force_across_a_restart)
+{
+    struct agent *a = agent_start("a", BACKUP "}");
+    refuse_job_lists(507);
+    agent_reload(a, BACKUP "}\n- {job: added, cron: '5 3 * * *', shell: work 1m}");
+    agent_stop(a);
+    expect_json(http("GET /hosts/a"), "{'state': 'stopped'}");
+    expect(entry("problems", "over_limit") == NULL);
+    agent_launch(a);
+    advance_to("03:10");
+    expect_json(http("GET /hosts/a"), "{'state': 'up', 'jobs': ['backup'], 'last_down_at': null}");
+    expect_json(entry("problems", "over_limit"), "{'kind': 'host', 'name': 'a'}");
+    expect_runs("backup 03:00 on a at 03:00", "added 03:05 on a at 03:05");
+}
+
+SCENARIO(jobs_that_do_not_fit_into_a_heartbeat_are_reported)
+{
+    struct buffer yaml;
+    buffer_init(&yaml);
+    buffer_printf(&yaml, "log_level: info\njobs:\n");
+    for (int i = 0; i < 1700; i++) {
+        buffer_printf(&yaml, "- {job: j%0249d, " MANUAL ", shell: work 1m}\n", i);
+    }
+    buffer_printf(&yaml,
+                  "- {job: absent, " MANUAL ", command: [absent]}\n- {job: tagged, " MANUAL ", shell: ! work}\n");
+    buffer_append(&yaml, "", 1);
+    proxy_refuse("/schedules/j", 400, "{}"); /* their declarations would only take time */
+    agent_start("a", (const char *)yaml.base);
+    advance_by(MINUTE_MS);
+    expect_json(http("GET /hosts/a"), "{'state': 'up', 'cannot_start': [{'id': 'tagged'}]}");
+    expect_contains(json_text(entry("problems", "over_limit"), "text"), "Only 1632 of its 1702 jobs fit");
+    buffer_close(&yaml);
+}
+
 /* ---- clones ---- */
 
 SCENARIO(clones_are_a_problem_until_one_is_gone)
