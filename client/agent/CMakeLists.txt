@@ -12,6 +12,7 @@ add_library(baton_agent STATIC
     hook.c
     job_state.c
     launch.c
+    legacy_ids.c
     link.c
     loop.c
     notice.c
@@ -30,6 +31,7 @@ add_library(baton_agent STATIC
     sync/feed.c
     sync/heartbeat.c
     sync/history.c
+    sync/legacy_lookup.c
     sync/notices.c
     sync/orphans.c
     sync/pace.c

@@ -145,6 +145,7 @@ static int begin(struct agent *agent, struct config *config)
     agent->sync = sync_start(config);
     agent->link = link_open();
     agent->obstacles = obstacles_open();
+    config = agent->sync != NULL ? legacy_ids_restore(agent, config) : config;
     if (agent->signals < 0 || agent->clock < 0 || agent->channels < 0 || agent->checks < 0 || agent->sync == NULL ||
         agent->link == NULL || agent->obstacles == NULL || !agent_take_config(agent, config)) {
         command_complain("the agent can't start: %s", strerror(errno));
@@ -296,6 +297,7 @@ int command_agent(int argc, char **argv)
     command_log_to(NULL, NULL);
     log_flush();
     watch_close(&agent.watch);
+    json_decref(agent.options.legacy_ids);
     words_close(&agent.options.settings);
     return code;
 }

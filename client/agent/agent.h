@@ -192,6 +192,12 @@ struct job_state *agent_get_job_state(struct agent *agent, const char *schedule)
 /* Forgets the jobs that aren't in the configuration and have no firing left. */
 void agent_forget_job_states(struct agent *agent);
 
+/* legacy_ids.c */
+void legacy_ids_set(struct agent *agent, const char *id, bool is_used);
+void legacy_ids_apply(struct agent *agent); /* puts in force what has been set */
+/* At the start: returns `config`, or replaces it by one with the legacy ids that the agent's last run used. */
+struct config *legacy_ids_restore(struct agent *agent, struct config *config);
+
 /* resume.c. `record` is a name in the directory of records. */
 void agent_resume_turn(struct agent *agent, const char *record);
 

@@ -47,6 +47,14 @@ static bool details_add_request_limits(json_t *details, const struct config_job 
            json_object_set_new(details, "last_request_within_ms", json_integer(waits ? 0 : on_time_ms)) == 0;
 }
 
+static bool entry_add_legacy_id(json_t *entry, const struct config_job *job)
+{
+    return json_object_set_new(entry, "legacy",
+                               json_pack("{s:s, s:s+, s:b}", "id", job->legacy_id, "prefix",
+                                         job->prefix != NULL ? job->prefix : "", "cron.", "is_used",
+                                         strcmp(job->legacy_id, job->spec.id) == 0)) == 0;
+}
+
 /* An entry of sync_configure's `timetables`. Its details are always there, so that one that left the file is cleared. */
 static json_t *declaration_render(const struct agent *agent, const struct job_state *job_state)
 {
@@ -65,7 +73,8 @@ static json_t *declaration_render(const struct agent *agent, const struct job_st
     /* An old service gets the body without the details. It must reject a job whose constraints it cannot enforce. */
     json_t *part = json_object_get(entry, spec_has_constraints(&job->spec) ? "body" : "details");
     if (json_object_set_new(part, "constraints", acquire_body_constraints(&job->spec.constraints)) != 0 ||
-        !details_add_request_limits(json_object_get(entry, "details"), job)) {
+        !details_add_request_limits(json_object_get(entry, "details"), job) ||
+        (job->legacy_id != NULL && job_state->former == NULL && !entry_add_legacy_id(entry, job))) {
         json_decref(entry);
         return NULL;
     }

@@ -184,8 +184,12 @@ void dispatch_plan(struct agent *agent)
 {
     for (int i = 0; i < agent->job_state_count; i++) {
         struct job_state *job_state = agent->job_states[i];
+        int64_t dealt_to_s = job_state->dealt_to_s;
         for (struct job_state_miss miss; job_state_advance(job_state, &agent->now, &miss);) {
             firing_log_drop(agent, job_state, miss.occurrence, miss.reason, miss.text);
+        }
+        if (job_state->dealt_to_s != dealt_to_s && job_state->job->legacy_id != NULL) {
+            sync_reconcile(agent->sync, job_state->schedule); /* the new firing is held until that is answered */
         }
         job_state_cancel_surplus(job_state);
         for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {

@@ -265,7 +265,8 @@ static bool take_up_next(struct job_state *job_state, const struct moment *now, 
     }
     /* If windows overlap, the ledger may have older firings, which go first. */
     bool may_have_backlog = !job_state->was_ever_declared && pending.firing.window_end_ms > pending.ends_s * SECOND_MS;
-    pending.is_catch_up = (is_catch_up && !job_state->is_declared) || may_have_backlog;
+    pending.is_catch_up =
+        (is_catch_up && !job_state->is_declared) || may_have_backlog || job_state->job->legacy_id != NULL;
     return pending_add(job_state, &pending, now) == NULL &&
            drop(job_state, planned_s, SKIP_OTHER, "out of memory", miss);
 }

@@ -31,6 +31,7 @@ struct crontab_item {
     const char *user;      /* NULL without the user column */
     const char *command;   /* as written, with % and backslashes */
     int repeats;           /* the number of identical jobs above it */
+    bool is_verbatim;      /* for an id: `command` reaches the shell as written, as under supercronic */
 };
 
 struct crontab {
@@ -56,6 +57,12 @@ char *crontab_split_command(const char *command, char *line);
 /* The schedule id of a job: "cron.PROGRAM-HASH". It depends only on the job's own line, and on how many equal lines precede it.
  * All releases must derive the same id, or a fleet would run the job twice during an upgrade. */
 void crontab_schedule_id(const struct crontab_item *job, char id[CRONTAB_ID_BYTES]);
+
+/* The one exception: releases up to 0.5.0 could take PROGRAM from the value of a variable, as in PW='secret' dump. Such a *legacy
+ * id* must not leave the host unless the cluster has it already. For an `id` of the form above, with the job's PROGRAM and any HASH,
+ * this gives what those releases have in its place. False: the same. */
+bool crontab_legacy_id(const struct crontab_item *job, const char *id, char legacy[CRONTAB_ID_BYTES]);
+bool crontab_id_is_legacy(const struct crontab_item *job, const char *id);
 
 /* Adds `text` and its terminating zero to an FNV-1a hash. */
 #define CRONTAB_HASH_START UINT64_C(0xcbf29ce484222325)

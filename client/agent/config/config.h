@@ -69,6 +69,7 @@ struct config_job {
     uint64_t needs_ms; /* what has to be left for a start: estimate + margin, and time to stop the command */
 
     bool is_crontab_line;       /* the rest is only for those */
+    const char *legacy_id;      /* with the prefix, whether or not it is in use: see agent/legacy_ids.c. NULL: none */
     char *input;                /* the command's standard input; NULL: /dev/null */
     bool has_clean_environment; /* the command inherits none of the agent's variables */
     bool is_directory_optional; /* it is HOME: while it can't be entered, commands start in / */
@@ -112,6 +113,7 @@ struct config_options {
     bool is_tolerant;              /* an error costs only its crontab or line, and a YAML tag only its job */
     const struct config *previous; /* has the last valid texts; NULL at the start */
     const struct json_t *changing; /* its keys are paths that stay as in `previous`, as pipes do; NULL: read all */
+    struct json_t *legacy_ids;     /* its keys are the legacy ids that lines are to use; may be NULL */
     bool inherits;                 /* jobs get the agent's environment and directory */
     bool has_seconds;              /* lines may have supercronic's six or seven fields */
     bool is_portable;              /* for a check: nothing counts that depends on this machine */

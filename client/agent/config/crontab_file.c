@@ -1,4 +1,5 @@
 /* A crontab as values. A job starts as under Debian's cron: with a shell, a small environment, and in its home. */
+#include <jansson.h>
 #include <pwd.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -293,6 +294,12 @@ static void warn_of_host_local(struct reader *reader, const struct crontab_item 
     }
 }
 
+static bool is_id_taken(const struct loader *loader, const struct crontab_item *item, const char *id)
+{
+    char legacy[CRONTAB_ID_BYTES];
+    return job_is_defined(loader, id) || (crontab_legacy_id(item, id, legacy) && job_is_defined(loader, legacy));
+}
+
 /* In a directory the file's name counts, and among several files the owner. The path only tells equal lines apart. */
 static void derive_id(const struct loader *loader, const struct crontab_item *item, char id[CRONTAB_ID_BYTES])
 {
@@ -309,8 +316,40 @@ static void derive_id(const struct loader *loader, const struct crontab_item *it
             scoped.user = user;
         }
         crontab_schedule_id(&scoped, id);
-    } while (loader->options->paths[1] != NULL && job_is_defined(loader, id) &&
+    } while (loader->options->paths[1] != NULL && is_id_taken(loader, item, id) &&
              ++level < sizeof scopes / sizeof scopes[0]);
+}
+
+/* Gives the next job its legacy id if it is to use that. `baton adopt` writes derived ids into comments, so those count too. */
+static bool choose_id(struct reader *reader, const struct crontab_item *item, const char **legacy_id)
+{
+    struct loader *loader = reader->loader;
+    struct value *id = value_get(&reader->settings, "schedule");
+    id = id != NULL ? id : value_get(&reader->settings, "job");
+    char legacy[CRONTAB_ID_BYTES];
+    if (crontab_id_is_legacy(item, id->text)) {
+        loader_warn(loader, id->place,
+                    "this id shows part of a variable's value to all readers: rename the job on all hosts, run baton "
+                    "schedule rm ID --purge for the old id, and change the value if it is a secret");
+    }
+    if (!crontab_legacy_id(item, id->text, legacy)) {
+        return true;
+    }
+    char whole[BATON_NAME_MAX + CRONTAB_ID_BYTES];
+    const char *prefix = loader->config->prefix != NULL ? loader->config->prefix : "";
+    (void)snprintf(whole, sizeof whole, "%s%s", prefix, legacy);
+    char *copy = client_arena_copy(&loader->config->arena, whole);
+    if (copy != NULL && json_object_get(loader->options->legacy_ids, whole) != NULL) {
+        id->text = copy + strlen(prefix);
+        loader_warn(
+            loader, place_of(reader, item),
+            "this line keeps its id of an older release, which shows part of a variable's value to all readers: "
+            "once all of its agents are upgraded, run baton schedule rm %s --purge, and change the value if it is a "
+            "secret",
+            whole);
+    }
+    *legacy_id = copy;
+    return copy != NULL;
 }
 
 static bool add_owner(struct reader *reader, const struct crontab_item *item)
@@ -358,6 +397,7 @@ static bool add_job(struct reader *reader, const struct crontab_item *item)
         return loader_fail(loader, place, "the file has more than %d jobs: split it", CONFIG_JOBS_MAX);
     }
     char id[CRONTAB_ID_BYTES];
+    const char *legacy_id = NULL;
     derive_id(loader, item, id);
     if (!add_owner(reader, item)) {
         return false;
@@ -367,7 +407,7 @@ static bool add_job(struct reader *reader, const struct crontab_item *item)
     if (line == NULL || (!is_named && !add_unless_set(reader, "job", id, item->line)) || !add_timetable(reader, item) ||
         (reader->zone != NULL && !add_unless_set(reader, "timezone", reader->zone->value, reader->zone->line)) ||
         (item->user != NULL && !add_unless_set(reader, "user", item->user, item->line)) ||
-        !check_characters(loader, &reader->settings)) {
+        !check_characters(loader, &reader->settings) || !choose_id(reader, item, &legacy_id)) {
         return false;
     }
     size_t blanks = strncmp(item->command, "-n", 2) == 0 ? strspn(item->command + 2, " \t") : 0;
@@ -381,6 +421,7 @@ static bool add_job(struct reader *reader, const struct crontab_item *item)
     if (!is_portable && !set_account(reader, job)) {
         return false;
     }
+    job->legacy_id = legacy_id;
     job->input = input;
     job->mailer = reader->mailer;
     job->mails_only_failure = blanks > 0;
@@ -457,6 +498,7 @@ bool crontab_file_read(struct loader *loader, char *text, size_t len, bool has_u
                variables_add(loader, &reader.variables, "PATH", "/usr/bin:/bin") &&
                variables_add(loader, &reader.variables, "SHELL", "/bin/sh") && inherit_variables(&reader);
     for (size_t i = 0; is_valid && i < crontab.count; i++) {
+        crontab.items[i].is_verbatim = loader->options->has_seconds;
         is_valid = read_item(&reader, &crontab.items[i]);
     }
     drop_settings(&reader);

@@ -238,6 +238,7 @@ static bool file_keep(struct config_files *files, struct config_file *file, cons
 {
     file->is_absent = old->is_absent;
     file->error_line = old->error_line;
+    file->unknown_uid = old->unknown_uid;
     return (old->error == NULL || ((file->error = client_arena_copy(&files->arena, old->error)) != NULL &&
                                    (file->summary = client_arena_copy(&files->arena, old->summary)) != NULL)) &&
            (old->text == NULL || files_copy_text(files, file, old));

@@ -59,6 +59,7 @@ void declarations_open(struct sync *sync)
 {
     struct declarations *declarations = &sync->declarations;
     declarations->resumed = json_object();
+    declarations->legacy = json_object();
     declarations->withdrawals = json_array();
     const json_t *saved = sync->saved;
     for (size_t i = 0; i < json_array_size(saved); i++) {
@@ -87,7 +88,9 @@ static void list_append(struct sync *sync, json_t *timetables, bool wants_change
 {
     for (void *at = json_object_iter(timetables); at != NULL; at = json_object_iter_next(timetables, at)) {
         const json_t *entry = json_object_iter_value(at);
+        json_t *legacy = json_object_get(entry, "legacy");
         const struct declaration declaration = {.schedule = json_object_iter_key(at),
+                                                .has_legacy_id = legacy != NULL,
                                                 .body = json_object_get(entry, "body"),
                                                 .details = json_object_get(entry, "details"),
                                                 .since_s = json_integer_value(json_object_get(entry, "since_s"))};
@@ -95,6 +98,9 @@ static void list_append(struct sync *sync, json_t *timetables, bool wants_change
         bool is_changed = !json_equal(declaration.body, json_object_get(previous, "body"));
         if (is_changed == wants_changed) {
             sync->declarations.list[sync->declarations.count++] = declaration;
+        }
+        if (legacy != NULL) {
+            (void)json_object_set(sync->declarations.legacy, result_string(legacy, "id"), legacy);
         }
     }
 }
@@ -116,6 +122,8 @@ void declarations_replace(struct sync *sync, const char *holder, json_t *timetab
     free(declarations->list);
     declarations->list = calloc(json_object_size(timetables) + 1, sizeof *declarations->list);
     declarations->count = 0;
+    (void)json_object_clear(declarations->legacy);
+    declarations->needs_lookup = true;
     if (declarations->list != NULL) {
         /* Changes go first: a long list takes seconds, and the ledger misses a firing that precedes its declaration. */
         list_append(sync, timetables, true);
@@ -135,8 +143,11 @@ void declarations_reconcile(struct sync *sync, const json_t *schedules)
             (void)json_array_append_new(sync->declarations.withdrawals, json_pack("[ss]", holder, schedule));
         }
         for (size_t k = 0; k < sync->declarations.count; k++) {
-            if (strcmp(sync->declarations.list[k].schedule, schedule) == 0) {
-                sync->declarations.list[k].due_ms = 0;
+            struct declaration *declaration = &sync->declarations.list[k];
+            if (strcmp(declaration->schedule, schedule) == 0) {
+                declaration->due_ms = 0;
+                declaration->is_answered = declaration->is_answered && !declaration->has_legacy_id;
+                sync->declarations.needs_lookup |= declaration->has_legacy_id;
             }
         }
     }
@@ -145,6 +156,7 @@ void declarations_reconcile(struct sync *sync, const json_t *schedules)
 
 void declarations_confirm(struct sync *sync)
 {
+    sync->declarations.needs_lookup = true;
     for (size_t i = 0; i < sync->declarations.count; i++) {
         sync->declarations.list[i].due_ms = 0;
         sync->declarations.list[i].is_unmarked = false;
@@ -163,6 +175,7 @@ void declarations_close(struct sync *sync)
 {
     free(sync->declarations.list);
     json_decref(sync->declarations.resumed);
+    json_decref(sync->declarations.legacy);
     json_decref(sync->declarations.withdrawals);
 }
 
@@ -210,7 +223,8 @@ static void pause_blocked(struct sync *sync, int cause, const char *text)
     declarations->blocked_by = cause;
     declarations->paused_until_ms = run_boot_ms() + BLOCKED_MS / 2 + random_below(BLOCKED_MS);
     for (size_t i = 0; i < declarations->count; i++) {
-        if (!declarations->list[i].is_answered) {
+        /* An answer releases held firings, and only a service without a ledger never says which id a line has. */
+        if (!declarations->list[i].is_answered && (cause == 404 || !declarations->list[i].has_legacy_id)) {
             struct baton_result result;
             if (cause == 404) { /* a service without a ledger still shows which ids are new */
                 (void)history_read(sync, declarations->list[i].schedule, &result);
@@ -439,6 +453,21 @@ static void withdraw_first(struct sync *sync)
     }
 }
 
+/* If an id is to change, nothing is declared or withdrawn until the loop has handed over the new ones. */
+static void look_up_legacy_ids(struct sync *sync)
+{
+    struct declarations *declarations = &sync->declarations;
+    struct baton_result result;
+    declarations->needs_lookup =
+        false; /* first, since an event may ask for the next look-up while this one is under way */
+    if (legacy_look_up(sync, &result) > 0) {
+        declarations->paused_until_ms = run_boot_ms() + BLOCKED_MS;
+        declarations->needs_lookup = true;
+    } else if (result.status != BATON_OK && pause_if_general(sync, &result)) {
+        declarations->needs_lookup = true;
+    }
+}
+
 uint64_t declarations_work(struct sync *sync)
 {
     struct declarations *declarations = &sync->declarations;
@@ -446,6 +475,10 @@ uint64_t declarations_work(struct sync *sync)
     uint64_t due_ms = SYNC_NEVER;
     if (now_ms < declarations->paused_until_ms) {
         return declarations->paused_until_ms;
+    }
+    if (declarations->needs_lookup) {
+        look_up_legacy_ids(sync);
+        return 0;
     }
     for (size_t i = 0; i < declarations->count; i++) {
         if (declarations->list[i].due_ms <= now_ms) {

@@ -66,6 +66,8 @@ static bool take_event(void *context, const char *kind, const char *id, const ch
         take_reset(sync, data);
     } else if (strcmp(kind, "leader") == 0) {
         feed->open_ms = json_is_string(json_object_get(data, "leader")) ? SYNC_NEVER : in_about_ms(WITHOUT_LEADER_MS);
+    } else if (strcmp(kind, "timetable") == 0) {
+        sync->declarations.needs_lookup |= schedule != NULL && legacy_find(sync, schedule) != NULL;
     } else if (is_ours(sync, schedule) && strcmp(kind, "triggered") == 0) {
         feed->list_ms = 0;
     } else if (is_ours(sync, schedule) && sync_notice_parse(SYNC_CLOSED, schedule, data, &notice)) {
@@ -108,13 +110,16 @@ static void stream_open(struct sync *sync)
                    feed->last_id[0] != 0 ? feed->last_id : "none");
     feed->headers[0] = feed->header;
     feed->parser = (struct event_stream){.take = take_event, .context = sync};
-    feed->stream = (struct exchange){.method = "GET",
-                                     .path = "/events?types=missed,failed,triggered,leader&background=true",
-                                     .headers = feed->headers,
-                                     .take = take_bytes,
-                                     .context = sync,
-                                     .connect_ms = CONNECT_MS,
-                                     .needs_new_connection = feed->failures > 0};
+    feed->stream =
+        (struct exchange){.method = "GET",
+                          .path = json_object_size(sync->declarations.legacy) > 0
+                                      ? "/events?types=missed,failed,triggered,leader,timetable&background=true"
+                                      : "/events?types=missed,failed,triggered,leader&background=true",
+                          .headers = feed->headers,
+                          .take = take_bytes,
+                          .context = sync,
+                          .connect_ms = CONNECT_MS,
+                          .needs_new_connection = feed->failures > 0};
     feed->is_open = true;
     feed->opened_ms = run_boot_ms();
     feed->open_ms = SYNC_NEVER;
@@ -153,36 +158,15 @@ static void stream_tend(struct sync *sync)
 
 /* ---- triggers ---- */
 
-static void take_triggers(struct sync *sync, const json_t *timetables)
+static void take_triggers(void *context, struct sync *sync, const json_t *timetable)
 {
-    for (size_t i = 0; i < json_array_size(timetables); i++) {
-        const json_t *timetable = json_array_get(timetables, i);
-        const char *schedule = json_string_value(json_object_get(timetable, "schedule_id"));
-        const json_t *triggers = is_ours(sync, schedule) ? json_object_get(timetable, "triggers") : NULL;
-        for (size_t j = 0; j < json_array_size(triggers); j++) {
-            struct sync_notice notice;
-            if (sync_notice_parse(SYNC_TRIGGERED, schedule, json_array_get(triggers, j), &notice)) {
-                sync_notify(sync, &notice);
-            }
-        }
-    }
-}
-
-static enum baton_status list_triggers(struct sync *sync, struct baton_result *result)
-{
-    char after[BATON_NAME_MAX + 1] = "";
-    for (;;) {
-        char path[sizeof after + 64];
-        json_t *page = NULL;
-        (void)snprintf(path, sizeof path, "/timetables?triggered=true%s%s", after[0] != 0 ? "&after=" : "", after);
-        enum baton_status status = sync_get(sync, path, &page, result);
-        take_triggers(sync, json_object_get(page, "timetables"));
-        const char *next = json_string_value(json_object_get(page, "next"));
-        bool has_more = status == BATON_OK && next != NULL && name_is_schedule(next) && strcmp(next, after) > 0;
-        (void)snprintf(after, sizeof after, "%s", has_more ? next : "");
-        json_decref(page);
-        if (!has_more) {
-            return status;
+    (void)context;
+    const char *schedule = json_string_value(json_object_get(timetable, "schedule_id"));
+    const json_t *triggers = is_ours(sync, schedule) ? json_object_get(timetable, "triggers") : NULL;
+    for (size_t i = 0; i < json_array_size(triggers); i++) {
+        struct sync_notice notice;
+        if (sync_notice_parse(SYNC_TRIGGERED, schedule, json_array_get(triggers, i), &notice)) {
+            sync_notify(sync, &notice);
         }
     }
 }
@@ -216,7 +200,8 @@ uint64_t feed_work(struct sync *sync)
         feed->list_ms = SYNC_NEVER; /* first, since an event may ask for the next list while this one is under way */
         feed->poll_ms = in_about_ms(feed->is_heard ? POLL_STREAMING_MS : POLL_MS);
         struct baton_result result;
-        if (list_triggers(sync, &result) == BATON_UNAVAILABLE && feed->list_ms == SYNC_NEVER) {
+        if (sync_list_timetables(sync, "triggered=true", take_triggers, NULL, &result) == BATON_UNAVAILABLE &&
+            feed->list_ms == SYNC_NEVER) {
             feed->list_ms = feed->poll_ms = result.remaining_ms + in_about_ms(POLL_RETRY_MS);
         }
     }

@@ -1,6 +1,8 @@
 /* What all parts of the sync thread use: its reads, and its notices to the loop. */
 #include <errno.h>
 #include <limits.h>
+#include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "agent/sync/sync_private.h"
@@ -50,4 +52,27 @@ enum baton_status sync_get(struct sync *sync, const char *path, json_t **answer,
 {
     struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
     return baton_call(sync->client, &call, answer, result);
+}
+
+enum baton_status sync_list_timetables(struct sync *sync, const char *query, sync_timetable_visitor *visit,
+                                       void *context, struct baton_result *result)
+{
+    char after[BATON_NAME_MAX + 1] = "";
+    for (;;) {
+        char path[4 * BATON_NAME_MAX];
+        json_t *page = NULL;
+        (void)snprintf(path, sizeof path, "/timetables?%s%s%s", query, after[0] != 0 ? "&after=" : "", after);
+        enum baton_status status = sync_get(sync, path, &page, result);
+        const json_t *timetables = json_object_get(page, "timetables");
+        for (size_t i = 0; i < json_array_size(timetables); i++) {
+            visit(context, sync, json_array_get(timetables, i));
+        }
+        const char *next = json_string_value(json_object_get(page, "next"));
+        bool has_more = status == BATON_OK && next != NULL && name_is_schedule(next) && strcmp(next, after) > 0;
+        (void)snprintf(after, sizeof after, "%s", has_more ? next : "");
+        json_decref(page);
+        if (!has_more) {
+            return status;
+        }
+    }
 }

@@ -23,6 +23,7 @@ enum sync_kind {
     SYNC_CLOSED,    /* `occurrence` was missed or failed: `state`, `reason`, `holder`, `count` */
     SYNC_RESTORED,  /* the cluster is another one, restored from a backup; the names of triggers may recur */
     SYNC_TURN,      /* the record that `text` names has a stored turn, and no process */
+    SYNC_LEGACY_ID, /* `schedule` is a legacy id that is to be used, if `count` is 1, or no longer */
     SYNC_WARNING,   /* `message` and `text` */
     SYNC_INFO,      /* the same, and nothing is wrong */
 };
@@ -66,7 +67,8 @@ const char *sync_records(const struct sync *sync);
 
 /* Sends `heartbeat`, which is in the full form. Then declares `timetables`, an object by schedule id, and withdraws what was
  * declared before and isn't in it. Each value has the PUT's `body`, the `details` that a 0.4.0 node doesn't take in it, and
- * `since_s` for the state file. Takes over all three arguments. False: one is NULL or memory ran out, and nothing has changed. */
+ * `since_s` for the state file. That of a line with a legacy id has `legacy`: its `id`, whether it `is_used`, and a `prefix` under
+ * which to look for it. Takes over all three arguments. False: one is NULL or memory ran out, and nothing has changed. */
 bool sync_configure(struct sync *sync, struct baton *client, json_t *timetables, json_t *heartbeat);
 
 void sync_amend_heartbeat(struct sync *sync, const char *key, json_t *value); /* see heartbeat_amend */

@@ -18,6 +18,7 @@ struct declaration {
     json_t *body;
     json_t *details;
     json_int_t since_s;
+    bool has_legacy_id;
     uint64_t due_ms;
     bool is_answered; /* the loop has had its SYNC_DECLARED */
     bool is_accepted; /* so a repetition must not replace another host's timetable */
@@ -29,6 +30,8 @@ struct declarations {
     size_t count;
     json_t *resumed;     /* the set of schedules whose ledger was read */
     json_t *withdrawals; /* an array of [holder, schedule] */
+    json_t *legacy;      /* the `legacy` of the timetables, by id */
+    bool needs_lookup;   /* of those, before any other request */
     uint64_t paused_until_ms;
     unsigned failures;      /* requests without an answer, in a row */
     unsigned lone_failures; /* of those, the last ones during which the service served locks */
@@ -96,6 +99,10 @@ void sync_warn(struct sync *sync, const char *message, const char *schedule, con
 /* A notice with the members of a ledger record. False: it isn't one. */
 bool sync_notice_parse(enum sync_kind kind, const char *schedule, const json_t *firing, struct sync_notice *notice);
 enum baton_status sync_get(struct sync *sync, const char *path, json_t **answer, struct baton_result *result);
+/* Visits the timetables on all pages of GET /timetables?QUERY. */
+typedef void sync_timetable_visitor(void *context, struct sync *sync, const json_t *timetable);
+enum baton_status sync_list_timetables(struct sync *sync, const char *query, sync_timetable_visitor *visit,
+                                       void *context, struct baton_result *result);
 
 /* declarations.c. The functions that work do at most one job's requests, and return when to call them again. */
 void declarations_open(struct sync *sync);
@@ -110,6 +117,11 @@ void declarations_close(struct sync *sync);
 /* history.c: reads what the cluster has of a schedule, and sends SYNC_HISTORY and SYNC_OPEN. Unless it returns BATON_OK, `result`
  * is that of the request that failed. */
 enum baton_status history_read(struct sync *sync, const char *schedule, struct baton_result *result);
+
+/* legacy_lookup.c */
+/* Sends a SYNC_LEGACY_ID for each one that is used without being in the cluster, or the reverse. Returns how many. */
+size_t legacy_look_up(struct sync *sync, struct baton_result *result);
+const json_t *legacy_find(const struct sync *sync, const char *schedule); /* of the id or of a member; NULL: none */
 
 /* presence.c: acts on the heartbeats' news. Returns until when declarations and the feed have to wait for the first heartbeat. */
 uint64_t presence_work(struct sync *sync);

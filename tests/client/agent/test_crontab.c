@@ -217,6 +217,52 @@ static void test_ids_are_fixed(void **state)
     config_close(config);
 }
 
+static void test_no_part_of_a_value_names_a_job(void **state)
+{
+    (void)state;
+    static const char *const cases[][3] = {
+        /* the command, its name, and that of 0.5.0 if it differs */
+        {"PW='secret' dump", "dump", "secret"},
+        {"cd /srv && PW=\"secret\" /bin/dump", "dump", "secret"},
+        {"A='one two' B=\"three; four\" dump", "dump", "one"},
+        {"PW=one\\ two dump", "dump", "two"},
+        {"PW=one\\\\ two dump", "dump", "two"},
+        {"PW=\"a\\\"b c\" dump", "dump", "a"},
+        {"PW='it'\\''s me' dump", "dump", "it"},
+        {"PW=$'a\\'b c' dump", "dump", "a"},
+        {"PW=$(cat \"/etc/a b\") dump", "dump", "cat"},
+        {"PW=`cat /etc/secret` dump", "dump", "secret"},
+        {"PW=${X:-one two} dump", "dump", "two"},
+        {"PW=\"x$(echo \"a b\")\"; dump", "dump", "x"},
+        {"export PW='one;two'; dump", "dump", "two"},
+        {"export \"PW=one|two\" && dump", "dump", "two"},
+        {". ./login 'one;two' && dump", "dump", "two"},
+        {"(PW='secret' dump)", "dump", "secret"},
+        {"A='cd x' dump; PW='secret' other", "other", "secret"},
+        {"PW='never closed dump", "job", "never"},
+        {"PW='secret' >/tmp/x", "job", "secret"},
+        {"PW=secret dump", "dump", NULL},
+        {"PW='' dump", "dump", NULL},
+        {"PW='###' dump", "job", NULL},
+        {"export PW='secret'; dump", "dump", NULL},
+        {"env PW='secret' dump", "env", NULL},
+        {"A=1 \"dump\" --to='x y'", "dump", NULL},
+        {"test -n \"$(pgrep x | head)\" || dump", "head", NULL},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        char text[128];
+        (void)snprintf(text, sizeof text, "@daily %s\n", cases[i][0]);
+        struct config *config = load(text);
+        const struct config_job *job = &config->jobs[0];
+        const char *hash = strrchr(job->schedule, '-');
+        (void)snprintf(text, sizeof text, "cron.%s%s", cases[i][1], hash);
+        assert_string_equal(job->schedule, text);
+        (void)snprintf(text, sizeof text, "cron.%s%s", cases[i][2] != NULL ? cases[i][2] : "", hash);
+        assert_string_equal(job->legacy_id != NULL ? job->legacy_id : "", cases[i][2] != NULL ? text : "");
+        config_close(config);
+    }
+}
+
 static void test_an_id_depends_on_its_own_line_only(void **state)
 {
     (void)state;
@@ -365,6 +411,7 @@ int main(void)
         cmocka_unit_test(test_time_is_local_unless_cron_tz_says_otherwise),
         cmocka_unit_test(test_lines_follow_cron_when_the_clocks_change),
         cmocka_unit_test(test_ids_are_fixed),
+        cmocka_unit_test(test_no_part_of_a_value_names_a_job),
         cmocka_unit_test(test_an_id_depends_on_its_own_line_only),
         cmocka_unit_test(test_comments_set_keys),
         cmocka_unit_test(test_what_has_no_effect_gets_a_warning),

@@ -354,7 +354,8 @@ uid_t os_geteuid(void)
 struct passwd *os_getpwuid(uid_t uid)
 {
     static char name[] = "root";
-    static struct passwd root = {.pw_name = name};
+    static char home[] = "/";
+    static struct passwd root = {.pw_name = name, .pw_dir = home};
     (void)uid;
     return &root;
 }

@@ -112,6 +112,7 @@ struct agent {
     const char *directory;
     const char *path;
     const char *variables; /* NAME=value words for its next start */
+    bool has_crontab;      /* in place of YAML */
     struct process *process;
 };
 

@@ -26,8 +26,9 @@ struct agent *agent_create(const char *host_name, const char *yaml)
 void agent_launch(struct agent *agent)
 {
     CHECK(agent->process == NULL || agent->process->has_exited);
-    agent->process = baton_start(agent->host, "%s STATE_DIRECTORY=%s agent --config %s --set log_level=debug",
-                                 agent->variables, agent->directory, agent->path);
+    agent->process =
+        baton_start(agent->host, "%s STATE_DIRECTORY=%s agent --%s %s --set log_level=debug", agent->variables,
+                    agent->directory, agent->has_crontab ? "crontab" : "config", agent->path);
     advance_by(SECOND_MS);
     if (agent->process->has_exited) {
         scenario_abort("the agent on %s did not start: %s", agent->host, log_of(agent));

@@ -93,6 +93,9 @@ static bool command_begin(struct machine *machine, char *const *words, char *con
 {
     bool is_shell_line = strcmp(words[0], "/bin/sh") == 0;
     char *rest = format("%s", words[is_shell_line ? 2 : 0]);
+    while (is_shell_line && rest[strcspn(rest, " =")] == '=' && strchr(rest, ' ') != NULL) { /* NAME=value */
+        rest = strchr(rest, ' ') + 1;
+    }
     rest += strncmp(rest, OS_PROGRAMS, strlen(OS_PROGRAMS)) == 0 ? strlen(OS_PROGRAMS) : 0;
     const struct program program = program_find(machine, strsep(&rest, " "));
     const char *argument = is_shell_line ? rest : words[1];

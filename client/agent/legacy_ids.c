@@ -1,0 +1,97 @@
+/* A crontab line with a legacy id (crontab/crontab.h) uses it exactly while the cluster has a timetable of that id, since an older
+ * agent may run the line. The sync thread looks for those timetables before it declares anything, when one of them changes, and for
+ * each firing, which is held meanwhile. If the answer differs from the ids in use, the texts in force are loaded again. */
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/agent.h"
+
+/* Reads no file. NULL: `why` says why. */
+static struct config *load_again(const struct agent *agent, const struct config *config, char why[CONFIG_WHY_BYTES])
+{
+    struct config_options options = agent->options;
+    struct config_verdict verdict;
+    json_t *kept = config_stamps(&options);
+    for (int i = 0; i < config->files.count; i++) {
+        (void)json_object_set_new_nocheck(kept, config->files.list[i].path, json_true());
+    }
+    options.previous = config;
+    options.changing = kept;
+    struct config *again = config_load_first(&options, agent->now.wall_ms / 1000, why, &verdict);
+    json_decref(kept);
+    return again;
+}
+
+void legacy_ids_set(struct agent *agent, const char *id, bool is_used)
+{
+    json_t **ids = &agent->options.legacy_ids;
+    *ids = *ids != NULL ? *ids : json_object();
+    (void)(is_used ? json_object_set_new(*ids, id, json_true()) : json_object_del(*ids, id));
+}
+
+struct config *legacy_ids_restore(struct agent *agent, struct config *config)
+{
+    json_t *saved = sync_saved_ids(agent->sync);
+    for (const struct config_job *job = config->jobs; job < config->jobs + config->job_count; job++) {
+        char schedule[3 * BATON_NAME_MAX];
+        if (job->legacy_id != NULL &&
+            snprintf(schedule, sizeof schedule, "%s%s", job->legacy_id, job->schedule + strlen(job->spec.id)) > 0 &&
+            json_object_get(saved, schedule) != NULL) {
+            legacy_ids_set(agent, job->legacy_id, true);
+        }
+    }
+    json_decref(saved);
+    char why[CONFIG_WHY_BYTES];
+    struct config *again = agent->options.legacy_ids != NULL ? load_again(agent, config, why) : NULL;
+    config_close(again != NULL ? config : NULL);
+    return again != NULL ? again : config;
+}
+
+/* Ends the held firings of a job whose id is about to change. Returns the newest that came due in this process; 0: none. */
+static int64_t cancel_held(const struct agent *agent, struct job_state *job_state)
+{
+    int64_t planned_s = 0;
+    for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+        if (pending->is_catch_up) {
+            planned_s = pending->firing.planned_ms > agent->began.wall_ms ? pending->planned_at_s : planned_s;
+            pending->is_accounted = true;
+            pending_cancel(pending, "its line has another id now");
+        }
+    }
+    return planned_s;
+}
+
+/* A held firing moves to the new id when the legacy id has gone. In the other direction, the legacy id's ledger says what is due. */
+void legacy_ids_apply(struct agent *agent)
+{
+    char why[CONFIG_WHY_BYTES] = "out of memory";
+    char rejection[CONFIG_WHY_BYTES];
+    json_t *moved = json_object();
+    for (int i = 0; i < agent->config->job_count; i++) {
+        const struct config_job *job = &agent->config->jobs[i];
+        bool is_used = job->legacy_id != NULL && strcmp(job->legacy_id, job->spec.id) == 0;
+        if (job->legacy_id != NULL && is_used != (json_object_get(agent->options.legacy_ids, job->legacy_id) != NULL)) {
+            int64_t planned_s = cancel_held(agent, agent->job_states[i]);
+            (void)json_object_set_new(moved, job->legacy_id, json_integer(is_used ? planned_s : 0));
+        }
+    }
+    memcpy(rejection, agent->rejection, sizeof rejection);
+    struct config *config = json_object_size(moved) > 0 ? load_again(agent, agent->config, why) : NULL;
+    if (config != NULL && agent_take_config(agent, config)) {
+        for (int i = 0; i < config->job_count; i++) {
+            const char *id = config->jobs[i].legacy_id;
+            int64_t planned_s = id != NULL ? json_integer_value(json_object_get(moved, id)) : 0;
+            if (planned_s != 0) {
+                job_state_resume(agent->job_states[i], planned_s, JOB_STATE_UNASKED, &agent->now);
+            }
+        }
+        if (rejection[0] != 0) {
+            memcpy(agent->refused, rejection, sizeof rejection);
+            agent_declare_rejection(agent, rejection);
+        }
+    } else if (json_object_size(moved) > 0) {
+        log_event(&agent->log, LOG_ERROR, "lines whose id has changed do not run", "reason", why, NULL);
+        config_close(config);
+    }
+    json_decref(moved);
+}
