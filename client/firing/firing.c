@@ -138,13 +138,15 @@ static bool interrupts_round(const struct step *step, const struct firing_respon
 }
 
 /* A firing waits for its constraints until its window ends, unless `wait_ms` is the only limit given. A member also waits for its own
- * run of the last round, and for what interrupts the round. Without a timetable it still waits for a slot, or most hosts would never
- * run the job. */
+ * run of the last round, and for what interrupts the round. With a stage it waits for its cool-down too, since the later stages wait for
+ * it. Without a timetable it still waits for a slot, or most hosts would never run the job. */
 static uint64_t turn_until_ms(const struct step *step, const struct firing_response *response)
 {
     const struct firing_rules *rules = step->rules;
     const struct baton_result *result = response->result;
-    bool is_in_last_round = strcmp(result->code, "lock_held") == 0 && !refusal_is_own_firing(result);
+    bool is_cooling_down = rules->has_stage && strcmp(result->code, "cooling_down") == 0;
+    bool is_in_last_round =
+        (strcmp(result->code, "lock_held") == 0 || is_cooling_down) && !refusal_is_own_firing(result);
     bool delays_turn =
         rules->is_member && rules->has_timetable && (is_in_last_round || interrupts_round(step, response));
     if (!rules->has_constraints || (!refusal_is_constraint(result) && !delays_turn)) {

@@ -12,8 +12,9 @@ static bool hosts_persist(const struct schedule_image *image, const struct firin
     case FIRING_REASON_DECLINED:
         return schedule_has_job(image) || slice_is_present(constraints->after);
     case FIRING_REASON_PREVIOUS_RUNNING:
-    case FIRING_REASON_COOLING_DOWN:
         return schedule_has_job(image) || record->trigger != 0;
+    case FIRING_REASON_COOLING_DOWN:
+        return constraints->staging != STAGING_NONE || record->trigger != 0;
     case FIRING_REASON_GROUP_FULL:
     case FIRING_REASON_REBOOTING:
         return !constraints_are_empty(constraints) || record->trigger != 0;

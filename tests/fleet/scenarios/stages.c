@@ -124,6 +124,31 @@ SCENARIO(a_run_that_a_pause_has_cost_its_turn_holds_no_stage_afterwards)
     expect_runs("patch@b 03:00 on b at 03:00..03:00:06", "patch@c 03:00 on c next");
 }
 
+SCENARIO(a_host_with_a_stage_takes_its_turn_after_a_cool_down)
+{
+    agent_start("a", "jobs: [{job: patch, " NIGHTLY ", hosts: each, stage: 0, shell: work 1s}]");
+    agent_start("b", "jobs: [{job: patch, " NIGHTLY ", hosts: each, stage: 1, shell: work 1s}]");
+    baton_ok("schedule set patch --min-hold 30m");
+    advance_to("02:59");
+    trigger_job("patch@a");
+    advance_to("03:45");
+    expect_text(attempts_of("patch@a"), "a succeeded, a succeeded");
+    expect_text(attempts_of("patch@b"), "b succeeded");
+    expect_time(execution("work", 1)->started_ms, "03:29..03:29:10");
+}
+
+SCENARIO(a_turn_that_a_cool_down_has_cost_a_host_without_a_stage_is_lost_at_once)
+{
+    agent_start("a", "jobs: [{job: patch, " NIGHTLY ", hosts: each, shell: work 1s}]");
+    baton_ok("schedule set patch --min-hold 30m");
+    advance_to("02:59");
+    trigger_job("patch@a");
+    advance_to("03:02");
+    expect_json(http("GET /status/patch"), "{'state': 'failing', 'cause': {'code': 'cooling_down'}}");
+    advance_to("03:45");
+    expect_int(execution_count("work"), 1);
+}
+
 SCENARIO(a_host_that_asks_again_after_a_pause_is_waited_for_again)
 {
     agent_start("a", WITHOUT_WINDOW("stage: 0"));
