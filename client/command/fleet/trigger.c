@@ -68,6 +68,19 @@ static void obstacles_warn(const struct request *request, const json_t *job, con
     }
 }
 
+/* Its success would end the halt. */
+static bool halting_host_runs(const json_t *job)
+{
+    const char *host = result_string(json_object_get(job, "halt"), "host");
+    const json_t *holders = json_object_get(job, "holders");
+    for (size_t i = 0; i < json_array_size(holders); i++) {
+        if (result_has_string(json_array_get(holders, i), "holder", host)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The hosts that have not succeeded, if there are any, are running or still wait in the newest round. */
 static void none_remaining_report(struct request *request, const struct trigger *trigger)
 {
@@ -88,9 +101,7 @@ static void none_remaining_report(struct request *request, const struct trigger 
                              ? "all have succeeded in the newest round, or still have their turn in it"
                              : "the newest firing has succeeded or is still open");
     }
-    const char *halting = result_string(json_object_get(job, "halt"), "host");
-    bool is_retrying = result_has_string(json_array_get(json_object_get(job, "holders"), 0), "holder", halting);
-    if (is_open && !is_retrying && finding_warn_of_halt(job, "the round is")) {
+    if (is_open && !halting_host_runs(job) && finding_warn_of_halt(job, "the round is")) {
         request_fail(request, EXIT_REFUSED);
     }
     if (is_open && trigger->waits && request->code == 0) {

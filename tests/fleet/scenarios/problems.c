@@ -83,6 +83,23 @@ SCENARIO(a_tolerated_failure_of_a_job_that_has_left_every_file_is_resumed)
     baton_ok("status");
 }
 
+SCENARIO(the_advice_for_a_halt_succeeds_while_its_host_is_retried_beside_another)
+{
+    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, parallel: 2, on_error: stop, shell: patch}]";
+    program_install("a", "patch", 30 * MINUTE_MS, 0);
+    program_install("b", "patch", MINUTE_MS, 3);
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    advance_to("03:05");
+    program_install("b", "patch", 5 * MINUTE_MS, 0);
+    follow_advice("patch");
+    expect_json(entry_of("problems", "patch"), "{'next': ['baton trigger patch --remaining']}");
+    follow_advice("patch");
+    advance_to("03:35");
+    expect_int(execution_count("patch"), 3);
+    baton_ok("status");
+}
+
 SCENARIO(a_revoked_lock_is_not_revoked_again)
 {
     agent_start("a", "jobs: [{job: dump, " NIGHTLY ", estimate: 1m, ttl: 1h, shell: work 30m}]");
