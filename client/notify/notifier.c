@@ -227,11 +227,12 @@ static void notifier_send_notices(struct notifier *notifier)
     }
 }
 
-/* Without it, a repaired receiver would count as broken until the next problem. */
+/* Without it, a repaired receiver would count as broken until the next problem. A successor does not know which receiver has failed
+ * and sends it to each, so the text must be true while another one is still broken. */
 static void notifier_send_probe(struct notifier *notifier, struct receiver *receiver)
 {
-    static const struct notice probe = {"ok", "Alerts are delivered again",
-                                        "An earlier message could not be delivered, and is no longer needed."};
+    static const struct notice probe = {"ok", "Alerts reach this receiver",
+                                        "This is a test, because an earlier message did not reach every receiver."};
     if (receiver_is_ready(receiver, run_boot_ms())) {
         receiver_start(receiver, message_of_notice(receiver_format(receiver), &probe), notifier->done_fd);
     }
