@@ -170,8 +170,6 @@ bool request_check_policies(const struct config *config)
     return is_allowed;
 }
 
-/* ---- requests ---- */
-
 /* ---- sending ---- */
 
 static bool draw_key(struct agent *agent, struct pending *pending)

@@ -188,8 +188,8 @@ static void advise_for_failure(struct advice *advice, const struct job_status *j
 {
     if (job->cause.kind == CAUSE_OVERDUE && job->has_timetable && job->has_agent) {
         advise_for_overdue(advice, job);
-    } else if (job->cause.kind == CAUSE_HALT && !job->cause.can_retry &&
-               (job->has_agent || !job->has_timetable)) { /* within max_failures */
+    } else if (job->cause.kind == CAUSE_HALT && !job->cause.can_retry && (job->has_agent || !job->has_timetable)) {
+        /* The failure is within max_failures, or no host has the job any more. */
         advice_add(advice, "resume", job->is_member ? job->constraints.job : job->id);
         advice_add_option(advice, "--halt", NONE);
     } else if (job->cause.kind == CAUSE_MEMBER_DOWN) {
@@ -200,8 +200,8 @@ static void advise_for_failure(struct advice *advice, const struct job_status *j
     } else if (job_missed_for(job, FIRING_REASON_DEPENDENCY)) {
         advise_for_child(advice, job);
     } else if (job_missed_for(job, FIRING_REASON_DECLINED) && job->history.problem.view.record.state == FIRING_OPEN) {
-        advise_for_culprit(advice, "firings",
-                           job); /* the host tries its stage command again, and a trigger would ignore the stages */
+        /* The host tries its stage command again, and a trigger would ignore the stages. */
+        advise_for_culprit(advice, "firings", job);
         advice->only_reads = true;
     } else if (job->has_timetable && (job->has_agent || job_missed_for(job, FIRING_REASON_SERVICE_DOWN))) {
         advise_rerun(advice, job);
