@@ -343,7 +343,9 @@ static const char *fleet_detail(const struct api_request *request, enum outcome_
                "another name, or forget the old one with `baton host rm` once it is stopped or down.";
     }
     if (request->route == API_NOTIFIER_PUT && code == OUTCOME_NAME_IN_USE) {
-        return "This schedule is a job: it has a timetable or has run. Give the notifier another name.";
+        return "This schedule is a job: it has a policy, a timetable or hosts, or has run. Give the notifier another "
+               "name, "
+               "or have an admin purge the schedule.";
     }
     if (request->route == API_NOTIFIER_PUT && code == OUTCOME_LOCK_LOST) {
         return "The schedule is no notifier's, or its lock is not held with this token, so the state was not stored. "

@@ -142,8 +142,10 @@ class Scene:
             yield path, ("GET", path, None)
             yield f"team, {path}", ("GET", path, None)
         self.call("PUT", f"/notifiers/{(name := unique('a.notify'))}")
-        self.call("PUT", f"/schedules/{name}", {"safety_margin_ms": DAY_MS})  # or the lock would last for 9 s
         token = self.call("POST", f"/locks/{name}", {"holder": "h", "ttl_ms": DAY_MS})["token"]
+        self.call("PUT", f"/notifiers/{name}", {"token": token, "state": "-"})
+        self.call("PUT", f"/schedules/{name}", {"safety_margin_ms": DAY_MS, "slots": 2})  # or a lock would last for 9 s
+        token = self.call("POST", f"/locks/{name}", {"holder": "other", "ttl_ms": DAY_MS})["token"]
         yield "longest state", ("PUT", f"/notifiers/{name}", {"token": token, "state": '"' * 128 * 1024})
         yield "longest state", ("GET", f"/notifiers/{name}", None)
 

@@ -25,7 +25,7 @@ static struct contract_policy policy_in_force(const struct contract_model *model
     if (policy != NULL) {
         return *policy;
     }
-    return (struct contract_policy){.margin_ms = model_is_notifier(schedule) ? 0 : DEFAULT_MARGIN_MS,
+    return (struct contract_policy){.margin_ms = model_is_notifier(model, schedule) ? 0 : DEFAULT_MARGIN_MS,
                                     .max_ttl_ms = LONGEST_TTL_MS,
                                     .slots = 1,
                                     .max_attempts = 1};
@@ -75,7 +75,7 @@ enum stopped_by { BY_FREEZES = 1, BY_DRAINS = 2 };
 static const char *refuse_frozen(const struct contract_model *model, const struct contract_command *command,
                                  unsigned stopped_by, struct contract_answer *answer)
 {
-    if (model_is_notifier(model_schedule((struct contract_model *)model, command->name))) {
+    if (model_is_notifier(model, model_schedule((struct contract_model *)model, command->name))) {
         return NULL;
     }
     const struct contract_freeze *freeze =
@@ -290,7 +290,7 @@ static const char *refuse_unless_skipped(struct contract_model *model, struct mo
     const char *holder = turn->command->body.holder;
     const char *refusal = model_refuse_report(model, turn, answer);
     if (refusal == NULL && model_is_rebooting(model, holder) &&
-        !model_is_notifier(model_schedule(model, turn->command->name))) {
+        !model_is_notifier(model, model_schedule(model, turn->command->name))) {
         refusal = model_block(answer, (struct model_obstacle){"reboot", turn->in_force.job, holder});
     }
     if (refusal == NULL) {
@@ -684,8 +684,7 @@ static const char *decide(struct contract_model *model, const struct contract_co
         answer->field = "holder";
         return "invalid_field";
     }
-    const char *refusal =
-        refuse_ttl(&command->body, model->rules >= 6 && schedule != NULL && schedule->is_notifier, terms, answer);
+    const char *refusal = refuse_ttl(&command->body, model_limits_ttl(model, schedule), terms, answer);
     if (refusal == NULL) {
         const struct contract_body *body = &command->body;
         terms->is_named =

@@ -51,7 +51,7 @@ void contract_model_renew(struct contract_model *model, const struct contract_re
     uint64_t passed_ms = model->now_ms - run->granted_ms;
     uint64_t left_ms = passed_ms < run->estimate_ms ? run->estimate_ms - passed_ms : 0;
     uint64_t ttl_ms = renewal->has_ttl ? renewal->ttl_ms : run->granted_ttl_ms;
-    if (model->rules >= 6 && schedule->is_notifier) {
+    if (model_limits_ttl(model, schedule)) {
         ttl_ms = model_notifier_ttl_ms(ttl_ms, run->estimate_ms + run->margin_ms);
     }
     if (ttl_ms < left_ms + run->margin_ms) {

@@ -469,9 +469,29 @@ void model_forget_host(struct contract_model *model, const struct contract_comma
 
 /* ---- notifiers ---- */
 
-bool model_is_notifier(const struct contract_schedule *schedule)
+bool model_is_notifier(const struct contract_model *model, const struct contract_schedule *schedule)
 {
-    return schedule != NULL && schedule->is_notifier && !schedule->has_timetable;
+    if (schedule == NULL || !schedule->is_notifier || schedule->has_timetable) {
+        return false;
+    }
+    return model->rules < 6 || (schedule->rolling.constraints.job[0] == '\0' &&
+                                (!schedule->has_policy || schedule->notifier_state[0] != '\0'));
+}
+
+bool model_limits_ttl(const struct contract_model *model, const struct contract_schedule *schedule)
+{
+    return model->rules >= 6 && schedule != NULL &&
+           (model_is_notifier(model, schedule) || schedule->notifier_state[0] != '\0');
+}
+
+static bool is_name_of_job(const struct contract_model *model, const struct contract_schedule *schedule, const char *id)
+{
+    if (model->rules >= 6 && model_schedules_of(model, id).n > (schedule != NULL ? 1u : 0u)) {
+        return true;
+    }
+    return schedule != NULL &&
+           (schedule->has_timetable || schedule->n_runs > 0 || schedule->n_firings > 0 ||
+            (model->rules >= 6 && (schedule->has_policy || schedule->rolling.constraints.job[0] != '\0')));
 }
 
 uint64_t model_notifier_ttl_ms(uint64_t asked_ms, uint64_t minimum_ms)
@@ -486,7 +506,7 @@ static void store_state(const struct contract_model *model, struct contract_sche
                         const struct contract_command *command, struct contract_answer *answer)
 {
     const struct contract_run *run = model_run(schedule, command->token);
-    if (run == NULL || !run->has_slot || !model_is_notifier(schedule)) {
+    if (run == NULL || !run->has_slot || !model_is_notifier(model, schedule)) {
         answer->code = "lock_lost";
     } else if (command->body.holder[0] != '\0' && !model_text_equal(command->body.holder, run->body.holder)) {
         answer->code = "forbidden";
@@ -503,9 +523,9 @@ void model_put_notifier(struct contract_model *model, const struct contract_comm
     struct contract_schedule *schedule = model_schedule(model, command->name);
     if (command->token != 0) {
         store_state(model, schedule, command, answer);
-    } else if (model_is_notifier(schedule)) {
+    } else if (model_is_notifier(model, schedule)) {
         answer->repeated = true;
-    } else if (schedule != NULL && (schedule->has_timetable || schedule->n_runs > 0 || schedule->n_firings > 0)) {
+    } else if (is_name_of_job(model, schedule, command->name)) {
         answer->code = "name_in_use";
     } else if (model->no_growth && schedule == NULL) {
         answer->code = "capacity";
@@ -580,5 +600,5 @@ bool contract_model_drain(const struct contract_model *model, const char *host, 
 const char *contract_model_notifier(const struct contract_model *model, const char *id)
 {
     const struct contract_schedule *schedule = model_schedule((struct contract_model *)model, id);
-    return model_is_notifier(schedule) ? schedule->notifier_state : NULL;
+    return model_is_notifier(model, schedule) ? schedule->notifier_state : NULL;
 }

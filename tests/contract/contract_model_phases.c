@@ -2,11 +2,12 @@
 #include "contract_model_private.h"
 
 static bool host_has(const struct contract_model *model, const char *host,
-                     bool (*matches)(const struct contract_schedule *, const struct contract_run *))
+                     bool (*matches)(const struct contract_model *, const struct contract_schedule *,
+                                     const struct contract_run *))
 {
     for (const struct contract_schedule *at = model->schedules; at < model->schedules + CONTRACT_SCHEDULES; at++) {
         for (const struct contract_run *run = at->runs; run < at->runs + at->n_runs; run++) {
-            if (run->has_slot && matches(at, run) && model_text_equal(run->body.holder, host)) {
+            if (run->has_slot && matches(model, at, run) && model_text_equal(run->body.holder, host)) {
                 return true;
             }
         }
@@ -14,8 +15,10 @@ static bool host_has(const struct contract_model *model, const char *host,
     return false;
 }
 
-static bool is_reboot(const struct contract_schedule *schedule, const struct contract_run *run)
+static bool is_reboot(const struct contract_model *model, const struct contract_schedule *schedule,
+                      const struct contract_run *run)
 {
+    (void)model;
     (void)schedule;
     return run->has_reboot;
 }
@@ -26,9 +29,10 @@ static bool is_rebooting_phase(const char *phase)
 }
 
 /* A lock that a reboot would cut short, and that ends by itself. */
-static bool is_work(const struct contract_schedule *schedule, const struct contract_run *run)
+static bool is_work(const struct contract_model *model, const struct contract_schedule *schedule,
+                    const struct contract_run *run)
 {
-    return !is_rebooting_phase(run->phase) && !run->body.is_endless && !model_is_notifier(schedule);
+    return !is_rebooting_phase(run->phase) && !run->body.is_endless && !model_is_notifier(model, schedule);
 }
 
 bool model_is_rebooting(const struct contract_model *model, const char *host)

@@ -153,7 +153,8 @@ struct contract_group *model_group(struct contract_model *model, const char *nam
 size_t model_live(const struct contract_schedule *schedule);
 size_t model_group_held(const struct contract_model *model, const char *name);
 /* No freeze or drain blocks it. `schedule` may be NULL. */
-bool model_is_notifier(const struct contract_schedule *schedule);
+bool model_is_notifier(const struct contract_model *model, const struct contract_schedule *schedule);
+bool model_limits_ttl(const struct contract_model *model, const struct contract_schedule *schedule);
 uint64_t model_notifier_ttl_ms(uint64_t asked_ms, uint64_t minimum_ms); /* since rules 6 */
 /* The freeze in scope that ends last, of several (the contract leaves it open) the widest; or else that of its job; NULL: none. */
 const struct contract_freeze *model_freeze_of(const struct contract_model *model, const char *schedule);

@@ -148,6 +148,29 @@ def test_only_the_holder_of_a_notifiers_lock_stores_its_state() -> None:
         problem(node.request("PUT", f"/notifiers/{name}.job"), 409, "name_in_use")
 
 
+def test_a_job_does_not_pass_for_a_notifier() -> None:
+    node, prefix = both()[0], unique("team")
+    early, late, rolling, working = (f"{prefix}.{name}" for name in ("early", "late", "rolling", "working"))
+    member = {"holder": "h", "constraints": {"job": rolling, "parallel": 1}}
+    for name in (late, f"{rolling}@h", working):
+        done(node.request("PUT", f"/notifiers/{name}"))
+    token = done(node.acquire(working))["token"]
+    done(node.request("PUT", f"/notifiers/{working}", {"token": token, "state": "told"}))
+    done(node.request("DELETE", f"/locks/{working}?token={token}"))
+    for name in (early, late, working):
+        done(node.request("PUT", f"/schedules/{name}", {"expected_every_ms": 86400000}))
+    equal(done(node.acquire(late, ttl_ms=600000))["ttl_ms"], 600000, "a job's TTL is not cut")
+    done(node.request("PUT", f"/freezes/{prefix}*", {"actor": "ops", "reason": "release", "ttl_ms": 600000}))
+    problem(node.acquire(f"{rolling}@h", **member), 409, "frozen")
+    for name in (early, late, rolling):
+        problem(node.request("PUT", f"/notifiers/{name}"), 409, "name_in_use")
+        problem(node.acquire(name), 409, "frozen")
+        done(node.request("GET", f"/status/{name}"))
+    done(node.request("PUT", f"/notifiers/{working}"))
+    done(node.request("PUT", f"/notifiers/{working}", {"token": done(node.acquire(working))["token"], "state": "told again"}))
+    done(node.request("DELETE", f"/freezes/{prefix}*"))
+
+
 def check_scoped_view(node: Node, web: str) -> None:
     page = done(node.request("GET", "/hosts?limit=1", headers=bearer(web)))
     equal((page["counts"], page["next"]), ({"up": 2, "stopped": 0, "down": 0, "drained": 0}, "h1"), "its hosts")

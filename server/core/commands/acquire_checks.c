@@ -196,7 +196,7 @@ static bool acquire_is_repeat(struct acquisition *acquisition)
 /* A freeze over the schedule or its job refuses. A forced trigger passes all but the freeze of a restore. */
 static bool acquire_refuses_freeze(struct acquisition *acquisition)
 {
-    if (schedule_is_notifier(&acquisition->draft->image)) {
+    if (schedule_is_notifier(acquisition->table, &acquisition->draft->image)) {
         return false;
     }
     acquisition->freeze = acquisition->trigger.is_forced
@@ -207,7 +207,7 @@ static bool acquire_refuses_freeze(struct acquisition *acquisition)
 
 static bool acquire_refuses_drain(struct acquisition *acquisition)
 {
-    if (schedule_is_notifier(&acquisition->draft->image)) {
+    if (schedule_is_notifier(acquisition->table, &acquisition->draft->image)) {
         return false;
     }
     acquisition->drain = drains_find(acquisition->table, acquisition->command->holder);
@@ -560,7 +560,7 @@ static const struct policy *policy_of(struct acquisition *acquisition)
     if (job_policy(table, image->rolling.constraints.job, &acquisition->stored_policy)) {
         return &acquisition->stored_policy;
     }
-    return schedule_is_notifier(image) ? &of_notifier : rules_default_policy(table->numbers.rules_version);
+    return schedule_is_notifier(table, image) ? &of_notifier : rules_default_policy(table->numbers.rules_version);
 }
 
 /* The schedule's own constraints for this acquire. Those that are not stored add to the stored ones. A stored stage stays, because the

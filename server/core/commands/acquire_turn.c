@@ -3,6 +3,7 @@
 #include "core/commands/acquire.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
+#include "core/store/draft.h"
 #include "core/store/job.h"
 #include "core/store/job_halt.h"
 
@@ -58,7 +59,7 @@ uint64_t acquire_rank(const struct acquisition *acquisition)
 bool acquire_refuses_rebooting_host(struct acquisition *acquisition)
 {
     bool is_rebooting = host_is_rebooting(acquisition->table, acquisition->command->holder) &&
-                        !schedule_is_notifier(&acquisition->draft->image);
+                        !schedule_is_notifier(acquisition->table, &acquisition->draft->image);
     return acquire_refuses_request(acquisition, is_rebooting, OBSTACLE_REBOOT);
 }
 

@@ -4,6 +4,7 @@
 #include "core/model/ledger.h"
 #include "core/store/draft.h"
 #include "core/store/index.h"
+#include "core/store/pools.h"
 #include "core/store/retention.h"
 #include "core/store/view.h"
 
@@ -16,14 +17,23 @@ static const char *field_out_of_bounds(const struct put_notifier_command *comman
     return is_paired && command->state.len <= LIMIT_NOTIFIER_BYTES ? NULL : "state";
 }
 
+static bool name_is_in_use(struct lock_table *table)
+{
+    const struct schedule_image *image = &table->draft.image;
+    bool is_rolling = slice_is_present(image->rolling.constraints.job) ||
+                      pool_first(table, pool_of(POOL_NAMED, image->id), 0) != NULL;
+    return image->has_timetable || image->n_runs > 0 || ledger_exists(&table->draft) ||
+           (table->numbers.rules_version >= RULES_VERSION_NOTIFIER_WORK && (image->has_policy || is_rolling));
+}
+
 /* Both change the draft, and return false if there is nothing to keep. */
 static bool register_lock(struct lock_table *table, const struct table_node *node,
                           const struct put_notifier_command *command, struct outcome *outcome)
 {
     struct schedule_draft *draft = &table->draft;
-    if (schedule_is_notifier(&draft->image)) {
+    if (schedule_is_notifier(table, &draft->image)) {
         outcome->repeated = true;
-    } else if (draft->image.has_timetable || draft->image.n_runs > 0 || ledger_exists(draft)) {
+    } else if (name_is_in_use(table)) {
         outcome->code = OUTCOME_NAME_IN_USE;
     } else if (node == NULL && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
         outcome->code = OUTCOME_CAPACITY;
@@ -36,10 +46,10 @@ static bool register_lock(struct lock_table *table, const struct table_node *nod
     return false;
 }
 
-static bool store_state(struct schedule_draft *draft, const struct put_notifier_command *command,
-                        struct outcome *outcome)
+static bool store_state(struct lock_table *table, const struct put_notifier_command *command, struct outcome *outcome)
 {
-    if (!schedule_is_notifier(&draft->image) || draft_find_grant(draft, command->token) == NULL) {
+    struct schedule_draft *draft = &table->draft;
+    if (!schedule_is_notifier(table, &draft->image) || draft_find_grant(draft, command->token) == NULL) {
         outcome->code = OUTCOME_LOCK_LOST;
     } else if (slice_is_present(command->bound_holder) &&
                !slice_equal(command->bound_holder, draft_find_run(draft, command->token)->holder)) {
@@ -64,8 +74,7 @@ void apply_put_notifier(struct lock_table *table, bool no_growth, const struct p
         outcome->code = OUTCOME_FORBIDDEN;
         return;
     }
-    if (command->token == 0 ? !register_lock(table, node, command, outcome)
-                            : !store_state(&table->draft, command, outcome)) {
+    if (command->token == 0 ? !register_lock(table, node, command, outcome) : !store_state(table, command, outcome)) {
         return;
     }
     if (table_draft_fits(table, node, no_growth)) {
@@ -77,7 +86,9 @@ void apply_put_notifier(struct lock_table *table, bool no_growth, const struct p
 
 bool draft_is_limited_notifier(const struct lock_table *table)
 {
-    return table->numbers.rules_version >= RULES_VERSION_NOTIFIER_WORK && table->draft.image.is_notifier;
+    const struct schedule_image *image = &table->draft.image;
+    return table->numbers.rules_version >= RULES_VERSION_NOTIFIER_WORK &&
+           (schedule_is_notifier(table, image) || image->notifier_state.len > 0);
 }
 
 uint64_t notifier_limit_ttl_ms(const struct lock_table *table, uint64_t ttl_ms, uint64_t minimum_ms)
@@ -90,5 +101,5 @@ bool lock_table_notifier(struct lock_table *table, struct slice schedule_id, str
 {
     (void)table_open_draft(table, schedule_id);
     *state = table->draft.image.notifier_state;
-    return schedule_is_notifier(&table->draft.image);
+    return schedule_is_notifier(table, &table->draft.image);
 }

@@ -4,6 +4,7 @@
  * rebooting, for whatever job. A rebooting host gets no new grant and is not absent. The other rolling jobs that it is a member of wait
  * for it (acquire_constraints.c). If the grant expires, its run fails as `unverified`. */
 #include "core/commands/apply.h"
+#include "core/store/draft.h"
 #include "core/store/index.h"
 #include "core/store/job.h"
 #include "core/store/slab.h"
@@ -45,9 +46,9 @@ bool phase_enter(const struct lock_table *table, struct grant_image *grant, enum
 }
 
 /* A notifier holds its lock for good, and so does the holder of one without an end. */
-static bool has_work(struct schedule_draft *draft, struct slice host)
+static bool has_work(const struct lock_table *table, struct schedule_draft *draft, struct slice host)
 {
-    for (size_t i = 0; i < draft->image.n_grants && !schedule_is_notifier(&draft->image); i++) {
+    for (size_t i = 0; i < draft->image.n_grants && !schedule_is_notifier(table, &draft->image); i++) {
         const struct grant_image *grant = &draft->grants[i];
         if (grant->phase != PHASE_REBOOTING && grant->deadline_ms != SCHEDULE_NEVER_MS &&
             slice_equal(draft_find_run(draft, grant->token)->holder, host)) {
@@ -63,7 +64,7 @@ bool reboot_awaits_locks(struct lock_table *table, struct slice host)
     table_seek_held_by(table, host, slice_of(""), &at);
     for (const struct table_node *node; (node = table_next(&at)) != NULL;) {
         schedule_unpack(table_schedule(table, node), &table->other);
-        if (has_work(&table->other, host)) {
+        if (has_work(table, &table->other, host)) {
             return true;
         }
     }

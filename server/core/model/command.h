@@ -325,9 +325,9 @@ struct resume_command {
     struct slice host; /* only its halt, also one that a live grant would cause; absent: all halts. Since rules 6 */
 };
 
-/* Without a token it makes the schedule a notifier's lock, which no freeze or drain blocks while it has no timetable, and whose
- * default margin is 0: NAME_IN_USE if
- * it has a timetable, runs or a ledger; `repeated` if it is one already. With a token it stores the state: LOCK_LOST unless the
+/* Without a token it makes the schedule a notifier's lock, which no freeze or drain blocks (schedule_is_notifier), and whose
+ * default margin is 0: NAME_IN_USE if it has a timetable, runs or a ledger, and since rules 6 a policy or a rolling job;
+ * `repeated` if it is one already. With a token it stores the state: LOCK_LOST unless the
  * schedule is a notifier's and has that live grant; FORBIDDEN if that is not `bound_holder`'s. */
 struct put_notifier_command {
     struct slice schedule_id;

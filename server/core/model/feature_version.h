@@ -50,7 +50,7 @@
 #define RULES_VERSION_PARENTS            6u
 /* Agents report their process, a rejected file and their jobs' definitions, and a timetable may expect successes. */
 #define RULES_VERSION_REPORTS            6u
-/* A notifier's lock has a short TTL, and the notifier's reports count. */
+/* A notifier's lock has a short TTL, its reports count, and a policy or a rolling job keeps a name from becoming one. */
 #define RULES_VERSION_NOTIFIER_WORK      6u
 /* Admin actions are recorded, and problems can be acknowledged. */
 #define RULES_VERSION_ACTIONS            6u

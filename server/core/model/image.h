@@ -152,12 +152,6 @@ static inline struct slice schedule_job(const struct schedule_image *image)
     return slice_is_present(image->rolling.constraints.job) ? image->rolling.constraints.job : image->id;
 }
 
-/* Its lock is a notifier's: no freeze or drain blocks it, and it is no job. */
-static inline bool schedule_is_notifier(const struct schedule_image *image)
-{
-    return image->is_notifier && !image->has_timetable;
-}
-
 struct group_image {
     struct slice name;
     uint32_t slots;

@@ -4,6 +4,7 @@
 #include "core/ledger/declarers.h"
 #include "core/model/feature_version.h"
 #include "core/status/derive.h"
+#include "core/store/draft.h"
 #include "core/store/fleet.h"
 #include "core/store/job.h"
 #include "core/store/view.h"
@@ -248,10 +249,11 @@ static bool check_failing(struct derivation *derivation, struct job_status *stat
 
 /* ---- the state ---- */
 
-static bool draft_is_job(struct schedule_draft *draft)
+static bool draft_is_job(struct lock_table *table)
 {
+    struct schedule_draft *draft = &table->draft;
     const struct schedule_image *image = &draft->image;
-    return !schedule_is_notifier(image) &&
+    return !schedule_is_notifier(table, image) &&
            (image->has_timetable || image->has_policy || image->n_grants > 0 || image->rolling.halt.token != 0 ||
             image->rolling.membership != MEMBERSHIP_NONE || job_has_run_outside_ledger(draft));
 }
@@ -290,7 +292,7 @@ static void check_unplanned_and_unstartable(const struct lock_table *table, stru
 
 bool job_derive_state(struct derivation *derivation, struct job_status *status)
 {
-    if (!draft_is_job(&derivation->table->draft)) {
+    if (!draft_is_job(derivation->table)) {
         return false;
     }
     if (job_derive_own_state(derivation, status)) {

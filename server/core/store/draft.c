@@ -23,6 +23,16 @@ void table_reopen_draft(struct lock_table *table, const struct table_node *node)
     schedule_unpack(table_schedule(table, node), &table->draft);
 }
 
+/* A lock token can register any unused name, so the flag yields to whatever makes the schedule a job, also later. Only a
+ * notifier that has been at work stays one when it gets a policy. */
+bool schedule_is_notifier(const struct lock_table *table, const struct schedule_image *image)
+{
+    bool is_job =
+        slice_is_present(image->rolling.constraints.job) || (image->has_policy && image->notifier_state.len == 0);
+    return image->is_notifier && !image->has_timetable &&
+           !(is_job && table->numbers.rules_version >= RULES_VERSION_NOTIFIER_WORK);
+}
+
 void table_date_success(const struct lock_table *table, struct schedule_draft *draft)
 {
     draft->image.has_success = true;

@@ -9,6 +9,9 @@ struct table_node *table_open_draft(struct lock_table *table, struct slice sched
 /* Fills it anew with a schedule that was kept, so that its slices outlive the changes of other schedules. */
 void table_reopen_draft(struct lock_table *table, const struct table_node *node);
 
+/* Its lock is a notifier's: no freeze or drain blocks it, and it is no job. */
+bool schedule_is_notifier(const struct lock_table *table, const struct schedule_image *image);
+
 /* The two doors through which a grant goes: its run ends, and its slot becomes free. Mostly they are one; between a
  * revocation and the release or the deadline the first has closed and the second hasn't. */
 void table_end_run(struct lock_table *table, struct schedule_draft *draft, struct run_image *run,
