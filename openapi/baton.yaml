@@ -3802,7 +3802,8 @@ components:
       description: >-
         A cluster limit is reached (1,000,000 schedules, 100,000 timetables, 8 open triggers of a schedule, 10,000 groups, 1,000
         freezes, 20,000 agents, 64 agents of a host, 10,000 drains, 1 GiB of state), the API token's `max_schedules` or
-        `max_agents` quota is reached, or the disk reserve is exhausted. Nothing was changed.
+        `max_agents`, `max_host_agents` or `max_listed_jobs` quota is reached,
+        or the disk reserve is exhausted. Nothing was changed.
         Releasing, renewing, revoking and deleting always work.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}

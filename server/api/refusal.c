@@ -243,6 +243,17 @@ static bool write_agent_capacity(const struct heartbeat_command *heartbeat, cons
                       "The API token has reached its quota of agents (max_agents=%llu), so this report was not stored. "
                       "Raise the quota in the --tokens file. %s",
                       (unsigned long long)heartbeat->max_agents, advice);
+    } else if (field_is(field, "max_host_agents")) {
+        buffer_printf(
+            detail,
+            "The API token has reached its quota of agents on this host (max_host_agents=%llu), so this report "
+            "was not stored. Forget old agents with `baton host rm`, or raise the quota in the --tokens file.",
+            (unsigned long long)heartbeat->max_host_agents);
+    } else if (field_is(field, "max_listed_jobs")) {
+        buffer_printf(detail,
+                      "The API token has reached its quota of listed jobs (max_listed_jobs=%llu), so this list was not "
+                      "stored. Raise the quota in the --tokens file. %s",
+                      (unsigned long long)heartbeat->max_listed_jobs, advice);
     } else if (field_is(field, "jobs")) {
         buffer_printf(detail,
                       "The job lists of all agents have their maximum of %u jobs, so this list was not stored. "

@@ -14,7 +14,7 @@
 
 /* ---- one line ---- */
 
-enum { FIELDS_MIN = 4, FIELDS_WITH_HOLDER = 5, FIELDS_MAX = 10 };
+enum { FIELDS_MIN = 4, FIELDS_WITH_HOLDER = 5, FIELDS_MAX = 12 };
 
 static bool is_blank(uint8_t c)
 {
@@ -149,12 +149,47 @@ static bool parse_expiry(struct token *token, struct slice text)
     return true;
 }
 
+/* NULL: no quota has this name. */
+static uint64_t *quota_named(struct token *token, struct slice name)
+{
+    const struct {
+        const char *name;
+        uint64_t *quota;
+    } rows[] = {{"max_schedules", &token->max_schedules},     {"max_agents", &token->max_agents},
+                {"max_host_agents", &token->max_host_agents}, {"max_listed_jobs", &token->max_listed_jobs},
+                {"max_waiters", &token->max_waiters},         {"max_streams", &token->max_streams}};
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        if (slice_equal(name, slice_of(rows[i].name))) {
+            return rows[i].quota;
+        }
+    }
+    return NULL;
+}
+
+/* A token that is limited in schedules or agents must not be able to fill a host or the job lists instead. The product is
+ * enough for every agent to list every schedule. */
+static void imply_quotas(struct token *token)
+{
+    bool has_agents = token->max_agents != TOKEN_NO_QUOTA;
+    bool has_schedules = token->max_schedules != TOKEN_NO_QUOTA;
+    if (token->max_host_agents == TOKEN_NO_QUOTA && has_agents) {
+        token->max_host_agents = LIMIT_HOST_AGENTS / 4;
+    }
+    if (token->max_listed_jobs == TOKEN_NO_QUOTA && (has_agents || has_schedules)) {
+        uint64_t n = has_agents && has_schedules ? token->max_agents * token->max_schedules : UINT64_MAX;
+        n = n < LIMIT_LISTED_JOBS / 2 ? n : LIMIT_LISTED_JOBS / 2;
+        token->max_listed_jobs = n > LIMIT_AGENT_JOBS ? n : LIMIT_AGENT_JOBS;
+    }
+}
+
 /* Takes NAME=VALUE fields off the end of the line. A holder may contain '=', too, but the SHA-256 follows it. */
 static const char *parse_options(struct token *token, const struct slice fields[FIELDS_MAX], size_t *n)
 {
     token->expires_ms = TOKEN_NO_EXPIRY;
     token->max_schedules = TOKEN_NO_QUOTA;
     token->max_agents = TOKEN_NO_QUOTA;
+    token->max_host_agents = TOKEN_NO_QUOTA;
+    token->max_listed_jobs = TOKEN_NO_QUOTA;
     token->max_waiters = TOKEN_NO_QUOTA;
     token->max_streams = TOKEN_NO_QUOTA;
     for (; *n > FIELDS_MIN && *n <= FIELDS_MAX; (*n)--) {
@@ -171,23 +206,24 @@ static const char *parse_options(struct token *token, const struct slice fields[
             }
             continue;
         }
-        uint64_t *quota = slice_equal(name, slice_of("max_schedules")) ? &token->max_schedules
-                          : slice_equal(name, slice_of("max_agents"))  ? &token->max_agents
-                          : slice_equal(name, slice_of("max_waiters")) ? &token->max_waiters
-                          : slice_equal(name, slice_of("max_streams")) ? &token->max_streams
-                                                                       : NULL;
+        uint64_t *quota = quota_named(token, name);
         if (quota == NULL || *quota != TOKEN_NO_QUOTA || !parse_count(value, quota)) {
-            return "a quota is max_schedules=N, max_agents=N, max_waiters=N or max_streams=N, each at most once, with "
-                   "N from 0 to 999999999; an expiry is expires=TIME";
+            return "a quota is max_schedules=N, max_agents=N, max_host_agents=N, max_listed_jobs=N, max_waiters=N or "
+                   "max_streams=N, each at most once, with N from 0 to 999999999; an expiry is expires=TIME";
         }
     }
-    return NULL;
+    imply_quotas(token);
+    return token->max_host_agents == 0 || token->max_listed_jobs == 0
+               ? "max_host_agents and max_listed_jobs are at least 1: to allow no agents, write max_agents=0"
+               : NULL;
 }
 
 static bool holder_is_quota(struct slice holder)
 {
-    return slice_begins(holder, slice_of("max_schedules=")) || slice_begins(holder, slice_of("max_waiters=")) ||
-           slice_begins(holder, slice_of("max_streams=")) || slice_begins(holder, slice_of("max_agents="));
+    const uint8_t *equals = memchr(holder.base, '=', holder.len);
+    return equals != NULL &&
+           quota_named(&(struct token){0},
+                       (struct slice){.base = holder.base, .len = (size_t)(equals - holder.base)}) != NULL;
 }
 
 /* A field after the digest would be taken for the digest, and the digest for a holder. */

@@ -3,7 +3,7 @@
  * One token a line, with blanks between: NAME ROLE PREFIXES [HOLDER] SHA-256 [QUOTA...] [expires=RFC3339].
  * ROLE is read, lock or admin, PREFIXES
  * are beginnings of schedule ids with a '*' behind each and commas between ("*" is all), SHA-256 is that of the secret in
- * hexadecimal, and a QUOTA is max_schedules=N, max_agents=N, max_waiters=N or max_streams=N. Empty lines and those that begin with '#' are comments. The
+ * hexadecimal, and a QUOTA is max_NAME=N, for a member of struct token. Empty lines and those that begin with '#' are comments. The
  * secrets themselves are only with the clients, and no error message repeats a line: it may be a secret.
  *
  * A token outlives its file: whoever was let in by it keeps it until it is let go of, and is told whether it still counts. */
@@ -27,16 +27,18 @@ struct token {
     struct permit permit; /* its slices are in `text` */
     struct slice prefixes[LIMIT_TOKEN_PREFIXES];
     uint8_t digest[TOKEN_DIGEST_BYTES];
-    int64_t expires_ms;     /* Unix time, or TOKEN_NO_EXPIRY */
-    uint64_t max_schedules; /* under its prefixes, in the cluster; TOKEN_NO_QUOTA: any number */
-    uint64_t max_agents;    /* likewise */
-    uint64_t max_waiters;   /* on one node; likewise */
-    uint64_t max_streams;   /* event streams on one node; likewise */
-    uint64_t n_streams;     /* counted by events */
-    uint64_t n_waiters;     /* counted by the service */
-    size_t uses;            /* the set's own, and one of each token_use */
-    bool is_current;        /* it is in the newest file, and has not expired */
-    char text[];            /* its line */
+    int64_t expires_ms;       /* Unix time, or TOKEN_NO_EXPIRY */
+    uint64_t max_schedules;   /* under its prefixes, in the cluster; TOKEN_NO_QUOTA: any number */
+    uint64_t max_agents;      /* likewise */
+    uint64_t max_host_agents; /* of those, on one host; not 0 */
+    uint64_t max_listed_jobs; /* in job lists, under its prefixes; not 0 */
+    uint64_t max_waiters;     /* on one node; likewise */
+    uint64_t max_streams;     /* event streams on one node; likewise */
+    uint64_t n_streams;       /* counted by events */
+    uint64_t n_waiters;       /* counted by the service */
+    size_t uses;              /* the set's own, and one of each token_use */
+    bool is_current;          /* it is in the newest file, and has not expired */
+    char text[];              /* its line */
 };
 
 struct tokens {

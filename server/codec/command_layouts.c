@@ -487,7 +487,8 @@ static const struct layout agent_report_layout = {&wire__agent_report__descripto
 static bool heartbeat_is_valid(const void *record)
 {
     const struct heartbeat_command *heartbeat = record;
-    return quota_is_valid(heartbeat->prefixes, heartbeat->max_agents) &&
+    return quota_is_valid(heartbeat->prefixes,
+                          heartbeat->max_agents | heartbeat->max_host_agents | heartbeat->max_listed_jobs) &&
            (heartbeat_is_short(heartbeat) || agent_report_field_out_of_range(&heartbeat->report) == NULL);
 }
 
@@ -507,6 +508,8 @@ static const struct field heartbeat_fields[] = {
     {"max_agents", .value = MEMBER(heartbeat_command, max_agents)},
     {"is_displaced", .value = MEMBER(heartbeat_command, is_displaced)},
     {"keeps_report", .value = MEMBER(heartbeat_command, keeps_report)},
+    {"max_host_agents", .value = MEMBER(heartbeat_command, max_host_agents)},
+    {"max_listed_jobs", .value = MEMBER(heartbeat_command, max_listed_jobs)},
 };
 static const struct layout heartbeat_layout = {&wire__heartbeat__descriptor, sizeof(struct heartbeat_command),
                                                FIELDS(heartbeat_fields), .is_valid = heartbeat_is_valid,

@@ -146,6 +146,8 @@ static void each_limit_of_agents_has_its_own_advice(void **state)
     static const char *const cases[][2] = {{"agents", "maximum of 20000 agents"},
                                            {"host_agents", "maximum of 64 agents"},
                                            {"max_agents", "(max_agents=3)"},
+                                           {"max_host_agents", "(max_host_agents=0)"},
+                                           {"max_listed_jobs", "(max_listed_jobs=0)"},
                                            {"jobs", "maximum of 1000000 jobs"},
                                            {NULL, "disk reserve"}};
     const struct api_request request = {.route = API_HEARTBEAT,

@@ -198,7 +198,7 @@ def measure(rounds: int) -> dict[str, list[float]]:
     STARTED.clear()  # whose logs a failure shows
     tokens = TokenFile()
     tokens.add("team", "lock", ",".join(f"{letter}.*" for letter in "abcdefghijklmnop"))
-    set_quota(tokens, "team", "max_schedules=999999 max_agents=19500")
+    set_quota(tokens, "team", "max_schedules=999999 max_agents=19500 max_listed_jobs=1000000")
     results: dict[str, list[float]] = {}
     with Guarded(tokens, flags=[*TELLING, *PATIENT, "--fleetlock"]) as cluster:
         scene = Scene(cluster.start())

@@ -35,7 +35,9 @@ static struct heartbeat_command make_heartbeat(const struct contract_command *fr
                                           .is_displaced = presence->is_displaced,
                                           .keeps_report = presence->keeps_report,
                                           .prefixes = core_slice(presence->prefix),
-                                          .max_agents = presence->max_agents};
+                                          .max_agents = presence->max_agents,
+                                          .max_host_agents = presence->max_host_agents,
+                                          .max_listed_jobs = presence->max_listed_jobs};
     if (presence->is_short) {
         heartbeat.revision = contract_core_revision(&presence->report);
     } else {

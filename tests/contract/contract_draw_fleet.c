@@ -85,6 +85,10 @@ static void draw_heartbeat(struct contract_draw *draw, const struct contract_mod
     if (percent(draw, 20)) {
         copy_text(presence->prefix, PICK(draw, prefixes));
         presence->max_agents = below(draw, 4);
+        if (draw->rules >= 6 && !presence->is_short) {
+            presence->max_host_agents = below(draw, 3);
+            presence->max_listed_jobs = below(draw, 6);
+        }
     }
 }
 

@@ -29,13 +29,18 @@ bool contract_agent_lists(const struct contract_agent *agent, const char *schedu
 }
 
 /* An empty prefix stands for no token. */
-static size_t count_jobs(const struct contract_agent *agent, const char *prefix)
+static size_t count_lines(const char *jobs, const char *prefix)
 {
     size_t n = 0;
-    for (const char *job = agent->report.jobs; *job != '\0'; job = next_job(job)) {
+    for (const char *job = jobs; *job != '\0'; job = next_job(job)) {
         n += strncmp(job, prefix, strcspn(prefix, "*")) == 0;
     }
     return n;
+}
+
+static size_t count_jobs(const struct contract_agent *agent, const char *prefix)
+{
+    return count_lines(agent->report.jobs, prefix);
 }
 
 bool model_agent_is(const struct contract_agent *agent, const char *state)
@@ -201,17 +206,44 @@ static bool is_counted(const struct contract_agent *agent, const struct contract
     return presence->report.jobs[0] == '\0' ? count_jobs(agent, "") == 0 : count_jobs(agent, presence->prefix) > 0;
 }
 
-static bool is_at_quota(const struct contract_model *model, const struct contract_presence *presence)
+static bool is_at_quota(const struct contract_model *model, const char *host, const struct contract_presence *presence)
 {
     uint64_t n = 0;
+    uint64_t n_of_host = 0;
     for (size_t i = 0; i < model->n_agents; i++) {
         n += is_counted(&model->agents[i], presence);
+        n_of_host += is_counted(&model->agents[i], presence) && model_text_equal(model->agents[i].host, host);
     }
-    return presence->max_agents != 0 && n >= presence->max_agents;
+    return (presence->max_agents != 0 && n >= presence->max_agents) ||
+           (presence->max_host_agents != 0 && n_of_host >= presence->max_host_agents);
+}
+
+static bool has_other_user(const struct contract_model *model, const struct contract_agent *agent,
+                           const struct contract_agent_report *report)
+{
+    for (const struct contract_agent *other = model->agents; other < model->agents + model->n_agents; other++) {
+        if (other != agent && has_list(&other->report, report->jobs, report->definitions)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* `agent` may be NULL. A list that makes the count no higher is always taken. */
+static bool lists_too_many(const struct contract_model *model, const struct contract_agent *agent,
+                           const struct contract_presence *presence)
+{
+    size_t before = 0;
+    for (size_t i = 0; i < model->n_lists; i++) {
+        before += count_lines(model->lists[i].jobs, presence->prefix);
+    }
+    size_t added = has_other_user(model, agent, &presence->report) ? 0 : count_lines(presence->report.jobs, "");
+    size_t freed = agent == NULL || has_other_user(model, agent, &agent->report) ? 0 : count_jobs(agent, "");
+    return presence->max_listed_jobs != 0 && added > freed && before + added - freed > presence->max_listed_jobs;
 }
 
 /* NULL: nothing speaks against it. */
-static const char *refuse_heartbeat(struct contract_model *model, const struct contract_agent *agent,
+static const char *refuse_heartbeat(struct contract_model *model, const char *host, const struct contract_agent *agent,
                                     const struct contract_presence *presence)
 {
     if (agent != NULL && count_jobs(agent, presence->prefix) < count_jobs(agent, "")) {
@@ -222,10 +254,13 @@ static const char *refuse_heartbeat(struct contract_model *model, const struct c
                         (presence->is_stopping || !model_agent_is(agent, "stopped"));
         return is_known ? NULL : "unknown_revision";
     }
-    if (agent == NULL) {
-        return model->no_growth || is_at_quota(model, presence) ? "capacity" : NULL;
+    if (lists_too_many(model, agent, presence)) {
+        return "capacity";
     }
-    if (!is_counted(agent, presence) && is_at_quota(model, presence)) {
+    if (agent == NULL) {
+        return model->no_growth || is_at_quota(model, host, presence) ? "capacity" : NULL;
+    }
+    if (!is_counted(agent, presence) && is_at_quota(model, host, presence)) {
         return "capacity";
     }
     bool grows = bytes_of_report(model, agent, &presence->report) > bytes_of_report(model, agent, &agent->report);
@@ -273,7 +308,7 @@ void model_heartbeat(struct contract_model *model, const struct contract_command
         model_text(meant.report.rejection, command->presence.report.rejection);
         meant.is_stopping = meant.is_stopping && !model_agent_is(agent, "up");
     }
-    const char *refusal = refuse_heartbeat(model, agent, presence);
+    const char *refusal = refuse_heartbeat(model, command->name, agent, presence);
     if (refusal != NULL) {
         answer->code = refusal;
         if (agent == NULL || !model_text_equal(refusal, "capacity")) {

@@ -31,6 +31,8 @@ struct contract_presence {
     bool keeps_report;
     char prefix[CONTRACT_TEXT]; /* of its API token, as in "db-*" */
     uint64_t max_agents;
+    uint64_t max_host_agents;
+    uint64_t max_listed_jobs;
     bool forgets; /* a time-out's, like the next */
     int64_t last_seen_wall_ms;
 };

@@ -31,6 +31,8 @@ void show_presence(struct contract_text *text, const struct contract_presence *p
         text_flag(text, "keeps its report", presence->keeps_report);
         text_piece(text, "prefix", piece_of(presence->prefix));
         text_number(text, "max_agents", presence->max_agents);
+        text_number(text, "max_host_agents", presence->max_host_agents);
+        text_number(text, "max_listed_jobs", presence->max_listed_jobs);
     }
     text_flag(text, "forgets", presence->forgets);
     if (presence->last_seen_wall_ms != 0) {

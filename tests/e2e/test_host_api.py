@@ -247,6 +247,27 @@ def test_agents_without_jobs_are_counted_separately() -> None:
         done(beat(node, "h1", "main", web, jobs=[]))
 
 
+def test_a_team_fills_neither_a_host_nor_the_job_lists() -> None:
+    tokens = TokenFile()
+    web, db = tokens.add("web", "lock", "web.*"), tokens.add("db", "lock", "db.*")
+    for name in ("web", "db"):
+        set_quota(tokens, name, "max_agents=200 max_listed_jobs=3")
+    with Guarded(tokens) as cluster:
+        node = cluster.start().followers()[0]
+        for jobs in (["web.a"], []):
+            for number in range(16):
+                done(beat(node, "shared", f"a{len(jobs)}-{number}", web, jobs=jobs))
+            check_refusal(beat(node, "shared", "more", web, jobs=jobs), "capacity", "max_host_agents=16")
+        check_refusal(beat(node, "shared", "a0-0", web, jobs=["web.a"]), "capacity", "max_host_agents=16")
+        revision = done(beat(node, "h1", "main", web, jobs=["web.b", "web.c"]))["revision"]
+        for host, jobs in (("h2", ["web.d"]), ("h1", ["web.b", "web.c", "web.d"])):
+            check_refusal(beat(node, host, "main", web, jobs=jobs), "capacity", "max_listed_jobs=3")
+        done(beat(node, "h1", "main", web, revision=revision))
+        done(beat(node, "h1", "main", web, jobs=["web.c", "web.d"]))
+        done(beat(node, "h2", "main", web, jobs=["web.c", "web.d"]))
+        done(beat(node, "shared", "db", db, jobs=["db.a", "db.b", "db.c"]))
+
+
 def test_a_host_has_a_limited_number_of_agents() -> None:
     leader, follower = both()
     host = unique("host")

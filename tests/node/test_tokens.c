@@ -79,6 +79,31 @@ static void quotas_follow_the_digest(void **state)
     tokens_close(tokens);
 }
 
+static void quotas_of_agents_and_schedules_imply_those_of_hosts_and_lists(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *line;
+        uint64_t host_agents;
+        uint64_t listed_jobs;
+    } cases[] = {
+        {"a lock * " A " max_waiters=1", TOKEN_NO_QUOTA, TOKEN_NO_QUOTA},
+        {"a lock * " A " max_schedules=500 max_agents=200", 16, 100000},
+        {"a lock * " A " max_schedules=0 max_agents=3", 16, 10000},
+        {"a lock * " A " max_schedules=999999999 max_agents=999999999", 16, 500000},
+        {"a lock * " A " max_schedules=500", TOKEN_NO_QUOTA, 500000},
+        {"a lock * " A " max_agents=200 max_host_agents=64 max_listed_jobs=7", 64, 7},
+    };
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        struct tokens *tokens;
+        struct error_text error;
+        assert_int_equal(tokens_parse(slice_of(cases[i].line), &tokens, &error), ERROR_NONE);
+        assert_int_equal(tokens->list[0]->max_host_agents, cases[i].host_agents);
+        assert_int_equal(tokens->list[0]->max_listed_jobs, cases[i].listed_jobs);
+        tokens_close(tokens);
+    }
+}
+
 static void a_wrong_line_is_named_and_not_repeated(void **state)
 {
     (void)state;
@@ -109,13 +134,15 @@ static void a_wrong_line_is_named_and_not_repeated(void **state)
         {"a lock * SECRET", "line 1: the last field is not a SHA-256"},
         {"a read * " A "0", "line 1: the last field is not a SHA-256"},
         {"a lock * " A " max_locks=1", "line 1: a quota is"},
+        {"a lock * " A " max_listed_jobs=0", "line 1: max_host_agents and max_listed_jobs are at least 1"},
         {"a lock * " A " max_waiters=", "line 1: a quota is"},
         {"a lock * " A " max_waiters=SECRET", "line 1: a quota is"},
         {"a lock * " A " max_waiters=-1", "line 1: a quota is"},
         {"a lock * " A " max_schedules=1000000000", "line 1: a quota is"},
         {"a lock * " A " max_waiters=1 max_waiters=1", "line 1: a quota is"},
         {"a lock * h " A
-         " max_waiters=1 max_schedules=1 max_streams=1 max_agents=1 expires=2027-01-01T00:00:00Z max_waiters=1",
+         " max_waiters=1 max_schedules=1 max_streams=1 max_agents=1 expires=2027-01-01T00:00:00Z max_waiters=1"
+         " max_host_agents=1 max_listed_jobs=1",
          "line 1: a line is NAME ROLE"},
         {"a lock * " A " expires=2027-01-01", "line 1: expires= takes"},
         {"a lock * " A " expires=1969-01-01T00:00:00Z", "line 1: expires= takes"},
@@ -281,6 +308,7 @@ int main(void)
         cmocka_unit_test(a_line_is_a_token),
         cmocka_unit_test(what_editors_add_is_ignored),
         cmocka_unit_test(quotas_follow_the_digest),
+        cmocka_unit_test(quotas_of_agents_and_schedules_imply_those_of_hosts_and_lists),
         cmocka_unit_test(a_wrong_line_is_named_and_not_repeated),
         cmocka_unit_test(so_many_tokens_and_prefixes),
         cmocka_unit_test(a_file_is_read_up_to_its_bound),

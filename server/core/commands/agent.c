@@ -6,6 +6,7 @@
 #include "core/store/draft.h"
 #include "core/store/event.h"
 #include "core/store/fleet.h"
+#include "core/store/index.h"
 #include "core/store/pools.h"
 #include "core/store/retention.h"
 #include "core/store/view.h"
@@ -51,6 +52,20 @@ static bool quota_is_reached(const struct lock_table *table, const struct heartb
     return n >= command->max_agents;
 }
 
+/* NULL: the token's quotas have room for one more agent. */
+static const char *exceeded_quota(const struct lock_table *table, const struct heartbeat_command *command)
+{
+    if (quota_is_reached(table, command)) {
+        return "max_agents";
+    }
+    uint64_t n = 0;
+    struct ordered_cursor at = agents_seek(table, command->host);
+    for (const struct table_agent *agent; (agent = agents_next_of(&at, command->host)) != NULL;) {
+        n += quota_counts(agent->list, command);
+    }
+    return command->max_host_agents != 0 && n >= command->max_host_agents ? "max_host_agents" : NULL;
+}
+
 /* NULL: a new agent exceeds none. */
 static const char *exceeded_limit(const struct lock_table *table, const struct heartbeat_command *command)
 {
@@ -60,7 +75,7 @@ static const char *exceeded_limit(const struct lock_table *table, const struct h
     if (agents_count_of(table, command->host) >= LIMIT_HOST_AGENTS) {
         return "host_agents";
     }
-    return quota_is_reached(table, command) ? "max_agents" : NULL;
+    return exceeded_quota(table, command);
 }
 
 /* The command with the report that it stands for. */
@@ -138,6 +153,18 @@ bool lock_table_heartbeat_is_unchanged(const struct lock_table *table, const str
     return outcome->repeated;
 }
 
+/* NULL: the job lists have room to grow by so much. Both the new list and the old one lie within the prefixes. */
+static const char *exceeded_listings(const struct lock_table *table, const struct heartbeat_command *command,
+                                     size_t growth)
+{
+    const struct ordered *listings = &table->fleet.listings;
+    if (command->max_listed_jobs != 0 &&
+        ids_count_under(listings, command->prefixes) + growth > command->max_listed_jobs) {
+        return "max_listed_jobs";
+    }
+    return listings->count + growth > LIMIT_LISTED_JOBS ? "jobs" : NULL;
+}
+
 /* Whether the agent can become `image`. What it frees counts: its old report, and a list that only it has. */
 static bool report_fits(const struct lock_table *table, bool no_growth, const struct heartbeat *heartbeat,
                         const struct agent_image *image, struct outcome *outcome)
@@ -146,27 +173,29 @@ static bool report_fits(const struct lock_table *table, bool no_growth, const st
     const struct job_list_image reported = {.jobs = jobs, .definitions = heartbeat->command->report.definitions};
     const struct job_list *list = job_lists_find(table, image->jobs_hash);
     const struct table_agent *before = heartbeat->agent;
-    if (before != NULL && !quota_counts(before->list, heartbeat->command) &&
-        quota_is_reached(table, heartbeat->command)) {
-        outcome->field = "max_agents";
+    bool joins_count = before != NULL && !quota_counts(before->list, heartbeat->command);
+    outcome->field = joins_count ? exceeded_quota(table, heartbeat->command) : NULL;
+    if (outcome->field != NULL) {
         return false;
     }
     size_t n_added = 0;
     CHECK(list != NULL || job_lines_are_sound(jobs, &n_added));
     uint64_t added = agent_count_bytes(image) + (list == NULL ? job_list_count_bytes(&reported, n_added) : 0);
     uint64_t freed = before == NULL ? 0 : agent_count_bytes(&before->image);
-    uint64_t n_listed = table->fleet.listings.count + n_added;
+    size_t n_freed = 0;
     if (before != NULL && before->list != list && before->list->agents.n == 1) {
         freed += job_list_count_bytes(&before->list->image, before->list->n_jobs);
-        n_listed -= before->list->n_jobs;
+        n_freed = before->list->n_jobs;
     }
     bool collides = list != NULL && !(slice_equal(list->image.jobs, jobs) &&
                                       slice_equal(list->image.definitions, reported.definitions));
-    if (n_listed > LIMIT_LISTED_JOBS || collides) {
+    if (collides) {
         outcome->field = "jobs";
-        return false;
+    } else if (n_added > n_freed) {
+        outcome->field = exceeded_listings(table, heartbeat->command, n_added - n_freed);
     }
-    return added <= freed || (!no_growth && table_has_room(table, (struct table_growth){.bytes = added - freed}));
+    return outcome->field == NULL &&
+           (added <= freed || (!no_growth && table_has_room(table, (struct table_growth){.bytes = added - freed})));
 }
 
 /* Clones keep replacing each other's report. After a restart or a restore only the newer process replaces the older. */

@@ -129,6 +129,9 @@ static uint32_t version_needed_by_trigger(const struct trigger_command *trigger)
 
 static uint32_t version_needed_by_heartbeat(const struct heartbeat_command *heartbeat)
 {
+    if (heartbeat->max_host_agents != 0 || heartbeat->max_listed_jobs != 0) {
+        return RULES_VERSION_FLEET_QUOTAS;
+    }
     return agent_report_has_details(&heartbeat->report) || heartbeat->is_displaced || heartbeat->keeps_report
                ? RULES_VERSION_REPORTS
                : RULES_VERSION_FLEET;

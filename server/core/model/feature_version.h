@@ -54,6 +54,8 @@
 #define RULES_VERSION_NOTIFIER_WORK      6u
 /* Admin actions are recorded, and problems can be acknowledged. */
 #define RULES_VERSION_ACTIONS            6u
+/* A heartbeat may carry quotas of a host's agents and of listed jobs. */
+#define RULES_VERSION_FLEET_QUOTAS       6u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -61,8 +61,10 @@ struct heartbeat_command {
     struct slice prefixes; /* of the client's API token, as in "db.*web.*" ("*" for all); absent: no token */
     uint64_t max_agents;   /* its quota; 0: none */
     /* Since rules 6, and only in the full form. */
-    bool is_displaced; /* the agent's last short heartbeat was refused for its revision */
-    bool keeps_report; /* the agent could not start: a stored report stays, but for its rejection */
+    bool is_displaced;        /* the agent's last short heartbeat was refused for its revision */
+    bool keeps_report;        /* the agent could not start: a stored report stays, but for its rejection */
+    uint64_t max_host_agents; /* further quotas; 0: none */
+    uint64_t max_listed_jobs;
 };
 
 struct agent_timeout_command { /* only a leader proposes it */

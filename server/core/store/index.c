@@ -335,26 +335,30 @@ uint64_t lock_table_schedule_cost(const struct lock_table *table, struct slice i
     return lookups * lookup_cost + (schedule == NULL ? 0 : (uint64_t)schedule->counted_bytes + schedule->packed_len);
 }
 
-/* Schedules whose ids begin with `prefix`. */
-static uint64_t count_prefix(const struct lock_table *table, struct slice prefix)
+static uint64_t count_prefix(const struct ordered *set, struct slice prefix)
 {
     uint8_t end[LIMIT_NAME_BYTES + 1]; /* sorts after every id with this prefix, since ids are ASCII */
     if (prefix.len == 0 || prefix.len > LIMIT_NAME_BYTES) {
-        return prefix.len == 0 ? table->index.by_id.count : 0;
+        return prefix.len == 0 ? set->count : 0;
     }
     memcpy(end, prefix.base, prefix.len);
     end[prefix.len] = UINT8_MAX;
     const struct slice after = {.base = end, .len = prefix.len + 1};
-    return ordered_rank(&table->index.by_id, &after) - ordered_rank(&table->index.by_id, &prefix);
+    return ordered_rank(set, &after) - ordered_rank(set, &prefix);
+}
+
+uint64_t ids_count_under(const struct ordered *set, struct slice prefixes)
+{
+    uint64_t count = 0;
+    for (struct slice prefix; prefixes_next(&prefixes, &prefix);) {
+        count += count_prefix(set, prefix);
+    }
+    return count;
 }
 
 bool table_quota_is_reached(const struct lock_table *table, struct slice prefixes, uint64_t max_schedules)
 {
-    uint64_t count = 0;
-    for (struct slice prefix, rest = prefixes; count < max_schedules && prefixes_next(&rest, &prefix);) {
-        count += count_prefix(table, prefix);
-    }
-    return slice_is_present(prefixes) && count >= max_schedules;
+    return slice_is_present(prefixes) && ids_count_under(&table->index.by_id, prefixes) >= max_schedules;
 }
 
 struct table_node *table_find_timetable(const struct lock_table *table, struct slice id)

@@ -28,6 +28,8 @@ struct table_node *table_find(const struct lock_table *table, struct slice sched
 struct table_node *table_find_timetable(const struct lock_table *table,
                                         struct slice schedule_id);                     /* NULL: it has none */
 struct table_node *table_next_due(const struct lock_table *table, uint64_t *position); /* as lock_table_next_due */
+/* For a set whose probes are schedule ids, and prefixes as in a quota. */
+uint64_t ids_count_under(const struct ordered *set, struct slice prefixes);
 /* Whether a new schedule would exceed a quota (see struct acquire_command); never with absent prefixes. */
 bool table_quota_is_reached(const struct lock_table *table, struct slice prefixes, uint64_t max_schedules);
 
