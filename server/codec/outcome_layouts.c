@@ -195,7 +195,7 @@ static const struct layout acquire_notes_layout = {&wire__acquire_notes__descrip
 static bool fleet_notes_are_empty(const void *record)
 {
     const struct fleet_notes *notes = record;
-    return notes->revision == 0 && notes->n_forgotten == 0;
+    return notes->revision == 0 && notes->n_forgotten == 0 && !notes->has_more;
 }
 
 static const struct field fleet_notes_fields[] = {
@@ -203,6 +203,7 @@ static const struct field fleet_notes_fields[] = {
     {"declare_epoch", .value = MEMBER(fleet_notes, declare_epoch)},
     {"is_drained", .value = MEMBER(fleet_notes, is_drained)},
     {"n_forgotten", .value = MEMBER(fleet_notes, n_forgotten)},
+    {"has_more", .value = MEMBER(fleet_notes, has_more)},
 };
 static const struct layout fleet_notes_layout = {&wire__fleet_notes__descriptor, sizeof(struct fleet_notes),
                                                  FIELDS(fleet_notes_fields), .is_empty = fleet_notes_are_empty};

@@ -24,6 +24,8 @@ struct request *request_take(struct service *service)
     request->next = NULL;
     request->key_is_made = false;
     request->gives_back = false;
+    request->n_forgotten = 0;
+    request->has_portion_done = false;
     request->wait = (struct wait){0};
     request->token = NULL;
     request->asked_renewals = (struct renew_batch_command){0};

@@ -34,6 +34,8 @@ struct request {
     struct renew_batch_command asked_renewals;
     size_t n_later_renewals;       /* after the command's, in the same array */
     struct buffer renewal_results; /* of earlier portions */
+    uint32_t n_forgotten;          /* agents, in earlier portions of a host */
+    bool has_portion_done;         /* of renewals or of a host */
     struct arena arena;
     struct operation operation;
     struct replica_read read;

@@ -253,8 +253,29 @@ static void request_fail(struct request *request, enum operation_status status)
     if (request->batch != NULL) {
         acquire_batch_note_failure(request, status);
     }
-    /* After a portion of renewals it is no longer true that nothing was changed. */
-    request_refuse_status(request, request->renewal_results.len > 0 ? OPERATION_UNKNOWN : status);
+    /* After a portion it is no longer true that nothing was changed. */
+    request_refuse_status(request, request->has_portion_done ? OPERATION_UNKNOWN : status);
+}
+
+static void request_submit_next_portion(struct request *request)
+{
+    request->has_portion_done = true;
+    request->operation.command = request->parsed.command;
+    replica_submit(request->service->replica, &request->operation);
+}
+
+/* Turns the outcome of a portion into that of the whole removal. False: the next portion is submitted. */
+static bool host_removal_complete(struct request *request, struct outcome *outcome)
+{
+    request->n_forgotten += outcome->fleet.n_forgotten;
+    if (outcome->fleet.has_more) {
+        request_submit_next_portion(request);
+        return false;
+    }
+    if (request->has_portion_done) { /* the rest may have come up, or been removed by another request */
+        *outcome = (struct outcome){.code = OUTCOME_DONE, .fleet.n_forgotten = request->n_forgotten};
+    }
+    return true;
 }
 
 static void request_answer_outcome(struct request *request, const struct outcome *outcome)
@@ -268,8 +289,7 @@ static void request_answer_outcome(struct request *request, const struct outcome
     if (request->parsed.route == API_RENEW_BATCH && outcome->code == OUTCOME_DONE &&
         renew_batch_advance(request, &answer)) {
         api_answer_close(&answer);
-        request->operation.command = request->parsed.command;
-        replica_submit(request->service->replica, &request->operation);
+        request_submit_next_portion(request);
         return;
     }
     request_answer(request, &answer);
@@ -279,6 +299,14 @@ static void operation_done(struct operation *operation, enum operation_status st
 {
     struct request *request = operation->data;
     waiter_end(request);
+    struct outcome removal;
+    if (status == OPERATION_APPLIED && request->parsed.route == API_HOST_DELETE) {
+        removal = *outcome;
+        outcome = &removal;
+        if (!host_removal_complete(request, &removal)) {
+            return;
+        }
+    }
     struct outcome surplus;
     if (status == OPERATION_APPLIED && waiter_needed_to_wait(request, outcome)) {
         if (!request->parsed.command.acquire.is_standby) {

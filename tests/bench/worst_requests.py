@@ -114,15 +114,32 @@ class Scene:
             self.call("DELETE", f"/locks/{LEDGER}?token={token}&outcome=failed&message={'m' * 1024}")
         self.prepare_hosts()
 
-    def prepare_hosts(self) -> None:
-        """The agents are stopped, so that none goes down during another request."""
+    def crowd(self) -> None:
         for agent in range(HOST_AGENTS):
             jobs = [f"a.{i * HOST_AGENTS + agent:037}" for i in range(AGENT_JOBS)]
             self.call(*heartbeat(CROWDED, f"agent-{agent}", jobs, cannot_start=cannot_start(jobs), stopping=True))
+
+    def prepare_hosts(self) -> None:
+        """The agents are stopped, so that none goes down during another request."""
+        self.crowd()
         long_ids = ["p." + longest(str(i))[2:] for i in range(100)]
         lists = (long_ids if i < 100 else [f"z.{i}"] for i in range(AGENTS - 1000))
         self.put_all((heartbeat(f"h-{i:05}", "main", jobs, stopping=True)[1:] for i, jobs in enumerate(lists)), "POST")
         self.put_all((f"/hosts/h-{i:05}/drain", {"reason": TEXT}) for i in range(BATCH))
+
+    def removal_cases(self, declared: list[str]) -> Iterator[tuple[str, Request]]:
+        yield "every agent, each with a list of its own", ("DELETE", f"/hosts/{CROWDED}", None)
+        self.crowd()
+        host = unique("host")
+        for agent in range(HOST_AGENTS):
+            self.call(*heartbeat(host, f"agent-{agent}", declared, stopping=True))
+        yield "every agent, with the same timetables", ("DELETE", f"/hosts/{host}", None)
+        jobs = [f"r.{i}" for i in range(AGENT_JOBS)]
+        for holder in ("stays", host):
+            self.put_all((f"/schedules/{job}@{holder}/timetable", {"cron": RARE, "holder": holder, "constraints": {"job": job, "parallel": 1}}) for job in jobs)
+        for agent in range(HOST_AGENTS):
+            self.call(*heartbeat(host, f"agent-{agent}", [f"{job}@{host}" for job in jobs], stopping=True))
+        yield "every agent, with the same rolling jobs", ("DELETE", f"/hosts/{host}", None)
 
     def host_cases(self) -> Iterator[tuple[str, Request]]:
         host, prefix = unique("host"), unique("a.listed")
@@ -141,6 +158,7 @@ class Scene:
         for path in ("/hosts?limit=1000", "/hosts?state=down"):
             yield path, ("GET", path, None)
             yield f"team, {path}", ("GET", path, None)
+        yield from self.removal_cases(declared)
         self.call("PUT", f"/notifiers/{(name := unique('a.notify'))}")
         token = self.call("POST", f"/locks/{name}", {"holder": "h", "ttl_ms": DAY_MS})["token"]
         self.call("PUT", f"/notifiers/{name}", {"token": token, "state": "-"})

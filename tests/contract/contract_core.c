@@ -175,7 +175,8 @@ static void show_one_outcome(const struct outcome *outcome, struct contract_text
     show_fleet_notes(text, &(struct contract_shown_fleet_notes){.revision = fleet->revision,
                                                                 .declare_epoch = fleet->declare_epoch,
                                                                 .is_drained = fleet->is_drained,
-                                                                .n_forgotten = fleet->n_forgotten});
+                                                                .n_forgotten = fleet->n_forgotten,
+                                                                .has_more = fleet->has_more});
     text_flag(text, "gone", outcome->is_timetable_gone);
     text_add(text, "\n");
     show_outcome_objects(outcome, text);

@@ -486,6 +486,10 @@ void model_forget_host(struct contract_model *model, const struct contract_comma
     for (size_t i = 0; i < model->n_agents;) {
         struct contract_agent *agent = &model->agents[i];
         if (model_text_equal(agent->host, command->name) && !model_agent_is(agent, "up")) {
+            answer->fleet.has_more = model->rules >= 6 && answer->fleet.n_forgotten == 1;
+            if (answer->fleet.has_more) {
+                return;
+            }
             forget_agent(model, agent);
             answer->fleet.n_forgotten++;
         } else {

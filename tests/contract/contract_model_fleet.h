@@ -57,6 +57,7 @@ struct contract_fleet_notes {
     uint64_t declare_epoch;
     bool is_drained;
     uint32_t n_forgotten;
+    bool has_more;
 };
 
 /* By host and name. Gives how many; valid until the next change. */

@@ -50,6 +50,7 @@ void show_fleet_notes(struct contract_text *text, const struct contract_shown_fl
     if (notes->n_forgotten != 0) {
         text_number(text, "forgotten", notes->n_forgotten);
     }
+    text_flag(text, "has more", notes->has_more);
 }
 
 void show_host(struct contract_text *text, struct contract_piece name)

@@ -10,6 +10,7 @@ struct contract_shown_fleet_notes {
     uint64_t declare_epoch;
     bool is_drained;
     uint32_t n_forgotten;
+    bool has_more;
 };
 
 /* These continue a line. */

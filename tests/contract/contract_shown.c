@@ -182,7 +182,8 @@ void contract_shown_answer(const struct contract_model *model, const struct cont
                                .revision = fleet->has_report ? contract_core_revision(&fleet->report) : 0,
                                .declare_epoch = fleet->declare_epoch,
                                .is_drained = fleet->is_drained,
-                               .n_forgotten = fleet->n_forgotten});
+                               .n_forgotten = fleet->n_forgotten,
+                               .has_more = fleet->has_more});
     text_flag(text, "gone", answer->is_timetable_gone);
     text_add(text, "\n");
     show_objects(model, command, answer, text);

@@ -203,6 +203,57 @@ static void a_frozen_image_keeps_what_is_forgotten_meanwhile(void **state)
     fixture_close(&f);
 }
 
+static void join(struct fixture *f, const char *job, const char *host)
+{
+    char id[32];
+    (void)snprintf(id, sizeof id, "%s@%s", job, host);
+    struct command command = firings_put_command(f, host, every_s(DAY_S, false));
+    command.put_timetable.schedule_id = slice_of(id);
+    command.put_timetable.has_constraints = true;
+    command.put_timetable.constraints = (struct constraints){.job = slice_of(job), .parallel = 1};
+    assert_int_equal(apply_bare(f, command), OUTCOME_DONE);
+}
+
+/* Two agents list the first 600 members, and none the other 600. */
+static void a_host_is_forgotten_in_portions(void **state)
+{
+    (void)state;
+    static const struct {
+        uint64_t agents;
+        uint64_t timetables;
+        bool has_more;
+    } portions[] = {{1, 2400, true}, {1, 1900, true}, {0, 1300, true}, {0, 1200, false}};
+    struct fixture f;
+    struct buffer jobs;
+    char name[16];
+    firings_open(&f);
+    buffer_init(&jobs);
+    for (unsigned i = 0; i < 1200; i++) {
+        join(&f, name_of(name, i), "gone");
+        join(&f, name, "other");
+        if (i < 600) {
+            buffer_printf(&jobs, "%s@gone\n", name);
+        }
+    }
+    for (unsigned i = 0; i < 2; i++) {
+        struct command command = heartbeat_of("gone", "");
+        command.heartbeat.agent = slice_of(name_of(name, i));
+        command.heartbeat.report.jobs = buffer_slice(&jobs);
+        command.heartbeat.is_stopping = true;
+        assert_int_equal(apply_bare(&f, command), OUTCOME_DONE);
+    }
+    for (size_t i = 0; i < sizeof portions / sizeof portions[0]; i++) {
+        const struct command forget = {.kind = COMMAND_FORGET_HOST, .forget_host = {slice_of("gone")}};
+        assert_int_equal(apply_bare(&f, forget), OUTCOME_DONE);
+        lock_table_check(f.table);
+        assert_int_equal(f.outcome.fleet.has_more, portions[i].has_more);
+        assert_int_equal(fixture_count(&f).agents, portions[i].agents);
+        assert_int_equal(fixture_count(&f).timetables, portions[i].timetables);
+    }
+    buffer_close(&jobs);
+    fixture_close(&f);
+}
+
 static void declare_many(struct fixture *f, unsigned n)
 {
     char name[16];
@@ -297,6 +348,7 @@ int main(void)
         cmocka_unit_test(agents_and_drains_are_bounded),
         cmocka_unit_test(the_agents_of_a_host_are_bounded),
         cmocka_unit_test(listed_jobs_are_bounded),
+        cmocka_unit_test(a_host_is_forgotten_in_portions),
         cmocka_unit_test(a_frozen_image_keeps_what_is_forgotten_meanwhile),
         cmocka_unit_test(an_author_is_listed_although_no_more_hosts_can_be_remembered),
         cmocka_unit_test(a_stale_unlisted_host_is_recorded_again),

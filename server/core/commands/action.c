@@ -58,7 +58,7 @@ static struct action_image action_begin(const struct lock_table *table, const st
 
 void action_record(struct lock_table *table, const struct command *command, const struct outcome *outcome)
 {
-    if (outcome->code != OUTCOME_DONE || outcome->repeated) {
+    if (outcome->code != OUTCOME_DONE || outcome->repeated || outcome->fleet.has_more) {
         return;
     }
     if (command->kind == COMMAND_PURGE_SCHEDULE) {

@@ -3,6 +3,7 @@
 #include "core/commands/apply.h"
 #include "core/ledger/declarers.h"
 #include "core/ledger/members.h"
+#include "core/model/feature_version.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
 #include "core/store/fleet.h"
@@ -272,18 +273,28 @@ void apply_heartbeat(struct lock_table *table, bool no_growth, const struct hear
 
 /* ---- forgetting ---- */
 
+/* A host can have 640,000 jobs, and no entry may stall the nodes. So one command forgets one agent or this many members. */
+#define PORTION_MEMBERS 500u /* part of rules 6 */
+
+static bool forgets_in_portions(const struct lock_table *table)
+{
+    return table->numbers.rules_version >= RULES_VERSION_HOST_PORTIONS;
+}
+
 /* Withdraws the host as a declarer unless another of its agents lists the job. That never deletes the timetable, so a
  * job that has lost all its hosts still shows as a problem. */
-static void withdraw_job(struct lock_table *table, const struct table_agent *agent, struct slice id)
+static void withdraw_job(struct lock_table *table, const struct table_agent *agent, struct slice id, bool is_shared)
 {
+    if (is_shared && agent->list->agents.n > 1) {
+        return;
+    }
     struct timetable_image *timetable = &table->draft.image.timetable;
     struct table_node *node = table_open_draft(table, id);
     if (!table->draft.image.has_timetable) {
         return;
     }
     const struct declarer_image *declarer = declarers_find(timetable, agent->image.host);
-    const struct agent_tally others = agents_tally(table, agent->image.host, id, agent->image.name);
-    bool withdraws = declarer != NULL && declarer->is_agent && others.n_up + others.n_down + others.n_stopped == 0;
+    bool withdraws = declarer != NULL && declarer->is_agent && !is_shared;
     bool dates = agent->list->agents.n == 1 && agent->list->image.lost_wall_ms > timetable->hostless_wall_ms;
     if (withdraws) {
         (void)declarers_withdraw(table, agent->image.host);
@@ -297,30 +308,75 @@ static void withdraw_job(struct lock_table *table, const struct table_agent *age
     }
 }
 
-/* Those that only `agent` lists, or all if that is NULL. Returns how many. */
-static uint32_t forget_members(struct lock_table *table, struct slice host, const struct table_agent *agent)
+/* The position of the next of the host's members that only `agent` lists; the list's size if there is none. */
+static size_t seek_own_member(const struct lock_table *table, const struct table_agent *agent,
+                              const struct job_sharers *sharers, size_t position)
+{
+    for (; position < agent->list->n_jobs; position++) {
+        const struct pool_entry *entry =
+            sharers->states[position] == 0 ? pools_find(table, job_list_at(agent->list, position)) : NULL;
+        if (entry != NULL && entry->rolling.membership == MEMBERSHIP_ACTIVE &&
+            slice_equal(entry->host, agent->image.host)) {
+            break;
+        }
+    }
+    return position;
+}
+
+static void forget_own_members(struct lock_table *table, const struct table_agent *agent,
+                               const struct job_sharers *sharers, size_t most)
+{
+    size_t n = 0;
+    for (size_t i = 0; n < most && (i = seek_own_member(table, agent, sharers, i)) < agent->list->n_jobs; i++, n++) {
+        member_forget(table, job_list_at(agent->list, i));
+    }
+}
+
+static bool has_more_members_than(const struct lock_table *table, const struct table_agent *agent,
+                                  const struct job_sharers *sharers, size_t most)
+{
+    size_t n = 0;
+    for (size_t i = 0; n <= most && (i = seek_own_member(table, agent, sharers, i)) < agent->list->n_jobs; i++) {
+        n++;
+    }
+    return n > most;
+}
+
+/* False: only a portion of its members was forgotten, and the agent stays. */
+static bool forget_agent(struct lock_table *table, struct table_agent *agent)
+{
+    struct job_sharers sharers;
+    agents_find_sharers(table, agent, &sharers);
+    if (forgets_in_portions(table) && has_more_members_than(table, agent, &sharers, PORTION_MEMBERS)) {
+        forget_own_members(table, agent, &sharers, PORTION_MEMBERS);
+        return false;
+    }
+    for (size_t i = 0; i < agent->list->n_jobs; i++) {
+        withdraw_job(table, agent, job_list_at(agent->list, i), sharers.states[i] != 0);
+    }
+    forget_own_members(table, agent, &sharers, SIZE_MAX);
+    tell_agent(table, agent, true);
+    agents_remove(table, agent, &sharers);
+    return true;
+}
+
+/* Of a host without agents. Returns how many. */
+static uint32_t forget_members(struct lock_table *table, struct slice host, struct outcome *outcome)
 {
     uint32_t n = 0;
     struct pool_walk walk = {.pool = pool_of(POOL_HOST, host)};
     for (const struct pool_entry *member; (member = pool_walk_next(table, &walk)) != NULL;) {
-        const struct agent_tally all = agents_tally(table, host, member->id, (struct slice){0});
-        if (member->rolling.membership == MEMBERSHIP_ACTIVE &&
-            (agent == NULL || (job_list_has(agent->list, member->id) && all.n_up + all.n_down + all.n_stopped == 1))) {
-            member_forget(table, member->id);
-            n++;
+        if (member->rolling.membership != MEMBERSHIP_ACTIVE) {
+            continue;
         }
+        if (n == PORTION_MEMBERS && forgets_in_portions(table)) {
+            outcome->fleet.has_more = true;
+            break;
+        }
+        member_forget(table, member->id);
+        n++;
     }
     return n;
-}
-
-static void forget_agent(struct lock_table *table, struct table_agent *agent)
-{
-    for (size_t i = 0; i < agent->list->n_jobs; i++) {
-        withdraw_job(table, agent, job_list_at(agent->list, i));
-    }
-    (void)forget_members(table, agent->image.host, agent);
-    tell_agent(table, agent, true);
-    agents_remove(table, agent);
 }
 
 void apply_agent_timeout(struct lock_table *table, const struct agent_timeout_command *command, struct outcome *outcome)
@@ -328,7 +384,7 @@ void apply_agent_timeout(struct lock_table *table, const struct agent_timeout_co
     struct table_agent *agent = agents_find(table, command->host, command->agent);
     int64_t wall_ms = table->numbers.wall_ms;
     if (agent != NULL && command->forgets && agent_may_be_forgotten(&agent->image, wall_ms)) {
-        forget_agent(table, agent);
+        (void)forget_agent(table, agent); /* the leader's next pass forgets any rest */
     } else if (agent != NULL && !command->forgets && agent->image.state == AGENT_UP) {
         struct agent_image image = agent->image;
         image.state = AGENT_DOWN;
@@ -358,13 +414,16 @@ static struct table_agent *first_absent_agent(const struct lock_table *table, st
 void apply_forget_host(struct lock_table *table, struct slice host, struct outcome *outcome)
 {
     for (struct table_agent *agent; (agent = first_absent_agent(table, host)) != NULL;) {
-        forget_agent(table, agent);
+        if ((forgets_in_portions(table) && outcome->fleet.n_forgotten > 0) || !forget_agent(table, agent)) {
+            outcome->fleet.has_more = true;
+            return;
+        }
         outcome->fleet.n_forgotten++;
     }
     struct table_drain *drain = drains_find(table, host);
     bool is_up = agents_count_of(table, host) > 0;
-    uint32_t n_members = is_up ? 0 : forget_members(table, host, NULL);
-    if (drain != NULL && !is_up) {
+    uint32_t n_members = is_up ? 0 : forget_members(table, host, outcome);
+    if (drain != NULL && !is_up && !outcome->fleet.has_more) {
         drains_end(table, drain);
     } else if (outcome->fleet.n_forgotten == 0 && n_members == 0) {
         outcome->code = is_up ? OUTCOME_HOST_IS_UP : OUTCOME_NOT_FOUND;

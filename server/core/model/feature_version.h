@@ -56,6 +56,8 @@
 #define RULES_VERSION_ACTIONS            6u
 /* A heartbeat may carry quotas of a host's agents and of listed jobs. */
 #define RULES_VERSION_FLEET_QUOTAS       6u
+/* One command forgets one agent of a host, and a limited number of its members. */
+#define RULES_VERSION_HOST_PORTIONS      6u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

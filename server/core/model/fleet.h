@@ -91,6 +91,7 @@ struct fleet_notes {
     uint64_t declare_epoch; /* when it changes, the agent declares its timetables again */
     bool is_drained;
     uint32_t n_forgotten;
+    bool has_more; /* only a portion of the host was forgotten: the same command forgets the next */
 };
 
 /* ---- in a snapshot ---- */

@@ -92,6 +92,27 @@ struct agent_tally agents_tally(const struct lock_table *table, struct slice hos
     return tally;
 }
 
+static void merge_sharer(const struct job_list *list, const struct table_agent *other, struct job_sharers *sharers)
+{
+    for (size_t i = 0, k = 0; i < list->n_jobs && k < other->list->n_jobs;) {
+        int order = list == other->list ? 0 : slice_compare(list->listings[i].id, other->list->listings[k].id);
+        sharers->states[i] |= (uint8_t)(order == 0 ? 1u << other->image.state : 0);
+        i += order <= 0;
+        k += order >= 0;
+    }
+}
+
+void agents_find_sharers(const struct lock_table *table, const struct table_agent *agent, struct job_sharers *sharers)
+{
+    memset(sharers->states, 0, agent->list->n_jobs);
+    struct ordered_cursor at = agents_seek(table, agent->image.host);
+    for (const struct table_agent *other; (other = agents_next_of(&at, agent->image.host)) != NULL;) {
+        if (other != agent) {
+            merge_sharer(agent->list, other, sharers);
+        }
+    }
+}
+
 /* ---- changes ---- */
 
 uint64_t agent_count_bytes(const struct agent_image *image)
@@ -183,10 +204,15 @@ struct table_agent *agents_put(struct lock_table *table, const struct agent_imag
     return agent;
 }
 
-void agents_remove(struct lock_table *table, struct table_agent *agent)
+/* A member's marks depend on which states its agents have, not on how many have each. */
+void agents_remove(struct lock_table *table, struct table_agent *agent, const struct job_sharers *sharers)
 {
     unlink_agent(table, agent);
-    pools_update_host(table, agent->image.host);
+    for (size_t i = 0; i < agent->list->n_jobs; i++) {
+        if ((sharers->states[i] & 1u << agent->image.state) == 0) {
+            pools_update_member(table, agent->list->listings[i].id);
+        }
+    }
     discard_agent(table, agent);
 }
 

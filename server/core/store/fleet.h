@@ -82,7 +82,12 @@ const char *agent_names_bad_field(struct slice host, struct slice name); /* NULL
  * agent is removed. */
 struct table_agent *agents_put(struct lock_table *table, const struct agent_image *image, struct table_agent *before);
 struct table_agent *agents_load(struct lock_table *table, const struct agent_image *image); /* dates no loss */
-void agents_remove(struct lock_table *table, struct table_agent *agent);
+/* For each job of an agent's list, the other agents of its host that list it too: a bit for each of their states. */
+struct job_sharers {
+    uint8_t states[LIMIT_AGENT_JOBS];
+};
+void agents_find_sharers(const struct lock_table *table, const struct table_agent *agent, struct job_sharers *sharers);
+void agents_remove(struct lock_table *table, struct table_agent *agent, const struct job_sharers *sharers);
 uint64_t agent_count_bytes(const struct agent_image *image);
 /* After the host was drained or undrained. */
 void agents_follow_drain(struct lock_table *table, struct slice host, bool is_drained);

@@ -161,12 +161,20 @@ void pools_remove(struct lock_table *table, struct slice schedule_id)
     entry_replace(table, entry_find(table, schedule_id), NULL);
 }
 
+void pools_update_member(struct lock_table *table, struct slice schedule_id)
+{
+    struct pool_entry *before = entry_find(table, schedule_id);
+    if (before != NULL) {
+        schedule_unpack(table_schedule_at(table, before->slot), &table->other);
+        entry_replace(table, before, entry_new(table, before->slot, &table->other));
+    }
+}
+
 void pools_update_host(struct lock_table *table, struct slice host)
 {
     struct pool_walk walk = {.pool = pool_of(POOL_HOST, host)};
     for (const struct pool_entry *entry; (entry = pool_walk_next(table, &walk)) != NULL;) {
-        schedule_unpack(table_schedule_at(table, entry->slot), &table->other);
-        entry_replace(table, entry_find(table, entry->id), entry_new(table, entry->slot, &table->other));
+        pools_update_member(table, entry->id);
     }
 }
 

@@ -115,6 +115,7 @@ void pools_update(struct lock_table *table, uint32_t slot, struct schedule_draft
 void pools_remove(struct lock_table *table, struct slice schedule_id);
 /* An agent or the drain of this host has changed. Overwrites table->other. */
 void pools_update_host(struct lock_table *table, struct slice host);
+void pools_update_member(struct lock_table *table, struct slice schedule_id); /* the same for one, if it has an entry */
 void pools_check(const struct lock_table *table);
 
 /* ---- reading: results are valid until the table's next change ---- */
