@@ -152,11 +152,11 @@ static struct event_topic topic_of_call(const struct api_request *request)
     case API_GROUP_DELETE:
         return (struct event_topic){.name = request->name};
     default:
-        return (struct event_topic){
-            .name = slice_is_present(request->name) ? request->name : request->schedule_id,
-            .is_of_schedule = true,
-        };
+        break;
     }
+    /* A call without a name, as one about a host, lies within no prefix. */
+    struct slice name = slice_is_present(request->name) ? request->name : request->schedule_id;
+    return (struct event_topic){.name = name, .is_of_schedule = true, .is_of_cluster = !slice_is_present(name)};
 }
 
 void subscribers_admin(struct subscribers *subscribers, const struct api_request *request,

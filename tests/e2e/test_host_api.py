@@ -216,6 +216,22 @@ def test_prefixes_holders_and_quotas_apply_to_hosts() -> None:
         problem(follower.request("PUT", "/notifiers/db.notify", {"token": token, "state": "s"}, bearer(bound)), 403, "forbidden")
 
 
+def test_an_event_stream_names_only_hosts_that_its_token_can_read() -> None:
+    tokens = TokenFile()
+    web = tokens.add("web", "read", "web.*")
+    with Guarded(tokens) as cluster:
+        node = cluster.start().leader()
+        with Reader(node, "types=host,drain,admin", secret=web) as scoped, Reader(node, "types=admin") as whole:
+            for host, job in (("hidden", "db.a"), ("shown", "web.a")):
+                done(beat(node, host, jobs=[job], stopping=True))
+                for method, path in (("PUT", "/drain"), ("DELETE", "/drain"), ("DELETE", "")):
+                    done(node.request(method, f"/hosts/{host}{path}"))
+            done(node.request("PUT", "/schedules/web.a", {}))
+            events = scoped.wait_kind("host", "drain", "drain", "host", "admin")
+            equal([event.data.get("host") or event.data["path"] for event in events], ["shown"] * 4 + ["/schedules/web.a"], "its events")
+            equal(whole.wait_kind(*["admin"] * 7)[0].data["path"], "/hosts/hidden/drain", "without prefixes")
+
+
 def test_a_heartbeat_needs_a_token_that_covers_all_jobs_of_the_agent() -> None:
     tokens = TokenFile()
     web = tokens.add("web", "lock", "www.*,cache.*,web.*")
