@@ -14,7 +14,7 @@ struct authority_request {
     const char *directory;
     const char *const *words; /* the arguments after the directory */
     int word_count;
-    const char *webhook_file, *notify_command, *holder;
+    const char *webhook_file, *notify_command, *holder, *prefixes;
     const char *sans[AUTHORITY_SANS];
     uint64_t days; /* OPTION_ABSENT: as before */
     uint64_t grace_ms;

@@ -8,12 +8,16 @@
 #include "common/system.h"
 #include "common/text.h"
 
+/* A program that knows only the first would give every token all prefixes. */
+enum { STATE_FORMAT = 1, STATE_FORMAT_WITH_PREFIXES = 2 };
+
 struct authority {
     const struct authority_request *request;
     json_t *state;
-    json_t *nodes;  /* in the state, by name: address, certificate, key */
-    json_t *tokens; /* in the state, by name: role, secret, holder, the kind of its file, and its retired secrets */
-    json_t *pool;   /* owns the state and all temporary values */
+    json_t *nodes; /* in the state, by name: address, certificate, key */
+    json_t *
+        tokens; /* in the state, by name: role, secret, holder, prefixes, the kind of its file, and its retired secrets */
+    json_t *pool; /* owns the state and all temporary values */
     int64_t now_s;
     int lock; /* the open directory */
     int failure_code;
@@ -50,6 +54,7 @@ bool authority_certify(struct authority *authority, json_t *node);
 
 /* tokens.c */
 void authority_create_secrets(struct authority *authority);
+const char *token_prefixes(const json_t *token);
 const char *authority_render_tokens(struct authority *authority);
 
 /* bundles.c */

@@ -173,8 +173,10 @@ bool authority_list(struct authority *authority)
     }
     json_object_foreach(authority->tokens, name, entry)
     {
-        (void)printf("token\t%s\t%s%s\n", name, state_text(entry, "role"),
-                     state_text(entry, "holder") != NULL ? ", bound" : "");
+        const char *prefixes = token_prefixes(entry);
+        (void)printf("token\t%s\t%s%s%s\n", name, state_text(entry, "role"),
+                     state_text(entry, "holder") != NULL ? ", bound" : "",
+                     strcmp(prefixes, "*") != 0 ? authority_format(authority, ", prefixes %s", prefixes) : "");
         const char *digest;
         const json_t *end;
         json_object_foreach(json_object_get(entry, "retired"), digest, end)

@@ -11,7 +11,6 @@
 #include "authority/authority_private.h"
 
 #define STATE_FILE "state.json"
-enum { STATE_FORMAT = 1 };
 
 json_t *authority_keep(struct authority *authority, json_t *value)
 {
@@ -119,7 +118,8 @@ static bool state_load(struct authority *authority)
     if (text != NULL && (state == NULL || !bundle_checksum_matches(state))) {
         return authority_fail(authority, EXIT_REFUSED, "%s is damaged or was edited: restore it from a backup", path);
     }
-    if (text != NULL && state_number(state, "baton_authority") != STATE_FORMAT) {
+    json_int_t format = state_number(state, "baton_authority");
+    if (text != NULL && format != STATE_FORMAT && format != STATE_FORMAT_WITH_PREFIXES) {
         return authority_fail(authority, EXIT_REFUSED, "%s has a format that this version can't read: upgrade baton",
                               path);
     }

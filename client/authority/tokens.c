@@ -3,8 +3,9 @@
 #include <string.h>
 
 #include "authority/authority_private.h"
+#include "authority/prefixes.h"
 
-enum { TOKEN_LINES = 1000 /* batond's limit */, GRACE_MAX_S = 365 * 86400 };
+enum { TOKEN_LINES = 1000, TOKEN_FILE_BYTES = 1024 * 1024 /* batond's limits */, GRACE_MAX_S = 365 * 86400 };
 
 static json_t *secret_create(void)
 {
@@ -37,6 +38,12 @@ static const char *secret_digest(struct authority *authority, const char *secret
     return authority_format(authority, "%s", digest);
 }
 
+const char *token_prefixes(const json_t *token)
+{
+    const char *prefixes = state_text(token, "prefixes");
+    return prefixes != NULL ? prefixes : "*";
+}
+
 const char *authority_render_tokens(struct authority *authority)
 {
     char *text = NULL;
@@ -47,7 +54,7 @@ const char *authority_render_tokens(struct authority *authority)
     json_object_foreach(authority->tokens, name, token)
     {
         const char *holder = state_text(token, "holder");
-        const char *rights = authority_format(authority, "%s *%s%s", state_text(token, "role"),
+        const char *rights = authority_format(authority, "%s %s%s%s", state_text(token, "role"), token_prefixes(token),
                                               holder != NULL ? " " : "", holder != NULL ? holder : "");
         (void)fprintf(file, "%s %s %s\n", name, rights, secret_digest(authority, state_text(token, "secret")));
         if (state_text(token, "next") != NULL) {
@@ -86,8 +93,24 @@ static bool tokens_prune(struct authority *authority)
         }
         lines += (state_text(token, "next") != NULL ? 2 : 1) + json_object_size(retired);
     }
+    if (strlen(authority_render_tokens(authority)) >= TOKEN_FILE_BYTES) {
+        return authority_fail(authority, EXIT_REFUSED,
+                              "a node accepts at most 1 MiB of tokens: revoke one, or use fewer prefixes");
+    }
     return lines <= TOKEN_LINES ||
            authority_fail(authority, EXIT_REFUSED, "a node accepts at most %d tokens: revoke one first", TOKEN_LINES);
+}
+
+/* Returns whether they have changed. */
+static bool token_set_prefixes(struct authority *authority, json_t *token)
+{
+    const char *given = authority->request->prefixes;
+    if (given == NULL || text_is_same(given, token_prefixes(token))) {
+        return false;
+    }
+    state_set(token, "prefixes", json_string(given));
+    state_set(authority->state, "baton_authority", json_integer(STATE_FORMAT_WITH_PREFIXES));
+    return true;
 }
 
 /* Without a holder, the token is a reader's. */
@@ -95,18 +118,28 @@ static bool token_add(struct authority *authority, const char *holder)
 {
     bool is_host = holder != NULL;
     const char *name = authority->request->words[0];
-    const json_t *existing = json_object_get(authority->tokens, name);
+    const char *prefixes = authority->request->prefixes;
+    const char *wrong = prefixes != NULL ? prefixes_complaint(prefixes) : NULL;
+    if (wrong != NULL) {
+        return authority_fail(authority, EXIT_USAGE, "%s", wrong);
+    }
+    json_t *existing = json_object_get(authority->tokens, name);
     if (is_host ? text_is_same(state_text(existing, "holder"), holder)
                 : text_is_same(state_text(existing, "kind"), "reader")) {
         authority->advice =
-            authority_format(authority, "%s already has a token. For a new secret, use baton bundle rotate.", name);
-        return true;
+            token_set_prefixes(authority, existing)
+                ? authority_format(authority,
+                                   "%s keeps its secret. Each node applies the new prefixes once it is set up.", name)
+                : authority_format(authority, "%s already has a token. For a new secret, use baton bundle rotate.",
+                                   name);
+        return prefixes == NULL || tokens_prune(authority);
     }
     if (!authority_check_name(authority, name)) {
         return false;
     }
     json_t *token = is_host ? token_create("lock", "host") : token_create("read", "reader");
     state_set(token, "holder", json_string(holder));
+    (void)token_set_prefixes(authority, token);
     state_set(authority->tokens, name, token);
     return tokens_prune(authority);
 }

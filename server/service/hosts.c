@@ -26,8 +26,9 @@ struct visible_host {
     int64_t last_down_wall_ms;
 };
 
-/* False: the scope covers nothing of it. */
-static bool host_select(const struct job_scope *scope, const struct host_view *whole, struct visible_host *host)
+/* False: the scope covers nothing of it. `is_own`: the token is bound to the host, and also sees its agents without jobs. */
+static bool host_select(const struct job_scope *scope, const struct host_view *whole, bool is_own,
+                        struct visible_host *host)
 {
     bool is_whole = job_scope_is_whole(scope);
     host->whole = whole;
@@ -37,7 +38,8 @@ static bool host_select(const struct job_scope *scope, const struct host_view *w
     host->last_down_wall_ms = 0;
     for (size_t i = 0; i < whole->n_agents; i++) {
         const struct agent_view *agent = &whole->agents[i];
-        if (!is_whole && job_scope_seek(scope, agent->jobs, 0) == job_list_size(agent->jobs)) {
+        size_t n_jobs = job_list_size(agent->jobs);
+        if (!is_whole && !(is_own && n_jobs == 0) && job_scope_seek(scope, agent->jobs, 0) == n_jobs) {
             continue;
         }
         host->agents[host->n_agents++] = *agent;
@@ -123,7 +125,8 @@ void request_show_host(struct request *request, struct lock_table *table, struct
     struct visible_host host;
     struct api_host shown;
     job_scope_init(&scope, token_permit(request->token), (struct slice){0});
-    if (!lock_table_host(table, request->parsed.host, &whole) || !host_select(&scope, &whole, &host)) {
+    bool is_own = request->token != NULL && slice_equal(request->token->permit.holder, request->parsed.host);
+    if (!lock_table_host(table, request->parsed.host, &whole) || !host_select(&scope, &whole, is_own, &host)) {
         api_render_missing(&request->parsed, answer);
         return;
     }
@@ -183,7 +186,7 @@ static bool pass_visit(void *arg, const struct host_view *whole)
     struct visible_host host;
     size_t n_searches = job_scope_is_whole(&pass->scope) ? 0 : pass->scope.n;
     pass->work += AGENT_WORK + whole->n_agents * (AGENT_WORK + n_searches * PREFIX_WORK);
-    if (host_select(&pass->scope, whole, &host)) {
+    if (host_select(&pass->scope, whole, false, &host)) {
         for (unsigned state = 0; state < API_HOST_STATES; state++) {
             pass->counts[state] += host.states >> state & 1;
         }

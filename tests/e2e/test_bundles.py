@@ -76,6 +76,25 @@ def test_simultaneous_changes_are_all_kept() -> None:
     equal(baton("bundle", "list", ca).count("bound"), 6, "bound tokens")
 
 
+def test_a_token_keeps_its_prefixes_until_others_are_given() -> None:
+    ca = init("n1=a")
+
+    def prefixes_of(name: str) -> list[str]:
+        lines = json.loads((ca / "n1.bundle").read_text())["tokens"].splitlines()
+        return [line.split()[2] for line in lines if line.startswith(name)]
+
+    for verb, name in (("add-host", "web"), ("add-reader", "viewer")):
+        for wrong in ("", "web", "web.*,", "web.* db.*", ",".join(["a*"] * 17)):
+            baton("bundle", verb, ca, name, "--prefixes", wrong, code=64, says="--prefixes")
+        baton("bundle", verb, ca, name, "--prefixes", "web.*,cache.*")
+        baton("bundle", verb, ca, name, says="already has a token")
+        baton("bundle", "rotate", ca, name)
+        equal(prefixes_of(name), ["web.*,cache.*"] * 2, "the new and the retired secret")
+        baton("bundle", "list", ca, says="prefixes web.*,cache.*")
+        baton("bundle", verb, ca, name, "--prefixes", "*", says="new prefixes")
+        equal(prefixes_of(name), ["*"] * 2, "after a change")
+
+
 def test_bundle_from_the_future_is_refused() -> None:
     Host().refuses(Issuer("n1").bundle("n1", valid_from_s=int(time.time()) + 3600), says="not yet valid")
 
@@ -186,10 +205,11 @@ def test_certificates_and_tokens_change_while_a_lock_is_held() -> None:
         baton("bundle", "rotate", ca, "hosts")
         change("rotate", "hosts")
         host.run(harness.BATON, "renew", "backup", token)
-        change("add-host", "web", "--holder", "n1")
+        change("add-host", "web", "--holder", "n1", "--prefixes", "o*")
         web.client(ca / "web.bundle")
         web.run(harness.BATON, "acquire", "own", "--ttl", "1m")
         web.run(harness.BATON, "acquire", "other", "--ttl", "1m", "--holder", "db", code=77)
+        web.run(harness.BATON, "acquire", "foreign", "--ttl", "1m", code=77)
         baton("bundle", "revoke", ca, "web")
         baton("bundle", "add-reader", ca, "viewer")
         baton("bundle", "set-receiver", ca, "--notify-command", "logger")

@@ -250,11 +250,12 @@ def test_a_heartbeat_needs_a_token_that_covers_all_jobs_of_the_agent() -> None:
 
 def test_agents_without_jobs_are_counted_separately() -> None:
     tokens = TokenFile()
-    web = tokens.add("web", "lock", "web.*")
+    web, own = tokens.add("web", "lock", "web.*"), tokens.add("own", "lock", "web.*", "idle")
     set_quota(tokens, "web", "max_agents=1")
     with Guarded(tokens) as cluster:
         node = cluster.start().followers()[0]
         done(beat(node, "idle", jobs=[]))
+        equal([node.request("GET", "/hosts/idle", headers=bearer(secret)).status for secret in (own, web)], [200, 404], "who sees it")
         done(beat(node, "h1", "main", web, jobs=["web.a"]))
         done(beat(node, "h1", "main", web, jobs=["web.b"]))
         for host, jobs in (("h2", ["web.a"]), ("h2", []), ("idle", ["web.a"]), ("h1", [])):

@@ -5,7 +5,14 @@
 #include "command/cmd/command.h"
 #include "common/options.h"
 
-enum { WITH_RECEIVER = 1, WITH_CERTIFICATE = 2, WITH_GRACE = 4, WITH_HOLDER = 8, GRACE_MS = 7 * 86400 * 1000 };
+enum {
+    WITH_RECEIVER = 1,
+    WITH_CERTIFICATE = 2,
+    WITH_GRACE = 4,
+    WITH_HOLDER = 8,
+    WITH_PREFIXES = 16,
+    GRACE_MS = 7 * 86400 * 1000
+};
 
 struct verb {
     const char *name, *arguments, *about, *example;
@@ -40,6 +47,11 @@ static int verb_run(const struct verb *verb, int argc, char **argv)
     if (verb->options & WITH_HOLDER) {
         options[count++] = (struct option_entry){"holder", 0, "NAME", "bind the token to this holder instead",
                                                  .text = &request.holder};
+    }
+    if (verb->options & WITH_PREFIXES) {
+        options[count++] = (struct option_entry){"prefixes", 0, "LIST",
+                                                 "schedule id prefixes, as in web.*,cache.* (default: as before, or *)",
+                                                 .text = &request.prefixes};
     }
     if (verb->options & WITH_GRACE) {
         options[count] = (struct option_entry){"grace", 0, "DUR", "how long old secrets still work (default: 7d)",
@@ -139,7 +151,7 @@ static int bundle_add_host(int argc, char **argv)
                                      "Writes a bundle for one job host, with a token bound to the holder NAME.",
                                      "baton bundle add-host cluster web-1",
                                      authority_add_host,
-                                     WITH_HOLDER};
+                                     WITH_HOLDER | WITH_PREFIXES};
     return verb_run(&verb, argc, argv);
 }
 
@@ -150,7 +162,7 @@ static int bundle_add_reader(int argc, char **argv)
                                      "Writes a read-only token to DIR/NAME.token, for Prometheus or the dashboard.",
                                      "baton bundle add-reader cluster prometheus",
                                      authority_add_reader,
-                                     0};
+                                     WITH_PREFIXES};
     return verb_run(&verb, argc, argv);
 }
 

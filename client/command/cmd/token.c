@@ -8,6 +8,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
+#include "authority/prefixes.h"
 #include "bundle/crypto.h"
 #include "command/cmd/command.h"
 #include "command/format/output.h"
@@ -15,8 +16,7 @@
 #include "lib/result.h"
 
 enum {
-    PREFIXES_MOST = 16, /* of one token */
-    LINE_BYTES = 8192,  /* room for as many of the longest, and all the rest */
+    LINE_BYTES = 8192,  /* room for 16 of the longest prefixes, and all the rest */
     TOKENS_MOST = 1000, /* in one file */
     FILE_BYTES = 1024 * 1024,
 };
@@ -30,31 +30,6 @@ struct wish {
 };
 
 /* ---- what the service takes ---- */
-
-/* Whether the first `len` bytes are empty, or begin a schedule id. */
-static bool is_name_begin(const char *text, size_t len)
-{
-    char name[BATON_NAME_MAX + 2];
-    (void)snprintf(name, sizeof name, "%.*s", (int)len, text);
-    return len == 0 || name_is_schedule(name);
-}
-
-static bool are_prefixes(const char *text)
-{
-    int n = 0;
-    for (const char *at = text; n <= PREFIXES_MOST; at++) {
-        size_t len = strcspn(at, ",");
-        if (len == 0 || at[len - 1] != '*' || !is_name_begin(at, len - 1)) {
-            return false;
-        }
-        n++;
-        at += len;
-        if (*at == 0) {
-            return n <= PREFIXES_MOST;
-        }
-    }
-    return false;
-}
 
 static const char *holder_complaint(const char *holder)
 {
@@ -83,8 +58,9 @@ static const char *wish_complaint(const struct wish *wish)
     if (!is_lock && !is_admin && strcmp(wish->role, "read") != 0) {
         return "--role is one of read, lock, admin";
     }
-    if (!are_prefixes(wish->prefixes)) {
-        return "--prefixes is up to 16 schedule id prefixes, each followed by *, as in web.*,cache.*";
+    const char *wrong = prefixes_complaint(wish->prefixes);
+    if (wrong != NULL) {
+        return wrong;
     }
     if (is_admin && strcmp(wish->prefixes, "*") != 0) {
         return "an admin token can't be scoped: omit --prefixes";
