@@ -316,14 +316,24 @@ class Scheduler(Case):
         early = datetime(2025, 3, 30, 1, 2, tzinfo=timezone.utc)  # 02:30 and 32 minutes is 03:02
         self.assertEqual(_triggers.planned_time(jittered, early), early.replace(minute=30))
 
-    def test_start_refuses_jobs_that_could_never_run(self):
-        job = self.scheduler.add_job(asyncio.sleep, "cron", [0], hour=3, id=self.name)
-        self.assertRaisesRegex(self.refused, "AsyncIOExecutor", self.scheduler.start)
-        job.remove()
+    def test_a_coroutine_in_a_thread_pool_stops_no_other_job(self) -> None:
+        self.scheduler.add_job(asyncio.sleep, "cron", [0], year=2100, id=f"{self.name}-async")
+        with self.assertLogs("apscheduler.executors.default", "ERROR") as logs:
+            names = self.overdue(coalesce=True)
+        self.assertEqual(["AsyncIOExecutor" in line for line in logs.output], [True])
+        self.assertEqual(self.events.get(timeout=60).retval, names[2])
+
+    def test_jobs_with_one_id_in_two_stores_both_run(self) -> None:
         self.scheduler.add_jobstore("memory", "other")
-        for store in ("default", "other"):
-            self.add("cron", hour=3, jobstore=store)
-        self.assertRaisesRegex(self.refused, "same id", self.scheduler.start)
+        self.add("cron", year=2100, jobstore="other")
+        with self.assertLogs("apscheduler.executors.default", "WARNING") as logs:
+            names = self.overdue(coalesce=True)
+        self.assertEqual(["Change one id" in line for line in logs.output], [True])
+        self.assertEqual(self.events.get(timeout=60).retval, names[2])
+        due = (datetime.now(timezone.utc) - timedelta(hours=1)).replace(minute=30, second=0, microsecond=0)
+        self.add("cron", hour=due.hour, minute=30, next_run_time=due, jobstore="other", replace_existing=True)
+        self.assertEqual(self.events.get(timeout=60).retval, f"{due:%Y-%m-%dT%H:%M:%SZ}")
+        self.assertEqual(self.runs("outcome"), [("succeeded",)] * 2)
 
     def test_a_job_runs_although_the_service_refuses_its_ttl_and_its_timetable(self):
         from baton_client.apscheduler import ThreadPoolExecutor

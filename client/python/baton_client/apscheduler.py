@@ -31,6 +31,7 @@ from ._request import MAX_WAIT, EachHost, end_before
 __all__ = ["AsyncIOExecutor", "JobRefused", "ThreadPoolExecutor"]
 
 GENERATED_ID = re.compile(r"[0-9a-f]{12}4[0-9a-f]{3}[89ab][0-9a-f]{15}")  # uuid4().hex
+SHARED_ID = 'Two job stores have the id "%s". The jobs share a lock and a timetable, so one is skipped while the other runs. Change one id'
 JOB_CHANGES = events.EVENT_JOB_ADDED | events.EVENT_JOB_MODIFIED | events.EVENT_JOB_REMOVED
 STORE_CHANGES = events.EVENT_SCHEDULER_STARTED | events.EVENT_JOBSTORE_ADDED | events.EVENT_JOBSTORE_REMOVED | events.EVENT_ALL_JOBS_REMOVED
 
@@ -76,6 +77,7 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
 
     def start(self, scheduler: Any, alias: str) -> None:
         """Raises JobRefused from `scheduler.start()` for a job that was added before."""
+        super().start(scheduler, alias)
         self._alias = alias
         self._stores: dict[str, dict[str, dict[str, Any]]] = {}  # the timetables of this executor's jobs, by job store and id
         self._removed_while_running: set[str] = set()
@@ -84,7 +86,7 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
                 if job.executor == alias:
                     self._stores.setdefault(store, {})[job.id] = self._timetable(job)
                     self._check(job)
-        super().start(scheduler, alias)
+                    self._log_mistakes(job)
         self._pool = concurrent.futures.ThreadPoolExecutor(self._max_workers)
         self._withdrawals = concurrent.futures.ThreadPoolExecutor(self._max_workers)
         scheduler.add_listener(self._on_job_change, JOB_CHANGES)
@@ -100,13 +102,16 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
     def _timetable(self, job: Any) -> dict[str, Any]:
         return _triggers.timetable(job.trigger) if self._timetables else {}
 
+    def _log_mistakes(self, job: Any) -> None:
+        """Applications have always started with these, so they must not raise."""
+        if sum(job.id in jobs for jobs in list(self._stores.values())) > 1:
+            self._logger.warning(SHARED_ID, job.id)
+        if iscoroutinefunction_partial(job.func) and not isinstance(self, AsyncIOExecutor):
+            self._logger.error("%s", _refusal(job, "a coroutine needs baton_client.apscheduler.AsyncIOExecutor"))
+
     def _check(self, job: Any) -> None:
         if GENERATED_ID.fullmatch(job.id):
             raise _refusal(job, 'its id is random, so each host would lock another name. Pass id="a-fixed-name" to add_job')
-        if sum(job.id in jobs for jobs in list(self._stores.values())) > 1:
-            raise _refusal(job, "a job in another job store has the same id, so they would share a lock. Change one id")
-        if iscoroutinefunction_partial(job.func) and not isinstance(self, AsyncIOExecutor):
-            raise _refusal(job, "a coroutine needs baton_client.apscheduler.AsyncIOExecutor")
         if reason := _triggers.objection(job.trigger):
             raise _refusal(job, reason)
         if ((self._attempts or 1) > 1 or self._retry_delay) and not self._timetable(job):
@@ -134,6 +139,8 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
             before = known.pop(job_id, None)
             if job is not None and job.executor == self._alias:
                 known[job_id] = self._timetable(job)
+                if before is None:
+                    self._log_mistakes(job)
                 try:
                     self._check(job)
                 except JobRefused as error:  # a listener cannot make `add_job` fail, but this is long before the job is due
