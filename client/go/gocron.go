@@ -36,11 +36,8 @@ func NewLocker[L Unlocker](client *Client, jobs ...Job) (*Locker[L], error) {
 	}
 	locker := &Locker[L]{client: client, jobs: map[string]scheduledJob{}, pending: map[string][]*Lock{}, hasTask: map[string]bool{}}
 	for _, job := range jobs {
-		job, err := scheduled(job)
+		job, err := client.plan(job)
 		if err != nil {
-			return nil, err
-		}
-		if _, err := client.scheduleOf(job.Job); err != nil {
 			return nil, err
 		}
 		if _, exists := locker.jobs[job.Name]; exists {

@@ -23,11 +23,8 @@ func (r runner) Run() { r() }
 //
 // The wrapper panics if it is applied twice, as cron.WithChain would do: the jobs would share one name, and only one would run.
 func JobWrapper[J interface{ Run() }](client *Client, job Job) (func(J) J, error) {
-	plan, err := scheduled(job)
+	plan, err := client.plan(job)
 	if err != nil {
-		return nil, err
-	}
-	if _, err := client.scheduleOf(job); err != nil {
 		return nil, err
 	}
 	if _, ok := any(runner(nil)).(J); !ok {

@@ -16,17 +16,31 @@ type scheduledJob struct {
 	marked string // Cron with DST=cron, if that makes a difference
 }
 
-// scheduled validates a job for a scheduler that uses robfig's parser and does not reveal the planned instant.
-func scheduled(job Job) (scheduledJob, error) {
+// plan validates a job for a scheduler that does not reveal the planned instant. A mistake in the expression or the zone is only logged:
+// an error would stop the application with all its other jobs, and the service may know a zone that this host lacks.
+func (c *Client) plan(job Job) (scheduledJob, error) {
 	if _, _, err := job.prepare(); err != nil {
 		return scheduledJob{}, err
 	}
 	if job.Cron == "" || job.Occurrence != "" {
 		return scheduledJob{}, invalid("job %q needs Cron and no Occurrence, or a host that starts late would repeat it", job.Name)
 	}
+	if _, err := c.scheduleOf(job); err != nil {
+		return scheduledJob{}, err
+	}
+	plan, err := scheduled(job)
+	c.logUnseen(job, err)
+	return plan, nil
+}
+
+// scheduled translates a job's Cron from robfig's grammar. Even with an error, it returns a job that the service can judge.
+func scheduled(job Job) (scheduledJob, error) {
 	spec, err := parseSpec(job.Cron, job.Timezone)
 	if err != nil {
-		return scheduledJob{}, invalid("job %q: %v", job.Name, err)
+		err = invalid("%v", err)
+	}
+	if spec == nil {
+		return scheduledJob{Job: job}, err
 	}
 	job.Cron, job.Timezone = strings.Join(spec.words, " "), spec.zoneName
 	if spec.every != 0 {
@@ -36,7 +50,9 @@ func scheduled(job Job) (scheduledJob, error) {
 	if spec.needsDSTMarker(time.Now()) {
 		plan.marked = "DST=cron " + job.Cron
 	}
-	_, _, err = job.prepare()
+	if err == nil {
+		_, _, err = job.prepare()
+	}
 	return plan, err
 }
 
@@ -59,7 +75,7 @@ func (plan scheduledJob) acquire(ctx context.Context, client *Client) (*Lock, *S
 			job.TTL = 0
 		case isTimetableRefused && job.Cron == plan.marked: // as by batond 0.4.0
 			job.Cron = plan.Cron
-		case isTimetableRefused:
+		case isTimetableRefused && plan.spec != nil:
 			planned, known := plan.spec.lastFiring(firedAt)
 			if !known {
 				return nil, nil, err

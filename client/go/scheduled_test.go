@@ -45,12 +45,39 @@ func TestRobfigExpressions(t *testing.T) {
 	}
 }
 
-func TestSchedulesThatFailAtStartUp(t *testing.T) {
+func TestMistakeInAScheduleIsLoggedAndStopsNoOtherJob(t *testing.T) {
+	client, good := setUp(t)
 	for _, job := range []Job{{Cron: "0 3 * *"}, {Cron: ", 3 * * *"}, {Cron: "@every 9000h"}, {Cron: "TZ=UTC"}, {Cron: "@daily", Timezone: "UTC+2"}} {
-		job.Name = "job"
-		_, err := scheduled(job)
+		job.Name = good.Name + "-bad"
+		logged, ran := 0, false
+		client.log = func(level Level, _ string) {
+			if level == LevelError {
+				logged++
+			}
+		}
+		wrap, err := JobWrapper[interface{ Run() }](client, job)
+		expect(t, err, nil)
+		expect(t, logged, 1)
+		wrap(runner(func() { ran = true })).Run()
+		expect(t, ran, false)
+		expect(t, logged, 2)
+
+		locker, err := NewLocker[Unlocker](client, job, good)
+		expect(t, err, nil)
+		_, err = locker.Lock(context.Background(), job.Name)
 		expect(t, errors.Is(err, ErrInvalid), true)
 	}
+	locker, err := NewLocker[Unlocker](client, Job{Name: "bad", Cron: "0 3 * *"}, good)
+	expect(t, err, nil)
+	lock, err := locker.Lock(context.Background(), good.Name)
+	expect(t, err, nil)
+	expect(t, lock.Unlock(context.Background()), nil)
+}
+
+func TestZoneThatThisHostLacksIsLeftToTheService(t *testing.T) {
+	plan, err := scheduled(Job{Name: "job", Cron: "0 4 */2 * sat", Timezone: "Only/There"})
+	expect(t, errors.Is(err, ErrInvalid), true)
+	expect(t, plan.Cron+" "+plan.Timezone, "0 4 1-31/2 * sat Only/There")
 }
 
 func TestScheduledJobGivesUpWhatTheServiceRefuses(t *testing.T) {

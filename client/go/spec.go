@@ -47,28 +47,34 @@ var nicknames = map[string]string{
 type spec struct {
 	words    []string       // in the service's grammar, without the zone
 	zoneName string         // empty for the host's zone
-	zone     *time.Location // nil if this host has no time zone database
+	zone     *time.Location // nil if this host does not know the zone
 	every    time.Duration
 	values   [fieldCount]uint64 // bit n: the value n. 0 for a field that robfig does not accept
 	isAny    [fieldCount]bool   // an element is * or ? without a step above 1
 }
 
+// parseSpec returns the spec along with the error if only its zone is unknown.
 func parseSpec(text, timezone string) (*spec, error) {
 	s := &spec{words: strings.Fields(text), zoneName: timezone}
-	if err := s.parseZone(); err != nil {
+	zoneErr := s.parseZone()
+	if err := s.parseWords(); err != nil {
 		return nil, err
 	}
+	return s, zoneErr
+}
+
+func (s *spec) parseWords() error {
 	switch count := len(s.words); {
 	case count == 2 && s.words[0] == "@every":
-		return s, s.parseEvery()
+		return s.parseEvery()
 	case count == 1 && nicknames[s.words[0]] != "":
-		return s, s.parseFields(strings.Fields(nicknames[s.words[0]]))
+		return s.parseFields(strings.Fields(nicknames[s.words[0]]))
 	case count > 0 && (s.words[0][0] == '@' || s.words[0] == "DST=cron"):
-		return s, nil
+		return nil
 	case count == fieldCount-1 || count == fieldCount:
-		return s, s.parseFields(s.words)
+		return s.parseFields(s.words)
 	}
-	return nil, fmt.Errorf("Cron must have 5 fields, or 6 with seconds first, not %d; write the omitted ones too", len(s.words))
+	return fmt.Errorf("Cron must have 5 fields, or 6 with seconds first, not %d; write the omitted ones too", len(s.words))
 }
 
 // parseZone removes a prefix such as CRON_TZ=Europe/Berlin. As for robfig, it overrides the scheduler's zone.
