@@ -7,8 +7,8 @@
 // With Options::eachHost it runs on every node in turn. docs/guides/themisdb.md has the details.
 //
 // The orchestrator's types are template parameters, so no header of ThemisDB is needed before this one. The adapter calls
-// getSchedule, listSchedules, listJobs, getJob and cancelJob: inside its own methods, and from a renewal thread between tryAcquire
-// and the end of release. The orchestrator holds none of its mutexes when it calls those methods.
+// getSchedule, listSchedules, listJobs, getJob, cancelJob and isRunning: inside its own methods, and from a renewal thread between
+// tryAcquire and the end of release. The orchestrator holds none of its mutexes when it calls those methods.
 #ifndef BATON_THEMISDB_HPP
 #define BATON_THEMISDB_HPP
 
@@ -26,6 +26,7 @@
 #include "baton/themisdb_handler.hpp"
 #include "baton/themisdb_names.hpp"
 #include "baton/themisdb_reports.hpp"
+#include "baton/themisdb_waiters.hpp"
 #include "baton/themisdb_zone.hpp"
 
 namespace baton::themisdb
@@ -65,6 +66,8 @@ struct Options {
     std::function<std::uint64_t(const Schedule &schedule)> estimateMs = nullptr;
     // A value runs the schedule on every node in turn, and std::nullopt on one. Called like estimateMs.
     std::function<std::optional<EachHost>(const Schedule &schedule)> eachHost = nullptr;
+    // How many jobs may wait for their turn at a time. Keep it below the scheduler's max_concurrent_tasks, which is 4 by default.
+    std::uint64_t maxWaiting = 3;
 };
 
 namespace detail
@@ -93,7 +96,8 @@ struct Plan {
     std::int64_t plannedMs = 0; // with an occurrence: the firing and the job's start, since 1970
     std::int64_t startedMs = 0;
     std::optional<EachHost> eachHost;
-    std::function<bool()> wantsTurn; // whether to keep waiting for this node's turn; empty: the job doesn't wait
+    std::function<bool()> wantsTurn;  // whether to keep waiting for this node's turn; empty: the job doesn't wait
+    std::function<bool()> isStopping; // with wantsTurn: whether the node shuts down
 };
 
 // Bounded, so that adding it to a time point cannot overflow.
@@ -139,7 +143,8 @@ class Locks
   public:
     Locks(std::string endpoints, const Options &options)
         : log(options.log), options_(options), zone_(options.timezone.empty() ? localZone() : options.timezone),
-          lock_(std::move(endpoints), options.nodeId, lockOptions()), reports_(durationOf(options.shutdownMs))
+          waiters_(options.maxWaiting), lock_(std::move(endpoints), options.nodeId, lockOptions()),
+          reports_(durationOf(options.shutdownMs))
     {
     }
 
@@ -193,6 +198,7 @@ class Locks
 
     static constexpr std::uint64_t reportOvertimeMs = 600000;
     static constexpr std::uint64_t turnPollMs = 1000; // how soon a waiting job notices its cancellation
+    static constexpr std::uint64_t stopPollMs = 100;  // and a shutdown
 
     // While this thread acquires, libbaton's lines wait here: a refused TTL is no error if the corrected one is accepted.
     static std::optional<Lines> &deferred()
@@ -246,33 +252,73 @@ class Locks
     static bool mayGetTurn(const baton_result &result)
     {
         const std::string code = result.code;
+        return code == "group_full" || code == "cooling_down" || isHalted(result) ||
+               std::string(result.blocked_by) == "reboot";
+    }
+
+    static bool isHalted(const baton_result &result)
+    {
         const std::string obstacle = result.blocked_by;
-        return code == "group_full" || code == "cooling_down" || obstacle == "halt" || obstacle == "host_down" ||
-               obstacle == "reboot";
+        return obstacle == "halt" || obstacle == "host_down";
     }
 
     // ThemisDB asks only during the firing's minute, and a round takes longer. So the job's thread waits here, also through an outage
     // that begins meanwhile. Even the first request waits, or it would overtake the nodes before it.
     baton_result awaitTurn(const Plan &plan)
     {
+        Waiters::Waiter waiter(waiters_);
         std::optional<baton_result> refusal;
         while (plan.wantsTurn()) {
             const auto pollAt = std::chrono::steady_clock::now() + durationOf(turnPollMs);
-            const baton_result result = ask(plan, turnPollMs);
-            if (result.status == BATON_OK && !plan.wantsTurn()) { // a cancelled job would fail, and halt the others
+            const std::optional<baton_result> result = askUnlessStopping(plan, waiter.hasPlace() ? turnPollMs : 0);
+            if (!result) {
+                break;
+            }
+            if (result->status == BATON_OK && !plan.wantsTurn()) { // a cancelled job would fail, and halt the others
                 lock_.release(plan.name, BATON_ABANDONED);
                 break;
             }
-            if (!mayGetTurn(result) && (result.status != BATON_UNAVAILABLE || !refusal)) {
-                return result;
+            if (mayGetTurn(*result)) {
+                waiter.setAdvancing(!isHalted(*result));
+            } else if (result->status != BATON_UNAVAILABLE || !refusal) {
+                return *result;
             }
             refusal = result;
+            if (!waiter.hasPlace()) {
+                log.write(BATON_WARNING, "schedule " + scheduleOf(plan.name) +
+                                             ": skipped instead of waiting for its turn, because " +
+                                             std::to_string(options_.maxWaiting) +
+                                             " other jobs wait: end their halts, spread the schedules, or raise "
+                                             "Options::maxWaiting with the scheduler's max_concurrent_tasks");
+                break;
+            }
             std::this_thread::sleep_until(pollAt);
         }
         baton_result withdrawn{};
         withdrawn.status = BATON_REFUSED;
         std::string("withdrawn").copy(withdrawn.code, sizeof withdrawn.code - 1);
         return refusal.value_or(withdrawn);
+    }
+
+    // The scheduler joins this thread when it stops, and a request to a silent service lasts for its whole timeout. So a shutdown
+    // leaves the request to the background, where a late grant is given back.
+    std::optional<baton_result> askUnlessStopping(const Plan &plan, std::uint64_t waitMs)
+    {
+        const auto response =
+            std::async(std::launch::async | std::launch::deferred, &Locks::ask, this, plan, waitMs).share();
+        while (response.wait_for(durationOf(stopPollMs)) == std::future_status::timeout && !plan.isStopping()) {
+        }
+        if (!plan.isStopping()) {
+            return response.get();
+        }
+        reports_.run(
+            [this, response, name = plan.name](const std::atomic<bool> &) {
+                if (response.get().status == BATON_OK) {
+                    lock_.release(name, BATON_ABANDONED);
+                }
+            },
+            durationOf(turnPollMs));
+        return std::nullopt;
     }
 
     // Whether a refusal of the shared lock is no reason to skip: a namesake is running, or the firing may have another attempt,
@@ -388,6 +434,7 @@ class Locks
 
     const Options options_;
     const std::string zone_;
+    Waiters waiters_;
     std::mutex mutex_;                                     // guards cancels_, and is held while one of them runs
     std::map<std::string, std::function<void()>> cancels_; // by lock name, from the acquire to the end of the report
     DistributedLock lock_;                                 // its threads use the members above
@@ -439,7 +486,7 @@ inline std::int64_t windowEndMs(const Cron &cron, const Plan &plan, std::uint64_
     return latestMs;
 }
 
-// When a node asks again for a firing on which it failed at `failedMs`. The scheduler tries every second of the firing's minute,
+// When a node asks again for a firing on which it failed at `failedMs`. The scheduler tries on each tick of the firing's minute,
 // so without a pause a broken node could use all attempts. The pause leaves a lone node time for each that remains.
 inline std::int64_t retryAtMs(const Plan &plan, std::int64_t failedMs, std::uint64_t attemptsLeft)
 {
@@ -476,8 +523,10 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
     {
     }
 
-    bool tryAcquire(const std::string &key, std::int64_t ttl_ms) override
+    bool tryAcquire(const std::string &borrowedKey, std::int64_t ttl_ms) override
     {
+        // NOLINTNEXTLINE(performance-unnecessary-copy-initialization): ThemisDB frees the original if it stops during the wait.
+        const std::string key = borrowedKey;
         const auto schedule = orchestrator_.getSchedule(key);
         if (!schedule) {
             locks_->log.write(BATON_ERROR, "the orchestrator has no schedule " + key);
@@ -489,6 +538,7 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         detail::Plan plan = planOf(entry, detail::lockNameOf(entry, namesakes), jobs);
         plan.eachHost = eachHostOf(*schedule);
         plan.wantsTurn = turnConditionOf(entry, plan, jobs);
+        plan.isStopping = [this] { return isStopping(); };
         plan.sharedName = !plan.eachHost && sharesFiring(entry, namesakes, plan) ? entry.name : "";
         if (estimateMs_) {
             plan.estimateMs =
@@ -496,6 +546,9 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         }
         const bool hasDefaultTtl = schedule->lock_ttl_ms <= 0;
         plan.ttlMs = hasDefaultTtl ? detail::defaultTtlMs(plan, ttl_ms) : ttl_ms;
+        if (isStopping() && wasRunning_ && plan.wantsTurn) {
+            return refuse(key, "(none: this node is stopping)");
+        }
         if (isHoldingBack(key, plan)) {
             return refuse(key, "(none: another node goes first)");
         }
@@ -578,6 +631,12 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         return run != runs_.end() ? locks_->lock().token(run->second.plan.name) : 0;
     }
 
+    // Ends all waits for a turn, and skips later rolling firings. For a shutdown that stops the scheduler before the orchestrator.
+    void stopWaiting()
+    {
+        hasStoppedWaiting_ = true;
+    }
+
   private:
     struct Run {
         detail::Plan plan;
@@ -603,7 +662,19 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         return eachHost_ ? eachHost_({schedule.id, schedule.tenant_id, schedule.name}) : std::nullopt;
     }
 
-    // A firing waits for its turn until its window ends, its job is cancelled, or its schedule is disabled or deleted.
+    bool isStopping() const
+    {
+        bool isRunning = true;
+        detail::ifPresent(orchestrator_,
+                          [&](auto &own) -> decltype(void(own.isRunning())) { isRunning = own.isRunning(); });
+        if (isRunning) {
+            wasRunning_ = true;
+        }
+        return !isRunning || hasStoppedWaiting_;
+    }
+
+    // A firing waits for its turn until its window ends, the node shuts down, its job is cancelled, or its schedule is disabled or
+    // deleted.
     template <class Jobs>
     std::function<bool()> turnConditionOf(const detail::Entry &entry, const detail::Plan &plan, const Jobs &jobs) const
     {
@@ -614,6 +685,9 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
         const auto end = std::chrono::steady_clock::now() +
                          std::chrono::milliseconds(detail::windowEndMs(*cron, plan, lateMs_) - plan.startedMs);
         return [this, key = entry.id, end, hadJob = !jobs.empty()] {
+            if (isStopping()) {
+                return false;
+            }
             const auto schedule = orchestrator_.getSchedule(key);
             const bool isCancelled = hadJob && startingJobs(key).empty();
             return schedule && schedule->enabled && !isCancelled && std::chrono::steady_clock::now() < end;
@@ -795,6 +869,9 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
     const decltype(Options::estimateMs) estimateMs_;
     const decltype(Options::eachHost) eachHost_;
     const std::unique_ptr<detail::Locks, detail::DeleteUnlessForked> locks_;
+    std::atomic<bool> hasStoppedWaiting_{false};
+    mutable std::atomic<bool> wasRunning_{
+        false};                // an orchestrator that was never started still runs jobs of triggerNow
     mutable std::mutex mutex_; // guards what follows; never held during a request or a call of the orchestrator
     std::map<std::string, Run> runs_;
     std::map<std::string, Pause> pauses_;                 // after this node's last failure
@@ -803,7 +880,7 @@ template <class Orchestrator> class Lock final : public detail::Interface<Orches
     mutable std::map<std::string, std::string> refusals_; // until getHolderNodeId has returned them
 };
 
-// Makes a Lock the orchestrator's distributed lock. The orchestrator owns it; the result is needed only for Lock::token.
+// Makes a Lock the orchestrator's distributed lock. The orchestrator owns it; the result is needed only for token and stopWaiting.
 template <class Orchestrator>
 std::shared_ptr<Lock<Orchestrator>> attach(Orchestrator &orchestrator, std::string endpoints,
                                            const Options &options = {})

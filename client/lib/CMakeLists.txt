@@ -72,7 +72,7 @@ install(TARGETS baton_shared LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONE
 install(FILES ${archive} DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libbaton)
 install(FILES ../baton.h ../baton.hpp DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT libbaton)
 install(FILES ../baton/themisdb.hpp ../baton/themisdb_cron.hpp ../baton/themisdb_handler.hpp ../baton/themisdb_names.hpp
-    ../baton/themisdb_reports.hpp ../baton/themisdb_zone.hpp
+    ../baton/themisdb_reports.hpp ../baton/themisdb_waiters.hpp ../baton/themisdb_zone.hpp
     DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/baton COMPONENT libbaton)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/baton.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig COMPONENT libbaton)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/baton-config.cmake ${CMAKE_CURRENT_BINARY_DIR}/baton-config-version.cmake

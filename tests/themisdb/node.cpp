@@ -8,6 +8,7 @@
 #include <sys/wait.h>
 
 #include "orchestrator.hpp"
+#include "scheduler.hpp"
 
 using namespace themis::maintenance;
 
@@ -108,7 +109,8 @@ baton::themisdb::Options optionsOf(const Input &config)
     options.eachHost = [&config](const baton::themisdb::Schedule &schedule) {
         baton::themisdb::EachHost each;
         each.group = config.text("group");
-        return schedule.name == config.text("each_host") ? std::optional(each) : std::nullopt;
+        const std::string prefix = config.text("each_host");
+        return !prefix.empty() && schedule.name.rfind(prefix, 0) == 0 ? std::optional(each) : std::nullopt;
     };
     return options;
 }
@@ -132,7 +134,16 @@ void runJob(Orchestrator &orchestrator, const std::string &schedule, const Input
     const auto began = std::chrono::steady_clock::now();
     const auto state = orchestrator.execute(job, !line.flag("outside_window"), tasks);
     const std::chrono::duration<double> took = std::chrono::steady_clock::now() - began;
-    emit(json_pack("{ss ss sf}", "event", "job", "state", states[static_cast<int>(state)], "seconds", took.count()));
+    emit(json_pack("{ss sI ss sf}", "event", "job", "schedule", static_cast<json_int_t>(line.number("schedule")),
+                   "state", states[static_cast<int>(state)], "seconds", took.count()));
+}
+
+// The scheduler starts the job that `line` describes on every tick, until a line without a time ends its minute.
+void setDue(themis::TaskScheduler &scheduler, Orchestrator &orchestrator, const std::string &schedule, Input line)
+{
+    const auto job = std::make_shared<Input>(std::move(line));
+    const std::function<void()> run = [&orchestrator, schedule, job] { runJob(orchestrator, schedule, *job); };
+    scheduler.setDue(std::to_string(job->number("schedule")), job->number("started_at_ms") != 0 ? run : nullptr);
 }
 
 // True in the child. The parent waits for its end.
@@ -164,10 +175,20 @@ void serve(const Input &config)
         baton::themisdb::registerTaskHandler(orchestrator, MaintenanceTaskType::MVCC_CLEANUP, handler);
     }
 
+    themis::TaskScheduler scheduler;
+    if (config.number("tick_ms") != 0) {
+        scheduler.start(std::chrono::milliseconds(config.number("tick_ms")));
+    }
     for (Input line; line.json; line = Input()) {
         schedule = schedules.at(line.number("schedule"));
         if (const std::string action = line.text("do"); action == "create") {
             schedules.push_back(orchestrator.createSchedule(entryOf(line)));
+        } else if (action == "due") {
+            setDue(scheduler, orchestrator, schedule, std::move(line));
+        } else if (action == "stop") {
+            line.flag("scheduler_first") ? lock->stopWaiting() : orchestrator.stop();
+            scheduler.stop();
+            emit(json_pack("{ss}", "event", "stopped"));
         } else if (action != "fork") {
             runJob(orchestrator, schedule, line);
         } else if (forkChild()) {

@@ -4,9 +4,11 @@
 // - the default TTL is the maintenance window, here four hours, and 30 s;
 // - a cancellation is noticed between tasks, and leaves last_run_state stale, or "success" if it came during the last task;
 // - a task's exception releases the lock while it unwinds the stack, and leaves the job running for good, without a message;
+// - stop() cancels no job and waits for none; scheduler.hpp has the threads;
 // - no mutex is held while the lock is called, and none is recursive.
 #pragma once
 
+#include <atomic>
 #include <chrono>
 #include <cstdint>
 #include <functional>
@@ -62,6 +64,16 @@ class Orchestrator
 
     std::function<void(const std::string &line)> debug = [](const std::string &) {};
     std::function<void()> onCancel = [] {};
+
+    void stop()
+    {
+        isRunning_ = false;
+    }
+
+    bool isRunning() const noexcept
+    {
+        return isRunning_;
+    }
 
     void setDistributedLock(std::shared_ptr<IDistributedLock> lock)
     {
@@ -203,6 +215,7 @@ class Orchestrator
         }
     }
 
+    std::atomic<bool> isRunning_{true};
     mutable std::mutex mutex_;
     std::map<std::string, MaintenanceScheduleEntry> schedules_;
     std::map<std::string, OrchestratorJob> jobs_;

@@ -4,6 +4,7 @@ import datetime
 import pathlib
 import re
 import shutil
+import time
 
 import harness
 import ledger
@@ -45,6 +46,10 @@ class Database(Process):
         """Starts a job when the node's clock shows `at`. Each task waits for a line."""
         self.jobs += 1
         self.send(started_at_ms=int(at * 1000), tasks=tasks, **job)
+
+    def set_due(self, schedule: int = 0, at: float = PLANNED) -> None:
+        """With `tick_ms`, the scheduler starts a job without tasks on every tick. An `at` of 0 ends that minute."""
+        self.send(do="due", schedule=schedule, started_at_ms=int(at * 1000))
 
     def ends(self, state):
         job = self.wait("job", self.jobs)
@@ -115,6 +120,74 @@ def test_each_host_runs_in_turn_and_waits_through_a_halt() -> None:
         c.run("succeeded")
         c.run("skipped")
     equal([outcomes(node, f"{job}@db-{host}") for host in "abc"], [["failed"], ["succeeded"], ["succeeded"]], "runs")
+
+
+def await_turn(database: Database, number: int, job: str) -> None:
+    """Lets the scheduler start a job that has to wait, and ends its minute once the service has heard of it."""
+    database.set_due(number)
+    wait_for(lambda: ledger.timetable(shared_node(), f"{job}@{database.config['node']}").status == 200, f"a request for {job}")
+    database.set_due(number, at=0)
+
+
+@marks.takes(3)
+def test_a_shutdown_ends_the_wait_for_a_turn() -> str:
+    """The scheduler joins the job. The request to a silent service would outlast the test's patience."""
+    node, (name, job) = shared_node(), new_schedule()
+    config = {"each_host": name, "tick_ms": 50, "timeout_ms": 3_600_000}
+    with Database(name, "db-a", **config) as a, FaultyProxy(node) as proxy:
+        a.fire()
+        a.wait("task")
+        b, c, d = Database(name, "db-b", **config), Database(name, "db-c", **config), Database(name, "db-d", endpoints=proxy.url, **config)
+        for database in (b, c, d):
+            await_turn(database, 0, job)
+        proxy.fault = "hang"
+        wait_for(lambda: proxy.discarded, "a request without a response")
+        began, seconds = time.monotonic(), []
+        for database in (b, c, d):
+            database.send(do="stop", scheduler_first=database is c)
+        for database in (b, c, d):
+            seconds.append(database.wait("stopped")["at"] - began)
+            equal([ended["state"] for ended in database.seen("job")], ["skipped"], f"the jobs of {database}")
+        d.process.kill()
+        a.send()
+        a.ends("succeeded")
+        for database in (b, c):
+            with database:
+                database.fire(tasks=0)  # as from a tick just before the stop
+                equal(database.wait("job", 2)["state"], "skipped", "a job that starts after the stop")
+    equal([outcomes(node, f"{job}@db-{host}") for host in "bcd"], [[], [], []], "runs")
+    return f"stopped within {max(seconds):.2f} s"
+
+
+@marks.takes(5)
+def test_waiting_jobs_leave_the_scheduler_a_slot() -> None:
+    """Schedules 0 to 3 are halted, the round of 4 advances, and 5 runs on one node."""
+    node, (name, job) = shared_node(), new_schedule()
+    with Database(f"{name}-0", "db-a", each_host=name) as a, Database(f"{name}-0", "db-b", each_host=name, tick_ms=50) as b:
+        for database in (a, b):
+            for other in (*(f"{name}-{number}" for number in range(1, 5)), unique("plain")):
+                database.create(name=other)
+        for number in range(4):
+            a.fire(schedule=number)
+            a.send(error="disk full")
+            a.ends("failed")
+            await_turn(b, number, f"{job}-{number}")
+        b.set_due(5)
+        b.wait("job", schedule=5, state="succeeded")
+        b.set_due(5, at=0)
+        b.wait("job", schedule=3, state="skipped")
+        check(any(f"{name}-3" in line and "Options::maxWaiting" in line for line in b.logged("warning")), str(b))
+
+        a.fire(schedule=4)
+        a.wait("task", 5)
+        await_turn(b, 4, f"{job}-4")
+        b.wait("job", schedule=2, state="skipped")  # the youngest of the halted ones gives way
+        a.send()
+        a.ends("succeeded")
+        for number in (0, 1):
+            equal(node.request("DELETE", f"/schedules/{job}-{number}/halt").status, 200, "the end of the halt")
+        for number in (0, 1, 4):
+            equal(b.wait("job", schedule=number)["state"], "succeeded", f"the first job of schedule {number}")
 
 
 def test_each_host_needs_a_node_id_that_fits() -> None:
