@@ -57,6 +57,8 @@ struct job_options {
     const int *output_fds;               /* two, above 2: its standard output and error; NULL: the caller's */
     int input_fd;                        /* above 2: its standard input; else the caller's */
     int held_fd;                         /* a descriptor above 2 that the guards keep open until they end; else none */
+    const int *kept_fds;                 /* the only inherited descriptors above 2 that another user gets */
+    size_t kept_fd_count;
 };
 
 enum job_end {

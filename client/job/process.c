@@ -79,7 +79,8 @@ void process_become(const struct guard_setup *setup, pid_t guard)
     }
     close_others_on_exec(setup->options.heritage);
     if (setup->options.user != NULL && !setup->options.user->is_caller) {
-        process_close_but(NULL, 0); /* root may have opened what the user must not reach */
+        /* Root may have opened what the user must not reach. */
+        process_close_but(setup->options.kept_fds, setup->options.kept_fd_count);
     }
     if (setup->options.user != NULL) {
         if (!user_become(setup->options.user)) {

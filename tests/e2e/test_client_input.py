@@ -103,6 +103,22 @@ def test_another_user_gets_none_of_roots_descriptors():
 
 
 @marks.root
+def test_keep_fd_passes_only_the_named_descriptors_to_another_user():
+    def run(*options):
+        line = "cat <&3; for fd in 4 7 1500; do [ -e /proc/self/fd/$fd ] && echo $fd; done; true"
+        opener = ["bash", "-c", 'ulimit -n 2000; exec 3<<<secret 4</dev/null 7</dev/null 1500</dev/null; exec "$@"', "bash"]
+        command = [harness.BATON, "run", unique("fd"), "--ttl", "1m", "--user", "nobody", *options, "-c", line]
+        return subprocess.run([*opener, *command], env=client().environment, capture_output=True, text=True, timeout=60, check=False)
+
+    for options, wanted in ((["--keep-fd", "3"], "secret\n"), (["--keep-fd=1500,1", "--keep-fd=3", "--keep-fd=7"], "secret\n7\n1500\n")):
+        done = run(*options, "--verify", "test -e /proc/self/fd/3", "--verify-timeout", "30s")
+        equal((done.returncode, done.stdout), (0, wanted), f"the open descriptors with {options}: {done.stderr}")
+    for options, said in ((["9"], "not open"), (["-1"], "such as 3"), (["4294967299"], "such as 3"), (["7", "--input-fd", "7"], "uses that descriptor")):
+        done = run("--keep-fd", *options)
+        equal((done.returncode, done.stdout, said in done.stderr), (64, "", True), f"--keep-fd {options}: {done.stderr}")
+
+
+@marks.root
 def test_the_agent_runs_a_job_as_its_user_by_seconds():
     secret = pathlib.Path(harness.ROOT, unique("secret"))
     secret.write_bytes(b"\xef\xbb\xbfsecret \r\n")

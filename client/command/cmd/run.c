@@ -80,6 +80,8 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
          .text = &options->log_format},
         {"clean-environment", 0, NULL, "give COMMAND only the variables above, and NAME for each\nBATON_JOB_ENV_NAME",
          .flag = &options->has_clean_environment},
+        {"keep-fd", 0, "N", "with --user, pass descriptor N on to COMMAND; may be repeated",
+         .list = &options->kept_fd_words},
         {"mailer", 0, "FILE", NULL, .text = &options->mailer},
         {"mail-only-failure", 0, NULL, NULL, .flag = &options->mails_only_failure},
         {"input-fd", 0, "N", "descriptor of COMMAND's input file, rewound for each start",
@@ -118,6 +120,7 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
         }
     }
     spec_options_close(&keys);
+    words_close(&options->kept_fd_words);
     return code;
 }
 

@@ -119,6 +119,8 @@ static struct job_result run_job(struct attempt *attempt, struct job_options job
     job.environment = environment.list;
     job.heritage = &run->heritage;
     job.user = run->user;
+    job.kept_fds = run->options.kept_fds;
+    job.kept_fd_count = run->options.kept_fd_count;
     job.directory = run->options.spec.directory;
     job.is_directory_optional = run->handover.is_directory_optional;
     job.deadline_ns = baton_lock_deadline_ns(run->grant.lock);

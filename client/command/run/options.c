@@ -8,7 +8,9 @@
 
 #include "command/run/kubernetes_job.h"
 #include "command/run/occurrence.h"
+#include "common/arena.h"
 #include "common/errors.h"
+#include "common/options.h"
 #include "common/run_defaults.h"
 #include "common/text.h"
 #include "job/job.h"
@@ -244,6 +246,38 @@ static bool settle_descriptor(const char *option, uint64_t number, int unfit_mod
     return true;
 }
 
+/* After settle_descriptor, so that close-on-exec marks every descriptor that is not for the command. */
+static bool settle_kept_descriptors(struct run_options *options)
+{
+    const struct words *words = &options->kept_fd_words;
+    if (words->count > 0 &&
+        (options->kept_fds = client_arena_alloc(&options->arena, words->count * sizeof(int))) == NULL) {
+        command_complain("out of memory");
+        return false;
+    }
+    for (size_t i = 0; i < words->count; i++) {
+        uint64_t number;
+        if (!options_parse_number(words->list[i], &number) || number > INT32_MAX) {
+            command_complain("--keep-fd requires the number of a descriptor, such as 3, not \"%.100s\"",
+                             words->list[i]);
+            return false;
+        }
+        int fd = (int)number;
+        int flags = fcntl(fd, F_GETFD);
+        if (flags < 0) {
+            command_complain("--keep-fd %d: that descriptor is not open: open it for baton run, as with %d<FILE", fd,
+                             fd);
+            return false;
+        }
+        if ((flags & FD_CLOEXEC) != 0) {
+            command_complain("--keep-fd %d: baton run uses that descriptor itself: choose another", fd);
+            return false;
+        }
+        options->kept_fds[options->kept_fd_count++] = fd;
+    }
+    return true;
+}
+
 bool run_options_settle(struct run_options *options, const struct spec_options *keys, char **command)
 {
     struct spec_reader reader = reader_of(options);
@@ -254,7 +288,7 @@ bool run_options_settle(struct run_options *options, const struct spec_options *
     return spec_options_read(keys, &reader, &options->spec) && kubernetes_job_apply(options) &&
            settle_command(options, &reader, command) && settle_firing(options) && settle_stopping(options) &&
            settle_output(options) && settle_descriptor("--input-fd", options->input_fd, O_WRONLY) &&
-           settle_descriptor("--progress-fd", options->progress_fd, O_RDONLY);
+           settle_descriptor("--progress-fd", options->progress_fd, O_RDONLY) && settle_kept_descriptors(options);
 }
 
 bool run_options_name_lock(struct run_options *options, const char *holder)

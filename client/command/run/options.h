@@ -7,6 +7,7 @@
 #include <stdint.h>
 
 #include "command/run/clock.h"
+#include "common/words.h"
 #include "spec/command_line.h"
 
 enum {
@@ -29,6 +30,9 @@ struct run_options {
     char kubernetes_firing[RUN_TIME_BYTES]; /* `occurrence` may point here */
     /* the command */
     uint64_t input_fd;
+    struct words kept_fd_words; /* as given; run_options_settle reads them, and the caller closes them */
+    int *kept_fds;              /* in `arena` */
+    size_t kept_fd_count;
     bool has_clean_environment;
     const char *signal_name;
     int stop_signal;
