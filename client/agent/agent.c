@@ -39,7 +39,7 @@ static void describe_job(const void *agent, const char *schedule, struct log_lin
 
 static int signals_open(void)
 {
-    static const int numbers[] = {SIGTERM, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGCHLD};
+    static const int numbers[] = {SIGTERM, SIGQUIT, SIGINT, SIGHUP, SIGUSR1, SIGUSR2, SIGCHLD};
     sigset_t set;
     (void)sigemptyset(&set);
     for (size_t i = 0; i < sizeof numbers / sizeof numbers[0]; i++) {
@@ -250,7 +250,8 @@ static int parse(int argc, char **argv, struct agent *agent, struct check_flags 
             "SIGHUP and SIGUSR2 reload FILE. A crontab is also reloaded when it changes, as is YAML with watch: true.\n"
             "Running commands are not affected, and an invalid FILE keeps its old jobs. SIGTERM lets\n"
             "running commands finish for their drain time, then stops them. SIGINT or a second SIGTERM stops them at\n"
-            "once, and one more signal, a second later, kills them. SIGUSR1 ends the agent and leaves them running.",
+            "once, and one more signal, a second later, kills them. SIGUSR1 ends the agent and leaves them running.\n"
+            "SIGQUIT is like SIGTERM, but a crontab's commands get no drain time unless they set one.",
         .example = "baton agent --config /etc/baton/agent.yaml\n"
                    "baton agent --crontab /etc/baton/crontab --system --check",
         .exits = "78   FILE is invalid",

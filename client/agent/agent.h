@@ -58,7 +58,7 @@ struct agent {
     struct obstacles *obstacles;
     uint64_t unrivalled_runs; /* in a row, of any job, without a firing that another host had */
     bool stops;
-    bool drains;      /* while it stops: running commands get their `drain` */
+    int stop_signal;  /* while it stops: the one that says which `drain` applies; SIGINT after a second one */
     bool detaches;    /* while it stops: running commands are neither stopped nor awaited */
     uint64_t stop_ms; /* CLOCK_BOOTTIME of the last signal to stop */
 };

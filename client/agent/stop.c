@@ -3,7 +3,7 @@
  * Every step has a bound, so a service manager needs no time-out of its own.
  *
  * After SIGUSR1 the agent detaches instead: it exits, and each `baton run` continues under its lock. A forked process,
- * baton-detached, follows these runs to their end, and stops them on SIGTERM or SIGINT as the agent would have. */
+ * baton-detached, follows these runs to their end, and stops them on a stop signal as the agent would have. */
 #include <errno.h>
 #include <limits.h>
 #include <poll.h>
@@ -37,10 +37,11 @@ void stop_begin(struct agent *agent, int signal_number)
             pending->child.stop = CHILD_SIGNALLED;
         }
     }
-    const char *name = signal_number == SIGINT ? "SIGINT" : signal_number == SIGTERM ? "SIGTERM" : "SIGUSR1";
-    log_event(&agent->log, LOG_INFO, "stopping", "signal", name, "running", LOG_NUMBER(running), NULL);
+    static const char *const names[NSIG] = {
+        [SIGINT] = "SIGINT", [SIGQUIT] = "SIGQUIT", [SIGTERM] = "SIGTERM", [SIGUSR1] = "SIGUSR1"};
+    log_event(&agent->log, LOG_INFO, "stopping", "signal", names[signal_number], "running", LOG_NUMBER(running), NULL);
     (void)hooks_tend(agent, agent->stops);
-    agent->drains = !agent->stops && signal_number != SIGINT;
+    agent->stop_signal = agent->stops ? SIGINT : signal_number;
     agent->stops = true;
     agent->stop_ms = agent->now.boot_ms;
 }
@@ -50,7 +51,8 @@ static uint64_t drain_end_ms(const struct agent *agent, const struct pending *pe
 {
     const struct config_job *job = pending->job_state->job != NULL ? pending->job_state->job : pending->job;
     bool has_started = pending_is_running(pending) || pending->firing.state == FIRING_ENDING;
-    return agent->stop_ms + (agent->drains && has_started ? job->spec.drain_ms : 0);
+    bool drains = agent->stop_signal == SIGQUIT ? job->spec.has_drain : agent->stop_signal != SIGINT;
+    return agent->stop_ms + (drains && has_started ? job->spec.drain_ms : 0);
 }
 
 /* If this report is lost, another host runs the job again. `baton run` bounds it, and ends it on a signal. */
@@ -117,7 +119,7 @@ static void follow_runs(struct agent *agent)
         agent->now = run_now();
         children_read(agent);
         for (struct signalfd_siginfo info; read(agent->signals, &info, sizeof info) > 0;) {
-            if (info.ssi_signo == SIGTERM || info.ssi_signo == SIGINT) {
+            if (info.ssi_signo == SIGTERM || info.ssi_signo == SIGQUIT || info.ssi_signo == SIGINT) {
                 stop_begin(agent, (int)info.ssi_signo);
             }
         }

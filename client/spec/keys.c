@@ -116,7 +116,7 @@ const struct key spec_keys[] = {
      KEY_IN_REQUEST | KEY_IN_RUN, .given = AT(has_kill_after), .option = "kill-after", .letter = 'k',
      .variable = "BATON_KILL_AFTER", .file_most = WEEK_MS, .preset_help = "10s, or a quarter of the TTL"},
     {"drain", KEY_DURATION, AT(drain_ms), "how long a running command may continue after the agent gets SIGTERM",
-     .file_most = WEEK_MS, .crontab_preset = "7d"},
+     .given = AT(has_drain), .file_most = WEEK_MS, .crontab_preset = "7d"},
     {"children", KEY_SWITCH, AT(keeps_children), "keep lets background processes outlive the command", KEY_IN_RUN,
      .option = "children", .words = {"stop", "keep"}, .crontab_preset = "keep"},
     {"output", KEY_SWITCH, AT(is_labelled), "labelled makes each line of output a log record on standard error",

@@ -39,7 +39,7 @@ struct spec {
     uint64_t verify_timeout_ms;
 
     /* Whether the key was given, where that differs from giving its default. */
-    bool has_window, has_margin, has_attempts, has_kill_after, has_max_failures, has_expected_every;
+    bool has_window, has_margin, has_attempts, has_kill_after, has_drain, has_max_failures, has_expected_every;
 };
 
 bool spec_has_constraints(const struct spec *spec);

@@ -72,6 +72,22 @@ def test_a_job_finishes_after_sigterm_and_its_background_work_runs_on() -> None:
     check("background processes left running" in ledger, ledger)
 
 
+def test_sigquit_waits_only_for_a_drain_that_is_set() -> None:
+    endless, drained = unique("endless"), unique("drained")
+    crontab = (
+        f"# baton: job={endless}\n@every 1s echo $$ >pid; exec sleep 1000\n"
+        f"# baton: job={drained} drain=7d\n@every 1s touch started; {GATE} go && touch finished"
+    )
+    with open_directory() as home, agent_in(home, crontab) as agent:
+        pid = read_pid(home / "pid")
+        wait_for((home / "started").exists, "both jobs run")
+        agent.send_signal(signal.SIGQUIT)
+        wait_for(lambda: not is_alive(pid), "the job without a drain is stopped")
+        (home / "go").touch()
+        equal(agent.wait(30), 0, "the agent's exit code")
+        check((home / "finished").exists(), "the job with a drain was stopped")
+
+
 @marks.root
 @marks.takes(10)
 def test_a_command_that_is_stopped_keeps_nothing() -> None:

@@ -253,6 +253,19 @@ left_jobs_finish() {
         ! grep -sx baton-detached /proc/[0-9]*/comm | grep .' && on n1 'systemctl stop baton-agent'
 }
 
+# The copies of 0.4.0 name no signal. The stop meets one job of the previous agent, and one of the present.
+old_drop_ins_stop_at_once() {
+    head -n 1 "$scratch/n1/etc/baton/crontab" >"$scratch/settings" && cp "$scratch/settings" "$scratch/n1/etc/baton/crontab" || return 1
+    on n1 'printf "# baton: job=turn hosts=each\n@every 1s nobody touch /tmp/turn; sleep 1000\n" >>/etc/baton/crontab
+        cp /older/as-root.conf /older/crontab.conf /etc/systemd/system/baton-agent.service.d
+        systemctl daemon-reload; systemctl reset-failed; systemctl start baton-agent' && within 20 on n1 'ls /tmp/turn' &&
+        on n1 'printf "# baton: job=endless\n@every 1s nobody touch /tmp/endless; sleep 1000\n" >>/etc/baton/crontab' &&
+        replaces_agent 'timeout 30 systemctl restart baton-agent' && within 20 on n1 'ls /tmp/endless' &&
+        on n1 'baton list | grep "^turn@n1"; ! journalctl -u baton-agent | grep "job ended.*schedule=turn"' &&
+        on n1 'timeout 60 systemctl stop baton-agent; ! baton list | grep -E "^(turn|endless)"' &&
+        [ "$(property n1 baton-agent Result)" = success ]
+}
+
 # ---- baton adopt, on n1 and n2; the steps in between fill the wait for the next minute ----
 
 cron_is_set_up() {
@@ -354,6 +367,7 @@ check 'jobs may be allowed everything' agent_as_root
 check 'the agent runs a crontab' agent_runs_crontab
 check 'with as-root.conf, neither a restart nor an upgrade waits for jobs' restart_leaves_jobs
 check 'they finish, with output, record, mail and on_failure, and so does kept work' left_jobs_finish
+check 'with the drop-ins of 0.4.0, a restart leaves a turn alone, and a stop waits for no job' old_drop_ins_stop_at_once
 check 'purge keeps the data, and says so' purge_keeps_data
 check 'installed again, it waits to be told its cluster' installs_again
 check 'it joins' joins
