@@ -55,7 +55,8 @@ void job_state_begin(struct job_state *job_state, const struct moment *now)
     int64_t latest_s;
     bool is_due = timetable_latest(&job->timetable, (now->wall_ms - back_ms) / SECOND_MS, now_s, &latest_s) &&
                   !(job->is_crontab_line && latest_s <= job_state->since_s);
-    job_state->new_until_s = job->spec.makes_up ? now_s : job_state->since_s;
+    int64_t late_until_s = (now->wall_ms - on_time_ms(job) - 1) / SECOND_MS;
+    job_state->new_until_s = MAX(job_state->since_s, job->spec.makes_up ? late_until_s : 0);
     plan_after(job_state, is_due ? latest_s - 1 : now_s);
 }
 

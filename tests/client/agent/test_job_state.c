@@ -546,7 +546,10 @@ static void test_a_new_id_catches_up_on_nothing(void **state)
         const char *wanted;
     } cases[] = {
         {2 * HOUR_S, true, false, INT64_MAX, ""},
-        {10, true, false, INT64_MAX, ""},
+        {61, true, false, INT64_MAX, ""},
+        {60, true, false, INT64_MAX, "start"}, /* on time, so it is no catch-up */
+        {0, true, false, INT64_MAX, "start"},
+        {10, true, true, INT64_MAX, ""},
         {2 * HOUR_S, true, false, MIDNIGHT_S + 27 * HOUR_S, ""}, /* another host has just declared it */
         {2 * HOUR_S, true, true, 0, "start"},
         {10, false, true, INT64_MAX, ""},
@@ -576,11 +579,11 @@ static void test_a_new_id_fires_after_the_clock_is_set_back(void **state)
     scene_make(&scene);
     scene.job.spec.makes_up = true;
     scene.job_state.known_since_s = INT64_MAX;
-    pass(&scene, 2 * HOUR_S, 0);
+    pass(&scene, 2 * HOUR_S + 120, 0);
     make_periodic(&scene, HOUR_S, 600000);
     scene_begin(&scene);
     expect(&scene, "", 0);
-    pass(&scene, 0, -HOUR_S - 60);
+    pass(&scene, 0, -HOUR_S - 180);
     pass(&scene, 60, 0);
     expect(&scene, "start", 1);
     scene_end(&scene);

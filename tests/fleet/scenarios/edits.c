@@ -137,6 +137,25 @@ SCENARIO(a_renamed_job_starts_with_its_next_firing_on_every_host)
     expect_json(health_of(b, "new"), "{'state': 'idle'}");
 }
 
+SCENARIO(a_new_job_runs_a_firing_that_is_on_time_whatever_its_misfire)
+{
+#define NEW_JOB(id, keys) "jobs: [{job: " id ", " NIGHTLY ", window: 4h, shell: work 1m, " keys "}]"
+    struct agent *a = agent_start("a", "jobs: []");
+    advance_to("03:00:20");
+    agent_reload(a, NEW_JOB("added", "misfire: run"));
+    advance_to("03:00:30");
+    agent_start("b", NEW_JOB("run", "misfire: run"));
+    advance_to("03:00:40");
+    agent_start("c", NEW_JOB("skip", "misfire: skip"));
+    advance_to("03:02");
+    agent_start("d", NEW_JOB("late", "misfire: run"));
+    advance_to("03:10");
+    agent_start("e", NEW_JOB("patient", "misfire: run, wait: 15m"));
+    advance_to("03:15");
+    expect_runs("added 03:00 on a at 03:00:20", "run 03:00 on b at 03:00:30", "skip 03:00 on c at 03:00:40",
+                "patient 03:00 on e at 03:10");
+}
+
 SCENARIO(a_new_expression_catches_up_on_nothing)
 {
 #define KEPT "defaults: {window: 4h, misfire: run, shell: work 1m}\njobs:\n- {schedule: kept, " NIGHTLY "}\n"
