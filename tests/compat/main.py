@@ -79,6 +79,7 @@ def main() -> int:
     version = options.release or list(tree.releases())[-1]
     print(f"the tests of {version}, in {tree.TREE}", flush=True)
     tree.assemble(tree.releases()[version])
+    tree.patch_setup(lists / "setup.patch")
     suites = {runner: tests_of(runner) for runner in RUNNERS}
     every = [test for tests in suites.values() for test in tests]
     known = matching(every, selection["all"])

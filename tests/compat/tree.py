@@ -84,6 +84,12 @@ def compile_programs(commit: str) -> None:
             sys.exit(f"run.sh: {source} of the release no longer builds with today's libbaton")
 
 
+def patch_setup(patch: Path) -> None:
+    """For tests whose set-up relies on a result that has been corrected."""
+    if patch.exists():
+        subprocess.run(["git", "apply", "--unidiff-zero", f"--directory={TREE.relative_to(REPOSITORY)}", patch], cwd=REPOSITORY, check=True)
+
+
 def assemble(commit: str) -> None:
     """Keeps only what the tests have installed or built themselves, such as npm packages."""
     for name in (*FROM_TODAY, "tests", "docs", "build/release"):
