@@ -38,10 +38,10 @@ def read_pid(path: pathlib.Path) -> int:
 
 
 @contextlib.contextmanager
-def agent_in(home: pathlib.Path, crontab: str, wrapper: Sequence[str] = ()) -> Iterator[subprocess.Popen[bytes]]:
+def agent_in(home: pathlib.Path, crontab: str, wrapper: Sequence[str] = (), options: Sequence[str] = ()) -> Iterator[subprocess.Popen[bytes]]:
     path = write_crontab(f"HOME={home}\n# baton: listen=off\n{crontab}\n")
     env = environment({**service(), "BATON_HOLDER": unique("host"), "RUNTIME_DIRECTORY": str(home), "STATE_DIRECTORY": str(home)})
-    line = [*wrapper, harness.BATON, "agent", "--crontab", str(path)]
+    line = [*wrapper, harness.BATON, "agent", "--crontab", str(path), *options]
     with open(home / "log", "ab") as log, subprocess.Popen(line, env=env, stdout=log, stderr=log) as agent:
         try:
             yield agent
@@ -194,6 +194,28 @@ def test_a_line_does_not_run_while_its_account_has_expired() -> None:
                 wait_for((home / "line").exists, "the line runs once the account is valid")
                 agent.terminate()
                 equal(agent.wait(30), 0, "the agent's exit code")
+
+
+@marks.root
+def test_an_expired_root_stops_system_lines_only_where_debians_cron_would() -> None:
+    for program, pam_service, runs in (("crond", "crond", True), ("cron", "crond", True), ("crond", "cron", True), ("cron", "cron", False)):
+        name = unique("system")
+        crontab = f"# baton: job={name}-root only_if=true\n@every 1s root touch ran\n# baton: job={name}-other\n@every 1s nobody touch other"
+        with open_directory() as home:
+            (home / "shadow").write_text("root:*:1::30::::\nnobody:*:1::30::::\n", encoding="utf-8")
+            wrapper = with_mount(str(home / "shadow"), "/etc/shadow")
+            for folder, file in (("/etc/pam.d", pam_service), ("/usr/sbin", program)):
+                fake = home / pathlib.Path(folder).name
+                fake.mkdir()
+                (fake / file).touch()
+                wrapper += with_mount(str(fake), folder)
+            with agent_in(home, crontab, wrapper, ["--system"]):
+                wait_for(lambda: 'the password of "nobody" has expired' in ask("status", f"{name}-other"), "the other user's line is refused")
+                if runs:
+                    wait_for((home / "ran").exists, f"root's line runs beside {program}")
+                else:
+                    wait_for(lambda: 'the password of "root" has expired' in ask("status", f"{name}-root"), "root's line is refused")
+                equal(((home / "ran").exists(), (home / "other").exists()), (runs, False), "what ran")
 
 
 def await_refusal(home: pathlib.Path, name: str, what: str) -> None:

@@ -234,8 +234,19 @@ static bool add_timetable(struct reader *reader, const struct crontab_item *item
     return value_get(&reader->settings, "every") != NULL || add_unless_set(reader, "cron", item->timetable, item->line);
 }
 
+/* Debian's cron asks PAM before every line. cronie doesn't for root's lines in system crontabs, and busybox never does. SUSE's
+ * cronie is /usr/sbin/cron too, but its PAM service is crond. A user's crontab has a user column only once it is adopted. */
+static bool checks_expiry(const struct loader *loader, const struct crontab_item *item, const struct user *user)
+{
+    static const char adopted_from_user[] = "/etc/baton/adopted/user-";
+    bool is_system_line =
+        item->user != NULL && strncmp(loader->source->absolute, adopted_from_user, strlen(adopted_from_user)) != 0;
+    return !is_system_line || user == NULL || user->uid != 0 ||
+           (access("/usr/sbin/cron", F_OK) == 0 && access("/etc/pam.d/cron", F_OK) == 0);
+}
+
 /* Sets HOME, LOGNAME and the directory. Like cron, the agent runs the job of a user whose home is missing. */
-static bool set_account(struct reader *reader, struct config_job *job)
+static bool set_account(struct reader *reader, const struct crontab_item *item, struct config_job *job)
 {
     struct loader *loader = reader->loader;
     const struct value *user_name = value_or_default(&reader->settings, &reader->defaults, "user");
@@ -248,7 +259,7 @@ static bool set_account(struct reader *reader, struct config_job *job)
         return false;
     }
     home = reader->home != NULL ? reader->home : job->environment->value;
-    job->checks_expiry = true;
+    job->checks_expiry = checks_expiry(loader, item, user);
     if (job->spec.directory == NULL && !reader->inherits) {
         job->spec.directory = home[0] == '/' ? home : "/";
         job->is_directory_optional = true;
@@ -418,7 +429,7 @@ static bool add_job(struct reader *reader, const struct crontab_item *item)
         return skip_line(reader, item, accounts);
     }
     bool is_portable = loader->options->is_portable;
-    if (!is_portable && !set_account(reader, job)) {
+    if (!is_portable && !set_account(reader, item, job)) {
         return false;
     }
     job->legacy_id = legacy_id;
