@@ -1,5 +1,5 @@
 /* The parts of `baton adopt`. A moved line stays in cron's file behind ADOPT_MARK, and gets a file of its own in
- * ADOPT_DIRECTORY. There is no other state, so later edits on either side survive the next --apply or --undo.
+ * ADOPT_DIRECTORY. There is no other state: each run pairs the two sides again, and so sees the edits on either.
  * Functions that return false have printed the reason. */
 #ifndef BATON_ADOPT_ADOPT_H
 #define BATON_ADOPT_ADOPT_H
@@ -8,19 +8,47 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+#include "adopt/agent_side.h"
 #include "common/global_options.h"
 #include "common/system.h"
 #include "crontab/crontab.h"
+#include "time/zone.h"
 
-#define ADOPT_MARK      "#moved-to-baton# "
-#define ADOPT_DIRECTORY "/etc/baton/adopted"
-#define ADOPT_BACKUPS   "/var/backups/baton-adopt"
-#define ADOPT_UNIT      "baton-cron.service"
+#define ADOPT_MARK            "#moved-to-baton# "
+#define ADOPT_BACKUPS         "/var/backups/baton-adopt"
+#define ADOPT_LOCK            "/run/baton-adopt.lock"
+#define ADOPT_UNIT            "baton-cron.service"
+#define ADOPT_NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-"
+
+enum daemon_kind { DAEMON_UNKNOWN, DAEMON_DEBIAN, DAEMON_CRONIE };
+
+/* This host's cron. */
+struct daemon {
+    enum daemon_kind kind;
+    const char *doubt; /* why adopt can't tell what it runs; NULL: it can */
+    const char *spool; /* the directory of the users' crontabs, with a slash at the end */
+    bool is_running;
+    bool takes_empty_values; /* NAME= */
+    bool takes_mail_option;  /* -n before a command */
+    char flags[32];          /* the letters of its options */
+    char path[1024];         /* of its jobs; "": the agent's default */
+    char zone[ZONE_NAME_BYTES];
+    bool has_own_zone; /* by TZ */
+};
+
+/* Why a line stays with cron. */
+struct obstacle {
+    const char *why; /* NULL: there is none */
+    bool yields_to_force;
+};
 
 struct source_line {
     const char *text;               /* without the mark; not terminated */
     int len;                        /* with the newline */
-    const struct crontab_item *job; /* NULL: the line is something else */
+    const struct crontab_item *job; /* NULL: the line is something else, or the agent can't read it */
+    struct moved_file *file;        /* NULL: the agent has none for it */
+    struct obstacle obstacle;
+    bool is_entry; /* neither blank, a comment nor a variable */
     bool is_moved, is_chosen;
 };
 
@@ -30,8 +58,9 @@ struct source {
     char path[PATH_MAX];
     char label[NAME_MAX]; /* the same on every distribution: crontab, cron.d-shop, user-alice */
     const char *owner;    /* NULL: the file has a user column */
-    const char *obstacle; /* why no line can move; NULL: nothing */
-    bool is_packaged;
+    char error[48];       /* of a comment or variable that the agent can't read; "": none */
+    char remark[96];      /* an obstacle's text that names a line */
+    bool is_link;
     struct stat status;
     char *text, *parsed_text;
     struct crontab crontab;
@@ -39,24 +68,88 @@ struct source {
     int line_count;
 };
 
+enum moved_state {
+    MOVED_CURRENT,  /* or not written by adopt */
+    MOVED_TWICE,    /* its line has lost the mark */
+    MOVED_OUTDATED, /* the variables or settings of its line have changed */
+    MOVED_ORPHANED, /* its line was edited or deleted */
+};
+
+/* One of the agent's files. */
+struct moved_file {
+    struct moved_file *next;
+    char *path, *text;
+    char *origin; /* the path of cron's file; NULL: the first line doesn't name one */
+    int origin_line;
+    uint64_t context; /* source_hash_context at the move; 0: unknown */
+    enum moved_state state;
+    bool is_retired; /* this run removes it */
+};
+
+/* ---- daemon.c, rules.c, syntax.c ---- */
+
+void daemon_find(struct daemon *cron);
+bool daemon_has_flag(const struct daemon *cron, char letter);
+
+/* Gives each entry its obstacle. */
+void rules_apply(const struct daemon *cron, struct source *source);
+
+/* How cron reads a line, compared with the agent. */
+enum reading { READ_ALIKE, READ_DIFFERENTLY, READ_REJECTED };
+bool syntax_is_variable(const char *line);
+/* `line` is a variable or an entry, without leading blanks and newline. */
+enum reading syntax_compare(const struct daemon *cron, const char *line, bool has_user);
+
 /* ---- source.c ---- */
 
-/* Files that can't be read are skipped with a message. */
+struct source *source_read(const char *path); /* NULL: see errno */
+/* The files in the directories of any cron. Those that can't be read are skipped with a message. */
 struct source *sources_read(void);
 void sources_free(struct source *sources);
 const char *source_user(const struct source *source, const struct crontab_item *job);
 void source_job_id(const struct source *source, const struct crontab_item *job, char id[CRONTAB_ID_BYTES]);
+/* The value of a variable or of a `# baton:` key for `job`; NULL: it has none. */
+const char *source_variable(const struct source *source, const struct crontab_item *job, const char *name);
+const char *source_setting(const struct source *source, const struct crontab_item *job, const char *key);
+/* The lines with the variables and settings of `job`. The caller frees them. */
+char *source_render_context(const struct source *source, const struct crontab_item *job);
+uint64_t source_hash_context(const struct source *source, const struct crontab_item *job);
 /* The file for cron, with or without marks on the moved and chosen lines. The caller frees it. */
 char *source_render(const struct source *source, bool has_marks);
+
+/* ---- moved.c, receipt.c ---- */
+
+struct moved_file *moved_read(void);
+void moved_free(struct moved_file *files);
+/* Gives the lines of `source` their files, and those their state. */
+void moved_pair(struct moved_file *files, struct source *source);
 /* The agent's file for one job. The caller frees it. */
-char *source_render_job(const struct source *source, const struct crontab_item *job);
+char *moved_render(const struct daemon *cron, const struct source *source, const struct crontab_item *job);
 
-/* ---- handover.c ---- */
+bool receipt_has_agent(void);
+bool receipt_has_agent_with_zone(void); /* one whose TZ is set */
+bool receipt_has_file(const char *path);
 
-/* Whether the agent has a file for the job. */
-bool handover_has_job(const struct source *source, const struct crontab_item *job);
-bool handover_apply(const struct source *sources, const struct common *service, bool has_unit);
-bool handover_undo(const struct source *sources);
+/* ---- plan.c, handover.c ---- */
+
+/* Both sides, paired. */
+struct inventory {
+    struct daemon cron;
+    struct source *sources;
+    struct moved_file *files;
+};
+
+/* NULL: the line can move. */
+const char *plan_reason_to_stay(const struct source_line *line, bool is_forced);
+void plan_print_line(const struct source *source, const struct source_line *line, const char *state,
+                     const char *remark);
+/* With `has_choice`, only chosen lines show as `share`. */
+void plan_print(const struct inventory *inventory, bool has_choice);
+
+/* Gives the agent the chosen lines, removes the retired files, and then takes the lines from cron. `service` is for the unit;
+ * NULL: the agent is running already. */
+bool handover_apply(const struct inventory *inventory, const struct common *service);
+bool handover_undo(const struct inventory *inventory);
 
 /* ---- unit.c ---- */
 
@@ -65,7 +158,7 @@ int unit_check_service(const struct common *service);
 /* Whether the token may lock the schedules in `listing`, the output of `baton agent --check`. */
 bool unit_check_rights(const struct common *service, FILE *listing);
 bool unit_start(const struct common *service);
-bool unit_reload(void);
+bool unit_reload(void); /* false without a message: the unit is not active */
 bool unit_remove(void);
 
 #endif

@@ -1,81 +1,58 @@
-/* The command line, the plan, and the operator's choice of lines. */
+/* The command line and the operator's choice of lines. */
 #include "adopt/command.h"
 
 #include <fcntl.h>
-#include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "adopt/adopt.h"
 #include "common/errors.h"
-#include "crontab/host_local.h"
+#include "common/text.h"
 
 struct adopt_options {
     struct common service;
     struct arguments names;
-    bool apply, undo, force, no_unit;
+    bool apply, sync, undo, force, no_unit;
 };
 
-/* NULL: the line can be shared. */
-static const char *reason_to_stay(const struct source *source, const struct source_line *line, bool is_forced)
+static void inventory_read(struct inventory *inventory)
 {
-    if (source->obstacle != NULL) {
-        return source->obstacle;
+    inventory->sources = sources_read();
+    inventory->files = moved_read();
+    for (struct source *source = inventory->sources; source != NULL; source = source->next) {
+        rules_apply(&inventory->cron, source);
+        moved_pair(inventory->files, source);
     }
-    if (strcasecmp(line->job->timetable, "@reboot") == 0) {
-        return "runs at boot";
-    }
-    if (getpwnam(source_user(source, line->job)) == NULL) {
-        return "unknown user";
-    }
-    if (is_forced || line->is_moved) {
-        return NULL;
-    }
-    return source->is_packaged                              ? "host-local: file of a package"
-           : host_local_program(line->job->command) != NULL ? "host-local"
-                                                            : NULL;
 }
 
-/* Users write these lines and root reads them, so only printable ASCII reaches the terminal. */
-static void print_line(const struct source *source, const struct source_line *line, const char *state,
-                       const char *reason)
+static void inventory_close(struct inventory *inventory)
 {
-    printf("%-5s  %s:%d  ", state, source->path, line->job->line);
-    for (const char *at = line->text; *at != 0 && *at != '\n'; at++) {
-        (void)putchar(*at == '\t' ? ' ' : *at >= ' ' && *at <= '~' ? *at : '?');
-    }
-    if (reason != NULL) {
-        printf("  (%s)", reason);
-    }
-    (void)putchar('\n');
+    sources_free(inventory->sources);
+    moved_free(inventory->files);
 }
 
-/* NULL: either cron or the agent has the line. Only root can tell. */
-static const char *mismatch(const struct source *source, const struct source_line *line)
+static void describe_cron(const struct daemon *cron)
 {
-    if (geteuid() != 0 || line->is_moved == handover_has_job(source, line->job)) {
-        return NULL;
+    char text[sizeof cron->path + 256];
+    if (cron->doubt != NULL) {
+        return;
     }
-    return line->is_moved ? "runs nowhere: the agent's file is missing; name it with --apply"
-                          : "runs twice: the agent has it too; name it with --apply";
+    (void)snprintf(text, sizeof text, "this host has %s, with PATH=%s and the time zone %s",
+                   cron->kind == DAEMON_CRONIE ? "cronie" : "Debian's cron",
+                   cron->path[0] != 0 ? cron->path : "/usr/bin:/bin", cron->zone);
+    command_log("info", text);
+    if (!cron->is_running && geteuid() == 0) {
+        command_log("warning", "cron is not running, so a line that you move begins to run");
+    }
 }
 
-static void print_plan(const struct source *sources, bool has_choice, bool is_applied)
+/* The agent's file is written anew if the line's variables or settings have changed. */
+static void choose(const struct source *source, struct source_line *line)
 {
-    for (const struct source *source = sources; source != NULL; source = source->next) {
-        for (const struct source_line *line = source->lines; line < source->lines + source->line_count; line++) {
-            if (line->job != NULL) {
-                const char *reason = reason_to_stay(source, line, line->is_chosen);
-                bool stays = reason != NULL || (has_choice && !line->is_chosen);
-                const char *fault = is_applied && line->is_chosen ? NULL : mismatch(source, line);
-                print_line(source, line,
-                           line->is_moved || (is_applied && !stays) ? "moved"
-                           : stays                                  ? "stays"
-                                                                    : "share",
-                           fault != NULL ? fault : reason);
-            }
-        }
+    line->is_chosen = true;
+    if (line->file != NULL && line->file->context != 0) {
+        line->file->is_retired = line->file->context != source_hash_context(source, line->job);
     }
 }
 
@@ -86,24 +63,32 @@ static bool choose_named(struct source *sources, const char *name, bool is_force
     bool has_number = colon != NULL && options_parse_number(colon + 1, &number);
     char *path = system_require(strndup(name, has_number ? (size_t)(colon - name) : strlen(name)));
     struct stat file;
-    struct source *source = stat(path, &file) == 0 ? sources : NULL;
-    free(path);
-    while (source != NULL && (source->status.st_dev != file.st_dev || source->status.st_ino != file.st_ino)) {
-        source = source->next;
+    struct source *source = NULL;
+    for (struct source *other = stat(path, &file) == 0 ? sources : NULL; other != NULL; other = other->next) {
+        if (other->status.st_dev == file.st_dev && other->status.st_ino == file.st_ino &&
+            (source == NULL || strcmp(other->path, path) == 0)) {
+            source = other;
+        }
     }
-    const char *reason = "no such job";
+    free(path);
+    struct obstacle obstacle = {.why = "no such job"};
     bool has_chosen = false;
     for (int i = 0; source != NULL && i < source->line_count; i++) {
         struct source_line *line = &source->lines[i];
-        if (line->job != NULL && (!has_number || number == (uint64_t)i + 1) &&
-            (reason = reason_to_stay(source, line, is_forced && has_number)) == NULL) {
-            has_chosen = line->is_chosen = true;
+        if (!line->is_entry || (has_number && number != (uint64_t)i + 1)) {
+            continue;
+        }
+        if (plan_reason_to_stay(line, is_forced && has_number) == NULL) {
+            choose(source, line);
+            has_chosen = true;
+        } else {
+            obstacle = line->obstacle;
         }
     }
     if (!has_chosen) {
-        command_complain("can't move %s (%s): %s", name, reason,
-                         strstr(reason, "host-local") != NULL ? "to share it anyway, give --force FILE:LINE"
-                                                              : "baton adopt lists the lines");
+        command_complain("can't move %s (%s): %s", name, obstacle.why,
+                         obstacle.yields_to_force ? "to share it anyway, give --force FILE:LINE"
+                                                  : "baton adopt lists the lines");
     }
     return has_chosen;
 }
@@ -115,13 +100,15 @@ static bool choose_on_terminal(struct source *sources)
     size_t size = 0;
     for (struct source *source = sources; source != NULL; source = source->next) {
         for (struct source_line *line = source->lines; line < source->lines + source->line_count; line++) {
-            if (!feof(stdin) && line->job != NULL && !line->is_moved && reason_to_stay(source, line, false) == NULL) {
-                print_line(source, line, "share", NULL);
+            if (!feof(stdin) && line->is_entry && !line->is_moved && plan_reason_to_stay(line, false) == NULL) {
+                plan_print_line(source, line, "share", NULL);
                 printf("Run this line on only one of the hosts? [y/N] ");
                 (void)fflush(stdout);
-                line->is_chosen = getline(&answer, &size, stdin) > 0 &&
-                                  (strcasecmp(answer, "y\n") == 0 || strcasecmp(answer, "yes\n") == 0);
-                has_chosen = has_chosen || line->is_chosen;
+                if (getline(&answer, &size, stdin) > 0 &&
+                    (strcasecmp(answer, "y\n") == 0 || strcasecmp(answer, "yes\n") == 0)) {
+                    choose(source, line);
+                    has_chosen = true;
+                }
             }
         }
     }
@@ -130,15 +117,74 @@ static bool choose_on_terminal(struct source *sources)
     return has_chosen;
 }
 
-static int adopt(const struct adopt_options *given, struct source *sources)
+static bool has_orphan(const struct moved_file *files, const struct source *source)
 {
+    while (files != NULL && !(files->state == MOVED_ORPHANED && text_is_same(files->origin, source->path))) {
+        files = files->next;
+    }
+    return files != NULL;
+}
+
+/* A marked line without a file was edited if its old file is left over. Otherwise the operator has removed the job. */
+static bool choose_edited(const struct moved_file *files, const struct source *source, struct source_line *line)
+{
+    bool is_edited = line->file != NULL ? line->file->state == MOVED_OUTDATED : has_orphan(files, source);
+    if (!line->is_entry || !line->is_moved || !is_edited) {
+        return true;
+    }
+    const char *reason = plan_reason_to_stay(line, true);
+    if (reason != NULL) {
+        command_complain("can't move %s:%d (%s): correct or delete it, then repeat --sync", source->path,
+                         (int)(line - source->lines) + 1, reason);
+        return false;
+    }
+    choose(source, line);
+    return true;
+}
+
+static void print_result(struct inventory *inventory)
+{
+    inventory_close(inventory);
+    inventory_read(inventory);
+    plan_print(inventory, true);
+    command_log("info",
+                "moved lines are in " ADOPT_DIRECTORY " and send mail only with MAILTO; backups are in " ADOPT_BACKUPS);
+}
+
+static int synchronize(struct inventory *inventory)
+{
+    for (struct source *source = inventory->sources; source != NULL; source = source->next) {
+        for (int i = 0; i < source->line_count; i++) {
+            if (!choose_edited(inventory->files, source, &source->lines[i])) {
+                return EXIT_REFUSED;
+            }
+        }
+    }
+    for (struct moved_file *file = inventory->files; file != NULL; file = file->next) {
+        file->is_retired = file->state != MOVED_CURRENT;
+    }
+    if (!handover_apply(inventory, NULL)) {
+        return EXIT_REFUSED;
+    }
+    for (const struct moved_file *file = inventory->files; file != NULL; file = file->next) {
+        if (file->is_retired) {
+            command_complain("%s %s", file->state == MOVED_OUTDATED ? "replaced" : "removed", file->path);
+        }
+    }
+    print_result(inventory);
+    return EXIT_DONE;
+}
+
+static int adopt(const struct adopt_options *given, struct inventory *inventory)
+{
+    describe_cron(&inventory->cron);
     for (int i = 0; i < given->names.count; i++) {
-        if (!choose_named(sources, given->names.list[i], given->force)) {
+        if (!choose_named(inventory->sources, given->names.list[i], given->force)) {
             return EXIT_USAGE;
         }
     }
     if (!given->apply) {
-        print_plan(sources, given->names.count > 0, false);
+        plan_print(inventory, given->names.count > 0);
         command_log("info", geteuid() == 0 ? "nothing was changed: move lines with baton adopt --apply [FILE[:LINE]...]"
                                            : "only root sees all crontabs");
         return EXIT_DONE;
@@ -148,16 +194,14 @@ static int adopt(const struct adopt_options *given, struct source *sources)
         command_complain("nothing was moved: check --endpoint, --ca-file and --token-file");
         return code;
     }
-    if (given->names.count == 0 && !choose_on_terminal(sources)) {
+    if (given->names.count == 0 && !choose_on_terminal(inventory->sources)) {
         command_log("info", "no line was chosen, so nothing was changed");
         return EXIT_DONE;
     }
-    if (!handover_apply(sources, &given->service, !given->no_unit)) {
+    if (!handover_apply(inventory, given->no_unit ? NULL : &given->service)) {
         return EXIT_REFUSED;
     }
-    print_plan(sources, true, true);
-    command_log("info",
-                "moved lines are in " ADOPT_DIRECTORY " and send mail only with MAILTO; backups are in " ADOPT_BACKUPS);
+    print_result(inventory);
     return EXIT_DONE;
 }
 
@@ -169,8 +213,11 @@ static const char *usage_fault(const struct adopt_options *given)
     if (given->undo && (given->apply || given->names.count > 0)) {
         return "--undo returns all lines to cron: give it without --apply and without names";
     }
-    if ((given->apply || given->undo) && geteuid() != 0) {
-        return "--apply and --undo change cron's files: run them as root";
+    if (given->sync && (given->apply || given->undo || given->names.count > 0)) {
+        return "--sync covers all moved lines: give it without --apply, --undo and names";
+    }
+    if ((given->apply || given->sync || given->undo) && geteuid() != 0) {
+        return "--apply, --sync and --undo change root's files: run them as root";
     }
     if (given->apply && given->names.count == 0 && !isatty(STDIN_FILENO)) {
         return "name the lines to move as FILE:LINE or FILE, or confirm them on a terminal; baton adopt lists them";
@@ -185,7 +232,7 @@ static const char *usage_fault(const struct adopt_options *given)
 /* Excludes other runs until the descriptor is closed. -1: the reason has been printed. */
 static int adopt_lock(void)
 {
-    static const char path[] = "/run/baton-adopt.lock";
+    static const char path[] = ADOPT_LOCK;
     int lock = open(path, O_WRONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0600);
     if (lock < 0) {
         (void)system_fail("create", path);
@@ -202,8 +249,9 @@ int command_adopt(int argc, char **argv)
     struct adopt_options given = {0};
     const struct option_entry options[] = {
         {"apply", 0, NULL, "move the named lines; without names, ask for each", .flag = &given.apply},
+        {"sync", 0, NULL, "make the agent follow later edits of moved lines", .flag = &given.sync},
         {"undo", 0, NULL, "return all moved lines to cron", .flag = &given.undo},
-        {"force", 0, NULL, "move a FILE:LINE even if it looks host-local", .flag = &given.force},
+        {"force", 0, NULL, "move a FILE:LINE that looks host-local, or may\nbehave differently", .flag = &given.force},
         {"no-unit", 0, NULL, "set up no systemd unit: your own agent is running", .flag = &given.no_unit},
         {0},
     };
@@ -214,7 +262,7 @@ int command_adopt(int argc, char **argv)
                  "can share, and which stay with cron. LINES is FILE:LINE or a whole FILE.\n"
                  "--apply moves them to " ADOPT_DIRECTORY " and starts " ADOPT_UNIT ".",
         .example = "baton adopt\nbaton adopt --apply /etc/cron.d/shop /etc/crontab:23",
-        .exits = "1    a line could not run, or a file or the unit could not be changed",
+        .exits = "1    no agent took a line, or a file or the unit could not be changed",
         .options = options,
         .common = &given.service,
     };
@@ -228,13 +276,19 @@ int command_adopt(int argc, char **argv)
         return EXIT_USAGE;
     }
     int lock = -1;
-    if ((given.apply || given.undo) && (lock = adopt_lock()) < 0) {
+    if ((given.apply || given.sync || given.undo) && (lock = adopt_lock()) < 0) {
         return EXIT_REFUSED;
     }
     (void)setvbuf(stdout, NULL, _IOLBF, 0); /* keeps the plan and the messages in order */
-    struct source *sources = sources_read();
-    code = !given.undo ? adopt(&given, sources) : handover_undo(sources) ? EXIT_DONE : EXIT_REFUSED;
-    sources_free(sources);
+    struct inventory inventory;
+    daemon_find(&inventory.cron);
+    inventory_read(&inventory);
+    if (given.undo) {
+        code = handover_undo(&inventory) ? EXIT_DONE : EXIT_REFUSED;
+    } else {
+        code = given.sync ? synchronize(&inventory) : adopt(&given, &inventory);
+    }
+    inventory_close(&inventory);
     if (lock >= 0) {
         (void)close(lock);
     }

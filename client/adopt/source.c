@@ -1,17 +1,13 @@
-/* Cron's files: finds and reads them, and renders what cron and the agent get. */
+/* Cron's files: finds and reads them, and renders their lines. */
 #include <errno.h>
 #include <glob.h>
-#include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
 
 #include "adopt/adopt.h"
 #include "common/errors.h"
-#include "crontab/host_local.h"
 
-#define NAME_CHARACTERS "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_-"
-
-static void source_parse(struct source *source)
+static void split_lines(struct source *source)
 {
     size_t count = 1;
     for (const char *at = source->text; *at != 0; at++) {
@@ -25,39 +21,59 @@ static void source_parse(struct source *source)
         at += strcspn(at, "\n");
         at += *at == '\n';
         line->len = (int)(at - line->text);
+        const char *start = line->text + strspn(line->text, " \t");
+        line->is_entry = strchr("#\r\n", start[0]) == NULL && !syntax_is_variable(start);
     }
-    source->parsed_text = source_render(source, false);
+}
+
+/* Blanks a line of the parsed text if the agent can't read it, so that the others still have their jobs. An entry becomes a
+ * disabled job, which takes its settings with it. */
+static void blank_if_invalid(struct source *source, const struct source_line *line, char *at)
+{
+    size_t before = at > source->parsed_text ? 1 : 0; /* a byte order mark is valid only in the first line */
+    char *copy = system_require(strndup(at - before, (size_t)line->len + before));
+    struct crontab alone;
+    if (!crontab_parse(copy, strlen(copy), source->owner == NULL, &alone)) {
+        size_t len = strcspn(at, "\n");
+        memset(at, ' ', len);
+        if (line->is_entry) {
+            memcpy(at, "#@", len < 2 ? len : 2);
+        } else if (source->error[0] == 0) {
+            (void)snprintf(source->error, sizeof source->error, "the agent can't read line %d",
+                           (int)(line - source->lines) + 1);
+        }
+    }
+    free(alone.items);
+    free(copy);
+}
+
+static void source_parse(struct source *source)
+{
+    split_lines(source);
+    char *at = source->parsed_text = source_render(source, false);
+    for (int i = 0; i < source->line_count; at += source->lines[i++].len) {
+        blank_if_invalid(source, &source->lines[i], at);
+    }
     if (!crontab_parse(source->parsed_text, strlen(source->parsed_text), source->owner == NULL, &source->crontab)) {
-        command_complain("%s:%d: %s", source->path, source->crontab.error_line, source->crontab.why);
-        source->obstacle = "the file has an error";
+        (void)snprintf(source->error, sizeof source->error, "the file is too long for the agent");
     }
     for (size_t i = 0; i < source->crontab.count; i++) {
         const struct crontab_item *item = &source->crontab.items[i];
-        source->lines[item->line - 1].job = item->kind == CRONTAB_JOB ? item : NULL;
+        struct source_line *line = &source->lines[item->line - 1];
+        line->job = item->kind == CRONTAB_JOB && line->is_entry ? item : NULL;
     }
 }
 
-/* A file that cron refuses must not begin to run by being moved. */
-static bool source_is_trusted(const struct source *source)
+struct source *source_read(const char *path)
 {
-    const struct passwd *owner = source->owner != NULL ? getpwnam(source->owner) : NULL;
-    return (source->status.st_mode & (S_IWGRP | S_IWOTH)) == 0 &&
-           (source->status.st_uid == 0 || (owner != NULL && source->status.st_uid == owner->pw_uid));
-}
-
-static struct source *source_read(const char *path)
-{
-    const char *name = strrchr(path, '/') + 1;
+    const char *name = basename(path);
     bool is_users = strncmp(path, "/var/", strlen("/var/")) == 0;
     bool is_drop_in = !is_users && strcmp(path, "/etc/crontab") != 0;
-    if (name[0] == 0 || name[strspn(name, is_users ? NAME_CHARACTERS ".@$" : NAME_CHARACTERS)] != 0) {
-        return NULL;
-    }
     struct source *source = system_require(calloc(1, sizeof *source));
+    char target[PATH_MAX];
     source->text = system_read(path, &source->status);
-    if (source->text == NULL) {
-        command_complain("%s is skipped: %s", path,
-                         errno == ELOOP || errno == EINVAL ? "it is not a regular text file" : strerror(errno));
+    source->is_link = source->text == NULL && errno == ELOOP && !is_users && realpath(path, target) != NULL;
+    if (source->text == NULL && (!source->is_link || (source->text = system_read(target, &source->status)) == NULL)) {
         free(source);
         return NULL;
     }
@@ -68,9 +84,6 @@ static struct source *source_read(const char *path)
                                 : "",
                    name);
     source->owner = is_users ? source->path + (name - path) : NULL;
-    source->obstacle = source_is_trusted(source) ? NULL : "cron refuses the file's owner or mode";
-    source->is_packaged = is_drop_in && (host_local_is_packaged(path) ||
-                                         system_run((const char *[]){"rpm", "--quiet", "-qf", path, NULL}) == 0);
     source_parse(source);
     return source;
 }
@@ -85,8 +98,16 @@ struct source *sources_read(void)
         glob_t paths = {0};
         (void)glob(patterns[i], GLOB_MARK, NULL, &paths);
         for (size_t j = 0; j < paths.gl_pathc; j++) {
-            *end = source_read(paths.gl_pathv[j]);
-            end = *end != NULL ? &(*end)->next : end;
+            const char *path = paths.gl_pathv[j];
+            if (basename(path)[0] == 0) {
+                continue;
+            }
+            if ((*end = source_read(path)) != NULL) {
+                end = &(*end)->next;
+            } else {
+                command_complain("%s is skipped: %s", path,
+                                 errno == ELOOP || errno == EINVAL ? "it is not a regular text file" : strerror(errno));
+            }
         }
         globfree(&paths);
     }
@@ -134,52 +155,65 @@ char *source_render(const struct source *source, bool has_marks)
     return system_require(fclose(out) == 0 ? text : NULL);
 }
 
-/* Prints the variables and settings that apply to `job`, and returns whether they name its schedule. A user's settings are
- * left out: in a file of root's they would have root's authority. */
-static bool print_context(FILE *out, const struct source *source, const struct crontab_item *job)
+/* A user's settings apply to no job: in a file of root's they would have root's authority. */
+static bool applies_to(const struct source *source, const struct crontab_item *item, const struct crontab_item *job)
 {
-    const struct crontab_item *items = source->crontab.items;
-    const struct crontab_item *first = job;
-    while (first > items && first[-1].kind != CRONTAB_JOB && first[-1].kind != CRONTAB_DISABLED) {
-        first--;
+    if (item->kind != CRONTAB_SETTING && item->kind != CRONTAB_DEFAULT) {
+        return item->kind == CRONTAB_VARIABLE && item < job;
     }
-    bool is_roots = source->owner == NULL || strcmp(source->owner, "root") == 0;
-    bool is_named = false;
-    bool has_output = false;
-    for (const struct crontab_item *item = items; item < items + source->crontab.count; item++) {
-        bool is_setting = is_roots && (item->kind == CRONTAB_DEFAULT ||
-                                       (item->kind == CRONTAB_SETTING && item >= first && item < job));
-        has_output = has_output || (is_setting && strcmp(item->name, "output") == 0);
-        is_named = is_named || (is_setting && (strcmp(item->name, "job") == 0 || strcmp(item->name, "schedule") == 0));
-        if ((is_setting || (item->kind == CRONTAB_VARIABLE && item < job)) &&
-            (item == items || item[-1].line != item->line)) {
-            const char *line = source->lines[item->line - 1].text;
-            (void)fprintf(out, "%.*s\n", (int)strcspn(line, "\n"), line);
-        }
+    if (source->owner != NULL && strcmp(source->owner, "root") != 0) {
+        return false;
     }
-    if (!has_output) { /* a job can't open /dev/stderr if it is the journal's socket */
-        (void)fputs("# baton: output=labelled\n", out);
+    const struct crontab_item *next = item;
+    while (item->kind == CRONTAB_SETTING && next < job && next->kind != CRONTAB_JOB && next->kind != CRONTAB_DISABLED) {
+        next++;
     }
-    return is_named;
+    return item->kind == CRONTAB_DEFAULT || next == job;
 }
 
-char *source_render_job(const struct source *source, const struct crontab_item *job)
+static const char *find_value(const struct source *source, const struct crontab_item *job, const char *name,
+                              bool is_variable)
+{
+    const char *value = NULL;
+    for (size_t i = 0; i < source->crontab.count; i++) {
+        const struct crontab_item *item = &source->crontab.items[i];
+        if ((item->kind == CRONTAB_VARIABLE) == is_variable && applies_to(source, item, job) &&
+            strcmp(item->name, name) == 0) {
+            value = item->value;
+        }
+    }
+    return value;
+}
+
+const char *source_variable(const struct source *source, const struct crontab_item *job, const char *name)
+{
+    return find_value(source, job, name, true);
+}
+
+const char *source_setting(const struct source *source, const struct crontab_item *job, const char *key)
+{
+    return find_value(source, job, key, false);
+}
+
+char *source_render_context(const struct source *source, const struct crontab_item *job)
 {
     char *text = NULL;
     size_t len;
     FILE *out = system_require(open_memstream(&text, &len));
-    (void)fprintf(out, "# Moved from %s:%d by baton adopt.\n", source->path, job->line);
-    if (!print_context(out, source, job)) {
-        char id[CRONTAB_ID_BYTES];
-        source_job_id(source, job, id);
-        (void)fprintf(out, "# baton: schedule=%s\n", id);
+    const struct crontab_item *items = source->crontab.items;
+    for (const struct crontab_item *item = items; item < items + source->crontab.count; item++) {
+        if (applies_to(source, item, job) && (item == items || item[-1].line != item->line)) {
+            const char *line = source->lines[item->line - 1].text;
+            (void)fprintf(out, "%.*s\n", (int)strcspn(line, "\n"), line);
+        }
     }
-    const char *rest = source->lines[job->line - 1].text;
-    for (const char *field = job->timetable; field != NULL; field = strchr(field + 1, ' ')) {
-        rest += strspn(rest, " \t");
-        rest += strcspn(rest, " \t");
-    }
-    (void)fprintf(out, "%s%s%s%.*s\n", job->timetable, source->owner != NULL ? " " : "",
-                  source->owner != NULL ? source->owner : "", (int)strcspn(rest, "\n"), rest);
     return system_require(fclose(out) == 0 ? text : NULL);
+}
+
+uint64_t source_hash_context(const struct source *source, const struct crontab_item *job)
+{
+    char *context = source_render_context(source, job);
+    uint64_t hash = crontab_hash(CRONTAB_HASH_START, context);
+    free(context);
+    return hash;
 }

@@ -1,6 +1,4 @@
 /* The systemd unit for moved lines. It is separate from baton-agent.service, whose jobs and sandbox stay as they are. */
-#include <fcntl.h>
-#include <glob.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
@@ -133,23 +131,6 @@ static char *unit_render(const struct common *service)
     return system_require(fclose(out) == 0 ? text : NULL);
 }
 
-/* The agent locks its state file once it has read its crontabs and can take a SIGHUP. */
-static bool agent_is_ready(void)
-{
-    glob_t paths = {0};
-    bool is_locked = false;
-    (void)glob("/var/lib/baton-cron/timetables-*.lock", 0, NULL, &paths);
-    for (size_t i = 0; !is_locked && i < paths.gl_pathc; i++) {
-        int lock = open(paths.gl_pathv[i], O_RDONLY | O_CLOEXEC);
-        if (lock >= 0) {
-            is_locked = lockf(lock, F_TEST, 0) != 0;
-            (void)close(lock);
-        }
-    }
-    globfree(&paths);
-    return is_locked;
-}
-
 static bool await_agent(void)
 {
     for (int waited_s = 0; waited_s < STARTUP_S; waited_s++) {
@@ -157,7 +138,7 @@ static bool await_agent(void)
         if (!systemctl("is-active", ADOPT_UNIT)) {
             return false;
         }
-        if (agent_is_ready()) {
+        if (receipt_has_agent()) {
             return true;
         }
     }
@@ -171,7 +152,7 @@ bool unit_start(const struct common *service)
     char *old = system_read(UNIT_FILE, &status);
     char *text = unit_render(service);
     bool is_new = old == NULL;
-    bool is_same = !is_new && strcmp(old, text) == 0;
+    bool is_same = !is_new && strcmp(old, text) == 0 && receipt_has_agent();
     bool is_started = system_write(UNIT_FILE, text, &(struct stat){.st_mode = 0644}) &&
                       systemctl("daemon-reload", NULL) && systemctl("enable", ADOPT_UNIT) &&
                       systemctl(is_same ? "start" : "restart", ADOPT_UNIT) && await_agent();
@@ -185,7 +166,8 @@ bool unit_start(const struct common *service)
 
 bool unit_reload(void)
 {
-    return systemctl("reload", ADOPT_UNIT);
+    return system_has_systemd() && system_run((const char *[]){"systemctl", "is-active", ADOPT_UNIT, NULL}) == 0 &&
+           systemctl("reload", ADOPT_UNIT);
 }
 
 bool unit_remove(void)

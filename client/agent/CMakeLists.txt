@@ -40,4 +40,4 @@ add_library(baton_agent STATIC
     sync/sync.c
     watch.c)
 target_include_directories(baton_agent PUBLIC ${PROJECT_SOURCE_DIR}/client)
-target_link_libraries(baton_agent PUBLIC baton_agent_config baton_agent_monitor baton_command baton_common baton_firing baton_job PkgConfig::JANSSON)
+target_link_libraries(baton_agent PUBLIC baton_adopt baton_agent_config baton_agent_monitor baton_command baton_common baton_firing baton_job PkgConfig::JANSSON)

@@ -186,6 +186,8 @@ static int serve(struct agent *agent, struct config *config)
                   config->name, "client_file",
                   config->client_file.state == CLIENT_FILE_USED ? config->client_file.path : NULL, NULL);
         survivors_find(agent);
+        agent->adopted.is_active =
+            agent->options.format == CONFIG_SYSTEM_CRONTAB && receipts_are_expected(agent->options.paths);
         agent_loop(agent);
         if (!agent->detaches && !mail_await_senders()) {
             log_event(&agent->log, LOG_WARNING, "sendmail has not exited, and is left running", NULL);

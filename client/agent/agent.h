@@ -11,6 +11,7 @@
 #include <stdint.h>
 #include <sys/types.h>
 
+#include "adopt/agent_side.h"
 #include "agent/config/config.h"
 #include "agent/job_state.h"
 #include "agent/link.h"
@@ -31,8 +32,17 @@ struct watch {
     uint64_t due_ms;
 };
 
+/* For an agent that runs the lines of `baton adopt`. */
+struct adopted {
+    bool is_active;
+    struct receipts receipts;
+    uint64_t polls, due_ms;
+    char stale[CONFIG_WHY_BYTES]; /* how cron's files differ from the agent's; "": they don't */
+};
+
 struct agent {
     struct watch watch;
+    struct adopted adopted;
     struct config_options options;
     struct config *config;
     struct job_state **job_states; /* one for each job, in the file's order, then those that only run to their end */
@@ -208,6 +218,8 @@ void agent_read_notices(struct agent *agent);
 void watch_reset(struct agent *agent); /* before all files are read */
 void watch_close(struct watch *watch);
 uint64_t watch_work(struct agent *agent); /* returns the time until the next poll */
+/* Confirms the files of `baton adopt`, and compares them with cron's. Returns the time until it is due again. */
+uint64_t watch_adopted(struct agent *agent);
 
 /* loop.c: until a signal asks for the end, and then until nothing runs any more. */
 void agent_loop(struct agent *agent);

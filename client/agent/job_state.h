@@ -38,6 +38,7 @@ struct job_state {
     int64_t new_until_s;   /* those up to then count only … */
     int64_t known_since_s; /* … if the cluster knew the id by then */
     int64_t changed_ms;    /* when expression or zone last changed in the service; 0: never */
+    bool is_accepted;      /* the service has ever taken its declaration, or keeps none */
     bool is_declared;      /* the service has answered its declaration, if only with a refusal */
     bool was_ever_declared;
     uint64_t trusted_until_ms; /* CLOCK_BOOTTIME; until then no refusal has it declared again */

@@ -85,7 +85,7 @@ void legacy_ids_apply(struct agent *agent)
                 job_state_resume(agent->job_states[i], planned_s, JOB_STATE_UNASKED, &agent->now);
             }
         }
-        if (rejection[0] != 0) {
+        if (strcmp(rejection, agent->adopted.stale) != 0) {
             memcpy(agent->refused, rejection, sizeof rejection);
             agent_declare_rejection(agent, rejection);
         }

@@ -69,6 +69,7 @@ static void read_signals(struct agent *agent)
 static int work(struct agent *agent)
 {
     uint64_t watch_ms = watch_work(agent);
+    uint64_t adopted_ms = watch_adopted(agent);
     agent_end_retirements(agent);
     uint64_t survivors_ms = survivors_prune(agent);
     uint64_t check_ms = obstacles_work(agent);
@@ -77,6 +78,7 @@ static int work(struct agent *agent)
     uint64_t stop_ms = agent->stops && !agent->detaches ? stop_tend(agent) : UINT64_MAX;
     uint64_t timeout_ms = MIN(MIN(firings_ms, hooks_ms), MIN(stop_ms, LOOK_MOST_MS));
     timeout_ms = MIN(MIN(timeout_ms, watch_ms), MIN(check_ms, survivors_ms));
+    timeout_ms = MIN(timeout_ms, adopted_ms);
     agent_forget_job_states(agent);
     uint64_t due_ms = (agent->now.boot_ms + timeout_ms + TICK_MS - 1) / TICK_MS * TICK_MS;
     uint64_t now_ms = run_boot_ms(); /* starting many jobs takes a while */

@@ -13,6 +13,7 @@ static void handle_declared(struct agent *agent, struct job_state *job_state, co
             job_state->lacks_service = pending->was_refused = false;
         }
     }
+    job_state->is_accepted = job_state->is_accepted || notice->is_accepted;
     job_state_declared(job_state, notice->changed_age_ms >= 0 ? agent->now.wall_ms - notice->changed_age_ms : 0);
     if (notice->text[0] != 0) {
         firing_log_timetable(agent, job_state, notice->text);

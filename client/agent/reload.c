@@ -229,7 +229,8 @@ static bool give_jobs(const struct agent *agent, struct job_state **job_states, 
 
 static void log_errors(struct agent *agent)
 {
-    agent->refused[0] = agent->rejection[0] = 0;
+    agent->refused[0] = 0;
+    memcpy(agent->rejection, agent->adopted.stale, sizeof agent->rejection);
     for (int i = 0; i < agent->config->job_count; i++) {
         const struct config_job *job = &agent->config->jobs[i];
         if (job->error != NULL) {

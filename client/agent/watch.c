@@ -1,6 +1,8 @@
 /* Reloads each file once it has changed and then stayed the same for a while. Polling also sees renames, swapped symbolic links
  * and network file systems. */
 #include <pwd.h>
+#include <stdlib.h>
+#include <string.h>
 
 #include "agent/agent.h"
 
@@ -28,6 +30,7 @@ void watch_close(struct watch *watch)
 void watch_reset(struct agent *agent)
 {
     watch_close(&agent->watch);
+    agent->adopted.polls = agent->adopted.due_ms = 0;
     agent->watch = (struct watch){.stamps = config_stamps(&agent->options), .changing = json_object()};
 }
 
@@ -76,4 +79,58 @@ uint64_t watch_work(struct agent *agent)
         }
     }
     return watch->due_ms - agent->now.boot_ms;
+}
+
+/* ---- the files of `baton adopt` ---- */
+
+static void confirm_files(struct agent *agent)
+{
+    const char **names = calloc((size_t)agent->config->job_count + 1, sizeof *names);
+    if (names == NULL) {
+        return;
+    }
+    for (int i = 0, count = 0; i < agent->config->job_count; i++) {
+        const struct config_job *job = &agent->config->jobs[i];
+        if (job->problem == NULL && agent->job_states[i]->is_accepted) {
+            names[count++] = basename(job->file->path);
+        }
+    }
+    receipts_set(&agent->adopted.receipts, names);
+    free((void *)names);
+}
+
+/* The report shares its place in the heartbeat with a rejected reload, which goes first. */
+static void compare_with_cron(struct agent *agent)
+{
+    char *stale = agent->adopted.stale;
+    char before[sizeof agent->adopted.stale];
+    memcpy(before, stale, sizeof before);
+    moved_describe_stale(stale, sizeof before);
+    if (strcmp(before, stale) == 0) {
+        return;
+    }
+    if (stale[0] != 0) {
+        log_event(&agent->log, LOG_WARNING, "cron's files have changed", "reason", stale, NULL);
+    }
+    if (strcmp(agent->rejection, before) == 0) {
+        memcpy(agent->rejection, stale, sizeof agent->rejection);
+        agent_declare(agent);
+    }
+}
+
+uint64_t watch_adopted(struct agent *agent)
+{
+    struct adopted *adopted = &agent->adopted;
+    if (!adopted->is_active || agent->stops) {
+        receipts_withdraw(&adopted->receipts);
+        return UINT64_MAX;
+    }
+    if (agent->now.boot_ms >= adopted->due_ms) {
+        adopted->due_ms = agent->now.boot_ms + POLL_MS;
+        confirm_files(agent);
+        if (adopted->polls++ % QUIET_POLLS == 0) {
+            compare_with_cron(agent);
+        }
+    }
+    return adopted->due_ms - agent->now.boot_ms;
 }

@@ -7,11 +7,12 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
+#include <sys/xattr.h>
 #include <unistd.h>
 
 #include "common/errors.h"
 
-enum { FILE_BYTES = 16 << 20 };
+enum { FILE_BYTES = 16 << 20, ATTRIBUTE_BYTES = 64 << 10 /* the kernel's limit for a value, and for a list */ };
 
 void *system_require(void *memory)
 {
@@ -48,8 +49,28 @@ char *system_read(const char *path, struct stat *status)
     return text;
 }
 
+/* A new file may have inherited an ACL. The hashes of IMA and EVM belong to the old text. */
+static bool copy_attributes(const char *path, int file)
+{
+    char *names = system_require(malloc(2 * ATTRIBUTE_BYTES));
+    char *value = names + ATTRIBUTE_BYTES;
+    (void)fremovexattr(file, "system.posix_acl_access");
+    ssize_t len = llistxattr(path, names, ATTRIBUTE_BYTES);
+    bool is_copied = len >= 0 || errno == ENOTSUP;
+    for (ssize_t at = 0; is_copied && at < len; at += (ssize_t)strlen(names + at) + 1) {
+        const char *name = names + at;
+        if (strcmp(name, "security.ima") != 0 && strcmp(name, "security.evm") != 0) {
+            ssize_t size = lgetxattr(path, name, value, ATTRIBUTE_BYTES);
+            /* A file system with one label for all files lists it, but can't set it. */
+            is_copied = size >= 0 && (fsetxattr(file, name, value, (size_t)size, 0) == 0 || errno == ENOTSUP);
+        }
+    }
+    free(names);
+    return is_copied;
+}
+
 /* Cron ignores the temporary name. The rename changes the directory's time, by which cron notices it. */
-bool system_write(const char *path, const char *text, const struct stat *model)
+static bool replace(const char *path, const char *text, const struct stat *model, bool keeps_attributes)
 {
     char temporary[PATH_MAX];
     (void)snprintf(temporary, sizeof temporary, "%.*s/.baton-XXXXXX", (int)(strrchr(path, '/') - path), path);
@@ -57,16 +78,27 @@ bool system_write(const char *path, const char *text, const struct stat *model)
     if (file < 0) {
         return system_fail("write", path);
     }
-    bool is_written = dprintf(file, "%s", text) == (int)strlen(text) &&
-                      (model == NULL || (fchown(file, model->st_uid, model->st_gid) == 0 &&
-                                         fchmod(file, model->st_mode & 07777) == 0)) &&
-                      fsync(file) == 0 && rename(temporary, path) == 0;
+    bool is_written =
+        dprintf(file, "%s", text) == (int)strlen(text) &&
+        (model == NULL ||
+         (fchown(file, model->st_uid, model->st_gid) == 0 && fchmod(file, model->st_mode & 07777) == 0)) &&
+        (!keeps_attributes || copy_attributes(path, file)) && fsync(file) == 0 && rename(temporary, path) == 0;
     if (!is_written) {
         (void)system_fail("write", path);
         (void)unlink(temporary);
     }
     (void)close(file);
     return is_written;
+}
+
+bool system_write(const char *path, const char *text, const struct stat *model)
+{
+    return replace(path, text, model, false);
+}
+
+bool system_rewrite(const char *path, const char *text, const struct stat *status)
+{
+    return replace(path, text, status, true);
 }
 
 bool system_has_systemd(void)

@@ -14,6 +14,8 @@ bool system_fail(const char *action, const char *path);
 char *system_read(const char *path, struct stat *status);
 /* Replaces a file atomically. It gets the owner and mode of `model`; NULL: it is private. */
 bool system_write(const char *path, const char *text, const struct stat *model);
+/* The same for a file of others, which also keeps its extended attributes, such as an ACL or an SELinux label. */
+bool system_rewrite(const char *path, const char *text, const struct stat *status);
 /* Runs a program with an empty environment and discards its standard output. Returns its exit code. */
 int system_run(const char *const *argv);
 /* The same, but standard output goes to `output` unless that is NULL. */

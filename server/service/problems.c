@@ -95,13 +95,23 @@ static void add_down_host(const struct problem_search *search, const struct host
     }
 }
 
-/* Only a repair on the host ends it, so the text has the steps. */
+#define ADOPT_COMMAND "`baton adopt"
+
+/* Only a repair on the host ends it, so the text has the steps. A report about moved lines of cron brings its own. */
 static void add_rejection(const struct problem_search *search, const struct agent_view *view)
 {
     const struct agent_image *agent = view->image;
     const struct slice text = permit_view_rejection(search->permit, view);
+    bool is_about_cron = memmem(text.base, text.len, ADOPT_COMMAND, strlen(ADOPT_COMMAND)) != NULL;
+    if (is_about_cron && agent->state != AGENT_UP) { /* the old lines don't run */
+        return;
+    }
     struct problem *problem = problem_list_add(search->list, PROBLEM_OF_HOST, agent->host, "file_rejected");
     problem->since_wall_ms = agent->rejected_wall_ms;
+    if (is_about_cron) {
+        buffer_printf(&problem->text, "%.*s", SLICE_PRINT(text));
+        return;
+    }
     buffer_printf(&problem->text, "Agent %.*s has rejected its file, and %s. %.*s", SLICE_PRINT(agent->name),
                   agent->state == AGENT_UP ? "keeps its previous jobs" : "is not running", SLICE_PRINT(text));
     bool is_sentence = text.len > 0 && strchr(".?", text.base[text.len - 1]) != NULL;

@@ -46,8 +46,8 @@ FOREIGN = [
 LIBC = set(
     """
     assert ctype dirent dlfcn endian errno execinfo fcntl ftw fenv float fnmatch getopt glob grp ifaddrs inttypes libgen limits locale malloc math
-    netdb nss poll pthread pwd sched search setjmp shadow signal spawn stdalign stdarg stdatomic stdbool stddef stdint stdio stdlib string strings
-    syslog termios time unistd wchar
+    netdb nss poll pthread pwd regex sched search setjmp shadow signal spawn stdalign stdarg stdatomic stdbool stddef stdint stdio stdlib string
+    strings syslog termios time unistd wchar
     """.split()
 )
 LIBC_FOLDERS = ("arpa/", "linux/", "net/", "netinet/", "sys/")

@@ -1,19 +1,17 @@
 """`baton adopt` on cron files in a mount namespace. tests/packages/nodes.sh runs it with real cron and systemd."""
 
-import contextlib
 import os
 import pathlib
 import pwd
 import shutil
 import signal
+import struct
 import subprocess
-import time
-from collections.abc import Iterator
 
 import harness
 import marks
-from fleet import skewed_clock
-from harness import check, equal, readable, shared_cluster, unique, wait_for
+from adopt_host import adopt, adopting, agent_files, agent_on, create_host, endpoint, places, rows
+from harness import check, equal, readable, shared_cluster, wait_for
 from runs import environment
 from test_tokens import Guarded, TokenFile
 
@@ -29,6 +27,7 @@ FILES = {
     SPOOL: "SECRET=1\n# baton defaults: on_failure=id\n# baton: user=root\n0  3 * * *\tid\n",
 }
 SLOW_SYSTEMCTL = """#!/bin/sh
+[ "$2" != reload ] || kill -HUP "$(cat /run/pid)"
 [ "$2" = restart ] || exit 0
 mkdir /var/lib/baton-cron
 export STATE_DIRECTORY=/var/lib/baton-cron
@@ -37,46 +36,16 @@ echo $! >/run/pid
 """
 
 
-def endpoint() -> str:
-    return f"http://127.0.0.1:{shared_cluster().nodes[0].http_port}"
-
-
 def make_host(more: dict[str, str] | None = None) -> pathlib.Path:
-    host = pathlib.Path(harness.ROOT, unique("host"))
-    for name, text in (FILES | (more or {})).items():
-        (host / name).parent.mkdir(parents=True, exist_ok=True)
-        (host / name).write_text(text, encoding="utf-8")
-        (host / name).chmod(0o600)
-    (host / "run").mkdir(exist_ok=True)
-    for name in ("passwd", "group"):
-        shutil.copy(f"/etc/{name}", host / "etc")
+    if not os.path.exists("/usr/sbin/cron"):
+        raise marks.Skip("needs cron")
+    host = create_host(FILES | (more or {}))
     shutil.chown(host / SPOOL, "nobody")
     return host
 
 
-@contextlib.contextmanager
-def adopting(host: pathlib.Path, *arguments: str, stdin: int = subprocess.DEVNULL) -> Iterator[subprocess.Popen[str]]:
-    script = 'for part in etc run var; do mount -n --bind "$0/$part" /$part || exit; done; PATH=$0/bin:$PATH exec "$@"'
-    env = {"BATON_ENDPOINT": endpoint(), **skewed_clock(70 - int(time.time()) % 60)}
-    if (host / "etc/baton/client.env").exists():
-        env |= {"BATON_ENDPOINT": "", "BATON_CLIENT_CONFIG": ""}
-    with subprocess.Popen(["unshare", "--mount", "sh", "-c", script, host, harness.BATON, "adopt", *arguments],
-                          stdin=stdin, stdout=subprocess.PIPE, stderr=subprocess.STDOUT, text=True, env=environment(env)) as process:
-        try:
-            yield process
-        finally:
-            process.kill()
-
-
-def adopt(host: pathlib.Path, *arguments: str, code: int = 0) -> str:
-    with adopting(host, *arguments) as process:
-        output = process.communicate(timeout=90)[0]
-    equal(process.returncode, code, f"the exit code of {arguments}: {output}")
-    return output
-
-
 def moved(output: str) -> list[str]:
-    return [line.split()[1] for line in output.splitlines() if line.startswith("moved")]
+    return places(output, "moved")
 
 
 @marks.root
@@ -98,77 +67,83 @@ def test_the_plan_and_refusals_change_nothing() -> None:
 @marks.root
 def test_lines_move_with_their_context_and_return() -> None:
     host = make_host()
-    for _ in range(2):
-        adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop:3", f"/{SPOOL}")
-    shop, user = sorted(host.glob("etc/baton/adopted/*"))
-    equal(shop.read_text().splitlines()[1:], [*SHOP.splitlines()[:2], LABELLED, "0 3 * * * root report"], "the moved line")
-    equal([line for line in user.read_text().splitlines()[1:] if "schedule=" not in line],
-          ["SECRET=1", LABELLED, "0 3 * * * nobody\tid"], "the user's line")
-    backups = list(host.glob("var/backups/baton-adopt/*"))
-    equal({path.read_text() for path in backups}, {SHOP, FILES[SPOOL]}, "the backups")
-    check(all(path.stat().st_mode & 0o77 == 0 for path in (user, host / SPOOL, *backups)), "secrets stay private")
-    equal((host / SPOOL).stat().st_uid, pwd.getpwnam("nobody").pw_uid, "the owner")
-    source = host / "etc/cron.d/shop"
-    equal(source.read_text(), SHOP.replace("0 3", "#moved-to-baton# 0 3"), "cron's file")
-    source.write_text("LATER=1\n" + source.read_text())
-    for _ in range(2):
-        adopt(host, "--undo")
-    equal((source.read_text(), (host / SPOOL).read_text()), ("LATER=1\n" + SHOP, FILES[SPOOL]), "the restored files")
-    equal(list(host.glob("etc/baton/adopted/*")), [], "the agent's files")
+    with agent_on(host):
+        for _ in range(2):
+            adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop:3", f"/{SPOOL}")
+        shop, user = sorted(host.glob("etc/baton/adopted/*"))
+        equal(shop.read_text().splitlines()[1:], [*SHOP.splitlines()[:2], LABELLED, "0 3 * * * root report"], "the moved line")
+        equal([line for line in user.read_text().splitlines()[1:] if "schedule=" not in line],
+              ["SECRET=1", LABELLED, "0 3 * * * nobody\tid"], "the user's line")
+        backups = list(host.glob("var/backups/baton-adopt/*"))
+        equal({path.read_text() for path in backups}, {SHOP, FILES[SPOOL]}, "the backups")
+        check(all(path.stat().st_mode & 0o77 == 0 for path in (user, host / SPOOL, *backups)), "secrets stay private")
+        equal((host / SPOOL).stat().st_uid, pwd.getpwnam("nobody").pw_uid, "the owner")
+        source = host / "etc/cron.d/shop"
+        equal(source.read_text(), SHOP.replace("0 3", "#moved-to-baton# 0 3"), "cron's file")
+        source.write_text("LATER=1\n" + source.read_text())
+        for _ in range(2):
+            adopt(host, "--undo")
+        equal((source.read_text(), (host / SPOOL).read_text()), ("LATER=1\n" + SHOP, FILES[SPOOL]), "the restored files")
+        equal(list(host.glob("etc/baton/adopted/*")), [], "the agent's files")
 
 
 @marks.root
 def test_the_prompt_moves_confirmed_lines_and_excludes_a_second_run() -> None:
     host = make_host()
-    keyboard, terminal = os.openpty()
-    with open(keyboard, "wb", buffering=0) as keys, open(terminal, "rb"), adopting(host, "--apply", "--no-unit", stdin=terminal) as process:
-        check(readable(process.stdout, 60), "it asks")
-        check("another baton adopt" in adopt(host, "--undo", code=1), "a second run is refused")
-        keys.write(b"\ny\n\x04")
-        equal(moved(process.communicate(timeout=90)[0]), ["/etc/cron.d/shop:5"], "the confirmed line")
+    with agent_on(host):
+        keyboard, terminal = os.openpty()
+        with open(keyboard, "wb", buffering=0) as keys, open(terminal, "rb"), adopting(host, "--apply", "--no-unit", stdin=terminal) as process:
+            check(readable(process.stdout, 60), "it asks")
+            check("another baton adopt" in adopt(host, "--undo", code=1), "a second run is refused")
+            keys.write(b"\ny\n\x04")
+            equal(moved(process.communicate(timeout=90)[0]), ["/etc/cron.d/shop:5"], "the confirmed line")
 
 
 @marks.root
 def test_force_moves_only_a_numbered_host_local_line() -> None:
     host = make_host()
-    adopt(host, "--apply", "--no-unit", "--force", "/etc/cron.d/vendor", code=64)
-    check("--force" not in adopt(host, "--apply", "--no-unit", "--force", "/etc/crontab:1", code=64), "no useless advice for @reboot")
-    equal(moved(adopt(host, "--apply", "--no-unit", "--force", "/etc/cron.d/vendor:1")), ["/etc/cron.d/vendor:1"], "the forced line")
+    with agent_on(host):
+        adopt(host, "--apply", "--no-unit", "--force", "/etc/cron.d/vendor", code=64)
+        check("--force" not in adopt(host, "--apply", "--no-unit", "--force", "/etc/crontab:1", code=64), "no useless advice for @reboot")
+        equal(moved(adopt(host, "--apply", "--no-unit", "--force", "/etc/cron.d/vendor:1")), ["/etc/cron.d/vendor:1"], "the forced line")
 
 
 @marks.root
 def test_lines_are_checked_together() -> None:
     host = make_host({"etc/cron.d/more": "# baton: after=report\n0 3 * * * root send\n# baton: job=report\n0 6 * * * root twin\n"})
-    output = adopt(host, "--apply", "--no-unit", "/etc/cron.d/more:2", "/etc/cron.d/shop:3")
-    check("already has a job" in adopt(host, "--apply", "--no-unit", "/etc/cron.d/more:4", code=1), "the clash is explained")
-    check("warning" not in output, f"the parent is found: {output}")
-    equal(moved(adopt(host, "--apply", "--no-unit", "/etc/cron.d/more:2")), moved(output), "the lines after the refusal")
+    with agent_on(host):
+        output = adopt(host, "--apply", "--no-unit", "/etc/cron.d/more:2", "/etc/cron.d/shop:3")
+        check("already has a job" in adopt(host, "--apply", "--no-unit", "/etc/cron.d/more:4", code=1), "the clash is explained")
+        check("warning" not in output, f"the parent is found: {output}")
+        equal(moved(adopt(host, "--apply", "--no-unit", "/etc/cron.d/more:2")), moved(output), "the lines after the refusal")
 
 
 @marks.root
 def test_the_crontab_of_root_keeps_its_settings() -> None:
     host = make_host({"var/spool/cron/crontabs/root": "# baton: hosts=each\n0 3 * * * tidy\n"})
-    adopt(host, "--apply", "--no-unit", "/var/spool/cron/crontabs/root")
-    check("hosts=each" in next(host.glob("etc/baton/adopted/*")).read_text(), "the line still runs on each host")
+    with agent_on(host):
+        adopt(host, "--apply", "--no-unit", "/var/spool/cron/crontabs/root")
+        check("hosts=each" in next(host.glob("etc/baton/adopted/*")).read_text(), "the line still runs on each host")
 
 
 @marks.root
 def test_lines_that_run_twice_or_nowhere_are_reported() -> None:
     host = make_host()
-    adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop:5", f"/{SPOOL}")
-    (host / "etc/cron.d/shop").write_text(SHOP)
-    next(host.glob("etc/baton/adopted/user-*")).unlink()
-    plan = adopt(host)
-    check("export  (runs twice" in plan and "id  (runs nowhere" in plan, plan)
-    check("export\n" in adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop:5"), "--apply repairs it")
-    (host / "etc/cron.d/shop").unlink()
-    check("no line of cron matches /etc/baton/adopted/cron_d-shop-" in adopt(host, "--undo"), "the job that cron does not get back is named")
+    with agent_on(host):
+        adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop:5", f"/{SPOOL}")
+        (host / "etc/cron.d/shop").write_text(SHOP)
+        next(host.glob("etc/baton/adopted/user-*")).unlink()
+        plan = adopt(host)
+        check("export  (runs twice" in plan and "id  (runs nowhere" in plan, plan)
+        check("export\n" in adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop:5"), "--apply repairs it")
+        (host / "etc/cron.d/shop").unlink()
+        check("no line of cron matches /etc/baton/adopted/cron_d-shop-" in adopt(host, "--undo"), "the job that cron does not get back is named")
 
 
 @marks.root
 def test_lines_wait_for_an_agent_that_starts_slowly() -> None:
     host = make_host({"bin/systemctl": SLOW_SYSTEMCTL.format(baton=harness.BATON), "etc/baton/client.env": f"BATON_ENDPOINT={endpoint()}\n",
-                      "run/systemd/system/other": "", "etc/systemd/system/other": "", "etc/cron.d/idle": "@manual root true\n"})
+                      "run/systemd/system/other": "", "etc/systemd/system/other": "", "etc/cron.d/idle": "@yearly root true\n"})
     (host / "bin/systemctl").chmod(0o700)
     log = host / "run/log"
     try:
@@ -192,3 +167,75 @@ def test_nothing_moves_if_the_token_cannot_run_a_line() -> None:
         output = adopt(host, "--apply", "/etc/cron.d/shop", *service, code=1)
     check("could not run cron." in output and "could not run report" not in output, output)
     equal((host / "etc/cron.d/shop").read_text(), SHOP, "cron's file")
+
+
+@marks.root
+def test_cron_keeps_its_lines_without_an_agent() -> None:
+    host = make_host()
+    check("no agent reads" in adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop", code=1), "the cause is named")
+    equal(((host / "etc/cron.d/shop").read_text(), agent_files(host)), (SHOP, []), "both sides")
+
+
+@marks.root
+@marks.takes(15)
+def test_cron_keeps_its_lines_if_the_service_refuses_the_agent() -> None:
+    host = make_host({"secret": ""})
+    tokens = TokenFile()
+    (host / "secret").write_text(tokens.add("narrow", "lock", "other*"))
+    with Guarded(tokens, size=1) as cluster:
+        with agent_on(host, BATON_ENDPOINT=f"http://127.0.0.1:{cluster.start().nodes[0].http_port}", BATON_TOKEN_FILE=str(host / "secret")):
+            check("no agent has taken" in adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop", code=1, second=39), "the cause is named")
+    equal(((host / "etc/cron.d/shop").read_text(), agent_files(host)), (SHOP, []), "both sides")
+
+
+@marks.root
+def test_a_file_keeps_its_attributes_and_a_line_is_lost_with_its_agent() -> None:
+    host = make_host()
+    source = host / "etc/cron.d/shop"
+    entries = ((1, 6, -1), (2, 4, 65534), (4, 0, -1), (16, 4, -1), (32, 0, -1))  # tag, permissions, id: nobody may read
+    attributes = {"user.origin": b"puppet", "system.posix_acl_access": struct.pack("<I", 2) + b"".join(struct.pack("<HHi", *entry) for entry in entries)}
+    try:
+        for name, value in attributes.items():
+            os.setxattr(source, name, value)
+    except OSError as error:
+        raise marks.Skip("needs extended attributes") from error
+    with agent_on(host):
+        adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop:5")
+    check("no agent has it" in rows(adopt(host))["/etc/cron.d/shop:5"], "the listing shows that the agent has stopped")
+    adopt(host, "--undo")
+    equal({name: os.getxattr(source, name) for name in attributes}, attributes, "the attributes after both directions")
+
+
+def status_of(host: pathlib.Path) -> str:
+    return subprocess.run([harness.BATON, "status", "--prefix", host.name], env=environment({"BATON_ENDPOINT": endpoint()}),
+                          stdout=subprocess.PIPE, text=True, check=False).stdout
+
+
+@marks.root
+@marks.takes(25)
+def test_later_edits_are_shown_until_the_agent_follows_them() -> None:
+    lines = "".join(f"0 3 * * * echo {word}\n" for word in ("deleted", "unmarked", "edited", "kept"))
+    host = make_host({SPOOL: lines, "etc/cron.d/named": "# baton: job=named\n0 3 * * * root echo old\n", "etc/baton/adopted/own": "@yearly root true\n"})
+    with agent_on(host):
+        adopt(host, "--apply", "--no-unit", f"/{SPOOL}", "/etc/cron.d/named", "/etc/cron.d/shop")
+        check("adopt" not in status_of(host).replace("adopted", ""), "nothing differs yet")
+        (host / SPOOL).write_text("0 3 * * * echo unmarked\n30 3 * * * echo new\n#moved-to-baton# 0 3 * * * echo kept\n")
+        for name, old, new in (("named", "old", "new"), ("shop", "B=2", "B=3")):
+            (host / "etc/cron.d" / name).write_text((host / "etc/cron.d" / name).read_text().replace(old, new))
+        listing = adopt(host)
+        equal(sorted(rows(listing)[place].split("  (")[0].split()[-1] for place in places(listing, "stale")), ["deleted", "edited", "export", "old"], listing)
+        check("runs twice" in rows(listing)[f"/{SPOOL}:1"], listing)
+        wait_for(lambda: "baton adopt --sync" in status_of(host), "status names the command", pause=0.2)
+        listing = adopt(host, "--sync")
+        equal((moved(listing), places(listing, "stale")), (["/etc/cron.d/named:2", "/etc/cron.d/shop:3", "/etc/cron.d/shop:5", f"/{SPOOL}:3"], []), listing)
+        texts = [path.read_text() for path in agent_files(host)]
+        equal(sorted(text.split()[-1] for text in texts), ["export", "kept", "new", "report", "true"], "the agent's lines")
+        check(any("B=3" in text for text in texts), "the agent has the new variable")
+        wait_for(lambda: "--sync" not in status_of(host), "the problem ends", pause=0.2)
+
+
+@marks.root
+def test_a_host_local_line_can_move_once_it_sets_hosts() -> None:
+    listing = rows(adopt(make_host({"etc/cron.d/db": "0 3 * * * root nodetool repair\n# baton: hosts=each\n0 4 * * * root nodetool compact\n"})))
+    check(listing["/etc/cron.d/db:1"].startswith("stays") and "hosts=each" in listing["/etc/cron.d/db:1"], str(listing))
+    check(listing["/etc/cron.d/db:3"].startswith("share"), str(listing))

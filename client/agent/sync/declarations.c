@@ -186,6 +186,7 @@ static void answer(struct sync *sync, struct declaration *declaration, int64_t c
     struct sync_notice notice = {.kind = SYNC_DECLARED, .changed_age_ms = changed_age_ms};
     result_clean(notice.schedule, sizeof notice.schedule, declaration->schedule);
     result_clean(notice.text, sizeof notice.text, problem);
+    notice.is_accepted = declaration->is_accepted || sync->declarations.blocked_by == 404;
     declaration->is_answered = true;
     sync_notify(sync, &notice);
 }

@@ -15,7 +15,7 @@
 #include "baton.h"
 
 enum sync_kind {
-    SYNC_DECLARED,    /* accepted or not; `changed_age_ms`, and `text` if something is wrong with it */
+    SYNC_DECLARED,    /* `is_accepted`, `changed_age_ms`, and `text` if something is wrong with it */
     SYNC_UNAVAILABLE, /* declarations get no answer: `text` */
     SYNC_HISTORY, /* before the first SYNC_DECLARED: the cluster knows the id from `planned_s` on; INT64_MAX: it is new */
     SYNC_OPEN,    /* the ledger has an open or running firing: `planned_s`, `state`, `reason`, `attempts` */
@@ -39,6 +39,7 @@ struct sync_notice {
     int64_t planned_s;
     int64_t rerun_of_s;     /* 0: it is no rerun */
     int64_t changed_age_ms; /* -1: never changed, or unknown */
+    bool is_accepted;       /* also if the service keeps no ledger */
     uint64_t attempts;
     uint64_t count;
     const char *message; /* static */
