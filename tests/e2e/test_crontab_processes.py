@@ -210,11 +210,11 @@ def test_an_expired_root_stops_system_lines_only_where_debians_cron_would() -> N
                 (fake / file).touch()
                 wrapper += with_mount(str(fake), folder)
             with agent_in(home, crontab, wrapper, ["--system"]):
-                wait_for(lambda: 'the password of "nobody" has expired' in ask("status", f"{name}-other"), "the other user's line is refused")
+                await_expiry(f"{name}-other", "password", "nobody")
                 if runs:
                     wait_for((home / "ran").exists, f"root's line runs beside {program}")
                 else:
-                    wait_for(lambda: 'the password of "root" has expired' in ask("status", f"{name}-root"), "root's line is refused")
+                    await_expiry(f"{name}-root", "password", "root")
                 equal(((home / "ran").exists(), (home / "other").exists()), (runs, False), "what ran")
 
 
@@ -223,4 +223,8 @@ def await_refusal(home: pathlib.Path, name: str, what: str) -> None:
         return any(f"schedule={job} " in line and "has expired" in line for line in lines_of(home / "log"))
 
     wait_for(lambda: is_logged(name) and is_logged(f"{name}-if"), "both lines are refused")
-    wait_for(lambda: f'the {what} of "nobody" has expired' in ask("status", name), "the status names the cause")
+    await_expiry(name, what, "nobody")
+
+
+def await_expiry(job: str, what: str, user: str) -> None:
+    wait_for(lambda: f'the {what} of "{user}" has expired' in ask("status", job), f"the status of {job} names the cause")
