@@ -300,8 +300,8 @@ static void history_add_success(struct job_history *history, const struct firing
     history->has_finished = true;
 }
 
-/* Reads back to the first record that has another verdict than the newest. A successful rerun counts at the place of its original, so
- * it makes up for nothing later. */
+/* Reads back to the first record that has another verdict than the newest. A rerun counts at the place of its original, so
+ * its success makes up for nothing later, and its failure hides no later one. */
 static struct job_history history_of_ledger(struct derivation *derivation)
 {
     struct schedule_draft *draft = &derivation->table->draft;
@@ -327,7 +327,9 @@ static struct job_history history_of_ledger(struct derivation *derivation)
         } else if (finding.verdict == VERDICT_SUCCESS) {
             history_add_success(&history, record);
         } else if (finding.verdict == VERDICT_PROBLEM) {
-            if (history.problem_wall_ms == 0) {
+            int64_t shown_s = history.has_finished ? 0 : history.problem.view.record.rerun_of_s;
+            if (history.problem_wall_ms == 0 ||
+                (shown_s != 0 && record->rerun_of_s == 0 && record->planned_s > shown_s)) {
                 history_set_problem(&history, derivation, &finding, i);
             }
             if (!history.has_finished) {

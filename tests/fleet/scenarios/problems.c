@@ -42,6 +42,16 @@ SCENARIO(a_host_that_is_down_is_listed_once_with_its_jobs)
     expect_int(count_of(output_of(baton("status")), "\tno_host\t"), 2);
 }
 
+SCENARIO(a_failed_rerun_of_an_older_firing_does_not_hide_the_newest_failure)
+{
+    program_install(EVERY_HOST, "export", SECOND_MS, 3);
+    agent_start("a", "jobs: [{job: export, cron: '0 * * * *', shell: export}]");
+    advance_to("04:01");
+    baton_ok("trigger export --firing %s", occurrence_of("03:00"));
+    advance_to("04:02");
+    expect_json(entry_of("problems", "export"), "{'next': ['baton trigger export --firing 2027-03-01T04:00:00Z']}");
+}
+
 SCENARIO(a_failed_parent_is_listed_with_its_children)
 {
     program_install(EVERY_HOST, "dump", SECOND_MS, 3);
