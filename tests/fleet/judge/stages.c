@@ -33,11 +33,27 @@ static bool member_may_be_triggered(const struct job *job, int host, int64_t at_
     return false;
 }
 
+/* Whether the host is done with every round that is open. An agent that restarts still asks for such a firing. */
+static bool member_has_had_turns(const struct job *job, int host, int64_t at_ms)
+{
+    bool has_had_turn = false;
+    for (const struct firing *firing = job->firings; firing < job->firings + job->firing_count; firing++) {
+        if (firing->target == NONE && firing->turns[host].is_possible && firing->due_ms - EDGE_MS <= at_ms &&
+            at_ms <= firing->closes_ms) {
+            if (at_ms < time_min(turn_find_end(firing, host), firing->turns[host].recorded_ms)) {
+                return false;
+            }
+            has_had_turn = true;
+        }
+    }
+    return has_had_turn;
+}
+
 /* A paused or drained host takes no part in the round either. */
 static bool output_may_go_unreported(const struct history *history, int index, int host, int64_t at_ms)
 {
     const struct job *job = &history->jobs[index];
-    return member_may_be_triggered(job, host, at_ms) ||
+    return member_may_be_triggered(job, host, at_ms) || member_has_had_turns(job, host, at_ms) ||
            spans_touch(job->members[host].paused.possibly, at_ms, at_ms + NOTICE_MS) ||
            spans_touch(history->hosts[host].drained.possibly, at_ms, at_ms + NOTICE_MS);
 }
@@ -123,7 +139,9 @@ static struct part member_find_part(const struct history *history, const struct 
                                       spans_latch(arena, unable, (struct spans){0}));
     struct spans waiting = spans_make(arena, firing->due_ms, turn->granted_ms);
     if (turn->attempts == 0) {
-        waiting = spans_unite(arena, silent, host_find_holds(history, firing, host, HOLD_BIT(HOLD_DECLINE), window));
+        unsigned refused = HOLD_BIT(HOLD_DECLINE) | HOLD_BIT(HOLD_GROUP) | HOLD_BIT(HOLD_PARALLEL) |
+                           HOLD_BIT(HOLD_REBOOT) | HOLD_BIT(HOLD_HALT);
+        waiting = spans_unite(arena, silent, host_find_holds(history, firing, host, refused, window));
     }
     struct spans excused = spans_unite(arena, member->paused.surely, history->hosts[host].drained.surely);
     excused = spans_unite(arena, excused, member->missing.surely);

@@ -471,6 +471,7 @@ static void tolerated_canary_fails(struct builder *builder, bool is_broken)
 static void stage_changes_outside_round(struct builder *builder, bool is_broken)
 {
     make_staged(builder);
+    builder->job->attempts = 2;
     builder->job->max_failures.amount = 1;
     add_staged_run(builder, A, 1, 61, COMMAND_SUCCEEDED);
     add_staged_run(builder, C, 2, 63, COMMAND_FAILED);
@@ -484,12 +485,24 @@ static void stage_changes_outside_round(struct builder *builder, bool is_broken)
 static void stage_changes_during_drain(struct builder *builder, bool is_broken)
 {
     make_staged(builder);
+    builder->job->attempts = 2;
     builder->job->max_failures.amount = 1;
     add_staged_run(builder, A, 1, 61, COMMAND_SUCCEEDED);
     add_staged_run(builder, C, 2, 63, COMMAND_FAILED);
     add_action(builder, is_broken ? 67 : 65, VERB_DRAIN, NONE, C);
     add_stage(builder, 66, C, 0);
     add_action(builder, 68, VERB_UNDRAIN, NONE, C);
+    add_staged_run(builder, B, 2, 70, COMMAND_SUCCEEDED);
+}
+
+static void stage_changes_after_turn(struct builder *builder, bool is_broken)
+{
+    make_staged(builder);
+    builder->job->attempts = is_broken ? 2 : 1;
+    builder->job->max_failures.amount = 1;
+    add_staged_run(builder, A, 1, 61, COMMAND_SUCCEEDED);
+    add_staged_run(builder, C, 2, 63, COMMAND_FAILED);
+    add_stage(builder, 66, C, 0);
     add_staged_run(builder, B, 2, 70, COMMAND_SUCCEEDED);
 }
 
@@ -747,6 +760,22 @@ static void lost_firing_is_taken_up(struct builder *builder, bool is_broken)
     add_probes(builder, 62, 100, "failing", "nobody_asked");
 }
 
+static void canary_waits_for_group(struct builder *builder, bool is_broken)
+{
+    make_staged(builder);
+    builder->job->window_ms = 30 * MINUTE_MS;
+    builder->job->group = 1;
+    builder->other->is_listed = true;
+    builder->other->group = is_broken ? 0 : 1;
+    add_action(builder, 10, VERB_TRIGGER, JOB, NONE)->trigger = 1;
+    for (int machine = A; machine <= C; machine++) {
+        add_staged_run(builder, machine, 1, 10 + 2 * machine, COMMAND_SUCCEEDED)->firing =
+            (struct firing_id){.trigger = 1};
+    }
+    add_run(builder, OTHER, A, 60, 100, COMMAND_SUCCEEDED);
+    add_probes(builder, 91, 95, "failing", "stage");
+}
+
 static void drained_host_is_down(struct builder *builder, bool is_broken)
 {
     add_action(builder, 10, VERB_DRAIN, NONE, is_broken ? A : B);
@@ -863,6 +892,7 @@ static const struct test_case cases[] = {
     CASE(tolerated_canary_fails, "3.lower-stage-failed", "failed"),
     CASE(stage_changes_outside_round, "3.lower-stage-failed", "failed"),
     CASE(stage_changes_during_drain, "3.lower-stage-failed", "failed"),
+    CASE(stage_changes_after_turn, "3.lower-stage-failed", "failed"),
     CASE(leader_moves, "3.stage-not-reported", "after-change"),
     CASE(stage_is_not_checked_again, "3.stage-not-reported", "before-start"),
     CASE(pause_ends_in_window, "4.firing-not-started", "waited-for-pause"),
@@ -893,6 +923,7 @@ static const struct test_case cases[] = {
     CASE(failure_has_another_cause, "5.false-cause", "cause-holder_lost"),
     CASE(failure_outlasts_success, "5.false-cause", "cause-exit_code"),
     CASE(lost_firing_is_taken_up, "5.false-cause", "cause-nobody_asked"),
+    CASE(canary_waits_for_group, "5.false-cause", "cause-stage"),
     CASE(drained_host_is_down, "5.drained-host-is-problem", "host"),
     CASE(rebooting_host_is_down, "5.false-cause", "rebooting"),
     CASE(advice_changes_nothing, "5.advice-does-not-clear", "cause-exit_code"),
