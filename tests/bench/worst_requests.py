@@ -136,10 +136,13 @@ class Scene:
         yield "every agent, with the same timetables", ("DELETE", f"/hosts/{host}", None)
         jobs = [f"r.{i}" for i in range(AGENT_JOBS)]
         for holder in ("stays", host):
-            self.put_all((f"/schedules/{job}@{holder}/timetable", {"cron": RARE, "holder": holder, "constraints": {"job": job, "parallel": 1}}) for job in jobs)
+            body = {"cron": RARE, "holder": holder}
+            self.put_all((f"/schedules/{job}@{holder}/timetable", {**body, "constraints": {"job": job, "parallel": 1}}) for job in jobs)
         for agent in range(HOST_AGENTS):
             self.call(*heartbeat(host, f"agent-{agent}", [f"{job}@{host}" for job in jobs], stopping=True))
         yield "every agent, with the same rolling jobs", ("DELETE", f"/hosts/{host}", None)
+        self.call(*heartbeat("stays", "main", [f"{job}@stays" for job in jobs], stopping=True))
+        yield "last host of its rolling jobs", ("DELETE", "/hosts/stays", None)
 
     def host_cases(self) -> Iterator[tuple[str, Request]]:
         host, prefix = unique("host"), unique("a.listed")
@@ -195,13 +198,18 @@ class Scene:
         yield "all retained events", ("GET", "/events?recent=1000", None)
         yield from self.host_cases()
 
+    def await_applied(self) -> None:
+        """A linearizable read waits until the node has applied all that came before."""
+        for one in self.cluster.nodes:
+            wait_for(lambda one=one: self.send(one, ("GET", "/locks/none", None))[0] == 200, "a read")
+
     def longest_turn_ms(self, node: Node, request: Request, token: str) -> float:
         """CPU time, on any node. Nodes log turns from 5 ms on."""
+        self.await_applied()
         logged = [len(one.log) for one in self.cluster.nodes]
         status, text = self.send(node, request, token)
         check(status < 500, f"{request[0]} {request[1]}: {status} {text[:300]!r}")
-        for one in self.cluster.nodes:  # a linearizable read waits until the node has applied the request
-            wait_for(lambda one=one: self.send(one, ("GET", "/locks/none", None))[0] == 200, "a read")
+        self.await_applied()
         log = "".join(one.log[start:] for one, start in zip(self.cluster.nodes, logged, strict=True))
         return max([5, *(int(cpu_us) / 1000 for cpu_us in re.findall(r"event loop stalled.* cpu_us=(\d+)", log))])
 

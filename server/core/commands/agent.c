@@ -308,53 +308,52 @@ static void withdraw_job(struct lock_table *table, const struct table_agent *age
     }
 }
 
-/* The position of the next of the host's members that only `agent` lists; the list's size if there is none. */
-static size_t seek_own_member(const struct lock_table *table, const struct table_agent *agent,
-                              const struct job_sharers *sharers, size_t position)
+/* Up to PORTION_MEMBERS of the host's members that only one agent lists. */
+struct own_members {
+    struct slice ids[PORTION_MEMBERS];
+    size_t n;
+    size_t next; /* the position of a further one in the list, or the list's size */
+};
+
+static void own_members_advance(const struct lock_table *table, const struct table_agent *agent,
+                                const struct job_sharers *sharers, struct own_members *members)
 {
-    for (; position < agent->list->n_jobs; position++) {
-        const struct pool_entry *entry =
-            sharers->states[position] == 0 ? pools_find(table, job_list_at(agent->list, position)) : NULL;
-        if (entry != NULL && entry->rolling.membership == MEMBERSHIP_ACTIVE &&
-            slice_equal(entry->host, agent->image.host)) {
-            break;
+    for (members->n = 0; members->next < agent->list->n_jobs; members->next++) {
+        const struct slice id = job_list_at(agent->list, members->next);
+        const struct pool_entry *entry = sharers->states[members->next] == 0 ? pools_find(table, id) : NULL;
+        if (entry == NULL || entry->rolling.membership != MEMBERSHIP_ACTIVE ||
+            !slice_equal(entry->host, agent->image.host)) {
+            continue;
         }
+        if (members->n == PORTION_MEMBERS) {
+            return;
+        }
+        members->ids[members->n++] = id;
     }
-    return position;
-}
-
-static void forget_own_members(struct lock_table *table, const struct table_agent *agent,
-                               const struct job_sharers *sharers, size_t most)
-{
-    size_t n = 0;
-    for (size_t i = 0; n < most && (i = seek_own_member(table, agent, sharers, i)) < agent->list->n_jobs; i++, n++) {
-        member_forget(table, job_list_at(agent->list, i));
-    }
-}
-
-static bool has_more_members_than(const struct lock_table *table, const struct table_agent *agent,
-                                  const struct job_sharers *sharers, size_t most)
-{
-    size_t n = 0;
-    for (size_t i = 0; n <= most && (i = seek_own_member(table, agent, sharers, i)) < agent->list->n_jobs; i++) {
-        n++;
-    }
-    return n > most;
 }
 
 /* False: only a portion of its members was forgotten, and the agent stays. */
 static bool forget_agent(struct lock_table *table, struct table_agent *agent)
 {
     struct job_sharers sharers;
+    struct own_members members = {0};
     agents_find_sharers(table, agent, &sharers);
-    if (forgets_in_portions(table) && has_more_members_than(table, agent, &sharers, PORTION_MEMBERS)) {
-        forget_own_members(table, agent, &sharers, PORTION_MEMBERS);
+    own_members_advance(table, agent, &sharers, &members);
+    if (forgets_in_portions(table) && members.next < agent->list->n_jobs) {
+        for (size_t i = 0; i < members.n; i++) {
+            member_forget(table, members.ids[i]);
+            withdraw_job(table, agent, members.ids[i], false); /* a placeholder keeps its timetable */
+        }
         return false;
     }
     for (size_t i = 0; i < agent->list->n_jobs; i++) {
         withdraw_job(table, agent, job_list_at(agent->list, i), sharers.states[i] != 0);
     }
-    forget_own_members(table, agent, &sharers, SIZE_MAX);
+    for (; members.n > 0; own_members_advance(table, agent, &sharers, &members)) {
+        for (size_t i = 0; i < members.n; i++) {
+            member_forget(table, members.ids[i]);
+        }
+    }
     tell_agent(table, agent, true);
     agents_remove(table, agent, &sharers);
     return true;

@@ -164,7 +164,7 @@ void pools_remove(struct lock_table *table, struct slice schedule_id)
 void pools_update_member(struct lock_table *table, struct slice schedule_id)
 {
     struct pool_entry *before = entry_find(table, schedule_id);
-    if (before != NULL) {
+    if (before != NULL && before->rolling.membership != MEMBERSHIP_NONE) {
         schedule_unpack(table_schedule_at(table, before->slot), &table->other);
         entry_replace(table, before, entry_new(table, before->slot, &table->other));
     }
