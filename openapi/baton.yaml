@@ -2186,7 +2186,8 @@ paths:
         Without fields, registers the schedule as a notifier's lock. That counts against `max_schedules`, and may be repeated. With
         `token` and `state`, stores the state if the token is that of a live grant of the lock. Purging the schedule deletes both.
         From feature version 6, the lock gets a TTL of at most 9 s, unless its policy needs more, and a schedule with a policy is
-        no notifier's unless it stored a state before.
+        no notifier's unless it stored a state before. If the policy has `expected_every_ms`, it keeps that state, but is a job
+        for the status, freezes and drains.
       requestBody:
         required: false
         content:

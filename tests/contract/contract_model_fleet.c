@@ -514,7 +514,14 @@ bool model_is_notifier(const struct contract_model *model, const struct contract
         return false;
     }
     return model->rules < 6 || (schedule->rolling.constraints.job[0] == '\0' &&
-                                (!schedule->has_policy || schedule->notifier_state[0] != '\0'));
+                                (!schedule->has_policy ||
+                                 (schedule->notifier_state[0] != '\0' && schedule->policy.expected_every_ms == 0)));
+}
+
+static bool has_notifier_state(const struct contract_model *model, const struct contract_schedule *schedule)
+{
+    return model_is_notifier(model, schedule) ||
+           (schedule != NULL && !schedule->has_timetable && schedule->notifier_state[0] != '\0');
 }
 
 bool model_limits_ttl(const struct contract_model *model, const struct contract_schedule *schedule)
@@ -545,7 +552,7 @@ static void store_state(const struct contract_model *model, struct contract_sche
                         const struct contract_command *command, struct contract_answer *answer)
 {
     const struct contract_run *run = model_run(schedule, command->token);
-    if (run == NULL || !run->has_slot || !model_is_notifier(model, schedule)) {
+    if (run == NULL || !run->has_slot || !has_notifier_state(model, schedule)) {
         answer->code = "lock_lost";
     } else if (command->body.holder[0] != '\0' && !model_text_equal(command->body.holder, run->body.holder)) {
         answer->code = "forbidden";
@@ -562,7 +569,7 @@ void model_put_notifier(struct contract_model *model, const struct contract_comm
     struct contract_schedule *schedule = model_schedule(model, command->name);
     if (command->token != 0) {
         store_state(model, schedule, command, answer);
-    } else if (model_is_notifier(model, schedule)) {
+    } else if (has_notifier_state(model, schedule)) {
         answer->repeated = true;
     } else if (is_name_of_job(model, schedule, command->name)) {
         answer->code = "name_in_use";
@@ -639,5 +646,5 @@ bool contract_model_drain(const struct contract_model *model, const char *host, 
 const char *contract_model_notifier(const struct contract_model *model, const char *id)
 {
     const struct contract_schedule *schedule = model_schedule((struct contract_model *)model, id);
-    return model_is_notifier(model, schedule) ? schedule->notifier_state : NULL;
+    return has_notifier_state(model, schedule) ? schedule->notifier_state : NULL;
 }

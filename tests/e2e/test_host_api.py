@@ -150,14 +150,16 @@ def test_only_the_holder_of_a_notifiers_lock_stores_its_state() -> None:
 
 def test_a_job_does_not_pass_for_a_notifier() -> None:
     node, prefix = both()[0], unique("team")
-    early, late, rolling, working = (f"{prefix}.{name}" for name in ("early", "late", "rolling", "working"))
+    early, late, rolling, working, forged = (f"{prefix}.{name}" for name in ("early", "late", "rolling", "working", "forged"))
     member = {"holder": "h", "constraints": {"job": rolling, "parallel": 1}}
-    for name in (late, f"{rolling}@h", working):
+    for name in (late, f"{rolling}@h", working, forged):
         done(node.request("PUT", f"/notifiers/{name}"))
-    token = done(node.acquire(working))["token"]
-    done(node.request("PUT", f"/notifiers/{working}", {"token": token, "state": "told"}))
-    done(node.request("DELETE", f"/locks/{working}?token={token}"))
-    for name in (early, late, working):
+    for name in (working, forged):
+        token = done(node.acquire(name))["token"]
+        done(node.request("PUT", f"/notifiers/{name}", {"token": token, "state": "told"}))
+        done(node.request("DELETE", f"/locks/{name}?token={token}"))
+    done(node.request("PUT", f"/schedules/{working}", {"safety_margin_ms": 1000}))
+    for name in (early, late, forged):
         done(node.request("PUT", f"/schedules/{name}", {"expected_every_ms": 86400000}))
     equal(done(node.acquire(late, ttl_ms=600000))["ttl_ms"], 600000, "a job's TTL is not cut")
     done(node.request("PUT", f"/freezes/{prefix}*", {"actor": "ops", "reason": "release", "ttl_ms": 600000}))
@@ -168,7 +170,11 @@ def test_a_job_does_not_pass_for_a_notifier() -> None:
         done(node.request("GET", f"/status/{name}"))
     done(node.request("PUT", f"/notifiers/{working}"))
     done(node.request("PUT", f"/notifiers/{working}", {"token": done(node.acquire(working))["token"], "state": "told again"}))
+    problem(node.acquire(forged), 409, "frozen")
+    done(node.request("GET", f"/status/{forged}"))
     done(node.request("DELETE", f"/freezes/{prefix}*"))
+    done(node.request("PUT", f"/notifiers/{forged}", {"token": done(node.acquire(forged))["token"], "state": "still works"}))
+    equal(done(node.request("GET", f"/notifiers/{forged}"))["state"], "still works", "the state")
 
 
 def check_scoped_view(node: Node, web: str) -> None:

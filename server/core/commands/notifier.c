@@ -26,12 +26,19 @@ static bool name_is_in_use(struct lock_table *table)
            (table->numbers.rules_version >= RULES_VERSION_NOTIFIER_WORK && (image->has_policy || is_rolling));
 }
 
+/* A notifier at work goes on when a policy makes its schedule a job. */
+static bool keeps_state(const struct lock_table *table)
+{
+    const struct schedule_image *image = &table->draft.image;
+    return schedule_is_notifier(table, image) || (image->notifier_state.len > 0 && !image->has_timetable);
+}
+
 /* Both change the draft, and return false if there is nothing to keep. */
 static bool register_lock(struct lock_table *table, const struct table_node *node,
                           const struct put_notifier_command *command, struct outcome *outcome)
 {
     struct schedule_draft *draft = &table->draft;
-    if (schedule_is_notifier(table, &draft->image)) {
+    if (keeps_state(table)) {
         outcome->repeated = true;
     } else if (name_is_in_use(table)) {
         outcome->code = OUTCOME_NAME_IN_USE;
@@ -49,7 +56,7 @@ static bool register_lock(struct lock_table *table, const struct table_node *nod
 static bool store_state(struct lock_table *table, const struct put_notifier_command *command, struct outcome *outcome)
 {
     struct schedule_draft *draft = &table->draft;
-    if (!schedule_is_notifier(table, &draft->image) || draft_find_grant(draft, command->token) == NULL) {
+    if (!keeps_state(table) || draft_find_grant(draft, command->token) == NULL) {
         outcome->code = OUTCOME_LOCK_LOST;
     } else if (slice_is_present(command->bound_holder) &&
                !slice_equal(command->bound_holder, draft_find_run(draft, command->token)->holder)) {
@@ -101,5 +108,5 @@ bool lock_table_notifier(struct lock_table *table, struct slice schedule_id, str
 {
     (void)table_open_draft(table, schedule_id);
     *state = table->draft.image.notifier_state;
-    return schedule_is_notifier(table, &table->draft.image);
+    return keeps_state(table);
 }

@@ -24,11 +24,13 @@ void table_reopen_draft(struct lock_table *table, const struct table_node *node)
 }
 
 /* A lock token can register any unused name, so the flag yields to whatever makes the schedule a job, also later. Only a
- * notifier that has been at work stays one when it gets a policy. */
+ * notifier that has been at work stays one when it gets a policy. A state can be forged, so not even that one does if the policy
+ * expects successes: a notifier holds its lock for good, and an admin wants this schedule watched. */
 bool schedule_is_notifier(const struct lock_table *table, const struct schedule_image *image)
 {
-    bool is_job =
-        slice_is_present(image->rolling.constraints.job) || (image->has_policy && image->notifier_state.len == 0);
+    bool has_policy_of_job =
+        image->has_policy && (image->notifier_state.len == 0 || image->policy.policy.expected_every_ms != 0);
+    bool is_job = has_policy_of_job || slice_is_present(image->rolling.constraints.job);
     return image->is_notifier && !image->has_timetable &&
            !(is_job && table->numbers.rules_version >= RULES_VERSION_NOTIFIER_WORK);
 }
