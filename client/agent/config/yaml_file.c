@@ -29,10 +29,11 @@ static const char *event_text(const struct reader *reader)
 /* Those that only name a type, such as !!str, change nothing. */
 static bool event_has_tag(const yaml_event_t *event)
 {
-    static const char *const types[] = {YAML_STR_TAG, YAML_SEQ_TAG,   YAML_NULL_TAG,
+    static const char *const types[] = {YAML_STR_TAG, YAML_SEQ_TAG,   YAML_MAP_TAG, YAML_NULL_TAG,
                                         YAML_INT_TAG, YAML_FLOAT_TAG, YAML_BOOL_TAG};
     const yaml_char_t *tag = event->type == YAML_SCALAR_EVENT           ? event->data.scalar.tag
                              : event->type == YAML_SEQUENCE_START_EVENT ? event->data.sequence_start.tag
+                             : event->type == YAML_MAPPING_START_EVENT  ? event->data.mapping_start.tag
                                                                         : NULL;
     for (size_t i = 0; tag != NULL && i < sizeof types / sizeof types[0]; i++) {
         tag = strcmp((const char *)tag, types[i]) != 0 ? tag : NULL;

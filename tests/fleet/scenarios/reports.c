@@ -94,6 +94,7 @@ SCENARIO(a_tag_on_a_command_stops_only_its_job)
         "shell: !!work 1m",
         "shell: ! \"work 1m\"",
         "shell: ! [ -e file ]",
+        "shell: ! { test -e file; }",
         "command: [work, ! 1m]",
         "command: ! [work, 1m]",
         "shell: work 1m, only_if: ! true",
