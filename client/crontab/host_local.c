@@ -41,7 +41,7 @@ static bool has_host(const char *command, const char *host)
 {
     for (const char *at = command; (at = strstr(at, host)) != NULL; at++) {
         bool is_option_value = at - command >= 2 && at[-2] == '-' && at[-1] == 'h';
-        bool is_mail_address = at > command && at[-1] == '@' && !is_in_url(command, at);
+        bool is_mail_address = at > command && at[-1] == '@' && at[strlen(host)] != ':' && !is_in_url(command, at);
         if ((at == command || is_option_value || !continues_name(at[-1])) && !continues_name(at[strlen(host)]) &&
             !is_mail_address) {
             return true;
@@ -84,6 +84,13 @@ const char *host_local_program(const char *command)
                                            "reboot",
                                            "shutdown",
                                            "poweroff",
+                                           "halt",
+                                           "kexec",
+                                           "needrestart",
+                                           "sysctl",
+                                           "chronyc",
+                                           "docker-gc",
+                                           "xfs_scrub",
                                            "nodetool",
                                            "zpool",
                                            "zfs",
@@ -99,10 +106,12 @@ const char *host_local_program(const char *command)
     /* Programs that also do work that hosts can share. */
     static const char *const actions[][2] = {
         {"docker", "prune"},     {"docker", "restart"},  {"podman", "prune"},           {"podman", "restart"},
-        {"nerdctl", "prune"},    {"service", "restart"}, {"service", "reload"},         {"supervisorctl", "restart"},
+        {"nerdctl", "prune"},    {"buildah", "prune"},   {"docker-compose", "restart"}, {"snap", "refresh"},
+        {"init", "6"},           {"service", "restart"}, {"service", "reload"},         {"supervisorctl", "restart"},
         {"nginx", "reload"},     {"etcdctl", "defrag"},  {"redis-cli", "bgrewriteaof"}, {"redis-cli", "BGREWRITEAOF"},
         {"redis-cli", "bgsave"}, {"redis-cli", "BGSAVE"}};
-    static const char *const hosts[] = {"localhost", "localhost.localdomain", "127.0.0.1", "::1"};
+    static const char *const hosts[] = {"localhost", "localhost.localdomain", "127.0.0.1", "127.0.1.1", "0.0.0.0",
+                                        "::1"};
     for (size_t i = 0; i < sizeof programs / sizeof programs[0]; i++) {
         if (find_word(command, programs[i]) != NULL) {
             return programs[i];
@@ -120,6 +129,21 @@ const char *host_local_program(const char *command)
         }
     }
     return NULL;
+}
+
+bool host_local_next_variable(const char **at, char name[HOST_LOCAL_NAME_BYTES])
+{
+    const char *dollar = strchr(*at, '$');
+    if (dollar == NULL) {
+        return false;
+    }
+    size_t len = 0;
+    for (*at = dollar + (dollar[1] == '{' ? 2 : 1); isalnum((unsigned char)**at) || **at == '_'; ++*at) {
+        name[len] = **at;
+        len += len + 1 < HOST_LOCAL_NAME_BYTES;
+    }
+    name[len] = 0;
+    return true;
 }
 
 bool host_local_is_packaged(const char *path)

@@ -293,10 +293,25 @@ static void warn_of_user_column(struct reader *reader, const struct crontab_item
     }
 }
 
+static const char *find_host_local(const struct reader *reader, const char *command)
+{
+    const char *what = host_local_program(command);
+    char name[HOST_LOCAL_NAME_BYTES];
+    while (what == NULL && host_local_next_variable(&command, name)) {
+        size_t len = strlen(name);
+        const struct config_variable *variable = reader->variables;
+        while (variable != NULL && (strncmp(variable->text, name, len) != 0 || variable->text[len] != '=')) {
+            variable = variable->previous;
+        }
+        what = variable != NULL && variable->is_from_file ? host_local_program(variable->value) : NULL;
+    }
+    return what;
+}
+
 /* An explicit `hosts` shows that the operator has decided. */
 static void warn_of_host_local(struct reader *reader, const struct crontab_item *item)
 {
-    const char *what = reader->is_packaged ? "a package's line" : host_local_program(item->command);
+    const char *what = reader->is_packaged ? "a package's line" : find_host_local(reader, item->command);
     if (what != NULL && value_or_default(&reader->settings, &reader->defaults, "hosts") == NULL) {
         loader_warn(reader->loader, place_of(reader, item),
                     "%s looks host-local, but runs on only one host: leave it with cron, or add "

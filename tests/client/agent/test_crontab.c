@@ -102,6 +102,9 @@ static void test_per_node_maintenance_gets_a_warning_until_hosts_is_set(void **s
         {"psql postgres://shop@127.0.0.1/shop", 1},
         {"curl http://[::1]/flush", 1},
         {"redis-cli BGREWRITEAOF", 1},
+        {"curl admin:pw@localhost:9200/_flush", 1},
+        {"docker-compose restart", 1},
+        {"/sbin/init 6", 1},
         {"docker run shop/report", 0},
         {"report | mail root@localhost", 0},
         {"curl https://localhost.example.org/reboot", 0},
@@ -117,6 +120,10 @@ static void test_per_node_maintenance_gets_a_warning_until_hosts_is_set(void **s
             fail_msg("%s", command);
         }
     }
+    const char *variables = "ES=http://localhost:9200\nES_FAR=http://es\nNT=/opt/bin/nodetool\n@daily ";
+    assert_int_equal(count_host_local_warnings(variables, "curl $X ${ES}/_flush", CONFIG_CRONTAB), 1);
+    assert_int_equal(count_host_local_warnings(variables, "$NT repair", CONFIG_CRONTAB), 1);
+    assert_int_equal(count_host_local_warnings(variables, "curl $ES_FAR $E $", CONFIG_CRONTAB), 0);
     const char *list = "command: [docker, image, prune]}]";
     assert_int_equal(count_host_local_warnings("jobs: [{job: a, every: 1h, ", list, CONFIG_YAML), 1);
     assert_int_equal(count_host_local_warnings("jobs: [{job: a, every: 1h, hosts: each, ", list, CONFIG_YAML), 0);
