@@ -86,10 +86,12 @@ struct moved_file {
     bool is_retired; /* this run removes it */
 };
 
-/* ---- daemon.c, rules.c, syntax.c ---- */
+/* ---- daemon.c, access.c, rules.c, syntax.c ---- */
 
 void daemon_find(struct daemon *cron);
 bool daemon_has_flag(const struct daemon *cron, char letter);
+
+bool access_may_be_denied(const struct daemon *cron, const char *user, bool is_system_line);
 
 /* Gives each entry its obstacle. */
 void rules_apply(const struct daemon *cron, struct source *source);
@@ -123,6 +125,8 @@ struct moved_file *moved_read(void);
 void moved_free(struct moved_file *files);
 /* Gives the lines of `source` their files, and those their state. */
 void moved_pair(struct moved_file *files, struct source *source);
+/* Whether a marked line differs from the file that the agent has for it. */
+bool moved_is_edited(const struct moved_file *files, const struct source *source, const struct source_line *line);
 /* The agent's file for one job. The caller frees it. */
 char *moved_render(const struct daemon *cron, const struct source *source, const struct crontab_item *job);
 

@@ -117,29 +117,29 @@ static bool choose_on_terminal(struct source *sources)
     return has_chosen;
 }
 
-static bool has_orphan(const struct moved_file *files, const struct source *source)
+/* False: one of them can't move, so the agent keeps the old files of this source. */
+static bool choose_edited(struct moved_file *files, const struct source *source)
 {
-    while (files != NULL && !(files->state == MOVED_ORPHANED && text_is_same(files->origin, source->path))) {
-        files = files->next;
+    bool is_valid = true;
+    for (int i = 0; i < source->line_count; i++) {
+        const struct source_line *line = &source->lines[i];
+        if (moved_is_edited(files, source, line) && plan_reason_to_stay(line, true) != NULL) {
+            command_complain("can't move %s:%d (%s): correct or delete it, then repeat --sync", source->path, i + 1,
+                             line->obstacle.why);
+            is_valid = false;
+        }
     }
-    return files != NULL;
-}
-
-/* A marked line without a file was edited if its old file is left over. Otherwise the operator has removed the job. */
-static bool choose_edited(const struct moved_file *files, const struct source *source, struct source_line *line)
-{
-    bool is_edited = line->file != NULL ? line->file->state == MOVED_OUTDATED : has_orphan(files, source);
-    if (!line->is_entry || !line->is_moved || !is_edited) {
-        return true;
+    for (int i = 0; is_valid && i < source->line_count; i++) {
+        struct source_line *line = &source->lines[i];
+        line->is_chosen = moved_is_edited(files, source, line);
+        if (line->is_chosen && line->obstacle.why != NULL) {
+            command_complain("warning: check %s:%d (%s)", source->path, i + 1, line->obstacle.why);
+        }
     }
-    const char *reason = plan_reason_to_stay(line, true);
-    if (reason != NULL) {
-        command_complain("can't move %s:%d (%s): correct or delete it, then repeat --sync", source->path,
-                         (int)(line - source->lines) + 1, reason);
-        return false;
+    for (struct moved_file *file = files; !is_valid && file != NULL; file = file->next) {
+        file->is_retired = file->is_retired && !text_is_same(file->origin, source->path);
     }
-    choose(source, line);
-    return true;
+    return is_valid;
 }
 
 static void print_result(struct inventory *inventory)
@@ -153,15 +153,12 @@ static void print_result(struct inventory *inventory)
 
 static int synchronize(struct inventory *inventory)
 {
-    for (struct source *source = inventory->sources; source != NULL; source = source->next) {
-        for (int i = 0; i < source->line_count; i++) {
-            if (!choose_edited(inventory->files, source, &source->lines[i])) {
-                return EXIT_REFUSED;
-            }
-        }
-    }
+    int code = EXIT_DONE;
     for (struct moved_file *file = inventory->files; file != NULL; file = file->next) {
         file->is_retired = file->state != MOVED_CURRENT;
+    }
+    for (const struct source *source = inventory->sources; source != NULL; source = source->next) {
+        code = choose_edited(inventory->files, source) ? code : EXIT_REFUSED;
     }
     if (!handover_apply(inventory, NULL)) {
         return EXIT_REFUSED;
@@ -172,7 +169,7 @@ static int synchronize(struct inventory *inventory)
         }
     }
     print_result(inventory);
-    return EXIT_DONE;
+    return code;
 }
 
 static int adopt(const struct adopt_options *given, struct inventory *inventory)

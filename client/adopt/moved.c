@@ -14,15 +14,23 @@
 #define AFTER_ORIGIN   " by baton adopt."
 #define BEFORE_CONTEXT " Context: "
 
-/* The agent would take the zone from CRON_TZ, which only cronie reads, and else from its own TZ. */
-static bool needs_zone(const struct daemon *cron, const struct source *source, const struct crontab_item *job)
+/* The agent would take the zone from CRON_TZ, which only cronie reads, else from a default, else from its own TZ. NULL: that is
+ * right, or the line has its own setting. */
+static const char *zone_to_set(const struct daemon *cron, const struct source *source, const struct crontab_item *job)
 {
-    const char *zone = source_variable(source, job, "CRON_TZ");
-    if (cron->zone[0] == 0 || source_setting(source, job, "timezone") != NULL) {
-        return false;
+    const char *variable = source_variable(source, job, "CRON_TZ");
+    const char *setting = source_setting(source, job, "timezone");
+    for (const struct crontab_item *item = job; setting != NULL && item > source->crontab.items &&
+                                                item[-1].kind != CRONTAB_JOB && item[-1].kind != CRONTAB_DISABLED;
+         item--) {
+        if (item[-1].kind == CRONTAB_SETTING && strcmp(item[-1].name, "timezone") == 0) {
+            return NULL;
+        }
     }
-    return zone != NULL && zone[0] != 0 ? cron->kind == DAEMON_DEBIAN
-                                        : cron->has_own_zone || receipt_has_agent_with_zone();
+    bool is_needed = variable != NULL && variable[0] != 0
+                         ? cron->kind == DAEMON_DEBIAN
+                         : setting == NULL && (cron->has_own_zone || receipt_has_agent_with_zone());
+    return !is_needed ? NULL : setting != NULL ? setting : cron->zone[0] != 0 ? cron->zone : NULL;
 }
 
 char *moved_render(const struct daemon *cron, const struct source *source, const struct crontab_item *job)
@@ -37,8 +45,9 @@ char *moved_render(const struct daemon *cron, const struct source *source, const
     if (cron->path[0] != 0 && source_variable(source, job, "PATH") == NULL) {
         (void)fprintf(out, "PATH=%s\n", cron->path);
     }
-    if (needs_zone(cron, source, job)) {
-        (void)fprintf(out, "# baton: timezone=%s\n", cron->zone);
+    const char *zone = zone_to_set(cron, source, job);
+    if (zone != NULL) {
+        (void)fprintf(out, "# baton: timezone=%s\n", zone);
     }
     if (source_setting(source, job, "output") ==
         NULL) { /* a job can't open /dev/stderr if it is the journal's socket */
@@ -136,6 +145,29 @@ void moved_pair(struct moved_file *files, struct source *source)
             file->state = !line->is_moved ? MOVED_TWICE : is_outdated ? MOVED_OUTDATED : MOVED_CURRENT;
         }
     }
+}
+
+/* A copy of a file, or one whose new name turns it off, doesn't inherit the jobs. */
+static bool is_renamed(const struct moved_file *file, const struct source *source, const struct source_line *line)
+{
+    return source->owner == NULL && plan_reason_to_stay(line, true) == NULL && line->job != NULL &&
+           strstr(file->text, line->job->command) != NULL && access(file->origin, F_OK) != 0;
+}
+
+/* A marked line without a file was edited if an old file is left over. Otherwise the operator has removed the job. */
+bool moved_is_edited(const struct moved_file *files, const struct source *source, const struct source_line *line)
+{
+    if (!line->is_entry || !line->is_moved) {
+        return false;
+    }
+    if (line->file != NULL) {
+        return line->file->state == MOVED_OUTDATED;
+    }
+    while (files != NULL && !(files->state == MOVED_ORPHANED &&
+                              (strcmp(files->origin, source->path) == 0 || is_renamed(files, source, line)))) {
+        files = files->next;
+    }
+    return files != NULL;
 }
 
 static bool is_adopt_at_work(void)

@@ -35,12 +35,16 @@ void plan_print_line(const struct source *source, const struct source_line *line
 }
 
 /* Only root can see the agent's side. */
-static void print_moved(const struct source *source, const struct source_line *line)
+static void print_moved(const struct moved_file *files, const struct source *source, const struct source_line *line)
 {
-    if (geteuid() == 0 && line->file == NULL) {
+    bool is_root = geteuid() == 0;
+    if (line->file == NULL && moved_is_edited(files, source, line)) {
+        plan_print_line(source, line, "lost",
+                        "runs nowhere: the agent still has an older line: run baton adopt --sync");
+    } else if (is_root && line->file == NULL) {
         plan_print_line(source, line, "lost",
                         "runs nowhere: the agent's file is missing; name it with --apply, or remove the mark");
-    } else if (geteuid() == 0 && !receipt_has_file(line->file->path)) {
+    } else if (is_root && !receipt_has_file(line->file->path)) {
         plan_print_line(source, line, "lost", "runs nowhere: no agent has it; start the agent, or use --undo");
     } else if (line->file != NULL && line->file->state == MOVED_OUTDATED) {
         plan_print_line(source, line, "stale",
@@ -50,17 +54,29 @@ static void print_moved(const struct source *source, const struct source_line *l
     }
 }
 
+/* A tool that looks for its line and misses it behind the mark appends it again. */
+static bool repeats_moved_line(const struct source *source, const struct source_line *line)
+{
+    for (const struct source_line *other = source->lines; line->job != NULL && line->job->repeats > 0 && other < line;
+         other++) {
+        if (other->is_moved && other->file != NULL && other->len == line->len &&
+            memcmp(other->text, line->text, (size_t)line->len) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void print_entry(const struct source *source, const struct source_line *line, bool has_choice)
 {
-    if (line->is_moved) {
-        print_moved(source, line);
-        return;
-    }
     const char *reason = plan_reason_to_stay(line, line->is_chosen);
+    const char *remark = reason == NULL && repeats_moved_line(source, line)
+                             ? "runs twice: the agent has the same line above; delete one unless that is meant"
+                             : reason;
     plan_print_line(source, line, reason != NULL || (has_choice && !line->is_chosen) ? "stays" : "share",
                     line->file != NULL ? "runs twice: the agent has it too; name it with --apply, or leave it to "
                                          "cron with baton adopt --sync"
-                                       : reason);
+                                       : remark);
 }
 
 static void print_orphan(const struct moved_file *file)
@@ -84,7 +100,9 @@ void plan_print(const struct inventory *inventory, bool has_choice)
 {
     for (const struct source *source = inventory->sources; source != NULL; source = source->next) {
         for (const struct source_line *line = source->lines; line < source->lines + source->line_count; line++) {
-            if (line->is_entry) {
+            if (line->is_entry && line->is_moved) {
+                print_moved(inventory->files, source, line);
+            } else if (line->is_entry) {
                 print_entry(source, line, has_choice);
             }
         }

@@ -171,6 +171,9 @@ static const char *check_behaviour(const struct daemon *cron, const struct sourc
                                    const struct crontab_item *job)
 {
     const char *why = cron->doubt;
+    if (why == NULL && access_may_be_denied(cron, source_user(source, job), source->owner == NULL)) {
+        return "can't tell whether cron runs it: PAM may deny this user, and the agent doesn't ask PAM";
+    }
     why = why == NULL && cron->kind == DAEMON_CRONIE ? check_cronie(cron, source, job) : why;
     return why != NULL ? why : check_mail(cron, source, job);
 }
@@ -182,15 +185,26 @@ static bool is_packaged(const struct source *source)
             system_run((const char *[]){"rpm", "--quiet", "-qf", source->path, NULL}) == 0);
 }
 
+static bool looks_host_local(const struct source *source, const struct crontab_item *job)
+{
+    bool is_local = host_local_program(job->command) != NULL;
+    char name[HOST_LOCAL_NAME_BYTES];
+    for (const char *at = job->command; !is_local && host_local_next_variable(&at, name);) {
+        const char *value = source_variable(source, job, name);
+        is_local = value != NULL && host_local_program(value) != NULL;
+    }
+    return is_local;
+}
+
 /* An explicit `hosts` shows that the operator has decided. */
 static const char *check_host_local(const struct source *source, const struct source_line *line, bool is_of_package)
 {
     if (line->is_moved || source_setting(source, line->job, "hosts") != NULL) {
         return NULL;
     }
-    return is_of_package                                    ? "host-local: file of a package"
-           : host_local_program(line->job->command) != NULL ? "host-local: without hosts=each, only one host runs it"
-                                                            : NULL;
+    return is_of_package                         ? "host-local: file of a package"
+           : looks_host_local(source, line->job) ? "host-local: without hosts=each, only one host runs it"
+                                                 : NULL;
 }
 
 void rules_apply(const struct daemon *cron, struct source *source)

@@ -235,7 +235,27 @@ def test_later_edits_are_shown_until_the_agent_follows_them() -> None:
 
 
 @marks.root
+@marks.takes(15)
+def test_sync_follows_a_renamed_file_and_gets_past_an_invalid_one() -> None:
+    host = make_host({f"etc/cron.d/{name}": f"0 3 * * * root echo {name}\n" for name in ("off", "old", "twin")})
+    files = host / "etc/cron.d"
+    with agent_on(host):
+        adopt(host, "--apply", "--no-unit", f"/{SPOOL}", "/etc/cron.d/off", "/etc/cron.d/old", "/etc/cron.d/twin")
+        (files / "off").rename(files / "off.disabled")
+        (files / "old").rename(files / "new")
+        (files / "twin").write_text((files / "twin").read_text() + "0 3 * * * root echo twin\n")
+        (host / SPOOL).write_text("#moved-to-baton# 61 3 * * * id\n")
+        listing = rows(adopt(host))
+        check("--sync" in listing["/etc/cron.d/new:1"] and "runs twice" in listing["/etc/cron.d/twin:2"], str(listing))
+        output = adopt(host, "--sync", code=1)
+        equal(moved(output), ["/etc/cron.d/new:1", "/etc/cron.d/twin:1"], output)
+        equal([path.read_text().split()[-1] for path in agent_files(host)], ["old", "twin", "id"], "the agent's lines")
+
+
+@marks.root
 def test_a_host_local_line_can_move_once_it_sets_hosts() -> None:
-    listing = rows(adopt(make_host({"etc/cron.d/db": "0 3 * * * root nodetool repair\n# baton: hosts=each\n0 4 * * * root nodetool compact\n"})))
+    listing = rows(adopt(make_host({"etc/cron.d/db": "0 3 * * * root nodetool repair\n# baton: hosts=each\n0 4 * * * root nodetool compact\n",
+                                    "etc/cron.d/es": "ES=http://localhost:9200\n0 3 * * * root curl $ES/_flush\n"})))
+    check("hosts=each" in listing["/etc/cron.d/es:2"], str(listing))
     check(listing["/etc/cron.d/db:1"].startswith("stays") and "hosts=each" in listing["/etc/cron.d/db:1"], str(listing))
     check(listing["/etc/cron.d/db:3"].startswith("share"), str(listing))

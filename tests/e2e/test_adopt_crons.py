@@ -31,7 +31,8 @@ PREAMBLES = [
 def cron_on(host: pathlib.Path, *options: str, **env: str) -> Iterator[set[str]]:
     """Yields what the lines have written to /run/ran within a few of cron's minutes, after 03:00 in its zone."""
     version = subprocess.check_output(["dpkg-query", "--show", "--showformat=${Version}", "cron"], text=True)
-    for name, text in {"etc/pam.d/cron": PAM, "etc/crontab": "* * * * * root echo >>/run/minutes\n", "run/minutes": "", "run/ran": "",
+    for name, text in {"etc/pam.d/cron": "@include extra\n" * (host / "etc/pam.d/extra").exists() + PAM,
+                       "etc/crontab": "* * * * * root echo >>/run/minutes\n", "run/minutes": "", "run/ran": "",
                        "var/lib/dpkg/status": f"Package: cron\nStatus: install ok installed\nVersion: {version}\nArchitecture: all\n"}.items():
         (host / name).parent.mkdir(parents=True, exist_ok=True)
         (host / name).write_text(text)
@@ -85,6 +86,21 @@ def test_adopt_follows_the_file_names_of_a_cron_that_runs_with_lsb_names() -> No
     compare_with_cron("-l")
 
 
+@marks.root
+@marks.unsanitized
+def test_lines_of_users_whom_pam_denies_stay() -> None:
+    require_cron()
+    users = ("root", "daemon", "bin", "sys", "nobody")
+    host = create_host({f"etc/cron.d/{user}": f"* * * * * {user} echo {user} >>/run/ran\n" for user in users} | {
+        "etc/pam.d/extra": "account required pam_access.so\n",
+        "etc/security/access.conf": "# -:root:ALL\n-:ALL:ALL EXCEPT LOCAL\n-:(sys):ALL\n+ : daemon : cron crond\n-:ALL EXCEPT root bin sys:ALL\n"})
+    with cron_on(host) as ran:
+        listing = rows(adopt(host))
+    equal(ran, {"root", "daemon", "bin"}, "the users whose lines cron runs")
+    equal({user for user in users if listing[f"/etc/cron.d/{user}:1"].startswith("share")}, ran, str(listing))
+    check("PAM" in listing["/etc/cron.d/nobody:1"], str(listing))
+
+
 def first_firing(host: pathlib.Path, **env: str) -> str:
     """Its local hour and the offset."""
     listing = subprocess.check_output(inside(host, harness.BATON, "agent", "--crontab", "/etc/baton/adopted", "--system", "--check"),
@@ -111,6 +127,16 @@ def test_the_zone_of_the_agent_does_not_shift_a_line() -> None:
     with agent_on(host, TZ="Asia/Tokyo"):
         adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop")
     equal(first_firing(host, TZ="Asia/Tokyo"), "03+00:00", "the agent's firing")
+
+
+@marks.root
+def test_a_zone_in_a_comment_goes_before_the_variable_that_debians_cron_ignores() -> None:
+    require_cron()
+    for comment in ("baton defaults", "baton"):
+        host = create_host({"etc/cron.d/shop": f"# {comment}: timezone=Asia/Kolkata\nCRON_TZ=Asia/Tokyo\n0 3 * * * root true\n"})
+        with agent_on(host):
+            adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop")
+        equal(first_firing(host), "03+05:30", "the agent's firing")
 
 
 @marks.root
