@@ -17,6 +17,7 @@ from rounds_plan import JOB_OF, OFFSETS_S, TTL_S, WINDOW_S, Job
 
 SLACK_S = 0.1  # between times of the journal, the test and the service
 CHANCE_S = 4  # longer than an agent backs off in a window, and two periods of the canary
+TURN_HOLD_S = 5  # a free slot is kept so long for a host with an older last start
 SILENCE_S = 15  # a host that is away for less is not down: the time-out is 30 s, and a heartbeat is sent every 10 s
 
 
@@ -133,10 +134,16 @@ class Audit:
             return "it had several attempts"
         if record["attempts"] != len(attempts):
             return "the record has another number of attempts"
-        if not attempts and self.had_chance(host, planned_s, self.taken[job.slot] + self.halted(job, host)):
+        if not attempts and self.had_chance(host, planned_s, self.taken[job.slot] + self.kept(host, planned_s) + self.halted(job, host)):
             return "a healthy host did not run although the slot was free"
         is_true = self.is_true_result(record, attempts[0]) if attempts else self.is_true_miss(record, job, host, planned_s, grants)
         return None if is_true else f"`{record['reason'] or record['state']}` is not true"
+
+    def kept(self, host: str, planned_s: int) -> list[Span]:
+        """When the slot may have been kept for another host, which was away and so did not ask."""
+        asked = planned_s - OFFSETS_S[host]
+        is_away = any(overlapping(self.absences[other], asked, asked + TURN_HOLD_S) for other in HOSTS if other != host)
+        return [(asked, asked + TURN_HOLD_S)] if is_away else []
 
     def halted(self, job: Job, host: str) -> list[Span]:
         """When a halt may have kept the host out."""
@@ -172,7 +179,7 @@ class Audit:
         own = [(grant.began, grant.ended) for grant in self.grants[job.schedule(host)].values()]
         causes = {
             "halted": self.halted(job, host),
-            "group_full": self.taken[job.slot],
+            "group_full": self.taken[job.slot] + self.kept(host, planned_s),
             "previous_running": own,
             "service_down": [(began - RECOVERY_S, ended) for began, ended in self.absences[None]],  # the test may notice it late
             "could_not_start": [window] if grants else [],
