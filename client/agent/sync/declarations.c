@@ -455,18 +455,20 @@ static void withdraw_first(struct sync *sync)
 }
 
 /* If an id is to change, nothing is declared or withdrawn until the loop has handed over the new ones. */
-static void look_up_legacy_ids(struct sync *sync)
+/* False: it has to be repeated. */
+static bool look_up_legacy_ids(struct sync *sync)
 {
     struct declarations *declarations = &sync->declarations;
     struct baton_result result;
-    declarations->needs_lookup =
-        false; /* first, since an event may ask for the next look-up while this one is under way */
+    /* First, since an event may ask for the next look-up while this one is under way. */
+    declarations->needs_lookup = false;
     if (legacy_look_up(sync, &result) > 0) {
         declarations->paused_until_ms = run_boot_ms() + BLOCKED_MS;
         declarations->needs_lookup = true;
     } else if (result.status != BATON_OK && pause_if_general(sync, &result)) {
         declarations->needs_lookup = true;
     }
+    return !declarations->needs_lookup;
 }
 
 uint64_t declarations_work(struct sync *sync)
@@ -477,8 +479,7 @@ uint64_t declarations_work(struct sync *sync)
     if (now_ms < declarations->paused_until_ms) {
         return declarations->paused_until_ms;
     }
-    if (declarations->needs_lookup) {
-        look_up_legacy_ids(sync);
+    if (declarations->needs_lookup && !look_up_legacy_ids(sync)) {
         return 0;
     }
     for (size_t i = 0; i < declarations->count; i++) {
