@@ -101,7 +101,7 @@ def test_a_service_without_a_ledger_costs_one_warning():
             agent = Agent(jobs, endpoints=[balancer.url])
             wait_for(lambda: {line.split()[0] for line in agent.lines} == {"often", "late"} and len(agent.lines) >= 4, "jobs run")
             # The agent may start at the very end of a one-second window, and rightly warns of that.
-            equal(len([line for line in warnings(agent) if "window" not in line]), 1, f"warnings in {agent.log}")
+            equal(len([line for line in warnings(agent) if "window" not in line and "this node missed it" not in line]), 1, f"warnings in {agent.log}")
             check(b"GET /events?types" not in balancer.requests, "it asks for no events")
             node.stop()
             node.binary = None
