@@ -73,6 +73,7 @@ def test_errors_cost_only_their_file_or_line() -> None:
         host.reload()
         site.wait_status("/shop:1: the file is invalid", "/b:1: its date never comes", "/b:3: another file", "/open: its mode")
         check("hunter2" not in site.status() + Client(*site.nodes).done("hosts", host.name), "the line stays on the host")
+        wait_for(lambda: {"a0", "b"} <= site.jobs(), "the other jobs are declared")
         equal(site.jobs() & {"a0", "b", "open"}, {"a0", "b"}, "the other jobs")
         ran.unlink()
         wait_for(ran.exists, "a run of the old job")
