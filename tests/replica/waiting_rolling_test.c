@@ -268,6 +268,24 @@ static void the_oldest_last_start_goes_first(void **state)
     }
 }
 
+/* A new leader can get a request before it has applied the trigger that the request names. */
+static void a_waiter_that_is_older_than_its_round_takes_its_place_in_it(void **state)
+{
+    struct round *r = *state;
+    char name[FIRING_NAME_BYTES];
+    run_first_round(r);
+    start(r, 0);
+    r->acquire.occurrence = firing_name(&(struct firing_image){.trigger = r->hosts[0].token + 1}, name);
+    enqueue(r, 2, 2);
+    apply(r, (struct command){COMMAND_TRIGGER, .trigger = {slice_of("job"), .idempotency_key = slice_of("key")}});
+    assert_int_equal(ledger_record(r->leader, "job@h2", 0).trigger, r->hosts[0].token + 1);
+    enqueue(r, 1, 1);
+    for (unsigned i = 0; i < 2; i++) {
+        finish(r, i, RUN_SUCCEEDED);
+        expect_granted(&r->cluster, &r->hosts[i + 1]);
+    }
+}
+
 static void a_host_that_does_not_ask_holds_the_others_briefly(void **state)
 {
     struct round *r = *state;
@@ -506,6 +524,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_newcomer_is_recorded_and_does_not_overtake, setup, teardown),
         cmocka_unit_test_setup_teardown(an_earlier_firing_goes_first, setup, teardown),
         cmocka_unit_test_setup_teardown(the_oldest_last_start_goes_first, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_waiter_that_is_older_than_its_round_takes_its_place_in_it, setup, teardown),
         cmocka_unit_test_setup_teardown(a_host_that_does_not_ask_holds_the_others_briefly, setup, teardown),
         cmocka_unit_test_setup_teardown(a_release_looks_at_few_of_a_later_stage, setup, teardown),
         cmocka_unit_test_setup_teardown(a_retry_delay_holds_back_one_host, setup, teardown),

@@ -219,8 +219,9 @@ static enum verdict look_at(struct replica *replica, struct waiter *waiter, unsi
     if (correct_place(replica, waiter, said.group)) {
         return MOVED;
     }
-    if (waiter->is_in_round && said.rank != waiter->order.rank) { /* its host has run another firing meanwhile */
-        waiter_change_rank(replica->waiters, waiter, said.rank);
+    /* Its host has run another firing meanwhile, or it arrived before this node had applied the start of its round. */
+    if (said.round != 0 && (!waiter->is_in_round || said.rank != waiter->order.rank)) {
+        waiter_change_turn(replica->waiters, waiter, &said);
         return MOVED;
     }
     switch (said.code) {

@@ -250,11 +250,13 @@ static void insert_in_order(struct waiter *waiter)
     }
 }
 
-void waiter_change_rank(struct waiters *waiters, struct waiter *waiter, uint64_t rank)
+void waiter_change_turn(struct waiters *waiters, struct waiter *waiter, const struct probe *probe)
 {
     struct wait_queue *queue = waiter->queue;
     chain_remove(&waiter->place);
-    waiter->order.rank = rank;
+    waiter->is_in_round = true;
+    waiter->order.round = probe->round;
+    waiter->order.rank = probe->rank;
     insert_in_order(waiter);
     wait_queue_mark(waiters, queue);
     if (queue->sweep != NULL) {

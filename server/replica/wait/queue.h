@@ -186,8 +186,8 @@ enum wait_age waiter_age(const struct waiter *waiter, uint64_t now_ns);
 
 /* Joins the queue of its job as NEW, in the group that the table names. Its facts must be resolved, and arrived_ns set. */
 void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_table *table);
-void waiter_change_rank(struct waiters *waiters, struct waiter *waiter, uint64_t rank); /* within its round */
-void waiter_leave(struct waiters *waiters, struct waiter *waiter);                      /* its queue, if it is in one */
+void waiter_change_turn(struct waiters *waiters, struct waiter *waiter, const struct probe *probe); /* with a round */
+void waiter_leave(struct waiters *waiters, struct waiter *waiter); /* its queue, if it is in one */
 
 /* It can be found by its number from here on, until it is freed. */
 void waiter_number(struct waiters *waiters, struct waiter *waiter, uint64_t member_id, uint64_t number);
