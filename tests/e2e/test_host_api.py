@@ -291,6 +291,15 @@ def test_a_team_fills_neither_a_host_nor_the_job_lists() -> None:
         done(beat(node, "shared", "db", db, jobs=["db.a", "db.b", "db.c"]))
 
 
+def test_an_agent_over_a_limit_keeps_its_stored_jobs() -> None:
+    with Cluster(size=1) as cluster:
+        node = cluster.start().leader()
+        done(beat(node, "h1", jobs=["a", "b"]))
+        done(beat(node, "h1", rejected="over limit: too many jobs"))
+        (agent,) = done(node.request("GET", "/hosts/h1"))["agents"]
+        equal((agent["state"], agent["job_count"], agent["over_limit"]), ("up", 2, "too many jobs"), "the agent")
+
+
 def test_a_host_has_a_limited_number_of_agents() -> None:
     leader, follower = both()
     host = unique("host")
