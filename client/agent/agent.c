@@ -131,7 +131,7 @@ static struct sync *sync_start(const struct config *config)
     return sync;
 }
 
-/* EXIT_DONE: it is ready. */
+/* Owns `config`, and may replace it. EXIT_DONE: it is ready. */
 static int begin(struct agent *agent, struct config *config)
 {
     char why[256];
@@ -177,10 +177,11 @@ static void end(struct agent *agent)
     (void)close(agent->checks);
 }
 
-static int serve(struct agent *agent, struct config *config)
+static int serve(struct agent *agent, struct config *loaded)
 {
-    int code = begin(agent, config);
+    int code = begin(agent, loaded);
     if (code == EXIT_DONE) {
+        const struct config *config = agent->config;
         log_event(&agent->log, LOG_INFO, "started", "version", BATON_VERSION, "holder", config->holder, "jobs",
                   LOG_NUMBER(config->job_count), "listen", agent->web != NULL ? config->listen : NULL, "name",
                   config->name, "client_file",
