@@ -135,7 +135,7 @@ struct names {
 /* find_program knows no quotes. Where it ends up in a value, it goes on after that word. */
 static struct names names_of(const struct crontab_item *job)
 {
-    struct names names;
+    struct names names = {0};
     size_t len;
     const char *program = find_program(job->command, &len);
     name_word(program, len, names.legacy);
