@@ -1,3 +1,8 @@
+if(NOT CMAKE_SOURCE_DIR STREQUAL CMAKE_CURRENT_SOURCE_DIR)
+    include(${CMAKE_CURRENT_LIST_DIR}/client/lib/subproject.cmake)
+    return()
+endif()
+
 cmake_minimum_required(VERSION 3.25)
 project(baton VERSION 0.5.0 LANGUAGES C)
 
