@@ -15,7 +15,7 @@
 
 FROM debian:trixie-slim AS build
 WORKDIR /src
-COPY deploy/deps.sh deploy/deps.sh
+COPY deploy/deps.sh deploy/target.sh deploy/
 RUN deploy/deps.sh libssl-dev libzstd-dev zlib1g-dev dpkg-dev
 COPY deploy/static.sh deploy/static.sh
 RUN deploy/static.sh --libraries

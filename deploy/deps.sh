@@ -5,24 +5,38 @@
 #   deploy/deps.sh [PACKAGE…]             PACKAGE: more to install (tests/deps.sh gives those that only tests need)
 #   deploy/deps.sh --client [PACKAGE…]    only what a build with -DBATON_CLIENT_ONLY=ON needs
 #
+# With DEB_HOST_ARCH (see target.sh) it installs a cross compiler, and that architecture's libraries beside this machine's.
+# A PACKAGE is this machine's unless it is written NAME:ARCH. No package is ever removed for that.
+#
 # libraft must be 0.22.1. Debian 12 itself has 0.15.0, which diverges after a failed disk write; its backports have 0.22.1,
 # so that suite is added to the system's sources (as a file of its own), and libraft alone is installed from it.
 set -eu
+# shellcheck source=deploy/target.sh
+. "$(dirname "$0")/target.sh"
 
 raft_version=0.22.1
 sources=/etc/apt/sources.list.d/baton-bookworm-backports.sources
 
-packages="gcc libc6-dev cmake make ninja-build pkg-config
-    libcurl4-gnutls-dev libgnutls28-dev libjansson-dev libyaml-dev libmicrohttpd-dev tzdata"
+packages="cmake make ninja-build tzdata"
+libraries="libc6-dev libcurl4-gnutls-dev libgnutls28-dev libjansson-dev libyaml-dev libmicrohttpd-dev"
 if [ "${1:-}" = --client ]; then
     mode=$1
     shift
 else
-    # For the server (python3 makes the page at /docs), the quickstart and the tests.
     mode=
-    packages="$packages libuv1-dev libprotobuf-c-dev protobuf-c-compiler libxxhash-dev libaio-dev python3 python3-yaml
-        curl g++ libcmocka-dev"
+    packages="$packages protobuf-c-compiler python3 python3-yaml" # python3 makes the page at /docs
+    libraries="$libraries libuv1-dev libprotobuf-c-dev libxxhash-dev libaio-dev"
+    [ -n "$cross" ] || packages="$packages curl g++ libcmocka-dev" # for the quickstart and the tests
 fi
+qualifier=${cross:+:$arch}
+if [ -n "$cross" ]; then
+    packages="$packages gcc-$(echo "$triplet" | tr _ -) pkgconf:$arch"
+else
+    packages="$packages gcc pkg-config"
+fi
+for library in $libraries; do
+    packages="$packages $library$qualifier"
+done
 
 fail() {
     printf 'deps.sh: %s\n' "$*" >&2
@@ -32,10 +46,11 @@ fail() {
 # The names among "$@" of packages that aren't installed, on one line; nothing when all are.
 missing() {
     # shellcheck disable=SC2016 # dpkg-query's fields, not the shell's
-    present=$(dpkg-query -W -f='${db:Status-Status} ${Package}\n' "$@" 2>/dev/null || :)
+    present=$(dpkg-query -W -f='${db:Status-Status} ${Package}:${Architecture}\n' "$@" 2>/dev/null || :)
     absent=
     for package in "$@"; do
-        printf '%s\n' "$present" | grep -qxF "installed $package" || absent="$absent $package"
+        printf '%s\n' "$present" | grep -qxF -e "installed $package" -e "installed $package:$native" -e "installed $package:all" ||
+            absent="$absent $package"
     done
     printf '%s' "${absent# }"
 }
@@ -43,7 +58,7 @@ missing() {
 raft_is_satisfied() {
     [ "$mode" != --client ] || return 0
     # shellcheck disable=SC2016
-    case $(dpkg-query -W -f='${db:Status-Status} ${Version}' libraft-dev 2>/dev/null || :) in
+    case $(dpkg-query -W -f='${db:Status-Status} ${Version}' "libraft-dev:$arch" 2>/dev/null || :) in
     "installed $raft_version"[-+~]*) return 0 ;;
     esac
     return 1
@@ -51,7 +66,7 @@ raft_is_satisfied() {
 
 # The packaged version of libraft that apt can install and that is the right one; empty when there is none.
 raft_candidate() {
-    apt-cache madison libraft-dev 2>/dev/null |
+    apt-cache madison "libraft-dev$qualifier" 2>/dev/null |
         awk -F ' *[|] *' -v wanted="$raft_version" 'index($2, wanted "-") == 1 { print $2; exit }'
 }
 
@@ -84,7 +99,7 @@ wanted=$(missing $packages "$@")
 if raft_is_satisfied; then
     [ -n "$wanted" ] || exit 0
 else
-    wanted="$wanted libraft-dev"
+    wanted="$wanted libraft-dev$qualifier"
 fi
 
 release=$(. /etc/os-release && printf '%s %s' "${ID:-}" "${VERSION_CODENAME:-}")
@@ -94,9 +109,11 @@ case $release in
 esac
 [ "$(id -u)" -eq 0 ] || { command -v sudo >/dev/null && sudo true; } ||
     fail "these packages are missing, and installing them needs root:$(printf '\n  %s\nAs root, run:\n  %s' "$wanted" \
-        "$(cd "$(dirname "$0")" && pwd)/deps.sh ${mode:+$mode }$wanted" | sed '$s/ libraft-dev$//')"
+        "${cross:+DEB_HOST_ARCH=$arch }$(cd "$(dirname "$0")" && pwd)/deps.sh ${mode:+$mode }$wanted" |
+        sed "\$s/ libraft-dev$qualifier\$//")"
 
 printf 'deps.sh: installing %s\n' "$wanted"
+[ -z "$cross" ] || as_root dpkg --add-architecture "$arch"
 apt_get update
 if ! raft_is_satisfied; then
     version=$(raft_candidate)
@@ -108,10 +125,10 @@ if ! raft_is_satisfied; then
     [ -n "$version" ] || fail "apt cannot find libraft-dev $raft_version: does the mirror carry this release's main suite" \
         "(and bookworm-backports on Debian 12)?"
     # The library goes with its headers, or apt would take its version from the stable suite.
-    wanted="$wanted=$version libraft0=$version"
+    wanted="$wanted=$version libraft0$qualifier=$version"
 fi
 # shellcheck disable=SC2086
-apt_get install --no-install-recommends $wanted
+apt_get install --no-install-recommends ${cross:+--no-remove} $wanted
 # shellcheck disable=SC2086
 left=$(missing $packages "$@")
 [ -z "$left" ] || fail "still missing after the installation: $left"

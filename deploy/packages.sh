@@ -4,11 +4,14 @@
 #   deploy/packages.sh [deb|rpm]
 #   deploy/packages.sh sources    then: the sources of the libraries in the batond package, in build/packages/sources
 #
+# With DEB_HOST_ARCH (see target.sh) it cross-compiles in build/release-ARCH, and the packages are in build/packages-ARCH.
 # As root or with sudo, unless what that needs is installed. The same checkout makes the same bytes.
 set -eu
 cd "$(dirname "$0")/.."
+. deploy/target.sh
 kind=${1:-deb}
-out=$PWD/build/packages
+build=build/release$cross
+out=$PWD/build/packages$cross
 case $kind in
 deb) generator=DEB tools='dpkg-dev patchelf' ;;
 rpm) generator=RPM tools=rpm ;;
@@ -23,11 +26,14 @@ sources)
 esac
 # RPMs are made on the distribution that will use them, where what deploy/deps.sh lists is installed by hand.
 # shellcheck disable=SC2086 # a list of words
-[ ! -f /etc/debian_version ] || deploy/deps.sh scdoc file $tools
+[ ! -f /etc/debian_version ] || deploy/deps.sh scdoc file $tools ${cross:+qemu-user-static}
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 export SOURCE_DATE_EPOCH
-cmake --preset release
-cmake --build --preset release --target packages
+# The man pages are made from the programs' --help, hence the emulator.
+# shellcheck disable=SC2086 # lists of options
+cmake --preset release -B "$build" ${cross:+$cmake_cross -DBATON_TESTS=OFF -DCMAKE_CROSSCOMPILING_EMULATOR=$emulator \
+    -DCPACK_DEBIAN_PACKAGE_ARCHITECTURE=$arch}
+cmake --build "$build" --target packages
 rm -f "$out"/*."$kind"
-(cd build/release && cpack -G "$generator" -B "$out")
+(cd "$build" && cpack -G "$generator" -B "$out")
 rm -rf "$out/_CPack_Packages"

@@ -5,11 +5,13 @@
 #   deploy/static.sh --libraries    only the libraries, which are cached in build/static/libraries
 #   deploy/static.sh --sources      the program, and the source packages of all that it contains in build/static/sources
 #
+# With DEB_HOST_ARCH (see target.sh) it cross-compiles, in build/static-ARCH.
 # libcurl is compiled from Debian's source package, with HTTP and HTTPS only. The other libraries are Debian's static ones.
 # Missing packages are installed by deploy/deps.sh, which needs root; nothing else does.
 set -eu
 root=$(cd "$(dirname "$0")/.." && pwd)
-work=$root/build/static
+. "$root/deploy/target.sh"
+work=$root/build/static$cross
 libraries=$work/libraries
 
 case $* in
@@ -55,8 +57,8 @@ build_curl() (
     update_sources
     mkdir "$libraries/curl" && cd "$libraries/curl"
     unpack_curl
-    # shellcheck disable=SC2046 # a list of options
-    cmake -S curl-*/ -B build -G Ninja --log-level=WARNING --no-warn-unused-cli -Wno-dev \
+    # shellcheck disable=SC2046,SC2086 # lists of options
+    cmake -S curl-*/ -B build -G Ninja $cmake_cross --log-level=WARNING --no-warn-unused-cli -Wno-dev \
         -DCMAKE_INSTALL_PREFIX="$libraries" -DCMAKE_INSTALL_LIBDIR=lib -DCMAKE_INSTALL_MESSAGE=NEVER -DCMAKE_UNITY_BUILD="$(unity)" \
         -DCMAKE_C_FLAGS='-Os -fPIE -ffunction-sections -fdata-sections -fstack-protector-strong -D_FORTIFY_SOURCE=2' \
         -DCMAKE_BUILD_TYPE=MinSizeRel -DCMAKE_C_FLAGS_MINSIZEREL='-DNDEBUG -DOPENSSL_init_ssl=defer_tls' \
@@ -85,7 +87,7 @@ unity() {
 
 # archive NAME: compiles standard input into libNAME.a.
 archive() {
-    cc -Os -fPIE -c -x c -o "$libraries/$1.o" - && ar rcs "$libraries/lib/lib$1.a" "$libraries/$1.o"
+    "${tool_prefix}gcc" -Os -fPIE -c -x c -o "$libraries/$1.o" - && "${tool_prefix}ar" rcs "$libraries/lib/lib$1.a" "$libraries/$1.o"
 }
 
 # libcurl initialises all of OpenSSL at startup, which takes longer than a whole plain HTTP request. It calls this in place of
@@ -103,20 +105,21 @@ END
 # Debian's libmicrohttpd.a refers to GnuTLS, which Debian cannot link statically. The agent's monitoring page is plain HTTP, so
 # only GnuTLS's initialisation is ever called. This replaces the dependency; compiling the library without it takes a minute.
 detach_gnutls() {
-    nm --undefined-only --quiet "$(pkg-config --variable=libdir libmicrohttpd)/libmicrohttpd.a" | awk '$2 ~ /^gnutls_/ { print $2 }' |
-        sort -u | while read -r name; do
+    "${tool_prefix}nm" --undefined-only --quiet "$("${tool_prefix}pkg-config" --variable=libdir libmicrohttpd)/libmicrohttpd.a" |
+        awk '$2 ~ /^gnutls_/ { print $2 }' | sort -u | while read -r name; do
         case $name in
         gnutls_global_init | gnutls_global_deinit) echo "int $name(void) { return 0; }" ;;
         *) echo "void $name(void) { __builtin_abort(); }" ;;
         esac
     done | archive no_gnutls
     sed -e '/^Requires.private:/d' -e "s|^Libs.private:.*|Libs.private: -L$libraries/lib -lno_gnutls -pthread|" \
-        "$(pkg-config --variable=pcfiledir libmicrohttpd)/libmicrohttpd.pc" >"$libraries/lib/pkgconfig/libmicrohttpd.pc"
+        "$("${tool_prefix}pkg-config" --variable=pcfiledir libmicrohttpd)/libmicrohttpd.pc" \
+        >"$libraries/lib/pkgconfig/libmicrohttpd.pc"
 }
 
 # The cache is stale when this script, a library's package or the available curl has changed.
 build_libraries() {
-    key=$({ echo "$libraries" && cat "$root/deploy/static.sh" && dpkg-query -W libssl-dev libmicrohttpd-dev &&
+    key=$({ echo "$libraries" && cat "$root/deploy/static.sh" && dpkg-query -W "libssl-dev:$arch" "libmicrohttpd-dev:$arch" &&
         apt-cache madison curl; } | cksum)
     [ "$(cat "$libraries/key" 2>/dev/null)" != "$key" ] || return 0
     rm -rf "$libraries" "$work/cmake" && mkdir -p "$libraries"
@@ -127,18 +130,19 @@ build_libraries() {
 }
 
 build_program() {
+    # shellcheck disable=SC2086 # a list of options
     PKG_CONFIG_PATH=${PKG_CONFIG_PATH:+$PKG_CONFIG_PATH:}$libraries/lib/pkgconfig \
         cmake --fresh -S "$root" -B "$work/cmake" -G Ninja --log-level=WARNING -DBATON_STATIC=ON -DCMAKE_BUILD_TYPE=Release \
-        -DCMAKE_C_FLAGS_RELEASE='-O2 -DNDEBUG'
+        -DCMAKE_C_FLAGS_RELEASE='-O2 -DNDEBUG' $cmake_cross
     rm -f "$work/cmake/client/command/baton" # ninja doesn't notice a replaced library such as libc.a
     cmake --build "$work/cmake" --target baton
-    strip -o "$work/baton" "$work/cmake/client/command/baton"
+    "${tool_prefix}strip" -o "$work/baton" "$work/cmake/client/command/baton"
 }
 
-# The Debian packages whose archives the linker took code from.
+# The Debian packages whose archives the linker took code from, as NAME or NAME:ARCH.
 linked_packages() {
     sed -n 's|^\(/usr/[^ ]*\.a\)(.*|\1|p; s|^\(/lib/[^ ]*\.a\)(.*|\1|p' "$work/cmake/baton.map" | sort -u | xargs realpath |
-        grep -v -e "^$work/" -e '^/usr/local/' | xargs dpkg-query --search | cut -d : -f 1 | sort -u
+        grep -v -e "^$work/" -e '^/usr/local/' | xargs dpkg-query --search | sed 's/: .*//' | sort -u
 }
 
 # SOURCE=VERSION of each library in the program.
@@ -166,7 +170,7 @@ deploy/static.sh in baton's source.
 END
     append curl "$libraries/curl.copyright"
     for package in $(linked_packages); do
-        append "$package" "/usr/share/doc/$package/copyright"
+        append "${package%:*}" "/usr/share/doc/${package%:*}/copyright"
     done
     for license in Apache-2.0 LGPL-2.1 GPL-3; do
         append "$license" "/usr/share/common-licenses/$license"
@@ -181,7 +185,7 @@ download_sources() (
         apt_sources apt-get source --download-only --only-source "$source" >/dev/null || missing="$missing $source"
     done
     [ -z "$missing" ] || {
-        echo "static.sh: build/static/sources is incomplete: the mirror did not provide$missing." >&2
+        echo "static.sh: build/static$cross/sources is incomplete: the mirror did not provide$missing." >&2
         echo "Get the missing ones from https://snapshot.debian.org/, or run this again after:" >&2
         echo "    apt-get update && apt-get install --only-upgrade $(linked_packages | xargs)" >&2
         exit 1
@@ -189,7 +193,7 @@ download_sources() (
 )
 
 # Debian 13's libcrypto.a needs zlib and zstd.
-"$root/deploy/deps.sh" --client libssl-dev zlib1g-dev libzstd-dev dpkg-dev
+"$root/deploy/deps.sh" --client "libssl-dev:$arch" "zlib1g-dev:$arch" "libzstd-dev:$arch" dpkg-dev
 build_libraries
 [ "$*" != --libraries ] || exit 0
 build_program

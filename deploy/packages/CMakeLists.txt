@@ -57,7 +57,9 @@ function(manual name section component)
     set(source ${CMAKE_CURRENT_SOURCE_DIR}/man/${page}.scd)
     set(make ${CMAKE_CURRENT_SOURCE_DIR}/man/make.sh)
     set(program ${ARGN})
-    list(TRANSFORM program REPLACE "(.+)" "$<TARGET_FILE:\\1>")
+    if(program)
+        set(program ${CMAKE_CROSSCOMPILING_EMULATOR} $<TARGET_FILE:${program}>)
+    endif()
     add_custom_command(OUTPUT ${page} COMMAND ${make} ${SCDOC} ${source} ${page} ${program}
                        DEPENDS ${make} man/help.awk ${source} ${ARGN} VERBATIM)
     packed(${CMAKE_CURRENT_BINARY_DIR}/${page} ${page})
@@ -65,7 +67,7 @@ function(manual name section component)
 endfunction()
 
 find_program(SCDOC scdoc)
-if(SCDOC AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug" AND NOT CMAKE_CROSSCOMPILING) # the programs must run here
+if(SCDOC AND NOT CMAKE_BUILD_TYPE STREQUAL "Debug" AND (CMAKE_CROSSCOMPILING_EMULATOR OR NOT CMAKE_CROSSCOMPILING)) # the programs must run
     manual(batond 8 batond batond)
     manual(baton 1 baton baton)
     manual(libbaton 3 libbaton)
@@ -84,6 +86,7 @@ set(CPACK_INSTALL_PREFIX /usr)
 set(CPACK_INSTALL_DEFAULT_DIRECTORY_PERMISSIONS
     OWNER_READ OWNER_WRITE OWNER_EXECUTE GROUP_READ GROUP_EXECUTE WORLD_READ WORLD_EXECUTE)
 set(CPACK_STRIP_FILES ON)
+set(CPACK_BATON_STRIP ${CMAKE_STRIP})
 set(CPACK_PRE_BUILD_SCRIPTS ${CMAKE_CURRENT_SOURCE_DIR}/before.cmake)
 include(debian.cmake)
 include(rpm.cmake)

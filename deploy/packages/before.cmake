@@ -1,7 +1,7 @@
 # Run by CPack between installing the files into its folder and packing them.
 file(GLOB_RECURSE archives ${CPACK_TEMPORARY_DIRECTORY}/*/libbaton.a)
 foreach(archive IN LISTS archives)
-    execute_process(COMMAND strip --strip-debug --enable-deterministic-archives ${archive} COMMAND_ERROR_IS_FATAL ANY)
+    execute_process(COMMAND ${CPACK_BATON_STRIP} --strip-debug --enable-deterministic-archives ${archive} COMMAND_ERROR_IS_FATAL ANY)
 endforeach()
 file(GLOB_RECURSE shared ${CPACK_TEMPORARY_DIRECTORY}/libbaton/*/libbaton.so.*) # libbaton0 has it
 file(REMOVE ${shared})

@@ -5,6 +5,8 @@
 #   private-libraries.sh ROOT    the folder that becomes the package
 # shellcheck disable=SC2016 # dpkg-query's fields, and the loader's $ORIGIN
 set -eu
+# shellcheck source=deploy/target.sh
+. "$(dirname "$0")/../../target.sh"
 cd "$1/usr"
 notices=share/doc/batond/copyright
 
@@ -23,7 +25,7 @@ The source packages named below come with each release of baton, and are also
 at https://snapshot.debian.org/.
 END
 for name in libraft libaio; do
-    library=$(ldd sbin/batond | awk -v name="$name.so" 'index($1, name) == 1 { print $3 }')
+    library=$("${CC:-cc}" -print-file-name="$(patchelf --print-needed sbin/batond | grep "^$name\.so")")
     package=$(dpkg-query --search "$(realpath "$library")" | cut -d : -f 1)
     [ -n "$package" ] || {
         echo "private-libraries.sh: batond must be linked with Debian's $name: run deploy/deps.sh" >&2
@@ -32,7 +34,7 @@ for name in libraft libaio; do
     install -m 644 "$library" lib/baton
     {
         printf '\n======== /usr/lib/baton/%s ========\n\n' "${library##*/}"
-        dpkg-query -W -f 'Debian source package: ${source:Package}=${source:Version}\n\n' "$package:$(dpkg --print-architecture)"
+        dpkg-query -W -f 'Debian source package: ${source:Package}=${source:Version}\n\n' "$package:$arch"
         sed '/^Format:/d' "/usr/share/doc/$package/copyright"
     } >>"$notices"
 done

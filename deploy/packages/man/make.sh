@@ -5,24 +5,29 @@
 #   @common    the options that these share
 #   @exits     its exit codes; @common_exits those of most commands
 #
-#   make.sh SCDOC SOURCE MANUAL [PROGRAM]
+#   make.sh SCDOC SOURCE MANUAL [[EMULATOR] PROGRAM]
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 scdoc=$1
 source=$2
 manual=$3
-program=${4:-}
+emulator=${5:+$4}
+program=${5:-${4:-}}
+
+help_of() {
+    ${emulator:+"$emulator"} "$program" "$@" --help
+}
 
 # part NAME [COMMAND…]
 part() {
     name=$1
     shift
-    "$program" "$@" --help | awk -v part="$name" -v usual="$manual.usual" -f "$here/help.awk"
+    help_of "$@" | awk -v part="$name" -v usual="$manual.usual" -f "$here/help.awk"
 }
 
 # Those that have commands of their own ("schedule") are told by these.
 commands() {
-    "$program" "$@" --help | sed -n '/commands:$/,/^$/s/^  \([a-z-]*\) .*/\1/p'
+    help_of "$@" | sed -n '/commands:$/,/^$/s/^  \([a-z-]*\) .*/\1/p'
 }
 
 source_filled() {
@@ -34,7 +39,7 @@ source_filled() {
         @exits) part exits ;;
         @common_exits) part exits list ;;
         @commands)
-            "$program" list --help | sed '1,/^exit codes:/d' >"$manual.usual"
+            help_of list | sed '1,/^exit codes:/d' >"$manual.usual"
             for command in $(commands); do
                 below=$(commands "$command")
                 for word in ${below:-""}; do
