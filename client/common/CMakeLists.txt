@@ -10,5 +10,5 @@ add_library(baton_common STATIC
 target_link_libraries(baton_common PUBLIC baton_system baton_lib baton_time)
 
 # The part that batond links too.
-add_library(baton_system STATIC errors.c system.c text.c)
+add_library(baton_system STATIC errors.c own_program.c system.c text.c)
 target_include_directories(baton_system PUBLIC ${PROJECT_SOURCE_DIR}/client)

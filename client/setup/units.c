@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "common/errors.h"
+#include "common/own_program.h"
 #include "setup/setup_private.h"
 
 static const struct {
@@ -167,7 +168,9 @@ static void service_exec(struct setup *setup, enum setup_service service, char *
     const char **argv = system_require(calloc(count + 5, sizeof *argv));
     const char **next = argv;
     char program[PATH_MAX];
-    *next++ = realpath("/proc/self/exe", program) != NULL ? program : "/proc/self/exe";
+    char launcher[PATH_MAX];
+    const char *own = own_program_path(launcher);
+    *next++ = realpath(own, program) != NULL ? program : own;
     if (service == SETUP_AGENT) {
         *next++ = "agent";
         *next++ = "--config";

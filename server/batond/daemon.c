@@ -20,6 +20,7 @@
 #include "base/check.h"
 #include "batond/daemon.h"
 #include "batond/reload.h"
+#include "common/own_program.h"
 #include "peer/network_uv.h"
 #include "storage/disk_uv.h"
 #include "sys/sd_notify.h"
@@ -72,7 +73,8 @@ static void node_rejoin(struct node *node)
     }
     log_info(&node->log, "restarting to join the cluster", LOG_TEXT("node", self->name));
     log_writer_close(&node->log_writer, LOG_WRITER_LEAVE_MS);
-    (void)execv("/proc/self/exe", node->options->arguments);
+    char program[PATH_MAX];
+    (void)execv(own_program_path(program), node->options->arguments);
     _exit(EXIT_RUNTIME); /* whoever starts it again does the same */
 }
 
