@@ -92,8 +92,17 @@ add_backports() {
     printf 'deps.sh: added %s\n' "$sources"
 }
 
-command -v dpkg-query >/dev/null ||
-    fail "only Debian 12 and 13 are supported; elsewhere install what this script lists, and libraft $raft_version"
+release=$([ ! -r /etc/os-release ] || { . /etc/os-release && printf '%s %s' "${ID:-}" "${VERSION_CODENAME:-${VERSION_ID:-}}"; })
+unsupported() {
+    fail "this script installs packages only on Debian 12 and 13, and this system is '${release:-unknown}'. Nothing was changed.
+To run baton here, use the release archive baton-VERSION-linux-ARCH.tar.gz, which needs no build: see docs/operations/install.md.
+To run the quickstart or the tests, use a Debian container, and repeat the command in it:
+  docker run --rm -it -v '$(cd "$(dirname "$0")/.." && pwd):/baton' -w /baton debian:13
+To build here, install libraft $raft_version and the equivalents of these packages, and follow \"Build from source\" on that page:
+  $(printf '%s' "$*" | tr -s ' \n' ' ')"
+}
+
+command -v dpkg-query >/dev/null || unsupported "$packages" "$@"
 # shellcheck disable=SC2086 # a list of words
 wanted=$(missing $packages "$@")
 if raft_is_satisfied; then
@@ -102,10 +111,9 @@ else
     wanted="$wanted libraft-dev$qualifier"
 fi
 
-release=$(. /etc/os-release && printf '%s %s' "${ID:-}" "${VERSION_CODENAME:-}")
 case $release in
 "debian bookworm" | "debian trixie") ;;
-*) fail "unsupported system '$release': only Debian 12 (bookworm) and 13 (trixie) are supported; missing packages: $wanted" ;;
+*) unsupported "$wanted" ;;
 esac
 [ "$(id -u)" -eq 0 ] || { command -v sudo >/dev/null && sudo true; } ||
     fail "these packages are missing, and installing them needs root:$(printf '\n  %s\nAs root, run:\n  %s' "$wanted" \

@@ -44,6 +44,7 @@ steps() {
     step lint lint - 'linters for new Python, JavaScript and Go' tests/lint/run.sh
     step lint-self-test lint lint 'each linter rejects a bad file' tests/lint/run.sh --self-test
     step runner - - 'the step runner of this script' tests/checks/runner.sh
+    step other-systems - - 'elsewhere than on Debian, the quickstart and this script say what to do' tests/checks/other-systems.sh
     step workflow analysis - 'actionlint on the GitHub workflow' tests/release/workflow.sh
     step release-scripts languages - "the checks of release.sh, set-address.sh, and the READMEs' install commands" tests/release/scripts.sh
     step openapi node - 'lints openapi/baton.yaml' tests/openapi/lint.sh
@@ -87,7 +88,7 @@ QUICK='build includes modules limits unit-quick e2e-quick'
 DEFAULT='build web languages cluster e2e' # those that leave CPU time to the background come first
 DEFAULT_BACKGROUND='unit model sim'
 EXTRA_ALONE='cost' # a busy CPU would change its counts
-EXTRA='format shell spelling includes modules limits runner lint lint-self-test openapi openapi-types licenses alerts chart monitoring
+EXTRA='format shell spelling includes modules limits runner other-systems lint lint-self-test openapi openapi-types licenses alerts chart monitoring
     workflow release-scripts compat packages containers kubernetes docs asan-unit asan-e2e'
 EXTRA_BACKGROUND='fleet-sim asan-build fuzz asan-sim asan-fleet-sim tidy cppcheck install client-only 32-bit'
 
