@@ -1,20 +1,27 @@
 #!/bin/sh
 # Makes packages of this checkout: build/packages/*.deb. Those made on Debian 12 also install on Debian 13.
 #
-#   deploy/packages.sh [deb|rpm]
-#   deploy/packages.sh sources    then: the sources of the libraries in the batond package, in build/packages/sources
+#   deploy/packages.sh [deb]
+#   deploy/packages.sh sources         then: the sources of the libraries in the batond package, in build/packages/sources
+#   deploy/packages.sh rpm [FOLDER]    RPMs whose batond and baton need no library: those of deploy/archive.sh, or of its FOLDER
+#   deploy/packages.sh rpm --native    RPMs that use this system's libraries; the default elsewhere than on Debian
+#   deploy/packages.sh build           only compiles
 #
 # With DEB_HOST_ARCH (see target.sh) it cross-compiles in build/release-ARCH, and the packages are in build/packages-ARCH.
 # As root or with sudo, unless what that needs is installed. The same checkout makes the same bytes.
 set -eu
+caller=$PWD
 cd "$(dirname "$0")/.."
 . deploy/target.sh
 kind=${1:-deb}
+archive=
+[ "${2:---native}" = --native ] || archive=$(cd "$caller" && realpath -e "$2")
 build=build/release$cross
 out=$PWD/build/packages$cross
 case $kind in
 deb) generator=DEB tools='dpkg-dev patchelf' ;;
 rpm) generator=RPM tools=rpm ;;
+build) tools= ;;
 sources)
     set -- "$out"/batond_*.deb
     [ -f "$1" ] || { echo 'packages.sh: there is no batond package yet: run deploy/packages.sh first' >&2 && exit 1; }
@@ -22,9 +29,9 @@ sources)
         xargs deploy/packages/debian/sources.sh "$out/sources"
     exit
     ;;
-*) echo "usage: deploy/packages.sh [deb|rpm|sources]" >&2 && exit 64 ;;
+*) echo "usage: deploy/packages.sh [deb | rpm [FOLDER | --native] | build | sources]" >&2 && exit 64 ;;
 esac
-# RPMs are made on the distribution that will use them, where what deploy/deps.sh lists is installed by hand.
+# Elsewhere than on Debian, install what deploy/deps.sh lists by hand.
 # shellcheck disable=SC2086 # a list of words
 [ ! -f /etc/debian_version ] || deploy/deps.sh scdoc file $tools ${cross:+qemu-user-static}
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
@@ -34,6 +41,11 @@ export SOURCE_DATE_EPOCH
 cmake --preset release -B "$build" ${cross:+$cmake_cross -DBATON_TESTS=OFF -DCMAKE_CROSSCOMPILING_EMULATOR=$emulator \
     -DCPACK_DEBIAN_PACKAGE_ARCHITECTURE=$arch}
 cmake --build "$build" --target packages
+[ "$kind" != build ] || exit 0
+if [ "$kind" = rpm ] && [ $# -eq 1 ] && [ -f /etc/debian_version ]; then
+    deploy/static.sh
+    archive=$(deploy/archive.sh "$build" "build/static$cross")
+fi
 rm -f "$out"/*."$kind"
-(cd "$build" && cpack -G "$generator" -B "$out")
+(cd "$build" && cpack -G "$generator" -B "$out" -D CPACK_BATON_ARCHIVE="$archive")
 rm -rf "$out/_CPack_Packages"

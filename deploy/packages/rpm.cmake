@@ -1,12 +1,17 @@
-# What CPack's RPM generator wants to know. Which libraries a package needs is what this system calls them, so it has to be made where it
-# is to be used.
+# What CPack's RPM generator wants to know. rpm/archive.cmake makes batond and baton independent of the distribution. libbaton needs
+# this system's libraries, so its RPMs must be made on the distribution that will use them.
 set(CPACK_RPM_COMPONENT_INSTALL ON)
 set(CPACK_RPM_FILE_NAME RPM-DEFAULT)
 set(CPACK_RPM_PACKAGE_RELEASE ${BATON_PACKAGE_RELEASE})
 set(CPACK_RPM_PACKAGE_LICENSE Apache-2.0)
 set(CPACK_RPM_PACKAGE_VENDOR baton)
 set(CPACK_RPM_PACKAGE_RELOCATABLE OFF)
-set(CPACK_RPM_SPEC_MORE_DEFINE "%define _build_id_links none")
+set(CPACK_RPM_PACKAGE_ARCHITECTURE ${CMAKE_SYSTEM_PROCESSOR})
+set(CPACK_RPM_SPEC_INSTALL_POST /bin/true) # the programs are stripped already, and the archive's must stay as they are
+set(CPACK_RPM_SPEC_MORE_DEFINE "%define _build_id_links none
+%define _buildhost baton
+%define use_source_date_epoch_as_buildtime 1
+%define clamp_mtime_to_source_date_epoch 1")
 set(CPACK_RPM_EXCLUDE_FROM_AUTO_FILELIST_ADDITION
     /etc /etc/baton /usr/sbin /usr/lib/systemd /usr/lib/systemd/system /usr/lib/sysusers.d /usr/share/man /usr/share/man/man1
     /usr/share/man/man3 /usr/share/man/man8 /usr/share/bash-completion /usr/share/bash-completion/completions

@@ -85,7 +85,7 @@ manuals() {
 }
 
 rpms() {
-    "$root/deploy/packages.sh" rpm && rpm -qp --configfiles "$debs"/batond-*.rpm | grep -x /etc/baton/batond.env || return 1
+    "$root/deploy/packages.sh" rpm --native && rpm -qp --configfiles "$debs"/batond-*.rpm | grep -x /etc/baton/batond.env || return 1
     for file in /usr/sbin/batond /usr/bin/baton /usr/include/baton.h /usr/lib/systemd/system/batond.service; do
         rpm -qpl "$debs"/*.rpm | grep -x "$file" || return 1
     done
