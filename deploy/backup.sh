@@ -3,34 +3,15 @@
 #
 #   deploy/backup.sh DIRECTORY DAYS
 #
-# DIRECTORY gets baton-DATE.backup, whole or not at all, and keeps the newest DAYS of them. The first node that gives a whole one is
-# enough. As for `baton`, BATON_ENDPOINT has the nodes' URLs, BATON_TOKEN_FILE names a file with an admin's secret, and BATON_CA_FILE who
-# vouches for https.
+# DIRECTORY gets baton-DATE.backup from `baton backup`, and keeps the newest DAYS of them. BATON_ENDPOINT, BATON_TOKEN_FILE and
+# BATON_CA_FILE, or else the client file, name the nodes, an admin's token and the CA.
 set -eu
-umask 077
 
-[ $# -eq 2 ] || {
-    sed -n '2,/^set/s/^# \{0,1\}//p' "$0" | sed '$d' >&2
+if [ $# -ne 2 ] || ! [ "$2" -ge 1 ] 2>/dev/null; then
+    sed -n '2,/^set/s/^# \{0,1\}//p' "$0" >&2
     exit 64
-}
+fi
 cd "$1"
-new=baton-$(date +%F).backup
-
-# Through a pipe, since everybody can read the arguments of a process.
-header() {
-    [ -z "${BATON_TOKEN_FILE:-}" ] || printf 'Authorization: Bearer %s\n' "$(cat "$BATON_TOKEN_FILE")"
-}
-
-# Without --capath, curl trusts the system's CA directory as well.
-for node in $(printf %s "${BATON_ENDPOINT:-http://127.0.0.1:7420}" | tr , ' '); do
-    if header | curl -sSf --connect-timeout 5 --max-time 600 ${BATON_CA_FILE:+--cacert "$BATON_CA_FILE" --capath /dev/null} -H @- \
-        -o "$new.part" "$node/cluster/backup" &&
-        batond inspect "$new.part" >/dev/null && sync "$new.part"; then
-        mv "$new.part" "$new"
-        find . -name 'baton-????-??-??.backup' | sort -r | tail -n "+$(($2 + 1))" | xargs -r rm --
-        exit
-    fi
-done
-rm -f "$new.part"
-echo "backup.sh: no node returned a complete backup" >&2
-exit 1
+PATH=$PATH:/usr/local/bin # cron's PATH lacks it
+baton backup "baton-$(date +%F).backup" || exit 1
+find . -name 'baton-????-??-??.backup' | sort -r | tail -n "+$(($2 + 1))" | xargs -r rm --

@@ -18,14 +18,14 @@ raft_version=0.22.1
 sources=/etc/apt/sources.list.d/baton-bookworm-backports.sources
 
 packages="cmake make ninja-build tzdata"
-libraries="libc6-dev libcurl4-gnutls-dev libgnutls28-dev libjansson-dev libyaml-dev libmicrohttpd-dev"
+libraries="libc6-dev libcurl4-gnutls-dev libgnutls28-dev libjansson-dev libyaml-dev libmicrohttpd-dev libxxhash-dev"
 if [ "${1:-}" = --client ]; then
     mode=$1
     shift
 else
     mode=
     packages="$packages protobuf-c-compiler python3 python3-yaml" # python3 makes the page at /docs
-    libraries="$libraries libuv1-dev libprotobuf-c-dev libxxhash-dev libaio-dev"
+    libraries="$libraries libuv1-dev libprotobuf-c-dev libaio-dev"
     [ -n "$cross" ] || packages="$packages curl g++ libcmocka-dev" # for the quickstart and the tests
 fi
 qualifier=${cross:+:$arch}

@@ -59,6 +59,7 @@ static const struct command commands[] = {
     {"cluster", "show the leader and the status of each member", command_cluster},
     {"health", "check whether a node can serve requests", command_health},
     {"member", "manage cluster members: rm, sync", command_member},
+    {"backup", "download and verify a backup of the cluster", command_backup},
     {"init", "create a cluster's CA, and a bundle for each host", command_init},
     {"bundle", "add nodes and hosts, renew certificates, rotate tokens", command_bundle},
     {"setup", "install a bundle for a job host or the admin", command_setup},

@@ -8,6 +8,7 @@ add_library(baton_command STATIC
     api/statefulset.c
     api/suggest.c
     cmd/acquire.c
+    cmd/backup.c
     cmd/bundle.c
     cmd/cluster.c
     cmd/dispatch.c
@@ -84,4 +85,4 @@ add_library(baton_command STATIC
     schedule/list.c
     schedule/rm.c
     schedule/set.c)
-target_link_libraries(baton_command PUBLIC baton_authority baton_common baton_firing baton_job baton_lib baton_output baton_setup baton_spec PkgConfig::JANSSON)
+target_link_libraries(baton_command PUBLIC baton_authority baton_backup baton_common baton_firing baton_job baton_lib baton_output baton_setup baton_spec PkgConfig::JANSSON)

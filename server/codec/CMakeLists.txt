@@ -21,3 +21,4 @@ baton_room(codec
             snapshot_encoder.c snapshot_layouts.c wire.c ${WIRE_SOURCES} ${WIRE_HEADERS}
     LINK baton_core baton_base PkgConfig::PROTOBUF_C)
 target_include_directories(baton_codec SYSTEM PRIVATE ${WIRE_DIR})
+target_link_libraries(baton_codec PRIVATE baton_backup)

@@ -1,14 +1,12 @@
 /* backup: a whole state as a file that leaves the cluster: the chunks of a snapshot between a head and an end, each with a
  * checksum that holds those before it, too. So what was cut off, altered, or put together from two files is noticed, and where.
- * docs/internals/storage-format.md has the layout. Knows no files: bytes go out and come in through whoever has them. */
+ * client/backup/framing.h has the layout. Knows no files: bytes go out and come in through whoever has them. */
 #ifndef BATON_CODEC_BACKUP_H
 #define BATON_CODEC_BACKUP_H
 
 #include "base/error.h"
 #include "base/slice.h"
 #include "core/lock_table.h"
-
-#define BACKUP_FORMAT 1u
 
 struct backup_head {
     uint8_t cluster_id[16];

@@ -22,7 +22,7 @@ baton=$mine/glibc/client/command/baton
 configure() {
     build=$mine/$1
     mkdir "$build" "$build/pkgconfig" || return 1
-    for module in jansson yaml-0.1 libmicrohttpd "$2"; do
+    for module in jansson yaml-0.1 libmicrohttpd libxxhash "$2"; do
         sed '/^Requires.private:/d; /^Cflags:/d' "$(pkg-config --variable=pcfiledir "$module")/$module.pc" >"$build/pkgconfig/$module.pc"
     done
     cp "$old_curl/lib/pkgconfig/libcurl.pc" "$build/pkgconfig" || return 1
@@ -68,7 +68,7 @@ runs_a_job_over_https() {
 builds_with_musl() {
     architecture=/usr/include/$(cc -print-multiarch)
     mkdir "$mine/include" || return 1
-    cp -rs /usr/include/jansson*.h /usr/include/yaml.h /usr/include/microhttpd.h /usr/include/openssl \
+    cp -rs /usr/include/jansson*.h /usr/include/yaml.h /usr/include/xxh*.h /usr/include/microhttpd.h /usr/include/openssl \
         /usr/include/linux /usr/include/asm-generic "$mine/include" &&
         cp -rs "$architecture/asm" "$architecture/openssl" "$mine/include" || return 1
     configure musl libcrypto -DCMAKE_C_COMPILER=musl-gcc -DCMAKE_C_FLAGS="-O0 -idirafter $mine/include" \

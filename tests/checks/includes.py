@@ -17,6 +17,7 @@ CLIENT_ROOMS = {folder.name for folder in (TOP / "client").iterdir() if folder.i
 
 # Headers of the client that the server uses, and where: each exists once for the whole project.
 SHARED = {
+    "backup/framing.h": r"server/codec/backup\.c$|tests/",
     "lib/trust.h": r"server/batond/[a-z0-9_]*_curl\.c$",
     "setup/setup.h": r"server/tools/",
     "time/cron.h": r"server/cron/",
@@ -26,7 +27,7 @@ SHARED = {
 
 # Each foreign library has one room: a pattern of its headers, and the paths below server/ (or client/) that may have it.
 FOREIGN = [
-    (r"xxhash\.h", r"server/base/"),
+    (r"xxhash\.h", r"server/base/|client/backup/"),
     (r"sys/queue\.h", r"server/"),  # a container: a header without a library, and without effects
     (r"protobuf-c/.*|.*\.pb-c\.h", r"server/codec/"),
     (r"libaio\.h", r"server/storage/"),

@@ -6,6 +6,7 @@
 
 #include <cmocka.h>
 
+#include "backup/framing.h"
 #include "base/checksum.h"
 #include "codec/backup.h"
 #include "core/model/feature_version.h"

@@ -155,17 +155,17 @@ def test_the_nightly_backup_is_whole_or_not_there():
     environment = {"PATH": f"{home}/bin:{os.environ['PATH']}", "BATON_CA_FILE": authority.file("ca.pem"), "BATON_TOKEN_FILE": str(secret),
                    "BATON_ENDPOINT": f"https://127.0.0.1:{free_port()},https://127.0.0.1:{node.http_port}"}  # fmt: skip
 
-    def run(code, batond, token):
-        (home / "bin/batond").unlink(missing_ok=True)
-        (home / "bin/batond").symlink_to(batond)
+    def run(code, baton, token):
+        (home / "bin/baton").unlink(missing_ok=True)
+        (home / "bin/baton").symlink_to(baton)
         secret.write_text(token, encoding="ascii")
         done = subprocess.run([MAKE_CERTS.with_name("backup.sh"), home, "3"], env=environment, capture_output=True, text=True, check=False)
         equal(done.returncode, code, f"exit code: {done.stderr}")
         return sorted(path.name for path in home.glob("baton-*"))
 
-    equal(run(1, harness.BATOND, "of nobody"), ["baton-2026-01-01.backup", *kept], "with a wrong token")
-    equal(run(1, "/bin/false", node.secret), ["baton-2026-01-01.backup", *kept], "when inspect finds damage")
-    *older, newest = run(0, harness.BATOND, node.secret)
+    equal(run(1, harness.BATON, "of nobody"), ["baton-2026-01-01.backup", *kept], "with a wrong token")
+    equal(run(1, "/bin/false", node.secret), ["baton-2026-01-01.backup", *kept], "when baton backup fails")
+    *older, newest = run(0, harness.BATON, node.secret)
     equal(older, kept, "the oldest has gone")
     equal(inspect(str(home / newest))["kind"], "backup", newest)
 

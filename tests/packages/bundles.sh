@@ -209,11 +209,8 @@ binds_host() {
 
 # ---- docs/operations/backup.md ----
 
-# The hosts have no curl, so the packaged script runs here, in their network.
 backs_up() {
-    own=$scratch/n1/home/admin/.config/baton
-    nsenter -n -t "$(cat "$scratch/n1.leader")" env -i PATH="$root/build/release/server/node:$PATH" BATON_ENDPOINT=https://10.0.0.1:7420 \
-        BATON_CA_FILE="$own/ca.pem" BATON_TOKEN_FILE="$own/admin-token" "$scratch/n1/usr/share/doc/batond/examples/backup.sh" "$scratch/n1/root" 14
+    on admin '/usr/share/doc/batond/examples/backup.sh . 14' && cp "$scratch"/n1/home/admin/baton-*.backup "$scratch/n1/root"
 }
 
 # n2 first gets its old bundle by mistake, and waits to bootstrap.

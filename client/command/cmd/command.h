@@ -28,6 +28,7 @@ int command_unfreeze(int argc, char **argv);
 int command_freezes(int argc, char **argv);
 int command_host(int argc, char **argv);
 int command_cluster(int argc, char **argv);
+int command_backup(int argc, char **argv);
 int command_member(int argc, char **argv);
 int command_member_sync(int argc, char **argv);
 int command_health(int argc, char **argv);
