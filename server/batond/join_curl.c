@@ -151,6 +151,8 @@ static void ask_until_answered(struct node *node, const struct replica_member *s
                                struct api_joined *joined)
 {
     struct address_text raft;
+    const struct replica_member *moved = spec_find(&node->options->moved, self->name);
+    self = moved != NULL ? moved : self;
     spec_address_print(self->host, self->raft_port, &raft);
     const struct api_join join = {
         .name = self->name,

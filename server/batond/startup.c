@@ -112,6 +112,9 @@ static int start_identity(struct node *node)
     /* Whoever joined, or was restored, has no founders, and is known to the others by this entry. */
     bool has_joined = identity->initialised && !slice_is_present(identity->founders);
     node->spec_is_default = node->spec.n_members == 1 && !options->has_cluster && !has_joined;
+    if (spec_find(&options->moved, options->node) != NULL) {
+        return EXIT_ASKED; /* its --cluster may have either address */
+    }
     const struct replica_member *own = spec_find(&options->cluster, options->node);
     if (options->has_cluster && !has_joined && !spec_equal(&options->cluster, &node->spec)) {
         log_warning(&node->log, "ignoring --cluster: it differs from the stored member list",
@@ -282,6 +285,8 @@ static int start_replica(struct node *node)
         .name = options->node,
         .members = node->spec.members,
         .n_members = node->spec.n_members,
+        .moved = options->moved.members,
+        .n_moved = options->moved.n_members,
         .listen_host = node->endpoints.raft.host,
         .listen_port = node->endpoints.raft.port,
         .advertise_http = node->endpoints.advertise_http.text,

@@ -12,8 +12,9 @@ static enum error check_protection(const struct options *options, const struct s
     }
     struct address_text shown;
     bool peers_prove = options->cluster_key_len > 0 || options->tls_ca != NULL;
-    for (size_t i = 0; spec != NULL && i < spec->n_members && !peers_prove; i++) {
-        const struct replica_member *member = &spec->members[i];
+    size_t n_first = spec != NULL ? spec->n_members : 0;
+    for (size_t i = 0; i < n_first + options->moved.n_members && !peers_prove; i++) {
+        const struct replica_member *member = i < n_first ? &spec->members[i] : &options->moved.members[i - n_first];
         if (strcmp(member->name, options->node) != 0 && !host_is_loopback(member->host)) {
             return error_set(error, ERROR_INVALID,
                              "the connection to %s (%s) leaves this host and would be unauthenticated: give "
@@ -75,6 +76,8 @@ enum error options_resolve(const struct options *options, const struct spec *spe
         return error_set(error, ERROR_INVALID, "--cluster has no node named %s: give --node one of its names",
                          options->node);
     }
+    const struct replica_member *moved = spec_find(&options->moved, options->node);
+    own = moved != NULL ? moved : own;
     const char *host = own == NULL ? "127.0.0.1" : host_is_loopback(own->host) ? own->host : "";
     *endpoints = (struct endpoints){0};
     (void)snprintf(endpoints->http.host, sizeof endpoints->http.host, "%s", host);

@@ -74,6 +74,14 @@ static enum error set_cluster(struct options *options, const char *value, const 
     return failed == ERROR_NONE ? failed : error_set(error, failed, "%s: %s", from, why.text);
 }
 
+static enum error set_moved(struct options *options, const char *value, const char *from, struct error_text *error)
+{
+    struct error_text why;
+    spec_close(&options->moved);
+    enum error failed = spec_parse(slice_of(value), &options->moved, &why);
+    return failed == ERROR_NONE ? failed : error_set(error, failed, "%s: %s", from, why.text);
+}
+
 /* URLs of members, with commas between. */
 static enum error set_urls(const char **urls, const char *value, const char *from, struct error_text *error)
 {
@@ -343,6 +351,7 @@ const struct flag flag_table[] = {
      "all nodes, identical on each: NAME=HOST[:HTTP_PORT[:RAFT_PORT]],…\n"
      "(IPv6 in brackets; HTTP_PORT is 7420, RAFT_PORT is HTTP_PORT + 1)",
      set_cluster},
+    {"moved", "SPEC", "none", "the current addresses of nodes that have moved since their first start", set_moved},
     {"join", "URL,URL", "none",
      "if the data directory is empty, join the cluster at these URLs; only this node's\n"
      "own entry in --cluster is then used, as its advertised address",

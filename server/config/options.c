@@ -307,6 +307,7 @@ enum options_verdict options_parse(struct options *options, int argc, char *cons
 void options_close(struct options *options)
 {
     spec_close(&options->cluster);
+    spec_close(&options->moved);
     tokens_close(options->tokens);
     arena_close(&options->strings);
     explicit_bzero(options->cluster_key, sizeof options->cluster_key);

@@ -30,6 +30,7 @@ struct options {
     bool has_raft;
     struct spec cluster; /* empty unless has_cluster */
     bool has_cluster;
+    struct spec moved;           /* the current addresses of members that have moved; may be empty */
     const char *join;            /* URLs of members of a running cluster, with commas between; NULL: none */
     const char *rejoin;          /* the same, to be joined when this node's data was lost; NULL: it ends then */
     char *const *arguments;      /* the command line, for whoever starts this program again */

@@ -6,6 +6,7 @@
 
 #include "replica/cluster/bootstrap.h"
 #include "replica/cluster/failover.h"
+#include "replica/cluster/members.h"
 #include "replica/cluster/rollback.h"
 #include "replica/cluster/unknown_peers.h"
 #include "replica/libraft/workarounds.h"
@@ -132,6 +133,7 @@ static void on_inbound_up(void *arg, struct peer *peer, const struct frame_hello
         return;
     }
     take_hello(replica, member, hello);
+    member_follow(member, hello->raft_address);
     memcpy(member->run_id, hello->run_id, sizeof member->run_id);
     wait_cancel_member_begins(replica, member);
     log_stream(replica, member, "peer stream accepted");
@@ -240,15 +242,14 @@ static void on_note(void *arg, struct slice about, const char *sentence)
     }
 }
 
-/* Where members reach this node, by its entry in SPEC. */
+/* Where members reach this node, by its entry in --moved or else in SPEC. */
 static void render_own_raft_address(const struct replica *replica, struct buffer *text)
 {
-    for (size_t i = 0; i < replica->options.n_members; i++) {
-        const struct replica_member *spec = &replica->options.members[i];
-        if (strcmp(spec->name, replica->options.name) == 0) {
-            address_render_host_port(spec->host, spec->raft_port, text);
-        }
+    const struct replica_member *own = members_find_moved(replica, replica->options.name);
+    for (const struct replica_member *spec = replica->options.members; own == NULL; spec++) {
+        own = strcmp(spec->name, replica->options.name) == 0 ? spec : NULL;
     }
+    address_render_host_port(own->host, own->raft_port, text);
     buffer_append(text, "", 1);
 }
 

@@ -417,17 +417,23 @@ static const char *copy_text(struct replica *replica, const char *text)
     return text == NULL ? NULL : (const char *)arena_copy(&replica->arena, slice_of(text)).base;
 }
 
+static const struct replica_member *copy_members(struct replica *replica, const struct replica_member *given, size_t n)
+{
+    struct replica_member *members = arena_alloc(&replica->arena, n * sizeof *members);
+    CHECK(members != NULL);
+    for (size_t i = 0; i < n; i++) {
+        members[i] = given[i];
+        members[i].name = copy_text(replica, given[i].name);
+        members[i].host = copy_text(replica, given[i].host);
+    }
+    return members;
+}
+
 static void copy_options(struct replica *replica, const struct replica_options *options)
 {
     replica->options = *options;
-    struct replica_member *members = arena_alloc(&replica->arena, options->n_members * sizeof *members);
-    CHECK(members != NULL);
-    for (size_t i = 0; i < options->n_members; i++) {
-        members[i] = options->members[i];
-        members[i].name = copy_text(replica, options->members[i].name);
-        members[i].host = copy_text(replica, options->members[i].host);
-    }
-    replica->options.members = members;
+    replica->options.members = copy_members(replica, options->members, options->n_members);
+    replica->options.moved = options->n_moved > 0 ? copy_members(replica, options->moved, options->n_moved) : NULL;
     replica->options.name = copy_text(replica, options->name);
     replica->options.listen_host = copy_text(replica, options->listen_host);
     replica->options.advertise_http = copy_text(replica, options->advertise_http);

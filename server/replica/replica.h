@@ -52,6 +52,8 @@ struct replica_options {
     const char *name;
     const struct replica_member *members; /* SPEC, sorted by name, copied; contains `name` */
     size_t n_members;
+    const struct replica_member *moved; /* addresses that override SPEC and the configuration; copied */
+    size_t n_moved;
     const char *listen_host; /* for peers */
     uint16_t listen_port;
     const char *advertise_http;    /* HOST:PORT told to others */

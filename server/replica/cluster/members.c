@@ -1,6 +1,9 @@
 /* members: keeps the list of members, and their streams, equal to the configuration.
  *
- * Before the founders are known the members are those of SPEC, with id 0; from then on they are libraft's configuration. */
+ * Before the founders are known the members are those of SPEC, with id 0; from then on they are libraft's configuration.
+ *
+ * The configuration keeps the address that a member joined with. --moved overrides it, and the member's own hello overrides both.
+ * A move thus needs no quorum: a member that has moved dials the others, and they dial back. */
 #include "replica/cluster/members.h"
 
 #include <stdlib.h>
@@ -11,13 +14,48 @@
 #include "replica/state/member.h"
 #include "replica/state/state.h"
 
+const struct replica_member *members_find_moved(const struct replica *replica, const char *name)
+{
+    for (size_t i = 0; i < replica->options.n_moved; i++) {
+        if (strcmp(replica->options.moved[i].name, name) == 0) {
+            return &replica->options.moved[i];
+        }
+    }
+    return NULL;
+}
+
+static void member_locate(const struct replica *replica, struct member *member, const struct address *configured)
+{
+    struct address address = *configured;
+    const struct replica_member *moved = members_find_moved(replica, configured->name);
+    if (moved != NULL) {
+        struct buffer text;
+        buffer_init(&text);
+        address_render(moved->name, configured->incarnation, moved, &text);
+        CHECK(address_parse((const char *)text.base, &address));
+        buffer_close(&text);
+    }
+    if (member->has_announced) {
+        CHECK(address_set_raft(&address, slice_of(member->address.raft)));
+    }
+    member->address = address;
+}
+
+void member_follow(struct member *member, struct slice raft_address)
+{
+    if (address_set_raft(&member->address, raft_address)) {
+        member->has_announced = true;
+        peer_set_address(member->peer, member->address.raft_host, member->address.raft_port);
+    }
+}
+
 struct member *member_add(struct replica *replica, uint64_t id, const struct address *address)
 {
     CHECK(replica->members.n < MEMBERS_ROOM);
     struct member *member = calloc(1, sizeof *member);
     CHECK(member != NULL);
     member->id = id;
-    member->address = *address;
+    member_locate(replica, member, address);
     member->outbox = outbox_new();
     const struct storage_identity *identity = storage_identity(replica->options.storage);
     bool same_name = strcmp(address->name, replica->options.name) == 0;
@@ -106,14 +144,14 @@ static struct member *member_meant(struct replica *replica, uint64_t id, const c
     return NULL;
 }
 
-static void member_update(struct member *member, uint64_t id, const struct address *address)
+static void member_update(const struct replica *replica, struct member *member, uint64_t id, const struct address *address)
 {
     member->id = id;
-    member->address = *address;
+    member_locate(replica, member, address);
     member->is_guest = false;
     if (member->peer != NULL) {
         peer_set_incarnation(member->peer, address->incarnation);
-        peer_set_address(member->peer, address->raft_host, address->raft_port);
+        peer_set_address(member->peer, member->address.raft_host, member->address.raft_port);
     }
 }
 
@@ -175,7 +213,7 @@ void members_sync(struct replica *replica, const struct raft_configuration *conf
         }
         struct member *member = member_meant(replica, server->id, address.name);
         if (member != NULL) {
-            member_update(member, server->id, &address);
+            member_update(replica, member, server->id, &address);
         } else if (replica->members.n < MEMBERS_ROOM) {
             (void)member_add(replica, server->id, &address);
         }

@@ -1,5 +1,6 @@
 #include "replica/state/address.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -65,6 +66,20 @@ bool address_parse(const char *text, struct address *address)
            take_word(&text, address->http, sizeof address->http) && *text == 0 &&
            parse_incarnation(digits, address->incarnation) &&
            split_port(address->raft, address->raft_host, sizeof address->raft_host, &address->raft_port);
+}
+
+bool address_set_raft(struct address *address, struct slice text)
+{
+    char raft[sizeof address->raft];
+    if (text.len == 0 || text.len >= sizeof raft) {
+        return false;
+    }
+    (void)snprintf(raft, sizeof raft, "%.*s", SLICE_PRINT(text));
+    if (!split_port(raft, address->raft_host, sizeof address->raft_host, &address->raft_port)) {
+        return false;
+    }
+    (void)snprintf(address->raft, sizeof address->raft, "%s", raft);
+    return true;
 }
 
 void address_render_host_port(const char *host, uint16_t port, struct buffer *text)

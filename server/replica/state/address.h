@@ -16,6 +16,8 @@ struct address {
 };
 
 bool address_parse(const char *text, struct address *address);
+/* Sets the Raft address to HOST:PORT. False: `text` is not one, and nothing has changed. */
+bool address_set_raft(struct address *address, struct slice text);
 void address_render(const char *name, const uint8_t incarnation[16], const struct replica_member *spec,
                     struct buffer *text);
 void address_render_host_port(const char *host, uint16_t port, struct buffer *text);
