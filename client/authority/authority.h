@@ -5,6 +5,7 @@
 #ifndef BATON_AUTHORITY_AUTHORITY_H
 #define BATON_AUTHORITY_AUTHORITY_H
 
+#include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
 
@@ -18,6 +19,7 @@ struct authority_request {
     const char *sans[AUTHORITY_SANS];
     uint64_t days; /* OPTION_ABSENT: as before */
     uint64_t grace_ms;
+    const json_t *origin; /* from setup_describe_node, to rebuild a lost directory; may be NULL */
     bool creates;
 };
 
@@ -27,7 +29,7 @@ struct authority;
 typedef bool authority_change(struct authority *authority);
 authority_change authority_init, authority_add_node, authority_replace_node, authority_remove_node, authority_renew;
 authority_change authority_add_host, authority_add_reader, authority_rotate, authority_revoke;
-authority_change authority_set_receiver, authority_list;
+authority_change authority_set_receiver, authority_list, authority_move_node, authority_replace_ca;
 
 /* Applies the change, prints what to do with the bundles, and returns the exit code. */
 int authority_run(const struct authority_request *request, authority_change *change);

@@ -8,8 +8,8 @@
 #include "common/system.h"
 #include "common/text.h"
 
-/* A program that knows only the first would give every token all prefixes. */
-enum { STATE_FORMAT = 1, STATE_FORMAT_WITH_PREFIXES = 2 };
+/* An older program would give every token all prefixes, or write bundles that forget a move or a replaced CA. */
+enum { STATE_FORMAT = 1, STATE_FORMAT_WITH_PREFIXES = 2, STATE_FORMAT_WITH_CHANGES = 3 };
 
 struct authority {
     const struct authority_request *request;
@@ -21,7 +21,8 @@ struct authority {
     int64_t now_s;
     int lock; /* the open directory */
     int failure_code;
-    const char *advice; /* printed last; may be NULL */
+    const char *advice;     /* printed last; may be NULL */
+    const char *new_ca_key; /* of a CA that this command has created as a replacement; else NULL */
 };
 
 /* state.c. Results live until the command ends. */
@@ -33,6 +34,7 @@ const char *authority_time(struct authority *authority, int64_t at_s);
 const char *authority_read(struct authority *authority, const char *name); /* NULL: see errno */
 bool authority_write(struct authority *authority, const char *name, const char *text);
 bool authority_save(struct authority *authority);
+void authority_require_format(struct authority *authority, int format);
 /* Prints the message and returns false. */
 bool authority_fail(struct authority *authority, int code, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
@@ -46,16 +48,27 @@ bool authority_check_name(struct authority *authority, const char *name); /* als
 /* The node founded the cluster alone and now has peers. Without its data it must join them, or it would found a second cluster. */
 bool authority_is_grown_founder(const struct authority *authority, const json_t *node);
 bool authority_is_host(const char *host);
+/* `entry` is NAME=HOST[:HTTP_PORT[:RAFT_PORT]]. NULL: it is not. */
+json_t *authority_parse_node(struct authority *authority, const char *entry);
+/* Adds it to the state, without a certificate. NULL: the reason has been printed. */
+json_t *authority_insert_node(struct authority *authority, const char *entry);
 
 /* certificates.c */
 bool authority_set_certificate_options(struct authority *authority);
 bool authority_create_ca(struct authority *authority);
+/* Moves the key of a replaced CA into place once the saved state has that CA, and otherwise deletes it. */
+bool authority_settle_ca(struct authority *authority);
 bool authority_certify(struct authority *authority, json_t *node);
 
 /* tokens.c */
 void authority_create_secrets(struct authority *authority);
+/* Gives each token in a node's file a new secret. The old secrets work for the grace period. */
+bool authority_import_tokens(struct authority *authority, const json_t *lines);
 const char *token_prefixes(const json_t *token);
 const char *authority_render_tokens(struct authority *authority);
+
+/* rebuild.c: fills an empty state, except for the CA, from the request's origin. */
+bool authority_rebuild(struct authority *authority);
 
 /* bundles.c */
 bool authority_write_bundles(struct authority *authority);

@@ -42,7 +42,11 @@ static json_t *bundle_create(struct authority *authority, const char *kind, cons
 {
     json_t *bundle =
         system_require(json_pack("{si ss ss s[]}", "baton_bundle", BUNDLE_FORMAT, "kind", kind, "name", name, "nodes"));
-    members_copy(bundle, authority->state, (const char *[]){"serial", "expires_s", "ca", NULL});
+    members_copy(bundle, authority->state,
+                 (const char *[]){"serial", "expires_s", "ca", "first_ca", "ca_serial", NULL});
+    if (state_text(bundle, "first_ca") != NULL) {
+        state_set(bundle, "baton_bundle", json_integer(BUNDLE_FORMAT_WITH_CHANGES));
+    }
     const char *key;
     const json_t *node;
     json_object_foreach(authority->nodes, key, node)
@@ -84,6 +88,22 @@ static bool bundle_update(struct authority *authority, json_t *bundle, const cha
     return is_written;
 }
 
+static void moves_add(struct authority *authority, json_t *bundle)
+{
+    const char *name;
+    const json_t *node;
+    json_object_foreach(authority->nodes, name, node)
+    {
+        if (json_is_true(json_object_get(node, "moved"))) {
+            const char *list = state_text(bundle, "moved");
+            const char *entry = state_text(node, "entry");
+            state_set(bundle, "moved",
+                      json_string(list == NULL ? entry : authority_format(authority, "%s,%s", list, entry)));
+            state_set(bundle, "baton_bundle", json_integer(BUNDLE_FORMAT_WITH_CHANGES));
+        }
+    }
+}
+
 static bool node_write(struct authority *authority, const char *name, const json_t *node)
 {
     json_t *bundle = bundle_create(authority, "node", name);
@@ -94,6 +114,7 @@ static bool node_write(struct authority *authority, const char *name, const json
                  (const char *[]){"webhook", "notify_command", NULL});
     state_set(bundle, "cluster",
               json_string(joins ? state_text(node, "entry") : state_text(authority->state, "founders")));
+    moves_add(authority, bundle);
     state_set(bundle, "tokens", json_string(authority_render_tokens(authority)));
     state_set(bundle, "token", token_secret(authority, "nodes"));
     state_set(bundle, "join_token", joins ? token_secret(authority, "join") : NULL);
@@ -128,10 +149,12 @@ static bool token_write(struct authority *authority, const char *name, const jso
     state_set(bundle, "token", token_secret(authority, name));
     members_copy(bundle, token, (const char *[]){"holder", NULL});
     const char *holder = state_text(token, "holder");
-    const char *place =
-        authority_format(authority, "%s and, after the nodes, run as root", holder != NULL ? holder : "each job host");
+    bool is_admin = strcmp(kind, "admin") == 0;
+    const char *place = is_admin ? "your machine" : "each job host";
+    bool is_abrupt = authority->new_ca_key != NULL && json_object_get(authority->state, "cross_certificate") == NULL;
     return bundle_update(authority, bundle,
-                         strcmp(kind, "admin") == 0 ? "your machine and, after the nodes, run as yourself" : place);
+                         authority_format(authority, "%s and, after the %s, run as %s", holder != NULL ? holder : place,
+                                          is_abrupt ? "first node" : "nodes", is_admin ? "yourself" : "root"));
 }
 
 bool authority_write_bundles(struct authority *authority)

@@ -64,8 +64,7 @@ static bool port_parse(const char *text, uint64_t *port)
     return (text == NULL || options_parse_number(text, port)) && *port >= 1 && *port <= UINT16_MAX;
 }
 
-/* NULL: `entry` is not an entry of BATON_CLUSTER. */
-static json_t *node_parse(const char *entry)
+json_t *authority_parse_node(struct authority *authority, const char *entry)
 {
     char text[1024];
     bool fits = snprintf(text, sizeof text, "%s", entry) < (int)sizeof text;
@@ -86,8 +85,13 @@ static json_t *node_parse(const char *entry)
     if (!is_valid || !port_parse(rest, &raft_port) || raft_port == http_port) {
         return NULL;
     }
-    return json_pack("{ss ss si si ss}", "name", name, "host", host, "http_port", (int)http_port, "raft_port",
-                     (int)raft_port, "entry", entry);
+    return authority_keep(authority, json_pack("{ss ss si si ss}", "name", name, "host", host, "http_port",
+                                               (int)http_port, "raft_port", (int)raft_port, "entry", entry));
+}
+
+static const char *entry_name(struct authority *authority, const char *entry)
+{
+    return authority_format(authority, "%.*s", (int)strcspn(entry, "="), entry);
 }
 
 static bool node_uses_port(const json_t *node, json_int_t port)
@@ -97,7 +101,7 @@ static bool node_uses_port(const json_t *node, json_int_t port)
 
 static bool node_add(struct authority *authority, const char *entry)
 {
-    json_t *node = authority_keep(authority, node_parse(entry));
+    json_t *node = authority_parse_node(authority, entry);
     if (node == NULL) {
         return authority_fail(authority, EXIT_USAGE,
                               "\"%.300s\" is not NAME=HOST[:HTTP_PORT[:RAFT_PORT]], as in n1=10.0.0.1. HOST is a name "
@@ -124,6 +128,11 @@ static bool node_add(struct authority *authority, const char *entry)
     }
     state_set(authority->nodes, state_text(node, "name"), json_incref(node));
     return true;
+}
+
+json_t *authority_insert_node(struct authority *authority, const char *entry)
+{
+    return node_add(authority, entry) ? json_object_get(authority->nodes, entry_name(authority, entry)) : NULL;
 }
 
 static void even_count_warn(const struct authority *authority)
@@ -163,8 +172,8 @@ bool authority_init(struct authority *authority)
         authority->advice = "The directory already has this cluster; its CA and secrets are unchanged.";
         return json_equal(before, authority->state) ||
                authority_fail(authority, EXIT_REFUSED,
-                              "%s already has a cluster: change it with baton bundle. To start over, as after a "
-                              "mistyped address, choose another directory",
+                              "%s already has a cluster: change it with baton bundle. To start over, "
+                              "choose another directory",
                               request->directory);
     }
     authority_create_secrets(authority);
@@ -181,24 +190,31 @@ bool authority_init(struct authority *authority)
 
 bool authority_is_grown_founder(const struct authority *authority, const json_t *node)
 {
-    return json_object_size(authority->nodes) > 1 &&
-           text_is_same(state_text(node, "entry"), state_text(authority->state, "founders"));
+    const char *founders = state_text(authority->state, "founders");
+    return json_object_size(authority->nodes) > 1 && strchr(founders, ',') == NULL &&
+           strncmp(founders, state_text(node, "entry"), strcspn(founders, "=") + 1) == 0;
 }
 
 bool authority_add_node(struct authority *authority)
 {
     const char *entry = authority->request->words[0];
-    const char *name = authority_format(authority, "%.*s", (int)strcspn(entry, "="), entry);
+    const char *name = entry_name(authority, entry);
     if (text_is_same(state_text(json_object_get(authority->nodes, name), "entry"), entry)) {
         authority->advice = authority_format(
             authority, "%s is already a node. If it has lost its data, use baton bundle replace-node.", name);
         return true;
     }
-    if (!node_add(authority, entry)) {
+    if (json_object_get(authority->nodes, name) != NULL) {
+        return authority_fail(
+            authority, EXIT_USAGE,
+            "%s is already the name of a node: choose another name, or change its address with baton bundle move-node",
+            name);
+    }
+    json_t *node = authority_insert_node(authority, entry);
+    if (node == NULL) {
         return false;
     }
     even_count_warn(authority);
-    json_t *node = json_object_get(authority->nodes, name);
     state_set(node, "joins", json_true());
     authority->advice = authority_format(
         authority, "%s joins with its own setup. The other setups tell clients and notifiers its address.", name);
@@ -210,6 +226,38 @@ bool authority_add_node(struct authority *authority)
                              "older bundles: after a disk loss, they could found a second cluster.",
                              name, state_text(first, "name"));
     }
+    return authority_certify(authority, node);
+}
+
+bool authority_move_node(struct authority *authority)
+{
+    const char *entry = authority->request->words[0];
+    const char *name = entry_name(authority, entry);
+    json_t *node = json_object_get(authority->nodes, name);
+    if (node == NULL) {
+        return authority_fail(authority, EXIT_REFUSED, "there is no node %s: see baton bundle list", name);
+    }
+    if (text_is_same(state_text(node, "entry"), entry)) {
+        authority->advice = authority_format(authority, "The bundles already have this address of %s.", name);
+        return true;
+    }
+    /* The address is checked against the other nodes in a copy, so that the node keeps its place among the endpoints. */
+    json_t *nodes = authority->nodes;
+    authority->nodes = authority_keep(authority, system_require(json_copy(nodes)));
+    state_set(authority->nodes, name, NULL);
+    json_t *address = authority_insert_node(authority, entry);
+    authority->nodes = nodes;
+    if (address == NULL || json_object_update(node, address) != 0) {
+        return false;
+    }
+    state_set(node, "moved", json_true());
+    authority_require_format(authority, STATE_FORMAT_WITH_CHANGES);
+    authority->advice =
+        authority_format(authority,
+                         "Set up %s first, once its host has the address: it restarts with its data. For another "
+                         "machine, stop it and copy /var/lib/baton there before.\n"
+                         "Running jobs keep their endpoints: those that know no other node lose their locks.",
+                         name);
     return authority_certify(authority, node);
 }
 

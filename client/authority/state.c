@@ -106,6 +106,13 @@ bool authority_save(struct authority *authority)
     return authority_write(authority, STATE_FILE, text_keep(authority, bundle_render(authority->state)));
 }
 
+void authority_require_format(struct authority *authority, int format)
+{
+    if (state_number(authority->state, "baton_authority") < format) {
+        state_set(authority->state, "baton_authority", json_integer(format));
+    }
+}
+
 static bool state_load(struct authority *authority)
 {
     const char *path = authority_path(authority, STATE_FILE);
@@ -116,17 +123,18 @@ static bool state_load(struct authority *authority)
     json_t *state =
         text == NULL ? NULL : authority_keep(authority, json_loads(text + strspn(text, "\xef\xbb\xbf"), 0, NULL));
     if (text != NULL && (state == NULL || !bundle_checksum_matches(state))) {
-        return authority_fail(authority, EXIT_REFUSED, "%s is damaged or was edited: restore it from a backup", path);
+        return authority_fail(authority, EXIT_REFUSED,
+                              "%s is damaged or was edited: restore it from a backup. " BUNDLE_LOST_ADVICE, path);
     }
     json_int_t format = state_number(state, "baton_authority");
-    if (text != NULL && format != STATE_FORMAT && format != STATE_FORMAT_WITH_PREFIXES) {
+    if (text != NULL && (format < STATE_FORMAT || format > STATE_FORMAT_WITH_CHANGES)) {
         return authority_fail(authority, EXIT_REFUSED, "%s has a format that this version can't read: upgrade baton",
                               path);
     }
     if (state_text(state, "ca") == NULL) {
         if (!authority->request->creates) {
             return authority_fail(authority, EXIT_REFUSED,
-                                  "%s has no cluster: give the directory that baton init wrote",
+                                  "%s has no cluster: give the directory that baton init wrote. " BUNDLE_LOST_ADVICE,
                                   authority->request->directory);
         }
         state = authority_keep(
@@ -146,7 +154,8 @@ static bool state_load(struct authority *authority)
 static bool change_apply(struct authority *authority, authority_change *change)
 {
     const json_t *before = authority_keep(authority, json_deep_copy(authority->state));
-    return change(authority) && (json_equal(before, authority->state) || authority_save(authority)) &&
+    return authority_settle_ca(authority) && change(authority) &&
+           (json_equal(before, authority->state) || authority_save(authority)) && authority_settle_ca(authority) &&
            authority_write_bundles(authority);
 }
 
@@ -161,8 +170,12 @@ int authority_run(const struct authority_request *request, authority_change *cha
     struct authority authority = {
         .request = request, .pool = system_require(json_array()), .failure_code = EXIT_OUTPUT};
     authority.lock = open(request->directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    bool is_missing = authority.lock < 0 && errno == ENOENT;
     bool is_locked =
         (authority.lock >= 0 && flock(authority.lock, LOCK_EX) == 0) || system_fail("open", request->directory);
+    if (is_missing) {
+        command_complain(BUNDLE_LOST_ADVICE);
+    }
     authority.now_s = time(NULL);
     bool is_done = is_locked && state_load(&authority) && change_apply(&authority, change);
     if (is_done && authority.advice != NULL) {

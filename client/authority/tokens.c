@@ -1,6 +1,7 @@
 /* The cluster's secrets, and the nodes' tokens file. */
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "authority/authority_private.h"
 #include "authority/prefixes.h"
@@ -109,7 +110,7 @@ static bool token_set_prefixes(struct authority *authority, json_t *token)
         return false;
     }
     state_set(token, "prefixes", json_string(given));
-    state_set(authority->state, "baton_authority", json_integer(STATE_FORMAT_WITH_PREFIXES));
+    authority_require_format(authority, STATE_FORMAT_WITH_PREFIXES);
     return true;
 }
 
@@ -173,16 +174,45 @@ static json_t *token_find(struct authority *authority)
     return token;
 }
 
+static bool grace_check(struct authority *authority)
+{
+    return authority->request->grace_ms / 1000 <= GRACE_MAX_S ||
+           authority_fail(authority, EXIT_USAGE, "--grace is at most 365d");
+}
+
+bool authority_import_tokens(struct authority *authority, const json_t *lines)
+{
+    for (size_t i = 0; i < json_array_size(lines); i++) {
+        const json_t *line = json_array_get(lines, i);
+        const char *name = state_text(line, "name");
+        if (json_object_get(authority->tokens, name) == NULL) {
+            if (!authority_check_name(authority, name)) {
+                return false;
+            }
+            const char *role = state_text(line, "role");
+            state_set(authority->tokens, name, token_create(role, strcmp(role, "read") == 0 ? "reader" : "host"));
+        }
+        json_t *token = json_object_get(authority->tokens, name);
+        state_set(token, "holder", json_string(state_text(line, "holder")));
+        state_set(token, "prefixes", json_string(state_text(line, "prefixes")));
+        int64_t end_s = authority->now_s + (int64_t)(authority->request->grace_ms / 1000);
+        const char *expires = state_text(line, "expires");
+        struct tm fields = {0};
+        if (expires != NULL && strptime(expires, "%Y-%m-%dT%H:%M:%SZ", &fields) != NULL && timegm(&fields) < end_s) {
+            end_s = timegm(&fields);
+        }
+        state_set(json_object_get(token, "retired"), state_text(line, "digest"), json_integer(end_s));
+    }
+    return grace_check(authority) && tokens_prune(authority);
+}
+
 bool authority_rotate(struct authority *authority)
 {
     json_t *token = token_find(authority);
-    if (token == NULL) {
+    if (token == NULL || !grace_check(authority)) {
         return false;
     }
     int64_t grace_s = (int64_t)(authority->request->grace_ms / 1000);
-    if (grace_s > GRACE_MAX_S) {
-        return authority_fail(authority, EXIT_USAGE, "--grace is at most 365d");
-    }
     int64_t end_s = authority->now_s + grace_s;
     json_t *retired = json_object_get(token, "retired");
     const char *digest;

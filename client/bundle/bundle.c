@@ -56,6 +56,8 @@ static bool bundle_parse(struct bundle *bundle)
                     "serial", &bundle->serial, "expires_s", &bundle->expires_s, "ca", &bundle->ca, "nodes", &nodes,
                     "token", &bundle->token, "holder", &bundle->holder, "join_token", &bundle->join_token, "webhook",
                     &bundle->webhook, "notify_command", &bundle->notify_command) != 0 ||
+        json_unpack(bundle->json, "{s?s s?I s?s}", "first_ca", &bundle->first_ca, "ca_serial", &bundle->ca_serial,
+                    "moved", &bundle->moved) != 0 ||
         json_array_size(nodes) == 0 || json_array_size(nodes) > BUNDLE_NODES) {
         return false;
     }
@@ -86,7 +88,7 @@ static const char *bundle_fault(struct bundle *bundle)
     if (!bundle_checksum_matches(bundle->json)) {
         return "is damaged: its checksum is wrong. Copy it again from the directory of baton init";
     }
-    if (format > BUNDLE_FORMAT || !bundle_parse(bundle)) {
+    if (format > BUNDLE_FORMAT_WITH_CHANGES || !bundle_parse(bundle)) {
         return "has a format that this version can't read: upgrade baton on this host";
     }
     if (json_integer_value(json_object_get(bundle->json, "valid_from_s")) > time(NULL)) {

@@ -8,7 +8,11 @@
 #include <jansson.h>
 #include <stdbool.h>
 
-enum { BUNDLE_FORMAT = 1, BUNDLE_NODES = 31 };
+/* A program that knows only the first format would ignore `moved`, and take a replaced CA for another cluster's. */
+enum { BUNDLE_FORMAT = 1, BUNDLE_FORMAT_WITH_CHANGES = 2, BUNDLE_NODES = 31 };
+
+#define BUNDLE_LOST_ADVICE                                                                                             \
+    "If the directory of baton init is lost, run as root on a node: baton bundle replace-ca NEW_DIR --from /etc/baton"
 
 enum bundle_kind { BUNDLE_NODE, BUNDLE_HOST, BUNDLE_ADMIN };
 
@@ -24,6 +28,9 @@ struct bundle {
     json_int_t serial;
     json_int_t expires_s; /* Unix time */
     const char *ca;       /* PEM */
+    const char *first_ca; /* digest of the cluster's first CA; NULL: `ca` is the first */
+    json_int_t ca_serial; /* rises with each replacement of the CA */
+    const char *moved;    /* a node's BATON_MOVED; may be NULL */
     struct bundle_node nodes[BUNDLE_NODES];
     int node_count;
     const char *token;

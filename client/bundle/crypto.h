@@ -20,9 +20,10 @@ void crypto_secret(char text[CRYPTO_SECRET_TEXT_BYTES]);
 
 struct crypto_request {
     const char *common_name;
-    const char *const *names; /* host names and IP addresses, ended by NULL; unused for a CA */
+    const char *const *names; /* host names and IP addresses, ended by NULL. NULL: the result is a CA */
     int64_t from_s, until_s;
-    const char *ca, *ca_key; /* PEM. NULL: the result is a self-signed CA */
+    const char *ca, *ca_key; /* PEM. NULL: the result is self-signed */
+    const char *key;         /* PEM. NULL: a new one */
 };
 
 struct crypto_pair {
@@ -31,6 +32,9 @@ struct crypto_pair {
 
 /* Creates a P-256 key and its certificate in a zeroed pair. The caller ensures that the CA's key matches the CA. */
 bool crypto_issue(const struct crypto_request *request, struct crypto_pair *pair);
+
+/* The host names and IP addresses of the first certificate in `pem`, each followed by a comma. */
+bool crypto_list_names(const char *pem, char names[CRYPTO_PEM_BYTES]);
 
 /* Each backend also provides these two. */
 bool crypto_random(unsigned char *bytes, size_t len);

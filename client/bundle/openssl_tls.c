@@ -39,6 +39,22 @@ static void identity_close(const struct identity *identity)
     EVP_PKEY_free(identity->key);
 }
 
+static bool key_import(EVP_PKEY **key, const char *text)
+{
+    BIO *pem = BIO_new_mem_buf(text, -1);
+    bool is_read = pem != NULL && PEM_read_bio_PrivateKey(pem, key, NULL, NULL) != NULL;
+    BIO_free_all(pem);
+    return is_read;
+}
+
+static bool certificate_import(X509 **certificate, const char *text)
+{
+    BIO *pem = BIO_new_mem_buf(text, -1);
+    bool is_read = pem != NULL && PEM_read_bio_X509(pem, certificate, NULL, NULL) != NULL;
+    BIO_free_all(pem);
+    return is_read;
+}
+
 static bool identity_generate(struct identity *subject, const struct crypto_request *request)
 {
     unsigned char serial[CRYPTO_SERIAL_BYTES] = {1}; /* positive, without a leading zero */
@@ -46,8 +62,10 @@ static bool identity_generate(struct identity *subject, const struct crypto_requ
     X509 *certificate = subject->certificate = X509_new();
     bool is_generated = context != NULL && certificate != NULL && EVP_PKEY_keygen_init(context) == 1 &&
                         EVP_PKEY_CTX_set_ec_paramgen_curve_nid(context, NID_X9_62_prime256v1) == 1 &&
-                        EVP_PKEY_keygen(context, &subject->key) == 1 && crypto_random(serial + 1, sizeof serial - 1) &&
-                        X509_set_version(certificate, 2) == 1 && X509_set_pubkey(certificate, subject->key) == 1 &&
+                        (request->key != NULL ? key_import(&subject->key, request->key)
+                                              : EVP_PKEY_keygen(context, &subject->key) == 1) &&
+                        crypto_random(serial + 1, sizeof serial - 1) && X509_set_version(certificate, 2) == 1 &&
+                        X509_set_pubkey(certificate, subject->key) == 1 &&
                         ASN1_STRING_set(X509_get_serialNumber(certificate), serial, sizeof serial) == 1 &&
                         ASN1_TIME_set(X509_getm_notBefore(certificate), (time_t)request->from_s) != NULL &&
                         ASN1_TIME_set(X509_getm_notAfter(certificate), (time_t)request->until_s) != NULL &&
@@ -71,12 +89,7 @@ static bool identity_export(const struct identity *subject, struct crypto_pair *
 
 static bool ca_load(struct identity *ca, const struct crypto_request *request)
 {
-    BIO *pem = BIO_new(BIO_s_mem());
-    bool is_loaded = pem != NULL && BIO_puts(pem, request->ca) > 0 &&
-                     PEM_read_bio_X509(pem, &ca->certificate, NULL, NULL) != NULL &&
-                     BIO_puts(pem, request->ca_key) > 0 && PEM_read_bio_PrivateKey(pem, &ca->key, NULL, NULL) != NULL;
-    BIO_free_all(pem);
-    return is_loaded;
+    return certificate_import(&ca->certificate, request->ca) && key_import(&ca->key, request->ca_key);
 }
 
 static bool extension_add(X509V3_CTX *context, int nid, const char *value)
@@ -103,13 +116,13 @@ static bool extensions_add(X509 *certificate, const struct identity *signer, con
 {
     X509V3_CTX context = {0};
     X509V3_set_ctx(&context, signer->certificate, certificate, NULL, NULL, 0);
-    bool is_ca = request->ca == NULL;
+    bool is_ca = request->names == NULL;
     return extension_add(&context, NID_subject_key_identifier, "hash") &&
            extension_add(&context, NID_basic_constraints, is_ca ? "critical,CA:TRUE" : "critical,CA:FALSE") &&
            extension_add(&context, NID_key_usage,
                          is_ca ? "critical,keyCertSign,cRLSign" : "critical,digitalSignature") &&
-           (is_ca || (extension_add(&context, NID_authority_key_identifier, "keyid:always") &&
-                      extension_add(&context, NID_ext_key_usage, "serverAuth,clientAuth") &&
+           (request->ca == NULL || extension_add(&context, NID_authority_key_identifier, "keyid:always")) &&
+           (is_ca || (extension_add(&context, NID_ext_key_usage, "serverAuth,clientAuth") &&
                       names_add(&context, request->names)));
 }
 
@@ -126,4 +139,28 @@ bool crypto_issue(const struct crypto_request *request, struct crypto_pair *pair
     identity_close(&subject);
     identity_close(&ca);
     return is_issued;
+}
+
+bool crypto_list_names(const char *pem, char names[CRYPTO_PEM_BYTES])
+{
+    library_init();
+    X509 *certificate = NULL;
+    bool is_read = certificate_import(&certificate, pem);
+    GENERAL_NAMES *list = is_read ? X509_get_ext_d2i(certificate, NID_subject_alt_name, NULL, NULL) : NULL;
+    size_t len = 0;
+    names[0] = 0;
+    for (int i = 0; i < sk_GENERAL_NAME_num(list) && len < CRYPTO_PEM_BYTES; i++) {
+        int kind = 0;
+        char address[INET6_ADDRSTRLEN];
+        const ASN1_STRING *value = GENERAL_NAME_get0_value(sk_GENERAL_NAME_value(list, i), &kind);
+        const char *name = kind == GEN_DNS ? (const char *)ASN1_STRING_get0_data(value) : NULL;
+        if (kind == GEN_IPADD && (ASN1_STRING_length(value) == 4 || ASN1_STRING_length(value) == 16)) {
+            name = inet_ntop(ASN1_STRING_length(value) == 4 ? AF_INET : AF_INET6, ASN1_STRING_get0_data(value), address,
+                             sizeof address);
+        }
+        len += name != NULL ? (size_t)snprintf(names + len, CRYPTO_PEM_BYTES - len, "%s,", name) : 0;
+    }
+    GENERAL_NAMES_free(list);
+    X509_free(certificate);
+    return is_read && len < CRYPTO_PEM_BYTES;
 }

@@ -110,6 +110,11 @@ const char *setup_url(struct setup *setup, const struct bundle_node *node)
                         (unsigned)node->http_port);
 }
 
+const char *setup_cluster(struct setup *setup)
+{
+    return setup->bundle.first_ca != NULL ? setup->bundle.first_ca : setup_digest(setup, setup->bundle.ca);
+}
+
 const char *field_get(const json_t *object, const char *key)
 {
     return json_string_value(json_object_get(object, key));

@@ -61,11 +61,12 @@ static const char *node_env(struct setup *setup)
     bool is_joiner = bundle->join_token != NULL;
     return setup_format(
         setup,
-        "# Written by batond setup. Your own settings belong in batond.env, which overrides these.\n%s%s%s%s%s%s%s%s%s",
+        "# Written by batond setup. Your own settings belong in batond.env, which overrides "
+        "these.\n%s%s%s%s%s%s%s%s%s%s",
         env_file_line(setup, "BATON_NODE", bundle->name), env_file_line(setup, "BATON_CLUSTER", bundle->cluster),
-        path_line(setup, "BATON_CLUSTER_KEY_FILE", "cluster-key"), path_line(setup, "BATON_TOKENS", "tokens"),
-        path_line(setup, "BATON_TLS_CA", "ca.pem"), path_line(setup, "BATON_TLS_CERT", "node.pem"),
-        path_line(setup, "BATON_TLS_KEY", "node.key"),
+        env_file_line(setup, "BATON_MOVED", bundle->moved), path_line(setup, "BATON_CLUSTER_KEY_FILE", "cluster-key"),
+        path_line(setup, "BATON_TOKENS", "tokens"), path_line(setup, "BATON_TLS_CA", "ca.pem"),
+        path_line(setup, "BATON_TLS_CERT", "node.pem"), path_line(setup, "BATON_TLS_KEY", "node.key"),
         env_file_line(setup, "BATON_JOIN", is_joiner ? endpoints_without(setup, setup->self) : NULL),
         path_line(setup, "BATON_JOIN_TOKEN_FILE", is_joiner ? "join-token" : NULL));
 }
@@ -90,8 +91,10 @@ static void plan_node(struct setup *setup)
         plan_secret(setup, "join-token", bundle->join_token, "batond");
     }
     (void)install_add(setup, "node.env", node_env(setup), NULL); /* last: the unit can start once it exists */
-    if (install_needs_reload(setup, "node.pem") || install_needs_reload(setup, "tokens")) {
-        plan_action(setup, SETUP_NODE, "reload");
+    bool must_restart = preflight_moves_node(setup) ||
+                        text_is_same(field_get(setup_section(setup, "actions"), units_name(SETUP_NODE)), "restart");
+    if (must_restart || install_needs_reload(setup, "node.pem") || install_needs_reload(setup, "tokens")) {
+        plan_action(setup, SETUP_NODE, must_restart ? "restart" : "reload");
     }
     /* A node that waits to bootstrap reads BATON_JOIN only at its start. */
     if (bundle->join_token != NULL && install_find(setup, "node.env")->state == FILE_OUTDATED &&
@@ -166,17 +169,32 @@ static bool receiver_remember(struct setup *setup)
     return true;
 }
 
+static const char *entries_render(struct setup *setup)
+{
+    const char *list = "";
+    for (int i = 0; i < setup->bundle.node_count; i++) {
+        const struct bundle_node *node = &setup->bundle.nodes[i];
+        list = setup_format(setup, "%s%s%s=%s:%d", list, i == 0 ? "" : ",", node->name,
+                            setup_url(setup, node) + strlen("https://"), node->raft_port);
+    }
+    return list;
+}
+
 static void bundle_remember(struct setup *setup)
 {
     static const char *const roles[] = {[BUNDLE_NODE] = "node", [BUNDLE_HOST] = "host", [BUNDLE_ADMIN] = "admin"};
     const struct bundle *bundle = &setup->bundle;
     json_int_t serial = (json_int_t)bundle->serial;
-    field_set(setup->record, "cluster", setup_digest(setup, bundle->ca));
+    field_set(setup->record, "cluster", setup_cluster(setup));
+    if (bundle->first_ca != NULL) {
+        (void)json_object_set_new(setup->record, "ca_serial", json_integer(bundle->ca_serial));
+    }
     field_set(setup->record, roles[bundle->kind], bundle->name);
     (void)json_object_set_new(setup_section(setup, "serials"), bundle->name, json_integer(serial));
     if (serial >= json_integer_value(json_object_get(setup->record, "serial"))) {
         (void)json_object_set_new(setup->record, "serial", json_integer(serial));
         field_set(setup->record, "endpoints", endpoints_without(setup, NULL));
+        field_set(setup->record, "entries", entries_render(setup));
     }
     if (bundle->kind == BUNDLE_HOST) {
         field_set(setup->record, "holder", bundle->holder);

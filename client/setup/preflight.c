@@ -12,7 +12,7 @@ bool preflight_has_data(struct setup *setup)
 
 const char *preflight_data_mark(struct setup *setup)
 {
-    return setup_format(setup, "cluster=%s\nnode=%s\n", setup_digest(setup, setup->bundle.ca), setup->bundle.name);
+    return setup_format(setup, "cluster=%s\nnode=%s\n", setup_cluster(setup), setup->bundle.name);
 }
 
 /* Whether a file that was written by hand has `setting`, but none of this cluster's URLs. */
@@ -26,22 +26,38 @@ static bool names_other_cluster(struct setup *setup, const char *name, const cha
     return is_other;
 }
 
+/* The files that tie this host to its cluster. agent.yaml and the operator's own files are not among them. */
+static const char *cluster_files(struct setup *setup)
+{
+    json_t *files = json_object_get(setup->old_record, "files");
+    const char *list = files != NULL ? "setup.state" : "ca.pem";
+    for (void *at = json_object_iter(files); at != NULL; at = json_object_iter_next(files, at)) {
+        const char *name = json_object_iter_key(at);
+        if (strcmp(name, "agent.yaml") != 0 && access(setup_path(setup, name), F_OK) == 0) {
+            list = setup_format(setup, "%s %s", list, name);
+        }
+    }
+    return list;
+}
+
 static const char *cluster_fault(struct setup *setup)
 {
     const char *recorded = field_get(setup->old_record, "cluster");
     const char *ca = setup_read(setup, setup_path(setup, "ca.pem"));
-    if (recorded != NULL ? strcmp(recorded, setup_digest(setup, setup->bundle.ca)) != 0
+    if (recorded != NULL ? strcmp(recorded, setup_cluster(setup)) != 0
                          : ca != NULL && strstr(ca, setup->bundle.ca) == NULL) {
-        return setup_format(setup,
-                            "%s belongs to another cluster: its CA is not the bundle's. Use a bundle of that cluster; "
-                            "to leave it, stop its services here and move the directory away",
-                            setup->directory);
+        return setup_format(
+            setup,
+            "%s belongs to another cluster: its CA is not the bundle's. Use a bundle of that "
+            "cluster. " BUNDLE_LOST_ADVICE ". That keeps all data and jobs, which a new baton init does not. "
+            "To leave the cluster instead, stop its services here, keep agent.yaml, and move away only: %s",
+            setup->directory, cluster_files(setup));
     }
     static const char *const settings[][2] = {
         {"client.env", "\nBATON_ENDPOINT="}, {"notify.env", "\nBATON_ENDPOINT="}, {"agent.yaml", "\nendpoints:"}};
     for (size_t i = 0; recorded == NULL && i < sizeof settings / sizeof settings[0]; i++) {
         if (names_other_cluster(setup, settings[i][0], settings[i][1])) {
-            return setup_format(setup, "%s has the endpoints of another cluster: remove them, or move the file away",
+            return setup_format(setup, "%s has the endpoints of another cluster: remove them from that file",
                                 setup_path(setup, settings[i][0]));
         }
     }
@@ -50,6 +66,12 @@ static const char *cluster_fault(struct setup *setup)
 
 static const char *serial_fault(struct setup *setup)
 {
+    if (setup->bundle.ca_serial < json_integer_value(json_object_get(setup->old_record, "ca_serial"))) {
+        return setup_format(setup,
+                            "%s has a CA that was replaced: copy the current bundle from the directory that baton "
+                            "bundle replace-ca wrote",
+                            setup->request->file);
+    }
     long long serial = (long long)setup->bundle.serial;
     long long installed =
         json_integer_value(json_object_get(json_object_get(setup->old_record, "serials"), setup->bundle.name));
@@ -111,20 +133,39 @@ static const char *data_fault(struct setup *setup)
         return setup_format(setup, "%s has the data of another node, %s: use %s.bundle", setup->data_directory, node,
                             node);
     }
-    return setup_format(setup,
-                        "%s has the data of another cluster: if that is no longer needed, stop batond and move the "
-                        "directory away. To restore a backup, run setup before batond restore",
-                        setup->data_directory);
+    return setup_format(
+        setup,
+        "%s has the data of another cluster: to keep it, use a bundle of that cluster. " BUNDLE_LOST_ADVICE
+        ". If the data is no longer needed, stop batond and move it "
+        "away. To restore a backup, run setup before batond restore",
+        setup->data_directory);
+}
+
+/* This node's entry in a value of BATON_MOVED, which may be NULL; "": there is none. */
+static const char *moved_entry(struct setup *setup, const char *list)
+{
+    const char *at =
+        strstr(setup_format(setup, ",%s", list != NULL ? list : ""), setup_format(setup, ",%s=", setup->bundle.name));
+    return at != NULL ? setup_format(setup, "%.*s", (int)strcspn(at + 1, ","), at + 1) : "";
+}
+
+bool preflight_moves_node(struct setup *setup)
+{
+    const char *installed = field_get(env_file_read(setup, "node.env"), "BATON_MOVED");
+    return installed_node(setup) != NULL &&
+           strcmp(moved_entry(setup, installed), moved_entry(setup, setup->bundle.moved)) != 0;
 }
 
 static const char *address_fault(struct setup *setup)
 {
     const struct bundle_node *self = setup->self;
-    if (setup->request->is_behind_nat || installed_node(setup) != NULL || probe_bind(self->host, 0) == 0) {
+    bool is_moving = preflight_moves_node(setup);
+    if (setup->request->is_behind_nat || (installed_node(setup) != NULL && !is_moving) ||
+        probe_bind(self->host, 0) == 0) {
         return NULL;
     }
-    const char *advice = "Run it on that host";
-    for (int i = 0; i < setup->bundle.node_count; i++) {
+    const char *advice = is_moving ? "Give this host the address first" : "Run it on that host";
+    for (int i = 0; !is_moving && i < setup->bundle.node_count; i++) {
         const struct bundle_node *node = &setup->bundle.nodes[i];
         if (node != self && probe_bind(node->host, 0) == 0) {
             advice = setup_format(setup, "This host has %s, so use %s.bundle", node->host, node->name);
@@ -156,19 +197,47 @@ static const char *replaced_token(struct setup *setup)
     return install_changes(setup, setup_token_name(setup)) ? setup_token(setup) : NULL;
 }
 
+static bool replaces_ca(struct setup *setup)
+{
+    return setup->bundle.first_ca != NULL && install_find(setup, "ca.pem")->state == FILE_OUTDATED;
+}
+
+/* The new CA must not cut this host off from a cluster that it still reaches. A node shares ca.pem with its host's jobs. */
+static const char *ca_order_fault(struct setup *setup)
+{
+    if (!replaces_ca(setup)) {
+        return NULL;
+    }
+    const char *own = field_get(setup->old_record, "node");
+    if (own != NULL && bundle_find_node(&setup->bundle, own) != NULL) {
+        return setup_format(setup,
+                            "the bundle has a new CA, and this host is also node %s: first run batond setup %s.bundle",
+                            own, own);
+    }
+    bool is_reached = false;
+    for (int i = 0; i < setup->bundle.node_count; i++) {
+        if (probe_get_with_new_ca(setup, &setup->bundle.nodes[i], "/health", NULL).status != 0) {
+            return NULL;
+        }
+        is_reached = is_reached || probe_get(setup, &setup->bundle.nodes[i], "/health", NULL).status != 0;
+    }
+    return is_reached ? "no node uses the bundle's new CA yet, so the working CA stays: set up a node first" : NULL;
+}
+
 static const char *token_fault(struct setup *setup)
 {
     const char *old = replaced_token(setup);
     if (old == NULL) {
         return NULL;
     }
+    probe_getter *get = replaces_ca(setup) ? probe_get_with_new_ca : probe_get;
     for (int i = 0; i < setup->bundle.node_count; i++) {
         const struct bundle_node *node = &setup->bundle.nodes[i];
-        struct probe with_new = probe_get(setup, node, "/cluster", setup->bundle.token);
+        struct probe with_new = get(setup, node, "/cluster", setup->bundle.token);
         if (!probe_is_denied(&with_new)) {
             continue;
         }
-        struct probe with_old = probe_get(setup, node, "/cluster", old);
+        struct probe with_old = get(setup, node, "/cluster", old);
         if (!probe_is_denied(&with_old)) {
             return setup_format(setup,
                                 "%s does not accept the bundle's token yet (401), so the working token stays: set up "
@@ -284,8 +353,9 @@ bool preflight_check(struct setup *setup)
     typedef const char *fault_finder(struct setup *);
     static fault_finder *const of_node[] = {cluster_fault, configuration_fault, data_fault,
                                             serial_fault,  address_fault,       NULL};
-    static fault_finder *const of_client[] = {cluster_fault, serial_fault, rotation_fault,      token_fault,
-                                              binding_fault, holder_fault, edited_holder_fault, NULL};
+    static fault_finder *const of_client[] = {cluster_fault,  serial_fault,        ca_order_fault,
+                                              rotation_fault, token_fault,         binding_fault,
+                                              holder_fault,   edited_holder_fault, NULL};
     for (fault_finder *const *find = setup->self != NULL ? of_node : of_client; *find != NULL; find++) {
         const char *fault = (*find)(setup);
         if (fault != NULL) {

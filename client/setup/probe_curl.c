@@ -5,6 +5,7 @@
 #include <netdb.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -69,13 +70,14 @@ static const char *local_route(struct setup *setup)
     return setup_format(setup, "::%s%s", host, port != NULL ? port : ":");
 }
 
-static bool pem_is_same(const char *a, const char *b)
+/* `b` may continue with a chain. */
+static bool pem_begins(const char *a, const char *b)
 {
     do {
         a += strspn(a, "\r\n");
         b += strspn(b, "\r\n");
         if (*a == 0) {
-            return *b == 0;
+            return true;
         }
     } while (*a++ == *b++);
     return false;
@@ -89,7 +91,7 @@ static bool serves_other_certificate(CURL *easy, const char *certificate)
     }
     for (const struct curl_slist *field = chain->certinfo[0]; field != NULL; field = field->next) {
         if (strncmp(field->data, "Cert:", 5) == 0) {
-            return !pem_is_same(field->data + 5, certificate);
+            return !pem_begins(field->data + 5, certificate);
         }
     }
     return true;
@@ -115,14 +117,16 @@ static const char *failure_cause(struct setup *setup, const struct trust_failure
     char text[512];
     long os_error = 0;
     if (trust_explain(failure, text, sizeof text)) {
-        return setup_format(setup, "%s", text);
+        bool lags = setup->bundle.first_ca != NULL && strstr(text, "unknown CA") != NULL;
+        return lags ? "it does not use the bundle's CA yet" : setup_format(setup, "%s", text);
     }
     (void)curl_easy_getinfo(failure->easy, CURLINFO_OS_ERRNO, &os_error);
     return setup_format(setup, "unreachable: %s",
                         os_error != 0 ? strerror((int)os_error) : curl_easy_strerror(failure->code));
 }
 
-struct probe probe_get(struct setup *setup, const struct bundle_node *node, const char *path, const char *token)
+static struct probe probe_send(struct setup *setup, const char *ca_file, const struct bundle_node *node,
+                               const char *path, const char *token)
 {
     char detail[CURL_ERROR_SIZE] = "";
     char *body = system_require(calloc(RESPONSE_BYTES + 1, 1));
@@ -132,7 +136,7 @@ struct probe probe_get(struct setup *setup, const struct bundle_node *node, cons
     struct curl_slist *headers =
         token != NULL ? system_require(curl_slist_append(NULL, setup_format(setup, "Authorization: Bearer %s", token)))
                       : NULL;
-    struct trust_failure failure = {.easy = easy, .detail = detail, .ca_file = setup_path(setup, "ca.pem")};
+    struct trust_failure failure = {.easy = easy, .detail = detail, .ca_file = ca_file};
     const char *url = setup_format(setup, "%s%s", setup_url(setup, node), path);
     bool is_set = trust_only(easy, failure.ca_file) && curl_easy_setopt(easy, CURLOPT_URL, url) == CURLE_OK &&
                   curl_easy_setopt(easy, CURLOPT_PROXY, "") == CURLE_OK &&
@@ -156,6 +160,22 @@ struct probe probe_get(struct setup *setup, const struct bundle_node *node, cons
     curl_slist_free_all(route);
     curl_slist_free_all(headers);
     free(body);
+    return probe;
+}
+
+struct probe probe_get(struct setup *setup, const struct bundle_node *node, const char *path, const char *token)
+{
+    return probe_send(setup, setup_path(setup, "ca.pem"), node, path, token);
+}
+
+struct probe probe_get_with_new_ca(struct setup *setup, const struct bundle_node *node, const char *path,
+                                   const char *token)
+{
+    FILE *ca = system_require(fdopen(memfd_create("ca", MFD_CLOEXEC), "w"));
+    (void)fputs(setup->bundle.ca, ca);
+    (void)fflush(ca);
+    struct probe probe = probe_send(setup, setup_format(setup, "/proc/self/fd/%d", fileno(ca)), node, path, token);
+    (void)fclose(ca);
     return probe;
 }
 

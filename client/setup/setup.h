@@ -4,6 +4,7 @@
 #ifndef BATON_SETUP_SETUP_H
 #define BATON_SETUP_SETUP_H
 
+#include <jansson.h>
 #include <stdbool.h>
 
 /* The file in a node's data directory that names its cluster and node. */
@@ -24,6 +25,18 @@ enum setup_service { SETUP_NODE, SETUP_AGENT, SETUP_NOTIFIER };
 
 /* Returns the exit code, after printing the result. */
 int setup_run(const struct setup_request *request);
+
+/* What a node's configuration directory tells about its cluster, as an object that the caller releases:
+ *
+ *   first_ca, ca_serial, serial, cluster_key, certificate, moved   as in the node's bundle
+ *   founders    its BATON_CLUSTER, unless it joined
+ *   endpoints   the members' URLs
+ *   entries     every NAME=HOST that it knows, the newest first
+ *   receiver    webhook and notify_command, if they came from the bundle
+ *   tokens      name, role, prefixes, holder, digest and expires of each line that came from a bundle
+ *
+ * NULL: the reason has been printed. */
+json_t *setup_describe_node(const char *directory);
 
 /* Replaces this process by a service, with the settings and the user that its unit would have. `root` may be NULL, and
  * `arguments` ends with NULL. Returns an exit code if that fails. */

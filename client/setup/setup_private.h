@@ -31,9 +31,11 @@ struct setup_file {
 
 /* The record is the JSON object in setup.state. A host's roles share it:
  *
- *   cluster              digest of the CA certificate
+ *   cluster              digest of the cluster's first CA certificate
+ *   ca_serial            of the installed CA, if it is not the first
  *   serials              the last serial of each bundle
  *   serial, endpoints    from the newest bundle of any kind
+ *   entries              its nodes, as in BATON_CLUSTER, for rebuilding a lost directory
  *   node, host, admin    the name of the installed bundle of that kind
  *   holder               the holder that the job host's token is bound to
  *   receiver             from the command line; it overrides the bundle's
@@ -74,6 +76,8 @@ const char *setup_read(struct setup *setup, const char *path);
 /* Sets `root`, `directory` and `is_system`. */
 bool setup_locate(struct setup *setup, const char *root);
 const char *setup_url(struct setup *setup, const struct bundle_node *node);
+/* What identifies the bundle's cluster, whichever CA it has now. */
+const char *setup_cluster(struct setup *setup);
 /* The file that holds this bundle's token. */
 const char *setup_token_name(const struct setup *setup);
 /* The secret in that file; NULL: there is none. */
@@ -107,6 +111,8 @@ bool preflight_check(struct setup *setup);
 /* The holder that this host has used so far, if the new token is bound to another; else NULL. */
 const char *preflight_replaced_holder(struct setup *setup);
 const char *preflight_data_mark(struct setup *setup);
+/* Whether the bundle gives the installed node another address. */
+bool preflight_moves_node(struct setup *setup);
 bool preflight_has_data(struct setup *setup);
 /* Whether the agent rejects the existing agent.yaml. It prints why. */
 bool preflight_rejects_jobs(struct setup *setup);
@@ -156,7 +162,10 @@ struct probe {
 };
 
 /* One GET to one node, verified with the installed CA. `token` may be NULL. */
-struct probe probe_get(struct setup *setup, const struct bundle_node *node, const char *path, const char *token);
+typedef struct probe probe_getter(struct setup *setup, const struct bundle_node *node, const char *path,
+                                  const char *token);
+probe_getter probe_get;
+probe_getter probe_get_with_new_ca; /* the bundle's, before it is installed */
 bool probe_is_denied(const struct probe *probe);
 const char *probe_escape(struct setup *setup, const char *text);
 /* Binds a TCP socket and closes it again. Returns 0 or an errno. Port 0 tells whether this host has the address. */

@@ -158,6 +158,10 @@ static struct verdict node_look(struct setup *setup)
         const char *state = is_joining && preflight_has_data(setup)
                                 ? "has not joined (the other nodes must be up, with their current bundles)"
                                 : "not running";
+        if (setup->bundle.moved != NULL && !is_joining && !units_has(setup, SETUP_NODE)) {
+            state = setup_format(setup, "not running at %s (stop a batond that runs at an earlier address)",
+                                 setup_url(setup, setup->self));
+        }
         return (struct verdict){EXIT_UNAVAILABLE, setup_format(setup, "%s is installed but %s", name, state), true};
     }
     const char *fault = health.status == 0 ? health.cause : reload_fault(setup, &health);
@@ -185,6 +189,10 @@ static struct verdict node_look(struct setup *setup)
 
 int verify_node(struct setup *setup)
 {
+    bool is_cross_signed = strstr(setup->bundle.certificate, "-----\n-----BEGIN") != NULL;
+    if (install_find(setup, "ca.pem")->state == FILE_OUTDATED && !is_cross_signed) {
+        command_say("job hosts with the old CA no longer reach this node: set them up next");
+    }
     if (!units_has(setup, SETUP_NODE) && install_find(setup, "tokens")->state == FILE_OUTDATED) {
         (void)sleep(RELOAD_MS / 1000);
     }

@@ -3,7 +3,9 @@
 
 #include "authority/authority.h"
 #include "command/cmd/command.h"
+#include "common/errors.h"
 #include "common/options.h"
+#include "setup/setup.h"
 
 enum {
     WITH_RECEIVER = 1,
@@ -11,6 +13,7 @@ enum {
     WITH_GRACE = 4,
     WITH_HOLDER = 8,
     WITH_PREFIXES = 16,
+    WITH_ORIGIN = 32,
     GRACE_MS = 7 * 86400 * 1000
 };
 
@@ -20,10 +23,27 @@ struct verb {
     unsigned options;
 };
 
+static int request_run(struct authority_request request, authority_change *change, const char *from)
+{
+    if (change == authority_replace_ca && from == NULL && (request.word_count > 0 || request.grace_ms != GRACE_MS)) {
+        command_complain("NAME=HOST and --grace need --from: see baton bundle replace-ca --help");
+        return EXIT_USAGE;
+    }
+    json_t *origin = from != NULL ? setup_describe_node(from) : NULL;
+    if (from != NULL && origin == NULL) {
+        return EXIT_OUTPUT;
+    }
+    request.origin = origin;
+    request.creates = change == authority_init || origin != NULL;
+    int code = authority_run(&request, change);
+    json_decref(origin);
+    return code;
+}
+
 static int verb_run(const struct verb *verb, int argc, char **argv)
 {
-    struct authority_request request = {
-        .days = OPTION_ABSENT, .grace_ms = GRACE_MS, .creates = verb->change == authority_init};
+    struct authority_request request = {.days = OPTION_ABSENT, .grace_ms = GRACE_MS};
+    const char *from = NULL;
     struct option_entry options[7] = {0};
     int count = 0;
     if (verb->options & WITH_RECEIVER) {
@@ -53,6 +73,10 @@ static int verb_run(const struct verb *verb, int argc, char **argv)
                                                  "schedule id prefixes, as in web.*,cache.* (default: as before, or *)",
                                                  .text = &request.prefixes};
     }
+    if (verb->options & WITH_ORIGIN) {
+        options[count++] =
+            (struct option_entry){"from", 0, "DIR", "a node's /etc/baton, or a copy of it", .text = &from};
+    }
     if (verb->options & WITH_GRACE) {
         options[count] = (struct option_entry){"grace", 0, "DUR", "how long old secrets still work (default: 7d)",
                                                .duration_ms = &request.grace_ms};
@@ -72,7 +96,7 @@ static int verb_run(const struct verb *verb, int argc, char **argv)
     request.directory = arguments.list[0];
     request.words = arguments.list + 1;
     request.word_count = arguments.count - 1;
-    return authority_run(&request, verb->change);
+    return request_run(request, verb->change, from);
 }
 
 int command_init(int argc, char **argv)
@@ -108,6 +132,32 @@ static int bundle_renew(int argc, char **argv)
                                      "baton bundle renew cluster",
                                      authority_renew,
                                      WITH_CERTIFICATE};
+    return verb_run(&verb, argc, argv);
+}
+
+static int bundle_replace_ca(int argc, char **argv)
+{
+    static const struct verb verb = {
+        "bundle replace-ca",
+        "DIR [NAME=HOST]...",
+        "Replaces a CA that has leaked, expires or has lost its key. Every host needs a setup.\n"
+        "If DIR is lost, --from creates it anew from a node's files, with new secrets for all tokens.\n"
+        "NAME=HOST adds a member that those files don't name.",
+        "baton bundle replace-ca cluster\nbaton bundle replace-ca cluster --from /etc/baton",
+        authority_replace_ca,
+        WITH_CERTIFICATE | WITH_ORIGIN | WITH_GRACE};
+    return verb_run(&verb, argc, argv);
+}
+
+static int bundle_move_node(int argc, char **argv)
+{
+    static const struct verb verb = {"bundle move-node",
+                                     "DIR NAME=HOST",
+                                     "Gives a node a new address. It keeps its name and data.\n"
+                                     "HOST may end in :HTTP_PORT[:RAFT_PORT].",
+                                     "baton bundle move-node cluster n3=10.0.1.3",
+                                     authority_move_node,
+                                     0};
     return verb_run(&verb, argc, argv);
 }
 
@@ -205,7 +255,9 @@ int command_bundle(int argc, char **argv)
     static const struct command commands[] = {
         {"list", "list nodes, tokens and expiry dates", bundle_list},
         {"renew", "renew the nodes' certificates", bundle_renew},
+        {"replace-ca", "replace the CA, also if its directory is lost", bundle_replace_ca},
         {"add-node", "add a node", bundle_add_node},
+        {"move-node", "give a node a new address", bundle_move_node},
         {"replace-node", "let a node join again after a disk loss", bundle_replace_node},
         {"remove-node", "remove a node from the bundles", bundle_remove_node},
         {"add-host", "issue a bundle with a token bound to one host", bundle_add_host},
