@@ -12,8 +12,6 @@
 
 #include "time/zone.h"
 
-#define DEFAULT_FOLDER "/usr/share/zoneinfo"
-
 enum { FILE_BYTES_MAX = 64 * 1024 };
 
 /* malloc'd; NULL: there is no such file, or it is no zone file (the folder also has tables of text). */
@@ -76,10 +74,27 @@ static const char *given_folder(void)
     return given != NULL && given[0] != 0 ? given : NULL;
 }
 
+/* NULL: there is none. */
+static const char *system_folder(void)
+{
+    static const char *const folders[] = {"/usr/share/zoneinfo", "/etc/zoneinfo" /* NixOS */, "/usr/lib/zoneinfo"};
+    for (size_t i = 0; i < sizeof folders / sizeof folders[0]; i++) {
+        if (access(folders[i], F_OK) == 0) {
+            return folders[i];
+        }
+    }
+    return NULL;
+}
+
+static const char *zones_folder(void)
+{
+    return given_folder() != NULL ? given_folder() : system_folder();
+}
+
 static bool find_path(const char *name, char path[PATH_MAX])
 {
-    if (realpath(given_folder() != NULL ? given_folder() : DEFAULT_FOLDER, path) == NULL ||
-        strlen(path) + 1 + strlen(name) >= PATH_MAX) {
+    const char *folder = zones_folder();
+    if (folder == NULL || realpath(folder, path) == NULL || strlen(path) + 1 + strlen(name) >= PATH_MAX) {
         return false;
     }
     char *end = stpcpy(path + strlen(path), "/");
@@ -97,7 +112,6 @@ bool zone_stat(const char *name, struct stat *status)
 uint8_t *zone_file_read(const char *name, struct tzif *tzif, char *why, size_t why_size)
 {
     bool is_given = given_folder() != NULL;
-    const char *folder = is_given ? given_folder() : DEFAULT_FOLDER;
     char path[PATH_MAX];
     size_t len = 0;
     uint8_t *bytes = find_path(name, path) ? read_file(path, &len) : NULL;
@@ -106,8 +120,8 @@ uint8_t *zone_file_read(const char *name, struct tzif *tzif, char *why, size_t w
     }
     if (bytes != NULL) {
         (void)snprintf(why, why_size, "the zone file %.150s is truncated or damaged: reinstall tzdata", path);
-    } else if (is_given || access("/usr/share/zoneinfo/Etc/UTC", R_OK) == 0) {
-        (void)snprintf(why, why_size, "there is no time zone \"%s\" in %.120s/%s", name, folder,
+    } else if (is_given || zone_stat("Etc/UTC", &(struct stat){0})) {
+        (void)snprintf(why, why_size, "there is no time zone \"%s\" in %.120s/%s", name, zones_folder(),
                        is_given ? " (TZDIR)" : "");
     } else {
         (void)snprintf(why, why_size,

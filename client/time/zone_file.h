@@ -7,7 +7,7 @@
 
 #include "time/tzif.h"
 
-/* Looks in TZDIR, else in /usr/share/zoneinfo. `name` is a relative path without "..", in any letter case. Returns the
+/* Looks in TZDIR, else in the system's folder. `name` is a relative path without "..", in any letter case. Returns the
  * file's bytes, which `tzif` borrows and the caller frees. NULL: `why` says what is wrong. */
 uint8_t *zone_file_read(const char *name, struct tzif *tzif, char *why, size_t why_size);
 

@@ -52,11 +52,60 @@ static void test_tzdir_is_honoured_and_every_truncation_is_refused(void **state)
     assert_int_equal(unsetenv("TZDIR") | close(file) | unlink(path), 0);
 }
 
+/* zic's default, which Alpine and others ship: no transition that the footer's rule implies. */
+static void test_slim_files_equal_the_system_ones(void **state)
+{
+    (void)state;
+    static const char *const names[] = {"Europe/Berlin",     "Europe/Dublin",       "America/New_York", "America/Nuuk",
+                                        "Africa/Casablanca", "Australia/Lord_Howe", "Asia/Tokyo",       "Etc/GMT-14"};
+    char folder[] = "/tmp/baton-slim-XXXXXX";
+    char command[256];
+    assert_non_null(mkdtemp(folder));
+    (void)snprintf(command, sizeof command, "/usr/sbin/zic -b slim -d %s /usr/share/zoneinfo/tzdata.zi", folder);
+    assert_int_equal(system(command), 0);
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        struct zone slim;
+        struct zone usual;
+        char why[256];
+        assert_true(zone_make(&usual, names[i], WINTER_S, why, sizeof why));
+        assert_int_equal(setenv("TZDIR", folder, 1), 0);
+        assert_true(zone_make(&slim, names[i], WINTER_S, why, sizeof why));
+        assert_int_equal(unsetenv("TZDIR"), 0);
+        for (int64_t at_s = WINTER_S; at_s < usual.end_s; at_s += 1800) {
+            assert_int_equal(zone_offset(&slim, at_s), zone_offset(&usual, at_s));
+        }
+    }
+    (void)snprintf(command, sizeof command, "rm -r %s", folder);
+    assert_int_equal(system(command), 0);
+}
+
+static void test_a_file_without_transitions_follows_its_footer(void **state)
+{
+    (void)state;
+    /* A header with one type and one character, that type, and that character. */
+    const uint8_t block[44 + 6 + 1] = {'T', 'Z', 'i', 'f', '2', [39] = 1, [43] = 1};
+    char path[] = "/tmp/baton-zone-XXXXXX";
+    int file = mkstemp(path);
+    assert_int_equal(write(file, block, sizeof block), sizeof block);
+    assert_int_equal(write(file, block, sizeof block), sizeof block);
+    assert_true(dprintf(file, "\nCET-1CEST,M3.5.0,M10.5.0/3\n") > 0);
+    assert_int_equal(setenv("TZDIR", "/tmp", 1), 0);
+
+    struct zone zone;
+    char why[256];
+    assert_true(zone_make(&zone, path + strlen("/tmp/"), WINTER_S, why, sizeof why));
+    assert_int_equal(zone_offset(&zone, WINTER_S), 3600);
+    assert_int_equal(zone_offset(&zone, WINTER_S + 180 * 86400), 7200);
+    assert_int_equal(unsetenv("TZDIR") | close(file) | unlink(path), 0);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_letter_case_does_not_matter),
         cmocka_unit_test(test_tzdir_is_honoured_and_every_truncation_is_refused),
+        cmocka_unit_test(test_slim_files_equal_the_system_ones),
+        cmocka_unit_test(test_a_file_without_transitions_follows_its_footer),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
