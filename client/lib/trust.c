@@ -2,33 +2,49 @@
  * the numbering of the TLS back end, or else only in the error text. */
 #include "lib/trust.h"
 
+#include <limits.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <unistd.h>
 
 #include "lib/curl_options.h"
 
 enum cause { CAUSE_UNKNOWN, CAUSE_CA, CAUSE_ISSUER, CAUSE_NAME, CAUSE_EXPIRED, CAUSE_NOT_YET_VALID };
 
-#ifdef BATON_STATIC
-static const bool needs_bundle = true;
-#else
-static const bool needs_bundle = false;
-#endif
+/* The static baton and the archive's batond, which the kernel starts without an interpreter. Their libcurl was not built for this
+ * host, and doesn't know where it keeps its CAs. */
+static bool carries_libcurl(void)
+{
+    return getauxval(AT_BASE) == 0;
+}
+
+/* NULL: unset or empty. */
+static const char *variable(const char *name)
+{
+    const char *value = getenv(name);
+    return value != NULL && value[0] != 0 ? value : NULL;
+}
+
+static bool uses_gnutls(void)
+{
+    const char *back_end = curl_version_info(CURLVERSION_NOW)->ssl_version;
+    return back_end != NULL && strncmp(back_end, "GnuTLS", strlen("GnuTLS")) == 0;
+}
 
 /* NULL: there is none. */
 static const char *system_bundle(void)
 {
     static const char *const paths[] = {
-        "/etc/ssl/certs/ca-certificates.crt", /* Debian, Ubuntu, Alpine, distroless */
-        "/etc/pki/tls/certs/ca-bundle.crt",   /* Red Hat */
+        "/etc/ssl/certs/ca-certificates.crt", /* Debian, Ubuntu, Alpine, Arch, NixOS, distroless */
+        "/etc/pki/tls/certs/ca-bundle.crt",   /* RHEL, Fedora, Amazon Linux */
         "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem",
         "/etc/ssl/ca-bundle.pem", /* SUSE */
         "/etc/ssl/cert.pem",      /* Alpine */
     };
-    const char *given = getenv("SSL_CERT_FILE");
-    if (given != NULL && given[0] != 0) {
+    const char *given = variable("SSL_CERT_FILE");
+    if (given != NULL) {
         return given;
     }
     for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
@@ -41,11 +57,20 @@ static const char *system_bundle(void)
 
 void trust_system(CURL *easy)
 {
-    const char *bundle = needs_bundle ? system_bundle() : NULL;
-    if (bundle != NULL) {
-        (void)curl_easy_setopt(easy, CURLOPT_CAINFO, bundle);
-        (void)curl_easy_setopt(easy, CURLOPT_PROXY_CAINFO, bundle);
+    if (!carries_libcurl()) {
+        return;
     }
+    const char *bundle = system_bundle();
+    const char *folders = variable("SSL_CERT_DIR");
+    char first[PATH_MAX];
+    if (folders != NULL && uses_gnutls()) { /* only OpenSSL takes a list */
+        (void)snprintf(first, sizeof first, "%.*s", (int)strcspn(folders, ":"), folders);
+        folders = first;
+    }
+    (void)curl_easy_setopt(easy, CURLOPT_CAINFO, bundle);
+    (void)curl_easy_setopt(easy, CURLOPT_PROXY_CAINFO, bundle);
+    (void)curl_easy_setopt(easy, CURLOPT_CAPATH, folders);
+    (void)curl_easy_setopt(easy, CURLOPT_PROXY_CAPATH, folders);
 }
 
 /* What the transfer trusted, for messages. NULL: nothing. */
@@ -54,7 +79,16 @@ static const char *store_name(const struct trust_failure *failure)
     if (failure->ca_file != NULL) {
         return failure->ca_file;
     }
-    return needs_bundle ? system_bundle() : "the system's CA store";
+    if (!carries_libcurl()) {
+        return "the system's CA store";
+    }
+    return system_bundle() != NULL ? system_bundle() : variable("SSL_CERT_DIR");
+}
+
+bool trust_lacks_cas(const struct trust_failure *failure)
+{
+    bool is_untrusted = failure->code == CURLE_PEER_FAILED_VERIFICATION || failure->code == CURLE_SSL_CACERT_BADFILE;
+    return is_untrusted && store_name(failure) == NULL;
 }
 
 bool trust_only(CURL *easy, const char *ca_file)
@@ -120,11 +154,9 @@ static enum cause cause_of_text(const char *detail)
 
 static enum cause cause_of(const struct trust_failure *failure)
 {
-    const char *back_end = curl_version_info(CURLVERSION_NOW)->ssl_version;
     long status = 0;
     (void)curl_easy_getinfo(failure->easy, CURLINFO_SSL_VERIFYRESULT, &status);
-    bool is_gnutls = back_end != NULL && strncmp(back_end, "GnuTLS", strlen("GnuTLS")) == 0;
-    enum cause cause = is_gnutls ? cause_of_gnutls(status) : CAUSE_UNKNOWN;
+    enum cause cause = uses_gnutls() ? cause_of_gnutls(status) : CAUSE_UNKNOWN;
     return cause != CAUSE_UNKNOWN ? cause : cause_of_text(failure->detail);
 }
 
@@ -189,11 +221,10 @@ static void explain_certificate(const struct trust_failure *failure, char *text,
 
 bool trust_explain(const struct trust_failure *failure, char *text, size_t size)
 {
-    bool is_untrusted = failure->code == CURLE_PEER_FAILED_VERIFICATION || failure->code == CURLE_SSL_CACERT_BADFILE;
-    if (is_untrusted && store_name(failure) == NULL) {
+    if (trust_lacks_cas(failure)) {
         (void)snprintf(text, size,
                        "TLS: unknown CA: this system has no CA bundle; give the CA file of this cluster with --ca-file "
-                       "or BATON_CA_FILE, or install ca-certificates");
+                       "or BATON_CA_FILE (batond: --tls-ca), or install ca-certificates");
         return true;
     }
     switch (failure->code) {

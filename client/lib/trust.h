@@ -12,8 +12,8 @@
  * transfer must not start. */
 bool trust_only(CURL *easy, const char *ca_file) __attribute__((warn_unused_result));
 
-/* Completes the default trust of a transfer. Only the static build needs it: its libcurl knows no CA bundle, since each
- * distribution has another path. */
+/* Completes the default trust of a transfer, before any trust_only. In a program that carries its own libcurl, that is
+ * SSL_CERT_FILE or else the distribution's bundle, and SSL_CERT_DIR. The host's libcurl is left as it is. */
 void trust_system(CURL *easy);
 
 struct trust_failure {
@@ -22,6 +22,9 @@ struct trust_failure {
     const char *detail;  /* the transfer's CURLOPT_ERRORBUFFER */
     const char *ca_file; /* NULL: the system's CAs */
 };
+
+/* Whether the transfer failed because this system has no CAs at all. */
+bool trust_lacks_cas(const struct trust_failure *failure);
 
 /* Says whether CA, chain, name or validity period is wrong, and what to do. False: it is no TLS error; `text` is untouched. */
 bool trust_explain(const struct trust_failure *failure, char *text, size_t size);

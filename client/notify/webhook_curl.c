@@ -99,7 +99,10 @@ static void webhook_judge(CURL *easy, CURLcode code, const char *url, const stru
         attempt->retry_after_ms =
             retry_after_s < RETRY_AFTER_MAX_MS / 1000 ? (uint64_t)retry_after_s * 1000 : RETRY_AFTER_MAX_MS;
     }
-    if (status == 0) {
+    if (trust_lacks_cas(&(struct trust_failure){.easy = easy, .code = code})) {
+        (void)snprintf(attempt->error, sizeof attempt->error,
+                       "TLS: this system has no CA bundle; install ca-certificates, or set SSL_CERT_FILE");
+    } else if (status == 0) {
         (void)snprintf(attempt->error, sizeof attempt->error, "%s", curl_easy_strerror(code));
     } else {
         char quote[QUOTE_BYTES + 1];

@@ -93,6 +93,7 @@ static bool ask(const char *url, const struct credentials *credentials, const st
     struct curl_slist *headers = curl_slist_append(NULL, "Content-Type: application/json");
     const char *secret = credentials->authorization;
     char detail[CURL_ERROR_SIZE] = "";
+    trust_system(curl);
     bool is_set = headers != NULL && (secret[0] == 0 || curl_slist_append(headers, secret) != NULL) &&
                   (credentials->authority == NULL || trust_only(curl, credentials->authority)) &&
                   curl_easy_setopt(curl, CURLOPT_ERRORBUFFER, detail) == CURLE_OK &&
