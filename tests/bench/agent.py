@@ -129,17 +129,21 @@ def figures_of(seen: list[dict[str, float]]) -> Figures:
 
 
 def measure_starts(rounds: int, against: str | None) -> dict[str, Figures]:
-    """Over TLS. With another `baton`, two agents take turns on one cluster."""
-    programs = {"baton": skips.DYNAMIC, **({"baton before": against} if against else {})}
+    """The agents of the dynamic and the static `baton` take turns, with and without TLS. So does that of another build, over TLS."""
+    skips.build_static()
+    programs = {"dynamic, TLS": skips.DYNAMIC, "static, TLS": skips.STATIC, "dynamic": skips.DYNAMIC, "static": skips.STATIC,
+                **({"baton before, TLS": against} if against else {})}  # fmt: skip
     period_s, authority = TURN_S * len(programs), Authority()
     STARTED.clear()  # whose logs a failure shows
-    with Cluster() as cluster, contextlib.ExitStack() as stack:
-        authority.guard(cluster)
-        cluster.start()
+    with Cluster() as plain, Cluster() as guarded, contextlib.ExitStack() as stack:
+        authority.guard(guarded)
+        guarded.start()
+        plain.start()
         agents = {}
         for turn, (name, program) in enumerate(programs.items()):
             schedules, timetable = [unique("job") for _ in range(START_JOBS)], {"cron": f"{turn * TURN_S}/{period_s} * * * * *"}
-            agent = agents[name] = stack.enter_context(contextlib.closing(Agent(cluster.nodes, schedules, timetable, program, authority.file("ca.pem"))))
+            cluster, ca_file = (guarded, authority.file("ca.pem")) if name.endswith("TLS") else (plain, None)
+            agent = agents[name] = stack.enter_context(contextlib.closing(Agent(cluster.nodes, schedules, timetable, program, ca_file)))
             wait_for(lambda agent=agent: agent.count("runs_total") >= START_JOBS, "the firing before its start has run", 120, pause=0.2)
         seen = {name: [] for name in agents}
         for _ in range(rounds):

@@ -84,7 +84,8 @@ def of_medians(above, below):
 
 
 def of_agent_starts(results):
-    yield Goal("last start of 50 jobs that are due at once, over TLS, s", "≤", 1, results["baton"]["agent_s"], max)
+    yield Goal("last start of 50 jobs that are due at once, over TLS, s", "≤", 1, results["dynamic, TLS"]["agent_s"], max)
+    yield Goal("CPU of a start by the static `baton`, over TLS, ms", "≤", 10, results["static, TLS"]["cpu_ms"])
 
 
 def of_agent_skips(results):

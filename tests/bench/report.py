@@ -101,7 +101,7 @@ def of_storm(results):
 
 
 def of_agent_starts(results):
-    yield table("One agent, 50 jobs due at once, over TLS", ["", "last start, s", "CPU a job, ms", "last start of a shell loop, s"],
+    yield table("One agent, 50 jobs due at once", ["", "last start, s", "CPU a job, ms", "last start of a shell loop, s"],
                 ([name, *map(spread, figures.values())] for name, figures in results.items()))  # fmt: skip
 
 

@@ -7,6 +7,7 @@ import time
 
 import systems
 from harness import STARTED, Cluster, Node, equal, unique
+from test_tls import Authority
 
 DYNAMIC = systems.BUILD / "client/command/baton"
 STATIC = systems.REPOSITORY / "build/static/baton"
@@ -14,10 +15,16 @@ RUNS = 200  # of each command in a round
 SKIPPED = 1  # the exit code of flock -n
 
 
-def skipped_run(program: os.PathLike[str], node: Node) -> list[str]:
+def build_static() -> None:
+    with open(systems.HOME / "static.log", "wb") as log:
+        subprocess.run([systems.REPOSITORY / "deploy/static.sh"], check=True, stdout=log, stderr=log)
+
+
+def skipped_run(program: os.PathLike[str], node: Node, ca_file: str | None = None) -> list[str]:
     schedule = unique("held")
     equal(node.acquire(schedule).status, 201, "another host's lock")
-    return [str(program), "run", schedule, "--endpoint", f"http://127.0.0.1:{node.http_port}", "--ttl", "1m", "-E", str(SKIPPED), "--", "true"]
+    service = ["--endpoint", f"{'https' if ca_file else 'http'}://127.0.0.1:{node.http_port}", *(["--ca-file", ca_file] if ca_file else [])]
+    return [str(program), "run", schedule, *service, "--ttl", "1m", "-E", str(SKIPPED), "--", "true"]
 
 
 def cost(command: list[str], runs: int) -> dict[str, float]:
@@ -31,16 +38,20 @@ def cost(command: list[str], runs: int) -> dict[str, float]:
 
 
 def measure(rounds: int) -> dict[str, dict[str, list[float]]]:
-    with open(systems.HOME / "static.log", "wb") as log:
-        subprocess.run([systems.REPOSITORY / "deploy/static.sh"], check=True, stdout=log, stderr=log)
+    build_static()
+    authority = Authority()
     STARTED.clear()  # whose logs a failure shows
-    with Cluster() as cluster, open(systems.new_directory("flock") / "lock", "wb") as lock:
+    with Cluster() as cluster, Cluster() as guarded, open(systems.new_directory("flock") / "lock", "wb") as lock:
         fcntl.flock(lock, fcntl.LOCK_EX)
         leader = cluster.start().leader()
+        authority.guard(guarded)
+        tls = guarded.start().leader(), authority.file("ca.pem")
         commands = {
             "flock -n": ["/usr/bin/flock", "-n", lock.name, "true"],
             "static": skipped_run(STATIC, leader),
             "dynamic": skipped_run(DYNAMIC, leader),
+            "static, TLS": skipped_run(STATIC, *tls),
+            "dynamic, TLS": skipped_run(DYNAMIC, *tls),
         }
         seen = [{name: cost(command, RUNS) for name, command in commands.items()} for _ in range(rounds)]
     return {name: {figure: [one[name][figure] for one in seen] for figure in ("wall_us", "cpu_us")} for name in commands}
