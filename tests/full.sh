@@ -22,7 +22,8 @@ steps() {
     #    name packages after description command
     step build unit - 'the release preset' build release
     step e2e-long e2e build 'the end-to-end tests that are marked long' \
-        tests/e2e/run.sh "$batond" --long -test_capacity -test_million -test_monitoring -test_10000_firings -test_1000_rounds
+        tests/e2e/run.sh "$batond" --long -test_capacity -test_million -test_monitoring -test_10000_firings -test_1000_rounds \
+        -test_a_real_ldap
     step rounds e2e build '1,000 rounds of rolling jobs on five hosts under faults' tests/e2e/run.sh "$batond" test_1000_rounds
     step languages-long languages build 'the tests of the client libraries that are marked long' tests/conformance/run.sh "$batond" --long
     step compat-all compat build "the last release's client, API and conformance tests" tests/compat/run.sh --all
@@ -39,6 +40,7 @@ steps() {
     step kubernetes-dns kubernetes image 'the Kubernetes scenarios where DNS caches all responses for 30 s' \
         env DNS_CACHE=30 tests/kubernetes/scenarios.sh install upgrade scale rollback manifests recovery
     step release release - 'deploy/release.sh, and each of its files in use' tests/release/downloads.sh
+    step ldap packages build "the archive's programs with slapd, and with the CAs and time zones of other distributions" tests/e2e/ldap.sh
     step reboots packages build 'three hosts under systemd are patched and rebooted in turn, with failures' tests/packages/reboots.sh
     step fleet e2e build '10,000 firings under faults and edits, with equal clocks and with skewed ones' \
         tests/e2e/run.sh "$batond" --jobs 1 test_10000_firings

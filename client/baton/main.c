@@ -5,10 +5,6 @@
 #include <string.h>
 #include <unistd.h>
 
-#if defined(BATON_STATIC) && defined(__GLIBC__)
-#include <nss.h>
-#endif
-
 #include "adopt/command.h"
 #include "agent/command.h"
 #include "command/cmd/command.h"
@@ -79,21 +75,9 @@ static void open_standard_files(void)
     (void)close(file);
 }
 
-/* A static glibc would load the modules that the image's nsswitch.conf names, and crash in those of another glibc. */
-static void use_builtin_name_services(void)
-{
-#if defined(BATON_STATIC) && defined(__GLIBC__)
-    (void)__nss_configure_lookup("hosts", "files dns");
-    (void)__nss_configure_lookup("passwd", "files");
-    (void)__nss_configure_lookup("group", "files");
-    (void)__nss_configure_lookup("initgroups", "files");
-#endif
-}
-
 int main(int argc, char **argv)
 {
     open_standard_files();
-    use_builtin_name_services();
     environment_trim();
     client_file_anchor_variable();
     int code = command_dispatch("baton", commands, argc, argv);

@@ -1,5 +1,6 @@
 #include "job/user.h"
 
+#include <errno.h>
 #include <grp.h>
 #include <linux/capability.h>
 #include <pwd.h>
@@ -14,25 +15,24 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { DAY_S = 86400 };
+enum { DAY_S = 86400, USUAL_GROUPS = 256 };
 
 struct account {
     struct passwd entry;
     char strings[16384];
 };
 
-/* By name or numeric id; points into `account`. NULL: there is none. */
+/* By name or numeric id; points into `account`. NULL: there is none, or else errno says why it is unknown. */
 static const struct passwd *user_find_account(const char *name, struct account *account)
 {
     struct passwd *found = NULL;
-    (void)getpwnam_r(name, &account->entry, account->strings, sizeof account->strings, &found);
+    errno = getpwnam_r(name, &account->entry, account->strings, sizeof account->strings, &found);
     if (found != NULL || name[0] == 0 || name[strspn(name, "0123456789")] != 0) {
         return found;
     }
     unsigned long long id = strtoull(name, NULL, 10);
-    if (id < UINT32_MAX) {
-        (void)getpwuid_r((uid_t)id, &account->entry, account->strings, sizeof account->strings, &found);
-    }
+    errno =
+        id < UINT32_MAX ? getpwuid_r((uid_t)id, &account->entry, account->strings, sizeof account->strings, &found) : 0;
     return found;
 }
 
@@ -45,19 +45,52 @@ static bool may_switch_user(void)
     return geteuid() == 0 && syscall(SYS_capget, &header, sets) == 0 && (sets[0].effective & needed) == needed;
 }
 
+/* Asks once in the usual case, since each question may go to a directory server. */
 static bool groups_load(struct user *user)
 {
-    gid_t first;
-    user->group_count = 1;
-    (void)getgrouplist(user->name, user->gid, &first, &user->group_count); /* sets the count */
-    user->groups = calloc((size_t)user->group_count, sizeof *user->groups);
-    return user->groups != NULL && getgrouplist(user->name, user->gid, user->groups, &user->group_count) >= 0;
+    user->group_count = USUAL_GROUPS;
+    for (int room = 0; room < user->group_count;) {
+        room = user->group_count;
+        free(user->groups);
+        user->groups = calloc((size_t)room, sizeof *user->groups);
+        if (user->groups != NULL && getgrouplist(user->name, user->gid, user->groups, &user->group_count) >= 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The caller's commands keep the groups of this process, so they need no directory server. */
+static bool groups_inherit(struct user *user)
+{
+    int count = getgroups(0, NULL);
+    user->group_count = count + 1;
+    user->groups = count >= 0 ? calloc((size_t)user->group_count, sizeof *user->groups) : NULL;
+    if (user->groups == NULL) {
+        return false;
+    }
+    user->groups[0] = getegid();
+    return getgroups(count, user->groups + 1) == count;
+}
+
+/* Keeps errno. */
+static void explain_lookup(const char *name, char *why, size_t why_size)
+{
+    int error = errno;
+    (void)snprintf(why, why_size, "the account of \"%.60s\" can't be loaded: %s", name,
+                   error == ETIMEDOUT ? "getent does not answer; check this host's directory service"
+                                      : strerror(error));
+    errno = error;
 }
 
 struct user *user_open(const char *name, char *why, size_t why_size)
 {
     struct account storage;
     const struct passwd *account = user_find_account(name, &storage);
+    if (account == NULL && errno != 0 && errno != ENOENT && errno != ESRCH) {
+        explain_lookup(name, why, why_size);
+        return NULL;
+    }
     if (account == NULL) {
         (void)snprintf(why, why_size, "there is no user \"%.60s\" on this host", name);
         return NULL;
@@ -78,8 +111,8 @@ struct user *user_open(const char *name, char *why, size_t why_size)
                               .name = strdup(account->pw_name),
                               .home = strdup(account->pw_dir)};
     }
-    if (user == NULL || user->name == NULL || user->home == NULL || !groups_load(user)) {
-        (void)snprintf(why, why_size, "the account of \"%.60s\" can't be loaded", name);
+    if (user == NULL || user->name == NULL || user->home == NULL || !(is_caller ? groups_inherit : groups_load)(user)) {
+        explain_lookup(name, why, why_size);
         user_close(user);
         return NULL;
     }

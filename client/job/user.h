@@ -12,7 +12,7 @@
 struct user {
     uid_t uid;
     gid_t gid;
-    gid_t *groups; /* all of its groups, `gid` included */
+    gid_t *groups; /* all of its groups, the primary one included; for the caller, those of this process */
     int group_count;
     bool is_caller; /* this process runs as the user already */
     char *name;
@@ -20,7 +20,7 @@ struct user {
 };
 
 /* Looks up a name or numeric id, and checks that this process may run and kill commands as that user. NULL: `why` says what
- * is wrong. Any thread. */
+ * is wrong, and errno is ETIMEDOUT if the directory service hangs. Any thread. */
 struct user *user_open(const char *name, char *why, size_t why_size);
 void user_close(struct user *user); /* NULL is allowed */
 

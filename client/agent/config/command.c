@@ -1,5 +1,6 @@
 /* What a job runs: its program, user and directory. What this host lacks is only a warning, because it
  * may be installed or mounted before the first firing. */
+#include <errno.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -80,7 +81,9 @@ static bool check_directory(struct loader *loader, const struct value *value)
     return true;
 }
 
-const struct user *accounts_get(struct loader *loader, const struct value *name)
+/* `may_wait`: the job can be loaded without its account. A directory service that hangs then only causes a warning, because
+ * the agent would otherwise exit for good. Each start looks the user up again. */
+static bool account_find(struct loader *loader, const struct value *name, bool may_wait, const struct user **user)
 {
     struct account *account = loader->accounts;
     while (account != NULL && (account->user == NULL || strcmp(account->name, name->text) != 0)) {
@@ -90,24 +93,35 @@ const struct user *accounts_get(struct loader *loader, const struct value *name)
         char why[256];
         *account = (struct account){name->text, user_open(name->text, why, sizeof why), loader->accounts};
         loader->accounts = account;
+        if (account->user == NULL && may_wait && errno == ETIMEDOUT) {
+            loader_warn(loader, name->place, "user: %s", why);
+            return true;
+        }
         if (account->user == NULL) {
-            (void)loader_fail(loader, name->place, "user: %s", why);
+            return loader_fail(loader, name->place, "user: %s", why);
         }
     }
-    return account != NULL ? account->user : NULL;
+    *user = account != NULL ? account->user : NULL;
+    return *user != NULL;
 }
 
-static bool read_user(struct loader *loader, const struct value *name, const struct user **user)
+const struct user *accounts_get(struct loader *loader, const struct value *name)
+{
+    const struct user *user = NULL;
+    return account_find(loader, name, false, &user) ? user : NULL;
+}
+
+static bool read_user(struct loader *loader, const struct value *name, bool may_wait, const struct user **user)
 {
     const char *secret = config_client_options(loader->config).token_file;
-    *user = accounts_get(loader, name);
+    bool is_valid = account_find(loader, name, may_wait, user);
     bool is_shared = secret == loader->config->client_file.token_file; /* with a group, on purpose */
     if (*user != NULL && secret != NULL && !is_shared && !(*user)->is_caller && user_may_access(*user, secret, R_OK)) {
         loader_warn(loader, name->place,
                     "user: \"%.60s\" may read the token file %.200s: give it to root, with mode 600", name->text,
                     secret);
     }
-    return *user != NULL;
+    return is_valid;
 }
 
 bool command_read(struct loader *loader, const struct value *mapping, const struct value *defaults,
@@ -122,7 +136,7 @@ bool command_read(struct loader *loader, const struct value *mapping, const stru
     job->spec.line = job->is_crontab_line ? crontab_command : job->spec.line;
     bool is_portable = loader->options->is_portable;
     bool is_valid = choose_command(loader, mapping, place, job) &&
-                    (name == NULL || is_portable || read_user(loader, name, &user)) &&
+                    (name == NULL || is_portable || read_user(loader, name, !job->is_crontab_line, &user)) &&
                     (directory == NULL || check_directory(loader, directory));
     if (is_valid && !job->is_crontab_line && !is_portable) {
         const struct program program = program_of(job);

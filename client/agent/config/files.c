@@ -115,7 +115,12 @@ static const char *find_owner(struct config_files *files, struct config_file *fi
     }
     const struct passwd *account = getpwnam(name);
     if (uid != 0 && (account == NULL || account->pw_uid != uid)) {
+        errno = 0;
         account = getpwuid(uid);
+        if (account == NULL && errno == ETIMEDOUT) { /* its jobs must not become root's */
+            file->unknown_uid = uid;
+            return "its owner can't be looked up: getent does not answer; check this host's directory service";
+        }
         if (is_spooled || file->is_in_directory) {
             file->unknown_uid = account == NULL ? uid : 0;
             return "wrong owner: give it to root, or to the user whose name it has";
@@ -194,7 +199,8 @@ static const char *file_read(struct config_files *files, struct config_file *fil
     struct stat status;
     bool switches_user = !is_portable && geteuid() == 0 && files->format != CONFIG_YAML;
     bool is_entry = !is_portable && file->is_in_directory;
-    bool is_guarded = is_entry || (switches_user && getpwnam(basename(file->path)) != NULL);
+    errno = 0;
+    bool is_guarded = is_entry || (switches_user && (getpwnam(basename(file->path)) != NULL || errno == ETIMEDOUT));
     is_guarded |= switches_user && !files->is_single && is_in_users_directory(file->path);
     int fd = is_guarded ? open_entry(file->path) : open(file->path, O_RDONLY | O_CLOEXEC);
     if (fd < 0) {
