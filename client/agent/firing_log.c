@@ -4,6 +4,7 @@
 
 #include "agent/agent.h"
 #include "baton.h"
+#include "common/sandbox.h"
 #include "lib/result.h"
 
 static void log_skip(struct agent *agent, enum log_level level, const char *schedule, const char *occurrence,
@@ -133,6 +134,8 @@ void firing_log_timetable(struct agent *agent, struct job_state *job_state, cons
 void firing_log_run(struct agent *agent, const struct pending *pending, const struct outcome *outcome)
 {
     const struct config_job *job = pending->job != NULL && pending->job->file != NULL ? pending->job : NULL;
+    bool is_blocked = outcome->exit_code > 0 && pending->job != NULL && sandbox_is_active() &&
+                      sandbox_blocked_program(pending->job->spec.command) != NULL;
     char source[CONFIG_WHY_BYTES];
     if (job != NULL) {
         (void)snprintf(source, sizeof source, "%s:%d", job->file->absolute, job->line);
@@ -144,5 +147,5 @@ void firing_log_run(struct agent *agent, const struct pending *pending, const st
               outcome->token != 0 ? LOG_NUMBER(outcome->token) : NULL, "attempt",
               outcome->attempt > 1 ? LOG_NUMBER(outcome->attempt) : NULL, "reason",
               outcome->text[0] != 0 ? outcome->text : NULL, "source", job != NULL ? source : NULL, "description",
-              job != NULL ? job->spec.description : NULL, NULL);
+              job != NULL ? job->spec.description : NULL, "hint", is_blocked ? sandbox_advice() : NULL, NULL);
 }

@@ -11,6 +11,7 @@
 #include "agent/agent.h"
 #include "agent/process.h"
 #include "command/run/clock.h"
+#include "common/sandbox.h"
 #include "output/relay.h"
 
 enum { HOOKS_PER_SCHEDULE = 8 };
@@ -27,7 +28,7 @@ struct hook {
 static void warn(struct agent *agent, const char *schedule, const char *occurrence, const char *reason)
 {
     log_event(&agent->log, LOG_WARNING, "on_failure failed", "schedule", schedule, "occurrence", occurrence, "reason",
-              reason, NULL);
+              reason, "hint", sandbox_is_active() ? sandbox_advice() : NULL, NULL);
 }
 
 static void add_number(struct words *environment, const char *name, int64_t number)

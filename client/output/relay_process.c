@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "baton.h"
+#include "common/sandbox.h"
 #include "job/process.h"
 #include "output/archive.h"
 #include "output/log_line.h"
@@ -300,6 +301,9 @@ static void send_mail(struct process *process)
         log_line_begin(&process->batch, options->is_json, "warning");
         log_line_add(&process->batch, "msg", "sendmail failed");
         log_line_add(&process->batch, "schedule", process->schedule);
+        if (sandbox_is_active()) {
+            log_line_add(&process->batch, "hint", sandbox_advice());
+        }
         log_line_end(&process->batch);
         write_batch(process);
     }

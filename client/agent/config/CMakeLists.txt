@@ -22,6 +22,7 @@ add_library(baton_agent_config STATIC
     salvage.c
     settings.c
     tags.c
+    unit.c
     variables.c
     yaml_file.c
     yaml_syntax.c)

@@ -8,6 +8,8 @@
 
 #include "agent/config/loader.h"
 #include "agent/config/program.h"
+#include "agent/config/unit.h"
+#include "common/sandbox.h"
 #include "crontab/host_local.h"
 #include "job/user.h"
 #include "lib/result.h"
@@ -33,6 +35,31 @@ static void warn_of_other_programs(struct loader *loader, const struct value *ma
         if (words != NULL) {
             program.name = words[0];
             warn_of_program(loader, value->place, key->name, &program, user);
+        }
+    }
+}
+
+static bool warn_of_setuid(struct loader *loader, struct place place, const char *key, char *const *words)
+{
+    const char *program = sandbox_blocked_program(words);
+    if (program != NULL && unit_blocks_setuid(loader->config)) {
+        loader_warn(loader, place, "%s: %s is likely to fail, because %s", key, program, sandbox_advice());
+    }
+    return program != NULL;
+}
+
+/* A default gets one warning, not one for each job. */
+static void warn_of_sandbox(struct loader *loader, const struct value *mapping, const struct value *defaults,
+                            struct place place, const struct config_job *job)
+{
+    (void)warn_of_setuid(loader, place, "command", job->spec.command);
+    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+        const struct value *value = key->type == KEY_COMMAND ? value_or_default(mapping, defaults, key->name) : NULL;
+        bool is_default = value != NULL && value == value_get(defaults, key->name);
+        if (value != NULL && !(is_default && loader->has_warned_of_setuid_default) &&
+            warn_of_setuid(loader, value->place, key->name,
+                           *(char **const *)((const char *)&job->spec + key->member))) {
+            loader->has_warned_of_setuid_default |= is_default;
         }
     }
 }
@@ -145,6 +172,9 @@ bool command_read(struct loader *loader, const struct value *mapping, const stru
     }
     if (is_valid && !job->is_crontab_line && value_or_default(mapping, defaults, "hosts") == NULL) {
         warn_of_host_local(loader, place, job->spec.command);
+    }
+    if (is_valid && !is_portable) {
+        warn_of_sandbox(loader, mapping, defaults, place, job);
     }
     if (is_valid) {
         reboot_check_job(loader, mapping, defaults, job, user);

@@ -8,6 +8,8 @@
 #include <unistd.h>
 
 #include "agent/config/loader.h"
+#include "agent/config/unit.h"
+#include "common/sandbox.h"
 #include "common/text.h"
 #include "crontab/crontab.h"
 #include "crontab/host_local.h"
@@ -163,6 +165,9 @@ static void set_mailer(struct reader *reader, const struct crontab_item *item)
                !loader->has_warned_of_mailer) {
         loader->has_warned_of_mailer = true;
         loader_warn(loader, place_of(reader, item), "MAILTO sends no mail: install sendmail, then reload the agent");
+    } else if (reader->mailer != NULL && !loader->has_warned_of_mailer && unit_blocks_setuid(loader->config)) {
+        loader->has_warned_of_mailer = true;
+        loader_warn(loader, place_of(reader, item), "MAILTO may send no mail, because %s", sandbox_advice());
     }
 }
 

@@ -45,6 +45,7 @@ struct loader {
     const char *line_error;           /* the summary of an error that costs a crontab only one line; else NULL */
     int64_t now_s;
     bool has_warned_of_mailer;
+    bool has_warned_of_setuid_default;
     char *why;                  /* CONFIG_WHY_BYTES */
     struct client_arena *arena; /* freed when the load ends */
     void *schedules;            /* tsearch tree of the jobs' `schedule` values */

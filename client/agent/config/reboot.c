@@ -1,17 +1,13 @@
 #include "agent/config/reboot.h"
 
 #include <errno.h>
-#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
 #include "agent/config/loader.h"
-
-#define PACKAGED_FILE "/etc/baton/agent.yaml"
-#define PACKAGED_UNIT "/lib/systemd/system/baton-agent.service"
-#define DROP_INS      "/etc/systemd/system/baton-agent.service.d/*.conf"
+#include "agent/config/unit.h"
 
 /* systemd sets STATE_DIRECTORY, to a list if the unit has several. */
 bool state_directory_find(char path[PATH_MAX])
@@ -38,32 +34,6 @@ bool reboot_can_store(char why[PROGRAM_WHY_BYTES])
     return true;
 }
 
-/* As `baton agent --check` in a shell: the unit's environment and user count, and not this process's. */
-static bool is_outside_packaged_unit(const struct config *config)
-{
-    return getenv("STATE_DIRECTORY") == NULL && strcmp(config->path, PACKAGED_FILE) == 0 &&
-           access(PACKAGED_UNIT, F_OK) == 0;
-}
-
-static bool is_packaged_unit_root(void)
-{
-    glob_t files = {0};
-    bool is_root = false;
-    (void)glob(DROP_INS, 0, NULL, &files);
-    for (size_t i = 0; i < files.gl_pathc; i++) {
-        FILE *file = fopen(files.gl_pathv[i], "re");
-        if (file == NULL) {
-            continue;
-        }
-        for (char line[256]; fgets(line, sizeof line, file) != NULL;) {
-            is_root = strncmp(line, "User=", 5) == 0 ? strcmp(line, "User=root\n") == 0 : is_root;
-        }
-        (void)fclose(file);
-    }
-    globfree(&files);
-    return is_root;
-}
-
 void reboot_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
                       const struct config_job *job, const struct user *user)
 {
@@ -83,7 +53,7 @@ void reboot_check_job(struct loader *loader, const struct value *mapping, const 
         return;
     }
     const struct place place = value_or_default(mapping, defaults, "reboot_if")->place;
-    bool is_outside = is_outside_packaged_unit(loader->config);
+    bool is_outside = unit_is_elsewhere(loader->config);
     if (!is_outside && !reboot_can_store(why)) {
         loader_warn(loader, place, "%s", why);
     }
@@ -95,7 +65,7 @@ void reboot_check_job(struct loader *loader, const struct value *mapping, const 
                     "reboot_if: \"%.60s\" may not run systemctl reboot: run the job as root (the packaged unit needs "
                     "/usr/share/doc/baton/examples/as-root.conf), or set reboot_command",
                     user->name);
-    } else if (is_outside ? !is_packaged_unit_root() : geteuid() != 0) {
+    } else if (is_outside ? !unit_is_root() : geteuid() != 0) {
         loader_warn(loader, place,
                     "reboot_if: only root may run systemctl reboot: run the agent as root (the packaged unit needs "
                     "/usr/share/doc/baton/examples/as-root.conf), or set reboot_command");

@@ -1,0 +1,53 @@
+#include "agent/config/unit.h"
+
+#include <glob.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "common/sandbox.h"
+
+#define PACKAGED_FILE "/etc/baton/agent.yaml"
+#define PACKAGED_UNIT "/lib/systemd/system/baton-agent.service"
+#define DROP_INS      "/etc/systemd/system/baton-agent.service.d/*.conf"
+
+bool unit_is_elsewhere(const struct config *config)
+{
+    return getenv("STATE_DIRECTORY") == NULL && strcmp(config->path, PACKAGED_FILE) == 0 &&
+           (access(PACKAGED_UNIT, F_OK) == 0 || access("/usr/local" PACKAGED_UNIT, F_OK) == 0);
+}
+
+/* Whether "KEY=value" is the last word of the drop-ins on that key. */
+static bool drop_ins_set(const char *setting)
+{
+    glob_t files = {0};
+    size_t key_len = strcspn(setting, "=") + 1;
+    bool is_set = false;
+    (void)glob(DROP_INS, 0, NULL, &files);
+    for (size_t i = 0; i < files.gl_pathc; i++) {
+        FILE *file = fopen(files.gl_pathv[i], "re");
+        if (file == NULL) {
+            continue;
+        }
+        for (char line[256]; fgets(line, sizeof line, file) != NULL;) {
+            line[strcspn(line, " \r\n")] = 0;
+            is_set = strncmp(line, setting, key_len) == 0 ? strcmp(line, setting) == 0 : is_set;
+        }
+        (void)fclose(file);
+    }
+    globfree(&files);
+    return is_set;
+}
+
+bool unit_is_root(void)
+{
+    return drop_ins_set("User=root");
+}
+
+/* For a user other than root, a filter of system calls implies NoNewPrivileges. */
+bool unit_blocks_setuid(const struct config *config)
+{
+    return unit_is_elsewhere(config) ? !drop_ins_set("NoNewPrivileges=no") || !drop_ins_set("SystemCallFilter=")
+                                     : sandbox_is_active();
+}
