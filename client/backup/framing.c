@@ -3,7 +3,6 @@
 #include <endian.h>
 #include <string.h>
 
-#define XXH_INLINE_ALL
 #include <xxhash.h>
 
 static const char damaged[] = "the backup is damaged";
