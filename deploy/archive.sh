@@ -106,7 +106,7 @@ The libraries are Debian's builds. deploy/archive.sh has made one change: these 
 
 $(cat "$work/changes")
 END
-    sort -u "$work/packages" | xargs "$root/deploy/packages/debian/notices.sh"
+    sort -u "$work/packages" | xargs "$root/deploy/notices.sh"
     printf '\n################ bin/baton ################\n\n'
     cat "$static/NOTICES"
 }

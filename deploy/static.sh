@@ -152,11 +152,6 @@ linked_sources() {
     linked_packages | xargs dpkg-query -W -f '${source:Package}=${source:Version}\n' | sort -u
 }
 
-append() {
-    printf '\n======== %s ========\n\n' "$1"
-    cat "$2"
-}
-
 notices() {
     cat <<END
 baton is under the Apache License 2.0. This program also contains code from these source packages of Debian
@@ -168,13 +163,9 @@ glibc and libmicrohttpd are under the GNU Lesser General Public License 2.1 or l
 this program to debug such modifications. To relink, install your builds of libc6-dev or libmicrohttpd-dev and run
 deploy/static.sh in baton's source.
 END
-    append curl "$libraries/curl.copyright"
-    for package in $(linked_packages); do
-        append "${package%:*}" "/usr/share/doc/${package%:*}/copyright"
-    done
-    for license in Apache-2.0 LGPL-2.1 GPL-3; do
-        append "$license" "/usr/share/common-licenses/$license"
-    done
+    printf '\n======== curl ========\n\n'
+    cat "$libraries/curl.copyright"
+    linked_packages | xargs "$root/deploy/notices.sh"
 }
 
 download_sources() (

@@ -22,6 +22,6 @@ else
     set -- --dry-run --Werror
 fi
 # Every folder of sources that there is.
-for folder in server client tests; do
+for folder in server client tests deploy; do
     [ ! -d "$folder" ] || find "$folder" \( -name '*.[ch]' -o -name '*.[ch]pp' \) -print0
 done | xargs -0 "$formatter" "$@"
