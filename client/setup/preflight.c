@@ -156,6 +156,15 @@ bool preflight_moves_node(struct setup *setup)
            strcmp(moved_entry(setup, installed), moved_entry(setup, setup->bundle.moved)) != 0;
 }
 
+void preflight_warn_of_empty_move(struct setup *setup)
+{
+    if (moved_entry(setup, setup->bundle.moved)[0] != 0 && !preflight_has_data(setup)) {
+        command_complain("warning: %s has moved, but %s has no data. If it ran on another machine, stop batond here "
+                         "and copy that directory from there",
+                         setup->bundle.name, setup->data_directory);
+    }
+}
+
 static const char *address_fault(struct setup *setup)
 {
     const struct bundle_node *self = setup->self;

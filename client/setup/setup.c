@@ -105,6 +105,7 @@ static int setup_apply(struct setup *setup)
                          "lists the old name, run as the admin: baton host rm %s",
                          old_holder, setup->bundle.holder, old_holder);
     }
+    preflight_warn_of_empty_move(setup);
     int edits_code = install_report_edits(setup) ? EXIT_DONE : EXIT_REFUSED;
     if (setup->root[0] != 0) {
         printf("for baton commands: export %s",

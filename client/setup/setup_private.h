@@ -113,6 +113,8 @@ const char *preflight_replaced_holder(struct setup *setup);
 const char *preflight_data_mark(struct setup *setup);
 /* Whether the bundle gives the installed node another address. */
 bool preflight_moves_node(struct setup *setup);
+/* Warns if a node that has moved is about to start without its data. */
+void preflight_warn_of_empty_move(struct setup *setup);
 bool preflight_has_data(struct setup *setup);
 /* Whether the agent rejects the existing agent.yaml. It prints why. */
 bool preflight_rejects_jobs(struct setup *setup);

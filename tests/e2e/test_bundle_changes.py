@@ -11,6 +11,7 @@ from collections.abc import Iterator
 
 import harness
 import marks
+from fake_clock import fake_clock
 from harness import check, equal, free_port, unique
 from runs import environment
 from test_bundles import baton, contents, entry, init
@@ -158,12 +159,31 @@ def test_a_single_node_replaces_a_lost_key_and_moves() -> None:
             site.host.client(site.ca / "hosts.bundle")
         site.move("n1", "127.0.0.2")
         site.nodes["n1"].node(site.ca / "n1.bundle", says="stop a batond that runs at an earlier address")
-        site.restart("n1")
+        site.nodes["n1"].stop()
+        machine = stack.enter_context(Host())
+        shutil.copytree(site.nodes["n1"].root / "var", machine.root / "var")
+        machine.start_node(site.ca / "n1.bundle")
         site.host.client(site.ca / "hosts.bundle")
         site.check_data()
         baton("bundle", "add-node", site.ca, entry("n2"))
         check("join_token" in bundle(site.ca / "n1.bundle"), "the moved founder can't found a second cluster")
         stack.enter_context(Host()).start_node(site.ca / "n2.bundle", says="has joined as a voter")
+
+
+@marks.takes(10)
+def test_an_expired_ca_is_replaced() -> None:
+    ca = pathlib.Path(harness.ROOT, unique("cluster"))
+    past = [f"{name}={value}" for name, value in fake_clock(FAKETIME="-3651d").items()]
+    with Host() as n1, Host() as n2:
+        nodes = {"n1": n1, "n2": n2}
+        n1.run("env", *past, harness.BATON, "init", ca, *map(entry, nodes))
+        for name, node in nodes.items():
+            node.run("env", *past, harness.BATOND, "setup", "--root", node.root, ca / f"{name}.bundle")
+            node.start(harness.BATOND)
+        baton("bundle", "renew", ca, code=1, says="baton bundle replace-ca")
+        baton("bundle", "replace-ca", ca, says="can't vouch")
+        n1.node(ca / "n1.bundle", "--wait", "60s", says="waiting for n2")
+        n2.node(ca / "n2.bundle", "--wait", "60s", says="the cluster is ready")
 
 
 @marks.takes(20)
@@ -202,6 +222,8 @@ def test_a_move_is_checked() -> None:
     equal(contents(ca), files, "the files")
     baton("bundle", "move-node", ca, "n1=192.0.2.1")
     node.refuses(ca / "n1.bundle", says="Give this host the address first")
+    baton("bundle", "move-node", ca, entry("n1"))
+    Host().node(ca / "n1.bundle", says="has no data")
 
 
 def test_a_new_init_is_refused_with_advice_that_keeps_the_jobs() -> None:
