@@ -47,7 +47,7 @@ old_library_is_refused() {
 
 # A C++ project that has its own targets and symbols under names that baton uses too, and only libcurl and jansson.
 write_parent() {
-    mkdir "$mine/parent" "$mine/parent/pkgconfig" || return 1
+    mkdir "$mine/parent" "$mine/parent/pkgconfig" && ln -s "$PWD" "$mine/parent/baton" || return 1
     for module in jansson libcurl; do
         sed '/^Requires/d' "$(pkg-config --variable=pcfiledir "$module")/$module.pc" >"$mine/parent/pkgconfig/$module.pc"
     done
@@ -58,7 +58,7 @@ set(CMAKE_CXX_STANDARD 17)
 set(CMAKE_C_STANDARD 90)
 add_library(PkgConfig::CURL INTERFACE IMPORTED)
 add_custom_target(baton)
-add_subdirectory("$PWD" libbaton)
+add_subdirectory(baton)
 add_executable(app app.cpp)
 target_link_libraries(app PRIVATE baton::baton)
 END
