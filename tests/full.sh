@@ -43,6 +43,7 @@ steps() {
     step ldap packages build "the archive's programs with slapd, and with the CAs and time zones of other distributions" tests/e2e/ldap.sh
     step mail packages build 'mail through Exim and Postfix, sudo and a backup, as jobs of the sandboxed agent' tests/packages/mail.sh
     step archive packages build 'the archive in an empty root, and its RPMs in Debian 11' tests/archive/run.sh
+    step archive-setup packages - 'setup from the archive, and its upgrade, on Debian 11 under systemd' tests/packages/setup.sh
     step reboots packages build 'three hosts under systemd are patched and rebooted in turn, with failures' tests/packages/reboots.sh
     step fleet e2e build '10,000 firings under faults and edits, with equal clocks and with skewed ones' \
         tests/e2e/run.sh "$batond" --jobs 1 test_10000_firings

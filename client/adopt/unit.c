@@ -148,6 +148,13 @@ static bool await_agent(void)
 
 bool unit_start(const struct common *service)
 {
+    char archive[PATH_MAX];
+    if (system_find_archive(archive) && strcmp(archive, SYSTEM_PREFIX) != 0) {
+        command_complain("the unit would depend on the unpacked archive: run %s/baton setup, and use " SYSTEM_PREFIX
+                         "/bin/baton",
+                         archive);
+        return false;
+    }
     struct stat status;
     char *old = system_read(UNIT_FILE, &status);
     char *text = unit_render(service);

@@ -106,6 +106,27 @@ bool system_has_systemd(void)
     return access("/run/systemd/system", F_OK) == 0;
 }
 
+/* An installed tree lacks the link at the archive's top. The server's executable is a file of any name in its folder. */
+bool system_find_archive(char *folder)
+{
+    if (realpath("/proc/self/exe", folder) == NULL) {
+        return false;
+    }
+    *strrchr(folder, '/') = 0;
+    static const char *const places[] = {"/bin", "/lib/baton/server"};
+    for (size_t i = 0; i < sizeof places / sizeof places[0]; i++) {
+        size_t len = strlen(folder) - strlen(places[i]);
+        if (strlen(folder) > strlen(places[i]) && strcmp(folder + len, places[i]) == 0) {
+            folder[len] = 0;
+            int top = open(folder, O_PATH | O_CLOEXEC);
+            bool is_archive = faccessat(top, "baton", F_OK, 0) == 0 && faccessat(top, "lib/baton", F_OK, 0) == 0;
+            (void)close(top);
+            return is_archive;
+        }
+    }
+    return false;
+}
+
 int system_run(const char *const *argv)
 {
     return system_run_into(argv, NULL);

@@ -6,6 +6,9 @@
 #include <stdio.h>
 #include <sys/stat.h>
 
+/* Where setup installs the release archive. Its units name this path. */
+#define SYSTEM_PREFIX "/usr/local"
+
 /* Returns `memory`, or exits if it is NULL. */
 void *system_require(void *memory);
 /* Prints errno's message, and returns false. */
@@ -21,5 +24,7 @@ int system_run(const char *const *argv);
 /* The same, but standard output goes to `output` unless that is NULL. */
 int system_run_into(const char *const *argv, FILE *output);
 bool system_has_systemd(void);
+/* Whether this program runs from an unpacked release archive. If so, `folder`, of PATH_MAX bytes, gets the archive's path. */
+bool system_find_archive(char *folder);
 
 #endif

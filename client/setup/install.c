@@ -1,11 +1,13 @@
 /* Tells setup's own files from the operator's by their digests, and writes the former. */
 #include <dirent.h>
 #include <errno.h>
+#include <fcntl.h>
 #include <glob.h>
 #include <grp.h>
 #include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/file.h>
 #include <unistd.h>
 
 #include "common/errors.h"
@@ -175,6 +177,21 @@ bool install_directory(struct setup *setup, const char *path, mode_t mode, const
     return owner == NULL || chown(path, owner->pw_uid, owner->pw_gid) == 0 || system_fail("change the owner of", path);
 }
 
+int install_lock(struct setup *setup, const char *path, mode_t mode)
+{
+    if (!install_directory(setup, path, mode, NULL)) {
+        return -1;
+    }
+    int lock = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (lock < 0) {
+        (void)system_fail("open", path);
+    } else if (flock(lock, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
+        command_say("waiting for another setup, which has locked %s", path);
+        (void)flock(lock, LOCK_EX);
+    }
+    return lock;
+}
+
 /* A secret whose group does not exist is private. */
 static struct stat file_access(const struct setup *setup, const char *group_name)
 {
@@ -249,7 +266,7 @@ static bool data_mark_install(struct setup *setup)
 /* Without the packages, nothing else creates the group. A directory made under umask 077 would lock the services out. */
 static bool system_access_prepare(const struct setup *setup)
 {
-    if (getgrnam("baton") == NULL && system_run((const char *[]){"groupadd", "--system", "baton", NULL}) != 0) {
+    if (!accounts_add_group("baton")) {
         command_say(
             "there is no group baton, so only root can read the token; create the group and repeat this command");
     }

@@ -1,10 +1,9 @@
 /* The order of a setup's steps. */
 #include <errno.h>
-#include <fcntl.h>
+#include <limits.h>
 #include <signal.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/file.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -129,31 +128,59 @@ static int setup_apply(struct setup *setup)
     return notifier_code != EXIT_DONE ? notifier_code : edits_code;
 }
 
-/* The directory is the lock. A refusal must not leave a new one behind, so a first setup is checked before it is created too. */
+/* The directory is the lock. A refusal must leave neither a new one nor programs behind, so the bundle is checked before those too. */
 static int setup_install(struct setup *setup)
 {
-    int code = access(setup->directory, F_OK) == 0 ? EXIT_DONE : setup_prepare(setup);
+    bool has_archive = programs_have_archive(setup);
+    bool has_restarted = true;
+    int code = !has_archive && access(setup->directory, F_OK) == 0 ? EXIT_DONE : setup_prepare(setup);
+    code = code == EXIT_DONE && has_archive ? programs_change(setup, &has_restarted) : code;
     if (code != EXIT_DONE) {
         return code;
     }
-    if (!install_directory(setup, setup->directory, setup->is_per_user ? 0700 : 0755, NULL)) {
-        return EXIT_OUTPUT;
-    }
-    const char *path = setup->directory;
-    int lock = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    int lock = install_lock(setup, setup->directory, setup->is_per_user ? 0700 : 0755);
     if (lock < 0) {
-        (void)system_fail("open", path);
         return EXIT_OUTPUT;
-    }
-    if (flock(lock, LOCK_EX | LOCK_NB) != 0 && errno == EWOULDBLOCK) {
-        command_say("waiting for another setup, which has locked %s", path);
-        (void)flock(lock, LOCK_EX);
     }
     code = setup_prepare(setup);
     code = code != EXIT_DONE ? code : setup_apply(setup);
     (void)fsync(lock);
     (void)close(lock);
-    return code;
+    if (code == EXIT_DONE && !has_restarted) { /* the bundle may have been what the unit lacked */
+        code = programs_change(setup, &has_restarted);
+    }
+    return code != EXIT_DONE || has_restarted ? code : EXIT_REFUSED;
+}
+
+static int setup_without_bundle(struct setup *setup)
+{
+    const struct setup_request *request = setup->request;
+    char archive[PATH_MAX];
+    if (!request->is_uninstall && (!system_find_archive(archive) || request->webhook_file != NULL ||
+                                   request->notify_command != NULL || request->is_behind_nat)) {
+        command_complain("give one bundle, as in: %s. Only the setup of an unpacked archive works without one, to "
+                         "install or upgrade the programs",
+                         request->is_batond ? "batond setup n1.bundle" : "baton setup hosts.bundle");
+        return EXIT_USAGE;
+    }
+    if (!setup_locate(setup, request->root)) {
+        return EXIT_USAGE;
+    }
+    if (request->is_uninstall && !programs_are_installed(setup)) {
+        command_say("no archive is installed in %s" SYSTEM_PREFIX "; a package is removed with apt or dnf",
+                    setup->root);
+        return EXIT_DONE;
+    }
+    if (setup->is_system && geteuid() != 0) {
+        command_complain("writing " SYSTEM_PREFIX " needs root: use sudo, or --root DIR for a trial");
+        return EXIT_DENIED;
+    }
+    bool has_restarted = true;
+    int code = programs_change(setup, &has_restarted);
+    if (code == EXIT_DONE && !request->is_uninstall && access(setup->directory, F_OK) != 0) {
+        command_say("no cluster is configured here yet: run setup with this host's bundle from baton init");
+    }
+    return code != EXIT_DONE || has_restarted ? code : EXIT_REFUSED;
 }
 
 int setup_run(const struct setup_request *request)
@@ -165,9 +192,17 @@ int setup_run(const struct setup_request *request)
     setup.wait_ms = WAIT_MS;
     (void)setvbuf(stdout, NULL, _IOLBF, 0);
     (void)signal(SIGPIPE, SIG_IGN);
+    /* After su without a dash, PATH lacks the tools that create users. */
+    const char *path = getenv("PATH");
+    (void)setenv("PATH", setup_format(&setup, "%s:/usr/sbin:/sbin", path != NULL ? path : "/usr/bin:/bin"), 1);
     int code = EXIT_REFUSED;
     if (request->wait != NULL && !duration_parse(request->wait, &setup.wait_ms)) {
         command_complain("--wait takes a duration, such as 90s or 5m");
+        code = EXIT_USAGE;
+    } else if (request->file == NULL) {
+        code = setup_without_bundle(&setup);
+    } else if (request->is_uninstall) {
+        command_complain("--uninstall takes no bundle");
         code = EXIT_USAGE;
     } else if (bundle_read(request->file, &setup.bundle)) {
         code = destination_choose(&setup);

@@ -12,13 +12,15 @@
 
 /* The command line. An option that was not given is NULL. */
 struct setup_request {
-    const char *file;
+    const char *file; /* NULL: only the programs are installed or removed */
     const char *root;
     const char *webhook_file;
     const char *notify_command;
     const char *wait;
     bool is_batond;
     bool is_behind_nat;
+    bool may_downgrade;
+    bool is_uninstall;
 };
 
 enum setup_service { SETUP_NODE, SETUP_AGENT, SETUP_NOTIFIER };

@@ -131,6 +131,8 @@ bool install_needs_reload(struct setup *setup, const char *name);
 bool install_token_expires(struct setup *setup, const char *tokens, const char *digest);
 /* Creates a directory and its parents. A system install gives an empty one, such as a new volume, to `user` if that exists. */
 bool install_directory(struct setup *setup, const char *path, mode_t mode, const char *user);
+/* Creates the directory, and waits for its lock. Returns the descriptor that holds it, or -1. */
+int install_lock(struct setup *setup, const char *path, mode_t mode);
 bool install_files(struct setup *setup);
 bool install_save_record(struct setup *setup);
 /* False if a conflict is left. */
@@ -140,9 +142,38 @@ int verify_node(struct setup *setup);
 int verify_client(struct setup *setup);
 int verify_notifier(struct setup *setup);
 
+/* ---- programs.c, tree.c, accounts.c, restart.c: the release archive ---- */
+
+/* Whether this program runs from an archive that it may install. It may print advice. */
+bool programs_have_archive(struct setup *setup);
+bool programs_are_installed(struct setup *setup);
+/* Installs or removes them. A unit that fails to restart does not count in the exit code, since a bundle may be its cure. */
+int programs_change(const struct setup *setup, bool *has_restarted);
+
+/* The names in a directory, as keys, without hidden ones. NULL: it is no readable directory. */
+json_t *tree_names(struct setup *setup, const char *path);
+bool tree_is_same(struct setup *setup, const char *source, const char *target);
+bool tree_stage(struct setup *setup, const char *source, const char *target);
+bool tree_commit(struct setup *setup, const char *target);
+/* Removes what tree_stage or tree_commit has left beside the target. */
+bool tree_discard(struct setup *setup, const char *target);
+bool tree_remove(const char *path);
+
+bool accounts_add_group(const char *name);
+bool accounts_add(struct setup *setup, const char *archive, enum setup_service service);
+
+enum restart_result { RESTART_DONE, RESTART_DEFERRED, RESTART_FAILED };
+
+/* Identifies the unit's present run. */
+const char *restart_mark(struct setup *setup, const char *unit);
+/* Leaves a unit alone that is stopped, or was restarted since `mark`. */
+enum restart_result restart_unit(struct setup *setup, const char *unit, const char *mark);
+
 /* ---- units.c ---- */
 
 const char *units_name(enum setup_service service);
+/* "" without systemd. */
+const char *units_show(struct setup *setup, const char *unit, const char *property);
 const char *units_property(struct setup *setup, enum setup_service service, const char *property);
 bool units_has(struct setup *setup, enum setup_service service);
 bool units_stop(struct setup *setup, enum setup_service service);

@@ -29,24 +29,32 @@ const char *units_name(enum setup_service service)
 
 const char *units_command(struct setup *setup, enum setup_service service)
 {
-    return setup_format(setup, "%s%s%s", services[service].command, setup->root[0] != 0 ? " --root " : "",
+    const char *folder =
+        setup_format(setup, "%s" SYSTEM_PREFIX "/%s/", setup->root, service == SETUP_NODE ? "sbin" : "bin");
+    return setup_format(setup, "%s%s%s%s", programs_are_installed(setup) ? env_file_quote(setup, folder) : "",
+                        services[service].command, setup->root[0] != 0 ? " --root " : "",
                         env_file_quote(setup, setup->root));
 }
 
-const char *units_property(struct setup *setup, enum setup_service service, const char *property)
+const char *units_show(struct setup *setup, const char *unit, const char *property)
 {
     if (!setup->is_system || !system_has_systemd()) {
         return "";
     }
     char line[16384] = "";
     FILE *output = system_require(fdopen(memfd_create("systemctl", MFD_CLOEXEC), "w+"));
-    const char *argv[] = {"systemctl", "show", "--value", "-p", property, units_name(service), NULL};
+    const char *argv[] = {"systemctl", "show", "--value", "-p", property, unit, NULL};
     if (system_run_into(argv, output) != 0 || fseek(output, 0, SEEK_SET) != 0 ||
         fgets(line, sizeof line, output) == NULL) {
         line[0] = 0;
     }
     (void)fclose(output);
     return setup_format(setup, "%.*s", (int)strcspn(line, "\n"), line);
+}
+
+const char *units_property(struct setup *setup, enum setup_service service, const char *property)
+{
+    return units_show(setup, units_name(service), property);
 }
 
 /* A masked unit counts as absent: the operator does not want it started. */

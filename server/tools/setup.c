@@ -8,15 +8,19 @@
 #include "tools/tools.h"
 
 static const char setup_help[] =
-    "usage: batond setup FILE [options]\n\n"
+    "usage: batond setup [FILE] [options]\n\n"
     "Installs a node's bundle from baton init in /etc/baton, starts or reloads the\n"
     "units, and checks the node. It is safe to repeat, and keeps files that you\n"
-    "edited. Your own settings belong in /etc/baton/batond.env.\n\n"
+    "edited. Your own settings belong in /etc/baton/batond.env. Run from an unpacked\n"
+    "archive, it first installs or upgrades the programs and units in /usr/local.\n"
+    "Without FILE, it does only that.\n\n"
     "  --webhook-file FILE\n      run a notifier that posts to the URL in this file\n"
     "  --notify-command LINE\n      run a notifier that pipes its messages to this shell command\n"
     "  --nat\n      accept a node address that this host does not have\n"
     "  --root DIR\n      install below this directory, without root or units\n"
-    "  --wait DUR\n      how long the check waits (default: 30s)\n\n"
+    "  --wait DUR\n      how long the check waits (default: 30s)\n"
+    "  --downgrade\n      install this archive although a newer one is installed\n"
+    "  --uninstall\n      stop and remove what an archive has installed\n\n"
     "Exit codes: 0 done, also while waiting for other nodes; 1 refused, a unit\n"
     "failed, or an edited file needs merging; 64 usage error; 74 a file can't be\n"
     "written; 77 not root, or the token is rejected; 125 the check failed.\n";
@@ -37,6 +41,8 @@ int tool_setup(int argc, char *argv[])
         {.name = "--nat", .is_given = &request.is_behind_nat},
         {.name = "--root", .value = &request.root},
         {.name = "--wait", .value = &request.wait},
+        {.name = "--downgrade", .is_given = &request.may_downgrade},
+        {.name = "--uninstall", .is_given = &request.is_uninstall},
         {.name = "--help", .is_given = &wants_help},
     };
     struct error_text text = {{0}};
@@ -51,13 +57,13 @@ int tool_setup(int argc, char *argv[])
                               (int)strcspn(argv[i], "="), argv[i]);
         }
     }
-    if (error == ERROR_NONE && argc != 2) {
+    if (error == ERROR_NONE && argc > 2) {
         error = error_set(&text, ERROR_INVALID, "give one bundle, as in: batond setup n1.bundle");
     }
     if (error != ERROR_NONE) {
         return tool_fail(error, "setup", &text);
     }
-    request.file = argv[1];
+    request.file = argc == 2 ? argv[1] : NULL;
     return setup_run(&request);
 }
 

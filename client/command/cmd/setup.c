@@ -16,15 +16,20 @@ int command_setup(int argc, char **argv)
         {"root", 0, "DIR", "install below this directory, without root or units", .text = &request.root},
         {"wait", 0, "DUR", "how long the check waits (default: 3s for the cluster,\n30s for the agent)",
          .text = &request.wait},
+        {"downgrade", 0, NULL, "install this archive although a newer one is installed",
+         .flag = &request.may_downgrade},
+        {"uninstall", 0, NULL, "stop and remove what an archive has installed", .flag = &request.is_uninstall},
         {0},
     };
     const struct usage usage = {
         .name = "setup",
-        .arguments = "FILE",
+        .arguments = "[FILE]",
         .about = "Installs a bundle from baton init, and checks that the cluster accepts it. As root, a job host's\n"
                  "bundle goes to /etc/baton and starts the agent. The admin's bundle, and that of any other user,\n"
-                 "goes to ~/.config/baton. It is safe to repeat, and keeps files that you edited.",
-        .example = "baton setup hosts.bundle\nbaton setup admin.bundle",
+                 "goes to ~/.config/baton. It is safe to repeat, and keeps files that you edited.\n"
+                 "Run by root from an unpacked archive, it first installs or upgrades the programs and units in\n"
+                 "/usr/local. Without FILE, it does only that.",
+        .example = "baton setup hosts.bundle\nbaton setup admin.bundle\n./baton setup",
         .exits = "1    the bundle was refused, a unit failed, or an edited file needs merging\n"
                  "77   a node does not accept the token\n"
                  "125  the bundle is installed, but the check failed",

@@ -1,0 +1,146 @@
+"""Setup from an unpacked archive, below --root. tests/packages/setup.sh runs the real archive with accounts and systemd."""
+
+import json
+import os
+import pathlib
+import shutil
+
+import harness
+import marks
+from harness import check, equal, unique
+from test_setup import Host, Issuer
+
+TEXTS = (
+    "lib/baton/baton-agent-stop",
+    "lib/baton/batond-configured",
+    "lib/baton/server/libold.so",
+    "lib/systemd/system/baton-agent.service",
+    "lib/systemd/system/baton-notify.service",
+    "lib/systemd/system/batond.service",
+    "share/doc/baton/old/NOTES",
+)
+
+
+class Archive:
+    """The archive's layout with this build's programs, as it is unpacked under umask 077."""
+
+    def __init__(self) -> None:
+        self.path = pathlib.Path(harness.ROOT, unique("an archive"))
+        for name in TEXTS:
+            self.write(name, name)
+        self.write("sbin/batond", '#!/bin/sh\nexec "$(dirname "$(readlink -f "$0")")/../lib/baton/server/batond" "$@"\n', 0o700)
+        for name, program in (("bin/baton", harness.BATON), ("lib/baton/server/batond", harness.BATOND)):
+            self.write(name, "", 0o700)
+            shutil.copyfile(program, self.path / name)
+        self.baton, self.batond = str(self.path / "baton"), str(self.path / "batond")
+        os.symlink("bin/baton", self.baton)
+        os.symlink("sbin/batond", self.batond)
+
+    def write(self, name: str, text: str, mode: int = 0o600) -> None:
+        (self.path / name).parent.mkdir(parents=True, exist_ok=True, mode=0o700)
+        (self.path / name).write_text(text)
+        (self.path / name).chmod(mode)
+
+
+class Target(Host):
+    def __init__(self) -> None:
+        super().__init__()
+        self.prefix = self.root / "usr/local"
+        self.manifest = self.prefix / "lib/baton/installed.json"
+
+    def setup(self, program: str, *words: object, code: int = 0, says: str = "") -> str:
+        return self.run("sh", "-c", 'umask 077 && exec "$@"', "sh", program, "setup", "--root", self.root, *words, code=code, says=says)
+
+    def files(self) -> dict[str, tuple[int, int]]:
+        paths = (path for path in self.prefix.rglob("*") if path.is_file())
+        return {str(path.relative_to(self.prefix)): (path.stat().st_ino, path.stat().st_mtime_ns) for path in paths}
+
+
+def test_a_node_runs_from_its_installed_programs() -> None:
+    archive, bundle = Archive(), Issuer("n1").bundle("n1")
+    with Target() as host:
+        host.setup(archive.batond, bundle, says=f'Start it with: "{host.prefix}/sbin/"batond service --root')
+        for path in host.prefix.rglob("*"):
+            is_executable = path.is_dir() or path.name in ("baton", "batond")
+            equal(path.stat().st_mode & 0o7777, 0o755 if is_executable else 0o644, f"the mode of {path}")
+        before = host.files()
+        host.setup(archive.batond, says="unchanged")
+        shutil.rmtree(archive.path)
+        batond = str(host.prefix / "sbin/batond")
+        host.start(batond)
+        host.setup(batond, bundle, "--wait", "60s", says="the cluster is ready")
+        host.setup(batond, code=64, says="give one bundle")
+        equal(host.files(), before, "the files after the repeats")
+
+
+def test_an_upgrade_keeps_the_roles_and_removes_old_files() -> None:
+    archive, node, job_host = Archive(), Target(), Target()
+    node.setup(archive.batond, says="installed baton and batond")
+    job_host.setup(archive.baton, says="no cluster is configured")
+    (archive.path / "lib/baton/server/libold.so").rename(archive.path / "lib/baton/server/libnew.so")
+    shutil.rmtree(archive.path / "share/doc/baton/old")
+    archive.write("lib/baton/baton-agent-stop", "newer")
+    (node.prefix / "lib/baton/.server.baton-new/interrupted").mkdir(parents=True)
+    for host in (node, job_host):
+        host.setup(archive.baton, says="restart the services")
+        equal((host.prefix / "lib/baton/baton-agent-stop").read_text(), "newer", "the script")
+        check(not (host.prefix / "share/doc/baton").exists() and not list(host.prefix.rglob(".*")), str(host.files()))
+    equal(sorted(os.listdir(node.prefix / "lib/baton/server")), ["batond", "libnew.so"], "the server")
+    equal([name for name in job_host.files() if "batond" in name or "server" in name], [], "a job host's server")
+
+
+def test_a_refusal_installs_nothing() -> None:
+    archive, issuer, host = Archive(), Issuer("n1"), Target()
+    host.setup(archive.batond, issuer.bundle("n1", expires_s=1), code=1, says="expired")
+    host.setup(archive.batond, issuer.bundle("hosts"), code=64, says="not for a node")
+    host.setup(archive.baton, "--notify-command", "cat", code=64, says="give one bundle")
+    (archive.path / "lib/systemd/system/batond.service").unlink()
+    host.setup(archive.batond, issuer.bundle("n1"), code=1, says="unpack the archive again")
+    check(not host.root.exists(), "the root was created")
+    host.node(issuer.bundle("n1"))
+    host.setup(archive.baton, Issuer("n1").bundle("hosts"), code=1, says="another cluster")
+    check(not host.prefix.exists(), "programs were installed")
+
+
+def test_a_package_and_an_archive_never_hide_each_other_silently() -> None:
+    archive, host = Archive(), Target()
+    host.setup(archive.baton)
+    (host.root / "usr/bin").mkdir()
+    (host.root / "usr/bin/baton").write_text("")
+    host.setup(archive.baton, code=1, says="the archive would hide it")
+    host.node(Issuer("n1").bundle("n1"), says="baton setup --uninstall")
+
+
+def test_an_older_archive_needs_downgrade() -> None:
+    archive, host = Archive(), Target()
+    host.setup(archive.baton)
+    host.manifest.write_text(json.dumps(json.loads(host.manifest.read_text()) | {"version": "10.0.0"}))
+    archive.write("lib/baton/baton-agent-stop", "older")
+    before = host.files()
+    host.setup(archive.baton, code=1, says="10.0.0 is installed")
+    equal(host.files(), before, "the files")
+    host.setup(archive.baton, "--downgrade", says="installed baton")
+    host.setup(archive.baton, says="unchanged")
+
+
+def test_uninstall_keeps_settings_and_other_software() -> None:
+    archive, host = Archive(), Target()
+    archive.write("bin/neighbour", "unpacked into the same folder")
+    host.setup(archive.batond, Issuer("n1").bundle("n1"))
+    (host.prefix / "bin/other").write_text("")
+    host.setup(str(host.prefix / "bin/baton"), "--uninstall", says="removed baton")
+    equal(list(host.files()), ["bin/other"], "the files")
+    check(not list(host.prefix.rglob("*baton*")) and (host.etc / "node.key").exists(), "what is left")
+    host.setup(archive.baton, "--uninstall", says="no archive is installed")
+
+
+@marks.root
+def test_a_full_disk_leaves_the_old_version_whole() -> None:
+    archive, host = Archive(), Target()
+    host.root.mkdir()
+    script = """mount -t tmpfs tmpfs "$0" && "$1/baton" setup --root "$0" && before=$(find "$0" -type f -exec cksum {} +) &&
+        mount -o remount,size=$(($(du -sk "$0" | cut -f 1) + 64))k "$0" &&
+        echo newer >>"$1/lib/baton/baton-agent-stop" && head -c 1M /dev/zero >"$1/share/doc/baton/large" || exit
+        "$1/baton" setup --root "$0"
+        [ $? = 74 ] && [ "$(find "$0" -type f -exec cksum {} +)" = "$before" ]"""
+    host.run("unshare", "--mount", "sh", "-c", script, host.root, archive.path, says="No space left on device")
