@@ -14,7 +14,7 @@
 enum cause { CAUSE_UNKNOWN, CAUSE_CA, CAUSE_ISSUER, CAUSE_NAME, CAUSE_EXPIRED, CAUSE_NOT_YET_VALID };
 
 /* The static baton and the archive's batond, which the kernel starts without an interpreter. Their libcurl was not built for this
- * host, and doesn't know where it keeps its CAs. */
+ * host, so its own paths count only if they exist. */
 static bool carries_libcurl(void)
 {
     return getauxval(AT_BASE) == 0;
@@ -33,6 +33,11 @@ static bool uses_gnutls(void)
     return back_end != NULL && strncmp(back_end, "GnuTLS", strlen("GnuTLS")) == 0;
 }
 
+static const char *if_readable(const char *path)
+{
+    return path != NULL && access(path, R_OK) == 0 ? path : NULL;
+}
+
 /* NULL: there is none. */
 static const char *system_bundle(void)
 {
@@ -43,16 +48,12 @@ static const char *system_bundle(void)
         "/etc/ssl/ca-bundle.pem", /* SUSE */
         "/etc/ssl/cert.pem",      /* Alpine */
     };
-    const char *given = variable("SSL_CERT_FILE");
-    if (given != NULL) {
-        return given;
+    const char *bundle = variable("SSL_CERT_FILE");
+    bundle = bundle != NULL ? bundle : if_readable(curl_version_info(CURLVERSION_NOW)->cainfo);
+    for (size_t i = 0; bundle == NULL && i < sizeof paths / sizeof paths[0]; i++) {
+        bundle = if_readable(paths[i]);
     }
-    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
-        if (access(paths[i], R_OK) == 0) {
-            return paths[i];
-        }
-    }
-    return NULL;
+    return bundle;
 }
 
 void trust_system(CURL *easy)
@@ -67,6 +68,7 @@ void trust_system(CURL *easy)
         (void)snprintf(first, sizeof first, "%.*s", (int)strcspn(folders, ":"), folders);
         folders = first;
     }
+    folders = folders != NULL ? folders : if_readable(curl_version_info(CURLVERSION_NOW)->capath);
     (void)curl_easy_setopt(easy, CURLOPT_CAINFO, bundle);
     (void)curl_easy_setopt(easy, CURLOPT_PROXY_CAINFO, bundle);
     (void)curl_easy_setopt(easy, CURLOPT_CAPATH, folders);

@@ -188,3 +188,7 @@ def test_a_real_ldap_directory() -> None:
         check("groups 5000." not in host.log(), "never without her group")
         agent.terminate()
         equal(agent.wait(60), 0, "the agent's exit code")
+
+        slapd.terminate()
+        slapd.wait(60)
+        check(groups_of(host, "alice", node).startswith("baton"), "alice runs nothing while the directory is down")
