@@ -155,19 +155,23 @@ def test_the_nightly_backup_is_whole_or_not_there():
     environment = {"PATH": f"{home}/bin:{os.environ['PATH']}", "BATON_CA_FILE": authority.file("ca.pem"), "BATON_TOKEN_FILE": str(secret),
                    "BATON_ENDPOINT": f"https://127.0.0.1:{free_port()},https://127.0.0.1:{node.http_port}"}  # fmt: skip
 
-    def run(code, baton, token):
-        (home / "bin/baton").unlink(missing_ok=True)
-        (home / "bin/baton").symlink_to(baton)
+    def run(code, token, baton="/bin/false", batond="/bin/false"):
+        for name, program in (("baton", baton), ("batond", batond)):
+            (home / "bin" / name).unlink(missing_ok=True)
+            (home / "bin" / name).symlink_to(program)
         secret.write_text(token, encoding="ascii")
         done = subprocess.run([MAKE_CERTS.with_name("backup.sh"), home, "3"], env=environment, capture_output=True, text=True, check=False)
         equal(done.returncode, code, f"exit code: {done.stderr}")
         return sorted(path.name for path in home.glob("baton-*"))
 
-    equal(run(1, harness.BATON, "of nobody"), ["baton-2026-01-01.backup", *kept], "with a wrong token")
-    equal(run(1, "/bin/false", node.secret), ["baton-2026-01-01.backup", *kept], "when baton backup fails")
-    *older, newest = run(0, harness.BATON, node.secret)
-    equal(older, kept, "the oldest has gone")
-    equal(inspect(str(home / newest))["kind"], "backup", newest)
+    for program in ({"baton": harness.BATON}, {"batond": harness.BATOND}):
+        (home / "baton-2026-01-01.backup").touch()
+        equal(run(1, "of nobody", **program), ["baton-2026-01-01.backup", *kept], "with a wrong token")
+        equal(run(1, node.secret), ["baton-2026-01-01.backup", *kept], "when inspect finds damage")
+        *older, newest = run(0, node.secret, **program)
+        equal(older, kept, "the oldest has gone")
+        equal(inspect(str(home / newest))["kind"], "backup", newest)
+        (home / newest).unlink()
 
 
 # ---- between nodes ----
