@@ -46,7 +46,7 @@ FOREIGN = [
 # The C library's and the kernel's headers that the server may use; a new one is added here, a new library above.
 LIBC = set(
     """
-    assert ctype dirent dlfcn endian errno execinfo fcntl ftw fenv float fnmatch getopt glob grp ifaddrs inttypes libgen limits locale malloc math
+    assert ctype dirent dlfcn elf endian errno execinfo fcntl ftw fenv float fnmatch getopt glob grp ifaddrs inttypes libgen limits locale malloc math
     netdb nss poll pthread pwd regex sched search setjmp shadow signal spawn stdalign stdarg stdatomic stdbool stddef stdint stdio stdlib string
     strings syslog termios time unistd wchar
     """.split()
