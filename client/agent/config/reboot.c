@@ -63,11 +63,11 @@ void reboot_check_job(struct loader *loader, const struct value *mapping, const 
     if (user != NULL && user->uid != 0) {
         loader_warn(loader, place,
                     "reboot_if: \"%.60s\" may not run systemctl reboot: run the job as root (the packaged unit needs "
-                    "/usr/share/doc/baton/examples/as-root.conf), or set reboot_command",
+                    "as-root.conf from share/doc/baton/examples), or set reboot_command",
                     user->name);
     } else if (is_outside ? !unit_is_root() : geteuid() != 0) {
         loader_warn(loader, place,
                     "reboot_if: only root may run systemctl reboot: run the agent as root (the packaged unit needs "
-                    "/usr/share/doc/baton/examples/as-root.conf), or set reboot_command");
+                    "as-root.conf from share/doc/baton/examples), or set reboot_command");
     }
 }
