@@ -32,6 +32,8 @@ static int fail(const char *path)
         "a symbolic link; `batond setup` installs it.";
     if (errno == EACCES) {
         advice = "This user must be able to read the whole unpacked archive, on a file system without `noexec`.";
+    } else if (errno == ENOEXEC) {
+        advice = "Unpack the archive again. Under an emulator, register that with binfmt_misc.";
     }
     (void)fprintf(stderr, "batond: can't load %s: %s\n%s\n", path, strerror(errno), advice);
     return EXIT_FAILURE;
