@@ -35,6 +35,7 @@ add_library(baton_agent STATIC
     sync/notices.c
     sync/orphans.c
     sync/pace.c
+    sync/pre_stop.c
     sync/presence.c
     sync/state_file.c
     sync/sync.c

@@ -18,6 +18,7 @@
 #include "agent/command.h"
 #include "agent/config/reboot.h"
 #include "agent/process.h"
+#include "agent/sync/pre_stop.h"
 #include "baton.h"
 #include "command/run/clock.h"
 #include "common/errors.h"
@@ -222,6 +223,8 @@ static int choose_file(struct agent *agent, const char *yaml, bool is_system)
 static int parse(int argc, char **argv, struct agent *agent, struct check_flags *checks)
 {
     const char *yaml = NULL;
+    const char *stopped = NULL;
+    const char *awaited = NULL;
     bool is_system = false;
     const struct option_entry entries[] = {
         {"config", 'c', "FILE", "YAML file with this host's jobs", .text = &yaml, .variable = "BATON_CONFIG"},
@@ -239,6 +242,9 @@ static int parse(int argc, char **argv, struct agent *agent, struct check_flags 
         {"portable", 0, NULL, "with --check: skip what depends on this machine, such as\nusers, programs and paths",
          .flag = &agent->options.is_portable},
         {"strict", 0, NULL, "with --check: fail on warnings too", .flag = &checks->is_strict},
+        {"stop", 0, "DIR", "only send SIGTERM to the agent whose STATE_DIRECTORY\nis DIR, and wait for its exit",
+         .text = &stopped},
+        {"wait-idle", 0, "DIR", "only wait until that agent's running jobs have ended", .text = &awaited},
         {0},
     };
     const struct usage usage = {
@@ -265,6 +271,13 @@ static int parse(int argc, char **argv, struct agent *agent, struct check_flags 
     if (code == OPTIONS_GO_ON && !checks->is_wanted && (checks->is_strict || agent->options.is_portable)) {
         command_complain("%s needs --check", checks->is_strict ? "--strict" : "--portable");
         return EXIT_USAGE;
+    }
+    if (code == OPTIONS_GO_ON && (stopped != NULL) + (awaited != NULL) + checks->is_wanted > 1) {
+        command_complain("give only one of --check, --stop and --wait-idle");
+        return EXIT_USAGE;
+    }
+    if (code == OPTIONS_GO_ON && (stopped != NULL || awaited != NULL)) {
+        return pre_stop(stopped != NULL ? stopped : awaited, stopped != NULL);
     }
     return code == OPTIONS_GO_ON ? choose_file(agent, yaml, is_system) : code;
 }

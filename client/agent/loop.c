@@ -56,7 +56,9 @@ static void read_signals(struct agent *agent)
         if (info.ssi_signo == SIGCHLD) {
             reap(agent);
         } else if (info.ssi_signo != SIGHUP && info.ssi_signo != SIGUSR2) {
-            stop_begin(agent, (int)info.ssi_signo);
+            if (!agent->stops || info.ssi_code != SI_QUEUE) { /* --stop may be repeated */
+                stop_begin(agent, (int)info.ssi_signo);
+            }
         } else if (!agent->stops) {
             dispatch_plan(agent); /* what was due up to now is so by the old timetable */
             watch_reset(agent);

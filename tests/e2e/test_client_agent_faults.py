@@ -3,7 +3,9 @@
 import os
 import pathlib
 import signal
+import subprocess
 
+import harness
 import marks
 from fleet import process_tree, send
 from harness import equal, wait_for
@@ -55,6 +57,34 @@ def test_a_restart_releases_only_the_locks_of_jobs_that_are_gone():
         send(sleeps.values(), signal.SIGKILL)
     wait_state(running, "succeeded")
     stop(agent)
+
+
+# ---- a pod that is replaced ----
+
+
+def hook(*words):
+    return subprocess.Popen([harness.BATON, "agent", *map(str, words)])
+
+
+def awaits_lock(process):
+    return any("->" in line and f" {process.pid} " in line for line in pathlib.Path("/proc/locks").read_text(encoding="ascii").splitlines())
+
+
+def test_the_hooks_of_a_pod_wait_for_a_running_command():
+    schedule, gate, state = fresh(), new_path("gate"), new_path("state")
+    equal(hook("--stop", state).wait(30), 74, "no such directory")
+    state.mkdir()
+    equal([hook(option, state).wait(30) for option in ("--stop", "--wait-idle")], [0, 0], "no agent")
+    equal(hook("--stop", state, "--wait-idle", state).wait(30), 64, "both")
+    agent = Agent([nightly(schedule, gated(gate), drain="1h")], at=ON_TIME, env={"STATE_DIRECTORY": str(state)})
+    agent.wait_lines()
+    hooks = [hook("--wait-idle", state), hook("--stop", state)]
+    agent.wait_log("signal=SIGTERM")
+    hooks.append(hook("--stop", state))
+    wait_for(lambda: all(map(awaits_lock, hooks)), "the hooks wait")
+    gate.touch()
+    equal([process.wait(30) for process in (*hooks, agent.process)], [0] * 4, "exit codes")
+    wait_state(schedule, "succeeded")
 
 
 # ---- a frozen agent ----

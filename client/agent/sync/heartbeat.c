@@ -57,6 +57,7 @@ struct heartbeat {
     char revision[32];  /* under which the service has this agent; "": none */
     bool is_changed;    /* the body is newer than that */
     char reported[512]; /* the refusal of the body that the service has under that revision; "": none */
+    bool recalls;
     bool has_epoch;
     uint64_t epoch;
     unsigned failures;
@@ -264,11 +265,13 @@ static void handle_failure(struct heartbeat *heartbeat, const struct baton_resul
 static void publish(struct heartbeat *heartbeat)
 {
     (void)pthread_mutex_lock(&heartbeat->mutex);
+    json_t *unread = heartbeat->published.former_jobs;
     json_decref(heartbeat->published.triggers);
     heartbeat->published = heartbeat->news;
+    heartbeat->published.former_jobs = unread != NULL ? unread : heartbeat->news.former_jobs;
     heartbeat->published.is_pending = heartbeat->next.client != NULL;
     heartbeat->published.has_namesake = heartbeat->losses >= NAMESAKE_LOSSES;
-    heartbeat->news.triggers = NULL;
+    heartbeat->news.triggers = heartbeat->news.former_jobs = NULL;
     (void)pthread_mutex_unlock(&heartbeat->mutex);
     (void)eventfd_write(heartbeat->news_fd, 1);
 }
@@ -284,6 +287,43 @@ static void go_home(struct heartbeat *heartbeat)
     }
 }
 
+/* The service shows only the jobs of the whole host, and protects only those of agents that are up from a withdrawal. */
+static bool is_only_absent_agent(const json_t *host, const char *name)
+{
+    const json_t *agents = json_object_get(host, "agents");
+    bool is_absent = false;
+    for (size_t i = 0; i < json_array_size(agents); i++) {
+        const json_t *agent = json_array_get(agents, i);
+        if (!result_has_string(agent, "state", "up")) {
+            if (!result_has_string(agent, "name", name)) {
+                return false;
+            }
+            is_absent = true;
+        }
+    }
+    return is_absent;
+}
+
+/* False: it is to be tried again, and `result` is a failure that a heartbeat would have met too. */
+static bool recall(struct heartbeat *heartbeat, struct baton_result *result)
+{
+    const json_t *body = heartbeat->current.body;
+    char path[sizeof "/hosts/" + (size_t)3 * BATON_NAME_MAX];
+    char *holder = baton_call_escape(result_string(body, "host"));
+    (void)snprintf(path, sizeof path, "/hosts/%s", holder != NULL ? holder : "");
+    free(holder);
+    struct baton_call call = {
+        .method = "GET", .path = path, .may_repeat = true, .timeout_ms = TIMEOUT_MS, .is_one_round = true};
+    json_t *host = NULL;
+    if (baton_call(heartbeat->current.client, &call, &host, result) == BATON_OK &&
+        is_only_absent_agent(host, result_string(body, "agent"))) {
+        heartbeat->news.former_jobs = json_deep_copy(json_object_get(host, "jobs"));
+    }
+    json_decref(host);
+    heartbeat->recalls = is_outage(result) || result->status == BATON_INVALID || result->http_status == 401;
+    return !heartbeat->recalls;
+}
+
 static void beat(struct heartbeat *heartbeat)
 {
     uint64_t began_ms = run_boot_ms();
@@ -292,7 +332,10 @@ static void beat(struct heartbeat *heartbeat)
     struct baton_result result;
     heartbeat->losses = began_ms - heartbeat->lost_ms < NAMESAKE_QUIET_MS ? heartbeat->losses : 0;
     go_home(heartbeat);
-    json_t *response = is_full ? send_full(heartbeat, &result) : send_short(heartbeat, &result);
+    json_t *response = NULL;
+    if (!heartbeat->recalls || recall(heartbeat, &result)) {
+        response = is_full ? send_full(heartbeat, &result) : send_short(heartbeat, &result);
+    }
     if (!is_full && strcmp(result.code, "unknown_revision") == 0) {
         handle_loss(heartbeat);
         (void)json_object_set_new(heartbeat->current.body, "displaced", json_true());
@@ -402,12 +445,13 @@ static void heartbeat_free(struct heartbeat *heartbeat)
     identity_close(&heartbeat->former);
     json_decref(heartbeat->amendments);
     json_decref(heartbeat->published.triggers);
+    json_decref(heartbeat->published.former_jobs);
     (void)close(heartbeat->wake);
     (void)close(heartbeat->news_fd);
     free(heartbeat);
 }
 
-struct heartbeat *heartbeat_open(void)
+struct heartbeat *heartbeat_open(bool recalls)
 {
     struct heartbeat *heartbeat = malloc(sizeof *heartbeat);
     if (heartbeat == NULL) {
@@ -416,6 +460,7 @@ struct heartbeat *heartbeat_open(void)
     *heartbeat = (struct heartbeat){.wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
                                     .news_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
                                     .mutex = PTHREAD_MUTEX_INITIALIZER,
+                                    .recalls = recalls,
                                     .due_ms = UINT64_MAX};
     bool is_ready = heartbeat->wake >= 0 && heartbeat->news_fd >= 0;
     int error = is_ready ? pthread_create(&heartbeat->thread, NULL, heartbeat_run, heartbeat) : errno;
@@ -473,7 +518,7 @@ struct heartbeat_news heartbeat_read(struct heartbeat *heartbeat)
     (void)eventfd_read(heartbeat->news_fd, &count);
     (void)pthread_mutex_lock(&heartbeat->mutex);
     struct heartbeat_news news = heartbeat->published;
-    heartbeat->published.triggers = NULL;
+    heartbeat->published.triggers = heartbeat->published.former_jobs = NULL;
     (void)pthread_mutex_unlock(&heartbeat->mutex);
     return news;
 }

@@ -28,11 +28,14 @@ struct heartbeat_news {
     unsigned declare_round; /* changes whenever the timetables have to be declared again */
     bool has_more_triggers; /* than fit into a response */
     json_t *triggers;       /* of the newest response, or NULL; whoever reads the news owns them */
+    json_t *former_jobs;    /* see heartbeat_open; given once, and owned likewise */
 };
 
 struct heartbeat;
 
-struct heartbeat *heartbeat_open(void); /* NULL: errno says why */
+/* With `recalls`, it reads the jobs that the agent had at its last stop, before the first heartbeat replaces them. NULL: errno says
+ * why. */
+struct heartbeat *heartbeat_open(bool recalls);
 
 /* Reports the agent as stopped, which takes at most about 3 s. NULL is allowed. */
 void heartbeat_close(struct heartbeat *heartbeat);

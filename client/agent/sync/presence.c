@@ -47,6 +47,11 @@ uint64_t presence_work(struct sync *sync)
     if (news->declare_round != old.declare_round || has_namesake_left) {
         declarations_confirm(sync);
     }
+    if (news->former_jobs != NULL) {
+        declarations_reconcile(sync, news->former_jobs);
+        json_decref(news->former_jobs);
+        news->former_jobs = NULL;
+    }
     if (news->has_response && !old.has_response) {
         sync->orphans_due_ms = 0;
     }

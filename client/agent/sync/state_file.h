@@ -8,6 +8,8 @@
 
 #include <jansson.h>
 
+#define STATE_FILE_LOCKS "timetables-*.json.lock" /* a pattern */
+
 struct state_owner {
     const char *name;
     const char *path;  /* of its first file or directory; "": that does not exist */

@@ -134,15 +134,17 @@ struct sync *sync_open(const char *directory, const struct state_owner *owner)
     *sync = (struct sync){.wake = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
                           .notices = {-1, -1},
                           .state_lock = -1,
-                          .records = path_in(directory, "locks"),
+                          .records = path_in(directory, SYNC_RECORDS),
                           .mutex = PTHREAD_MUTEX_INITIALIZER};
     json_object_seed(0); /* before a second thread makes objects */
     sync->successes = json_array();
     sync->state_file = directory != NULL ? state_file_claim(directory, owner, &sync->state_lock) : NULL;
     sync->saved = sync->state_file != NULL ? json_load_file(sync->state_file, 0, NULL) : NULL;
     atomic_init(&sync->may_have_orphans, true);
+    bool has_lost_state = sync->state_file != NULL && sync->saved == NULL;
     bool is_ready = sync->wake >= 0 && pipe2(sync->notices, O_CLOEXEC) == 0 &&
-                    fcntl(sync->notices[0], F_SETFL, O_NONBLOCK) == 0 && (sync->heartbeat = heartbeat_open()) != NULL;
+                    fcntl(sync->notices[0], F_SETFL, O_NONBLOCK) == 0 &&
+                    (sync->heartbeat = heartbeat_open(has_lost_state)) != NULL;
     int error = is_ready ? pthread_create(&sync->thread, NULL, sync_run, sync) : errno;
     if (error == 0) {
         return sync;

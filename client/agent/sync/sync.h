@@ -14,6 +14,8 @@
 #include "agent/sync/state_file.h"
 #include "baton.h"
 
+#define SYNC_RECORDS "locks" /* within the state directory */
+
 enum sync_kind {
     SYNC_DECLARED,    /* `is_accepted`, `changed_age_ms`, and `text` if something is wrong with it */
     SYNC_UNAVAILABLE, /* declarations get no answer: `text` */

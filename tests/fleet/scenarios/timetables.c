@@ -26,6 +26,25 @@ SCENARIO(timetables_are_declared_and_withdrawn)
     expect_text(warnings_of(a), "");
 }
 
+/* As in a new pod. The other agent of the host keeps its job, whether it is up or not. */
+SCENARIO(an_agent_with_an_empty_state_directory_withdraws_what_it_had)
+{
+#define IN_POD "name: pod\n" JOBS AT_NOON("kept")
+    struct agent *other = agent_start("a", JOBS AT_NOON("others"));
+    agent_stop(agent_start("a", IN_POD AT_NOON("removed") "- {schedule: rolling, cron: '0 12 * * *', hosts: each}\n"));
+    expect_json(timetable_of("rolling@a"), "{}");
+    struct agent *pod = agent_start("a", IN_POD);
+    expect_json(timetable_of("removed"), "null");
+    expect_json(timetable_of("rolling@a"), "null");
+    expect_json(timetable_of("kept"), "{'declarers': ['a']}");
+    expect_json(timetable_of("others"), "{'declarers': ['a']}");
+    expect_text(warnings_of(pod), "");
+    agent_stop(pod);
+    agent_stop(other);
+    agent_start("a", IN_POD);
+    expect_json(timetable_of("others"), "{'declarers': ['a']}");
+}
+
 SCENARIO(a_reload_declares_new_and_changed_timetables_first)
 {
     struct agent *a = agent_start("a", JOBS AT_NOON("kept") AT_NOON("changed"));
