@@ -57,6 +57,42 @@ def test_a_manual_job_does_not_overlap_a_scheduled_one():
     running.wait()
 
 
+def start(schedule, name, holder, script="exit 3", options=()):
+    return Run(node(), schedule, "sh", "-c", script, options=["--ttl", "1m", "--kubernetes-job", name, *options], holder=holder)
+
+
+def test_a_restart_repeats_the_failure():
+    schedule, name = fresh(), f"x-{int(time.time()) // 60}"
+    equal(start(schedule, name, "pod").wait(), 3, "the first container")
+    again = start(schedule, name, "pod", "echo ran")
+    equal((again.wait(), again.out), (3, ""), "its restart")
+    check("earlier attempt has not succeeded" in again.err, again.err)
+    equal(start(schedule, name, "pod", options=["-E", "9"]).wait(), 9, "with an exit code for skips")
+    equal(start(schedule, name, "other").wait(), 0, "another cluster's Job")
+    equal(Run(node(), schedule, "true", options=["--ttl", "1m", "--occurrence", instant(int(name[2:]))], holder="pod").wait(), 0, "no Job")
+
+
+def test_a_restart_fails_while_the_killed_container_has_the_lock():
+    for name in (f"x-{int(time.time()) // 60}", "x-manual"):
+        schedule = fresh()
+        killed = start(schedule, name, "pod", "echo up; sleep 100")
+        killed.wait_out("up")
+        killed.process.kill()
+        killed.wait()
+        equal(start(schedule, name, "pod", "true").wait(), 76, name)
+        equal(start(schedule, name, "other").wait(), 0, "another cluster's Job")
+
+
+def test_a_restart_fails_whatever_the_reason_for_its_skip_until_the_firing_succeeds():
+    schedule, name = fresh(), f"x-{int(time.time()) // 60}"
+    equal(node().request("PUT", f"/schedules/{schedule}", {"max_attempts": 3}).status // 100, 2, "the policy")
+    equal(start(schedule, name, "pod").wait(), 3, "the first container")
+    equal(start(schedule, name, "pod", options=["--skip-if", "true"]).wait(), 3, "a check declines")
+    equal(start(schedule, name, "other", "true").wait(), 0, "another Job succeeds")
+    equal(start(schedule, name, "pod", options=["--skip-if", "true"]).wait(), 0, "a check declines")
+    equal(start(schedule, name, "pod").wait(), 0, "the firing is done")
+
+
 def test_wrong_job_options_are_usage_errors():
     for options, said in ((["$(JOB)"], "job-name"), (["x-1", "--occurrence", "@day"], "remove one")):
         run = Run(node(), fresh(), *TELL, options=["--ttl", "1m", "--kubernetes-job", *options])

@@ -65,7 +65,9 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
          "@firing, by the service's timetable",
          .text = &options->occurrence, .variable = occurrence_variable},
         {"kubernetes-job", 0, "NAME",
-         "the Job of a CronJob, whose name identifies the firing; a\nmanual Job takes a plain lock",
+         "the Job of a CronJob, whose name identifies the firing; a\nmanual Job takes a plain lock. A skip fails if "
+         "this\n"
+         "holder's earlier attempt has not succeeded",
          .text = &options->kubernetes_job, .variable = "BATON_KUBERNETES_JOB"},
         {"key", 0, "TEXT",
          "an idempotency key: a retry with it after exit code 125\nrecovers a lock whose response was lost",

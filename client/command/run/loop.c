@@ -236,6 +236,9 @@ static void conclude(struct loop *loop)
     } else {
         conclude_refused(loop);
     }
+    if (text_is_same(run->report.outcome, "skipped")) {
+        run_repeat_failure(run);
+    }
     if (text_is_same(run->report.outcome, "skipped") && !run->has_explained_skip) {
         run_tell_terminal(run, "skipped", run->report.text);
     }

@@ -119,3 +119,48 @@ void run_miss_window(struct run *run)
         command_complain("schedule %s skipped — %s", run->options.schedule, result.text);
     }
 }
+
+/* The holder's newest attempt of the firing, or its newest plain lock. NULL: there is none, or the firing has succeeded. */
+static const json_t *find_own_failure(const struct run *run, const json_t *runs)
+{
+    const json_t *own = NULL;
+    for (size_t i = json_array_size(runs); i-- > 0;) {
+        const json_t *entry = json_array_get(runs, i);
+        bool is_own = result_has_string(entry, "holder", baton_holder(run->client));
+        if (strcmp(result_string(entry, "occurrence"), run->firing.name) != 0 ||
+            (!is_own && run_occurrence(run) == NULL)) {
+            continue;
+        }
+        if (result_has_string(entry, "outcome", "succeeded") || result_has_string(entry, "late_outcome", "succeeded")) {
+            own = NULL;
+        } else if (is_own &&
+                   (!result_has_string(entry, "outcome", "abandoned") || json_object_get(entry, "exit_code") != NULL)) {
+            own = entry;
+        }
+    }
+    return own;
+}
+
+/* Kubernetes restarts a container that has failed, and takes the last exit code for the Job's result. */
+void run_repeat_failure(struct run *run)
+{
+    struct run_report *report = &run->report;
+    json_t *response;
+    if (run->options.kubernetes_job == NULL || report->exit_code != 0 || strcmp(report->code, "occurrence_done") == 0) {
+        return;
+    }
+    enum baton_status status = run_get(run, "/runs", &response);
+    const json_t *own = find_own_failure(run, json_object_get(response, "runs"));
+    if (own != NULL) {
+        json_int_t code = json_integer_value(json_object_get(own, "exit_code"));
+        report->exit_code = code > 0 && code <= UINT8_MAX ? (int)code : EXIT_LOST;
+        command_complain("schedule %s: this Job's earlier attempt has not succeeded, and is not repeated: %s",
+                         run->options.schedule, report->text);
+    } else if (status == BATON_UNAVAILABLE) {
+        report->exit_code = EXIT_UNAVAILABLE;
+        command_complain("schedule %s: skipped, but the service can't say whether this Job has failed before",
+                         run->options.schedule);
+    }
+    run->has_explained_skip = run->has_explained_skip || report->exit_code != 0;
+    json_decref(response);
+}

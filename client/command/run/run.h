@@ -159,6 +159,8 @@ bool run_may_give_back(const struct run *run);
 
 /* refusal.c. The first three fill the report. */
 void run_decline(struct run *run);
+/* refusal.c: after a skip with --kubernetes-job, fails if this holder has started the firing and that has not succeeded. */
+void run_repeat_failure(struct run *run);
 void run_refuse(struct run *run, const struct baton_result *result);
 void run_miss_window(struct run *run);
 /* The text of a refusal, in terms of the options. */
