@@ -39,6 +39,8 @@ steps() {
     step image containers - 'the container image' tests/containers/run.sh --build
     step kubernetes-dns kubernetes image 'the Kubernetes scenarios where DNS caches all responses for 30 s' \
         env DNS_CACHE=30 tests/kubernetes/scenarios.sh install upgrade scale rollback manifests recovery
+    step kubernetes-jobs kubernetes image 'the DaemonSet, the sidecar and restarts of the CronJob, with TLS' \
+        tests/kubernetes/scenarios.sh agents sidecar cronjob
     step release release - 'deploy/release.sh, and each of its files in use' tests/release/downloads.sh
     step ldap packages build "the archive's programs with slapd, and with the CAs and time zones of other distributions" tests/e2e/ldap.sh
     step mail packages build 'mail through Exim and Postfix, sudo and a backup, as jobs of the sandboxed agent' tests/packages/mail.sh

@@ -91,6 +91,18 @@ metadata:
     app.kubernetes.io/version: 0.5.0
   name: baton-membership
 ---
+# For the envFrom of a job's pod, which mounts the CA.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: baton-client
+  labels:
+    app.kubernetes.io/name: baton
+    app.kubernetes.io/instance: baton
+    app.kubernetes.io/version: "0.5.0"
+data:
+  BATON_ENDPOINT: http://baton.baton.svc:7420
+---
 # To read the replica count, and to undo a change to fewer than three.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

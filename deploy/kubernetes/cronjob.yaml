@@ -15,8 +15,7 @@ spec:
   startingDeadlineSeconds: 3600
   jobTemplate:
     spec:
-      # A second pod would find the lock of the first one still held, or the firing already tried, and end well without running
-      # anything: a job that failed would count as done. docs/guides/kubernetes-cronjob.md says how to have it tried again.
+      # A restart or a further pod repeats a failed firing only if baton allows more attempts: docs/guides/kubernetes.md.
       backoffLimit: 0
       template:
         spec:
@@ -54,6 +53,10 @@ spec:
               image: docker.io/library/busybox:1
               command: [/baton/baton, run, nightly, --verbose, --ttl, 10m, --]
               args: [env]
+              # The endpoint, and with TLS the path of the CA. The chart creates it.
+              envFrom:
+                - configMapRef:
+                    name: baton-client
               env:
                 # The Job's name tells the firing. A Job that is started by hand takes a plain lock.
                 # Every Kubernetes sets this label; batch.kubernetes.io/job-name is missing before 1.27.
@@ -61,12 +64,13 @@ spec:
                   valueFrom:
                     fieldRef:
                       fieldPath: metadata.labels['job-name']
-                - name: BATON_HOLDER
+                # All pods of a Job are one holder, so that a later one reports the failure of an earlier one.
+                - name: JOB_UID
                   valueFrom:
                     fieldRef:
-                      fieldPath: metadata.name
-                - name: BATON_ENDPOINT
-                  value: http://baton.baton.svc:7420
+                      fieldPath: metadata.labels['controller-uid']
+                - name: BATON_HOLDER
+                  value: $(BATON_KUBERNETES_JOB).$(JOB_UID)
                 # Each line that the command prints becomes a log record with time, schedule and stream.
                 - name: BATON_OUTPUT
                   value: labelled
@@ -98,9 +102,15 @@ spec:
             - name: baton
               emptyDir: {}
             - name: token
-              secret:
-                secretName: baton-nightly
+              projected:
                 defaultMode: 0440
-                items:
-                  - key: token
-                    path: token
+                sources:
+                  - secret:
+                      name: baton-nightly
+                  # The chart's tls.secretName.
+                  - secret:
+                      name: baton-tls
+                      optional: true
+                      items:
+                        - key: ca.crt
+                          path: ca.crt

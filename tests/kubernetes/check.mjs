@@ -80,7 +80,7 @@ function checkConfined(where, { spec }) {
         }
     }
     for (const volume of spec.volumes ?? []) {
-        if (!volume.emptyDir && volume.secret?.defaultMode !== 0o440) {
+        if (!volume.emptyDir && !volume.configMap && (volume.secret ?? volume.projected)?.defaultMode !== 0o440) {
             complain(where, `volume ${volume.name} isn't a secret that only the process's group can read`);
         }
     }
@@ -110,7 +110,7 @@ function checkFounding(where, set, objects) {
     }
 }
 
-// Whatever decides where the nodes run, or lets their image be pulled, holds for every pod.
+// Whatever decides where the nodes run, or lets their image be pulled, holds for every pod. Agents choose their own machines.
 function checkPlacement(where, set, objects) {
     const placement = ({ metadata, spec }) => ({
         labels: { ...metadata.labels, 'app.kubernetes.io/name': '' },
@@ -126,7 +126,8 @@ function checkPlacement(where, set, objects) {
     const wanted = placement(podOf(set));
     for (const object of objects.filter(podOf)) {
         for (const [key, value] of Object.entries(placement(podOf(object)))) {
-            if (!isDeepStrictEqual(value, wanted[key])) {
+            const isAgentsOwn = object.kind === 'DaemonSet' && ['nodeSelector', 'nodeAffinity', 'podAffinity'].includes(key);
+            if (!isAgentsOwn && !isDeepStrictEqual(value, wanted[key])) {
                 complain(where, `${nameOf(object)} lacks its ${key}`);
             }
         }

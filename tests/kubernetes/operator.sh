@@ -93,6 +93,40 @@ install_chart() {
     take_lock
 }
 
+# install_with_tls SECRET ADDRESS: one node, also at that address of a Service, and a token of the role lock in that Secret.
+install_with_tls() {
+    make_namespace
+    tolerate_node
+    deploy/make-certs.sh certs "baton-0,baton-0.baton-peers.$namespace.svc,baton.$namespace.svc,$2"
+    cp certs/ca.pem ca.crt
+    kubectl create secret generic baton-tls --from-file=tls.crt=certs/baton-0.pem --from-file=tls.key=certs/baton-0.key --from-file=ca.crt
+    baton token new jobs --role lock --file tokens >token
+    kubectl create secret generic "$1" --from-file=token
+    make_secrets
+    helm install baton deploy/helm/baton --set founders=1,replicas=1,tls.secretName=baton-tls,resources.requests.cpu=1m
+    kubectl rollout status statefulset/baton
+    kubectl expose service baton --name outside --cluster-ip "$2"
+    echo "https://$2:7420" >endpoint
+    await client hosts
+}
+
+# from_guide FILE: saves that block of the guide.
+from_guide() {
+    awk -v note="<!-- saved as $1 -->" '$0 == note { getline; found = 1; next } found && /^```/ { exit } found' "$root/docs/guides/kubernetes.md" |
+        sed "s/\.baton\.svc/.$namespace.svc/" >"$1"
+    [ -s "$1" ]
+}
+
+# make_image NAME: BusyBox with the scripts in ./bin, and with SIGINT as its stop signal, as PostgreSQL's image has.
+make_image() {
+    chmod 755 bin bin/*
+    cp "$HOME/image/layer.tar" .
+    tar -rf layer.tar ./bin
+    sed -e 's/"User"/"StopSignal": "SIGINT", &/' -e "s/sha256:[0-9a-f]*/sha256:$(sha256sum <layer.tar | cut -c -64)/" "$HOME/image/config.json" >config.json
+    sed "s|docker.io/library/busybox:1|$1|" "$HOME/image/manifest.json" >manifest.json
+    tar -c config.json manifest.json layer.tar | ctr images import -
+}
+
 install_0_3_0() {
     make_namespace
     tolerate_node
@@ -106,7 +140,27 @@ install_0_3_0() {
 # client ARGUMENT...: baton through the Service, as an admin.
 client() {
     [ -s endpoint ] || field service/baton .spec.clusterIP >endpoint
-    BATON_ENDPOINT=$(cat endpoint) BATON_TOKEN_FILE=admin BATON_TIMEOUT=2m baton "$@"
+    [ ! -e ca.crt ] || local -x BATON_CA_FILE=ca.crt
+    BATON_ENDPOINT=$(cat endpoint) BATON_TOKEN_FILE=admin BATON_TIMEOUT=2m command baton "$@"
+}
+
+# Prints each host with its state and its number of agents.
+hosts() {
+    client hosts --json | python3 -S -c '
+import json, sys
+print(*("{name}:{state}:{0}".format(len(host["agents"]), **host) for host in json.load(sys.stdin)["hosts"]))'
+}
+
+# outcomes SCHEDULE: of its runs, oldest first.
+outcomes() {
+    client runs "$1" --json | python3 -S -c '
+import json, sys
+print(*(run["outcome"] for run in reversed(json.load(sys.stdin)["runs"]) if run["outcome"] != "abandoned"))'
+}
+
+# logs_have TEXT POD...
+logs_have() {
+    [[ $(kubectl logs "${@:2}") == *"$1"* ]]
 }
 
 # A lock that every later stage must still find.

@@ -62,7 +62,7 @@ refused() {
 }
 
 all_are_rendered() {
-    for values in default everything little certificates; do
+    for values in default everything little certificates agents; do
         render --values "$here/values/$values.yaml" >"$out/$values.yaml" || return 1
     done
 }
@@ -100,6 +100,15 @@ mistakes_are_found() {
     done
 }
 
+only_agents_are_rendered() {
+    [ "$(sed -n 's/^kind: //p' "$out/agents.yaml" | xargs)" = 'ConfigMap DaemonSet' ] && has agents 'secretName: baton-ca'
+}
+
+host_is_reached() {
+    render --set agent.enabled=true,agent.host=true --show-only templates/agent.yaml >"$out/host.yaml" &&
+        has host 'hostPID: true' 'privileged: true' 'runAsUser: 0' 'path: /var/lib/baton-agent.baton'
+}
+
 plain_is_rendered() {
     plain_manifests | diff "$plain/baton.yaml" - || {
         echo "deploy/kubernetes/baton.yaml isn't what the chart makes: tests/kubernetes/run.sh --write"
@@ -117,7 +126,10 @@ check 'what is switched on is there' has everything 'kind: ServiceMonitor' 'sche
     'secretName: baton-tls' 'requiredDuringSchedulingIgnoredDuringExecution:' 'kind: Job' 'nodeAffinity:' \
     'topologyKey: example.org/rack' 'topologyKey: kubernetes.io/hostname' '- port: 16443'
 check 'with all values Kubernetes understands it, and its pods are confined' \
-    understood "$out/default.yaml" "$out/everything.yaml" "$out/little.yaml" "$out/certificates.yaml"
+    understood "$out/default.yaml" "$out/everything.yaml" "$out/little.yaml" "$out/certificates.yaml" "$out/agents.yaml"
+check 'the network policy admits the agents' has everything 'values: .baton-agent, .*'
+check 'without the server there are only agents' only_agents_are_rendered
+check 'on request an agent reaches its node, and keeps its state there' host_is_reached
 check 'each value is explained' values_are_explained
 check 'mistakes are found' mistakes_are_found
 check 'an unknown value is refused' refused "additional properties 'replica' not allowed" --set replica=5
@@ -126,6 +138,8 @@ check 'fewer nodes than founders are refused' refused "can't be fewer than found
 check 'no tokens are refused unless it is meant so' refused 'insecure=true' --set tokens.secretName=
 check 'nodes without protection are refused' refused 'clusterKey.secretName' --set clusterKey.secretName=
 check 'a scrape without a token is refused' refused 'serviceMonitor.tokenSecret.name' --set serviceMonitor.enabled=true
+check 'agents without a cluster are refused' refused 'agent.endpoint' --set server.enabled=false,agent.enabled=true
+check 'a reboot from a confined pod is refused' refused 'agent.host' --set 'agent.enabled=true,agent.jobs[0].job=a,agent.jobs[0].reboot_if=b'
 check 'the plain manifests are what the chart makes' plain_is_rendered
 kubectl kustomize "$plain" >"$out/plain.yaml"
 check 'the plain manifests and the CronJob are understood' understood "$out/plain.yaml" "$plain/cronjob.yaml"

@@ -6,6 +6,10 @@ image:
   pullPolicy: IfNotPresent
   pullSecrets: [] # names of Secrets
 
+# If false, the release has only the agents, for a cluster elsewhere.
+server:
+  enabled: true
+
 # The number of nodes.
 replicas: 3
 
@@ -95,10 +99,42 @@ notify:
   # Other settings, as listed by `baton notify --help`: {BATON_NOTIFY_REMIND: 24h, BATON_NOTIFY_DASHBOARD_URL: https://baton.example.org}
   settings: {}
 
+# Runs `baton agent` on every Kubernetes node: docs/guides/kubernetes.md.
+agent:
+  enabled: false
+  # The agent's file (docs/reference/agent.md). An edit restarts no pod.
+  jobs: []
+  defaults: {}
+  config: {} # other top-level keys: {forget_after: 10m, limits: {heavy: 1}}
+  secretName: baton-agent # Its key: token, of the role `lock`. Empty: no token
+  endpoint: "" # URLs of a cluster outside this release, separated by commas
+  caSecretName: "" # Its key: ca.crt. Empty: tls.secretName, or with `endpoint` the image's CAs
+  holder: $(NODE_NAME) # add a prefix if several Kubernetes clusters have the same node names
+  # The longest time that a stopping pod waits for its running jobs. A job's own `drain` can only shorten it.
+  drainSeconds: 86400
+  image: "" # with your jobs' programs, as REPOSITORY:TAG; the static baton is copied into it. Empty: baton's own
+  runAsUser: 7420
+  # For node maintenance: privileged, as root, with the node's processes, and with its state on the node.
+  host: false
+  # As in a pod. The jobs run in the agent's container.
+  resources:
+    requests:
+      cpu: 10m
+      memory: 32Mi
+    limits:
+      memory: 1Gi
+  env: []
+  volumes: []
+  volumeMounts: []
+  serviceAccountName: ""
+  nodeSelector: {}
+  affinity: {}
+  tolerations: [] # beside those below
+
 # Pods idle, so that their data can be inspected, restored or recovered: docs/operations/kubernetes.md.
 maintenance: false
 
-# For every pod of the chart. Only the nodes get affinity.podAntiAffinity.
+# For every pod of the chart. Only the nodes get affinity.podAntiAffinity, and the agents have their own affinity and nodeSelector.
 affinity: {}
 podAnnotations: {}
 podLabels: {}

@@ -33,6 +33,17 @@ notify:
   enabled: true
   heartbeat: true
   settings: {BATON_NOTIFY_AFTER: 2}
+agent:
+  enabled: true
+  image: registry.example.org/tools:1
+  runAsUser: 1000
+  jobs: [{job: prune, cron: "0 2 * * *", hosts: each, shell: prune}]
+  defaults: {output: labelled}
+  config: {forget_after: 10m}
+  env: [{name: CACHE, value: /cache}]
+  volumes: [{name: cache, emptyDir: {}}]
+  volumeMounts: [{name: cache, mountPath: /cache}]
+  nodeSelector: {pool: workers}
 podAnnotations: {example.org/owner: ops}
 podLabels: {team: ops}
 nodeSelector: {disk: ssd}

@@ -56,6 +56,10 @@ capabilities:
 
 {{/* Values that are right one by one, and wrong together. */}}
 {{- define "baton.check" -}}
+{{- $agent := .Values.agent | default dict }}
+{{- if and (not (include "baton.hasServer" .)) (or (not $agent.enabled) (not $agent.endpoint) (.Values.notify | default dict).enabled) }}
+{{- fail "server.enabled=false leaves only the agents: give agent.enabled=true and agent.endpoint, and no notify.enabled" }}
+{{- end }}
 {{- if lt (int .Values.replicas) (int .Values.founders) }}
 {{- fail (printf "replicas (%d) can't be fewer than founders (%d), which never change" (int .Values.replicas) (int .Values.founders)) }}
 {{- end }}
@@ -72,7 +76,12 @@ capabilities:
 
 {{/* Not empty unless it is switched off. With --reuse-values, a release of 0.3.0 lacks the value. */}}
 {{- define "baton.syncsMembership" -}}
-{{ if ne (toString .Values.syncMembership) "false" }}true{{ end }}
+{{ if and (include "baton.hasServer" .) (ne (toString .Values.syncMembership) "false") }}true{{ end }}
+{{- end }}
+
+{{/* Likewise. */}}
+{{- define "baton.hasServer" -}}
+{{ if ne (toString (.Values.server | default dict).enabled) "false" }}true{{ end }}
 {{- end }}
 
 {{/* Labels and annotations of every pod. Takes a list: the context, and the pod's app.kubernetes.io/name. */}}

@@ -1,3 +1,4 @@
+{{- if include "baton.hasServer" . }}
 {{- $name := include "baton.name" . }}
 {{- if .Values.serviceMonitor.enabled }}
 # The rules and the dashboard want the labels job="baton" and `cluster`.
@@ -55,4 +56,5 @@ metadata:
     {{- end }}
 spec:
   {{- .Files.Get "files/alerts.yaml" | fromYaml | toYaml | nindent 2 }}
+{{- end }}
 {{- end }}

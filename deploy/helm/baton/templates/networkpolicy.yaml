@@ -1,4 +1,4 @@
-{{- if .Values.networkPolicy.enabled }}
+{{- if and (include "baton.hasServer" .) .Values.networkPolicy.enabled }}
 # Nodes talk to each other and ask for names; clients reach the HTTP port only.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -30,7 +30,7 @@ spec:
             matchExpressions:
               - key: app.kubernetes.io/name
                 operator: In
-                values: [baton-membership, baton-notify, baton-scale-down]
+                values: [baton-agent, baton-membership, baton-notify, baton-scale-down]
       {{- end }}
   egress:
     - to:

@@ -1,4 +1,4 @@
-{{- if .Values.podDisruptionBudget.enabled }}
+{{- if and (include "baton.hasServer" .) .Values.podDisruptionBudget.enabled }}
 # One at a time: the others are a majority as long as nothing else fails.
 apiVersion: policy/v1
 kind: PodDisruptionBudget

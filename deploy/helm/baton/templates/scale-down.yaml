@@ -1,3 +1,4 @@
+{{- if include "baton.hasServer" . }}
 {{- /* Removes the surplus members before an upgrade changes anything, also when their pods predate `syncMembership`. */ -}}
 {{- $name := include "baton.name" . }}
 {{- $before := int .Values.scaleDownFrom }}
@@ -42,4 +43,5 @@ spec:
                   echo "$node has left"
               done
           {{- include "baton.adminContainer" . | nindent 10 }}
+{{- end }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- if include "baton.hasServer" . }}
 {{- $name := include "baton.name" . }}
 # For clients: whichever nodes can serve.
 apiVersion: v1
@@ -39,3 +40,4 @@ spec:
     - name: raft
       port: 7421
       targetPort: raft
+{{- end }}

@@ -1,4 +1,5 @@
 {{- include "baton.check" . }}
+{{- if include "baton.hasServer" . }}
 {{- $name := include "baton.name" . }}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -226,3 +227,4 @@ spec:
         resources:
           requests:
             storage: {{ .Values.storage.size }}
+{{- end }}
