@@ -12,33 +12,48 @@
 # The image's `baton` is linked statically, so that it can be copied into any other:
 #
 #   COPY --from=localhost/baton /usr/local/bin/baton /usr/local/bin/baton
+#
+# `--platform linux/arm64` or `linux/amd64` cross-compiles. Only the stage `runtime` then needs an emulator; deploy/release.sh
+# replaces it with --build-context.
 
-FROM debian:trixie-slim AS build
+# For builders without BUILDPLATFORM. Docker's legacy builder needs this value; Buildah 1.28 would refuse it, but doesn't see it.
+ARG NATIVE=linux
+
+FROM --platform=${BUILDPLATFORM:-$NATIVE} debian:trixie-slim AS build
+# For deploy/target.sh.
+ARG BUILDARCH
+ARG TARGETARCH
 WORKDIR /src
 COPY deploy/deps.sh deploy/target.sh deploy/
-RUN deploy/deps.sh libssl-dev libzstd-dev zlib1g-dev dpkg-dev
+RUN deploy/deps.sh
+# deploy/release.sh has built the static baton already, and mounts its folder at /prebuilt.
 COPY deploy/static.sh deploy/static.sh
-RUN deploy/static.sh --libraries
+RUN [ -d /prebuilt ] || deploy/static.sh --libraries
 COPY . .
-RUN deploy/static.sh
-RUN cmake -B build/plain -DCMAKE_BUILD_TYPE=Release \
+RUN . deploy/target.sh && static=/prebuilt \
+    && if [ ! -d $static ]; then deploy/static.sh && static=build/static$cross; fi \
+    && cp $static/baton $static/NOTICES /
+RUN . deploy/target.sh \
+    && cmake -B build/plain -DCMAKE_BUILD_TYPE=Release $cmake_cross \
     && cmake --build build/plain -j "$(nproc)" --target batond \
     && cmake --install build/plain --strip --component batond
 
-FROM debian:trixie-slim
-# The libraries that batond is linked to, by their names in Debian 13; the public CAs; the time zones; and the user, by number for
-# whoever must prove that it isn't root. Logs and caches of the installation would only make the image larger.
+FROM debian:trixie-slim AS runtime
+# The libraries that batond is linked to, by their names in Debian 13; the public CAs; and the time zones.
+ARG PACKAGES="libaio1t64 libcurl3t64-gnutls libgnutls30t64 libjansson4 libmicrohttpd12t64 libprotobuf-c1 libraft0 libuv1t64 \
+    libxxhash0 ca-certificates tzdata"
+# The user has a number for whoever must prove that it isn't root. Logs and caches would only make the image larger.
 RUN apt-get update \
-    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends \
-        libaio1t64 libcurl3t64-gnutls libgnutls30t64 libjansson4 libmicrohttpd12t64 libprotobuf-c1 libraft0 \
-        libuv1t64 libxxhash0 ca-certificates tzdata \
+    && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends $PACKAGES \
     && rm -rf /var/lib/apt/lists/* /var/cache/apt/* /var/cache/debconf/*-old /var/lib/dpkg/*-old /var/log/* \
     && groupadd --gid 7420 baton \
     && useradd --uid 7420 --gid baton --home-dir /var/lib/baton --shell /usr/sbin/nologin --no-log-init baton \
     && install -d -o baton -g baton -m 700 /var/lib/baton
+
+FROM runtime
 COPY --from=build /usr/local/sbin/batond /usr/local/sbin/batond
-COPY --from=build /src/build/static/baton /usr/local/bin/baton
-COPY --from=build /src/build/static/NOTICES /usr/local/share/doc/baton/NOTICES
+COPY --from=build /baton /usr/local/bin/baton
+COPY --from=build /NOTICES /usr/local/share/doc/baton/NOTICES
 COPY deploy/healthcheck.sh /usr/local/bin/healthcheck.sh
 COPY LICENSE docs/reference/licenses.md /usr/local/share/doc/baton/
 

@@ -11,6 +11,7 @@
 # shellcheck shell=sh disable=SC2034
 native=$(dpkg --print-architecture 2>/dev/null || uname -m)
 arch=${DEB_HOST_ARCH:-$native}
+[ "${TARGETARCH:-}" = "${BUILDARCH:-}" ] || arch=${TARGETARCH:-$arch} # in deploy/Dockerfile
 cross='' tool_prefix='' emulator='' cmake_cross=''
 case $arch in
 amd64) triplet=x86_64-linux-gnu ;;

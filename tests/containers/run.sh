@@ -5,8 +5,10 @@
 #   tests/containers/run.sh [SCRIPT]    SCRIPT: another test for the image, in place of cluster.sh; called as that one is
 #   tests/containers/run.sh --build     only builds
 #
-# For other tests and deploy/release.sh, it leaves in build/containers: image.tar, labelled with $REVISION; the image's static baton,
-# NOTICES and sources.list; and image-sources.txt, which names the source of each Debian package in the image.
+# For other tests and deploy/release.sh, it leaves in build/containers: image.tar, labelled with $REVISION; the image's static baton
+# and NOTICES; and image-sources.txt, which names the source of each Debian package in the image.
+# With DEB_HOST_ARCH (see deploy/target.sh), --build cross-compiles and leaves them in build/containers-ARCH.
+# PREBUILT names a folder of deploy/static.sh, whose baton is then not compiled again.
 #
 # Wants root. Debian's base image is made here by mmdebstrap instead of pulled; that and the image's packages need the
 # network. Images are kept below build/containers. Everything else is gone at the end, however it ends: it happens in
@@ -15,8 +17,10 @@
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../.." && pwd)
+. "$root/deploy/target.sh"
 work=$root/build/containers
 image=localhost/baton
+runtime=localhost/baton-runtime$cross
 transient=/run/baton-containers # short, because sockets are in it
 KEPT_MIB=4096       # older layers of the build's cache are dropped beyond this
 DEADLINE_SECONDS=${DEADLINE_SECONDS:-540} # the build included
@@ -34,6 +38,7 @@ fail() {
 if [ "${1:-}" != --inside ]; then
     script=--build
     [ "${1:-}" = --build ] || script=$(realpath "${1:-$here/cluster.sh}")
+    [ -z "$cross" ] || [ "$script" = --build ] || fail "an image for $arch can only be built here: use --build"
     mkdir -p "$transient"
     exec timeout -k 5 "$DEADLINE_SECONDS" \
         unshare --mount --pid --fork --kill-child --mount-proc "$here/run.sh" --inside "$script"
@@ -42,7 +47,7 @@ script=$2
 
 # What only this run needs is on a tmpfs that nobody else sees: podman finds the state of a machine that has just booted.
 mount -t tmpfs tmpfs "$transient"
-mkdir -p "$work"
+mkdir -p "$work" "$work$cross"
 cat >"$work/storage.conf" <<END
 [storage]
 driver = "overlay"
@@ -76,28 +81,22 @@ mirror() {
         awk '$2 == "Debian" && NF == 2 { print $1; exit }' | grep -v '//deb\.debian\.org/'
 }
 
-# base NAME: makes the image that the Dockerfile begins FROM. Like the one of that name it has no manuals and the like, and a
-# dpkg that doesn't wait for the disk after each file. They are removed at the end, since filtering each package takes longer.
+# base NAME: makes the image that the Dockerfile begins FROM.
 base() {
-    suite=${1##*:}
-    archive=$work/$suite.tar
-    if [ ! -f "$archive" ]; then
-        cat >"$transient/slim" <<END
-force-unsafe-io
-path-exclude=/usr/share/man/*
-path-exclude=/usr/share/locale/*
-path-exclude=/usr/share/doc/*
-path-include=/usr/share/doc/*/copyright
-END
-        # shellcheck disable=SC2016,SC2046 # the hook's $1; no mirror, or one
-        TMPDIR=$transient mmdebstrap --quiet --variant=minbase --dpkgopt=force-unsafe-io \
-            --customize-hook="copy-in $transient/slim /etc/dpkg/dpkg.cfg.d" \
-            --customize-hook='rm -rf "$1"/usr/share/man/* "$1"/usr/share/locale/*' \
-            --customize-hook='find "$1/usr/share/doc" ! -type d ! -name copyright -delete' \
-            --customize-hook='truncate --size 0 "$1/etc/hostname" "$1/etc/resolv.conf"' \
-            "${suite%-slim}" "$work/part.tar" $(mirror) &&
-            mv "$work/part.tar" "$archive"
-    fi && podman import "$archive" "$1"
+    archive=$work/${1##*:}.tar
+    # shellcheck disable=SC2046 # no mirror, or one
+    [ -f "$archive" ] || TMPDIR=$transient "$here/debian.sh" base "$archive" $(mirror) || return 1
+    podman import "$archive" "$1"
+}
+
+# foreign_runtime NAME: makes what the Dockerfile's stage `runtime` would, which needs binfmt_misc for another architecture.
+foreign_runtime() {
+    packages=$(sed -n '/^ARG PACKAGES=/,/"$/p' "$root/deploy/Dockerfile" | tr -d '\\\n' | cut -d '"' -f 2)
+    container=$(buildah from --pull-never "$from") || return 1
+    # shellcheck disable=SC2046 # no mirror, or one
+    buildah run --isolation chroot -v "$here:/scripts:ro" -v "$transient:/out" -v "$(realpath "$(command -v "$emulator")"):/emulator:ro" \
+        --env ARCH="$arch" --env PACKAGES="$packages" "$container" /scripts/debian.sh runtime /out/runtime.tar $(mirror) &&
+        buildah rm "$container" && podman import --arch "$arch" "$transient/runtime.tar" "$1" && rm "$transient/runtime.tar"
 }
 
 # Prometheus as Debian packages it, under the name and with the paths of the image that compose.yaml wants.
@@ -111,29 +110,33 @@ monitor() {
 }
 
 # As buildah does it without a daemon, and without a container for each step. Caching the build stage's layers costs more
-# than half a minute, so it is off unless BUILDAH_LAYERS=true.
+# than half a minute, so it is off unless BUILDAH_LAYERS=true. Buildah 1.28 would apply --platform to the build stage too.
 docker() {
     shift
-    buildah bud --isolation chroot --format docker --build-arg REVISION="${REVISION:-unknown}" "$@"
+    buildah bud --isolation chroot --format docker --pull-never --build-arg REVISION="${REVISION:-unknown}" \
+        ${PREBUILT:+-v "$PREBUILT:/prebuilt:ro"} \
+        ${cross:+--build-arg TARGETARCH="$arch" --build-context "runtime=docker-image://$runtime"} "$@"
 }
 
 build() {
     # What another run left that was killed.
     podman pod rm --all --force --time 0 && podman rm --all --force --time 0 && podman volume prune --force && buildah rm --all || return 1
-    from=docker.io/library/$(sed -n 's/^FROM \([^ ]*\).*/\1/p' "$root/deploy/Dockerfile" | sort -u)
+    from=docker.io/library/$(sed -n 's/^FROM \(.*\) AS runtime$/\1/p' "$root/deploy/Dockerfile")
     podman image exists "$from" || base "$from" || return 1
     [ "$script" = --build ] || monitor || return 1
+    [ -z "$cross" ] || foreign_runtime "$runtime" || return 1
     (cd "$root" && docker build -f deploy/Dockerfile -t localhost/baton .) && export_image
 }
 
 export_image() {
-    rm -f "$work/image.tar"
+    out=$work$cross
+    rm -f "$out/image.tar"
     versioned=$image:$(sed -n 's/^ARG VERSION=//p' "$root/deploy/Dockerfile")
-    podman tag "$image" "$versioned" && podman save --quiet --output "$work/image.tar" "$image" "$versioned" &&
+    podman tag "$image" "$versioned" && podman save --quiet --output "$out/image.tar" "$image" "$versioned" &&
         files=$(podman image mount "$image") &&
-        cp "$files/usr/local/bin/baton" "$files/usr/local/share/doc/baton/NOTICES" "$files/etc/apt/sources.list" "$work" || return 1
+        cp "$files/usr/local/bin/baton" "$files/usr/local/share/doc/baton/NOTICES" "$out" || return 1
     # shellcheck disable=SC2016 # dpkg-query's fields
-    dpkg-query --admindir="$files/var/lib/dpkg" -W -f '${source:Package}=${source:Version}\n' | sort -u >"$work/image-sources.txt"
+    dpkg-query --admindir="$files/var/lib/dpkg" -W -f '${source:Package}=${source:Version}\n' | sort -u >"$out/image-sources.txt"
     podman image unmount "$image"
 }
 
