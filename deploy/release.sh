@@ -4,11 +4,13 @@
 #   deploy/release.sh [TAG]            TAG: the tag that is being released, vVERSION
 #   deploy/release.sh --check [TAG]    only compares the versions with each other and with the tag
 #
-# Run it as root on Debian 12 for x86-64. It installs its tools from Debian and npm, and needs no Docker engine or image registry.
+# Run it as root on Debian 12. It builds for amd64 and arm64, and adds the other one to dpkg's architectures. It installs its tools
+# from Debian and npm, and needs no Docker engine or image registry.
 # All files are built from the source archive, in build/dist-work. build/dist exists only after a build that succeeded.
 set -eu
 cd "$(dirname "$0")/.."
 umask 022
+unset DEB_HOST_ARCH
 dist=$PWD/build/dist
 work=$PWD/build/dist-work
 out=$work/incomplete
@@ -81,34 +83,62 @@ build_portable_packages() {
     (cd "$out" && npm pack --loglevel error "$tree/client/node")
 }
 
+# The following steps run for each architecture, with the variables of deploy/target.sh.
+
 build_debs() {
     "$tree/deploy/packages.sh"
-    "$tree/deploy/packages.sh" sources
-    cp "$tree"/build/packages/*.deb "$out"
+    cp "$tree/build/packages$cross"/*.deb "$out"
 }
 
-build_image() {
-    DEADLINE_SECONDS=7200 REVISION=$commit "$tree/tests/containers/run.sh" --build
-    cp "$image/image.tar" "$out/baton-image-$version-$platform.tar" # Debian 12's Podman fails to load it compressed
-}
-
-# The image's program, so that one set of notices and sources covers both.
-pack_static_program() {
-    name=baton-static-$version-$platform
+# The archive, the RPMs and the image have the same program, so one set of sources covers all.
+build_static_program() {
+    "$tree/deploy/static.sh"
+    name=baton-static-$version-linux-$arch
     mkdir "$work/$name"
-    cp "$image/baton" "$image/NOTICES" "$tree/LICENSE" "$work/$name"
+    cp "$tree/build/static$cross/baton" "$tree/build/static$cross/NOTICES" "$tree/LICENSE" "$work/$name"
     pack "$name" "$name.tar.gz"
 }
 
-# The LGPL libraries in the debs and in the static program; see docs/reference/licenses.md.
+# libbaton's RPMs would need Debian's libraries, and are left out.
+build_archive_and_rpms() {
+    "$tree/deploy/archive.sh" "$tree/build/release$cross" "$tree/build/static$cross"
+    archive=$tree/build/archive/$stem-linux-$arch
+    "$tree/deploy/packages.sh" rpm "$archive"
+    cp "$archive.tar.gz" "$tree/build/packages$cross/$stem"-*.rpm "$tree/build/packages$cross"/batond-*.rpm "$out"
+}
+
+build_image() {
+    DEADLINE_SECONDS=7200 REVISION=$commit PREBUILT=$tree/build/static$cross "$tree/tests/containers/run.sh" --build
+    mv "$tree/build/containers$cross/image.tar" "$out/baton-image-$version-linux-$arch.tar" # Debian 12's Podman fails to load it compressed
+}
+
+# The other architecture comes first, because installing its libraries updates this machine's to the same versions.
+build_for_each_architecture() {
+    native=$(dpkg --print-architecture)
+    for DEB_HOST_ARCH in $(printf '%s\n' amd64 arm64 | grep -vx "$native") $(printf '%s\n' amd64 arm64 | grep -x "$native"); do
+        for part in build_debs build_static_program build_archive_and_rpms build_image; do
+            step="$part for $DEB_HOST_ARCH"
+            echo "release.sh: $step"
+            (export DEB_HOST_ARCH; . deploy/target.sh; "$part")
+        done
+    done
+}
+
+# The LGPL libraries in the debs, the static program and the archive, each of them once; see docs/reference/licenses.md.
 pack_library_sources() {
     name=baton-library-sources-$version
     mkdir "$work/$name"
-    cp -r "$tree/build/packages/sources" "$work/$name/debs"
-    glibc=$(grep -om 1 'glibc=.*' "$image/NOTICES")
-    microhttpd=$(grep -om 1 'libmicrohttpd=.*' "$image/NOTICES")
-    APT_SOURCES=$image/sources.list deploy/packages/debian/sources.sh "$work/$name/static" "$glibc" "$microhttpd"
-    cp "$image/image-sources.txt" "$tree/docs/reference/licenses.md" "$work/$name"
+    sources=$tree/deploy/packages/debian/sources.sh
+    for deb in "$out"/batond_*.deb; do
+        dpkg-deb --fsys-tarfile "$deb" | tar -xO ./usr/share/doc/batond/copyright | sed -n 's/^Debian source package: //p'
+    done >"$work/debs.sources"
+    grep -hoE '(glibc|libmicrohttpd)=.*' "$tree"/build/static*/NOTICES >"$work/static.sources"
+    grep -hvxF -f "$work/debs.sources" -f "$work/static.sources" "$tree"/build/archive/*.sources >"$work/archive.sources"
+    for folder in debs static archive; do
+        sort -u "$work/$folder.sources" | xargs "$sources" "$work/$name/$folder"
+    done
+    sort -u "$tree"/build/containers*/image-sources.txt >"$work/$name/image-sources.txt"
+    cp "$tree/docs/reference/licenses.md" "$work/$name"
     pack "$name" "$name.tar"
 }
 
@@ -135,9 +165,7 @@ git diff --stat --exit-code HEAD >&2 || fail "these changes would not be in the 
 grep -qs '^12\.' /etc/debian_version || echo "release.sh: warning: only debs that are built on Debian 12 install on Debian 12" >&2
 
 stem=baton-$version
-platform=linux-$(dpkg --print-architecture)
 tree=$work/$stem
-image=$tree/build/containers
 SOURCE_DATE_EPOCH=$(git log -1 --format=%ct)
 export SOURCE_DATE_EPOCH
 
@@ -148,8 +176,8 @@ rm -rf "$dist/SHA256SUMS" "$dist" "$work"
 mkdir -p "$out"
 trap 'echo "release.sh: $step did not finish, so there is no build/dist. The build tree is in build/dist-work" >&2' EXIT
 trap 'exit 1' HUP INT TERM
-for step in install_tools build_source_archive build_portable_packages build_debs build_image pack_static_program \
-    pack_library_sources write_checksums; do
+for step in install_tools build_source_archive build_portable_packages build_for_each_architecture pack_library_sources \
+    write_checksums; do
     echo "release.sh: $step"
     "$step"
 done

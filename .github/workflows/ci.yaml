@@ -46,10 +46,10 @@ jobs:
   build:
     if: github.ref_type == 'tag'
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 90
     permissions:
       contents: read
-    # Debs from Debian 12 also install on Debian 13. Building the image needs mounts.
+    # Debs from Debian 12 also install on Debian 13. Building the image needs mounts. The arm64 files are cross-compiled.
     container:
       image: debian:12
       options: --privileged --init --volume /var/tmp

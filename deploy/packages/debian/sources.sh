@@ -3,7 +3,7 @@
 #
 #   sources.sh DIR NAME=VERSION...
 #
-# They come from this system's mirrors, or from those in the sources.list that $APT_SOURCES names.
+# They come from this system's mirrors.
 set -eu
 folder=$1
 shift
@@ -19,12 +19,10 @@ mkdir -p "$state/lists/partial"
 kind='deb-src [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg]'
 # Security updates come first: a mirror may list one in the main suite before it has the files.
 # shellcheck disable=SC2016 # apt's fields
-if [ -n "${APT_SOURCES:-}" ]; then
-    sed -nE "s|^deb( \[.*\])? |$kind |p" "$APT_SOURCES"
-else
+{
     apt-get indextargets --format "$kind"' $(REPO_URI) $(CODENAME) main' 'Origin: Debian'
     apt-get indextargets --format "$kind"' $(REPO_URI) trixie main' 'Label: Debian'
-fi | sort -u | LC_ALL=C sort -rk 4 >"$state/sources.list"
+} | sort -u | LC_ALL=C sort -rk 4 >"$state/sources.list"
 rm -rf "$folder" && mkdir "$folder" && cd "$folder"
 apt_get update --error-on=any
 for source in "$@"; do
