@@ -46,6 +46,7 @@ steps() {
     step mail packages build 'mail through Exim and Postfix, sudo and a backup, as jobs of the sandboxed agent' tests/packages/mail.sh
     step archive packages build 'the archive in an empty root, and its RPMs in Debian 11' tests/archive/run.sh
     step archive-setup packages - 'setup from the archive, and its upgrade, on Debian 11 under systemd' tests/packages/setup.sh
+    step arm64 release release "a cluster of that release's amd64 and arm64 archives, the foreign one under qemu" tests/arm64/run.sh
     step reboots packages build 'three hosts under systemd are patched and rebooted in turn, with failures' tests/packages/reboots.sh
     step fleet e2e build '10,000 firings under faults and edits, with equal clocks and with skewed ones' \
         tests/e2e/run.sh "$batond" --jobs 1 test_10000_firings
