@@ -92,12 +92,13 @@ archive() {
 
 # libcurl initialises all of OpenSSL at startup, which takes longer than a whole plain HTTP request. It calls this in place of
 # OPENSSL_init_ssl, and OpenSSL does the rest on first use. openssl.cnf is never read, since it may name modules of the image.
+# TLS needs neither the table of legacy cipher names nor a cleanup at exit, which every job start would pay for.
 defer_tls() {
     archive defer_tls <<END
 #include <openssl/crypto.h>
 int defer_tls(uint64_t options, const OPENSSL_INIT_SETTINGS *settings)
 {
-    return OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG, settings);
+    return OPENSSL_init_crypto(OPENSSL_INIT_NO_LOAD_CONFIG | OPENSSL_INIT_NO_ADD_ALL_CIPHERS | OPENSSL_INIT_NO_ATEXIT, settings);
 }
 END
 }
