@@ -128,6 +128,7 @@ struct words {
     struct slice person;
 };
 
+/* The switch has no default, so that the compiler reports a missing kind. */
 static struct words words_of(const struct command *command)
 {
     switch (command->kind) {
@@ -167,10 +168,39 @@ static struct words words_of(const struct command *command)
         return (struct words){.verb = "the members are changed"};
     case COMMAND_TRANSFER:
         return (struct words){.verb = "transfer leadership", .object = command->transfer.to};
-    default:
-        break;
+    case COMMAND_PUT_TIMETABLE:
+        return (struct words){"set timetable", command->put_timetable.schedule_id, command->put_timetable.holder};
+    case COMMAND_DELETE_TIMETABLE:
+        return (struct words){"delete timetable", command->delete_timetable.schedule_id,
+                              command->delete_timetable.holder};
+    case COMMAND_TICK:
+        return (struct words){.verb = "update the firings of", .object = command->tick.schedule_id};
+    case COMMAND_TRIGGER:
+        return (struct words){"trigger", command->trigger.schedule_id, command->trigger.actor};
+    case COMMAND_CLEAR_OCCURRENCES:
+        return (struct words){.verb = "clear the occurrences of", .object = command->clear_occurrences.schedule_id};
+    case COMMAND_PURGE_SCHEDULE:
+        return (struct words){.verb = "purge schedule", .object = command->purge_schedule.schedule_id};
+    case COMMAND_HEARTBEAT:
+        return (struct words){.verb = "heartbeat of", .object = command->heartbeat.host};
+    case COMMAND_AGENT_TIMEOUT:
+        return (struct words){.verb = "time out an agent of", .object = command->agent_timeout.host};
+    case COMMAND_FORGET_HOST:
+        return (struct words){.verb = "remove host", .object = command->forget_host.host};
+    case COMMAND_PUT_DRAIN:
+        return (struct words){"drain", command->put_drain.host, command->put_drain.actor};
+    case COMMAND_DELETE_DRAIN:
+        return (struct words){.verb = "undrain", .object = command->delete_drain.host};
+    case COMMAND_PUT_NOTIFIER:
+        return (struct words){.verb = "set notifier", .object = command->put_notifier.schedule_id};
+    case COMMAND_RESUME:
+        return (struct words){"resume", command->resume.schedule_id, command->resume.host};
+    case COMMAND_PUT_ACK:
+        return (struct words){.verb = "acknowledge", .object = command->put_ack.schedule_id};
+    case COMMAND_DELETE_ACK:
+        return (struct words){.verb = "delete the acknowledgement of", .object = command->delete_ack.schedule_id};
     }
-    return (struct words){.verb = "?"};
+    return (struct words){.verb = "?"}; /* entry_decode lets no other kind through */
 }
 
 static void describe_commands(const struct entry *entry, struct buffer *text)

@@ -290,6 +290,15 @@ def test_inspect_changes_nothing():
     check("No such file" in tool("inspect", node.directory + "-not", code=65), "nothing there")
 
 
+def test_inspect_describes_a_timetable():
+    node = new_node("described")
+    node.start().wait_ready()
+    equal(node.request("PUT", "/schedules/nightly/timetable", {"cron": "0 3 * * *"}).status // 100, 2, "the response")
+    node.kill()
+    described = [entry["what"] for entry in inspect(node.directory)["entries"]]
+    check("set timetable nightly" in described and "?" not in described, described)
+
+
 def test_inspect_says_nothing_of_a_file_that_it_cannot_open():
     path = os.path.join(ROOT, unique("socket"))
     with socket.socket(socket.AF_UNIX) as listener:
