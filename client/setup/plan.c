@@ -96,8 +96,8 @@ static void plan_node(struct setup *setup)
     if (must_restart || install_needs_reload(setup, "node.pem") || install_needs_reload(setup, "tokens")) {
         plan_action(setup, SETUP_NODE, must_restart ? "restart" : "reload");
     }
-    /* A node that waits to bootstrap reads BATON_JOIN only at its start. */
-    if (bundle->join_token != NULL && install_find(setup, "node.env")->state == FILE_OUTDATED &&
+    /* A node that waits to bootstrap reads BATON_JOIN and BATON_MOVED only at its start. */
+    if (install_find(setup, "node.env")->state == FILE_OUTDATED &&
         text_is_same(field_get(probe_get(setup, setup->self, "/health", NULL).body, "role"), "founding")) {
         plan_action(setup, SETUP_NODE, "restart");
     }

@@ -3,6 +3,7 @@
 import harness
 import marks
 from harness import check, equal
+from test_bundles import baton, entry, init
 from test_setup import Host, Issuer
 
 # A property is a file in /run. A verb fails if /run/VERB.fails exists.
@@ -63,3 +64,14 @@ def test_only_a_job_host_with_unmasked_units_starts_services() -> None:
         output = system.setup(harness.BATON, issuer.bundle(name), code=125, says="no node is ready")
         equal("started baton-agent" in output, started, output)
         equal((system.root / "var/home/.config/baton/client.env").exists(), name == "admin", "the user's client file")
+
+
+@marks.root
+def test_a_node_that_waits_to_bootstrap_restarts_for_a_corrected_address() -> None:
+    ca = init(entry("n1"), entry("n2"))
+    system = System({"run/ActiveState": "active", "run/UnitFileState": "enabled"})
+    system.setup(harness.BATOND, ca / "n1.bundle", code=125, says="not running")
+    with Host() as node:
+        node.start_node(ca / "n1.bundle", says="waiting for n2")
+        baton("bundle", "move-node", ca, entry("n2"))
+        system.setup(harness.BATOND, ca / "n1.bundle", code=0, says="restarted batond")
