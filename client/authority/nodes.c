@@ -6,7 +6,7 @@
 #include "authority/authority_private.h"
 #include "common/options.h"
 
-enum { HTTP_PORT = 7420, NAME_BYTES = 200 /* leaves room for a suffix in a file name */, HOST_BYTES = 253 };
+enum { NAME_BYTES = 200 /* leaves room for a suffix in a file name */, HOST_BYTES = 253 };
 
 static bool is_name(const char *text, size_t len_max)
 {
@@ -79,7 +79,7 @@ json_t *authority_parse_node(struct authority *authority, const char *entry)
         (is_bracketed && (strchr(host, ':') == NULL || !text_is_same(strsep(&rest, ":"), "")))) {
         return NULL;
     }
-    uint64_t http_port = HTTP_PORT;
+    uint64_t http_port = BUNDLE_HTTP_PORT;
     bool is_valid = port_parse(strsep(&rest, ":"), &http_port);
     uint64_t raft_port = http_port + 1;
     if (!is_valid || !port_parse(rest, &raft_port) || raft_port == http_port) {

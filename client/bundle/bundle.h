@@ -9,7 +9,7 @@
 #include <stdbool.h>
 
 /* A program that knows only the first format would ignore `moved`, and take a replaced CA for another cluster's. */
-enum { BUNDLE_FORMAT = 1, BUNDLE_FORMAT_WITH_CHANGES = 2, BUNDLE_NODES = 31 };
+enum { BUNDLE_FORMAT = 1, BUNDLE_FORMAT_WITH_CHANGES = 2, BUNDLE_NODES = 31, BUNDLE_HTTP_PORT = 7420 };
 
 #define BUNDLE_LOST_ADVICE                                                                                             \
     "If the directory of baton init is lost, run as root on a node: baton bundle replace-ca NEW_DIR --from /etc/baton"

@@ -1,5 +1,6 @@
 /* The reasons to refuse a valid bundle on this host. Each *_fault function returns a message, or NULL if it has no objection. */
 #include <errno.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -141,8 +142,8 @@ static const char *data_fault(struct setup *setup)
         setup->data_directory);
 }
 
-/* This node's entry in a value of BATON_MOVED, which may be NULL; "": there is none. */
-static const char *moved_entry(struct setup *setup, const char *list)
+/* This node's entry in a value of BATON_MOVED or BATON_CLUSTER, which may be NULL; "": there is none. */
+static const char *own_entry(struct setup *setup, const char *list)
 {
     const char *at =
         strstr(setup_format(setup, ",%s", list != NULL ? list : ""), setup_format(setup, ",%s=", setup->bundle.name));
@@ -153,12 +154,12 @@ bool preflight_moves_node(struct setup *setup)
 {
     const char *installed = field_get(env_file_read(setup, "node.env"), "BATON_MOVED");
     return installed_node(setup) != NULL &&
-           strcmp(moved_entry(setup, installed), moved_entry(setup, setup->bundle.moved)) != 0;
+           strcmp(own_entry(setup, installed), own_entry(setup, setup->bundle.moved)) != 0;
 }
 
 void preflight_warn_of_empty_move(struct setup *setup)
 {
-    if (moved_entry(setup, setup->bundle.moved)[0] != 0 && !preflight_has_data(setup)) {
+    if (own_entry(setup, setup->bundle.moved)[0] != 0 && !preflight_has_data(setup)) {
         command_complain("warning: %s has moved, but %s has no data. If it ran on another machine, stop batond here "
                          "and copy that directory from there",
                          setup->bundle.name, setup->data_directory);
@@ -186,12 +187,31 @@ static const char *address_fault(struct setup *setup)
                         self->name, self->host, advice);
 }
 
+/* Whether the installed node has this port, which its restart frees. */
+static bool is_own_port(struct setup *setup, unsigned port)
+{
+    const json_t *installed = env_file_read(setup, "node.env");
+    const char *entry = own_entry(setup, field_get(installed, "BATON_MOVED"));
+    entry = entry[0] != 0 ? entry : own_entry(setup, field_get(installed, "BATON_CLUSTER"));
+    const char *bracket = strchr(entry, ']');
+    const char *http = strchr(bracket != NULL ? bracket : entry, ':');
+    const char *raft = http != NULL ? strchr(http + 1, ':') : NULL;
+    unsigned long http_port = http != NULL ? strtoul(http + 1, NULL, 10) : BUNDLE_HTTP_PORT;
+    return entry[0] != 0 && (port == http_port || port == (raft != NULL ? strtoul(raft + 1, NULL, 10) : http_port + 1));
+}
+
+/* For a node that is new here or moves. Data without an installed node may belong to a batond that was started by hand. */
 static bool ports_check(struct setup *setup)
 {
+    bool has_moved = own_entry(setup, setup->bundle.moved)[0] != 0;
+    if (installed_node(setup) != NULL ? !preflight_moves_node(setup) : preflight_has_data(setup) && !has_moved) {
+        return true;
+    }
     const unsigned ports[] = {setup->self->http_port, setup->self->raft_port};
     const char *const overrides[] = {"BATON_HTTP", "BATON_RAFT"};
     for (size_t i = 0; i < 2; i++) {
-        if (field_get(setup->settings, overrides[i]) == NULL && probe_bind(setup->self->host, ports[i]) == EADDRINUSE) {
+        if (field_get(setup->settings, overrides[i]) == NULL && !is_own_port(setup, ports[i]) &&
+            probe_bind(setup->self->host, ports[i]) == EADDRINUSE) {
             command_complain("port %u is already in use: stop the program that listens there (ss -ltnp shows it)",
                              ports[i]);
             return false;
@@ -372,5 +392,5 @@ bool preflight_check(struct setup *setup)
             return false;
         }
     }
-    return setup->self == NULL || installed_node(setup) != NULL || preflight_has_data(setup) || ports_check(setup);
+    return setup->self == NULL || ports_check(setup);
 }

@@ -110,6 +110,35 @@ def test_the_old_ca_vouches_for_its_replacement() -> None:
         site.check_data()
 
 
+@marks.takes(30)
+def test_nodes_restart_during_a_replacement() -> None:
+    with contextlib.ExitStack() as stack:
+        site = Site(stack, 3)
+        baton("bundle", "replace-ca", site.ca)
+        with site.job():
+            for name, restarted in (("n1", "n1"), ("n2", "n3")):  # each time the one that is alone with its CA
+                site.set_up(name)
+                site.nodes[restarted].stop()
+                site.nodes[restarted].start(harness.BATOND)
+                site.check_data()
+            site.set_up("n3", says="the cluster is ready")
+            site.host.client(site.ca / "hosts.bundle", says="the cluster is ready")
+
+
+@marks.takes(10)
+def test_the_old_ca_no_longer_counts_after_its_replacement() -> None:
+    ca = pathlib.Path(harness.ROOT, unique("cluster"))
+    entries = {name: entry(name) for name in ("n1", "n2")}
+    with Host() as n1, Host() as n2:
+        for offset, words in (("-3651d", ["init", ca, *entries.values()]), ("-2d", ["bundle", "replace-ca", ca])):
+            n1.run("env", *(f"{name}={value}" for name, value in fake_clock(FAKETIME=offset).items()), harness.BATON, *words)
+        equal(bundle(ca / "n1.bundle")["certificate"].count("BEGIN"), 2, "certificates, of which the expired CA signed one")
+        n1.start_node(ca / "n1.bundle", says="waiting for n2")
+        n2.start_node(ca / "n2.bundle")
+        url = f"https://127.0.0.1:{entries['n1'].split(':')[1]}/health"
+        equal(json.loads(n1.run("curl", "-s", "--cacert", ca / "ca.pem", url))["reasons"], [], "the node's warnings")
+
+
 @marks.takes(25)
 def test_a_lost_directory_is_rebuilt_from_a_node() -> None:
     with contextlib.ExitStack() as stack:
@@ -222,6 +251,14 @@ def test_a_move_is_checked() -> None:
     equal(contents(ca), files, "the files")
     baton("bundle", "move-node", ca, "n1=192.0.2.1")
     node.refuses(ca / "n1.bundle", says="Give this host the address first")
+    with socket.create_server(("127.0.0.1", 0)) as taken:
+        port = taken.getsockname()[1]
+        for ports in (f"{port}:{free_port()}", f"{free_port()}:{port}"):
+            baton("bundle", "move-node", ca, f"n1=127.0.0.1:{ports}")
+            node.refuses(ca / "n1.bundle", says=f"port {port} is already in use")
+    with socket.create_server(("127.0.0.1", int(first.split(":")[2]))):  # as the running node does, until its restart
+        baton("bundle", "move-node", ca, f"n1=127.0.0.1:{free_port()}:{first.split(':')[2]}")
+        node.node(ca / "n1.bundle", says="node.env")
     baton("bundle", "move-node", ca, entry("n1"))
     Host().node(ca / "n1.bundle", says="has no data")
 
