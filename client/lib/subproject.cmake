@@ -18,6 +18,7 @@ add_library(baton_objects OBJECT ${sources})
 set_target_properties(baton_objects PROPERTIES C_STANDARD 11 C_EXTENSIONS ON C_VISIBILITY_PRESET hidden POSITION_INDEPENDENT_CODE ON
                                                UNITY_BUILD OFF EXCLUDE_FROM_ALL ON)
 target_compile_options(baton_objects PRIVATE -fno-lto) # objcopy needs machine code
+target_compile_options(baton_objects PRIVATE -w) # the parent's warnings and -Werror are meant for its own code
 target_compile_definitions(baton_objects PRIVATE _GNU_SOURCE BATON_VERSION="${version}")
 if(CMAKE_SIZEOF_VOID_P EQUAL 4)
     target_compile_definitions(baton_objects PRIVATE _FILE_OFFSET_BITS=64 _TIME_BITS=64)
