@@ -22,7 +22,7 @@ struct authority {
     int lock; /* the open directory */
     int failure_code;
     const char *advice;     /* printed last; may be NULL */
-    const char *new_ca_key; /* of a CA that this command has created as a replacement; else NULL */
+    const char *new_ca_key; /* of a replacement that this command makes or completes; else NULL */
 };
 
 /* state.c. Results live until the command ends. */
@@ -56,8 +56,10 @@ json_t *authority_insert_node(struct authority *authority, const char *entry);
 /* certificates.c */
 bool authority_set_certificate_options(struct authority *authority);
 bool authority_create_ca(struct authority *authority);
-/* Moves the key of a replaced CA into place once the saved state has that CA, and otherwise deletes it. */
+/* Copies the key of a new CA into place once the saved state has that CA. */
 bool authority_settle_ca(struct authority *authority);
+/* Deletes ca.key.new, which marks a replacement whose bundles are not all written. */
+bool authority_finish_ca(struct authority *authority);
 bool authority_certify(struct authority *authority, json_t *node);
 
 /* tokens.c */

@@ -86,9 +86,18 @@ bool authority_settle_ca(struct authority *authority)
     if (key == NULL) {
         return errno == ENOENT || system_fail("read", path);
     }
-    return (!is_ca_key(authority, key) || (authority_write(authority, "ca.key", key) &&
-                                           authority_write(authority, "ca.pem", state_text(authority->state, "ca")))) &&
-           (unlink(path) == 0 || system_fail("delete", path));
+    if (!is_ca_key(authority, key)) {
+        return true;
+    }
+    authority->new_ca_key = key;
+    return authority_write(authority, "ca.key", key) &&
+           authority_write(authority, "ca.pem", state_text(authority->state, "ca"));
+}
+
+bool authority_finish_ca(struct authority *authority)
+{
+    const char *path = authority_path(authority, NEW_KEY_FILE);
+    return access(path, F_OK) != 0 || unlink(path) == 0 || system_fail("delete", path);
 }
 
 static int64_t certificate_end_s(const struct authority *authority)
@@ -195,7 +204,7 @@ static bool ca_cross_sign(struct authority *authority, struct crypto_request req
 static const char *order_advice(const struct authority *authority)
 {
     if (json_object_get(authority->state, "cross_certificate") != NULL) {
-        return "Set up all nodes, without restarting any, and then the other hosts. Jobs keep their locks.";
+        return "Set up all nodes, and then the other hosts. Jobs keep their locks.";
     }
     return json_object_size(authority->nodes) > 1
                ? "The old CA can't vouch for the new one, so hosts reach only nodes that have the same CA.\n"
@@ -209,13 +218,18 @@ bool authority_replace_ca(struct authority *authority)
     json_t *state = authority->state;
     const json_t *origin = authority->request->origin;
     const char *old = state_text(state, "ca");
+    if (authority->new_ca_key != NULL) { /* another new CA would be signed by one that no host trusts yet */
+        authority->advice =
+            authority_format(authority, "This completes an interrupted replacement.\n%s", order_advice(authority));
+        return true;
+    }
     if (origin != NULL && old != NULL) {
         authority->advice = "The directory already has this cluster. To replace its CA again, omit --from.";
         return (text_is_same(state_text(state, "first_ca"), state_text(origin, "first_ca"))) ||
-               authority_fail(
-                   authority, EXIT_REFUSED,
-                   "%s already has a CA: omit --from to replace it, or choose a new directory for the node's cluster",
-                   authority->request->directory);
+               authority_fail(authority, EXIT_REFUSED,
+                              "%s already has a CA. If it comes from a second baton init, choose a new directory. If "
+                              "it is the node's CA, omit --from",
+                              authority->request->directory);
     }
     struct crypto_request request;
     struct crypto_pair pair = {0};

@@ -156,7 +156,7 @@ static bool change_apply(struct authority *authority, authority_change *change)
     const json_t *before = authority_keep(authority, json_deep_copy(authority->state));
     return authority_settle_ca(authority) && change(authority) &&
            (json_equal(before, authority->state) || authority_save(authority)) && authority_settle_ca(authority) &&
-           authority_write_bundles(authority);
+           authority_write_bundles(authority) && authority_finish_ca(authority);
 }
 
 int authority_run(const struct authority_request *request, authority_change *change)

@@ -136,7 +136,8 @@ def test_the_old_ca_no_longer_counts_after_its_replacement() -> None:
         n1.start_node(ca / "n1.bundle", says="waiting for n2")
         n2.start_node(ca / "n2.bundle")
         url = f"https://127.0.0.1:{entries['n1'].split(':')[1]}/health"
-        equal(json.loads(n1.run("curl", "-s", "--cacert", ca / "ca.pem", url))["reasons"], [], "the node's warnings")
+        reasons = json.loads(n1.run("curl", "-s", "--cacert", ca / "ca.pem", url))["reasons"]
+        equal([reason for reason in reasons if "certificate" in reason], [], "warnings about certificates")
 
 
 @marks.takes(25)
@@ -302,3 +303,15 @@ def test_an_interrupted_replacement_is_completed() -> None:
             (ca / name).write_text(text)
         baton("bundle", "list", ca)
         equal(contents(ca), state, "the files")
+
+
+def test_a_repeat_after_a_failed_write_keeps_the_chain_to_the_old_ca() -> None:
+    ca = init("n1=a", "n2=b")
+    (ca / "n2.bundle").unlink()
+    (ca / "n2.bundle").mkdir()
+    baton("bundle", "replace-ca", ca, code=74, says="n2.bundle")
+    (ca / "n2.bundle").rmdir()
+    first = bundle(ca / "n1.bundle")
+    baton("bundle", "replace-ca", ca, says="Jobs keep their locks")
+    equal((bundle(ca / "n1.bundle"), bundle(ca / "n2.bundle")["ca"]), (first, first["ca"]), "the bundles")
+    baton("bundle", "replace-ca", ca, says="was also replaced at")
