@@ -1,6 +1,7 @@
 #!/bin/sh
 # A part of run.sh, in a network of its own: five clean hosts under systemd, of SUITE and of Debian 13, go through
-# docs/operations/install.md in at most 15 commands. Then certificates are renewed, a token is rotated and a node is added, under load.
+# docs/operations/install.md in at most 15 commands. Then certificates are renewed, a token is rotated, a node is added and the CA is
+# replaced, under load.
 #
 #   bundles.sh SYSTEMS SUITE
 # shellcheck disable=SC2016 # much is expanded on the hosts
@@ -185,6 +186,13 @@ adds_node() {
     set_up_all && within 30 prints '^n4\s+(follower|leader)\s+ok' on h1 'baton cluster' && on h1 'grep 10.0.0.4 /etc/baton/client.env'
 }
 
+replaces_ca() {
+    on admin 'baton bundle replace-ca cluster' && set_up_all &&
+        each "$nodes $job_hosts" on "cmp /etc/baton/ca.pem - <<'END'
+$(cat "$scratch/n1$cluster/ca.pem")
+END"
+}
+
 no_request_failed() {
     each "$job_hosts" on 'touch /var/lib/baton-agent/last' && end load-h1 && end load-h2 && processes | diff "$scratch/processes" -
 }
@@ -205,6 +213,14 @@ binds_host() {
         within 60 prints 'baton host rm h2' on h2 'baton setup web.bundle' &&
         prints '^h2\s+stopped' on admin 'baton hosts' && on admin 'baton host rm h2' && prints '^web\s+up' on admin 'baton hosts' &&
         ! journals h2 '-u baton-agent' | grep reason=denied
+}
+
+# The old address is gone before the setup, and the other nodes are not set up.
+moves_node() {
+    leader=$(cat "$scratch/n3.leader")
+    nsenter -n -t "$leader" ip address flush dev eth0 && nsenter -n -t "$leader" ip address add 10.0.0.33/24 dev eth0 &&
+        on admin 'baton bundle move-node cluster n3=10.0.0.33' && prints 'restarted batond' set_up n3 && set_up h1 &&
+        within 30 prints '^n3\s+(follower|leader)\s+ok' on h1 'baton cluster'
 }
 
 # ---- docs/operations/backup.md ----
@@ -236,9 +252,11 @@ step 'the load starts' load_starts
 step 'certificates are renewed, and served' renews
 step 'a token is rotated' rotates
 step 'a node is added' adds_node
+step 'the CA is replaced' replaces_ca
 step 'no request failed, and no node or agent restarted' no_request_failed
 step 'no job was lost, killed or repeated' no_job_suffered
 step 'a running agent gets a bound token and a new name' binds_host
+step 'a node moves to another address' moves_node
 step 'a backup is restored' restores
 [ "$failed" -eq 0 ] || journals "$nodes $job_hosts" '-n 15 -u "baton*"'
 halt_hosts
