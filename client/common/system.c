@@ -6,6 +6,7 @@
 #include <spawn.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/auxv.h>
 #include <sys/wait.h>
 #include <sys/xattr.h>
 #include <unistd.h>
@@ -106,10 +107,12 @@ bool system_has_systemd(void)
     return access("/run/systemd/system", F_OK) == 0;
 }
 
-/* An installed tree lacks the link at the archive's top. The server's executable is a file of any name in its folder. */
+/* An installed tree lacks the `baton` at the archive's top, which is a link or, after scp -r, a copy. The server's executable is a
+ * file of any name in its folder. Without /proc, the path of the exec call serves. */
 bool system_find_archive(char *folder)
 {
-    if (realpath("/proc/self/exe", folder) == NULL) {
+    const char *executed = (const char *)getauxval(AT_EXECFN); /* NOLINT(performance-no-int-to-ptr) */
+    if (realpath("/proc/self/exe", folder) == NULL && realpath(executed, folder) == NULL) {
         return false;
     }
     *strrchr(folder, '/') = 0;
@@ -118,13 +121,15 @@ bool system_find_archive(char *folder)
         size_t len = strlen(folder) - strlen(places[i]);
         if (strlen(folder) > strlen(places[i]) && strcmp(folder + len, places[i]) == 0) {
             folder[len] = 0;
-            int top = open(folder, O_PATH | O_CLOEXEC);
-            bool is_archive = faccessat(top, "baton", F_OK, 0) == 0 && faccessat(top, "lib/baton", F_OK, 0) == 0;
-            (void)close(top);
-            return is_archive;
+            break;
         }
     }
-    return false;
+    int top = open(folder, O_PATH | O_CLOEXEC);
+    struct stat status;
+    bool is_archive =
+        fstatat(top, "baton", &status, 0) == 0 && S_ISREG(status.st_mode) && faccessat(top, "lib/baton", F_OK, 0) == 0;
+    (void)close(top);
+    return is_archive;
 }
 
 int system_run(const char *const *argv)
@@ -141,9 +146,9 @@ int system_run_into(const char *const *argv, FILE *output)
     char *const environment[] = {NULL};
     pid_t child;
     int status = 0;
-    bool has_run = posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0) == 0 &&
-                   (output == NULL || posix_spawn_file_actions_adddup2(&actions, fileno(output), STDOUT_FILENO) == 0) &&
-                   posix_spawnp(&child, argv[0], &actions, NULL, (char *const *)argv, environment) == 0 &&
+    int error = output != NULL ? posix_spawn_file_actions_adddup2(&actions, fileno(output), STDOUT_FILENO)
+                               : posix_spawn_file_actions_addopen(&actions, STDOUT_FILENO, "/dev/null", O_WRONLY, 0);
+    bool has_run = error == 0 && posix_spawnp(&child, argv[0], &actions, NULL, (char *const *)argv, environment) == 0 &&
                    waitpid(child, &status, 0) == child;
     (void)posix_spawn_file_actions_destroy(&actions);
     return has_run && WIFEXITED(status) ? WEXITSTATUS(status) : EXIT_OUTPUT;

@@ -11,6 +11,7 @@
 #include <limits.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include "setup/setup_private.h"
@@ -19,6 +20,26 @@
 #define MANIFEST "lib/baton/installed.json"
 
 static const char *const units[] = {"batond", "baton-notify", "baton-agent", "baton-cron"};
+
+/* What is installed. Each is named, since an archive may be unpacked among other software, even into the prefix. */
+static const char *const parts[] = {"bin/baton",
+                                    "lib/baton/baton-agent-stop",
+                                    "lib/baton/batond-configured",
+                                    "lib/baton/server",
+                                    "lib/systemd/system/baton-agent-sandbox.service",
+                                    "lib/systemd/system/baton-agent.service",
+                                    "lib/systemd/system/baton-notify.service",
+                                    "lib/systemd/system/batond.service",
+                                    "lib/sysusers.d/baton-agent.conf",
+                                    "lib/sysusers.d/baton-notify.conf",
+                                    "lib/sysusers.d/batond.conf",
+                                    "sbin/batond",
+                                    "share/bash-completion/completions/baton",
+                                    "share/bash-completion/completions/batond",
+                                    "share/doc/baton",
+                                    "share/doc/batond",
+                                    "share/man/man1/baton.1.gz",
+                                    "share/man/man8/batond.8.gz"};
 
 struct programs {
     struct setup *setup;
@@ -43,27 +64,13 @@ static bool is_of_server(const char *file)
     return strstr(file, "batond") != NULL || strcmp(file, SERVER) == 0;
 }
 
-/* An archive may be unpacked among other software, even into the prefix, and a manifest may be damaged. */
+/* A manifest may be damaged. */
 static bool is_ours(const char *file)
 {
     return strstr(file, "baton") != NULL && strstr(file, "..") == NULL && strcmp(file, MANIFEST) != 0;
 }
 
 /* ---- refusals ---- */
-
-/* A program that a package has installed; NULL: there is none. A link into the prefix is no second installation. */
-static const char *packaged_program(struct setup *setup)
-{
-    static const char *const paths[] = {"/usr/bin/baton", "/usr/sbin/batond"};
-    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
-        const char *path = setup_format(setup, "%s%s", setup->root, paths[i]);
-        struct stat status;
-        if (lstat(path, &status) == 0 && S_ISREG(status.st_mode)) {
-            return path;
-        }
-    }
-    return NULL;
-}
 
 /* 0: it is no 64-bit program. A 64-bit kernel may well run a 32-bit system. */
 static unsigned machine_of(const char *path)
@@ -75,20 +82,24 @@ static unsigned machine_of(const char *path)
     return is_read && header.e_ident[EI_CLASS] == ELFCLASS64 ? header.e_machine : 0;
 }
 
+/* The output goes to memory, since a bare root has no /dev/null. */
+static bool program_runs(const char *path)
+{
+    FILE *output = system_require(fdopen(memfd_create("version", MFD_CLOEXEC), "w"));
+    int code = system_run_into((const char *[]){path, "--version", NULL}, output);
+    (void)fclose(output);
+    return code == 0;
+}
+
+/* On a full disk, tar leaves the remaining files empty. systemd would take such a unit for a masked one. */
 static const char *missing_part(const struct programs *programs)
 {
-    static const char *const parts[] = {"bin/baton",
-                                        "sbin/batond",
-                                        "lib/baton/baton-agent-stop",
-                                        "lib/baton/batond-configured",
-                                        "lib/systemd/system/baton-agent.service",
-                                        "lib/systemd/system/baton-notify.service",
-                                        "lib/systemd/system/batond.service"};
     for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
         const char *path = source_of(programs, parts[i]);
-        bool is_program = strstr(parts[i], "bin/") != NULL;
+        struct stat status;
         if ((programs->has_server || !is_of_server(parts[i])) &&
-            (access(path, R_OK) != 0 || (is_program && system_run((const char *[]){path, "--version", NULL}) != 0))) {
+            (stat(path, &status) != 0 || (S_ISREG(status.st_mode) && status.st_size == 0) ||
+             (strstr(parts[i], "bin/") != NULL && !program_runs(path)))) {
             return path;
         }
     }
@@ -97,7 +108,7 @@ static const char *missing_part(const struct programs *programs)
 
 static bool archive_check(const struct programs *programs)
 {
-    const char *packaged = packaged_program(programs->setup);
+    const char *packaged = links_packaged_program(programs->setup);
     if (packaged != NULL) {
         command_complain("%s is installed, and the archive would hide it. Run that program's setup, and upgrade its "
                          "package. Or remove the packages baton and batond first, which keeps settings and data",
@@ -112,7 +123,7 @@ static bool archive_check(const struct programs *programs)
     }
     const char *missing = missing_part(programs);
     if (missing != NULL) {
-        command_complain("%s is missing or does not run: unpack the archive again", missing);
+        command_complain("%s is missing, empty or does not run: unpack the archive again", missing);
     }
     return missing == NULL;
 }
@@ -172,7 +183,9 @@ static void files_find(struct programs *programs, const char *file)
     }
     if (names == NULL && is_ours(file)) {
         field_set(programs->wanted, file, "");
-        if (!tree_is_same(programs->setup, source_of(programs, file), target_of(programs, file))) {
+        /* An archive that was unpacked over the installed one differs from it only in the version. */
+        if (!text_is_same(field_get(programs->manifest, "version"), BATON_VERSION) ||
+            !tree_is_same(programs->setup, source_of(programs, file), target_of(programs, file))) {
             field_set(programs->changed, file, "");
         }
     }
@@ -257,6 +270,14 @@ static bool units_reload(const struct setup *setup)
            system_run((const char *[]){"systemctl", "daemon-reload", NULL}) == 0;
 }
 
+/* `command` is an ExecStart as systemctl shows it. A unit from the days of a package names a program's link. */
+static bool runs_installed(struct setup *setup, const char *command)
+{
+    char path[64] = "";
+    (void)sscanf(command, "{ path=%63s", path);
+    return strstr(command, SYSTEM_PREFIX "/") != NULL || links_include(setup, path);
+}
+
 static bool units_restart(struct programs *programs)
 {
     struct setup *setup = programs->setup;
@@ -267,7 +288,7 @@ static bool units_restart(struct programs *programs)
     bool is_done = true;
     for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
         const char *command = units_show(setup, units[i], "ExecStart");
-        if (command[0] != 0 && strstr(command, SYSTEM_PREFIX "/") == NULL) {
+        if (command[0] != 0 && !runs_installed(setup, command)) {
             command_complain("warning: %s runs a program outside " SYSTEM_PREFIX ": correct the ExecStart that "
                              "systemctl cat %s shows",
                              units[i], units[i]);
@@ -291,10 +312,8 @@ static int archive_install(struct programs *programs)
     if (!version_check(programs) || !users_add(programs)) {
         return EXIT_REFUSED;
     }
-    static const char *const folders[] = {"lib/baton", "lib/systemd/system",    "lib/sysusers.d", "share/doc",
-                                          "share/man", "share/bash-completion", "sbin",           "bin"};
-    for (size_t i = 0; i < sizeof folders / sizeof folders[0]; i++) {
-        files_find(programs, folders[i]);
+    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
+        files_find(programs, parts[i]);
     }
     bool is_upgrade = field_get(programs->manifest, "version") != NULL;
     if (!files_replace(programs)) {
@@ -306,29 +325,30 @@ static int archive_install(struct programs *programs)
     if (is_changed && is_upgrade && !(setup->is_system && system_has_systemd())) {
         command_say("restart the services that run here: they still have the old programs");
     }
-    if (is_changed && setup->is_system) {
-        command_say("where PATH lacks that directory, as in cron or under RHEL's sudo, write " SYSTEM_PREFIX
-                    "/bin/baton");
-    }
+    links_add(setup);
     return EXIT_DONE;
 }
 
 static int archive_remove(struct programs *programs)
 {
     struct setup *setup = programs->setup;
-    if (strstr(units_show(setup, "baton-cron", "ExecStart"), SYSTEM_PREFIX "/") != NULL) {
+    if (runs_installed(setup, units_show(setup, "baton-cron", "ExecStart"))) {
         command_complain("baton adopt has moved jobs here from cron: give them back first, with baton adopt --undo");
         return EXIT_REFUSED;
     }
     for (enum setup_service service = SETUP_NOTIFIER + 1; service-- > SETUP_NODE;) {
         const char *unit = units_name(service);
-        if (strstr(units_property(setup, service, "FragmentPath"), SYSTEM_PREFIX "/") != NULL &&
+        if ((strstr(units_property(setup, service, "FragmentPath"), SYSTEM_PREFIX "/") != NULL ||
+             runs_installed(setup, units_property(setup, service, "ExecStart"))) &&
             system_run((const char *[]){"systemctl", "--quiet", "disable", "--now", unit, NULL}) != 0) {
             command_complain("can't stop %s: correct the cause, and repeat this command", unit);
             return EXIT_REFUSED;
         }
     }
-    if (!files_prune(programs) || !tree_remove(target_of(programs, MANIFEST))) {
+    for (size_t i = 0; field_get(programs->manifest, "version") == NULL && i < sizeof parts / sizeof parts[0]; i++) {
+        field_set(programs->files, parts[i], ""); /* the manifest is damaged */
+    }
+    if (!links_remove(setup) || !files_prune(programs) || !tree_remove(target_of(programs, MANIFEST))) {
         return EXIT_OUTPUT;
     }
     (void)rmdir(target_of(programs, "lib/baton"));
@@ -366,10 +386,10 @@ bool programs_have_archive(struct setup *setup)
         command_say("baton itself is not installed: copy %s to a directory in your PATH, or run as root: %s setup",
                     source_of(&programs, "bin/baton"), env_file_quote(setup, source_of(&programs, "baton")));
     }
-    if (programs.archive == NULL && programs_are_installed(setup) && packaged_program(setup) != NULL) {
+    if (programs.archive == NULL && programs_are_installed(setup) && links_packaged_program(setup) != NULL) {
         command_complain("warning: the archive's installation in %s hides %s: remove the package, or run as root: "
                          "baton setup --uninstall",
-                         programs.prefix, packaged_program(setup));
+                         programs.prefix, links_packaged_program(setup));
     }
     return programs.archive != NULL && may_install;
 }

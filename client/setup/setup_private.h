@@ -159,6 +159,14 @@ bool tree_commit(struct setup *setup, const char *target);
 bool tree_discard(struct setup *setup, const char *target);
 bool tree_remove(const char *path);
 
+/* A link that can't be made, as in a read-only /usr, is only a warning. */
+void links_add(struct setup *setup);
+/* Needs the programs to be still in place. */
+bool links_remove(struct setup *setup);
+bool links_include(struct setup *setup, const char *path);
+/* A package's program in the place of a link; NULL: there is none. */
+const char *links_packaged_program(struct setup *setup);
+
 bool accounts_add_group(const char *name);
 bool accounts_add(struct setup *setup, const char *archive, enum setup_service service);
 

@@ -12,14 +12,18 @@
 
 #define SERVER "/lib/baton/server/"
 
-/* The folder above the one that holds this program; "" for the root. Without /proc, the path of the exec call serves. */
+/* The folder above the one that holds this program; "" for the root. Without /proc, the path of the exec call serves.
+ * scp -r turns the link at the archive's top into a copy, whose own folder is the one. */
 static int prefix_find(char prefix[PATH_MAX])
 {
     const char *executed = (const char *)getauxval(AT_EXECFN); /* NOLINT(performance-no-int-to-ptr) */
     if (realpath("/proc/self/exe", prefix) == NULL && realpath(executed, prefix) == NULL) {
         return -1;
     }
-    for (int level = 0; level < 2 && prefix[0] != 0; level++) {
+    *strrchr(prefix, '/') = 0;
+    char server[PATH_MAX + sizeof SERVER];
+    (void)snprintf(server, sizeof server, "%s" SERVER, prefix);
+    if (prefix[0] != 0 && access(server, F_OK) != 0) {
         *strrchr(prefix, '/') = 0;
     }
     return 0;

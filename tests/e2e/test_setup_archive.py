@@ -14,10 +14,20 @@ TEXTS = (
     "lib/baton/baton-agent-stop",
     "lib/baton/batond-configured",
     "lib/baton/server/libold.so",
+    "lib/systemd/system/baton-agent-sandbox.service",
     "lib/systemd/system/baton-agent.service",
     "lib/systemd/system/baton-notify.service",
     "lib/systemd/system/batond.service",
+    "lib/sysusers.d/baton-agent.conf",
+    "lib/sysusers.d/baton-notify.conf",
+    "lib/sysusers.d/batond.conf",
+    "share/bash-completion/completions/baton",
+    "share/bash-completion/completions/batond",
+    "share/doc/baton/NOTICES",
     "share/doc/baton/old/NOTES",
+    "share/doc/batond/examples/batond.env",
+    "share/man/man1/baton.1.gz",
+    "share/man/man8/batond.8.gz",
 )
 
 
@@ -61,7 +71,7 @@ def test_a_node_runs_from_its_installed_programs() -> None:
     with Target() as host:
         host.setup(archive.batond, bundle, says=f'Start it with: "{host.prefix}/sbin/"batond service --root')
         for path in host.prefix.rglob("*"):
-            is_executable = path.is_dir() or path.name in ("baton", "batond")
+            is_executable = path.is_dir() or (path.name in ("baton", "batond") and path.parent.name != "completions")
             equal(path.stat().st_mode & 0o7777, 0o755 if is_executable else 0o644, f"the mode of {path}")
         before = host.files()
         host.setup(archive.batond, says="unchanged")
@@ -84,7 +94,7 @@ def test_an_upgrade_keeps_the_roles_and_removes_old_files() -> None:
     for host in (node, job_host):
         host.setup(archive.baton, says="restart the services")
         equal((host.prefix / "lib/baton/baton-agent-stop").read_text(), "newer", "the script")
-        check(not (host.prefix / "share/doc/baton").exists() and not list(host.prefix.rglob(".*")), str(host.files()))
+        check(not (host.prefix / "share/doc/baton/old").exists() and not list(host.prefix.rglob(".*")), str(host.files()))
     equal(sorted(os.listdir(node.prefix / "lib/baton/server")), ["batond", "libnew.so"], "the server")
     equal([name for name in job_host.files() if "batond" in name or "server" in name], [], "a job host's server")
 
@@ -132,6 +142,76 @@ def test_uninstall_keeps_settings_and_other_software() -> None:
     equal(list(host.files()), ["bin/other"], "the files")
     check(not list(host.prefix.rglob("*baton*")) and (host.etc / "node.key").exists(), "what is left")
     host.setup(archive.baton, "--uninstall", says="no archive is installed")
+
+
+def test_an_archive_unpacked_on_a_full_disk_is_refused() -> None:
+    archive, host = Archive(), Target()
+    host.setup(archive.baton)
+    before = host.files()
+    archive.write("lib/systemd/system/baton-agent.service", "")
+    host.setup(archive.baton, code=1, says="unpack the archive again")
+    equal(host.files(), before, "the files")
+
+
+def test_an_archive_unpacked_into_the_prefix_claims_only_its_files() -> None:
+    archive, host = Archive(), Target()
+    own = ("bin/baton-nightly", "lib/systemd/system/baton-backup.service")
+    for name in own:
+        archive.write(name, "the operator's", 0o700)
+    host.prefix.parent.mkdir(parents=True)
+    archive.path.rename(host.prefix)
+    baton = str(host.prefix / "baton")
+    host.setup(baton)
+    host.manifest.write_text(json.dumps(json.loads(host.manifest.read_text()) | {"version": "0.0.1"}))
+    host.setup(baton, says="restart the services")
+    host.setup(baton, "--uninstall")
+    equal({name: (host.prefix / name).stat().st_mode & 0o777 for name in host.files()}, dict.fromkeys(own, 0o700), "the files")
+
+
+def test_a_folder_named_baton_makes_no_archive_of_the_prefix() -> None:
+    archive, host = Archive(), Target()
+    host.setup(archive.baton)
+    archive.path.rename(host.prefix / "baton")
+    host.setup(str(host.prefix / "bin/baton"), code=64, says="give one bundle")
+
+
+def test_a_copy_without_links_is_an_archive() -> None:
+    """As scp -r makes it."""
+    archive, host = Archive(), Target()
+    os.unlink(archive.baton)
+    shutil.copy(archive.path / "bin/baton", archive.baton)
+    host.setup(archive.baton, says="installed baton")
+
+
+def test_uninstall_needs_no_sound_manifest() -> None:
+    archive, host = Archive(), Target()
+    host.setup(archive.batond)
+    host.manifest.write_text("")
+    host.setup(archive.baton, "--uninstall", says="removed baton")
+    equal(list(host.prefix.rglob("*baton*")), [], "what is left")
+
+
+def test_the_programs_are_in_the_path_of_cron() -> None:
+    archive, host = Archive(), Target()
+    baton, batond = host.root / "usr/bin/baton", host.root / "usr/sbin/batond"
+    for link in (baton, batond):
+        link.parent.mkdir(parents=True)
+    host.setup(archive.baton)
+    check(baton.is_symlink() and not batond.is_symlink(), "a job host's links")
+    host.setup(archive.batond)
+    host.run(str(baton), "--version")
+    host.run(str(batond), "--version")
+    baton.unlink()
+    baton.write_text("a package's")
+    host.setup(archive.baton, "--uninstall")
+    check(baton.exists() and not batond.is_symlink(), "what is left")
+
+
+@marks.root
+def test_an_archive_is_installed_without_proc_and_dev() -> None:
+    archive, host = Archive(), Target()
+    script = 'mount -t tmpfs tmpfs /proc && mount -t tmpfs tmpfs /dev && cd "$1" && exec ./baton setup --root "$0"'
+    host.run("unshare", "--mount", "sh", "-c", script, host.root, archive.path, says="installed baton")
 
 
 @marks.root

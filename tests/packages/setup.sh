@@ -73,7 +73,8 @@ node() {
 job_host() {
     prints 'the agent of h1.* is up' on h1 'cp -a /srv/old unpacked; cd unpacked; ./baton setup ../hosts.bundle; rm -r ../unpacked' &&
         on h1 '[ -z "$(find /usr/local -name "batond*" -o -name server)" ] && ! id batond' &&
-        prints 'accepts the token' on admin 'baton setup cluster/admin.bundle'
+        prints 'accepts the token' on admin 'baton setup cluster/admin.bundle' &&
+        on h1 'env -i PATH=/usr/bin:/bin sh -c "baton run as-in-cron --ttl 1m -- true"'
 }
 
 first_job() {
@@ -138,6 +139,12 @@ restart_would_end_jobs() {
         within 60 prints 'restarted baton-agent' on h1 '/srv/old/baton setup'
 }
 
+# A copy of the package's unit names /usr/bin/baton. It stays for the uninstall.
+own_unit() {
+    on n1 'sed "s|/usr/local/bin|/usr/bin|" /usr/local/lib/systemd/system/baton-notify.service >/etc/systemd/system/baton-notify.service
+        systemctl disable baton-notify; systemctl enable baton-notify' && prints 'restarted baton-notify' on n1 '/srv/old/baton setup'
+}
+
 adopt() {
     on h1 'mkdir -p /etc/cron.d; echo "0 3 * * * root echo nightly" >/etc/cron.d/nightly' &&
         ends 1 'would depend on the unpacked archive' on h1 '/srv/old/baton adopt --apply --force /etc/cron.d/nightly:1' &&
@@ -152,7 +159,7 @@ other_architecture() {
 }
 
 uninstall() {
-    on "$1" 'baton setup --uninstall; [ -z "$(find /usr/local /etc/systemd/system/*.wants -name "*baton*")" ]; [ -e /etc/baton/ca.pem ]
+    on "$1" 'baton setup --uninstall; [ -z "$(find /usr/local /usr/bin /usr/sbin /etc/systemd/system/*.wants -name "*baton*")" ]; [ -e /etc/baton/ca.pem ]
         ! systemctl list-units --state=active "baton*" | grep baton'
 }
 
@@ -199,6 +206,7 @@ case ${1:-} in
     step 'a repeat completes an interrupted upgrade' interrupted
     step 'another archive mends a failed upgrade' failed_upgrade
     step 'an agent whose restart would end its jobs is restarted once idle' restart_would_end_jobs
+    step "a unit that names the package's path is upgraded too" own_unit
     step "adopt's unit runs the installed program, and is upgraded" adopt
     step 'an archive of another architecture is refused' other_architecture
     step 'uninstall stops and removes all' each 'h1 n1' uninstall
