@@ -30,7 +30,10 @@ install_files() {
     mv "$work/usr" "$tree"
     mv "$work/etc/baton/batond.env" "$tree/share/doc/batond/examples"
     rm -r "$tree/share/lintian" "$tree"/share/doc/*/changelog.Debian.gz "$tree"/share/doc/*/copyright "$tree/share/doc/batond/changelog.gz"
-    sed -Ei 's#/usr/(s?bin|lib|share/doc)/baton#/usr/local/\1/baton#g' "$tree"/lib/systemd/system/* "$tree"/share/doc/*/examples/*
+    gunzip "$tree"/share/man/*/*
+    sed -Ei 's#/usr/(s?bin|lib|share/doc)/baton#/usr/local/\1/baton#g' "$tree"/lib/systemd/system/* "$tree"/share/doc/*/examples/* \
+        "$tree"/share/man/*/*
+    gzip -9n "$tree"/share/man/*/*
     install -m 755 "$static/baton" "$tree/bin"
     install -m 644 "$root/LICENSE" "$tree/share/doc/baton"
     install -m 644 "$root/deploy/archive/README" "$tree"

@@ -28,6 +28,19 @@ starts_by_any_path() {
         prints '^batond [0-9]' unshare --root "$empty" --wd "$prefix/lib" ../batond --version
 }
 
+# scp -r copies what the links at the top point to.
+installs_from_a_copy() {
+    cp -RL "$empty$prefix" "$empty/copy" && inside /copy/batond setup --root /trial && rm -r "$empty/copy" &&
+        prints '^batond [0-9]' inside /trial/usr/local/sbin/batond --version
+}
+
+is_installed_whole() {
+    diff -r -x installed.json "$empty$prefix/lib" "$empty/trial/usr/local/lib" &&
+        diff -r "$empty$prefix/share" "$empty/trial/usr/local/share" &&
+        ! zgrep -E '/usr/(s?bin|lib|share/doc)/baton' "$empty$prefix"/lib/systemd/system/* "$empty$prefix"/share/doc/*/examples/* \
+            "$empty$prefix"/share/man/*/*
+}
+
 says_what_is_missing() {
     cp "$empty$prefix/sbin/batond" "$empty/batond" && ! inside /batond --version 2>"$scratch/said" &&
         grep 'Unpack the whole archive' "$scratch/said"
@@ -112,6 +125,8 @@ stops() {
 }
 
 step 'batond starts without /proc, by its path, a link, PATH or a relative path' starts_by_any_path
+step 'setup installs without /proc, from a copy without links' installs_from_a_copy
+step 'all files are installed, and name /usr/local' is_installed_whole
 step 'a launcher without its libraries says what to do' says_what_is_missing
 step "the root gets another distribution's configuration" add_foreign_configuration
 step 'three nodes are set up and serve over TLS' logged cluster_serves
