@@ -19,6 +19,7 @@ CLIENT_ROOMS = {folder.name for folder in (TOP / "client").iterdir() if folder.i
 SHARED = {
     "backup/framing.h": r"server/codec/backup\.c$|tests/",
     "lib/trust.h": r"server/batond/[a-z0-9_]*_curl\.c$",
+    "common/own_program.h": r"server/batond/daemon\.c$",
     "setup/setup.h": r"server/tools/",
     "time/cron.h": r"server/cron/",
     "time/zone.h": r"server/cron/",
