@@ -355,6 +355,9 @@ static int archive_remove(struct programs *programs)
     (void)units_reload(setup);
     command_say("%s: removed baton; its users, %s/etc/baton and its data in %s/var/lib stay", programs->prefix,
                 setup->root, setup->root);
+    if (!(setup->is_system && system_has_systemd())) {
+        command_say("stop the services that run here: without systemd, setup can't");
+    }
     return EXIT_DONE;
 }
 

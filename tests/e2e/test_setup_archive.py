@@ -187,7 +187,7 @@ def test_uninstall_needs_no_sound_manifest() -> None:
     archive, host = Archive(), Target()
     host.setup(archive.batond)
     host.manifest.write_text("")
-    host.setup(archive.baton, "--uninstall", says="removed baton")
+    host.setup(archive.baton, "--uninstall", says="stop the services")
     equal(list(host.prefix.rglob("*baton*")), [], "what is left")
 
 
