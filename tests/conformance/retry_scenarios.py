@@ -1,4 +1,4 @@
-"""The rules of docs/reference/retries.md that libbaton and the packages share. Times are lower bounds, which load cannot break."""
+"""The retry rules of docs/guides/libraries.md, which libbaton shares. Times are lower bounds, which load cannot break."""
 
 import time
 
