@@ -236,6 +236,22 @@ paths:
         as `skipped`, `stage_report`, `reboot`, `halt` and `host_down`, the parents, any other decline. After the schedule's own
         `cooling_down`: `stage`, the job's slots and pauses, the group's, then `order`. Constraints that cannot be stored are
         `capacity` before any of these.
+
+        **Rolling jobs**: only the holder `HOST` can acquire `JOB@HOST` (400). The policy, enforced timetable and freezes of `JOB`
+        bind all members, and a grant of plain `JOB` takes one of the job's slots. A member without `group` or `after` is bound by
+        those of the others. A member leaves when its timetable is deleted or its host is forgotten.
+
+        **Stages**: drained, paused, skipped and tolerated members count as finished, but a stage with a failed or absent member
+        and no success holds the later ones. With `reported`, no member starts until all have reported for the round. A member
+        that gives a firing up during a pause or drain should ask once more, with `"decline": "skipped"`, so that it still counts
+        as finished afterwards. A free slot is kept for a member with an older last start for up to 5 s, or half of `wait_ms`. An
+        occurrence that is neither an instant nor a trigger is in no round, and ignores stages and order.
+
+        **Parents** (`after`): a later trigger or rerun of the parent's firing can supply its success. From cluster feature
+        version 6 on, that firing has not succeeded while one of its runs holds a lock. For a triggered child, an earlier trigger
+        of the parent counts as its last firing. A host that joined a rolling parent after that round is not waited for. If the
+        parent's record is no longer retained, a later success counts. A parent's pause excuses only those firings of the child
+        that came due during it.
       parameters:
         - name: Idempotency-Key
           in: header
@@ -870,6 +886,9 @@ paths:
         is a host's declaration, and has no admin rights. It succeeds if it matches an enforced timetable.
 
         All timetable writes return 503 until every member supports cluster feature version 4.
+
+        A timetable whose firings no host has requested for 40 days is deleted, unless it is enforced or the schedule has a
+        policy.
       requestBody:
         required: true
         content:
@@ -952,9 +971,13 @@ paths:
       tags: [firings]
       security: [{token: [lock]}, {}]
       summary: Withdraw or delete a timetable
-      description: >-
+      description: |
         With `holder`, withdraws that declarer, and deletes the timetable if it was the last declarer and the timetable is not
         enforced. Without it, deletes the timetable; only an admin may delete an enforced one (403). The ledger is kept.
+
+        Only active declarers keep a timetable. An agent is active while it is up and lists the job, and any other client until it
+        has been silent for two days of firings. If no active declarer has the definition in force, the remaining agents declare
+        theirs again.
       parameters:
         - name: holder
           in: query
@@ -1060,10 +1083,20 @@ paths:
       tags: [firings]
       security: [{token: [read]}, {}]
       summary: List a schedule's firings (ledger)
-      description: >-
+      description: |
         The outcome of each firing, newest first. Only a schedule with a timetable gets records. The last 256 are retained, plus
         64 that are `ahead`. More than 16 consecutive misses with the same reason are merged into one record with a `count`. A
         late grant or result corrects a record. The list is empty for an unknown schedule.
+
+        A firing is `missed` if it has not started 2 s after its window. Its **reason** begins as `nobody_asked`. A refusal
+        replaces any reason with its own, and so does a grant that is abandoned with an `exit_code` or a `message`
+        (`could_not_start`). `declined`, `hosts_busy` and `rebooting` replace any reason but `could_not_start`, and a stop any but
+        `skipped`. A skip in a release replaces any but `could_not_start`, `declined` and `service_down`. A skip in an acquire,
+        the request of a drained host and an outage replace only `nobody_asked`. A grant that lapses, or is abandoned without
+        details, is `could_not_start` unless the reason already shows a problem. Nothing changes the reason after the window.
+
+        A declined or skipped firing stays open until its window ends, so another host may still run it. The exception is a
+        trigger that a member of a rolling job skips.
       parameters:
         - $ref: "#/components/parameters/Limit"
         - $ref: "#/components/parameters/Consistency"
@@ -1120,11 +1153,14 @@ paths:
       tags: [firings]
       security: [{token: [admin]}, {}]
       summary: Trigger an extra firing
-      description: >-
+      description: |
         The firing is named `trigger-N`. Its window is the timetable's `window_ms`, or an hour if that is not set. One of the
         schedule's agents runs it. An acquire whose occurrence the service assigns also gets it, if the planned firing is done
         or outside its window. A schedule can have at most 8 open or running triggers (507). For a rolling job, the same firing
         opens on every member. `force` and `rerun_of` return 503 below cluster feature version 5, and `remaining` below 6.
+
+        A drained member runs the trigger if its drain ends within the window. A trigger of one member, `JOB@HOST`, ignores
+        stages.
       parameters:
         - name: Idempotency-Key
           in: header
@@ -1915,6 +1951,8 @@ paths:
 
         A token that is bound to a holder may report only that host. Jobs outside the token's prefixes are left out. The request is
         403 if the agent exists and has only such jobs.
+
+        A heartbeat that arrives late can bring back an older job list or state, until the agent's next one.
       requestBody:
         required: true
         content:
@@ -2182,12 +2220,16 @@ paths:
       tags: [notifiers]
       security: [{token: [lock]}, {}]
       summary: Register a notifier, or store its state
-      description: >-
+      description: |
         Without fields, registers the schedule as a notifier's lock. That counts against `max_schedules`, and may be repeated. With
         `token` and `state`, stores the state if the token is that of a live grant of the lock. Purging the schedule deletes both.
         From feature version 6, the lock gets a TTL of at most 9 s, unless its policy needs more, and a schedule with a policy is
         no notifier's unless it stored a state before. If the policy has `expected_every_ms`, it keeps that state, but is a job
         for the status, freezes and drains.
+
+        A schedule that has a policy or a timetable, belongs to a rolling job or has run cannot be registered (`name_in_use`). A
+        registered one becomes a job again when it gets a timetable or joins a rolling job. The status watches a notifier whose
+        state ends with the line `report 6 UNIX_MS UNDELIVERED_MS ERROR`.
       requestBody:
         required: false
         content:
@@ -2258,9 +2300,16 @@ paths:
       tags: [status]
       security: [{token: [read]}, {}]
       summary: List the jobs with their states
-      description: >-
+      description: |
         Ordered by id (bytewise). Pass `next` as `after` for the next page; a page ends early at 2 MiB. A job is a schedule with a
         timetable, a policy, a lock or runs. A rolling job is listed once, without its members.
+
+        The manual's page "States and reasons" explains the states and codes. A list is not a snapshot: a job that changes
+        meanwhile is counted once, in its old or its new state. The pages of `state=no_host,stuck,failing` have each problem once.
+
+        A rolling job has the `cause` and `last_problem` of its worst host, the timetable of the majority, and the highest
+        `consecutive_problems`, `last_success_at` and `usual_duration_ms` among its hosts. `GET /status/JOB@HOST` shows one
+        member.
       parameters:
         - name: state
           in: query
@@ -2402,9 +2451,12 @@ paths:
       tags: [status]
       security: [{token: [read]}, {}]
       summary: List the rounds of a rolling job
-      description: >-
+      description: |
         Each firing with its result on every host, newest first. The list ends early after the round that takes it beyond 1 MiB.
         It is empty for a job that is not rolling.
+
+        The list also ends once rounds times members reach 40,000. Where every host's misses are merged into a range, only the
+        newest of those rounds is listed, and `occurrence` finds the others.
       parameters:
         - name: occurrence
           in: query
@@ -3264,7 +3316,8 @@ components:
       example: n1
     Baton-Leader:
       description: >-
-        The leader's client address; absent while no leader is known. It is only a hint: every node accepts every request.
+        The leader's client address as `HOST:PORT`, not its name; absent while no leader is known. It is only a hint: every node
+        accepts every request.
       schema:
         type: string
         pattern: "^[!-~]+:[0-9]+$"
@@ -5130,7 +5183,9 @@ components:
           description: "The firing passes freezes, but no halt, drain, slot limit or freeze of a restore. Default: false."
           type: [boolean, "null"]
         rerun_of:
-          description: The planned instant of a past firing to run again, in whole seconds. That firing's record stays.
+          description: >-
+            The planned instant of a past firing to run again, in whole seconds. That firing's record stays. Any past instant is
+            accepted, even one at which the schedule never fired. A future one is 400.
           type: [string, "null"]
           format: date-time
           minLength: 1
@@ -6580,7 +6635,7 @@ components:
           type: [string, "null"]
           maxLength: 256
         code:
-          description: The cause, such as `exit_code`, `down` or `slow_run`. The manual's page on job status lists the codes.
+          description: The cause, such as `exit_code`, `down` or `slow_run`. The manual's page "States and reasons" lists the codes.
           type: string
           maxLength: 64
         text:
