@@ -391,7 +391,7 @@ const struct flag flag_table[] = {
      "host names that browsers may use for this node, in addition to IP addresses\nand node names", set_allow_host},
     {"fleetlock", NULL, "off",
      "coordinate reboots with the FleetLock protocol, which has no authentication:\n"
-     "any client can acquire or release any reboot lock (docs/guides/fleetlock.md)",
+     "any client can acquire or release any reboot lock (docs/reference/http.md)",
      set_fleetlock},
     {"election-timeout", "MS", "300", "start an election after this long without a message from the leader",
      set_election_timeout},
