@@ -1,4 +1,4 @@
-# Jobs of this host, for /etc/baton/agent.yaml: the same on every host, and each firing runs on one of them. docs/reference/agent.md has all
+# Jobs of this host, for /etc/baton/agent.yaml: the same on every host, and each firing runs on one of them. docs/reference/settings.md has all
 # keys; `baton agent --config FILE --check` prints the next firings.
 #
 # After `baton setup FILE` the agent finds the cluster in /etc/baton/client.env. Without a bundle, set:
