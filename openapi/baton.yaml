@@ -61,7 +61,17 @@ info:
     token has prefixes: a request for a name outside them is 403 `forbidden`, and lists, events, the
     `holders` of a full group and the metrics omit such names; a list's `total` is its unfiltered length. A `lock` token may
     be bound to a holder, and can then act only on that holder's locks. The health of a node and this description need no
-    token.
+    token. A `read` token can't get the backup or a notifier's state.
+
+    **Quotas** follow the hash on a token's line. Beyond `max_schedules` (all retained schedules under its prefixes, whoever
+    created them), a new schedule is 507. Beyond `max_agents` (agents with a job under its prefixes, and separately all agents
+    without jobs), `max_host_agents` (the same on one host) or `max_listed_jobs` (its jobs in all distinct job lists), a heartbeat
+    that raises the count is 507. Beyond `max_waiters` or `max_streams`, which count per node, a wait or a stream is 503. By
+    default there are no quotas, with two exceptions. With `max_agents`, `max_host_agents` defaults to 16. With `max_schedules`
+    or `max_agents`, `max_listed_jobs` defaults to 500,000; with both, to their product, kept between 10,000 and 500,000.
+
+    **Removing a token**, or its `expires=` time, closes its event streams and backups, and its waiters get 401 (403 if its line
+    was narrowed). A lock granted at that moment is released, unless the request had an idempotency key.
 servers:
   - url: http://{host}:{port}
     description: Any node of the cluster.
