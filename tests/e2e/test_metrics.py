@@ -1,5 +1,6 @@
 """GET /metrics: read line by line, checked by promtool, and scraped by a real Prometheus."""
 
+import pathlib
 import re
 import signal
 import socket
@@ -87,6 +88,29 @@ def total(nodes, name, **labels):
     return sum(Scrape(node).get(name, **labels) for node in nodes)
 
 
+def check_helps(scrape: Scrape) -> None:
+    """The HELP texts are the only description of most metrics."""
+    equal(set(scrape.helps), set(scrape.types), "each with its help")
+    for name, text in scrape.helps.items():
+        check(re.fullmatch(r"[A-Z0-9]\S* .+\.", text), f"the help of {name} is a sentence: {text!r}")
+    equal(len(set(scrape.helps.values())), len(scrape.helps), "distinct help texts")
+
+
+def check_metrics_used(scrape: Scrape) -> None:
+    """`scrape` is a leader's."""
+    top = pathlib.Path(__file__).resolve().parents[2]
+    known = set(scrape.types) | {f"{name}_bucket" for name, kind in scrape.types.items() if kind == "histogram"}
+    for path in ("deploy/prometheus/alerts.yaml", "deploy/grafana/baton.json", "docs/operations/monitoring.md"):
+        used = set(re.findall(r"\b(?:baton|process)_\w+", (top / path).read_text(encoding="utf-8")))
+        check(used, f"{path} uses metrics")
+        equal(used - known, set(), f"metrics in {path} that no node has")
+
+
+def test_alerts_dashboard_and_manual_use_only_metrics_that_exist() -> None:
+    leader, _ = leader_and_follower()
+    check_metrics_used(Scrape(leader))
+
+
 def test_every_family_is_there_and_promtool_finds_nothing():
     promtool = tool("promtool")
     for node in leader_and_follower():
@@ -94,7 +118,7 @@ def test_every_family_is_there_and_promtool_finds_nothing():
         scrape = Scrape(node)
         leads = scrape.get("baton_raft_is_leader") == 1
         equal(set(scrape.types), FAMILIES | LEADER_FAMILIES if leads else FAMILIES, "families")
-        equal(set(scrape.helps), set(scrape.types), "each with its help")
+        check_helps(scrape)
         result = subprocess.run([promtool, "check", "metrics"], input=scrape.text, capture_output=True, text=True, check=False)
         equal((result.returncode, result.stdout + result.stderr), (0, ""), "promtool")
 

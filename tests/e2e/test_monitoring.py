@@ -1,4 +1,4 @@
-"""A real Prometheus with the files of deploy/ watches three real nodes behind TLS and tokens; and what docs/operations/monitoring.md says of
+"""A real Prometheus with the files of deploy/ watches three real nodes behind TLS and tokens; and the labels and HELP texts of all
 metrics. tests/monitoring/run.sh runs this, and checks the files themselves."""
 
 import json
@@ -17,14 +17,28 @@ from ledger import name as occurrence_at
 from prometheus import Prometheus
 from test_fleetlock import LOCK, ask
 from test_host_api import beat, done
-from test_metrics import Scrape
+from test_metrics import Scrape, check_helps
 from test_schedules import put
 from test_tls import Authority, Guarded
 from test_tokens import TokenFile
 
 MARKS = (marks.long,)
 TOP = pathlib.Path(__file__).resolve().parents[2]
-PAGE = (TOP / "docs/operations/monitoring.md").read_text(encoding="utf-8")
+# The metrics that have labels. Users' queries rely on these.
+LABELS = {
+    "baton_agent_down": "agent host", "baton_agents": "state", "baton_build_info": "version", "baton_disk_io_info": "mode",
+    "baton_events_total": "kind", "baton_firings_failed_total": "reason", "baton_firings_missed_total": "reason",
+    "baton_freeze_created_timestamp_seconds": "scope", "baton_host_rebooting": "host", "baton_hosts": "state",
+    "baton_http_request_duration_seconds": "method route", "baton_http_requests_total": "code method route",
+    "baton_job_acknowledged": "host schedule state", "baton_job_state": "schedule state", "baton_jobs": "state", "baton_lock_acquire_total": "result",
+    "baton_problem": "code kind name", "baton_raft_peer_last_contact_seconds": "peer", "baton_schedule_consecutive_failures": "schedule",
+    "baton_schedule_estimate_risky": "schedule", "baton_schedule_frozen": "schedule", "baton_schedule_last_expiry_timestamp_seconds": "schedule",
+    "baton_schedule_last_failed_timestamp_seconds": "reason schedule", "baton_schedule_last_missed_timestamp_seconds": "reason schedule",
+    "baton_schedule_last_run_duration_seconds": "schedule", "baton_schedule_last_success_timestamp_seconds": "schedule",
+    "baton_schedule_last_unplanned_timestamp_seconds": "schedule", "baton_schedule_near_deadline": "schedule",
+    "baton_schedule_next_firing_timestamp_seconds": "schedule", "baton_schedule_oldest_lock_timestamp_seconds": "schedule",
+    "baton_schedule_overdue": "schedule", "baton_schedule_timetable_conflicts": "schedule", "baton_timetable_mismatches_total": "kind",
+}  # fmt: skip
 
 
 class Watched(Guarded):
@@ -75,32 +89,17 @@ def firing(prometheus):
     return {(labels["alertname"], labels.get("schedule") or labels.get("host") or labels.get("instance") or labels.get("cluster")) for labels in found}
 
 
-def table(scrape, families):
-    """Rows as docs/operations/monitoring.md has them."""
-    for name in sorted(families):
-        kind, text = scrape.types[name], scrape.helps[name]
-        members = {f"{name}{ending}" for ending in ("", "_bucket", "_sum", "_count")}
-        series = [dict(labels) for (found, labels) in scrape.values if found in members]
-        labels = dict.fromkeys(label for one in series for label in one if label != "le")
-        unit = (
-            "Unix time" if "Unix time" in text else "s" if "_seconds" in name else "bytes" if name.endswith("_bytes")
-            else "0 or 1" if text.startswith("Whether") else "1" if name.endswith("_info") else "number"
-        )  # fmt: skip
-        yield f"| `{name}` | {kind} | {unit} | {', '.join(f'`{label}`' for label in labels)} | {text} |"
-
-
-def check_page(title, rows):
-    """The page has exactly these rows under its heading."""
-    section = PAGE.split(f"\n### {title}\n")[1].split("\n#")[0]
-    found = [line for line in section.splitlines() if line.startswith("| `")]
-    check(found == list(rows), f"docs/operations/monitoring.md has under {title} other rows than these:\n" + "\n".join(rows))
-
-
 def check_metrics(cluster):
     """On a leader that had one of everything."""
-    leader, follower = Scrape(cluster.leader()), Scrape(cluster.followers()[0])
-    check_page("Node metrics", list(table(leader, follower.types)))
-    check_page("Leader metrics", list(table(leader, set(leader.types) - set(follower.types))))
+    leader = Scrape(cluster.leader())
+    check_helps(leader)
+    found = {}
+    for family in leader.types:
+        members = {f"{family}{ending}" for ending in ("", "_bucket", "_sum", "_count")}
+        labels = {label for name, pairs in leader.values if name in members for label, _ in pairs} - {"le"}
+        if labels:
+            found[family] = " ".join(sorted(labels))
+    equal(found, LABELS, "labels")
 
 
 def check_board(prometheus):

@@ -3,8 +3,8 @@
 
     check.py ENGINE    ENGINE: the folder with node_modules (run.sh)
 
-Ends with `N passed, N failed`. That the metrics of docs/operations/monitoring.md are those of a real node, and that each query of the dashboard
-finds something, is for tests/e2e/test_monitoring.py."""
+Ends with `N passed, N failed`. That alerts and dashboard use only metrics of a real node is for tests/e2e/test_metrics.py, and that each query
+of the dashboard finds something is for tests/e2e/test_monitoring.py."""
 
 import json
 import pathlib
@@ -47,15 +47,6 @@ def queries():
     }  # fmt: skip
 
 
-def check_metrics_known(expressions):
-    known = set(re.findall(r"^\| `(\w+)`", PAGE, re.MULTILINE))
-    assert len(known) > 50, f"docs/operations/monitoring.md knows {len(known)} metrics"
-    known |= {f"{name}_bucket" for name in known}
-    for name, expression in expressions.items():
-        unknown = set(re.findall(r"\b(?:baton|process)_\w+", expression)) - known
-        assert not unknown, f"{name}: no node has {unknown}"
-
-
 def configuration_is_valid():
     config = TOP / "deploy/prometheus/prometheus.yaml"
     run("promtool", "check", "config", config)
@@ -79,7 +70,6 @@ def each_alert_is_tested_and_explained():
         assert rule["annotations"]["runbook_url"] == f"docs/operations/monitoring.md#{name.lower()}", name
         summary = rule["annotations"]["summary"]
         assert "$labels." in summary or name == "BatonNotWatched", f"{name} doesn't say of whom it speaks"
-    check_metrics_known({name: rule["expr"] for name, rule in alerts().items()})
 
 
 def queries_of_the_dashboard_are_valid():
@@ -88,7 +78,6 @@ def queries_of_the_dashboard_are_valid():
         json.dump({"groups": [{"name": "dashboard", "rules": rules}]}, file)
         file.flush()
         run("promtool", "check", "rules", file.name)
-    check_metrics_known(queries())
 
 
 def the_dashboard_is_one_for_grafana():
