@@ -249,5 +249,5 @@ cat <<END
    baton status
    baton trigger compact --wait
    deploy/quickstart.sh --stop
-The tour in README.md continues from here.
+README.md shows how to repair the failing job, and docs/tutorial.md how to write your own.
 END
