@@ -2,6 +2,7 @@
 the way back is open until the rules are raised. tests/upgrade/build.sh makes the released program from its commit."""
 
 import contextlib
+import functools
 import os
 import signal
 import subprocess
@@ -17,7 +18,8 @@ from test_fleetlock import LOCK, ask
 from test_rules import common_hashes, rules_of
 from test_snapshot import snapshots
 from test_upgrade import FIXTURES
-from upgrade_jobs import HOSTS, SHORT, SPANNING, Jobs
+from upgrade_jobs import HOSTS, SHORT, SPANNING, Jobs, host_states, upgrade_agent
+from upgrade_round import Round
 
 MARKS = (marks.unsanitized, marks.takes(100))
 
@@ -247,14 +249,14 @@ def upgrade_with_jobs(version: str, leader_first: bool) -> str:
             for host in HOSTS:
                 if rules >= 5:
                     run_rolling_job(jobs)  # with two old agents, then with one of each
-                jobs.upgrade_agent(host)
+                upgrade_agent(jobs.client, jobs.agents[host], host)
                 jobs.wait_progress()
                 jobs.check_no_alarm()
             upgraded_s = time.time()
             run_rolling_job(jobs)
             jobs.wait_firings_after(upgraded_s)
             jobs.check_no_alarm()
-            equal(jobs.hosts(), dict.fromkeys(HOSTS, "up"), "the hosts")
+            equal(host_states(jobs.client), dict.fromkeys(HOSTS, "up"), "the hosts")
             # An agent of 0.3.0 declares no timetable, so its jobs have no ledger.
             return jobs.audit(began_s, upgraded_s, ledger_from_s=upgraded_s if version == "0.3.0" else began_s)
 
@@ -284,3 +286,37 @@ def test_jobs_of_0_4_0_run_once_with_the_leader_last() -> str:
 @marks.long
 def test_jobs_of_0_3_0_run_once_with_the_leader_first() -> str:
     return upgrade_with_jobs("0.3.0", leader_first=True)
+
+
+def upgrade_during_round(version: str) -> str:
+    """Each node restarts under load and during a turn of its own, so agents of both releases hold a turn through a restart."""
+    old = released(version)
+    with Cluster(key=True, default_timing=True) as cluster:
+        for node in cluster.nodes:
+            node.binary = old
+        cluster.start()
+        rules = versions_of(old)[1]["rules"]
+        wait_for(lambda: all(rules_of(node) == rules for node in cluster.nodes), "the release's feature version is in force")
+        granted = {}
+        with contextlib.closing(Round(cluster, os.path.join(os.path.dirname(old), "baton"), has_rolling_jobs=rules >= 5)) as turns:
+            follower, last = cluster.followers()
+            for node in (follower, cluster.leader(), last):
+                turns.running_host()
+                granted.update(under_load(cluster, functools.partial(change, cluster, node, None)))
+                if node is last:
+                    cluster.wait_rules()
+                    turns.upgrade_idle_agent()
+                turns.finish_turn()
+            turns.finish_turn()  # This host has waited through all of it.
+            order = turns.audit()
+        for node in cluster.nodes:
+            check_listed(node, granted)
+        return f"{order}; {len(granted)} grants"
+
+
+def test_a_round_goes_on_while_0_5_0_is_upgraded() -> str:
+    return upgrade_during_round("0.5.0")
+
+
+def test_a_round_goes_on_while_0_4_0_is_upgraded() -> str:
+    return upgrade_during_round("0.4.0")

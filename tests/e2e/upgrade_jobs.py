@@ -35,6 +35,21 @@ SHORT = script("sleep 0.2")
 LONG = script('while [ -e "$JOURNAL.hold" ]; do sleep 0.2; done')
 
 
+def host_states(client: Client) -> dict[str, str]:
+    return {each["name"]: each["state"] for each in client.json("hosts")["hosts"]}
+
+
+def upgrade_agent(client: Client, agent: Agent, host: str) -> None:
+    """As docs/operations/upgrade.md says."""
+    code, _, error = client.run("drain", host, "--wait")
+    equal(code, 0, f"the exit code of baton drain, which said {error!r}")
+    equal(agent.stop(), 0, "the old agent's exit code")
+    agent.binary = harness.BATON
+    agent.start()
+    client.done("undrain", host)
+    wait_for(lambda: host_states(client).get(host) == "up", f"{host} is up")
+
+
 class Jobs:
     """The agents run PERIODS_S and `long-agent`. `baton run` runs `long-run`, which has a waiter, and `chain`."""
 
@@ -110,20 +125,6 @@ class Jobs:
         self.hold.unlink()
         for run in self.spanning:
             equal(run.wait(), 0, f"the exit code of baton run, which said {run.err!r}")
-
-    def upgrade_agent(self, host: str) -> None:
-        """As docs/operations/upgrade.md says."""
-        agent = self.agents[host]
-        code, _, error = self.client.run("drain", host, "--wait")
-        equal(code, 0, f"the exit code of baton drain, which said {error!r}")
-        equal(agent.stop(), 0, "the old agent's exit code")
-        agent.binary = harness.BATON
-        agent.start()
-        self.client.done("undrain", host)
-        wait_for(lambda: self.hosts().get(host) == "up", f"{host} is up")
-
-    def hosts(self) -> dict[str, str]:
-        return {each["name"]: each["state"] for each in self.client.json("hosts")["hosts"]}
 
     def check_no_alarm(self) -> None:
         """A busy machine may degrade a node, which `baton status` rightly reports."""
