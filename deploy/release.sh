@@ -37,7 +37,7 @@ deploy/helm/baton/Chart.yaml ^appVersion: "
 deploy/kubernetes/baton.yaml (localhost/baton:|app.kubernetes.io/version: "?)
 deploy/kubernetes/cronjob.yaml localhost/baton:
 deploy/kubernetes/kustomization.yaml newTag:\s
-docs/guides/kubernetes.md registry.example.org/baton:
+docs/guides/kubernetes.md image: registry.example.org/baton:
 openapi/baton.yaml ^  version:\s
 END
 }
