@@ -18,7 +18,6 @@ CLIENT_ROOMS = {folder.name for folder in (TOP / "client").iterdir() if folder.i
 # Headers of the client that the server uses, and where: each exists once for the whole project.
 SHARED = {
     "backup/framing.h": r"server/codec/backup\.c$|tests/",
-    "common/own_program.h": r"server/batond/daemon\.c$",
     "lib/trust.h": r"server/batond/[a-z0-9_]*_curl\.c$",
     "common/own_program.h": r"server/batond/daemon\.c$",
     "setup/setup.h": r"server/tools/",
