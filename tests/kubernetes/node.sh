@@ -154,7 +154,7 @@ start_api() {
         --service-cluster-ip-range "$SERVICES" --tls-cert-file certificate --tls-private-key-file key --token-auth-file tokens \
         --authorization-mode RBAC --enable-admission-plugins PodTolerationRestriction --kubelet-preferred-address-types InternalIP \
         --kubelet-client-certificate certificate --kubelet-client-key key --service-account-issuer https://kubernetes.invalid \
-        --service-account-key-file key --service-account-signing-key-file key
+        --service-account-key-file key --service-account-signing-key-file key --allow-privileged
 }
 
 start_controllers() {

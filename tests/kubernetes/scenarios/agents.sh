@@ -1,6 +1,5 @@
 #!/bin/bash
-# The guide's DaemonSet, with TLS: edits, rollouts, a node that goes, and a release without a server. This Kubernetes refuses
-# privileged pods, so agent.host is only rendered, by run.sh.
+# The guide's DaemonSet, with TLS: edits, rollouts, a node that goes, a release without a server, and a job on the node itself.
 # shellcheck disable=SC2016,SC2034,SC2094,SC2238,SC2317 # commands as the pages have them; functions that `stage` calls
 namespace=agents
 # shellcheck source=tests/kubernetes/operator.sh
@@ -78,9 +77,23 @@ other_release_has_only_agents() {
     client trigger visit --wait
 }
 
+# The node is the first process of cluster.sh's namespaces, and /run is its own tmpfs.
+job_reaches_the_node() {
+    kubectl label --overwrite namespace "$namespace" pod-security.kubernetes.io/enforce=privileged
+    helm upgrade other deploy/helm/baton --reset-then-reuse-values --set agent.host=true \
+        --set-json 'agent.jobs=[{"job": "mark", "cron": "@manual", "hosts": "each", "shell": "nsenter -t 1 -a touch /run/marked"}]'
+    kubectl rollout status daemonset/other-baton-agent
+    await client schedule get mark@node
+    await is node:up:1 hosts
+    client trigger mark --wait
+    [ -e /run/marked ]
+    [ -n "$(ls /var/lib/other-baton-agent.agents)" ]
+}
+
 stage 'the agent runs in an image without a C library' installed
 stage 'an edit of the jobs restarts no pod' edit_is_reloaded
 stage 'a rollout waits for the turn, and leaves neither a host nor a removed job behind' rollout_waits_for_the_turn
 stage 'a node that is gone is removed' lost_node_is_removed
 stage "a release without a server runs jobs in baton's image" other_release_has_only_agents
+stage 'with agent.host, a job reaches the node, which keeps the state' job_reaches_the_node
 checks_end
