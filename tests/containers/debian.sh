@@ -35,7 +35,7 @@ if [ "$kind" = runtime ]; then
         --customize-hook='install -d -o 7420 -g 7420 -m 700 "$1/var/lib/baton"' "$@"
 fi
 
-mmdebstrap --quiet --variant=minbase --dpkgopt=force-unsafe-io \
+mmdebstrap --variant=minbase --dpkgopt=force-unsafe-io \
     --customize-hook="cp '$slim' \"\$1/etc/dpkg/dpkg.cfg.d\"" \
     --customize-hook='rm -rf "$1"/usr/share/man/* "$1"/usr/share/locale/*' \
     --customize-hook='find "$1/usr/share/doc" ! -type d ! -name copyright -delete' \
