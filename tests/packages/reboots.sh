@@ -1,5 +1,5 @@
 #!/bin/sh
-# Patches and reboots three hosts under systemd, with one job that is the same on each. They are installed from the packages, and also
+# Patches and reboots three hosts under systemd, with the job of docs/guides/recipes.md. They are installed from the packages, and also
 # run baton's three nodes and notifiers. There are three rounds: a clean one that upgrades baton itself, one in which a host never
 # returns, and one in which a host returns without its service.
 #
@@ -189,18 +189,8 @@ job_is_added() {
     begin_round 2 || return 1
     cron=$(date -u -d '+80 seconds' '+%-M %-H * * *')
     for host in $hosts; do
-        cat >>"$scratch/$host/etc/baton/agent.yaml" <<END
-  - job: patch
-    cron: "$cron"
-    timezone: UTC
-    window: 5h
-    hosts: each
-    stage: cat /etc/baton/stage
-    shell: apt-get update && apt-get -y upgrade
-    reboot_if: test -e /run/reboot-required
-    verify: shop-ready
-    verify_timeout: 2m
-END
+        recipe patch.yaml '0 1 * * sun' "$cron" pg_isready shop-ready 'verify_timeout: 20m' 'verify_timeout: 2m' \
+            >>"$scratch/$host/etc/baton/agent.yaml" || return 1
         on "$host" 'baton agent --config /etc/baton/agent.yaml --check' || return 1
     done
 }
@@ -229,7 +219,7 @@ rebooted_in_turn() {
 baton_is_upgraded() {
     each "$hosts" on 'dpkg-query -W baton batond | grep -c "\.1$" | grep -x 2
         journalctl -u baton-agent | grep "msg=stopping signal=SIGUSR1 running=1"
-        [ "$(grep -c "^Commandline: apt-get -y upgrade" /var/log/apt/history.log)" = 1 ]' &&
+        [ "$(grep -c "^Commandline: apt-get -y .* upgrade$" /var/log/apt/history.log)" = 1 ]' &&
         for host in $hosts; do
             [ "$(on admin "baton runs patch@$host" | tee /dev/stderr | grep -cw "$host")" = 1 ] || return 1
         done

@@ -1,4 +1,4 @@
-# Sourced by the scripts of this folder, which set `scratch`.
+# Sourced by the scripts of this folder, which set `scratch` and `root`.
 # shellcheck shell=sh disable=SC2154
 passed=0
 failed=0
@@ -79,3 +79,17 @@ summary() {
     printf '%d passed, %d failed\n' "$passed" "$failed"
     [ "$failed" -eq 0 ]
 }
+
+# recipe FILE [OLD NEW]…: the jobs of that block of the manual's recipes, to append to an agent.yaml. Each text OLD has to occur there.
+recipe() (
+    text=$(sed -n "/^<!-- saved as $1 -->\$/,/^\`\`\`\$/s/^  /&/p" "$root/docs/guides/recipes.md" | grep .) || return 1
+    shift
+    while [ $# -gt 0 ]; do
+        case $text in
+        *"$1"*) text=${text%%"$1"*}$2${text#*"$1"} ;;
+        *) echo "the recipe no longer has: $1" >&2 && return 1 ;;
+        esac
+        shift 2
+    done
+    printf '%s\n' "$text"
+)
