@@ -51,7 +51,7 @@ packages() {
     containers) for_root "$(packages image)" catatonit podman-compose aardvark-dns iproute2 prometheus "$(packages harness)" ;;
     release) echo git python3-venv qemu-user-static "$(packages packages)" "$(packages image)" "$(packages node)" ;;
     kubernetes) for_root runc iptables iproute2 openssl curl git procps python3 ;; # the rest: tests/kubernetes/tools.sh
-    docs) for_root sqlite3 systemd postgresql procps "$(packages python)" "$(packages e2e)" ;;
+    docs) for_root sqlite3 systemd procps "$(packages python)" "$(packages e2e)" ;;
     *)
         echo "deps.sh: unknown group '$1'; the groups are: $ALL" >&2
         exit 64
@@ -66,17 +66,14 @@ for group in "$@"; do
     wanted="$wanted $(packages "$group")"
 done
 
-# Debian's packages of Prometheus, etcd, nginx, haproxy, Redis, Exim, cron and PostgreSQL start a service when they are installed. The tests run their own,
+# Debian's packages of Prometheus, etcd, nginx, haproxy, Redis, Exim and cron start a service when they are installed. The tests run their own,
 # so a service that this script brought is disabled.
 PATH=$PATH:/usr/sbin
 is_installed() {
-    case $1 in
-    postgresql) command -v pg_ctlcluster ;;
-    *) command -v "$1" ;;
-    esac >/dev/null
+    command -v "$1" >/dev/null
 }
 absent=
-for service in prometheus etcd nginx haproxy redis-server exim4 cron postgresql; do
+for service in prometheus etcd nginx haproxy redis-server exim4 cron; do
     is_installed "$service" || absent="$absent $service"
 done
 
@@ -88,8 +85,6 @@ sudo=
 for service in $absent; do
     if is_installed "$service" && [ -d /run/systemd/system ]; then
         $sudo systemctl disable --now "$service.service"
-    elif [ "$service" = postgresql ] && is_installed "$service"; then
-        $sudo /etc/init.d/postgresql stop
     fi
 done
 
