@@ -114,7 +114,7 @@ image_files() {
 }
 
 foreign_image() {
-    diff image-amd64.facts image-arm64.facts && run_on "$foreign" "image-$foreign" /bin/sh -n /usr/local/bin/healthcheck.sh &&
+    diff image-amd64.facts image-arm64.facts && run_on "$foreign" "image-$foreign" /bin/bash -n /usr/local/bin/healthcheck.sh &&
         run_on "$foreign" "image-$foreign" /usr/local/bin/baton --version && mount -t proc proc "image-$foreign/proc" &&
         mount --bind /dev "image-$foreign/dev" || return 1
     beside_server chroot --userspec 7420:7420 "image-$foreign" /qemu /usr/local/sbin/batond --node n1 --data-dir /var/lib/baton \
