@@ -45,7 +45,7 @@ printf '%s\n' "$files" | while read -r file; do
     # The placeholder's module path is its URL without the scheme, so the character before it tells them apart.
     sed -Ei "s#(^|[^A-Za-z0-9./-])$(as_pattern "$old_module")$END#\\1$address/client/go\\2#g" "$file"
     case $file in
-    *.md) sed -Ei "s#https://$(as_pattern "$old_address")$END#https://$address\\1#g" "$file" ;;
+    *.md | */README) sed -Ei "s#https://$(as_pattern "$old_address")$END#https://$address\\1#g" "$file" ;;
     esac
 done
 sed -i "/^set(BATON_MAINTAINER /s/<[^>]*>/<$email>/" deploy/packages/CMakeLists.txt
