@@ -144,7 +144,8 @@ static struct member *member_meant(struct replica *replica, uint64_t id, const c
     return NULL;
 }
 
-static void member_update(const struct replica *replica, struct member *member, uint64_t id, const struct address *address)
+static void member_update(const struct replica *replica, struct member *member, uint64_t id,
+                          const struct address *address)
 {
     member->id = id;
     member_locate(replica, member, address);

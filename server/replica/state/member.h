@@ -53,7 +53,7 @@ struct member {
     bool is_self;
     bool is_guest; /* the configuration here doesn't know it yet: unknown_peers.c */
     struct address address;
-    bool has_announced; /* the Raft address in `address` is from its own hello */
+    bool has_announced;                     /* the Raft address in `address` is from its own hello */
     char advertised[LIMIT_NAME_BYTES + 16]; /* HTTP address of its newest hello; empty: none yet */
     struct peer *peer;                      /* NULL: this node, or a newer member has the name */
     char version[32];                       /* of its build, by its newest hello; empty: none yet, or 0.1.0 */
