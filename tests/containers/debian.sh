@@ -11,6 +11,8 @@
 set -eu
 kind=$1 archive=$2
 shift 2
+# mmdebstrap passes a descriptor to dash, which knows none above 9. Inherited ones, such as release.sh's lock, push it beyond that.
+exec 3>&- 4>&- 5>&- 6>&- 7>&- 8>&- 9>&-
 slim=$(mktemp -d)/slim
 trap 'rm -r "${slim%/*}"' EXIT
 cat >"$slim" <<END
