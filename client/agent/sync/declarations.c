@@ -454,8 +454,7 @@ static void withdraw_first(struct sync *sync)
     }
 }
 
-/* If an id is to change, nothing is declared or withdrawn until the loop has handed over the new ones. */
-/* False: it has to be repeated. */
+/* If an id is to change, nothing is declared or withdrawn until the loop has handed over the new ones. False: repeat it later. */
 static bool look_up_legacy_ids(struct sync *sync)
 {
     struct declarations *declarations = &sync->declarations;
