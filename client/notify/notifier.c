@@ -238,6 +238,19 @@ static void notifier_send_probe(struct notifier *notifier, struct receiver *rece
     }
 }
 
+/* A receiver that causes the problem `undelivered` ends it by accepting a message, so none tells it of that problem.
+ * False: nothing else is due. */
+static bool notifier_omit_undelivered(const struct notifier *notifier, const struct backlog *backlog,
+                                      struct digest *due)
+{
+    if (backlog->since_ms == 0 || run_boot_ms() - backlog->since_ms < REPORT_UNDELIVERED_MS) {
+        return true;
+    }
+    char key[BATON_NAME_MAX + 32];
+    (void)snprintf(key, sizeof key, "%c%s/undelivered", SUBJECT_CLUSTER, notifier->setup->name);
+    return digest_omit(due, key);
+}
+
 static void notifier_send_digests(struct notifier *notifier, const struct observation *observation)
 {
     for (int r = 0; r < RECEIVERS && term_is_live(&notifier->term); r++) {
@@ -248,7 +261,8 @@ static void notifier_send_digests(struct notifier *notifier, const struct observ
             backlog->since_ms = 0;
             continue;
         }
-        if (!record_digest(&notifier->term.record, &notifier->setup->rules, r, observation->now_ms, &due)) {
+        if (!record_digest(&notifier->term.record, &notifier->setup->rules, r, observation->now_ms, &due) ||
+            !notifier_omit_undelivered(notifier, backlog, &due)) {
             if (backlog->since_ms != 0) {
                 notifier_send_probe(notifier, receiver);
             }

@@ -339,6 +339,24 @@ void record_clear(struct record *record)
     *record = (struct record){0};
 }
 
+bool digest_omit(struct digest *digest, const char *key)
+{
+    size_t kept = 0;
+    for (size_t i = 0; i < digest->count; i++) {
+        if (strcmp(digest->changes[i].key, key) == 0) {
+            free(digest->changes[i].key);
+        } else {
+            digest->changes[kept++] = digest->changes[i];
+        }
+    }
+    digest->count = kept;
+    if (kept == 0 && digest->unnamed == 0) {
+        digest_close(digest);
+        return false;
+    }
+    return true;
+}
+
 void digest_close(struct digest *digest)
 {
     for (size_t i = 0; i < digest->count; i++) {

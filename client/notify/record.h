@@ -89,6 +89,9 @@ void record_update(struct record *record, const struct rules *rules, const struc
 bool record_digest(const struct record *record, const struct rules *rules, int receiver, int64_t now_ms,
                    struct digest *digest);
 
+/* Leaves the change of this key to a later digest. False: nothing else is in `digest`, which is then empty. */
+bool digest_omit(struct digest *digest, const char *key);
+
 /* The receiver has accepted the digest. The record may have been updated since it was made. */
 void record_acknowledge(struct record *record, int receiver, const struct digest *digest);
 

@@ -97,6 +97,7 @@ SCENARIO(failed_delivery_stops_all_pings_and_is_a_problem_also_after_a_takeover)
     advance_by(MINUTE_MS);
     expect(problem_of("undelivered") == NULL);
     expect_text(webhook_changes(), "backup failing");
+    expect_lacks(json_dumps(webhook_message("backup", "failing"), 0), "can't be delivered");
     expect_int(count_pings_within(2), 4);
 }
 
