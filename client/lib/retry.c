@@ -274,6 +274,7 @@ void retry_explain(const struct retry_plan *plan, char *text, size_t size)
     text[0] = 0;
     for (size_t i = 0; i < plan->client->n_endpoints && len < size; i++) {
         if (plan->why[i][0] != 0) {
+            len -= len > 0 && text[len - 1] == '.' ? 1 : 0;
             len += (size_t)snprintf(text + len, size - len, "%s%s: %s", len == 0 ? "" : "; ",
                                     plan->client->endpoints[i].url, reason(plan, i));
         }

@@ -120,6 +120,22 @@ static void test_retry_after_is_waited_out(void **state)
     server_close(server);
 }
 
+static void test_the_errors_of_endpoints_are_joined_without_full_stops(void **state)
+{
+    (void)state;
+    struct reply replies[] = {{503, "", "{\"code\":\"no_leader\",\"detail\":\"No leader.\"}"}, {0}};
+    struct server *first = server_open(answer_in_turn, replies);
+    struct server *second = server_open(answer_in_turn, replies);
+    struct baton *client = open_at(server_url(first), server_url(second), NULL);
+    struct baton_result result;
+    struct baton_call call = {.method = "GET", .path = "/status", .timeout_ms = 2000, .may_repeat = true};
+    assert_int_equal(baton_call(client, &call, NULL, &result), BATON_UNAVAILABLE);
+    assert_non_null(strstr(result.text, "No leader; http"));
+    baton_close(client);
+    server_close(first);
+    server_close(second);
+}
+
 static bool is_third_time(const void *context)
 {
     return ++*(int *)context == 3;
@@ -452,6 +468,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_what_may_have_taken_effect_is_repeated_with_its_key),
         cmocka_unit_test(test_retry_after_is_waited_out),
+        cmocka_unit_test(test_the_errors_of_endpoints_are_joined_without_full_stops),
         cmocka_unit_test(test_a_report_waits_for_retry_after_unless_that_outlasts_the_lock),
         cmocka_unit_test(test_what_may_not_be_repeated_is_sent_once),
         cmocka_unit_test(test_it_stays_with_the_endpoint_that_answers),
