@@ -89,7 +89,7 @@ def test_the_token_goes_only_to_the_files_endpoints() -> None:
         home.client.done(*nested, "list")
         for before, endpoints in (((), other), ((), f"{home.url},{other}"), (nested, other)):
             said = home.client.refused(*before, "list", "--endpoint", endpoints, code=DENIED)
-            check("Send a token" in said and f"{other} is not one of its endpoints" in said, said)
+            check("Send a token: give --token-file" in said and f"{other} is not one of its endpoints" in said, said)
         home.client.done(*nested, "acquire", "inner", "--ttl", "1m", "--endpoint", other, "--token-file", home.token)
         equal(node.status("inner").json["holders"][0]["holder"], os.uname().nodename, "the holder at another endpoint")
         home.file.write_text(home.text.replace("http:", "https:"))

@@ -51,6 +51,7 @@ static const struct {
     const char *request;
     const char *command;
 } equivalents[] = {
+    {"Authorization: Bearer SECRET", "give --token-file FILE, or set BATON_TOKEN_FILE"},
     {"GET /health", "baton health"},
     {"GET /cluster", "baton cluster"},
     {"DELETE /cluster/members/", "baton member rm "},
