@@ -2473,6 +2473,13 @@ paths:
           description: Only the round of this planned instant, or of `trigger-N`.
           schema: {type: string, minLength: 1, maxLength: 128, pattern: "^[!-~]+$"}
           example: "2026-03-01T01:00:00Z"
+        - name: retries
+          in: query
+          description: |
+            Show a host's newest retry in place of its turn, as a job's status does. A retry is a trigger for one host or for the
+            remaining ones, and belongs to the last round for all hosts before it. It is still listed as a round of its own.
+          schema: {type: boolean, default: false}
+          example: true
         - $ref: "#/components/parameters/Limit"
         - $ref: "#/components/parameters/Consistency"
       responses:
@@ -6465,7 +6472,9 @@ components:
               $ref: "#/components/schemas/Instant"
             agent: *job_agent
         round:
-          description: The newest round that is running, or else the newest; null if there is none.
+          description: |
+            The newest round for all hosts that is running, or else the newest, with each host's newest retry in place of its turn.
+            If the job has had only retries, the newest of those. Null if there is no round.
           oneOf: [{$ref: "#/components/schemas/Round"}, {type: "null"}]
         next_commands:
           description: Only if there are any. The commands that end its problem, halt or pause, in order.
@@ -6583,6 +6592,10 @@ components:
           description: Its hosts, which is the sum of the next six.
           type: integer
           minimum: 0
+        retried:
+          description: Only if there are any. Hosts that are counted by a retry instead of their turn.
+          type: integer
+          minimum: 1
         succeeded:
           description: Hosts that have succeeded.
           type: integer

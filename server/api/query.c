@@ -212,6 +212,11 @@ static bool parse_detail(const struct api_pair *pair, struct api_request *reques
     return parse_flag(pair, &request->filter.wants_detail, answer);
 }
 
+static bool parse_retries(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
+{
+    return parse_flag(pair, &request->filter.wants_retries, answer);
+}
+
 static bool parse_occurrence(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
     request->filter.occurrence = pair->value;
@@ -337,6 +342,7 @@ static const struct parameter parameters[] = {
     {"agent", false, parse_agent},
     {"state", false, parse_state},
     {"occurrence", false, parse_occurrence},
+    {"retries", false, parse_retries},
     {"changed_since", false, parse_changed_since},
 };
 #define N_PARAMETERS (sizeof parameters / sizeof parameters[0])

@@ -41,6 +41,12 @@ struct round_key {
     uint64_t trigger;
 };
 
+/* Among the rounds that are no retries. */
+struct round_choice {
+    struct round_key newest;
+    struct round_key running; /* the newest such */
+};
+
 enum round_result { ROUND_SUCCEEDED, ROUND_SKIPPED, ROUND_WAITING, ROUND_RUNNING, ROUND_MISSED, ROUND_FAILED };
 #define ROUND_RESULTS (ROUND_FAILED + 1)
 
@@ -60,6 +66,7 @@ struct round_note {
     struct name_copy host;
     enum round_result result;
     enum firing_reason reason;
+    bool has_left; /* the host is no longer one of the job's */
     bool has_exit_code;
     int32_t exit_code;
     bool has_stage;
@@ -72,6 +79,9 @@ struct round_note {
 
 struct round {
     struct round_key key;
+    /* A retry is a trigger for one host, or for the remaining ones. It belongs to the last round for all hosts before it. */
+    bool counts_retries; /* a host's newest retry takes the place of its turn */
+    size_t n_retried;
     int64_t rerun_of_s; /* 0: none */
     size_t n_hosts;     /* 0: there is no such round */
     size_t counts[ROUND_RESULTS];
@@ -81,10 +91,11 @@ struct round {
 };
 enum firing_state round_state(const struct round *round);
 
-/* Reads rounds from the newest to the oldest. Set `walk.job` and the next three members, and zero the rest. */
+/* Reads rounds from the newest to the oldest. Set `walk.job` and the next four members, and zero the rest. */
 struct round_reader {
     struct member_walk walk;
     struct slice occurrence; /* only this round; absent: all */
+    bool counts_retries;
     void (*on_host)(void *arg, struct slice host, const struct firing_view *firing);
     void *arg;
     struct round round;

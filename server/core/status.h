@@ -153,6 +153,7 @@ struct slow_run {
 struct job_notes {
     size_t n_differing;                   /* hosts with a conflict, or whose definition is not that of the majority */
     struct slice differing[STATUS_NAMED]; /* the first of them; the rest are absent */
+    struct slice reference;               /* a host whose definition they differ from; may be absent */
     struct slow_run slow_run;             /* the newest success; of a rolling job the slowest of these */
     int64_t closed_s;                     /* the first coming firing that is already closed; 0: none */
 };
@@ -183,8 +184,10 @@ struct job_status {
     int64_t usual_ms;               /* -1: unknown */
     struct constraints constraints; /* in force */
     struct halt_status halt;
-    bool is_halted;            /* by its own hosts */
-    const struct round *round; /* these two point into the summary */
+    bool is_halted; /* by its own hosts */
+    /* These three point into the summary. */
+    const struct round *round;       /* the newest that is running, or else the newest; it may be a retry */
+    const struct round *whole_round; /* the same among those for all hosts, with its retries counted */
     const struct round *problem_round;
     struct freeze_view freeze;   /* while it is paused, or overdue in a pause; else its scope is absent */
     bool is_member;              /* its id is JOB@HOST */
@@ -261,9 +264,12 @@ struct job_summary {
     size_t n_conflicts;
     struct job_notes notes;
     struct name_copy differing[STATUS_NAMED]; /* the storage of its hosts */
-    struct name_copy unable;                  /* a host that cannot start the job */
+    struct name_copy reference;
+    struct name_copy unable; /* a host that cannot start the job */
     struct round_key newest;
     struct round round;
+    struct round_choice whole;
+    struct round whole_round;
     size_t n_shown;
     struct {
         struct name_copy id;

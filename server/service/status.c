@@ -161,8 +161,10 @@ static void rounds_add_host(void *arg, struct slice host, const struct firing_vi
 
 static void rounds_begin(struct job_page *page, const struct api_request *parsed)
 {
-    page->rounds =
-        (struct round_reader){.occurrence = parsed->filter.occurrence, .on_host = rounds_add_host, .arg = page};
+    page->rounds = (struct round_reader){.occurrence = parsed->filter.occurrence,
+                                         .counts_retries = parsed->filter.wants_retries,
+                                         .on_host = rounds_add_host,
+                                         .arg = page};
     name_copy_set(&page->rounds.walk.job, parsed->schedule_id);
     page->room = parsed->list.limit;
     api_render_rounds_begin(&page->answer);

@@ -44,7 +44,7 @@ def test_the_last_runs_are_kept_private_and_found_from_elsewhere() -> None:
     equal([stat.S_IMODE(path.stat().st_mode) for path in (state / "output", *files)], [0o700, 0o600, 0o600], "modes")
     code, output, errors = baton(new_path("elsewhere"), "logs", schedule)
     equal((code, output), (1, ""), "on another host")
-    arguments = errors.partition(f"ssh {host} ")[2].partition("baton ")[2].split()
+    arguments = errors.partition(f"ssh {host} ")[2].partition("baton ")[2].splitlines()[0].split()
     equal(baton(state, *arguments)[1], "3\nhealthy\n", f"the command in {errors}")
     check("keep_output" in baton(state, "logs", schedule, "--firing", "2001-01-01")[2], "nothing is kept of that day")
     other = state / "output" / f"{schedule}@eu.d"

@@ -94,8 +94,8 @@ export async function a_round_is_rerun_on_one_host_or_on_all() {
     const [rerun] = await firingsOf(at, "compact@db-2");
     equal([Date.parse(rerun.rerun_of), (await firingsOf(at, "compact@db-1")).length], [planned.getTime(), 1], "the rerun, and db-1's firings");
     await run(at, "compact@db-2", "db-2", rerun.occurrence, SUCCEEDED, { reruns: true });
-    await showsTurns(page, ["db-2 succeeded"]);
-    await region(page, "Round").getByRole("button", { name: /^rerun of/ }).click();
+    await showsTurns(page, ["db-1 succeeded", "db-2 succeeded"]);
+    await region(page, "Rounds").getByRole("button", { name: /^rerun of/ }).click();
     await showsTurns(page, ["db-2 failed", "db-1 succeeded"]);
     await shoot(page, "round-rerun");
     await act(page, RERUN, "Rerun", region(page, "Rounds").locator("tr[aria-current]"));
@@ -151,5 +151,17 @@ export async function a_skipped_rerun_is_no_problem_and_is_linked_to_its_origina
     await page.locator(".activity li", { hasText: "report skipped: a condition left it out" }).waitFor({ state: "attached" });
     equal(await page.locator(":is(#job, #activity) :is(.bad, .missed)").count(), 0, "red marks");
     await shoot(page, "job-rerun");
+    await close(page);
+}
+
+export async function a_repair_is_counted_in_the_round_that_it_repairs() {
+    const at = await rollingJob(["db-1", "db-2"], "@manual");
+    await run(at, "compact@db-1", "db-1", await trigger(at, "compact"), { outcome: "failed", exit_code: 3 });
+    await run(at, "compact@db-1", "db-1", await trigger(at, "compact@db-1"), SUCCEEDED);
+    const page = await open(at);
+    await live(page);
+    await row(page, "compact").getByText("1 of 2").waitFor();
+    await row(page, "compact").getByRole("link", { name: "compact" }).click();
+    await showsTurns(page, ["db-2 waiting", "db-1 succeeded"]);
     await close(page);
 }

@@ -90,7 +90,7 @@ const struct value *value_or_default(const struct value *job, const struct value
 
 /* ---- rejection.c, salvage.c ---- */
 
-/* Sets loader->cause to the message with … in place of each argument that is not the name of a job's key. */
+/* Sets loader->cause to the message with … in place of each argument that is neither the name of a job's key nor a duration. */
 void rejection_redact(struct loader *loader, const char *format, va_list arguments);
 /* After loader_fail, for a message that is one argument: names its cause, and returns false. */
 bool rejection_explain(struct loader *loader, const char *cause);

@@ -1,12 +1,20 @@
-/* The cause of an error as the service gets it, which quotes nothing from the file. */
+/* The cause of an error as the service gets it, which quotes nothing from the file but keys and durations. */
 #include <stdio.h>
 #include <string.h>
 
 #include "agent/config/loader.h"
+#include "time/duration.h"
 
 static bool is_key(const char *text)
 {
     return key_find(spec_keys, text) != NULL;
+}
+
+/* As the loader writes one. */
+static bool is_duration(const char *text)
+{
+    uint64_t ms;
+    return duration_parse(text, &ms) && strcmp(text, DURATION_TEXT(ms)) == 0;
 }
 
 static void append(struct loader *loader, const char *text, size_t len)
@@ -42,7 +50,7 @@ void rejection_redact(struct loader *loader, const char *format, va_list argumen
         const char *text = "…";
         if (*at == 's') {
             const char *argument = va_arg(arguments, const char *);
-            text = argument[0] == 0 || is_key(argument) ? argument : text;
+            text = argument[0] == 0 || is_key(argument) || is_duration(argument) ? argument : text;
         } else {
             (void)va_arg(arguments, int);
         }

@@ -80,11 +80,15 @@ void request_report_error(struct request *request, const struct baton_result *re
         explain(result, problem, text, sizeof text);
     }
     char names[SUGGESTION_BYTES] = "";
-    if (request->names_job && (request_is_not_found(result) || strcmp(result->code, "no_timetable") == 0)) {
-        suggest_if_unknown(request->client, &collection_jobs, request->arguments.list[0], names);
-    }
+    bool lacks_timetable = strcmp(result->code, "no_timetable") == 0;
+    bool is_unknown = request->names_job && (request_is_not_found(result) || lacks_timetable) &&
+                      suggest_if_unknown(request->client, &collection_jobs, request->arguments.list[0], names);
     if (names[0] != 0 && request->what == NULL) {
         (void)snprintf(text, sizeof text, "there is no timetable for schedule %s", request->arguments.list[0]);
+    } else if (is_unknown && lacks_timetable) {
+        (void)snprintf(text, sizeof text,
+                       "there is no job %s, and no timetable of that name: baton status lists the jobs",
+                       request->arguments.list[0]);
     }
     command_complain("%s%s", text, names);
     request_fail(request, common_exit(result));

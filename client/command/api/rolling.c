@@ -26,6 +26,13 @@ json_t *rolling_members(struct request *request, const char *id)
     return members;
 }
 
+char *rolling_round_path(const char *id, const json_t *round)
+{
+    char *path =
+        request_query(request_path("/schedules/", id, "/rounds"), "occurrence", result_string(round, "occurrence"));
+    return request_query(path, "retries", json_is_integer(json_object_get(round, "retried")) ? "true" : NULL);
+}
+
 enum severity { SEVERITY_NONE, SEVERITY_SKIPPED, SEVERITY_EXCUSED, SEVERITY_MISSED, SEVERITY_FAILED };
 
 static enum severity severity_of(const json_t *record)

@@ -16,4 +16,7 @@ json_t *rolling_firings(struct request *request, const char *id, uint64_t limit)
 /* Gives a round the reason, holder, exit code and message of the host that explains its result best. */
 void rolling_explain_round(json_t *round);
 
+/* The path, malloc'd, that returns this round with its hosts. It counts retries if `round` does. */
+char *rolling_round_path(const char *id, const json_t *round);
+
 #endif

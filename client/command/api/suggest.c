@@ -94,7 +94,7 @@ void suggest_names(struct baton *client, const struct collection *collection, co
     suggest(client, collection, typed, false, text);
 }
 
-void suggest_if_unknown(struct baton *client, const struct collection *collection, const char *typed,
+bool suggest_if_unknown(struct baton *client, const struct collection *collection, const char *typed,
                         char text[SUGGESTION_BYTES])
 {
     char *path = request_path(collection->item_path, typed, "");
@@ -106,12 +106,13 @@ void suggest_if_unknown(struct baton *client, const struct collection *collectio
     if (request_is_not_found(&result)) {
         suggest(client, collection, typed, true, text);
     }
+    return request_is_not_found(&result);
 }
 
 void suggest_warn(struct baton *client, const struct collection *collection, const char *typed)
 {
     char names[SUGGESTION_BYTES];
-    suggest_if_unknown(client, collection, typed, names);
+    (void)suggest_if_unknown(client, collection, typed, names);
     if (names[0] != 0) {
         command_complain("there is no %s %s%s", collection->noun, typed, names);
     }

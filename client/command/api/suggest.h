@@ -21,8 +21,9 @@ extern const struct collection collection_hosts;
 void suggest_names(struct baton *client, const struct collection *collection, const char *typed,
                    char text[SUGGESTION_BYTES]);
 
-/* The same for a command that accepts unused names. Writes "" if the name is known, and does not take shard-8 for a mistyped shard-7. */
-void suggest_if_unknown(struct baton *client, const struct collection *collection, const char *typed,
+/* The same for a command that accepts unused names. Writes "" if the name is known, and does not take shard-8 for a mistyped shard-7.
+ * True: the name is unknown. */
+bool suggest_if_unknown(struct baton *client, const struct collection *collection, const char *typed,
                         char text[SUGGESTION_BYTES]);
 
 /* Prints the result of suggest_if_unknown, if there is one, as a line on standard error. */

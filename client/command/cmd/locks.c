@@ -208,7 +208,7 @@ static void revoked_print(struct request *request, json_t *response)
         successor_warn(request, id, run);
     } else if (response != NULL && !request->common.json) {
         char names[SUGGESTION_BYTES];
-        suggest_if_unknown(request->client, &collection_jobs, id, names);
+        (void)suggest_if_unknown(request->client, &collection_jobs, id, names);
         json_t *job = lookup_peek_job(request, id);
         command_complain("the lock was not held: nothing was revoked%s",
                          rolling_is_job(job) && field_flag(job, "running")

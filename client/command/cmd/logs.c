@@ -183,12 +183,15 @@ static void print_ssh(const struct search *search, const json_t *firing)
                   as_word(result_string(firing, "planned_at"), "TIME"), search->follows ? " -f" : "");
 }
 
-static void explain_absence(const struct search *search, const json_t *firing)
+static bool is_elsewhere(const struct search *search, const json_t *firing)
 {
-    if (firing != NULL && !result_has_string(firing, "holder", baton_holder(search->request.client))) {
-        print_ssh(search, firing);
-    } else if (search->denied == NULL) {
-        bool has_own = search->own_directory[0] != 0;
+    return firing != NULL && !result_has_string(firing, "holder", baton_holder(search->request.client));
+}
+
+static void explain_not_kept(const struct search *search)
+{
+    bool has_own = search->own_directory[0] != 0;
+    if (search->denied == NULL) {
         command_complain("this host has kept no output of %s%s%s in %s%s" AGENT_DIRECTORY " or " CRON_DIRECTORY
                          ": the job needs keep_output: N in the agent's file, and this command the agent's "
                          "STATE_DIRECTORY (see baton logs --help)",
@@ -197,21 +200,40 @@ static void explain_absence(const struct search *search, const json_t *firing)
     }
 }
 
-/* Of a rolling job. False: none of its hosts has run a wanted firing. */
-static bool explain_members(const struct search *search)
+/* Names the other hosts of a rolling job that have run a wanted firing, and returns their number. Without --firing, those are the
+ * hosts that have started in the current round, if any has. None is named if this host has run one, since it then has the same job. */
+static size_t print_members(const struct search *search)
 {
     json_t *job = request_peek(search->request.client, request_path("/status/", search->job, ""));
     const json_t *firings = json_object_get(job, "recent");
+    const char *since = result_string(json_object_get(job, "round"), "planned_at");
+    if (search->firing != NULL || strcmp(result_string(last_started(search, firings, NULL), "planned_at"), since) < 0) {
+        since = "";
+    }
+    bool has_run_here = last_started(search, firings, baton_holder(search->request.client)) != NULL;
     size_t count = 0;
-    for (size_t i = 0; i < json_array_size(firings) && count < HOSTS_NAMED; i++) {
+    for (size_t i = 0; !has_run_here && i < json_array_size(firings) && count < HOSTS_NAMED; i++) {
         const json_t *firing = json_array_get(firings, i);
-        if (firing == last_started(search, firings, result_string(firing, "holder"))) {
-            explain_absence(search, firing);
+        if (firing == last_started(search, firings, result_string(firing, "holder")) &&
+            strcmp(result_string(firing, "planned_at"), since) >= 0) {
+            print_ssh(search, firing);
             count++;
         }
     }
     json_decref(job);
-    return count > 0;
+    return count;
+}
+
+/* `firing` is the wanted one in the job's own ledger, or NULL. The service does not know whether a job keeps its output. */
+static void explain_absence(const struct search *search, const json_t *firing)
+{
+    if (is_elsewhere(search, firing)) {
+        print_ssh(search, firing);
+    } else if (firing != NULL || print_members(search) == 0) {
+        explain_not_kept(search);
+        return;
+    }
+    command_complain("a host has the output only if the job sets keep_output: N");
 }
 
 /* ---- the command ---- */
@@ -263,9 +285,7 @@ static void show(struct search *search)
     } else if (!has_answer && search->denied == NULL) {
         request_report_error(&search->request, &result, ledger);
     } else if (firing != NULL || !has_answer || job_is_known(search)) {
-        if (firing != NULL || !explain_members(search)) {
-            explain_absence(search, firing);
-        }
+        explain_absence(search, firing);
         if (search->denied != NULL) {
             command_complain("only the agent's user and root can read %s/output: use sudo", search->denied);
         }

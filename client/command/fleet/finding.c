@@ -64,6 +64,33 @@ bool finding_warn_of_pause(const struct output *output, const json_t *job, const
 
 /* ---- jobs ---- */
 
+const char *finding_describe_wait(const char *reason)
+{
+    static const char *const phrases[][2] = {
+        {"nobody_asked", "a host to ask for it"},
+        {"previous_running", "the previous run to end"},
+        {"frozen", "the end of a pause"},
+        {"group_full", "a slot in its group"},
+        {"cooling_down", "the end of the cool-down"},
+        {"could_not_start", "a host that can start it"},
+        {"service_down", "a host to ask for it after an outage"},
+        {"drained", "an undrained host"},
+        {"halted", "the end of a halt"},
+        {"declined", "its condition to be met"},
+        {"skipped", "a host that does not skip it"},
+        {"hosts_busy", "a host that is below its limit of jobs"},
+        {"dependency", "a job that it runs after"},
+        {"stage", "an earlier stage"},
+        {"rebooting", "the end of a reboot"},
+    };
+    for (size_t i = 0; i < sizeof phrases / sizeof phrases[0]; i++) {
+        if (strcmp(reason, phrases[i][0]) == 0) {
+            return phrases[i][1];
+        }
+    }
+    return "another attempt";
+}
+
 bool finding_is_problem(const json_t *job)
 {
     return result_has_string(job, "state", "failing") || result_has_string(job, "state", "stuck") ||
@@ -205,9 +232,10 @@ static void row_print(const struct finding *finding, const struct output *output
     (void)snprintf(text, sizeof text, "%s%s%s", finding->output,
                    finding->output[0] != 0 && finding->hint[0] != 0 ? "\n" : "", finding->hint);
     char cause[8192];
-    (void)snprintf(cause, sizeof cause, "%s%s%s%s%s%s%s", finding->ack, finding->ack[0] != 0 ? ". " : "",
+    (void)snprintf(cause, sizeof cause, "%s%s%s%s%s%s%s%s", finding->ack, finding->ack[0] != 0 ? ". " : "",
                    finding->cause, finding->cause[0] != 0 && finding->round[0] != 0 ? " " : "", finding->round,
-                   finding->source[0] != 0 ? " " : "", finding->source);
+                   finding->round[0] != 0 && finding->source[0] != 0 ? "." : "", finding->source[0] != 0 ? " " : "",
+                   finding->source);
     const char *const cells[] = {finding->kind, finding->name, finding->state,  finding->since,
                                  cause,         text,          finding->command};
     static const struct table_column columns[sizeof cells / sizeof cells[0]];

@@ -29,6 +29,9 @@ void finding_of_job(struct finding *finding, const struct output *output, const 
 /* From the array `key` of a job or a problem, and its `alternative`. */
 void finding_set_commands(struct finding *finding, const json_t *object, const char *key);
 
+/* What a firing with this pending reason waits for: "a slot in its group". */
+const char *finding_describe_wait(const char *reason);
+
 /* "halted by db-2, where compact failed (exit_code)", or "" if the job is not halted. */
 void finding_describe_halt(const json_t *job, char *text, size_t size);
 

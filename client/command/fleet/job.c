@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "command/api/rolling.h"
 #include "command/fleet/finding.h"
 #include "command/fleet/lookup.h"
 #include "command/format/timetable_summary.h"
@@ -108,33 +109,6 @@ static void round_add(struct table *table, const struct output *output, const js
     }
 }
 
-static const char *describe_wait(const char *reason)
-{
-    static const char *const phrases[][2] = {
-        {"nobody_asked", "a host to ask for it"},
-        {"previous_running", "the previous run to end"},
-        {"frozen", "the end of a pause"},
-        {"group_full", "a slot in its group"},
-        {"cooling_down", "the end of the cool-down"},
-        {"could_not_start", "a host that can start it"},
-        {"service_down", "a host to ask for it after an outage"},
-        {"drained", "an undrained host"},
-        {"halted", "the end of a halt"},
-        {"declined", "its condition to be met"},
-        {"skipped", "a host that does not skip it"},
-        {"hosts_busy", "a host that is below its limit of jobs"},
-        {"dependency", "a job that it runs after"},
-        {"stage", "an earlier stage"},
-        {"rebooting", "the end of a reboot"},
-    };
-    for (size_t i = 0; i < sizeof phrases / sizeof phrases[0]; i++) {
-        if (strcmp(reason, phrases[i][0]) == 0) {
-            return phrases[i][1];
-        }
-    }
-    return "another attempt";
-}
-
 /* Those of a rolling job are the turns of its round. */
 static void open_firings_add(struct table *table, const struct output *output, const json_t *recent)
 {
@@ -147,7 +121,7 @@ static void open_firings_add(struct table *table, const struct output *output, c
         json_t *record = json_copy(json_array_get(recent, i));
         if (result_has_string(record, "state", "open") && result_string(record, "host")[0] == 0) {
             json_object_set_new(record, "waits_for",
-                                json_string(describe_wait(result_string(record, "pending_reason"))));
+                                json_string(finding_describe_wait(result_string(record, "pending_reason"))));
             if (field_number(record, "attempts") > 0) {
                 (void)json_object_del(record, "message");
             }
@@ -160,10 +134,9 @@ static void open_firings_add(struct table *table, const struct output *output, c
 /* Replaces the job's round by one with its hosts. */
 static void round_expand(const struct request *request, json_t *job)
 {
-    const char *occurrence = result_string(json_object_get(job, "round"), "occurrence");
-    if (occurrence[0] != 0) {
-        char *path = request_path("/schedules/", result_string(job, "id"), "/rounds");
-        json_t *response = request_peek(request->client, request_query(path, "occurrence", occurrence));
+    const json_t *round = json_object_get(job, "round");
+    if (result_string(round, "occurrence")[0] != 0) {
+        json_t *response = request_peek(request->client, rolling_round_path(result_string(job, "id"), round));
         (void)json_object_set(job, "round", json_array_get(json_object_get(response, "rounds"), 0));
         json_decref(response);
     }

@@ -232,6 +232,9 @@ static void job_stop(struct request *request, const char *id, const json_t *body
         command_complain("a stopped host halts the others, also in later rounds: once it has exited, baton resume %s "
                          "--halt ends that",
                          id);
+    }
+    if (rolling_is_job(job) && field_number(json_object_get(job, "round"), "missed") > 0) {
+        command_complain("cancelled turns do not start again: baton trigger %s --remaining finishes the round", id);
     } else if (!was_running && firings > 0) {
         command_complain("%s was not running: %lld open firing%s cancelled", id, firings,
                          firings == 1 ? " was" : "s were");

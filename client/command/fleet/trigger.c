@@ -105,8 +105,8 @@ static void none_remaining_report(struct request *request, const struct trigger 
         request_fail(request, EXIT_REFUSED);
     }
     if (is_open && trigger->waits && request->code == 0) {
-        json_t *opened = json_pack("{s:O, s:O}", "occurrence", json_object_get(round, "occurrence"), "hosts",
-                                   json_object_get(round, "total"));
+        json_t *opened = json_pack("{s:O, s:O, s:O*}", "occurrence", json_object_get(round, "occurrence"), "hosts",
+                                   json_object_get(round, "total"), "retried", json_object_get(round, "retried"));
         trigger_follow(request, opened, job);
         json_decref(opened);
     } else {

@@ -20,10 +20,12 @@ enum {
 };
 
 /* The firing or round, as a new reference. NULL: the error was reported. */
-static json_t *firing_poll(struct request *request, const char *occurrence, bool is_round, long delay_ms)
+static json_t *firing_poll(struct request *request, const json_t *opened, bool is_round, long delay_ms)
 {
-    char *path = request_path("/schedules/", request->arguments.list[0], is_round ? "/rounds" : "/firings");
-    json_t *response = lookup_poll(request, request_query(path, "occurrence", is_round ? occurrence : NULL), delay_ms);
+    const char *id = request->arguments.list[0];
+    const char *occurrence = result_string(opened, "occurrence");
+    char *path = is_round ? rolling_round_path(id, opened) : request_path("/schedules/", id, "/firings");
+    json_t *response = lookup_poll(request, path, delay_ms);
     const json_t *firings = json_object_get(response, is_round ? "rounds" : "firings");
     json_t *found = NULL;
     for (size_t i = 0; i < json_array_size(firings) && found == NULL; i++) {
@@ -108,9 +110,6 @@ static void progress_report(const struct output *output, const json_t *firing, c
     static const struct part running[] = {{"running on ", "holder", SHOW_TEXT, ""},
                                           {"attempt ", "attempts", SHOW_PLURAL, ""},
                                           {NULL, NULL, SHOW_TEXT, NULL}};
-    static const struct part waiting[] = {{"the trigger waits: ", "pending_reason", SHOW_TEXT, ""},
-                                          {"", "message", SHOW_TEXT, ""},
-                                          {NULL, NULL, SHOW_TEXT, NULL}};
     const json_t *blocked = host_blocked(firing);
     char text[PROGRESS_BYTES] = "";
     if (blocked != NULL) {
@@ -124,7 +123,10 @@ static void progress_report(const struct output *output, const json_t *firing, c
         (void)snprintf(text, sizeof text, "a host skipped the trigger; the others have %d s to take it",
                        OTHER_HOSTS_MS / 1000);
     } else if (result_has_string(firing, "state", "open")) {
-        phrase(output, waiting, firing, text, sizeof text);
+        const char *reason = result_string(firing, "pending_reason");
+        const char *message = result_string(firing, "message");
+        (void)snprintf(text, sizeof text, "the trigger waits for %s (%s)%s%s", finding_describe_wait(reason), reason,
+                       message[0] != 0 ? ": " : "", message);
     } else if (output->is_terminal) {
         phrase(output, running, firing, text, sizeof text);
     }
@@ -222,7 +224,7 @@ void trigger_follow(struct request *request, const json_t *opened, const json_t 
     bool is_over = false;
     bool is_explained = false;
     for (long delay_ms = POLL_STEP_MS; !is_over; delay_ms = MIN(delay_ms + POLL_STEP_MS, POLL_MAX_MS)) {
-        json_t *firing = firing_poll(request, result_string(opened, "occurrence"), is_round, delay_ms);
+        json_t *firing = firing_poll(request, opened, is_round, delay_ms);
         if (firing == NULL) {
             return;
         }

@@ -77,7 +77,10 @@ static void advise_for_halt(struct advice *advice, const struct job_status *job)
         } else {
             advise_for_member(advice, "trigger", halt->job, halt->host);
         }
-        advice_set_alternative(advice, "To go on without a success there", &other);
+        advice_set_alternative(advice,
+                               is_own && has_closed_round ? "To let later rounds go on without a success there"
+                                                          : "To go on without a success there",
+                               &other);
     } else if (is_own && halt->reason != FIRING_REASON_NONE) {
         advise_for_member(&other, "trigger", halt->job, halt->host);
         advice_set_alternative(advice, halt->agent != AGENT_UP ? "To retry it once it is back" : "To retry it first",
@@ -113,6 +116,16 @@ static bool job_has_lost_host(const struct job_status *job)
                : job->history.problem.view.record.state == FIRING_FAILED;
 }
 
+/* Whether the job's problem is a turn that was missed in the newest round for all hosts, which a retry may have followed. */
+static bool problem_is_missed_turn(const struct job_status *job)
+{
+    const struct firing_image *record = &job->history.problem.view.record;
+    const struct round *round = job->whole_round;
+    return job->cause.kind == CAUSE_LAST_PROBLEM && !job->is_caused_by_plain && record->state == FIRING_MISSED &&
+           record->planned_s == round->key.planned_s && record->trigger == round->key.trigger &&
+           round->counts[ROUND_MISSED] > 0;
+}
+
 /* Whether to advise `trigger --remaining`: several hosts have to run again, or a round is under way, in which the host with the
  * problem may still have its turn. */
 static bool round_is_unfinished(const struct job_status *job)
@@ -120,7 +133,8 @@ static bool round_is_unfinished(const struct job_status *job)
     const size_t *counts = job->round->counts;
     size_t n_left = counts[ROUND_FAILED] + counts[ROUND_MISSED];
     bool is_under_way = counts[ROUND_RUNNING] + counts[ROUND_WAITING] > 0;
-    return job_has_members(job) && (n_left > 1 || counts[ROUND_MISSED] > 0 || (is_under_way && n_left == 0));
+    return job_has_members(job) &&
+           (n_left > 1 || counts[ROUND_MISSED] > 0 || (is_under_way && n_left == 0) || problem_is_missed_turn(job));
 }
 
 /* Runs the firing again under its own name. One that is still open cannot be rerun, but a trigger makes up for it. So does a

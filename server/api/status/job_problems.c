@@ -71,11 +71,15 @@ static void note_conflicts(const struct job_status *job, struct problem_list *li
     if (job->notes.n_differing > n_named) {
         buffer_printf(&note->text, "%s%zu more", n_named > 0 ? " and " : "", job->notes.n_differing - n_named);
     }
-    buffer_printf(&note->text, " differs from %s. Compare the hosts' files, and correct the wrong one.",
-                  job->n_conflicts > 0 ? "the one in force" : "that on the other hosts");
     if (job->n_conflicts > 0) {
+        buffer_printf(&note->text, " differs from the one in force.");
         advice_add(&note->advice, "schedule get", job->id);
+    } else {
+        const struct slice other =
+            slice_is_present(job->notes.reference) ? job->notes.reference : slice_of("another host");
+        buffer_printf(&note->text, " differs from that on %.*s.", SLICE_PRINT(other));
     }
+    buffer_printf(&note->text, " Compare the hosts' files, and correct the wrong one.");
 }
 
 static void note_slow_run(const struct job_status *job, struct problem_list *list)

@@ -453,7 +453,7 @@ static void put_job_members(struct json_writer *json, const struct job_status *j
     render_ack(json, "acknowledgement", job->ack);
     put_constraints(json, &job->constraints);
     put_halt(json, &job->halt);
-    render_round(json, "round", job->round);
+    render_round(json, "round", job->whole_round);
     struct advice advice = job_advice(job);
     if (advice.commands.len > 0) {
         render_advice(json, "next_commands", &advice);

@@ -75,6 +75,7 @@ void render_round_text(struct json_writer *json, const char *key, const struct r
     for (size_t i = 0; i < round->n_notable && i < ROUND_NOTES; i++) {
         buffer_printf(&text, "; ");
         describe_note(&round->notes[i], &text);
+        buffer_printf(&text, "%s", round->notes[i].has_left ? " (no longer a host of the job)" : "");
     }
     if (round->n_notable > ROUND_NOTES) {
         buffer_printf(&text, "; and %zu more", round->n_notable - ROUND_NOTES);
@@ -94,6 +95,9 @@ static void put_round_members(struct json_writer *json, const struct round *roun
     json_put_number(json, "total", round->n_hosts);
     for (size_t result = 0; result < ROUND_RESULTS; result++) {
         json_put_number(json, result_names[result], round->counts[result]);
+    }
+    if (round->n_retried > 0) {
+        json_put_number(json, "retried", round->n_retried);
     }
     render_round_text(json, "text", round);
 }

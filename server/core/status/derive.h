@@ -187,6 +187,7 @@ static inline struct round_key round_key_of(const struct firing_image *record)
 /* Both move `key` forward to that of the draft's newest such record. `before` may be none. */
 void round_find_newest(struct schedule_draft *draft, struct round_key before, struct round_key *key);
 void round_find_running(const struct schedule_draft *draft, struct round_key *key);
+void round_find_whole(struct schedule_draft *draft, struct round_choice *choice);
 /* Counts the draft's record, and returns its host. Absent: it has no part in this round. */
 struct slice round_add_host(struct round *round, struct lock_table *table, struct firing_view *view);
 

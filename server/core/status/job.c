@@ -240,6 +240,7 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
     status->n_failed_hosts = 0;
     status->freeze = (struct freeze_view){0};
     status->round = &summary->round;
+    status->whole_round = summary->whole_round.n_hosts > 0 ? &summary->whole_round : &summary->round;
     status->problem_round = &summary->problem_round;
     if (summary->is_rolling ? !describe_rolling(&derivation, summary, status)
                             : !describe_schedule(&derivation, status)) {

@@ -162,6 +162,9 @@ void job_find_differing(const struct lock_table *table, struct slice id, struct 
         if (own != 0 && own != typical) {
             notes_name_differing(notes, agent->image.host);
             notes->n_differing++;
+        } else if (own != 0 &&
+                   (!slice_is_present(notes->reference) || slice_compare(agent->image.host, notes->reference) < 0)) {
+            notes->reference = agent->image.host;
         }
     }
 }

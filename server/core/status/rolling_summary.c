@@ -183,6 +183,7 @@ static void summary_visit_first(void *arg, struct derivation *derivation, uint32
     if (schedule_has_job(&draft->image)) {
         round_find_newest(draft, (struct round_key){0}, &summary->newest);
         round_find_running(draft, &summary->round.key);
+        round_find_whole(draft, &summary->whole);
     } else if (tally_add_policy(&summary->tally, derivation, &status)) {
         summary->cause = status.cause;
         summary->since_wall_ms = status.since_wall_ms;
@@ -202,6 +203,8 @@ static void summary_begin_counting(struct job_summary *summary)
         summary->problem_round.key = round_key_of(&history->problem.view.record);
     }
     summary->round.key = summary->round.key.planned_s != 0 ? summary->round.key : summary->newest;
+    summary->whole_round.key = summary->whole.running.planned_s != 0 ? summary->whole.running : summary->whole.newest;
+    summary->whole_round.counts_retries = true;
     summary->is_counting = true;
     member_walk_rewind(&summary->walk);
 }
@@ -232,6 +235,7 @@ static void summary_visit_second(void *arg, struct derivation *derivation, uint3
         return;
     }
     (void)round_add_host(&summary->round, table, &view);
+    (void)round_add_host(&summary->whole_round, table, &view);
     (void)round_add_host(&summary->problem_round, table, &view);
     if (summary->wants_causes) {
         summary_add_causes(summary, derivation);
@@ -241,6 +245,10 @@ static void summary_visit_second(void *arg, struct derivation *derivation, uint3
     }
     bool conflicts = member_conflicts(summary, table);
     uint32_t definition = job_definition_on(table, table->draft.image.id, part_host(table));
+    if (definition != 0 && definition == summary->typical_definition && summary->reference.len == 0) {
+        name_copy_set(&summary->reference, part_host(table));
+        summary->notes.reference = name_copy_get(&summary->reference);
+    }
     summary->n_conflicts += conflicts;
     summary_add_differing(summary, table,
                           conflicts || (definition != 0 && definition != summary->typical_definition) ? 1 : 0);

@@ -36,6 +36,48 @@ static bool find_firing(struct schedule_draft *draft, struct round_key key, stru
     return true;
 }
 
+static bool record_is_retry(const struct firing_image *record)
+{
+    return record->is_solo || record->continues_s != 0;
+}
+
+static bool key_is_older(struct round_key a, struct round_key b)
+{
+    return a.planned_s != b.planned_s ? a.planned_s < b.planned_s : a.trigger < b.trigger;
+}
+
+/* The position of the draft's newest retry of that round. */
+static size_t find_retry(struct schedule_draft *draft, struct round_key key)
+{
+    size_t newest = LEDGER_NONE;
+    for (size_t i = 0; ledger_reach(draft, i) && key_is_older(key, round_key_of(&draft->firings[i])); i++) {
+        if (record_is_retry(&draft->firings[i])) {
+            newest = newest == LEDGER_NONE ? i : newest;
+        } else if (!draft->firings[i].is_ahead) {
+            newest = LEDGER_NONE;
+        }
+    }
+    return newest;
+}
+
+/* The record that the round counts for the draft's host. A turn that is running is not hidden by a retry. */
+static bool round_find_turn(struct round *round, struct schedule_draft *draft, struct firing_view *view)
+{
+    bool has_turn = find_firing(draft, round->key, view);
+    if (!round->counts_retries ||
+        (has_turn && (view->record.state == FIRING_RUNNING || record_is_retry(&view->record)))) {
+        return has_turn;
+    }
+    size_t retry = schedule_has_job(&draft->image) ? find_retry(draft, round->key) : LEDGER_NONE;
+    if (retry == LEDGER_NONE) {
+        return has_turn;
+    }
+    round->rerun_of_s = has_turn ? view->record.rerun_of_s : round->rerun_of_s;
+    round->n_retried++;
+    *view = firing_view_of(draft, &draft->firings[retry]);
+    return true;
+}
+
 static void note_add_run(struct round_note *note, const struct schedule_image *image, uint64_t token)
 {
     const struct run_image *run = schedule_image_find_run(image, token);
@@ -105,6 +147,7 @@ static struct round_note note_of(const struct lock_table *table, struct slice ho
                               .has_exit_code = record->has_exit_code,
                               .exit_code = record->exit_code,
                               .stage = rolling_stage(&table->draft.image.rolling)};
+    note.has_left = schedule_has_job(&table->draft.image) && table->draft.image.rolling.membership != MEMBERSHIP_ACTIVE;
     note.has_stage = note.stage != STAGE_LAST;
     name_copy_set(&note.host, host);
     bool is_unstarted = firing_is_waiting(record) && record->attempts == 0;
@@ -156,7 +199,7 @@ struct slice round_add_host(struct round *round, struct lock_table *table, struc
 {
     const struct schedule_image *image = &table->draft.image;
     const struct firing_image *record = &view->record;
-    if (round->key.planned_s == 0 || !find_firing(&table->draft, round->key, view)) {
+    if (round->key.planned_s == 0 || !round_find_turn(round, &table->draft, view)) {
         return slice_of(NULL);
     }
     bool is_unused = !schedule_has_job(image) &&
@@ -168,7 +211,7 @@ struct slice round_add_host(struct round *round, struct lock_table *table, struc
     const struct slice host =
         slice_is_present(record->holder) && !schedule_has_job(image) ? record->holder : part_host(table);
     round->latest = note_of(table, host, record);
-    round->rerun_of_s = record->rerun_of_s;
+    round->rerun_of_s = record->trigger == round->key.trigger ? record->rerun_of_s : round->rerun_of_s;
     round->n_hosts++;
     round->counts[round->latest.result]++;
     if (note_rank(&round->latest) > 0) {
@@ -190,11 +233,6 @@ enum firing_state round_state(const struct round *round)
 }
 
 /* ---- keys ---- */
-
-static bool key_is_older(struct round_key a, struct round_key b)
-{
-    return a.planned_s != b.planned_s ? a.planned_s < b.planned_s : a.trigger < b.trigger;
-}
 
 static void key_raise(struct round_key *key, const struct firing_image *record)
 {
@@ -219,6 +257,21 @@ void round_find_running(const struct schedule_draft *draft, struct round_key *ke
     for (size_t i = 0; i < draft->image.n_firings; i++) {
         if (draft->firings[i].state == FIRING_RUNNING) {
             key_raise(key, &draft->firings[i]);
+        }
+    }
+}
+
+void round_find_whole(struct schedule_draft *draft, struct round_choice *choice)
+{
+    for (size_t i = 0; ledger_reach(draft, i); i++) {
+        if (!draft->firings[i].is_ahead && !record_is_retry(&draft->firings[i])) {
+            key_raise(&choice->newest, &draft->firings[i]);
+            break;
+        }
+    }
+    for (size_t i = 0; i < draft->image.n_firings; i++) {
+        if (draft->firings[i].state == FIRING_RUNNING && !record_is_retry(&draft->firings[i])) {
+            key_raise(&choice->running, &draft->firings[i]);
         }
     }
 }
@@ -267,7 +320,7 @@ bool round_reader_step(struct lock_table *table, struct round_reader *reader)
     }
     if (reader->walk.is_done) {
         member_walk_rewind(&reader->walk);
-        reader->round = (struct round){.key = reader->next};
+        reader->round = (struct round){.key = reader->next, .counts_retries = reader->counts_retries};
         reader->next = (struct round_key){0};
     }
     member_walk_step(&reader->walk, &(struct derivation){.table = table}, reader_visit, reader);

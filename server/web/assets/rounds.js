@@ -12,7 +12,7 @@ import { Totals } from "./totals.js";
 /** @typedef {import("./status.js").Job} Job */
 /** @typedef {Firing & {host: string, stage?: number}} Turn one host's firing in a round */
 /** @typedef {"failed" | "running" | "missed" | "waiting" | "succeeded" | "skipped"} Result */
-/** @typedef {import("./firings.js").Entry & Record<Result | "total", number> & {text: string}} Round */
+/** @typedef {import("./firings.js").Entry & Record<Result | "total", number> & {text: string, retried?: number}} Round */
 /** @typedef {Round & {hosts: Turn[]}} FullRound */
 /** @typedef {Awaited<ReturnType<typeof readRounds>>} History */
 
@@ -37,8 +37,9 @@ export async function readRounds(job, member, selected) {
     const { rounds, more } = await readLocal(path, { limit: Math.min(ROUNDS, Math.ceil(TURNS / (job.round?.total ?? 1))) });
     const find = (/** @type {string} */ name) => rounds.find((round) => round.occurrence === name);
     const occurrence = selected ?? job.round?.occurrence;
+    const retries = selected === null && job.round?.retried !== undefined; // a selected round is shown as it happened
     /** @type {FullRound | undefined} */
-    const shown = (occurrence && (find(occurrence) ?? (await readLocal(path, { occurrence })).rounds[0])) ?? rounds[0];
+    const shown = (occurrence && ((retries ? undefined : find(occurrence)) ?? (await readLocal(path, { occurrence, retries: retries || null })).rounds[0])) ?? rounds[0];
     const older = (more && member ? await listFirings(member) : [])
         .filter((firing) => !find(firing.occurrence) && firing.planned_at <= (rounds.at(-1)?.planned_at ?? ""));
     return { rounds, older, shown };

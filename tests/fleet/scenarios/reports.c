@@ -27,6 +27,7 @@ SCENARIO(a_rejected_reload_is_a_problem_that_quotes_nothing)
         {", shel: hunter2}", ":2: unknown key: is \"shell\" meant?"},
         {", ttl: hunter2}", ":2: ttl: the value is invalid"},
         {", ttl: 9000d}", ":2: ttl: locks and durations are limited to"},
+        {", ttl: 20s}", "it needs 30s, and the ttl is 20s"},
         {", limit: hunter2}", ":2: limit: there is no \"…\" in limits"},
         {", user: \"hunter2}", ": invalid YAML"},
     };
@@ -240,7 +241,8 @@ SCENARIO(the_host_whose_job_differs_is_named)
                 "{'problems': [], 'notes': [{'name': 'backup', 'code': 'definitions_differ', 'hosts': ['c']}, "
                 "{'name': 'patch', 'code': 'definitions_differ', 'hosts': ['c']}]}");
     expect_json(entry("notes", "definitions_differ"), "{'next': []}");
-    expect_contains(baton_ok("status backup"), "definition on c differs from that on the other hosts.");
+    expect_contains(baton_ok("status backup"), "definition on c differs from that on a.");
+    expect_contains(baton_ok("status patch"), "definition on c differs from that on a.");
     expect_lacks(json_text(entry("notes", "definitions_differ"), "text"), c->path);
     agent_reload(c, same);
     expect_nothing_shown();

@@ -132,3 +132,112 @@ SCENARIO(a_refusal_recommends_a_command_and_no_request)
     expect_contains(errors_of(baton("schedule set other --group heavy")), "with baton group set heavy,");
     advance_by(2 * MINUTE_MS);
 }
+
+/* ---- repairs ---- */
+
+/* The hosts a, b and c take their turns in this order from 03:00, and the job fails on the first two. */
+static void start_round_that_halts(void)
+{
+    program_install(EVERY_HOST, "patch", MINUTE_MS, 3);
+    program_install("c", "patch", MINUTE_MS, 0);
+    for (int i = 0; i < 3; i++) {
+        agent_start(format("%c", 'a' + i),
+                    format("jobs: [{job: patch, " NIGHTLY ", hosts: each, window: 1h, shell: patch, stage: %d}]", i));
+    }
+}
+
+static void expect_round(const char *text)
+{
+    const json_t *round = json_object_get(http("GET /status/patch"), "round");
+    expect_text(json_text(round, "occurrence"), occurrence_of("03:00"));
+    expect_contains(json_text(round, "text"), text);
+    expect_contains(output_of(baton("status")), text);
+    expect_contains(output_of(baton("status patch")), text);
+    expect_int(count_of(output_of(baton("status patch")), "\nturn\t"), 3);
+}
+
+SCENARIO(status_counts_a_repair_in_the_round_that_it_repairs)
+{
+    start_round_that_halts();
+    advance_to("03:05");
+    program_install("a", "patch", MINUTE_MS, 0);
+    baton_ok("trigger patch@a");
+    advance_to("03:05:30");
+    expect_round("0 of 3; a running");
+    advance_to("03:10");
+    expect_round("1 of 3; b failed: exit code 3; c waiting: halted");
+    expect_contains(output_of(baton("status")), "c waiting: halted. Defined in ");
+    expect_json(http("GET /schedules/patch/rounds"), "{'rounds': [{'total': 1, 'succeeded': 1}, {'failed': 2}]}");
+    advance_to("04:10");
+    program_install("b", "patch", MINUTE_MS, 0);
+    baton_ok("trigger patch --remaining");
+    advance_by(10 * SECOND_MS);
+    expect_round("1 of 3; b running");
+    expect_contains(output_of(process_wait(baton_start("operator", "trigger patch --remaining --wait"), HOUR_MS)),
+                    "3 of 3");
+    expect_round("3 of 3");
+    const char *next = trigger_job("patch");
+    expect_json(http("GET /status/patch"), format("{'round': {'occurrence': '%s', 'retried': null}}", next));
+    advance_by(5 * MINUTE_MS);
+}
+
+SCENARIO(a_stopped_round_is_finished_by_the_command_that_is_advised)
+{
+    start_round_that_halts();
+    advance_to("03:00:30");
+    expect_contains(errors_of(baton("stop patch")), "baton trigger patch --remaining");
+    advance_to("03:02");
+    expect_json(http("GET /status/patch"), "{'next_commands': ['baton trigger patch --remaining']}");
+    expect_contains(json_text(http("GET /status/patch"), "alternative"), "To let later rounds go on");
+    program_install(EVERY_HOST, "patch", MINUTE_MS, 0);
+    baton_ok("trigger patch@a");
+    advance_to("03:05");
+    expect_round("1 of 3; b missed: cancelled; c missed: cancelled");
+    expect_json(http("GET /status/patch"), "{'next_commands': ['baton trigger patch --remaining']}");
+    baton_ok("trigger patch --remaining");
+    advance_to("03:10");
+    expect_round("3 of 3");
+    baton_ok("status");
+}
+
+SCENARIO(a_round_says_that_its_failed_host_was_removed)
+{
+    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, parallel: all, shell: patch}]";
+    program_install("a", "patch", MINUTE_MS, 0);
+    program_install("b", "patch", MINUTE_MS, 3);
+    agent_start("a", yaml);
+    struct agent *b = agent_start("b", yaml);
+    advance_to("03:05");
+    agent_stop(b);
+    baton_ok("host rm b");
+    expect_contains(baton_ok("status"), "1 of 2; b failed: exit code 3 (no longer a host of the job)");
+}
+
+SCENARIO(logs_sends_nobody_to_older_rounds_or_to_output_that_may_not_be_kept)
+{
+    start_round_that_halts();
+    program_install(EVERY_HOST, "patch", MINUTE_MS, 0);
+    advance_to("03:10");
+    program_install("a", "patch", MINUTE_MS, 3);
+    baton_ok("trigger patch");
+    advance_to("03:15");
+    const char *elsewhere = errors_of(baton("logs patch"));
+    expect_int(count_of(elsewhere, "  ssh "), 1);
+    expect_contains(elsewhere, "  ssh a ");
+    expect_int(count_of(elsewhere, "keep_output"), 1);
+    const char *there = errors_of(process_wait(baton_start("b", "logs patch --firing 2027-03-01"), MINUTE_MS));
+    expect_contains(there, "this host has kept no output");
+    expect_lacks(there, "ssh");
+}
+
+SCENARIO(a_trigger_says_that_its_job_is_unknown_or_awaits_another_attempt)
+{
+    expect_contains(errors_of(baton("trigger export")), "there is no job export");
+    http("PUT /schedules/export/timetable {'cron': '@manual', 'max_attempts': 2}");
+    struct follower follower = follow("export");
+    host_runs("export", "a", follower.occurrence, "failed");
+    advance_by(10 * SECOND_MS);
+    expect_contains(errors_of(follower.process), "the trigger waits for another attempt");
+    host_runs("export", "a", follower.occurrence, "succeeded");
+    expect_contains(result_of(follower, 0), "succeeded");
+}
