@@ -46,7 +46,11 @@ static struct probe probe(struct replica *replica, struct waiter *waiter, unsign
     facts_refresh(replica, replica_wall_time(replica), &waiter->command);
     waiter->command.wait_age = waiter_age(waiter, replica_now_ns(replica));
     lock_table_probe(replica->table, &waiter->command, &probe);
-    waiter->awaits_stage = probe.obstacle == OBSTACLE_STAGE;
+    bool awaits_stage = probe.obstacle == OBSTACLE_STAGE;
+    if (waiter->awaits_stage && !awaits_stage) { /* it was passed over, and a stage report has no event */
+        wait_queue_recheck(replica->waiters, waiter->queue);
+    }
+    waiter->awaits_stage = awaits_stage;
     return probe;
 }
 

@@ -33,6 +33,26 @@ SCENARIO(a_stage_that_changes_while_hosts_wait_is_obeyed)
     expect_firing("patch@a", "03:00", "{'state': 'succeeded', 'attempts': 1}");
 }
 
+/* a and b wait for the report of c, which arrives while another job has the group's slot. */
+SCENARIO(the_host_that_reports_its_stage_last_does_not_overtake_in_a_full_group)
+{
+    set_stages("123");
+    for (int i = 0; i < 3; i++) {
+        program_install(hosts[i], "is-ready", i == 2 ? 20 * SECOND_MS : 0, 0);
+    }
+    start_agents(3,
+                 "jobs: [{job: patch, cron: '0 3-5 * * *', window: 50m, hosts: each, group: ring, only_if: is-ready, "
+                 "stage: is-stage, shell: work 5m}]");
+    agent_start("d", "jobs: [{job: repair, cron: '55 4 * * *', group: ring, shell: work 10m}]");
+    advance_to("03:30");
+    set_stages("111");
+    advance_to("05:30");
+    expect_runs("patch@a 03:00 on a at 03:00..03:01", "patch@b 03:00 on b next", "patch@c 03:00 on c at 03:10..03:12",
+                "patch@a 04:00 on a at 04:00..04:01", "patch@b 04:00 on b next", "patch@c 04:00 on c at 04:10..04:12",
+                "repair 04:55 on d at 04:55", "patch@a 05:00 on a next", "patch@b 05:00 on b next",
+                "patch@c 05:00 on c at 05:15..05:16");
+}
+
 SCENARIO(runs_obey_a_stage_that_changes_while_they_wait)
 {
     set_stages("213");
