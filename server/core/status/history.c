@@ -328,8 +328,8 @@ static struct job_history history_of_ledger(struct derivation *derivation)
             history_add_success(&history, record);
         } else if (finding.verdict == VERDICT_PROBLEM) {
             int64_t shown_s = history.has_finished ? 0 : history.problem.view.record.rerun_of_s;
-            if (history.problem_wall_ms == 0 ||
-                (shown_s != 0 && record->rerun_of_s == 0 && record->planned_s > shown_s)) {
+            int64_t original_s = record->rerun_of_s != 0 ? record->rerun_of_s : record->planned_s;
+            if (history.problem_wall_ms == 0 || (shown_s != 0 && original_s > shown_s)) {
                 history_set_problem(&history, derivation, &finding, i);
             }
             if (!history.has_finished) {

@@ -52,6 +52,20 @@ SCENARIO(a_failed_rerun_of_an_older_firing_does_not_hide_the_newest_failure)
     expect_json(entry_of("problems", "export"), "{'next': ['baton trigger export --firing 2027-03-01T04:00:00Z']}");
 }
 
+SCENARIO(of_two_failed_reruns_that_of_the_newer_firing_is_shown)
+{
+    program_install(EVERY_HOST, "export", SECOND_MS, 3);
+    agent_start("a", "jobs: [{job: export, cron: '0 * * * *', shell: export}]");
+    advance_to("04:01");
+    program_install(EVERY_HOST, "export", SECOND_MS, 4);
+    baton_ok("trigger export --firing %s", occurrence_of("04:00"));
+    advance_to("04:02");
+    program_install(EVERY_HOST, "export", SECOND_MS, 5);
+    baton_ok("trigger export --firing %s", occurrence_of("03:00"));
+    advance_to("04:03");
+    expect_contains(json_text(entry_of("problems", "export"), "text"), "exit code 4");
+}
+
 SCENARIO(a_failed_parent_is_listed_with_its_children)
 {
     program_install(EVERY_HOST, "dump", SECOND_MS, 3);
