@@ -12,6 +12,7 @@ import harness
 import marks
 from foreign_host import Host, carried
 from harness import Cluster, Node, check, equal, free_port, unique, wait_for
+from test_crontab_processes import await_expiry
 from test_tls import Authority, single
 
 MARKS = (marks.root, marks.unsanitized)
@@ -89,6 +90,17 @@ def test_getent_is_asked_for_what_the_files_lack() -> None:
         host.write("etc/nsswitch.conf", "group: files # sss\nhosts: files dns\n")
         host.asked()
         equal((groups_of(host, "local", node), host.asked()), ("4000 4001", []), "without a directory")
+
+
+def test_the_expired_account_of_a_directory_user_is_reported() -> None:
+    job = unique("line")
+    with foreign_host.host() as host:
+        host.set_getent(DIRECTORY.replace("\n*)", "\n'shadow alice') echo 'alice:*:1:::::2:' ;;\n*)"))
+        crontab = host.write("crontab", f"# baton: job={job}\n@manual alice true\n")
+        agent = host.start("env", f"BATON_ENDPOINT={shared_url()}", *carried("baton"), "agent", "--crontab", crontab, "--system")
+        await_expiry(job, "account", "alice")
+        agent.terminate()
+        equal(agent.wait(60), 0, "the agent's exit code")
 
 
 def test_getent_inherits_nothing() -> None:
