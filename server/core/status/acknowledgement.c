@@ -1,7 +1,7 @@
 /* An acknowledgement holds while every cause that the job has, with its host, is one that it has stored. A status shows only one cause,
  * so each is looked for by itself, whatever the state. Unless it has a period, a success ends an acknowledgement; in a rolling job that
- * is so for each host by itself. A job that is not rolling moves between its hosts, so its failure is a cause on each host that has had
- * it since the last success. */
+ * is so for each host by itself. A job that is not rolling moves between its hosts, so each of its failures since the last success
+ * is a cause. */
 #include <stdio.h>
 
 #include "base/checksum.h"
@@ -80,7 +80,8 @@ struct cause_search {
     struct job_causes *causes;
     const struct lock_table *table;
     uint64_t success_ms;
-    enum firing_reason reason; /* of the newest problem */
+    bool is_part;
+    bool is_absent; /* the member's host, or all hosts of the job */
     size_t n_overruns;
     struct slice overrunning[LIMIT_SLOTS];
 };
@@ -111,19 +112,24 @@ static void search_add_absent_host(void *arg, struct slice host)
     }
 }
 
-static void search_add_failed_host(void *arg, struct slice host)
+/* What only follows from another cause is none: a turn that is missed because of another host, and what an absence costs. */
+static bool problem_is_cause(const struct cause_search *search, enum firing_reason reason, struct slice host)
 {
-    struct cause_search *search = arg;
-    causes_add(search->causes, firing_reason_name(search->reason), host, search->success_ms);
+    if (!search->is_absent) {
+        return !search->is_part || reason_blame(reason) > 0;
+    }
+    if (reason == FIRING_REASON_HOLDER_LOST) {
+        return !search->is_part && job_deciding_agent(search->table, host, search->table->draft.image.id) == NULL;
+    }
+    return firing_reason_is_failure(reason);
 }
 
-/* What only follows from another cause is none: a turn that is missed because of another host, and what an absence costs. */
-static bool problem_is_cause(const struct derivation *derivation, enum firing_reason reason, bool is_absent)
+static void search_add_problem(void *arg, enum firing_reason reason, struct slice host)
 {
-    if (is_absent) {
-        return firing_reason_is_failure(reason) && reason != FIRING_REASON_HOLDER_LOST;
+    struct cause_search *search = arg;
+    if (problem_is_cause(search, reason, host)) {
+        causes_add(search->causes, firing_reason_name(reason), host, search->success_ms);
     }
-    return !derivation->is_part || reason_blame(reason) > 0;
 }
 
 /* `own` is from job_derive_own_state, and `state` is that of the job. */
@@ -135,7 +141,7 @@ static void causes_add_schedule(struct job_causes *causes, struct derivation *de
     const struct firing_image *problem = &own->history.problem.view.record;
     struct cause_search search = {.causes = causes,
                                   .table = table,
-                                  .reason = problem->reason,
+                                  .is_part = derivation->is_part,
                                   .success_ms = image->has_success ? image->last_success_ms : 0};
     if (state == JOB_NO_HOST) {
         job_visit_hosts(table, image->id, search_add_absent_host, &search);
@@ -151,11 +157,12 @@ static void causes_add_schedule(struct job_causes *causes, struct derivation *de
     if (image->rolling.halt.token != 0) {
         causes_add(causes, firing_reason_name(problem->reason), image->rolling.halt.holder, search.success_ms);
     }
-    if (own->history.n_problems > 0 && problem_is_cause(derivation, problem->reason, is_down || state == JOB_NO_HOST)) {
-        causes_add(causes, firing_reason_name(problem->reason), problem->holder, search.success_ms);
-        if (!derivation->is_part) {
-            job_visit_failed_hosts(&derivation->table->draft, &own->history, search_add_failed_host, &search);
-        }
+    search.is_absent = is_down || state == JOB_NO_HOST;
+    if (own->history.n_problems > 0) {
+        search_add_problem(&search, problem->reason, problem->holder);
+    }
+    if (!search.is_part) {
+        job_visit_failures(&derivation->table->draft, &own->history, search_add_problem, &search);
     }
     if (own->is_policy_overdue) {
         causes_add(causes, "overdue", schedule_has_job(image) ? part_host(table) : slice_of(NULL), search.success_ms);

@@ -65,10 +65,10 @@ bool reason_is_excused(enum firing_reason reason, bool is_member); /* such a mis
 unsigned reason_blame(enum firing_reason reason);
 size_t job_recent_firings(struct schedule_draft *draft, size_t most, struct job_firing *firings);
 struct job_history job_derive_history(struct derivation *derivation);
-/* Visits the hosts on which the job has failed since its last success, for the same reason as in its present problem. A host may be
- * visited several times. */
-void job_visit_failed_hosts(struct schedule_draft *draft, const struct job_history *history,
-                            void (*visit)(void *arg, struct slice host), void *arg);
+/* If the job has a problem, visits its failures since the last success, some of them twice. */
+typedef void failure_visit(void *arg, enum firing_reason reason, struct slice host);
+void job_visit_failures(struct schedule_draft *draft, const struct job_history *history, failure_visit *visit,
+                        void *arg);
 bool job_has_run_outside_ledger(struct schedule_draft *draft);
 
 /* ---- lost.c ---- */

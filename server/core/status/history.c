@@ -389,19 +389,17 @@ struct job_history job_derive_history(struct derivation *derivation)
 }
 
 /* The runs have every attempt, and the ledger reaches further back. */
-void job_visit_failed_hosts(struct schedule_draft *draft, const struct job_history *history,
-                            void (*visit)(void *arg, struct slice host), void *arg)
+void job_visit_failures(struct schedule_draft *draft, const struct job_history *history, failure_visit *visit,
+                        void *arg)
 {
     const struct schedule_image *image = &draft->image;
-    const enum firing_reason reason = history->problem.view.record.reason;
     if (history->n_problems == 0) {
         return;
     }
     for (size_t i = image->n_runs; i-- > 0;) {
         const struct run_image *run = &image->runs[i];
-        if (run_verdict(run) == VERDICT_PROBLEM && firing_of_run(run).view.record.reason == reason &&
-            (!image->has_success || run->ended_ms > image->last_success_ms)) {
-            visit(arg, run->holder);
+        if (run_verdict(run) == VERDICT_PROBLEM && (!image->has_success || run->ended_ms > image->last_success_ms)) {
+            visit(arg, firing_of_run(run).view.record.reason, run->holder);
         }
     }
     for (size_t i = 0; image->has_timetable && ledger_reach(draft, i); i++) {
@@ -409,9 +407,9 @@ void job_visit_failed_hosts(struct schedule_draft *draft, const struct job_histo
         if (record->state == FIRING_SUCCEEDED && record->rerun_of_s == 0) {
             break;
         }
-        if (record->state == FIRING_FAILED && record->reason == reason && slice_is_present(record->holder) &&
+        if (record->state == FIRING_FAILED && slice_is_present(record->holder) &&
             (!image->has_success || record->ended_wall_ms > image->last_success_wall_ms)) {
-            visit(arg, record->holder);
+            visit(arg, record->reason, record->holder);
         }
     }
 }

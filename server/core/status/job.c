@@ -48,9 +48,12 @@ static void add_part_holders(void *arg, struct derivation *derivation, uint32_t 
     }
 }
 
-static void add_failed_host(void *arg, struct slice host)
+static void add_failed_host(void *arg, enum firing_reason reason, struct slice host)
 {
     struct job_status *status = arg;
+    if (reason != status->history.problem.view.record.reason) {
+        return;
+    }
     struct slice *hosts = status->failed_hosts;
     size_t at = 0;
     while (at < status->n_failed_hosts && slice_compare(hosts[at], host) < 0) {
@@ -77,7 +80,7 @@ static bool describe_schedule(struct derivation *derivation, struct job_status *
     }
     add_holders(image, status);
     if (!schedule_has_job(image)) {
-        job_visit_failed_hosts(&derivation->table->draft, &status->history, add_failed_host, status);
+        job_visit_failures(&derivation->table->draft, &status->history, add_failed_host, status);
     }
     status->usual_ms = job_usual_ms(image, &status->history);
     status->success_wall_ms = image->has_success ? image->last_success_wall_ms : 0;

@@ -102,6 +102,36 @@ SCENARIO(an_ack_covers_every_host_that_has_failed_since_the_last_success)
     expect(!is_acknowledged("backup"));
 }
 
+#define LIMITED "jobs: [{job: backup, cron: '*/10 * * * *', max_runtime: 1m, command: [dump]}]"
+
+SCENARIO(an_ack_ends_when_a_rerun_of_an_older_firing_fails_for_another_reason)
+{
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 3);
+    agent_start("a", LIMITED);
+    advance_to("03:11");
+    baton_ok("ack backup --reason known");
+    program_install(EVERY_HOST, "dump", HOUR_MS, 0);
+    baton_ok("trigger backup --firing %s", occurrence_of("03:00"));
+    advance_to("03:15");
+    expect(!is_acknowledged("backup"));
+    baton_ok("ack backup --reason known");
+    expect(is_acknowledged("backup"));
+}
+
+SCENARIO(an_ack_does_not_return_with_its_cause_after_another_failure)
+{
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 3);
+    agent_start("a", LIMITED);
+    advance_to("03:01");
+    baton_ok("ack backup --reason known");
+    program_install(EVERY_HOST, "dump", HOUR_MS, 0);
+    advance_to("03:15");
+    expect(!is_acknowledged("backup"));
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 3);
+    advance_to("03:21");
+    expect(!is_acknowledged("backup"));
+}
+
 SCENARIO(an_ack_covers_the_hosts_of_all_attempts)
 {
     for (const char *name = "abc"; *name != 0; name++) {
@@ -270,6 +300,25 @@ SCENARIO(an_ack_of_no_host_covers_misses_but_no_failure_of_another_client)
                  "failed&exit_code=3");
     advance_to("03:32");
     expect_json(http("GET /status/backup"), "{'state': 'no_host', 'acknowledgement': null}");
+}
+
+SCENARIO(an_ack_of_no_host_covers_only_the_lost_lock_of_an_absent_host)
+{
+    program_install(EVERY_HOST, "dump", HOUR_MS, 0);
+    agent_start("a", "jobs: [{job: backup, cron: '*/10 * * * *', ttl: 7m, command: [dump]}]");
+    advance_to("03:01");
+    host("a")->is_cut_off = true;
+    advance_to("03:05");
+    baton_ok("ack backup --reason 'in repair'");
+    advance_to("03:30:01");
+    expect_firing("backup", "03:00", "{'reason': 'holder_lost'}");
+    expect(is_acknowledged("backup"));
+    http("POST /locks/backup {'holder': 'peer', 'ttl_ms': 60000, 'occurrence': '%s'}", occurrence_of("03:30"));
+    advance_to("03:32");
+    expect(!is_acknowledged("backup"));
+    advance_to("03:55"); /* the newest problem is a miss again */
+    expect(!is_acknowledged("backup"));
+    host("a")->is_cut_off = false;
 }
 
 /* In the next two, the request arrives before its node has applied the entry that enabled the feature version. */
