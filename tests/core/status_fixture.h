@@ -1,0 +1,62 @@
+/* status_fixture: agents and members for the schedule "job" of firings.h, and its status. */
+#ifndef BATON_TESTS_CORE_STATUS_FIXTURE_H
+#define BATON_TESTS_CORE_STATUS_FIXTURE_H
+
+#include "core/status.h"
+#include "firings.h"
+
+#define HOURLY ((struct timetable_definition){.every_ms = HOUR_MS, .window_ms = 10 * MINUTE_MS})
+
+extern struct job_summary summary; /* both of the last look */
+extern struct job_status job;
+
+struct status_time now_of(const struct fixture *f);
+int64_t wall_of(int64_t s);
+
+/* Returns the selected ids, each followed by a space. */
+const char *scan_all(struct fixture *f, struct status_scan *scan);
+/* Returns the name of the state. It also checks that the cached scan agrees with a fresh derivation. */
+const char *look(struct fixture *f);
+#define expect_state(f, name) assert_string_equal(look(f), name)
+#define expect_since(f, name, s)                                                                                       \
+    do {                                                                                                               \
+        expect_state(f, name);                                                                                         \
+        assert_int_equal(job.since_wall_ms, wall_of(s));                                                               \
+    } while (0)
+
+struct beat {
+    const char *host;
+    const char *agent; /* "a" when NULL */
+    const char *jobs;  /* "job" when NULL */
+    bool cannot_start;
+    bool is_stopping;
+};
+
+void beat(struct fixture *f, struct beat given);
+void time_out(struct fixture *f, const char *host);
+void declare(struct fixture *f, const char *host, uint64_t estimate_ms);
+
+/* Agents on h1 and h2 declare the job. */
+void open_with_agents(struct fixture *f);
+
+/* Cluster time stands still meanwhile. */
+void outage(struct fixture *f, int64_t s);
+void entry_at(struct fixture *f, int64_t s);
+uint64_t grant_for_an_hour(struct fixture *f, const char *holder);
+
+/* ---- rolling jobs ---- */
+
+/* "job@HOST", and `end`. Valid until the next call. */
+const char *member_id(const char *host, const char *end);
+void join(struct fixture *f, const char *host, bool halts);
+void open_rolling(struct fixture *f, bool halts);
+
+/* No firing may be left out. */
+void tick_all_at(struct fixture *f, int64_t s);
+
+/* For the current firing. */
+const struct outcome *member_ask(struct fixture *f, const char *host, enum firing_reason decline);
+void member_run(struct fixture *f, const char *host, enum run_outcome outcome);
+void forget(struct fixture *f, const char *host);
+
+#endif
