@@ -159,6 +159,49 @@ static void acks_are_bounded_and_expired_ones_make_room(void **state)
     fixture_close(&f);
 }
 
+static void an_acquire_is_no_action_even_with_an_origin(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    const struct command acquire = {COMMAND_ACQUIRE, .acquire = {.schedule_id = slice_of("job"),
+                                                                 .holder = slice_of("h1"),
+                                                                 .idempotency_key = slice_of("key"),
+                                                                 .is_endless = true}};
+    assert_int_equal(apply(&f, signed_by(acquire, "x")), OUTCOME_DONE);
+    expect_actions(&f, (struct action_query){0}, "");
+    fixture_close(&f);
+}
+
+static void a_query_by_job_leaves_out_a_group_of_that_name_and_an_empty_subject(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    const struct fleet_item empty = {FLEET_ACTION,
+                                     .action = {1, ACTION_PAUSE, slice_of(""), .origin.actor = slice_of("x")}};
+    assert_int_equal(lock_table_load_fleet_item(f.table, &empty), ERROR_NONE);
+    const struct command group = {COMMAND_PUT_GROUP, .put_group = {slice_of("db"), 1}};
+    assert_int_equal(apply(&f, signed_by(group, "y")), OUTCOME_DONE);
+    assert_int_equal(apply(&f, signed_by(pause_of("db"), "z")), OUTCOME_DONE);
+    expect_actions(&f, (struct action_query){0}, ":x db:y db:z ");
+    expect_actions(&f, (struct action_query){.job = slice_of("db")}, "db:z ");
+    fixture_close(&f);
+}
+
+static void an_ack_is_answered_only_by_the_outcome_for_its_job(void **state)
+{
+    (void)state;
+    struct fixture f;
+    fixture_open_newest(&f);
+    const struct command own = ack_of("job", 0);
+    const struct command other = ack_of("other", 0);
+    assert_int_equal(apply(&f, own), OUTCOME_DONE);
+    assert_true(outcome_answers(&f.outcome, &own));
+    assert_false(outcome_answers(&f.outcome, &other));
+    fixture_close(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -167,6 +210,9 @@ int main(void)
         cmocka_unit_test(a_subject_keeps_its_newest_actions),
         cmocka_unit_test(settings_do_not_push_out_operations),
         cmocka_unit_test(acks_are_bounded_and_expired_ones_make_room),
+        cmocka_unit_test(an_acquire_is_no_action_even_with_an_origin),
+        cmocka_unit_test(a_query_by_job_leaves_out_a_group_of_that_name_and_an_empty_subject),
+        cmocka_unit_test(an_ack_is_answered_only_by_the_outcome_for_its_job),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -322,6 +322,45 @@ static void a_transfer_names_its_target(void **state)
     fixture_close(&f);
 }
 
+static void the_flags_of_a_heartbeat_need_feature_version_6(void **state)
+{
+    (void)state;
+    (void)heartbeat();
+    assert_int_equal(rules_version_needed(&command), RULES_VERSION_FLEET);
+    heartbeat()->is_displaced = true;
+    assert_int_equal(rules_version_needed(&command), RULES_VERSION_REPORTS);
+    heartbeat()->keeps_report = true;
+    assert_int_equal(rules_version_needed(&command), RULES_VERSION_REPORTS);
+}
+
+static void a_notifier_cannot_take_the_name_of_a_member_that_has_never_run(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    member_acquire(&f)->decline = FIRING_REASON_DECLINED;
+    expect_code(fixture_apply(&f, &command), OUTCOME_FROZEN);
+    notifier(0)->schedule_id = TEXT("job@h1");
+    expect_code(fixture_apply(&f, &command), OUTCOME_NAME_IN_USE);
+    notifier(0)->schedule_id = TEXT("job@h2");
+    expect_code(fixture_apply(&f, &command), OUTCOME_DONE);
+    fixture_close(&f);
+}
+
+static void a_notifier_stores_no_state_once_its_name_has_a_timetable(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    (void)notifier(0);
+    expect_code(fixture_apply(&f, &command), OUTCOME_DONE);
+    notifier(fixture_take(&f, "h1"))->state = TEXT("{}");
+    expect_code(fixture_apply(&f, &command), OUTCOME_DONE);
+    expect_code(firings_put(&f, "h1", (struct declaration){.definition = every(MINUTELY)}), OUTCOME_DONE);
+    expect_code(fixture_apply(&f, &command), OUTCOME_LOCK_LOST);
+    fixture_close(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -343,6 +382,9 @@ int main(void)
         cmocka_unit_test(an_acquire_is_granted_without_its_overlong_source),
         cmocka_unit_test(a_full_group_and_a_pause_can_be_waited_out),
         cmocka_unit_test(a_transfer_names_its_target),
+        cmocka_unit_test(the_flags_of_a_heartbeat_need_feature_version_6),
+        cmocka_unit_test(a_notifier_cannot_take_the_name_of_a_member_that_has_never_run),
+        cmocka_unit_test(a_notifier_stores_no_state_once_its_name_has_a_timetable),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

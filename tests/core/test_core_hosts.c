@@ -338,6 +338,31 @@ static void an_agent_finds_no_trigger_of_another_job(void **state)
     fixture_close(&f);
 }
 
+static void a_drain_ends_with_the_last_portion_and_feature_version_5_has_only_one(void **state)
+{
+    (void)state;
+    const struct command drain = {COMMAND_PUT_DRAIN,
+                                  .put_drain = {slice_of("gone"), slice_of("ops"), slice_of("why"), 0}};
+    const struct command forget = {COMMAND_FORGET_HOST, .forget_host = {slice_of("gone")}};
+    const struct ask ask = {.holder = "gone", .ttl_ms = MINUTE_MS};
+    for (uint32_t version = RULES_VERSION_FLEET; version <= RULES_VERSION_HOST_PORTIONS; version++) {
+        struct fixture f;
+        char name[16];
+        firings_open_under(&f, version, MINUTELY);
+        for (unsigned i = 0; i < 501; i++) {
+            join(&f, name_of(name, i), "gone");
+        }
+        expect_code(fixture_apply(&f, &drain), OUTCOME_DONE);
+        if (version == RULES_VERSION_HOST_PORTIONS) {
+            assert_true(fixture_apply(&f, &forget)->fleet.has_more);
+        }
+        expect_code(fixture_acquire(&f, ask), OUTCOME_FROZEN);
+        assert_false(fixture_apply(&f, &forget)->fleet.has_more);
+        expect_code(fixture_acquire(&f, ask), OUTCOME_DONE);
+        fixture_close(&f);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -355,6 +380,7 @@ int main(void)
         cmocka_unit_test(an_unlisted_host_is_recorded_under_any_wall_clock),
         cmocka_unit_test(a_time_out_ignores_an_impossible_last_heartbeat),
         cmocka_unit_test(an_agent_finds_no_trigger_of_another_job),
+        cmocka_unit_test(a_drain_ends_with_the_last_portion_and_feature_version_5_has_only_one),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -1,4 +1,4 @@
-/* Snapshots with agents, drains, halts and other fields of feature version 5 that no command would produce are refused. */
+/* Snapshots with agents, drains, halts and other fields of feature versions 5 and 6 that no command would produce are refused. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -72,6 +72,11 @@ TOO_NEW(CHANGE_DEFINE)
     X(long_source, image->timetable.info.source = LONG_NAME)                                                           \
     X(long_description, image->timetable.info.description = long_slice(LIMIT_REASON_BYTES + 1))                        \
     X(long_estimate, image->timetable.info.estimate_ms = LIMIT_TTL_MS + 1)                                             \
+    X(long_expectation, image->timetable.info.expected_every_ms = LIMIT_NUMBER_MAX + 1)                                \
+    X(late_expectation, (image->timetable.info.expected_every_ms = 1, image->timetable.expected_wall_ms = BAD_WALL))   \
+    X(time_of_no_expectation, image->timetable.expected_wall_ms = 1)                                                   \
+    X(late_first_request, image->timetable.info.first_request_within_ms = LIMIT_NUMBER_MAX + 1)                        \
+    X(late_last_request, image->timetable.info.last_request_within_ms = LIMIT_NUMBER_MAX + 1)                          \
     X(partly_unlisted, image->timetable.unlisted = long_slice(1))                                                      \
     X(many_unlisted, image->timetable.unlisted = long_slice(DRAFT_UNLISTED_BYTES + UNLISTED_BYTES))                    \
     X(early_loss, image->timetable.hostless_wall_ms = -1)                                                              \
@@ -145,11 +150,14 @@ static struct lock_table *table;
 static struct drain_image drain;
 static struct job_list_image list;
 static struct agent_image agent;
+static struct action_image action;
 
 static bool load(enum fleet_item_kind kind)
 {
-    const struct fleet_item items[] = {
-        {FLEET_DRAIN, .drain = drain}, {FLEET_JOB_LIST, .list = list}, {FLEET_AGENT, .agent = agent}};
+    const struct fleet_item items[] = {{FLEET_DRAIN, .drain = drain},
+                                       {FLEET_JOB_LIST, .list = list},
+                                       {FLEET_AGENT, .agent = agent},
+                                       {FLEET_ACTION, .action = action}};
     return lock_table_load_fleet_item(table, &items[kind]) == ERROR_NONE;
 }
 
@@ -169,6 +177,11 @@ static void load_until(enum fleet_item_kind kind)
                                  TEXT(""),
                                  .forget_after_ms = 1000,
                                  .jobs_hash = job_lines_hash(list.jobs, list.definitions)};
+    action = (struct action_image){.kind = ACTION_ACK,
+                                   .subject = TEXT("job"),
+                                   .origin = {TEXT("ops"), .reason = TEXT("why")},
+                                   .at_ms = 10,
+                                   .causes = long_slice(ACK_CAUSE_BYTES)};
     for (enum fleet_item_kind before = FLEET_DRAIN; before < kind; before++) {
         assert_true(load(before));
     }
@@ -228,6 +241,11 @@ static void unsound_job_lists_are_refused(void **state)
     expect_refused(FLEET_JOB_LIST, list.jobs = TEXT("a\nb"));
     expect_refused(FLEET_JOB_LIST, list.jobs = around_long_name("", "\n"));
     expect_refused(FLEET_JOB_LIST, list.jobs = numbered_lines(LIMIT_AGENT_JOBS + 1));
+    expect_refused(FLEET_JOB_LIST, list.definitions = TEXT("09a/"));
+    expect_refused(FLEET_JOB_LIST, list.definitions = TEXT("09a:"));
+    expect_refused(FLEET_JOB_LIST, list.definitions = TEXT("09ag"));
+    expect_refused(FLEET_JOB_LIST, list.definitions = TEXT("09a"));
+    expect_refused(FLEET_JOB_LIST, list.jobs = list.definitions = TEXT(""));
     expect_refused(FLEET_JOB_LIST, list.lost_wall_ms = -1);
     expect_refused(FLEET_JOB_LIST, list.lost_wall_ms = BAD_WALL);
     expect_refused(FLEET_JOB_LIST, list.orphan_index = LIMIT_NUMBER_MAX + 1);
@@ -260,6 +278,11 @@ static void unsound_agents_are_refused(void **state)
     expect_refused(FLEET_AGENT, agent.since_wall_ms = BAD_WALL);
     expect_refused(FLEET_AGENT, agent.seen_wall_ms = BAD_WALL);
     expect_refused(FLEET_AGENT, agent.last_down_wall_ms = BAD_WALL);
+    expect_refused(FLEET_AGENT, agent.rejected_wall_ms = BAD_WALL);
+    expect_refused(FLEET_AGENT, agent.cloned_wall_ms = BAD_WALL);
+    expect_refused(FLEET_AGENT, agent.clone_seen_wall_ms = BAD_WALL);
+    expect_refused(FLEET_AGENT, agent.rejection = TEXT(""));
+    expect_refused(FLEET_AGENT, agent.rejection = long_slice(LIMIT_REASON_BYTES + 1));
     expect_refused(FLEET_AGENT, agent.jobs_hash++);
     expect_refused(FLEET_AGENT, load(FLEET_AGENT));
     expect_bounded(FLEET_AGENT, table->fleet.agents.count, LIMIT_AGENTS);
@@ -283,6 +306,77 @@ static void a_job_list_needs_an_available_agent_or_the_time_of_its_loss(void **s
     }
 }
 
+/* ---- feature version 6 ---- */
+
+static void open_under_version_5(struct specimen *specimen)
+{
+    open_old(specimen);
+    specimen->numbers.rules_version = RULES_VERSION_FLEET;
+}
+
+static void open_declared(struct specimen *specimen)
+{
+    firings_open_with(&specimen->f, MINUTELY);
+    specimen_take(specimen);
+}
+
+#define EXPECTATIONS(X)                                                                                                \
+    X(expectation, image->timetable.info.expected_every_ms = LIMIT_NUMBER_MAX)                                         \
+    X(first_request, image->timetable.info.first_request_within_ms = LIMIT_NUMBER_MAX)                                 \
+    X(last_request, image->timetable.info.last_request_within_ms = LIMIT_NUMBER_MAX)
+EXPECTATIONS(CHANGE_DEFINE)
+
+static void expectations_need_feature_version_6_and_show_in_the_digest(void **state)
+{
+    (void)state;
+    static const struct change changes[] = {EXPECTATIONS(CHANGE_ROW)};
+    expect_hostile(open_under_version_5, changes, sizeof changes / sizeof changes[0]);
+    expect_sound(open_declared, changes, sizeof changes / sizeof changes[0]);
+}
+
+static void details_of_reports_and_actions_need_feature_version_6(void **state)
+{
+    (void)state;
+    for (enum fleet_item_kind kind = FLEET_JOB_LIST; kind <= FLEET_ACTION; kind++) {
+        load_until(kind);
+        list.definitions = TEXT("09af");
+        agent.rejection = long_slice(LIMIT_REASON_BYTES);
+        table->numbers.rules_version = RULES_VERSION_FLEET;
+        assert_false(load(kind));
+        table->numbers.rules_version = RULES_VERSION_REPORTS;
+        assert_true(load(kind));
+    }
+}
+
+static void unsound_acks_are_refused(void **state)
+{
+    (void)state;
+    expect_refused(FLEET_ACTION, action.at_ms++);
+    expect_refused(FLEET_ACTION, action.wall_ms = BAD_WALL);
+    expect_refused(FLEET_ACTION, action.kind = ACTION_PAUSE);
+    expect_refused(FLEET_ACTION, action.causes = NOTHING);
+    expect_refused(FLEET_ACTION, action.causes = long_slice(ACK_CAUSE_BYTES + 1));
+    expect_refused(FLEET_ACTION, load(FLEET_ACTION));
+    expect_bounded(FLEET_ACTION, table->state_bytes, LIMIT_STATE_BYTES);
+}
+
+static void recorded_actions_ascend_and_are_bounded(void **state)
+{
+    (void)state;
+    load_until(FLEET_ACTION);
+    action.causes = NOTHING;
+    for (action.number = 1; action.number <= LIMIT_SUBJECT_ACTIONS; action.number++) {
+        assert_true(load(FLEET_ACTION));
+        assert_false(load(FLEET_ACTION));
+    }
+    assert_false(load(FLEET_ACTION));
+    action.subject = TEXT("other");
+    action.number = LIMIT_NUMBER_MAX + 1;
+    assert_false(load(FLEET_ACTION));
+    action.number--;
+    assert_true(load(FLEET_ACTION));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -291,6 +385,10 @@ int main(void)
         cmocka_unit_test(unsound_job_lists_are_refused),
         cmocka_unit_test(unsound_agents_are_refused),
         cmocka_unit_test(a_job_list_needs_an_available_agent_or_the_time_of_its_loss),
+        cmocka_unit_test(expectations_need_feature_version_6_and_show_in_the_digest),
+        cmocka_unit_test(details_of_reports_and_actions_need_feature_version_6),
+        cmocka_unit_test(unsound_acks_are_refused),
+        cmocka_unit_test(recorded_actions_ascend_and_are_bounded),
     };
     int n_failed = cmocka_run_group_tests(tests, NULL, NULL);
     lock_table_close(table);

@@ -481,6 +481,31 @@ static void refusals_open_a_bounded_number_of_records(void **state)
     fixture_close(&f);
 }
 
+static const struct outcome *ask_in_group(struct fixture *f, const char *id, const char *job, const char *group)
+{
+    struct command command = member_ask("");
+    command.acquire.schedule_id = slice_of(id);
+    command.acquire.holder = member_host(slice_of(id), slice_of(job));
+    command.acquire.constraints.job = slice_of(job);
+    command.acquire.constraints.group = slice_of(group);
+    return apply(f, command);
+}
+
+/* "a@b@h2" is the job "a@b" on "h2", and not the job "a" on "b@h2". */
+static void an_absent_member_of_another_job_excuses_no_halt(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    expect_code(fixture_release(&f, "a@h1", ask_in_group(&f, "a@h1", "a", "g")->grant.token, RUN_FAILED), OUTCOME_DONE);
+    expect_code(ask_in_group(&f, "a@b@h2", "a@b", NULL), OUTCOME_DONE);
+    const struct agent_report report = {slice_of("1"), HOUR_MS, slice_of("a@b@h2\n"), .cannot_start = slice_of("")};
+    const struct heartbeat_command last = {slice_of("h2"), slice_of("agent"), .report = report, .is_stopping = true};
+    expect_code(apply(&f, (struct command){COMMAND_HEARTBEAT, .heartbeat = last}), OUTCOME_DONE);
+    assert_int_equal(ask_in_group(&f, "c@b@h2", "c", "g")->notes.obstacle, OBSTACLE_HALT);
+    fixture_close(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -506,6 +531,7 @@ int main(void)
         cmocka_unit_test(the_late_success_of_a_forgotten_run_counts_for_its_job),
         cmocka_unit_test(a_refusal_after_the_window_or_far_ahead_makes_no_record),
         cmocka_unit_test(refusals_open_a_bounded_number_of_records),
+        cmocka_unit_test(an_absent_member_of_another_job_excuses_no_halt),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

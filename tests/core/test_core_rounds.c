@@ -432,6 +432,43 @@ static void a_report_and_a_private_group_are_bounded(void **state)
     fixture_close(&fleet.f);
 }
 
+static void a_host_is_held_neither_by_its_own_fault_nor_by_that_of_a_later_stage(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_fleet(&fleet, 1, (struct constraints){.parallel = 1, .staging = STAGING_REPORTED});
+    join(&fleet, 1, (struct constraints){.parallel = 1, .staging = STAGING_FIXED, .stage = 3});
+    beat(&fleet, 1, true);
+    assert_int_equal(report(&fleet, 0, 1), OBSTACLE_NONE);
+    end(&fleet, 0, RUN_FAILED);
+    begin_round(&fleet, HOUR_S);
+    assert_int_equal(report(&fleet, 0, 2), OBSTACLE_NONE);
+    fixture_close(&fleet.f);
+}
+
+static void a_repeated_decline_replaces_only_the_message_of_its_own_trigger(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *key;
+        const char *message;
+        const char *newest;
+    } declines[] = {{"a", "one", "one"}, {"b", "two", "two"}, {"a", "three", "two"}, {"b", "four", "four"}};
+    struct fleet fleet;
+    open_fleet(&fleet, 1, (struct constraints){.parallel = 1, .staging = STAGING_REPORTED});
+    for (size_t i = 0; i < sizeof declines / sizeof declines[0]; i++) {
+        expect_code(trigger(&fleet, "job", declines[i].key, false), OUTCOME_DONE);
+        struct command command = request_of(&fleet, 0);
+        command.acquire.decline = FIRING_REASON_DECLINED;
+        command.acquire.decline_message = slice_of(declines[i].message);
+        assert_int_equal(send(&fleet, 0, command), OBSTACLE_DECLINED);
+        struct firing_view newest = {0};
+        assert_int_equal(lock_table_firings(fleet.f.table, slice_of(ids[0]), 1, &newest), 1);
+        expect_text(newest.message, declines[i].newest);
+    }
+    fixture_close(&fleet.f);
+}
+
 /* ---- reboots ---- */
 
 static uint64_t take(struct fleet *fleet, const char *job, unsigned i)
@@ -531,6 +568,8 @@ int main(void)
         cmocka_unit_test(one_host_reboots_at_a_time_for_whatever_job),
         cmocka_unit_test(a_reboot_ignores_notifiers_and_locks_without_an_end),
         cmocka_unit_test(a_host_that_does_not_return_fails_and_halts_the_job),
+        cmocka_unit_test(a_host_is_held_neither_by_its_own_fault_nor_by_that_of_a_later_stage),
+        cmocka_unit_test(a_repeated_decline_replaces_only_the_message_of_its_own_trigger),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
