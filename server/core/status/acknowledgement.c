@@ -25,7 +25,7 @@ static const char *cause_name(const struct job_status *status)
     case CAUSE_MEMBER_DOWN:
         return "host_down";
     case CAUSE_OVERRUN:
-        return "overrun";
+        return "overrun 0"; /* as in search_add_lock */
     case CAUSE_OVERDUE:
         return "overdue";
     default:
