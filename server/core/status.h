@@ -237,6 +237,7 @@ struct job_summary {
     /* The part that gives the job its state. */
     struct name_copy worst;
     enum job_state worst_state;
+    uint64_t worst_success_ms; /* 0: none */
     struct part_problem worst_problem;
     struct job_cause cause;
     uint8_t cause_holder[LIMIT_NAME_BYTES];

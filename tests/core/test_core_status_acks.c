@@ -121,6 +121,22 @@ static void a_host_that_returns_between_the_walks_stays_acknowledged(void **stat
     }
 }
 
+static void the_success_of_another_host_ends_no_ack_between_the_walks(void **state)
+{
+    (void)state;
+    struct fixture f = {0};
+    open_round(&f);
+    time_out(&f, "h1");
+    acknowledge(&f);
+    firings_at(&f, 1);
+    member_run(&f, "h2", RUN_SUCCEEDED);
+    assert_true(is_acknowledged(&f, "failing"));
+    walk_first(&f);
+    join(&f, "h1", false);
+    expect_still_acknowledged(&f, CAUSE_MEMBER_DOWN);
+    fixture_close(&f);
+}
+
 static void a_failure_whose_host_is_drained_between_the_walks_stays_acknowledged(void **state)
 {
     (void)state;
@@ -316,6 +332,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_overrun_that_ends_between_the_walks_stays_acknowledged),
         cmocka_unit_test(a_host_that_returns_between_the_walks_stays_acknowledged),
+        cmocka_unit_test(the_success_of_another_host_ends_no_ack_between_the_walks),
         cmocka_unit_test(a_failure_whose_host_is_drained_between_the_walks_stays_acknowledged),
         cmocka_unit_test(an_overdue_host_stays_acknowledged_until_its_success_is_seen),
         cmocka_unit_test(an_ack_of_a_failure_does_not_cover_an_overdue_policy),

@@ -210,7 +210,8 @@ void status_job_causes(struct lock_table *table, const struct job_summary *summa
         }
     }
     if (causes->n == 0 || status->state == JOB_NO_HOST) {
-        causes_add(causes, cause_name(status), status->cause.holder, status->success_ms);
+        causes_add(causes, cause_name(status), status->cause.holder,
+                   status->state == JOB_NO_HOST ? status->success_ms : summary->worst_success_ms);
     }
 }
 

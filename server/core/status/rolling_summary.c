@@ -55,7 +55,7 @@ static bool problem_replace(struct part_problem *kept, const struct job_status *
 }
 
 static void summary_add_cause(struct job_summary *summary, const struct job_status *part, int64_t severity,
-                              struct slice id)
+                              const struct schedule_image *image)
 {
     if (severity > summary->worst_problem.rank.keys[0]) {
         summary->since_wall_ms = part->since_wall_ms;
@@ -67,7 +67,8 @@ static void summary_add_cause(struct job_summary *summary, const struct job_stat
         summary->worst_state = part->state;
         summary->cause = part->cause;
         summary->cause.holder = text_keep(summary->cause_holder, part->cause.holder);
-        name_copy_set(&summary->worst, id);
+        summary->worst_success_ms = image->has_success ? image->last_success_ms : 0;
+        name_copy_set(&summary->worst, image->id);
     }
 }
 
@@ -133,7 +134,7 @@ static void summary_add_part(struct job_summary *summary, const struct lock_tabl
     const struct schedule_image *image = &table->draft.image;
     const struct part part = {image->id, part_host(table), status->state, marks};
     enum standing standing = tally_add(&summary->tally, table, &part);
-    summary_add_cause(summary, status, ((int64_t)standing + 1) * JOB_STATES - status->state, image->id);
+    summary_add_cause(summary, status, ((int64_t)standing + 1) * JOB_STATES - status->state, image);
     if ((marks & PART_ANY_OVERDUE) != 0 && drains_find(table, part.host) == NULL) {
         overdue_hosts_add((marks & PART_OVERDUE) != 0 ? &summary->overdue : &summary->overdue_skipping, &part,
                           &status->overdue);
