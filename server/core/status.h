@@ -162,8 +162,9 @@ struct job_notes {
 struct job_causes {
     uint8_t hashes[LIMIT_ACK_CAUSES][ACK_CAUSE_BYTES];
     size_t n;
-    bool has_more;       /* than fit */
-    uint64_t success_ms; /* cluster time of the newest success where there is a problem now; 0: none */
+    bool has_more;        /* than fit */
+    bool has_new_failure; /* since the stored acknowledgement, which does not cover it */
+    uint64_t success_ms;  /* cluster time of the newest success where there is a problem now; 0: none */
 };
 
 struct job_status {
@@ -198,7 +199,7 @@ struct job_status {
     struct overdue overdue;
     uint64_t success_ms;            /* cluster time of the last success; 0: never */
     const struct action_image *ack; /* that covers all of its problems; NULL: none does */
-    size_t n_failed_hosts;          /* the first of job_visit_failed_hosts, by name; none for a rolling job */
+    size_t n_failed_hosts; /* that failed for the shown reason since the last success; none for a rolling job */
     struct slice failed_hosts[STATUS_DETAILS];
     size_t n_holders;
     struct job_holder holders[LIMIT_SLOTS];

@@ -1,7 +1,7 @@
 /* An acknowledgement holds while every cause that the job has, with its host, is one that it has stored. A status shows only one cause,
  * so each is looked for by itself, whatever the state. Unless it has a period, a success ends an acknowledgement; in a rolling job that
- * is so for each host by itself. A job that is not rolling moves between its hosts, so each of its failures since the last success
- * is a cause. */
+ * is so for each host by itself. A job that is not rolling moves between its hosts, so its failure is a cause on each host that has had
+ * it since the last success. Each failure after the acknowledgement must be covered too, even if it is not the newest problem. */
 #include <stdio.h>
 
 #include "base/checksum.h"
@@ -80,8 +80,8 @@ struct cause_search {
     struct job_causes *causes;
     const struct lock_table *table;
     uint64_t success_ms;
-    bool is_part;
-    bool is_absent; /* the member's host, or all hosts of the job */
+    enum firing_reason reason;      /* of the newest problem */
+    const struct table_action *ack; /* NULL: the job has none */
     size_t n_overruns;
     struct slice overrunning[LIMIT_SLOTS];
 };
@@ -112,24 +112,35 @@ static void search_add_absent_host(void *arg, struct slice host)
     }
 }
 
-/* What only follows from another cause is none: a turn that is missed because of another host, and what an absence costs. */
-static bool problem_is_cause(const struct cause_search *search, enum firing_reason reason, struct slice host)
-{
-    if (!search->is_absent) {
-        return !search->is_part || reason_blame(reason) > 0;
-    }
-    if (reason == FIRING_REASON_HOLDER_LOST) {
-        return !search->is_part && job_deciding_agent(search->table, host, search->table->draft.image.id) == NULL;
-    }
-    return firing_reason_is_failure(reason);
-}
-
-static void search_add_problem(void *arg, enum firing_reason reason, struct slice host)
+static void search_add_failed_host(void *arg, const struct firing_image *failure)
 {
     struct cause_search *search = arg;
-    if (problem_is_cause(search, reason, host)) {
-        causes_add(search->causes, firing_reason_name(reason), host, search->success_ms);
+    if (failure->reason == search->reason) {
+        causes_add(search->causes, firing_reason_name(failure->reason), failure->holder, search->success_ms);
     }
+}
+
+/* An acknowledged absence covers the loss of that host's lock. A start that fails is no problem while another host runs the job. */
+static void search_check_failure(void *arg, const struct firing_image *failure)
+{
+    struct cause_search *search = arg;
+    const struct action_image *ack = &search->ack->image;
+    uint8_t hash[ACK_CAUSE_BYTES];
+    cause_hash(firing_reason_name(failure->reason), failure->holder, hash);
+    bool is_covered = hashes_contain(ack->causes, hash) || (failure->reason == FIRING_REASON_HOLDER_LOST &&
+                                                            causes_cover_absence(ack->causes, failure->holder));
+    if (!is_covered && firing_reason_is_failure(failure->reason) && failure->ended_wall_ms > ack->wall_ms) {
+        search->causes->has_new_failure = true;
+    }
+}
+
+/* What only follows from another cause is none: a turn that is missed because of another host, and what an absence costs. */
+static bool problem_is_cause(const struct derivation *derivation, enum firing_reason reason, bool is_absent)
+{
+    if (is_absent) {
+        return firing_reason_is_failure(reason) && reason != FIRING_REASON_HOLDER_LOST;
+    }
+    return !derivation->is_part || reason_blame(reason) > 0;
 }
 
 /* `own` is from job_derive_own_state, and `state` is that of the job. */
@@ -141,7 +152,8 @@ static void causes_add_schedule(struct job_causes *causes, struct derivation *de
     const struct firing_image *problem = &own->history.problem.view.record;
     struct cause_search search = {.causes = causes,
                                   .table = table,
-                                  .is_part = derivation->is_part,
+                                  .reason = problem->reason,
+                                  .ack = acks_find(table, schedule_job(image)),
                                   .success_ms = image->has_success ? image->last_success_ms : 0};
     if (state == JOB_NO_HOST) {
         job_visit_hosts(table, image->id, search_add_absent_host, &search);
@@ -157,12 +169,14 @@ static void causes_add_schedule(struct job_causes *causes, struct derivation *de
     if (image->rolling.halt.token != 0) {
         causes_add(causes, firing_reason_name(problem->reason), image->rolling.halt.holder, search.success_ms);
     }
-    search.is_absent = is_down || state == JOB_NO_HOST;
-    if (own->history.n_problems > 0) {
-        search_add_problem(&search, problem->reason, problem->holder);
+    if (own->history.n_problems > 0 && problem_is_cause(derivation, problem->reason, is_down || state == JOB_NO_HOST)) {
+        causes_add(causes, firing_reason_name(problem->reason), problem->holder, search.success_ms);
+        if (!derivation->is_part) {
+            job_visit_failures(&derivation->table->draft, &own->history, search_add_failed_host, &search);
+        }
     }
-    if (!search.is_part) {
-        job_visit_failures(&derivation->table->draft, &own->history, search_add_problem, &search);
+    if (search.ack != NULL) {
+        job_visit_failures(&derivation->table->draft, &own->history, search_check_failure, &search);
     }
     if (own->is_policy_overdue) {
         causes_add(causes, "overdue", schedule_has_job(image) ? part_host(table) : slice_of(NULL), search.success_ms);
@@ -226,7 +240,7 @@ const struct action_image *job_find_ack(const struct derivation *derivation, con
     const struct action_image *ack = &stored->image;
     struct job_causes causes;
     status_job_causes(derivation->table, summary, derivation->now, status, &causes);
-    bool holds = !causes.has_more && (ack->ttl_ms != 0 || causes.success_ms <= ack->at_ms);
+    bool holds = !causes.has_more && !causes.has_new_failure && (ack->ttl_ms != 0 || causes.success_ms <= ack->at_ms);
     for (size_t i = 0; holds && i < causes.n; i++) {
         holds = hashes_contain(ack->causes, causes.hashes[i]);
     }

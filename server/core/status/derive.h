@@ -66,7 +66,7 @@ unsigned reason_blame(enum firing_reason reason);
 size_t job_recent_firings(struct schedule_draft *draft, size_t most, struct job_firing *firings);
 struct job_history job_derive_history(struct derivation *derivation);
 /* If the job has a problem, visits its failures since the last success, some of them twice. */
-typedef void failure_visit(void *arg, enum firing_reason reason, struct slice host);
+typedef void failure_visit(void *arg, const struct firing_image *failure);
 void job_visit_failures(struct schedule_draft *draft, const struct job_history *history, failure_visit *visit,
                         void *arg);
 bool job_has_run_outside_ledger(struct schedule_draft *draft);

@@ -399,7 +399,8 @@ void job_visit_failures(struct schedule_draft *draft, const struct job_history *
     for (size_t i = image->n_runs; i-- > 0;) {
         const struct run_image *run = &image->runs[i];
         if (run_verdict(run) == VERDICT_PROBLEM && (!image->has_success || run->ended_ms > image->last_success_ms)) {
-            visit(arg, firing_of_run(run).view.record.reason, run->holder);
+            const struct job_firing firing = firing_of_run(run);
+            visit(arg, &firing.view.record);
         }
     }
     for (size_t i = 0; image->has_timetable && ledger_reach(draft, i); i++) {
@@ -409,7 +410,7 @@ void job_visit_failures(struct schedule_draft *draft, const struct job_history *
         }
         if (record->state == FIRING_FAILED && slice_is_present(record->holder) &&
             (!image->has_success || record->ended_wall_ms > image->last_success_wall_ms)) {
-            visit(arg, record->reason, record->holder);
+            visit(arg, record);
         }
     }
 }

@@ -48,12 +48,13 @@ static void add_part_holders(void *arg, struct derivation *derivation, uint32_t 
     }
 }
 
-static void add_failed_host(void *arg, enum firing_reason reason, struct slice host)
+static void add_failed_host(void *arg, const struct firing_image *failure)
 {
     struct job_status *status = arg;
-    if (reason != status->history.problem.view.record.reason) {
+    if (failure->reason != status->history.problem.view.record.reason) {
         return;
     }
+    const struct slice host = failure->holder;
     struct slice *hosts = status->failed_hosts;
     size_t at = 0;
     while (at < status->n_failed_hosts && slice_compare(hosts[at], host) < 0) {

@@ -102,12 +102,12 @@ SCENARIO(an_ack_covers_every_host_that_has_failed_since_the_last_success)
     expect(!is_acknowledged("backup"));
 }
 
-#define LIMITED "jobs: [{job: backup, cron: '*/10 * * * *', max_runtime: 1m, command: [dump]}]"
+#define LIMITED(more) "jobs: [{job: backup, cron: '*/10 * * * *', max_runtime: 1m, command: [dump]" more "}]"
 
 SCENARIO(an_ack_ends_when_a_rerun_of_an_older_firing_fails_for_another_reason)
 {
     program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 3);
-    agent_start("a", LIMITED);
+    agent_start("a", LIMITED(""));
     advance_to("03:11");
     baton_ok("ack backup --reason known");
     program_install(EVERY_HOST, "dump", HOUR_MS, 0);
@@ -118,10 +118,10 @@ SCENARIO(an_ack_ends_when_a_rerun_of_an_older_firing_fails_for_another_reason)
     expect(is_acknowledged("backup"));
 }
 
-SCENARIO(an_ack_does_not_return_with_its_cause_after_another_failure)
+static void check_that_an_ack_does_not_return(const char *yaml)
 {
     program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 3);
-    agent_start("a", LIMITED);
+    agent_start("a", yaml);
     advance_to("03:01");
     baton_ok("ack backup --reason known");
     program_install(EVERY_HOST, "dump", HOUR_MS, 0);
@@ -130,6 +130,41 @@ SCENARIO(an_ack_does_not_return_with_its_cause_after_another_failure)
     program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 3);
     advance_to("03:21");
     expect(!is_acknowledged("backup"));
+}
+
+SCENARIO(an_ack_does_not_return_with_its_cause_after_another_failure)
+{
+    check_that_an_ack_does_not_return(LIMITED(""));
+}
+
+SCENARIO(an_ack_of_a_rolling_job_does_not_return_after_another_failure)
+{
+    check_that_an_ack_does_not_return(LIMITED(", hosts: each, on_error: continue, window: 5m"));
+}
+
+SCENARIO(an_ack_does_not_cover_the_cause_of_an_earlier_failure)
+{
+    program_install(EVERY_HOST, "dump", HOUR_MS, 0);
+    agent_start("a", LIMITED(""));
+    advance_to("03:05");
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 3);
+    advance_to("03:11");
+    baton_ok("ack backup --reason known");
+    expect(is_acknowledged("backup"));
+    program_install(EVERY_HOST, "dump", HOUR_MS, 0);
+    advance_to("03:25");
+    expect(!is_acknowledged("backup"));
+}
+
+SCENARIO(an_ack_outlasts_a_failed_start_that_costs_no_firing)
+{
+    program_install(EVERY_HOST, "dump", 10 * SECOND_MS, 3);
+    agent_start("a", BACKUP);
+    advance_to("03:01");
+    baton_ok("ack backup --reason known");
+    advance_to("03:02");
+    peer_release("backup", peer_acquire("backup", ""), "abandoned&exit_code=127");
+    expect(is_acknowledged("backup"));
 }
 
 SCENARIO(an_ack_covers_the_hosts_of_all_attempts)
