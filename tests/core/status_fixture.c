@@ -74,6 +74,12 @@ void time_out(struct fixture *f, const char *host)
     expect_code(fixture_apply(f, &command), OUTCOME_DONE);
 }
 
+void drain(struct fixture *f, const char *host)
+{
+    const struct put_drain_command command = {slice_of(host), slice_of("ops"), slice_of("why"), 0};
+    expect_code(fixture_apply(f, &(struct command){COMMAND_PUT_DRAIN, .put_drain = command}), OUTCOME_DONE);
+}
+
 void declare(struct fixture *f, const char *host, uint64_t estimate_ms)
 {
     const struct declaration declaration = {
@@ -116,14 +122,20 @@ const char *member_id(const char *host, const char *end)
     return id;
 }
 
-void join(struct fixture *f, const char *host, bool halts)
+void join_with(struct fixture *f, const char *host, struct constraints constraints)
 {
     beat(f, (struct beat){.host = host, .jobs = member_id(host, "\n")});
     struct command command = firings_put_command(f, host, (struct declaration){.definition = every(HOURLY)});
     command.put_timetable.schedule_id = slice_of(member_id(host, ""));
     command.put_timetable.has_constraints = true;
-    command.put_timetable.constraints = (struct constraints){.job = slice_of("job"), .parallel = 1, .halts = halts};
+    command.put_timetable.constraints = constraints;
+    command.put_timetable.constraints.job = slice_of("job");
     expect_code(fixture_apply(f, &command), OUTCOME_DONE);
+}
+
+void join(struct fixture *f, const char *host, bool halts)
+{
+    join_with(f, host, (struct constraints){.parallel = 1, .halts = halts});
 }
 
 void open_rolling(struct fixture *f, bool halts)

@@ -34,6 +34,7 @@ struct beat {
 
 void beat(struct fixture *f, struct beat given);
 void time_out(struct fixture *f, const char *host);
+void drain(struct fixture *f, const char *host);
 void declare(struct fixture *f, const char *host, uint64_t estimate_ms);
 
 /* Agents on h1 and h2 declare the job. */
@@ -48,6 +49,7 @@ uint64_t grant_for_an_hour(struct fixture *f, const char *holder);
 
 /* "job@HOST", and `end`. Valid until the next call. */
 const char *member_id(const char *host, const char *end);
+void join_with(struct fixture *f, const char *host, struct constraints constraints);
 void join(struct fixture *f, const char *host, bool halts);
 void open_rolling(struct fixture *f, bool halts);
 

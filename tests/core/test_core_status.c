@@ -273,9 +273,7 @@ static void a_job_has_no_host_two_minutes_after_the_last_one_left(void **state)
     time_out(&f, "h1");
     firings_at(&f, 200);
     expect_state(&f, "new");
-    const struct command drain = {.kind = COMMAND_PUT_DRAIN,
-                                  .put_drain = {slice_of("h2"), slice_of("ops"), slice_of("why"), 0}};
-    expect_code(fixture_apply(&f, &drain), OUTCOME_DONE);
+    drain(&f, "h2");
     firings_at(&f, 319);
     expect_state(&f, "new");
     firings_at(&f, 320); /* without an entry */

@@ -47,12 +47,6 @@ static bool is_acknowledged(struct fixture *f, const char *state)
     return job.ack != NULL;
 }
 
-static void drain(struct fixture *f, const char *host)
-{
-    const struct put_drain_command command = {slice_of(host), slice_of("ops"), slice_of("why"), 0};
-    expect_code(fixture_apply(f, &(struct command){COMMAND_PUT_DRAIN, .put_drain = command}), OUTCOME_DONE);
-}
-
 static void open_round(struct fixture *f)
 {
     open_rolling(f, false);

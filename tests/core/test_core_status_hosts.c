@@ -9,17 +9,6 @@
 
 #include "status_fixture.h"
 
-static void join_with(struct fixture *f, const char *host, struct constraints constraints)
-{
-    beat(f, (struct beat){.host = host, .jobs = member_id(host, "\n")});
-    struct command command = firings_put_command(f, host, (struct declaration){.definition = every(HOURLY)});
-    command.put_timetable.schedule_id = slice_of(member_id(host, ""));
-    command.put_timetable.has_constraints = true;
-    command.put_timetable.constraints = constraints;
-    command.put_timetable.constraints.job = slice_of("job");
-    expect_code(fixture_apply(f, &command), OUTCOME_DONE);
-}
-
 /* ---- absent hosts ---- */
 
 static void a_pause_of_all_hosts_hides_that_they_are_gone(void **state)
@@ -103,9 +92,7 @@ static void a_rebooting_host_counts_unless_it_is_drained(void **state)
     time_out(&f, "h1");
     entry_at(&f, 100);
     assert_int_equal(look_among_other_jobs(&f), JOB_NEW);
-    const struct put_drain_command drain = {
-        .host = slice_of("h1"), .actor = slice_of("ops"), .reason = slice_of("why")};
-    expect_code(fixture_apply(&f, &(struct command){.kind = COMMAND_PUT_DRAIN, .put_drain = drain}), OUTCOME_DONE);
+    drain(&f, "h1");
     entry_at(&f, 220);
     assert_int_equal(look_among_other_jobs(&f), JOB_NO_HOST);
     fixture_close(&f);
@@ -211,7 +198,8 @@ static void count_state(void *arg, struct slice host, const struct firing_view *
 {
     size_t *counts = arg;
     expect_text(host, "h1");
-    counts[view->record.state == FIRING_SUCCEEDED]++;
+    counts[0] += view->record.state == FIRING_FAILED;
+    counts[1] += view->record.state == FIRING_SUCCEEDED;
 }
 
 static void a_retry_does_not_take_the_place_of_an_earlier_retry(void **state)
