@@ -208,6 +208,7 @@ def test_the_programs_are_in_the_path_of_cron() -> None:
 
 
 @marks.root
+@marks.unsanitized  # LeakSanitizer needs /proc
 def test_an_archive_is_installed_without_proc_and_dev() -> None:
     archive, host = Archive(), Target()
     script = 'mount -t tmpfs tmpfs /proc && mount -t tmpfs tmpfs /dev && cd "$1" && exec ./baton setup --root "$0"'
