@@ -35,6 +35,13 @@ const char *scan_all(struct fixture *f, struct status_scan *scan)
     return ids;
 }
 
+bool finish_summary(struct fixture *f)
+{
+    while (!job_summary_step(&summary, f->table, now_of(f))) {
+    }
+    return status_of_job(f->table, &summary, now_of(f), &job);
+}
+
 const char *look(struct fixture *f)
 {
     struct status_scan scan = {.filter.states = JOB_STATES_ALL};
@@ -45,9 +52,7 @@ const char *look(struct fixture *f)
     }
     assert_memory_equal(count.counts, scan.counts, sizeof scan.counts);
     job_summary_begin(&summary, f->table, NULL, slice_of("job"));
-    while (!job_summary_step(&summary, f->table, now_of(f))) {
-    }
-    bool is_job = status_of_job(f->table, &summary, now_of(f), &job);
+    bool is_job = finish_summary(f);
     assert_string_equal(ids, is_job ? "job " : "");
     assert_true(!is_job || scan.counts[job.state] == 1);
     return is_job ? job_state_names[job.state] : "no job";

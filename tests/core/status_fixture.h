@@ -15,6 +15,8 @@ int64_t wall_of(int64_t s);
 
 /* Returns the selected ids, each followed by a space. */
 const char *scan_all(struct fixture *f, struct status_scan *scan);
+/* Completes `summary`, and fills `job`. False: it is no job. */
+bool finish_summary(struct fixture *f);
 /* Returns the name of the state. It also checks that the cached scan agrees with a fresh derivation. */
 const char *look(struct fixture *f);
 #define expect_state(f, name) assert_string_equal(look(f), name)

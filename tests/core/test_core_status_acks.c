@@ -26,17 +26,10 @@ static void walk_first(struct fixture *f)
     }
 }
 
-static void walk_second(struct fixture *f)
-{
-    while (!job_summary_step(&summary, f->table, now_of(f))) {
-    }
-    assert_true(status_of_job(f->table, &summary, now_of(f), &job));
-}
-
 static void acknowledge(struct fixture *f)
 {
     walk_first(f);
-    walk_second(f);
+    assert_true(finish_summary(f));
     status_job_causes(f->table, &summary, now_of(f), &job, &causes);
     put_ack(f, "job", (struct slice){.base = causes.hashes[0], .len = causes.n * ACK_CAUSE_BYTES}, 0);
 }
@@ -75,7 +68,7 @@ static void declare_watched(struct fixture *f, const char *host)
 
 static void expect_still_acknowledged(struct fixture *f, enum job_cause_kind kind)
 {
-    walk_second(f);
+    assert_true(finish_summary(f));
     assert_int_equal(summary.causes.n, 0);
     assert_int_equal(job.cause.kind, kind);
     assert_non_null(job.ack);

@@ -75,9 +75,7 @@ static void reboot_h1_for_another_job(struct fixture *f)
 static enum job_state look_among_other_jobs(struct fixture *f)
 {
     job_summary_begin(&summary, f->table, NULL, slice_of("job"));
-    while (!job_summary_step(&summary, f->table, now_of(f))) {
-    }
-    assert_true(status_of_job(f->table, &summary, now_of(f), &job));
+    assert_true(finish_summary(f));
     return job.state;
 }
 
