@@ -259,6 +259,73 @@ static void an_ack_of_no_host_does_not_cover_the_absence_of_a_drained_host(void 
     fixture_close(&f);
 }
 
+/* ---- failures that are not the newest problem ---- */
+
+static void fail_attempt(struct fixture *f, struct firing_ask ask, enum firing_reason reason)
+{
+    f->now_ms += 1000;
+    uint64_t token = firings_grant(f, ask);
+    expect_code(firings_report(f, token, RUN_FAILED, (struct run_report){.failure = reason}), OUTCOME_DONE);
+}
+
+static void time_out_and_fail(struct fixture *f, struct firing_ask ask)
+{
+    fail_attempt(f, ask, FIRING_REASON_MAX_RUNTIME);
+    fail_attempt(f, ask, FIRING_REASON_NONE);
+}
+
+static void an_ack_covers_all_attempts_of_its_firing(void **state)
+{
+    (void)state;
+    struct fixture f = {0};
+    firings_open_with(&f, (struct timetable_definition){.every_ms = MINUTE_MS, .max_attempts = 2});
+    firings_tick_at(&f, 0);
+    fail_attempt(&f, (struct firing_ask){.is_bare = true, .holder = "h2"}, FIRING_REASON_MAX_RUNTIME);
+    time_out_and_fail(&f, (struct firing_ask){.at_s = 0});
+    acknowledge(&f);
+    firings_tick_at(&f, 60);
+    time_out_and_fail(&f, (struct firing_ask){.at_s = 60});
+    assert_true(is_acknowledged(&f, "failing"));
+    firings_tick_at(&f, 120);
+    fail_attempt(&f, (struct firing_ask){.at_s = 120, .holder = "h2"}, FIRING_REASON_MAX_RUNTIME);
+    assert_false(is_acknowledged(&f, "failing"));
+    fixture_close(&f);
+}
+
+static void a_clock_step_does_not_change_which_failures_are_new(void **state)
+{
+    (void)state;
+    struct fixture f = {0};
+    firings_open(&f);
+    fail_attempt(&f, (struct firing_ask){.occurrence = "first"}, FIRING_REASON_MAX_RUNTIME);
+    fail_attempt(&f, (struct firing_ask){.is_bare = true}, FIRING_REASON_NONE);
+    f.wall_ahead_ms -= (int64_t)HOUR_MS;
+    acknowledge(&f);
+    assert_true(is_acknowledged(&f, "failing"));
+    f.wall_ahead_ms -= (int64_t)HOUR_MS;
+    time_out_and_fail(&f, (struct firing_ask){.is_bare = true});
+    assert_false(is_acknowledged(&f, "failing"));
+    fixture_close(&f);
+}
+
+static void a_new_failure_ends_an_ack_even_after_its_run_is_forgotten(void **state)
+{
+    (void)state;
+    struct fixture f = {0};
+    firings_open_with(&f, MINUTELY);
+    for (int64_t i = 0; i < LIMIT_RUNS_PER_SCHEDULE + 2; i++) {
+        firings_tick_at(&f, i * 60);
+        fail_attempt(&f, (struct firing_ask){.at_s = i * 60}, i == 1 ? FIRING_REASON_MAX_RUNTIME : FIRING_REASON_NONE);
+        if (i == 0) {
+            acknowledge(&f);
+        }
+    }
+    assert_false(is_acknowledged(&f, "failing"));
+    acknowledge(&f);
+    assert_true(is_acknowledged(&f, "failing"));
+    fixture_close(&f);
+}
+
 /* ---- limits ---- */
 
 /* Without the fixture's checks, which would take too long for so many hosts. */
@@ -328,6 +395,9 @@ int main(void)
         cmocka_unit_test(the_failure_of_a_paused_host_is_no_cause),
         cmocka_unit_test(an_ack_of_a_member_that_is_down_covers_its_lost_lock),
         cmocka_unit_test(an_ack_of_no_host_does_not_cover_the_absence_of_a_drained_host),
+        cmocka_unit_test(an_ack_covers_all_attempts_of_its_firing),
+        cmocka_unit_test(a_clock_step_does_not_change_which_failures_are_new),
+        cmocka_unit_test(a_new_failure_ends_an_ack_even_after_its_run_is_forgotten),
         cmocka_unit_test(no_ack_holds_with_more_causes_than_fit),
         cmocka_unit_test(the_list_of_acknowledged_jobs_leaves_out_expired_acks),
     };

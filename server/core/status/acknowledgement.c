@@ -1,7 +1,8 @@
 /* An acknowledgement holds while every cause that the job has, with its host, is one that it has stored. A status shows only one cause,
  * so each is looked for by itself, whatever the state. Unless it has a period, a success ends an acknowledgement; in a rolling job that
  * is so for each host by itself. A job that is not rolling moves between its hosts, so its failure is a cause on each host that has had
- * it since the last success. Each failure after the acknowledgement must be covered too, even if it is not the newest problem. */
+ * it since the last success. Each failure after the acknowledgement must be covered too, even if it is not the newest problem, so all
+ * failed attempts of the newest problem are causes. */
 #include <stdio.h>
 
 #include "base/checksum.h"
@@ -80,7 +81,8 @@ struct cause_search {
     struct job_causes *causes;
     const struct lock_table *table;
     uint64_t success_ms;
-    enum firing_reason reason;      /* of the newest problem */
+    enum firing_reason reason;      /* of the newest problem; NONE in a rolling job */
+    struct slice occurrence;        /* of its run; may be absent */
     const struct table_action *ack; /* NULL: the job has none */
     size_t n_overruns;
     struct slice overrunning[LIMIT_SLOTS];
@@ -112,16 +114,18 @@ static void search_add_absent_host(void *arg, struct slice host)
     }
 }
 
-static void search_add_failed_host(void *arg, const struct firing_image *failure)
+static void search_add_failure(void *arg, const struct firing_image *failure, const struct run_image *run)
 {
     struct cause_search *search = arg;
-    if (failure->reason == search->reason) {
+    bool is_attempt = run != NULL && run_counts(run) && slice_is_present(run->occurrence) &&
+                      slice_is_present(search->occurrence) && occurrence_is_same(run->occurrence, search->occurrence);
+    if (is_attempt || failure->reason == search->reason) {
         causes_add(search->causes, firing_reason_name(failure->reason), failure->holder, search->success_ms);
     }
 }
 
 /* An acknowledged absence covers the loss of that host's lock. A start that fails is no problem while another host runs the job. */
-static void search_check_failure(void *arg, const struct firing_image *failure)
+static void search_check_failure(void *arg, const struct firing_image *failure, const struct run_image *run)
 {
     struct cause_search *search = arg;
     const struct action_image *ack = &search->ack->image;
@@ -129,7 +133,8 @@ static void search_check_failure(void *arg, const struct firing_image *failure)
     cause_hash(firing_reason_name(failure->reason), failure->holder, hash);
     bool is_covered = hashes_contain(ack->causes, hash) || (failure->reason == FIRING_REASON_HOLDER_LOST &&
                                                             causes_cover_absence(ack->causes, failure->holder));
-    if (!is_covered && firing_reason_is_failure(failure->reason) && failure->ended_wall_ms > ack->wall_ms) {
+    bool is_new = run != NULL ? run->ended_ms > ack->at_ms : failure->ended_wall_ms > ack->wall_ms;
+    if (is_new && !is_covered && firing_reason_is_failure(failure->reason)) {
         search->causes->has_new_failure = true;
     }
 }
@@ -150,9 +155,11 @@ static void causes_add_schedule(struct job_causes *causes, struct derivation *de
     const struct lock_table *table = derivation->table;
     const struct schedule_image *image = &table->draft.image;
     const struct firing_image *problem = &own->history.problem.view.record;
+    const struct run_image *run = schedule_image_find_run(image, problem->token);
     struct cause_search search = {.causes = causes,
                                   .table = table,
-                                  .reason = problem->reason,
+                                  .reason = derivation->is_part ? FIRING_REASON_NONE : problem->reason,
+                                  .occurrence = run != NULL ? run->occurrence : slice_of(NULL),
                                   .ack = acks_find(table, schedule_job(image)),
                                   .success_ms = image->has_success ? image->last_success_ms : 0};
     if (state == JOB_NO_HOST) {
@@ -171,9 +178,7 @@ static void causes_add_schedule(struct job_causes *causes, struct derivation *de
     }
     if (own->history.n_problems > 0 && problem_is_cause(derivation, problem->reason, is_down || state == JOB_NO_HOST)) {
         causes_add(causes, firing_reason_name(problem->reason), problem->holder, search.success_ms);
-        if (!derivation->is_part) {
-            job_visit_failures(&derivation->table->draft, &own->history, search_add_failed_host, &search);
-        }
+        job_visit_failures(&derivation->table->draft, &own->history, search_add_failure, &search);
     }
     if (search.ack != NULL) {
         job_visit_failures(&derivation->table->draft, &own->history, search_check_failure, &search);

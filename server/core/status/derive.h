@@ -65,8 +65,8 @@ bool reason_is_excused(enum firing_reason reason, bool is_member); /* such a mis
 unsigned reason_blame(enum firing_reason reason);
 size_t job_recent_firings(struct schedule_draft *draft, size_t most, struct job_firing *firings);
 struct job_history job_derive_history(struct derivation *derivation);
-/* If the job has a problem, visits its failures since the last success, some of them twice. */
-typedef void failure_visit(void *arg, const struct firing_image *failure);
+/* If the job has a problem, visits its failures since the last success, some of them twice. `run` is NULL if it is no longer kept. */
+typedef void failure_visit(void *arg, const struct firing_image *failure, const struct run_image *run);
 void job_visit_failures(struct schedule_draft *draft, const struct job_history *history, failure_visit *visit,
                         void *arg);
 bool job_has_run_outside_ledger(struct schedule_draft *draft);

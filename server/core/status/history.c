@@ -400,7 +400,7 @@ void job_visit_failures(struct schedule_draft *draft, const struct job_history *
         const struct run_image *run = &image->runs[i];
         if (run_verdict(run) == VERDICT_PROBLEM && (!image->has_success || run->ended_ms > image->last_success_ms)) {
             const struct job_firing firing = firing_of_run(run);
-            visit(arg, &firing.view.record);
+            visit(arg, &firing.view.record, run);
         }
     }
     for (size_t i = 0; image->has_timetable && ledger_reach(draft, i); i++) {
@@ -410,7 +410,7 @@ void job_visit_failures(struct schedule_draft *draft, const struct job_history *
         }
         if (record->state == FIRING_FAILED && slice_is_present(record->holder) &&
             (!image->has_success || record->ended_wall_ms > image->last_success_wall_ms)) {
-            visit(arg, record);
+            visit(arg, record, schedule_image_find_run(image, record->token));
         }
     }
 }

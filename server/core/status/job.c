@@ -48,9 +48,10 @@ static void add_part_holders(void *arg, struct derivation *derivation, uint32_t 
     }
 }
 
-static void add_failed_host(void *arg, const struct firing_image *failure)
+static void add_failed_host(void *arg, const struct firing_image *failure, const struct run_image *run)
 {
     struct job_status *status = arg;
+    (void)run;
     if (failure->reason != status->history.problem.view.record.reason) {
         return;
     }
