@@ -184,6 +184,9 @@ void events_begin(void)
 {
     CHECK(event_kind_count <= EVENT_KINDS_MAX);
     unsigned percent = (unsigned)draw(20, 70);
+    if (fleet.options.event != NULL) {
+        events.total_weight = events.weights[event_kind_find(fleet.options.event)] = 1;
+    }
     while (events.total_weight == 0) {
         for (size_t i = 0; i < event_kind_count; i++) {
             events.weights[i] = chance(percent) ? (unsigned)draw_span(1, 16) : 0;

@@ -21,6 +21,7 @@ struct fleet_options {
     int hosts;
     int jobs;
     int nodes;
+    const char *event; /* the name of the only kind, apart from those aimed at checks and reboots */
     bool is_verbose;
 };
 

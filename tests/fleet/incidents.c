@@ -2,6 +2,7 @@
 
 #include <inttypes.h>
 #include <signal.h>
+#include <string.h>
 
 enum { JOINS_MAX = 3 };
 
@@ -516,3 +517,13 @@ const struct event_kind event_kinds[] = {
     {"read", read_type, .end = NULL},
 };
 const size_t event_kind_count = sizeof event_kinds / sizeof event_kinds[0];
+
+int event_kind_find(const char *name)
+{
+    for (size_t kind = 0; kind < event_kind_count; kind++) {
+        if (strcmp(event_kinds[kind].name, name) == 0) {
+            return (int)kind;
+        }
+    }
+    return NONE;
+}

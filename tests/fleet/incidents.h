@@ -30,5 +30,6 @@ struct incident {
 
 extern const struct event_kind event_kinds[];
 extern const size_t event_kind_count;
+int event_kind_find(const char *name); /* its index, or NONE */
 
 #endif

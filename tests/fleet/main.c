@@ -36,7 +36,7 @@ static const char usage[] = "usage: fleet_sim [OPTION...]\n"
                             "  --verbose        print the journal and the logs of all processes\n"
                             "  --save DIR       store the journals there\n"
                             "  --replay DIR     judge the stored journals of these seeds instead of simulating\n"
-                            "  --hours N, --hosts N, --jobs N, --nodes 1|3\n"
+                            "  --hours N, --hosts N, --jobs N, --nodes 1|3, --event NAME (see incidents.c)\n"
                             "                   set what a seed would draw. Five calm hours follow --hours\n";
 
 struct options {
@@ -212,6 +212,9 @@ static bool workers_wait(struct worker *workers, const struct fleet_options *giv
         count_print("hosts", given->hosts);
         count_print("jobs", given->jobs);
         count_print("nodes", given->nodes);
+        if (given->event != NULL) {
+            printf(" --event '%s'", given->event);
+        }
         putchar('\n');
     }
     return status == 0;
@@ -229,7 +232,8 @@ static bool totals_print(const struct totals *totals, const struct options *opti
             printf("known, but not seen: %s\n", options->known.patterns[i]);
         }
     }
-    for (size_t kind = 0; seeds >= COVERING_SEEDS && !options->replays && kind < event_kind_count; kind++) {
+    bool draws_events = !options->replays && options->fleet.event == NULL;
+    for (size_t kind = 0; seeds >= COVERING_SEEDS && draws_events && kind < event_kind_count; kind++) {
         if (totals->events[kind] == 0) {
             printf("FAILED: this event never happened: %s\n", event_kinds[kind].name);
             is_covered = false;
@@ -321,6 +325,9 @@ static bool option_apply(struct options *options, int letter)
         return count_parse(optarg, JOBS_MAX, &drawn->jobs);
     case 'n':
         return count_parse(optarg, 3, &drawn->nodes) && drawn->nodes != 2;
+    case 'e':
+        drawn->event = optarg;
+        return event_kind_find(optarg) != NONE;
     default:
         return false;
     }
@@ -332,7 +339,8 @@ int main(int argc, char **argv)
         {"seeds", 1, NULL, 's'}, {"from", 1, NULL, 'f'},      {"fresh", 0, NULL, 'F'},   {"workers", 1, NULL, 'w'},
         {"lines", 1, NULL, 'l'}, {"fail-fast", 0, NULL, 'x'}, {"verbose", 0, NULL, 'v'}, {"known", 1, NULL, 'k'},
         {"rule", 1, NULL, 'r'},  {"hours", 1, NULL, 'H'},     {"hosts", 1, NULL, 'h'},   {"jobs", 1, NULL, 'j'},
-        {"nodes", 1, NULL, 'n'}, {"save", 1, NULL, 'S'},      {"replay", 1, NULL, 'R'},  {NULL, 0, NULL, 0}};
+        {"nodes", 1, NULL, 'n'}, {"save", 1, NULL, 'S'},      {"replay", 1, NULL, 'R'},  {"event", 1, NULL, 'e'},
+        {NULL, 0, NULL, 0}};
     static struct options options = {
         .fleet.seed = 1, .seeds = 1, .workers = 1, .lines = 40, .known_path = KNOWN_BREACHES};
     bool is_valid = true;

@@ -16,4 +16,6 @@ if [ -z "$first" ] || [ "$first" != "$(summary --verbose)" ]; then
     echo "FAILED: two runs of one seed differ. The first: $first"
     exit 1
 fi
+# Among the other events, a command rarely hangs for long enough to overrun.
+"$program" --from 1 --seeds 2 --hours 24 --hosts 2 --jobs 8 --nodes 1 --event 'command hangs' "$@" || exit
 exec "$program" --from 1 --seeds 16 --workers "$(nproc)" "$@"
