@@ -1,10 +1,11 @@
 /* contract: random commands for the lock table and for a model of the contract, whose answers must be the same.
  *
- *   contract [--seed SEED | --fresh] [--seeds N] [--steps N] [--rules VERSION] [--rolling]
+ *   contract [--seed SEED | --fresh] [--seeds N] [--steps N] [--rules VERSION] [--rolling] [--no-shrink]
  *
  * VERSION is the cluster feature version: the newest, or an earlier one from 3 on, whose logs must replay as they were applied.
  * With --rolling the commands are about rolling jobs, groups, parents and the verbs, and VERSION is at least 5.
- * A seed whose answers differ is printed, and after it the shortest list of commands that still shows it. */
+ * A seed whose answers differ is printed, and after it the shortest list of commands that still shows it.
+ * Finding that list can take minutes; --no-shrink skips it. */
 #include <getopt.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -23,12 +24,13 @@ struct options {
     uint64_t steps;
     uint64_t rules;
     bool is_rolling;
+    bool shrinks;
 };
 
 static void usage(void)
 {
-    (void)fprintf(stderr,
-                  "usage: contract [--seed SEED | --fresh] [--seeds N] [--steps N] [--rules VERSION] [--rolling]\n");
+    (void)fprintf(stderr, "usage: contract [--seed SEED | --fresh] [--seeds N] [--steps N] [--rules VERSION] "
+                          "[--rolling] [--no-shrink]\n");
     exit(64);
 }
 
@@ -53,14 +55,12 @@ static uint64_t fresh_seed(void)
 
 static struct options read_options(int argc, char **argv)
 {
-    static const struct option names[] = {{"seed", required_argument, NULL, 's'},
-                                          {"seeds", required_argument, NULL, 'n'},
-                                          {"steps", required_argument, NULL, 't'},
-                                          {"rules", required_argument, NULL, 'r'},
-                                          {"fresh", no_argument, NULL, 'f'},
-                                          {"rolling", no_argument, NULL, 'o'},
-                                          {NULL, 0, NULL, 0}};
-    struct options options = {.seed = 1, .seeds = 1, .steps = 20000, .rules = CONTRACT_RULES};
+    static const struct option names[] = {
+        {"seed", required_argument, NULL, 's'},  {"seeds", required_argument, NULL, 'n'},
+        {"steps", required_argument, NULL, 't'}, {"rules", required_argument, NULL, 'r'},
+        {"fresh", no_argument, NULL, 'f'},       {"rolling", no_argument, NULL, 'o'},
+        {"no-shrink", no_argument, NULL, 'k'},   {NULL, 0, NULL, 0}};
+    struct options options = {.seed = 1, .seeds = 1, .steps = 20000, .rules = CONTRACT_RULES, .shrinks = true};
     int option;
     while ((option = getopt_long(argc, argv, "", names, NULL)) != -1) {
         switch (option) {
@@ -78,6 +78,9 @@ static struct options read_options(int argc, char **argv)
             break;
         case 'o':
             options.is_rolling = true;
+            break;
+        case 'k':
+            options.shrinks = false;
             break;
         case 'f':
             options.seed = fresh_seed();
@@ -107,6 +110,9 @@ static void show_failure(uint64_t seed, const struct options *options, struct co
                  " --steps %" PRIu64 " --rules %" PRIu64 "%s\n",
                  seed, steps->n, seed, options->steps, options->rules, options->is_rolling ? " --rolling" : "");
     (void)fflush(stdout);
+    if (!options->shrinks) {
+        return;
+    }
     size_t n = contract_shrink(steps->steps, steps->n, differs, NULL);
     (void)printf("the shortest list of steps that shows it has %zu:\n", n);
     bool are_equal;

@@ -21,16 +21,16 @@ home=$PWD/build/planted
 passes() {
     folder=$1 program=$2
     shift 2
-    [ "$program" = "$unaffected" ] || prlimit --cpu=600 "$folder/$program" "$@" >/dev/null 2>&1 || { echo "$program" && return 1; }
+    [ "$program" = "$unaffected" ] || prlimit --cpu=600 "$folder/$program" --no-shrink "$@" >/dev/null 2>&1 || { echo "$program" && return 1; }
 }
 
 # seed FOLDER SEED: runs both programs, except $unaffected, and prints the one that failed. Given several seeds, they would also fail if
 # an event is too rare.
 seed() {
     passes "$1" contract --seed "$2" --seeds 1 &&
-        passes "$1" sim --no-shrink --from "$2" --seeds 1 &&
+        passes "$1" sim --from "$2" --seeds 1 &&
         passes "$1" contract --rolling --seed "$2" --steps 5000 &&
-        passes "$1" sim --rolling --no-shrink --from "$2" --seeds 1 --steps 50000
+        passes "$1" sim --rolling --from "$2" --seeds 1 --steps 50000
 }
 
 # One search: how many seeds it took, who found it, and the first seed.
