@@ -162,6 +162,7 @@ struct job_notes {
 struct job_causes {
     uint8_t hashes[LIMIT_ACK_CAUSES][ACK_CAUSE_BYTES];
     size_t n;
+    bool is_for_new_ack;  /* with the earlier attempts of a failed firing */
     bool has_more;        /* than fit */
     bool has_new_failure; /* since the stored acknowledgement, which does not cover it */
     uint64_t success_ms;  /* cluster time of the newest success where there is a problem now; 0: none */
@@ -227,12 +228,12 @@ struct part_problem {
     uint8_t occurrence[LIMIT_OCCURRENCE_BYTES];
 };
 
-/* Reads one job, in steps if it is rolling. Its members but `wants_causes` are private, and its slices point into itself. */
+/* Reads one job, in steps if it is rolling. Its members are private, and its slices point into itself. */
 struct job_summary {
     struct member_walk walk;
     const struct permit *permit; /* a halt by a job outside of it shows no names */
     bool is_rolling;
-    bool wants_causes; /* set for a job that has an acknowledgement; set it before the first step to make one */
+    bool wants_causes; /* the job has an acknowledgement, or gets one */
     bool is_counting;  /* in the second walk */
     struct part_tally tally;
     /* The part that gives the job its state. */
@@ -296,7 +297,9 @@ struct ancestor_query {
 /* The jobs to trigger so that a child can start: the parents that have not succeeded, and the ancestors that those would wait for. */
 struct ancestors status_find_ancestors(struct lock_table *table, const struct ancestor_query *query);
 
-/* The causes of a job that has a problem, shown or not. It needs `wants_causes`. */
+/* Makes the summary collect the causes for a new acknowledgement. Call it before the first step. */
+void job_summary_prepare_ack(struct job_summary *summary);
+/* The causes of a job that has a problem, shown or not. The job must have an acknowledgement, or the summary prepare one. */
 void status_job_causes(struct lock_table *table, const struct job_summary *summary, struct status_time now,
                        const struct job_status *status, struct job_causes *causes);
 bool causes_cover_absence(struct slice hashes, struct slice host); /* of an acknowledgement */

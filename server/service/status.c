@@ -303,7 +303,9 @@ static void response_begin(struct job_page *page, const struct request *request,
         rounds_begin(page, &request->parsed);
     } else {
         job_summary_begin(&page->summary, table, token_permit(request->token), request->parsed.schedule_id);
-        page->summary.wants_causes |= request->parsed.route == API_ACK_PUT;
+        if (request->parsed.route == API_ACK_PUT) {
+            job_summary_prepare_ack(&page->summary);
+        }
     }
 }
 

@@ -21,7 +21,7 @@ static void put_ack(struct fixture *f, const char *id, struct slice hashes, uint
 static void walk_first(struct fixture *f)
 {
     job_summary_begin(&summary, f->table, NULL, slice_of("job"));
-    summary.wants_causes = true;
+    job_summary_prepare_ack(&summary);
     while (!job_summary_step(&summary, f->table, now_of(f)) && !summary.is_counting) {
     }
 }
@@ -292,6 +292,22 @@ static void an_ack_covers_all_attempts_of_its_firing(void **state)
     fixture_close(&f);
 }
 
+static void an_attempt_that_failed_before_an_ack_does_not_end_it(void **state)
+{
+    (void)state;
+    struct fixture f = {0};
+    firings_open_with(&f, (struct timetable_definition){.every_ms = MINUTE_MS, .max_attempts = 2});
+    firings_tick_at(&f, 0);
+    fail_attempt(&f, (struct firing_ask){.at_s = 0}, FIRING_REASON_NONE);
+    fail_attempt(&f, (struct firing_ask){.at_s = 0}, FIRING_REASON_NONE);
+    firings_tick_at(&f, 60);
+    fail_attempt(&f, (struct firing_ask){.at_s = 60}, FIRING_REASON_MAX_RUNTIME);
+    acknowledge(&f);
+    fail_attempt(&f, (struct firing_ask){.at_s = 60}, FIRING_REASON_NONE);
+    assert_true(is_acknowledged(&f, "failing"));
+    fixture_close(&f);
+}
+
 static void a_clock_step_does_not_change_which_failures_are_new(void **state)
 {
     (void)state;
@@ -396,6 +412,7 @@ int main(void)
         cmocka_unit_test(an_ack_of_a_member_that_is_down_covers_its_lost_lock),
         cmocka_unit_test(an_ack_of_no_host_does_not_cover_the_absence_of_a_drained_host),
         cmocka_unit_test(an_ack_covers_all_attempts_of_its_firing),
+        cmocka_unit_test(an_attempt_that_failed_before_an_ack_does_not_end_it),
         cmocka_unit_test(a_clock_step_does_not_change_which_failures_are_new),
         cmocka_unit_test(a_new_failure_ends_an_ack_even_after_its_run_is_forgotten),
         cmocka_unit_test(no_ack_holds_with_more_causes_than_fit),

@@ -1,8 +1,8 @@
 /* An acknowledgement holds while every cause that the job has, with its host, is one that it has stored. A status shows only one cause,
  * so each is looked for by itself, whatever the state. Unless it has a period, a success ends an acknowledgement; in a rolling job that
  * is so for each host by itself. A job that is not rolling moves between its hosts, so its failure is a cause on each host that has had
- * it since the last success. Each failure after the acknowledgement must be covered too, even if it is not the newest problem, so all
- * failed attempts of the newest problem are causes. */
+ * it since the last success. Each failure after the acknowledgement must be covered too, even if it is not the newest problem, so a
+ * new acknowledgement also stores the earlier attempts of that problem. */
 #include <stdio.h>
 
 #include "base/checksum.h"
@@ -119,7 +119,7 @@ static void search_add_failure(void *arg, const struct firing_image *failure, co
     struct cause_search *search = arg;
     bool is_attempt = run != NULL && run_counts(run) && slice_is_present(run->occurrence) &&
                       slice_is_present(search->occurrence) && occurrence_is_same(run->occurrence, search->occurrence);
-    if (is_attempt || failure->reason == search->reason) {
+    if ((is_attempt && search->causes->is_for_new_ack) || failure->reason == search->reason) {
         causes_add(search->causes, firing_reason_name(failure->reason), failure->holder, search->success_ms);
     }
 }
@@ -212,6 +212,12 @@ void summary_add_causes(struct job_summary *summary, struct derivation *derivati
 }
 
 /* ---- the job ---- */
+
+void job_summary_prepare_ack(struct job_summary *summary)
+{
+    summary->wants_causes = true;
+    summary->causes.is_for_new_ack = true;
+}
 
 void status_job_causes(struct lock_table *table, const struct job_summary *summary, struct status_time now,
                        const struct job_status *status, struct job_causes *causes)
