@@ -48,7 +48,10 @@ static void send_heartbeat(struct process *process)
     struct client *client = &process->client;
     struct cluster *cluster = client->cluster;
     struct member *member = &cluster->members[rng_below(&cluster->rng, MEMBERS)];
-    if (member->state != MEMBER_UP) {
+    /* Only half of the agents reach a node that a long outage pauses: a queued heartbeat hides a time-out that comes too early. */
+    bool is_cut_off = client->index % 2 == 1 && cluster->world.now_ns < cluster->outage_end_ns &&
+                      member->node->busy_until >= cluster->outage_end_ns;
+    if (member->state != MEMBER_UP || is_cut_off) {
         wake_in(process, rng_between(&cluster->rng, 20, 300));
         return;
     }
