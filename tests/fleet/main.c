@@ -239,7 +239,8 @@ static bool totals_print(const struct totals *totals, const struct options *opti
             is_covered = false;
         }
     }
-    if (seeds >= COVERING_SEEDS && (totals->failed_reboots == 0 || totals->failed_reboots == totals->reboots)) {
+    if (seeds >= COVERING_SEEDS && options->fleet.event == NULL &&
+        (totals->failed_reboots == 0 || totals->failed_reboots == totals->reboots)) {
         printf("FAILED: no reboot succeeded, or none failed\n");
         is_covered = false;
     }

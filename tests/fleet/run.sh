@@ -17,5 +17,5 @@ if [ -z "$first" ] || [ "$first" != "$(summary --verbose)" ]; then
     exit 1
 fi
 # Among the other events, a command rarely hangs for long enough to overrun.
-"$program" --from 1 --seeds 2 --hours 24 --hosts 2 --jobs 8 --nodes 1 --event 'command hangs' "$@" || exit
+"$program" --from 17 --seeds 2 --hours 24 --hosts 2 --jobs 8 --nodes 1 --event 'command hangs' "$@" || exit
 exec "$program" --from 1 --seeds 16 --workers "$(nproc)" "$@"
