@@ -64,10 +64,12 @@ static size_t globals_bytes(void)
     return (size_t)((uintptr_t)__stop_process_data - (uintptr_t)__start_process_data);
 }
 
-/* Not memcpy, which AddressSanitizer would stop at the gaps between variables. */
-__attribute__((no_sanitize_address)) static void globals_copy(volatile uint64_t *to, const uint64_t *from)
+/* Not memcpy, which AddressSanitizer would stop at the gaps between variables. It runs at each switch between processes, where
+ * UBSan's checks of each word would dominate the run time. */
+__attribute__((no_sanitize("address", "undefined"))) static void globals_copy(volatile uint64_t *to,
+                                                                              const uint64_t *from)
 {
-    for (size_t i = 0; i < globals_bytes() / sizeof *to; i++) {
+    for (size_t i = 0, n = globals_bytes() / sizeof *to; i < n; i++) {
         to[i] = from[i];
     }
 }

@@ -21,7 +21,7 @@
 enum {
     EXIT_USAGE = 64,
     SCENARIOS_MAX = 512,
-    CPU_LIMIT_S = 120,    /* a loop that never waits ends here */
+    CPU_LIMIT_S = 300,    /* ends a loop that never waits; with sanitizers, the longest scenario needs 60 s */
     LOG_BYTES = 16 << 10, /* that a failure prints */
 };
 
