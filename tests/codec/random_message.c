@@ -1,5 +1,7 @@
 #include "random_message.h"
 
+#include "base/check.h"
+
 /* How often a value is drawn to find one that keeps its rule. */
 #define DRAWS_MAX 1000
 
@@ -64,6 +66,7 @@ static void fill_value(struct message_source *source, const struct field *field,
     bool is_faulty = chance(source, source->fault_permille, 1000);
     const struct rule *rule = is_faulty ? NULL : field->rule;
     if (type == PROTOBUF_C_TYPE_MESSAGE) {
+        CHECK(field->layout != NULL);
         *(void **)value = random_message(source, field->layout);
     } else if (type == PROTOBUF_C_TYPE_BOOL) {
         *(protobuf_c_boolean *)value = chance(source, 3, 4);

@@ -51,7 +51,7 @@ static int64_t grant_find_running_end(const struct history *history, const struc
         return end_ms;
     }
     end_ms = time_max(end_ms, time_min(grant->succeeded_ms, run->unlocked_ms));
-    if (run->rebooted_ms != NEVER) {
+    if (run->rebooted_ms != NEVER && grant->spec != NULL) {
         int64_t late_ms = run->rebooted_ms + grant->spec->verify_timeout_ms - NOTICE_MS;
         end_ms = time_max(end_ms, time_min(time_min(grant->booted_ms, late_ms), run->revoked_ms));
     }

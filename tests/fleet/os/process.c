@@ -178,6 +178,7 @@ static void process_free(struct os_process *process)
 {
     struct os_process **link = &process->machine->processes;
     while (*link != process) {
+        CHECK(*link != NULL);
         link = &(*link)->next;
     }
     *link = process->next;

@@ -122,12 +122,13 @@ static bool run_matches(const struct execution *run, const char *line, const str
     char firing[64];
     char host_name[16];
     char when[64];
-    if (sscanf(line, "%63s %63s on %15s %63[^\n]", schedule, firing, host_name, when) != 4 ||
-        (strcmp(when, "next") == 0 ? previous == NULL : strncmp(when, "at ", 3) != 0)) {
+    bool is_parsed = sscanf(line, "%63s %63s on %15s %63[^\n]", schedule, firing, host_name, when) == 4;
+    bool is_next = is_parsed && previous != NULL && strcmp(when, "next") == 0;
+    if (!is_parsed || (!is_next && strncmp(when, "at ", 3) != 0)) {
         scenario_abort("\"%s\" does not describe a run", line);
     }
-    struct span start = strcmp(when, "next") == 0 ? (struct span){previous->ended_ms, previous->ended_ms + PROMPT_MS}
-                                                  : span_parse(when + 3);
+    struct span start =
+        is_next ? (struct span){previous->ended_ms, previous->ended_ms + PROMPT_MS} : span_parse(when + 3);
     return strcmp(execution_variable(run, "BATON_SCHEDULE"), schedule) == 0 &&
            firing_matches(execution_variable(run, "BATON_OCCURRENCE"), firing) &&
            (strcmp(host_name, "any") == 0 || strcmp(host_name, run->host) == 0) &&
