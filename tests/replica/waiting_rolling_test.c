@@ -392,6 +392,36 @@ static void a_tick_finds_a_change_without_an_event(void **state)
     expect_granted(&r->cluster, &r->hosts[1]);
 }
 
+/* The reboot belongs to another job, so its end is no event of this one. The first waiter times out before then. */
+static void plain_job_starts_after_the_reboot_of_a_member(void **state)
+{
+    struct round *r = *state;
+    start(r, 0);
+    finish(r, 0, RUN_SUCCEEDED);
+    r->acquire.constraints.job = slice_of("other");
+    start(r, 0);
+    apply(r, (struct command){COMMAND_RENEW,
+                              .renew = {slice_of("other@h0"), r->hosts[0].token, .phase = PHASE_REBOOTING}});
+    r->acquire.has_constraints = false;
+    r->acquire.constraints = (struct constraints){0};
+    ask_queued(r->leader, &r->hosts[1], &(struct wanted){"job", "h1", .wait_ms = 5000}, 1);
+    ask_host(r, r->leader, 2);
+    expect_waiting(r->leader, "job", 2);
+    cluster_run(&r->cluster, 5000);
+    expect_refused(&r->cluster, &r->hosts[1], OUTCOME_GROUP_FULL);
+    expect_waits(r, 2);
+    finish(r, 0, RUN_SUCCEEDED);
+    expect_granted(&r->cluster, &r->hosts[2]);
+}
+
+static void so_it_does_without_an_occurrence(void **state)
+{
+    struct round *r = *state;
+    r->acquire.declaration = NULL;
+    r->acquire.occurrence = (struct slice){0};
+    plain_job_starts_after_the_reboot_of_a_member(state);
+}
+
 static void an_expired_slot_goes_to_the_next(void **state)
 {
     struct round *r = *state;
@@ -532,6 +562,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_new_slot_of_the_group_ends_the_wait_for_a_pause, setup, teardown),
         cmocka_unit_test_setup_teardown(the_most_careful_member_raises_parallel_and_leaves, setup, teardown),
         cmocka_unit_test_setup_teardown(a_tick_finds_a_change_without_an_event, setup, teardown),
+        cmocka_unit_test_setup_teardown(plain_job_starts_after_the_reboot_of_a_member, setup, teardown),
+        cmocka_unit_test_setup_teardown(so_it_does_without_an_occurrence, setup, teardown),
         cmocka_unit_test_setup_teardown(an_expired_slot_goes_to_the_next, setup, teardown),
         cmocka_unit_test_setup_teardown(unreachable_members_cost_one_lapse, setup, teardown),
         cmocka_unit_test_setup_teardown(a_halt_answers_job_and_group, setup, teardown),

@@ -7,8 +7,8 @@
  * wait for one schedule a release looks at one. What needs more looks than a turn may have goes on in the next turn.
  *
  * Some things happen without a mark: a schedule that forgets an old occurrence raises its floor, the window of a running firing
- * ends, a host goes down, or constraints change in a schedule without a timetable. Ticks look at a few of the members and of those
- * that have an occurrence, in turn. */
+ * ends, a host goes down, a member's reboot for another job ends, or constraints change in a schedule without a timetable. Ticks
+ * probe a few waiters in rotation: those of rolling jobs, and those that have an occurrence. */
 #include "replica/requests/wait_scheduler.h"
 
 #include <string.h>
@@ -221,6 +221,10 @@ static enum verdict look_at(struct replica *replica, struct waiter *waiter, unsi
         return CALLED;
     }
     if (correct_place(replica, waiter, said.group)) {
+        return MOVED;
+    }
+    if (said.free_job_slots != UINT64_MAX && !waiter->queue->is_rolling) { /* only plain JOB has waiters so far */
+        wait_queue_set_rolling(replica->waiters, waiter->queue);
         return MOVED;
     }
     /* Its host has run another firing meanwhile, or it arrived before this node had applied the start of its round. */
@@ -531,7 +535,6 @@ static bool has_missed_change(const struct wait_queue *queue, const struct probe
     return said->code == OUTCOME_DONE || (said->obstacle == OBSTACLE_PAUSE && queue->cool.place == 0);
 }
 
-/* Every member, and everybody with an occurrence, in turn, whatever happened. */
 void wait_scheduler_tick(struct replica *replica)
 {
     struct waiters *waiters = replica->waiters;
@@ -544,7 +547,7 @@ void wait_scheduler_tick(struct replica *replica)
         if (waiter->state == WAITER_PARKED) {
             struct probe said = probe(replica, waiter, &left);
             (void)call_if_decided(replica, waiter, &said);
-            if (waiter->is_member && has_missed_change(waiter->queue, &said)) {
+            if (waiter->queue->is_rolling && has_missed_change(waiter->queue, &said)) {
                 wait_queue_recheck(waiters, waiter->queue);
             }
         }

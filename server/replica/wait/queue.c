@@ -203,6 +203,19 @@ struct slice waiter_occurrence(const struct waiter *waiter)
     return waiter->firing[0] != 0 ? slice_of(waiter->firing) : waiter->command.occurrence;
 }
 
+void wait_queue_set_rolling(struct waiters *waiters, struct wait_queue *queue)
+{
+    queue->is_rolling = true;
+    waiters->n_rolling++;
+    for (struct chain_link *link = queue->waiters.first; link != NULL; link = link->next) {
+        struct waiter *waiter = OWNER_OF(link, struct waiter, place);
+        if (waiter->rotation.chain == NULL) {
+            chain_append(&waiters->rotating, &waiter->rotation);
+        }
+    }
+    wait_queue_mark(waiters, queue);
+}
+
 static void choose_queue(struct waiters *waiters, struct waiter *waiter, struct lock_table *table)
 {
     const struct queue_names names = lock_table_queue_of(table, &waiter->command);
@@ -210,9 +223,7 @@ static void choose_queue(struct waiters *waiters, struct waiter *waiter, struct 
     waiter->queue = queue == NULL ? wait_queue_new(waiters, names.job, names.group) : queue;
     waiter->is_member = !slice_equal(names.job, waiter->command.schedule_id);
     if (waiter->is_member && !waiter->queue->is_rolling) {
-        waiter->queue->is_rolling = true;
-        waiters->n_rolling++;
-        wait_queue_mark(waiters, waiter->queue);
+        wait_queue_set_rolling(waiters, waiter->queue);
     }
 }
 
@@ -299,7 +310,7 @@ void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_t
         duplicates_join(waiters, waiter, kind);
     }
     bool has_occurrence = slice_is_present(waiter_occurrence(waiter));
-    if (has_occurrence || waiter->is_member) {
+    if (has_occurrence || waiter->queue->is_rolling) {
         chain_append(&waiters->rotating, &waiter->rotation);
     }
     if (has_occurrence && waiter->command.is_standby) {

@@ -73,7 +73,7 @@ struct wait_queue { /* of one job; lives as long as anybody is in it */
     struct chain_link swept;        /* everybody in it is to be looked at … */
     struct waiter *sweep;           /* … from here on */
     bool is_moved;                  /* … after its group was asked for again */
-    bool is_rolling;                /* a member has come to it, so one schedule's locks don't block all */
+    bool is_rolling;                /* its job has members, so one schedule's locks don't block all */
     bool has_paused;                /* a pause has blocked it */
     struct chain unrecorded;        /* PARKED without a try, although their refusal would record something */
     struct chain_link recording;    /* it may have such waiters */
@@ -155,7 +155,7 @@ struct waiters {
     struct chain called;       /* CALLED: the others, in turn with everything else */
     struct chain dismissed;    /* CALLED: their clients are to be told to ask again */
     struct chain cancelled;    /* PASSED, and the leader is to be told */
-    struct chain rotating;     /* in a queue, and have an occurrence or are members */
+    struct chain rotating;     /* in a rolling queue, or in another one with an occurrence */
     struct chain queues;
     struct chain ready_queues, ready_groups, armed, swept, dirty, recording;
     struct chain_link *scan; /* the next queue to be asked whether it is frozen; NULL: none */
@@ -208,6 +208,7 @@ struct duplicates *duplicates_find(const struct waiters *waiters, struct slice s
 struct duplicates *waiters_of_schedule(const struct waiters *waiters, struct slice schedule_id); /* NULL: none */
 void wait_group_drop(struct waiters *waiters, struct wait_group *group); /* if nothing keeps it */
 void wait_queue_set_group(struct waiters *waiters, struct wait_queue *queue, struct slice name); /* absent: none */
+void wait_queue_set_rolling(struct waiters *waiters, struct wait_queue *queue);                  /* at most once */
 
 /* ---- what wants a look ---- */
 
