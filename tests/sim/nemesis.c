@@ -125,6 +125,9 @@ static void slow_disk(struct cluster *cluster, struct member *member)
 static void mend_network(void *arg)
 {
     struct cluster *cluster = arg;
+    if (cluster->world.now_ns < cluster->outage_end_ns) {
+        return; /* the timer of an earlier partition must not end a long outage */
+    }
     cluster->mend = NULL;
     say(cluster, "mends the network", NULL);
     sim_network_heal(&cluster->world);
