@@ -79,11 +79,30 @@ static void a_new_leader_gives_a_full_time_out(void **state)
     cluster_close(&cluster);
 }
 
+/* A single node stays the leader through its own outage, in which no heartbeat could reach it. */
+static void a_paused_leader_gives_a_full_time_out(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    struct node *leader = firings_begin_under(&cluster, 1, RULES_VERSION_FLEET, 1202);
+    uint64_t term = node_status(leader).term;
+    beat(leader);
+    sim_node_pause(leader->sim, (LIMIT_HEARTBEAT_MS + 5000) * SIM_MS);
+    cluster_run(&cluster, LIMIT_HEARTBEAT_MS + 5000);
+    cluster_run(&cluster, LIMIT_HEARTBEAT_MS - 1000);
+    assert_int_equal(node_status(leader).term, term);
+    assert_int_equal(agent_at(leader)->state, AGENT_UP);
+    cluster_run(&cluster, 3000);
+    assert_int_equal(agent_at(leader)->state, AGENT_DOWN);
+    cluster_close(&cluster);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_silent_agent_goes_down_and_is_forgotten),
         cmocka_unit_test(a_new_leader_gives_a_full_time_out),
+        cmocka_unit_test(a_paused_leader_gives_a_full_time_out),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
