@@ -21,14 +21,14 @@ static void put_ack(struct fixture *f, const char *id, struct slice hashes, uint
 static void walk_first(struct fixture *f)
 {
     job_summary_begin(&summary, f->table, NULL, slice_of("job"));
-    job_summary_prepare_ack(&summary);
     while (!job_summary_step(&summary, f->table, now_of(f)) && !summary.is_counting) {
     }
 }
 
 static void acknowledge(struct fixture *f)
 {
-    walk_first(f);
+    job_summary_begin(&summary, f->table, NULL, slice_of("job"));
+    job_summary_prepare_ack(&summary);
     assert_true(finish_summary(f));
     status_job_causes(f->table, &summary, now_of(f), &job, &causes);
     put_ack(f, "job", (struct slice){.base = causes.hashes[0], .len = causes.n * ACK_CAUSE_BYTES}, 0);

@@ -81,8 +81,8 @@ struct cause_search {
     struct job_causes *causes;
     const struct lock_table *table;
     uint64_t success_ms;
-    enum firing_reason reason;      /* of the newest problem; NONE in a rolling job */
-    struct slice occurrence;        /* of its run; may be absent */
+    enum firing_reason reason;      /* failures with this reason are causes; NONE: no such rule */
+    struct slice occurrence;        /* so are the attempts of this occurrence; may be absent */
     const struct table_action *ack; /* NULL: the job has none */
     size_t n_overruns;
     struct slice overrunning[LIMIT_SLOTS];
@@ -114,27 +114,28 @@ static void search_add_absent_host(void *arg, struct slice host)
     }
 }
 
+/* An acknowledged absence covers the loss of that host's lock. A start that fails is no problem while another host runs the job. */
+static bool failure_ends_ack(const struct firing_image *failure, const struct run_image *run,
+                             const struct action_image *ack)
+{
+    bool is_new = run != NULL ? run->ended_ms > ack->at_ms : failure->ended_wall_ms > ack->wall_ms;
+    if (!is_new || !firing_reason_is_failure(failure->reason)) {
+        return false;
+    }
+    uint8_t hash[ACK_CAUSE_BYTES];
+    cause_hash(firing_reason_name(failure->reason), failure->holder, hash);
+    return !hashes_contain(ack->causes, hash) &&
+           !(failure->reason == FIRING_REASON_HOLDER_LOST && causes_cover_absence(ack->causes, failure->holder));
+}
+
 static void search_add_failure(void *arg, const struct firing_image *failure, const struct run_image *run)
 {
     struct cause_search *search = arg;
-    bool is_attempt = run != NULL && run_counts(run) && slice_is_present(run->occurrence) &&
-                      slice_is_present(search->occurrence) && occurrence_is_same(run->occurrence, search->occurrence);
-    if ((is_attempt && search->causes->is_for_new_ack) || failure->reason == search->reason) {
+    if (failure->reason == search->reason ||
+        (run != NULL && run_counts(run) && run_has_occurrence(run, search->occurrence))) {
         causes_add(search->causes, firing_reason_name(failure->reason), failure->holder, search->success_ms);
     }
-}
-
-/* An acknowledged absence covers the loss of that host's lock. A start that fails is no problem while another host runs the job. */
-static void search_check_failure(void *arg, const struct firing_image *failure, const struct run_image *run)
-{
-    struct cause_search *search = arg;
-    const struct action_image *ack = &search->ack->image;
-    uint8_t hash[ACK_CAUSE_BYTES];
-    cause_hash(firing_reason_name(failure->reason), failure->holder, hash);
-    bool is_covered = hashes_contain(ack->causes, hash) || (failure->reason == FIRING_REASON_HOLDER_LOST &&
-                                                            causes_cover_absence(ack->causes, failure->holder));
-    bool is_new = run != NULL ? run->ended_ms > ack->at_ms : failure->ended_wall_ms > ack->wall_ms;
-    if (is_new && !is_covered && firing_reason_is_failure(failure->reason)) {
+    if (search->ack != NULL && failure_ends_ack(failure, run, &search->ack->image)) {
         search->causes->has_new_failure = true;
     }
 }
@@ -155,11 +156,8 @@ static void causes_add_schedule(struct job_causes *causes, struct derivation *de
     const struct lock_table *table = derivation->table;
     const struct schedule_image *image = &table->draft.image;
     const struct firing_image *problem = &own->history.problem.view.record;
-    const struct run_image *run = schedule_image_find_run(image, problem->token);
     struct cause_search search = {.causes = causes,
                                   .table = table,
-                                  .reason = derivation->is_part ? FIRING_REASON_NONE : problem->reason,
-                                  .occurrence = run != NULL ? run->occurrence : slice_of(NULL),
                                   .ack = acks_find(table, schedule_job(image)),
                                   .success_ms = image->has_success ? image->last_success_ms : 0};
     if (state == JOB_NO_HOST) {
@@ -177,12 +175,12 @@ static void causes_add_schedule(struct job_causes *causes, struct derivation *de
         causes_add(causes, firing_reason_name(problem->reason), image->rolling.halt.holder, search.success_ms);
     }
     if (own->history.n_problems > 0 && problem_is_cause(derivation, problem->reason, is_down || state == JOB_NO_HOST)) {
+        const struct run_image *run = causes->is_for_new_ack ? schedule_image_find_run(image, problem->token) : NULL;
         causes_add(causes, firing_reason_name(problem->reason), problem->holder, search.success_ms);
-        job_visit_failures(&derivation->table->draft, &own->history, search_add_failure, &search);
+        search.reason = derivation->is_part ? FIRING_REASON_NONE : problem->reason;
+        search.occurrence = run != NULL ? run->occurrence : slice_of(NULL);
     }
-    if (search.ack != NULL) {
-        job_visit_failures(&derivation->table->draft, &own->history, search_check_failure, &search);
-    }
+    job_visit_failures(&derivation->table->draft, &own->history, search_add_failure, &search);
     if (own->is_policy_overdue) {
         causes_add(causes, "overdue", schedule_has_job(image) ? part_host(table) : slice_of(NULL), search.success_ms);
     }

@@ -33,6 +33,13 @@ static inline bool schedule_has_job(const struct schedule_image *image)
     return slice_is_present(image->rolling.constraints.job);
 }
 
+/* False if either has no occurrence. */
+static inline bool run_has_occurrence(const struct run_image *run, struct slice occurrence)
+{
+    return slice_is_present(run->occurrence) && slice_is_present(occurrence) &&
+           occurrence_is_same(run->occurrence, occurrence);
+}
+
 /* Its lock expired during a reboot, and its host has not reported a failure since. */
 static inline bool run_is_unreturned(const struct run_image *run)
 {

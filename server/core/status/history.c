@@ -94,7 +94,7 @@ struct start_attempts {
 static bool run_was_abandoned_for(const struct run_image *run, struct slice occurrence)
 {
     return run->outcome != RUN_RUNNING && !run_counts(run) && !firing_reason_is_voluntary(run->report.failure) &&
-           slice_is_present(run->occurrence) && occurrence_is_same(run->occurrence, occurrence);
+           run_has_occurrence(run, occurrence);
 }
 
 static bool host_has_tried(const void *arg, struct slice host)
