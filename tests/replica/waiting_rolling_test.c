@@ -392,16 +392,23 @@ static void a_tick_finds_a_change_without_an_event(void **state)
     expect_granted(&r->cluster, &r->hosts[1]);
 }
 
-/* The reboot belongs to another job, so its end is no event of this one. The first waiter times out before then. */
-static void plain_job_starts_after_the_reboot_of_a_member(void **state)
+/* h0 has "job" too. The end of the reboot is no event of that job. */
+static void reboot_for_other_job(struct round *r)
 {
-    struct round *r = *state;
     start(r, 0);
     finish(r, 0, RUN_SUCCEEDED);
     r->acquire.constraints.job = slice_of("other");
     start(r, 0);
     apply(r, (struct command){COMMAND_RENEW,
                               .renew = {slice_of("other@h0"), r->hosts[0].token, .phase = PHASE_REBOOTING}});
+    r->acquire.constraints.job = slice_of("job");
+}
+
+/* The first waiter times out during the reboot. */
+static void plain_job_starts_after_the_reboot_of_a_member(void **state)
+{
+    struct round *r = *state;
+    reboot_for_other_job(r);
     r->acquire.has_constraints = false;
     r->acquire.constraints = (struct constraints){0};
     ask_queued(r->leader, &r->hosts[1], &(struct wanted){"job", "h1", .wait_ms = 5000}, 1);
@@ -420,6 +427,59 @@ static void so_it_does_without_an_occurrence(void **state)
     r->acquire.declaration = NULL;
     r->acquire.occurrence = (struct slice){0};
     plain_job_starts_after_the_reboot_of_a_member(state);
+}
+
+static void a_job_that_waits_for_a_reboot_keeps_its_place_in_the_group(void **state)
+{
+    struct round *r = *state;
+    set_group(r, 1);
+    reboot_for_other_job(r);
+    enqueue(r, 1, 1);
+    r->acquire.constraints.job = slice_of("other");
+    enqueue(r, 2, 2);
+    finish(r, 0, RUN_SUCCEEDED);
+    expect_granted(&r->cluster, &r->hosts[1]);
+    expect_waits(r, 2);
+}
+
+/* Waits for the ordinary schedule "single", without an occurrence. */
+static void ask_single(struct round *r, unsigned i, const char *group, uint64_t wait_ms)
+{
+    struct ask *ask = &r->hosts[i];
+    *ask = (struct ask){.operation.wait_ms = wait_ms};
+    ask_begin(r->leader, ask);
+    const struct acquire_command acquire = {.schedule_id = slice_of("single"),
+                                            .holder = slice_of("h9"),
+                                            .idempotency_key = slice_of(ask->key),
+                                            .has_ttl = true,
+                                            .ttl_ms = 600000,
+                                            .has_constraints = true,
+                                            .constraints.group = slice_of(group)};
+    submit(r->leader, ask, (struct command){COMMAND_ACQUIRE, .acquire = acquire});
+    expect_waits(r, i);
+}
+
+static void a_waiter_that_leaves_a_full_group_holds_nobody_back(void **state)
+{
+    struct round *r = *state;
+    set_group(r, 1);
+    start(r, 0);
+    ask_single(r, 1, "ring", 10000);
+    ask_single(r, 2, "free", LIMIT_WAIT_MS);
+    expect_refused(&r->cluster, &r->hosts[1], OUTCOME_GROUP_FULL);
+    expect_granted(&r->cluster, &r->hosts[2]);
+}
+
+static void a_purge_ends_the_wait_for_a_pause_in_the_group(void **state)
+{
+    struct round *r = *state;
+    set_group(r, 1);
+    r->acquire.constraints.pause_ms = 600000;
+    start(r, 0);
+    finish(r, 0, RUN_SUCCEEDED);
+    ask_single(r, 1, "ring", LIMIT_WAIT_MS);
+    apply(r, (struct command){COMMAND_PURGE_SCHEDULE, .purge_schedule = {slice_of("job@h0")}});
+    expect_granted(&r->cluster, &r->hosts[1]);
 }
 
 static void an_expired_slot_goes_to_the_next(void **state)
@@ -564,6 +624,9 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_tick_finds_a_change_without_an_event, setup, teardown),
         cmocka_unit_test_setup_teardown(plain_job_starts_after_the_reboot_of_a_member, setup, teardown),
         cmocka_unit_test_setup_teardown(so_it_does_without_an_occurrence, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_job_that_waits_for_a_reboot_keeps_its_place_in_the_group, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_waiter_that_leaves_a_full_group_holds_nobody_back, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_purge_ends_the_wait_for_a_pause_in_the_group, setup, teardown),
         cmocka_unit_test_setup_teardown(an_expired_slot_goes_to_the_next, setup, teardown),
         cmocka_unit_test_setup_teardown(unreachable_members_cost_one_lapse, setup, teardown),
         cmocka_unit_test_setup_teardown(a_halt_answers_job_and_group, setup, teardown),

@@ -7,8 +7,8 @@
  * wait for one schedule a release looks at one. What needs more looks than a turn may have goes on in the next turn.
  *
  * Some things happen without a mark: a schedule that forgets an old occurrence raises its floor, the window of a running firing
- * ends, a host goes down, a member's reboot for another job ends, or constraints change in a schedule without a timetable. Ticks
- * probe a few waiters in rotation: those of rolling jobs, and those that have an occurrence. */
+ * ends, a host goes down, another job's reboot or pause ends, or constraints change in a schedule without a timetable. So ticks
+ * probe a few waiters in rotation: members, those with an occurrence, and those that have met such an obstacle. */
 #include "replica/requests/wait_scheduler.h"
 
 #include <string.h>
@@ -51,6 +51,9 @@ static struct probe probe(struct replica *replica, struct waiter *waiter, unsign
         wait_queue_recheck(replica->waiters, waiter->queue);
     }
     waiter->awaits_stage = awaits_stage;
+    if (probe.obstacle != OBSTACLE_NONE) {
+        waiter_join_rotation(replica->waiters, waiter);
+    }
     return probe;
 }
 
@@ -137,7 +140,7 @@ static enum verdict wait_until_cool(struct replica *replica, struct waiter *wait
     bool is_shared = said->obstacle == OBSTACLE_PAUSE && !said->is_own_pause;
     queue->has_paused |= is_shared;
     if (queue->group != NULL) {
-        queue->group->has_paused |= is_shared;
+        queue->group->has_blocked |= is_shared;
     }
     uint64_t over_ms = state_time_ms(replica) + said->remaining_ms;
     if (clock_now_ms(replica) >= over_ms) {
@@ -184,6 +187,9 @@ static enum verdict wait_for_turn(struct replica *replica, struct waiter *waiter
     if (obstacle == OBSTACLE_ORDER) {
         look_again_at(replica, waiter->queue, waiter_hold_end_ns(waiter));
     }
+    if (obstacle == OBSTACLE_REBOOT && waiter->queue->group != NULL) {
+        waiter->queue->group->has_blocked = true;
+    }
     if (obstacle == OBSTACLE_STAGE) {
         return PASSED_OVER;
     }
@@ -221,10 +227,6 @@ static enum verdict look_at(struct replica *replica, struct waiter *waiter, unsi
         return CALLED;
     }
     if (correct_place(replica, waiter, said.group)) {
-        return MOVED;
-    }
-    if (said.free_job_slots != UINT64_MAX && !waiter->queue->is_rolling) { /* only plain JOB has waiters so far */
-        wait_queue_set_rolling(replica->waiters, waiter->queue);
         return MOVED;
     }
     /* Its host has run another firing meanwhile, or it arrived before this node had applied the start of its round. */
@@ -547,7 +549,7 @@ void wait_scheduler_tick(struct replica *replica)
         if (waiter->state == WAITER_PARKED) {
             struct probe said = probe(replica, waiter, &left);
             (void)call_if_decided(replica, waiter, &said);
-            if (waiter->queue->is_rolling && has_missed_change(waiter->queue, &said)) {
+            if (has_missed_change(waiter->queue, &said)) {
                 wait_queue_recheck(waiters, waiter->queue);
             }
         }

@@ -29,16 +29,16 @@ static void sweep(struct waiters *waiters, struct wait_queue *queue)
     }
 }
 
-/* A queue that waits for the end of a pause may get another slot of its group. */
+/* A queue that waits for the end of a pause may get another slot of its group. A reboot may end with the lock that frees one. */
 static void note_room(struct waiters *waiters, struct wait_group *group)
 {
     if (group == NULL) {
         return;
     }
-    for (struct chain_link *link = group->queues.first; group->has_paused && link != NULL; link = link->next) {
+    for (struct chain_link *link = group->queues.first; group->has_blocked && link != NULL; link = link->next) {
         wait_queue_mark(waiters, OWNER_OF(link, struct wait_queue, of_group));
     }
-    group->has_paused = false;
+    group->has_blocked = false;
     wait_group_mark(waiters, group);
 }
 

@@ -203,19 +203,6 @@ struct slice waiter_occurrence(const struct waiter *waiter)
     return waiter->firing[0] != 0 ? slice_of(waiter->firing) : waiter->command.occurrence;
 }
 
-void wait_queue_set_rolling(struct waiters *waiters, struct wait_queue *queue)
-{
-    queue->is_rolling = true;
-    waiters->n_rolling++;
-    for (struct chain_link *link = queue->waiters.first; link != NULL; link = link->next) {
-        struct waiter *waiter = OWNER_OF(link, struct waiter, place);
-        if (waiter->rotation.chain == NULL) {
-            chain_append(&waiters->rotating, &waiter->rotation);
-        }
-    }
-    wait_queue_mark(waiters, queue);
-}
-
 static void choose_queue(struct waiters *waiters, struct waiter *waiter, struct lock_table *table)
 {
     const struct queue_names names = lock_table_queue_of(table, &waiter->command);
@@ -223,7 +210,9 @@ static void choose_queue(struct waiters *waiters, struct waiter *waiter, struct 
     waiter->queue = queue == NULL ? wait_queue_new(waiters, names.job, names.group) : queue;
     waiter->is_member = !slice_equal(names.job, waiter->command.schedule_id);
     if (waiter->is_member && !waiter->queue->is_rolling) {
-        wait_queue_set_rolling(waiters, waiter->queue);
+        waiter->queue->is_rolling = true;
+        waiters->n_rolling++;
+        wait_queue_mark(waiters, waiter->queue);
     }
 }
 
@@ -295,6 +284,14 @@ static void take_place(struct waiter *waiter, struct lock_table *table)
     insert_in_order(waiter);
 }
 
+void waiter_join_rotation(struct waiters *waiters, struct waiter *waiter)
+{
+    if (!waiter->is_rotating) {
+        waiter->is_rotating = true;
+        chain_append(&waiters->rotating, &waiter->rotation);
+    }
+}
+
 void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_table *table)
 {
     if (!slice_is_present(waiter->command.occurrence) && waiter->command.facts.is_planned) {
@@ -310,8 +307,8 @@ void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_t
         duplicates_join(waiters, waiter, kind);
     }
     bool has_occurrence = slice_is_present(waiter_occurrence(waiter));
-    if (has_occurrence || waiter->queue->is_rolling) {
-        chain_append(&waiters->rotating, &waiter->rotation);
+    if (has_occurrence || waiter->is_member) {
+        waiter_join_rotation(waiters, waiter);
     }
     if (has_occurrence && waiter->command.is_standby) {
         standby_admit(waiters, waiter);
@@ -333,9 +330,13 @@ void waiter_leave(struct waiters *waiters, struct waiter *waiter)
     struct waiter *after = waiter->place.next == NULL ? NULL : OWNER_OF(waiter->place.next, struct waiter, place);
     queue->next = queue->next == waiter ? after : queue->next;
     queue->sweep = queue->sweep == waiter ? after : queue->sweep;
+    if (waiter->has_waited) { /* it may have blocked the queue, or chosen its group */
+        wait_queue_recheck(waiters, queue);
+    }
     waiter->duplicates[DUPLICATE_SCHEDULE]->n_waiting -= waiter->has_waited;
     waiters->n_waiting -= waiter->has_waited;
     waiter->has_waited = false;
+    waiter->is_rotating = false;
     waiter->queue = NULL;
     chain_remove(&waiter->place);
     chain_remove(&waiter->rotation);

@@ -53,7 +53,7 @@ struct wait_group { /* queues that take its slots; lives as long as there are an
     uint64_t n_hopes;       /* those that are called or proposed because there seemed to be room */
     uint64_t lapsed_token;  /* as in a queue, for all of its schedules */
     uint64_t freeing_index; /* likewise */
-    bool has_paused;        /* a pause has blocked one of its queues since a slot was last freed */
+    bool has_blocked;       /* a pause or a reboot has blocked one of its queues since a slot was last freed */
     size_t name_len;
     char name[];
 };
@@ -73,7 +73,7 @@ struct wait_queue { /* of one job; lives as long as anybody is in it */
     struct chain_link swept;        /* everybody in it is to be looked at … */
     struct waiter *sweep;           /* … from here on */
     bool is_moved;                  /* … after its group was asked for again */
-    bool is_rolling;                /* its job has members, so one schedule's locks don't block all */
+    bool is_rolling;                /* a member has come to it, so one schedule's locks don't block all */
     bool has_paused;                /* a pause has blocked it */
     struct chain unrecorded;        /* PARKED without a try, although their refusal would record something */
     struct chain_link recording;    /* it may have such waiters */
@@ -112,6 +112,7 @@ struct waiter {
     bool has_overtaken;       /* it was put before a later firing */
     bool is_member;           /* its queue is named after its job, not its schedule */
     bool is_in_round;         /* it has a round and a rank of its own */
+    bool is_rotating;         /* it has joined `rotating` */
     bool awaits_stage;        /* by its last probe */
     struct operation *own;    /* NULL: another member's */
     struct chain_link origin; /* in `own` or `foreign` */
@@ -155,7 +156,7 @@ struct waiters {
     struct chain called;       /* CALLED: the others, in turn with everything else */
     struct chain dismissed;    /* CALLED: their clients are to be told to ask again */
     struct chain cancelled;    /* PASSED, and the leader is to be told */
-    struct chain rotating;     /* in a rolling queue, or in another one with an occurrence */
+    struct chain rotating;     /* in a queue; their wait may end without an event */
     struct chain queues;
     struct chain ready_queues, ready_groups, armed, swept, dirty, recording;
     struct chain_link *scan; /* the next queue to be asked whether it is frozen; NULL: none */
@@ -187,7 +188,8 @@ enum wait_age waiter_age(const struct waiter *waiter, uint64_t now_ns);
 /* Joins the queue of its job as NEW, in the group that the table names. Its facts must be resolved, and arrived_ns set. */
 void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_table *table);
 void waiter_change_turn(struct waiters *waiters, struct waiter *waiter, const struct probe *probe); /* with a round */
-void waiter_leave(struct waiters *waiters, struct waiter *waiter); /* its queue, if it is in one */
+void waiter_leave(struct waiters *waiters, struct waiter *waiter);         /* its queue, if it is in one */
+void waiter_join_rotation(struct waiters *waiters, struct waiter *waiter); /* until it leaves its queue */
 
 /* It can be found by its number from here on, until it is freed. */
 void waiter_number(struct waiters *waiters, struct waiter *waiter, uint64_t member_id, uint64_t number);
@@ -208,7 +210,6 @@ struct duplicates *duplicates_find(const struct waiters *waiters, struct slice s
 struct duplicates *waiters_of_schedule(const struct waiters *waiters, struct slice schedule_id); /* NULL: none */
 void wait_group_drop(struct waiters *waiters, struct wait_group *group); /* if nothing keeps it */
 void wait_queue_set_group(struct waiters *waiters, struct wait_queue *queue, struct slice name); /* absent: none */
-void wait_queue_set_rolling(struct waiters *waiters, struct wait_queue *queue);                  /* at most once */
 
 /* ---- what wants a look ---- */
 
