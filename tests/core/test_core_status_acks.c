@@ -308,6 +308,23 @@ static void an_attempt_that_failed_before_an_ack_does_not_end_it(void **state)
     fixture_close(&f);
 }
 
+static void an_older_firing_with_the_newest_reason_does_not_end_an_ack(void **state)
+{
+    (void)state;
+    struct fixture f = {0};
+    firings_open_with(&f, (struct timetable_definition){.every_ms = MINUTE_MS, .max_attempts = 2});
+    firings_tick_at(&f, 0);
+    time_out_and_fail(&f, (struct firing_ask){.at_s = 0, .holder = "h2"});
+    firings_tick_at(&f, 60);
+    time_out_and_fail(&f, (struct firing_ask){.at_s = 60});
+    acknowledge(&f);
+    firings_tick_at(&f, 120);
+    fail_attempt(&f, (struct firing_ask){.at_s = 120}, FIRING_REASON_NONE);
+    fail_attempt(&f, (struct firing_ask){.at_s = 120}, FIRING_REASON_MAX_RUNTIME);
+    assert_true(is_acknowledged(&f, "failing"));
+    fixture_close(&f);
+}
+
 static void a_clock_step_does_not_change_which_failures_are_new(void **state)
 {
     (void)state;
@@ -413,6 +430,7 @@ int main(void)
         cmocka_unit_test(an_ack_of_no_host_does_not_cover_the_absence_of_a_drained_host),
         cmocka_unit_test(an_ack_covers_all_attempts_of_its_firing),
         cmocka_unit_test(an_attempt_that_failed_before_an_ack_does_not_end_it),
+        cmocka_unit_test(an_older_firing_with_the_newest_reason_does_not_end_an_ack),
         cmocka_unit_test(a_clock_step_does_not_change_which_failures_are_new),
         cmocka_unit_test(a_new_failure_ends_an_ack_even_after_its_run_is_forgotten),
         cmocka_unit_test(no_ack_holds_with_more_causes_than_fit),

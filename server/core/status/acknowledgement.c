@@ -1,8 +1,8 @@
 /* An acknowledgement holds while every cause that the job has, with its host, is one that it has stored. A status shows only one cause,
  * so each is looked for by itself, whatever the state. Unless it has a period, a success ends an acknowledgement; in a rolling job that
- * is so for each host by itself. A job that is not rolling moves between its hosts, so its failure is a cause on each host that has had
- * it since the last success. Each failure after the acknowledgement must be covered too, even if it is not the newest problem, so a
- * new acknowledgement also stores the earlier attempts of that problem. */
+ * is so for each host by itself. A job that is not rolling moves between its hosts, so a new acknowledgement stores its failure for each
+ * host that has had it since the last success, and also the earlier attempts of that firing. Each failure after the acknowledgement must
+ * be covered, even if it is not the newest problem. */
 #include <stdio.h>
 
 #include "base/checksum.h"
@@ -81,8 +81,8 @@ struct cause_search {
     struct job_causes *causes;
     const struct lock_table *table;
     uint64_t success_ms;
-    enum firing_reason reason;      /* failures with this reason are causes; NONE: no such rule */
-    struct slice occurrence;        /* so are the attempts of this occurrence; may be absent */
+    enum firing_reason reason;      /* of the newest problem; NONE in a rolling job, or if that is no cause */
+    struct slice occurrence;        /* of its run; may be absent */
     const struct table_action *ack; /* NULL: the job has none */
     size_t n_overruns;
     struct slice overrunning[LIMIT_SLOTS];
@@ -114,20 +114,7 @@ static void search_add_absent_host(void *arg, struct slice host)
     }
 }
 
-/* An acknowledged absence covers the loss of that host's lock. A start that fails is no problem while another host runs the job. */
-static bool failure_ends_ack(const struct firing_image *failure, const struct run_image *run,
-                             const struct action_image *ack)
-{
-    bool is_new = run != NULL ? run->ended_ms > ack->at_ms : failure->ended_wall_ms > ack->wall_ms;
-    if (!is_new || !firing_reason_is_failure(failure->reason)) {
-        return false;
-    }
-    uint8_t hash[ACK_CAUSE_BYTES];
-    cause_hash(firing_reason_name(failure->reason), failure->holder, hash);
-    return !hashes_contain(ack->causes, hash) &&
-           !(failure->reason == FIRING_REASON_HOLDER_LOST && causes_cover_absence(ack->causes, failure->holder));
-}
-
+/* For a new acknowledgement. */
 static void search_add_failure(void *arg, const struct firing_image *failure, const struct run_image *run)
 {
     struct cause_search *search = arg;
@@ -135,9 +122,23 @@ static void search_add_failure(void *arg, const struct firing_image *failure, co
         (run != NULL && run_counts(run) && run_has_occurrence(run, search->occurrence))) {
         causes_add(search->causes, firing_reason_name(failure->reason), failure->holder, search->success_ms);
     }
-    if (search->ack != NULL && failure_ends_ack(failure, run, &search->ack->image)) {
-        search->causes->has_new_failure = true;
+}
+
+/* For a read. An acknowledged absence covers the loss of that host's lock. A start that fails is no problem while another host
+ * runs the job, so it counts only if it is also the reason of the newest problem. */
+static void search_check_failure(void *arg, const struct firing_image *failure, const struct run_image *run)
+{
+    struct cause_search *search = arg;
+    const struct action_image *ack = &search->ack->image;
+    bool is_new = run != NULL ? run->ended_ms > ack->at_ms : failure->ended_wall_ms > ack->wall_ms;
+    if (!is_new || (!firing_reason_is_failure(failure->reason) && failure->reason != search->reason)) {
+        return;
     }
+    uint8_t hash[ACK_CAUSE_BYTES];
+    cause_hash(firing_reason_name(failure->reason), failure->holder, hash);
+    bool is_covered = hashes_contain(ack->causes, hash) || (failure->reason == FIRING_REASON_HOLDER_LOST &&
+                                                            causes_cover_absence(ack->causes, failure->holder));
+    search->causes->has_new_failure |= !is_covered;
 }
 
 /* What only follows from another cause is none: a turn that is missed because of another host, and what an absence costs. */
@@ -175,12 +176,16 @@ static void causes_add_schedule(struct job_causes *causes, struct derivation *de
         causes_add(causes, firing_reason_name(problem->reason), image->rolling.halt.holder, search.success_ms);
     }
     if (own->history.n_problems > 0 && problem_is_cause(derivation, problem->reason, is_down || state == JOB_NO_HOST)) {
-        const struct run_image *run = causes->is_for_new_ack ? schedule_image_find_run(image, problem->token) : NULL;
+        const struct run_image *run = schedule_image_find_run(image, problem->token);
         causes_add(causes, firing_reason_name(problem->reason), problem->holder, search.success_ms);
         search.reason = derivation->is_part ? FIRING_REASON_NONE : problem->reason;
         search.occurrence = run != NULL ? run->occurrence : slice_of(NULL);
     }
-    job_visit_failures(&derivation->table->draft, &own->history, search_add_failure, &search);
+    if (causes->is_for_new_ack) {
+        job_visit_failures(&derivation->table->draft, &own->history, search_add_failure, &search);
+    } else if (search.ack != NULL) {
+        job_visit_failures(&derivation->table->draft, &own->history, search_check_failure, &search);
+    }
     if (own->is_policy_overdue) {
         causes_add(causes, "overdue", schedule_has_job(image) ? part_host(table) : slice_of(NULL), search.success_ms);
     }
