@@ -155,6 +155,21 @@ static void an_overdue_host_stays_acknowledged_until_its_success_is_seen(void **
     fixture_close(&f);
 }
 
+static void an_ack_that_is_deleted_during_a_read_is_not_shown(void **state)
+{
+    (void)state;
+    struct fixture f = {0};
+    open_round(&f);
+    member_run(&f, "h1", RUN_FAILED);
+    acknowledge(&f);
+    walk_first(&f);
+    const struct command unack = {COMMAND_DELETE_ACK, .delete_ack = {slice_of("job")}};
+    expect_code(fixture_apply(&f, &unack), OUTCOME_DONE);
+    assert_true(finish_summary(&f));
+    assert_null(job.ack);
+    fixture_close(&f);
+}
+
 /* ---- what is a cause ---- */
 
 static void an_ack_of_a_failure_does_not_cover_an_overdue_policy(void **state)
@@ -325,6 +340,29 @@ static void an_older_firing_with_the_newest_reason_does_not_end_an_ack(void **st
     fixture_close(&f);
 }
 
+static void fail_to_start(struct fixture *f, const char *host)
+{
+    f->now_ms += 1000;
+    uint64_t token = firings_grant(f, (struct firing_ask){.is_bare = true, .holder = host});
+    const struct run_report report = {.message = slice_of("not found")};
+    expect_code(firings_report(f, token, RUN_ABANDONED, report), OUTCOME_DONE);
+}
+
+static void an_ack_of_a_failed_start_does_not_cover_one_on_another_host(void **state)
+{
+    (void)state;
+    struct fixture f = {0};
+    firings_open(&f);
+    fail_to_start(&f, "h1");
+    acknowledge(&f);
+    fail_to_start(&f, "h1");
+    assert_true(is_acknowledged(&f, "failing"));
+    fail_to_start(&f, "h2");
+    fail_to_start(&f, "h1");
+    assert_false(is_acknowledged(&f, "failing"));
+    fixture_close(&f);
+}
+
 static void a_clock_step_does_not_change_which_failures_are_new(void **state)
 {
     (void)state;
@@ -422,6 +460,7 @@ int main(void)
         cmocka_unit_test(the_success_of_another_host_ends_no_ack_between_the_walks),
         cmocka_unit_test(a_failure_whose_host_is_drained_between_the_walks_stays_acknowledged),
         cmocka_unit_test(an_overdue_host_stays_acknowledged_until_its_success_is_seen),
+        cmocka_unit_test(an_ack_that_is_deleted_during_a_read_is_not_shown),
         cmocka_unit_test(an_ack_of_a_failure_does_not_cover_an_overdue_policy),
         cmocka_unit_test(the_policy_of_a_job_with_planned_times_is_no_cause),
         cmocka_unit_test(the_failure_of_a_drained_host_counts_only_if_all_are_drained),
@@ -431,6 +470,7 @@ int main(void)
         cmocka_unit_test(an_ack_covers_all_attempts_of_its_firing),
         cmocka_unit_test(an_attempt_that_failed_before_an_ack_does_not_end_it),
         cmocka_unit_test(an_older_firing_with_the_newest_reason_does_not_end_an_ack),
+        cmocka_unit_test(an_ack_of_a_failed_start_does_not_cover_one_on_another_host),
         cmocka_unit_test(a_clock_step_does_not_change_which_failures_are_new),
         cmocka_unit_test(a_new_failure_ends_an_ack_even_after_its_run_is_forgotten),
         cmocka_unit_test(no_ack_holds_with_more_causes_than_fit),
