@@ -470,6 +470,21 @@ static void a_waiter_that_leaves_a_full_group_holds_nobody_back(void **state)
     expect_granted(&r->cluster, &r->hosts[2]);
 }
 
+static void a_waiter_that_was_passed_over_leaves_without_a_probe(void **state)
+{
+    struct round *r = *state;
+    const struct waiters *waiters = r->leader->replica->waiters;
+    start(r, 0);
+    for (unsigned i = 1; i <= 20; i++) {
+        ask_queued(r->leader, &r->hosts[i], &(struct wanted){"job@h0", "h0", .wait_ms = 10000 + 100 * i}, i);
+    }
+    cluster_run(&r->cluster, LATE_MS);
+    without_ticks(r);
+    uint64_t n_looks = waiters->n_looks;
+    expect_all(r, 1, 20, OUTCOME_LOCK_HELD);
+    assert_int_equal(waiters->n_looks, n_looks);
+}
+
 static void a_purge_ends_the_wait_for_a_pause_in_the_group(void **state)
 {
     struct round *r = *state;
@@ -626,6 +641,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(so_it_does_without_an_occurrence, setup, teardown),
         cmocka_unit_test_setup_teardown(a_job_that_waits_for_a_reboot_keeps_its_place_in_the_group, setup, teardown),
         cmocka_unit_test_setup_teardown(a_waiter_that_leaves_a_full_group_holds_nobody_back, setup, teardown),
+        cmocka_unit_test_setup_teardown(a_waiter_that_was_passed_over_leaves_without_a_probe, setup, teardown),
         cmocka_unit_test_setup_teardown(a_purge_ends_the_wait_for_a_pause_in_the_group, setup, teardown),
         cmocka_unit_test_setup_teardown(an_expired_slot_goes_to_the_next, setup, teardown),
         cmocka_unit_test_setup_teardown(unreachable_members_cost_one_lapse, setup, teardown),

@@ -189,6 +189,7 @@ void waiter_move(struct waiters *waiters, struct waiter *waiter, enum waiter_sta
     bool parks = state == WAITER_PARKED;
     if (waiter->queue != NULL && parked != parks) {
         int64_t more = parks ? 1 : -1;
+        waiter->was_next = parked && waiter->queue->next == waiter;
         waiter->queue->n_parked += (uint64_t)more;
         if (waiter->queue->group != NULL) {
             waiter->queue->group->n_parked += (uint64_t)more;
@@ -330,13 +331,14 @@ void waiter_leave(struct waiters *waiters, struct waiter *waiter)
     struct waiter *after = waiter->place.next == NULL ? NULL : OWNER_OF(waiter->place.next, struct waiter, place);
     queue->next = queue->next == waiter ? after : queue->next;
     queue->sweep = queue->sweep == waiter ? after : queue->sweep;
-    if (waiter->has_waited) { /* it may have blocked the queue, or chosen its group */
+    if (waiter->was_next) { /* it may have blocked the queue, or chosen its group */
         wait_queue_recheck(waiters, queue);
     }
     waiter->duplicates[DUPLICATE_SCHEDULE]->n_waiting -= waiter->has_waited;
     waiters->n_waiting -= waiter->has_waited;
     waiter->has_waited = false;
     waiter->is_rotating = false;
+    waiter->was_next = false;
     waiter->queue = NULL;
     chain_remove(&waiter->place);
     chain_remove(&waiter->rotation);

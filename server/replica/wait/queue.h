@@ -113,6 +113,7 @@ struct waiter {
     bool is_member;           /* its queue is named after its job, not its schedule */
     bool is_in_round;         /* it has a round and a rank of its own */
     bool is_rotating;         /* it has joined `rotating` */
+    bool was_next;            /* it was its queue's `next` when it was last unparked */
     bool awaits_stage;        /* by its last probe */
     struct operation *own;    /* NULL: another member's */
     struct chain_link origin; /* in `own` or `foreign` */
