@@ -82,6 +82,7 @@ struct job_firing {
     struct slice host; /* among the recent firings of a rolling job; else absent */
     bool is_run;
     bool is_open;            /* of a problem: the ledger has yet to close it, or a rerun of it */
+    bool is_awaited;         /* a problem that could not start, and that agents try again */
     bool has_expired;        /* of a run */
     bool is_unreturned;      /* of a problem: its lock expired during a reboot */
     struct slice occurrence; /* of a run; absent: none */

@@ -53,10 +53,24 @@ static bool job_runs_on(const struct job_status *job, struct slice host)
     return false;
 }
 
-/* A resume goes on without the failed host. A success there is the safer way to end the halt. */
-static void advise_for_halt(struct advice *advice, const struct job_status *job)
+/* Of several failed hosts, the operator repairs the one that the cause names. If that one is up and cannot retry, the advice for it
+ * would waive all failures, so the first host stays. */
+static struct halt_status halt_to_end(const struct job_status *job)
 {
-    const struct halt_status *halt = &job->halt;
+    const struct job_cause *cause = &job->cause;
+    struct halt_status halt = job->halt;
+    if (cause->kind == CAUSE_HALT && halt.reason != FIRING_REASON_NONE && slice_equal(halt.job, job->id) &&
+        !job->is_caused_by_plain && (cause->can_retry || cause->agent != AGENT_UP)) {
+        halt.host = cause->holder;
+        halt.agent = cause->agent;
+        halt.can_retry = cause->can_retry;
+    }
+    return halt;
+}
+
+/* A resume goes on without the failed host. A success there is the safer way to end the halt. */
+static void advise_for_halt(struct advice *advice, const struct job_status *job, const struct halt_status *halt)
+{
     const size_t *counts = job->round->counts;
     bool is_own = slice_equal(halt->job, job->id);
     struct advice other = {0};
@@ -198,6 +212,15 @@ static void advise_for_unlisted(struct advice *advice, const struct job_status *
     advice_set_alternative(advice, "If that host no longer has the job", &removal);
 }
 
+/* A trigger would run the job a second time. */
+static void advise_awaiting_start(struct advice *advice, const struct job_status *job)
+{
+    struct advice trigger = {0};
+    advice_add(&trigger, "trigger", job->id);
+    advise_reading(advice, "history", job->id);
+    advice_set_alternative(advice, "If it has not started a minute after the repair", &trigger);
+}
+
 static void advise_for_failure(struct advice *advice, const struct job_status *job)
 {
     if (job->cause.kind == CAUSE_OVERDUE && job->has_timetable && job->has_agent) {
@@ -217,6 +240,9 @@ static void advise_for_failure(struct advice *advice, const struct job_status *j
         /* The host tries its stage command again, and a trigger would ignore the stages. */
         advise_for_culprit(advice, "firings", job);
         advice->only_reads = true;
+    } else if (job->cause.kind == CAUSE_LAST_PROBLEM && job->history.problem.is_awaited && job->has_agent &&
+               !slice_is_present(job->constraints.job)) {
+        advise_awaiting_start(advice, job);
     } else if (job->has_timetable && (job->has_agent || job_missed_for(job, FIRING_REASON_SERVICE_DOWN))) {
         advise_rerun(advice, job);
     } else if (job_missed_for(job, FIRING_REASON_GROUP_FULL) && slice_is_present(job->group)) {
@@ -259,7 +285,8 @@ struct advice job_advice(const struct job_status *job)
     } else if (job->state == JOB_STUCK) {
         advise_for_stuck(&advice, job);
     } else if (has_halt && job->state != JOB_NO_HOST) {
-        advise_for_halt(&advice, job);
+        const struct halt_status halt = halt_to_end(job);
+        advise_for_halt(&advice, job, &halt);
         if (job_missed_for(job, FIRING_REASON_HALTED) && !slice_equal(job->halt.job, job->id) && job->has_agent) {
             advice.begins_with_root = true;
             advise_rerun(&advice, job);

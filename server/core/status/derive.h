@@ -82,6 +82,8 @@ bool job_has_run_outside_ledger(struct schedule_draft *draft);
 
 /* Since when no host has been going to ask for the firing again; 0: one may, or it is not open. */
 int64_t firing_lost_wall_ms(struct derivation *derivation, const struct firing_image *record);
+/* Whether agents that could not start this open firing still wait for its window, and so try again. */
+bool firing_start_is_retried(struct derivation *derivation, const struct firing_image *record);
 
 /* ---- job_hosts.c ---- */
 

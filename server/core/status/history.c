@@ -174,6 +174,7 @@ struct finding {
     int64_t wall_ms;   /* when the record got it */
     struct firing_view view;
     bool is_open;
+    bool is_awaited;
 };
 
 bool reason_is_excused(enum firing_reason reason, bool is_member)
@@ -221,6 +222,7 @@ static struct finding finding_of(struct derivation *derivation, const struct fir
         finding.wall_ms = unstartable_wall_ms(derivation, record, &finding.view);
         finding.view.record.state = FIRING_OPEN;
         finding.view.record.reason = FIRING_REASON_COULD_NOT_START;
+        finding.is_awaited = finding.wall_ms != 0 && firing_start_is_retried(derivation, record);
     } else if (!is_superseded && stage_command_fails(&derivation->table->draft, record) &&
                firing_lost_wall_ms(derivation, record) == 0) {
         finding.wall_ms = record->planned_s * 1000;
@@ -273,6 +275,7 @@ static void history_set_problem(struct job_history *history, const struct deriva
     const struct firing_image *record = &finding->view.record;
     history->problem_wall_ms = finding->wall_ms;
     history->problem.is_open = finding->is_open || ledger_has_open_rerun(draft, position);
+    history->problem.is_awaited = finding->is_awaited;
     history->problem.view = record->state == FIRING_OPEN ? finding->view : firing_view_of(draft, record);
     if (!derivation->is_brief && record->state == FIRING_MISSED && record->reason == FIRING_REASON_COULD_NOT_START) {
         show_failed_start(&draft->image, &history->problem.view);

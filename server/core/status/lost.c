@@ -56,3 +56,10 @@ int64_t firing_lost_wall_ms(struct derivation *derivation, const struct firing_i
     int64_t lost_wall_ms = last_wall_ms + STATUS_START_MS;
     return lost_wall_ms < record->window_end_ms && return_is_overdue(derivation, lost_wall_ms) ? lost_wall_ms : 0;
 }
+
+bool firing_start_is_retried(struct derivation *derivation, const struct firing_image *record)
+{
+    const struct timetable_image *timetable = &derivation->table->draft.image.timetable;
+    return timetable->definition.window_ms != 0 && timetable->info.last_request_within_ms == 0 &&
+           firing_lost_wall_ms(derivation, record) == 0;
+}

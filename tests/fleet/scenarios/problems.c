@@ -96,6 +96,40 @@ SCENARIO(a_host_whose_turn_is_under_way_is_not_triggered_again)
     baton_ok("status");
 }
 
+SCENARIO(a_firing_that_could_not_start_runs_once_after_the_repair)
+{
+    agent_start("a", "jobs: [{job: waits, " NIGHTLY ", window: 2h, command: [dump]},"
+                     "       {job: skips, " NIGHTLY ", window: 2h, if_blocked: skip, command: [copy]},"
+                     "       {job: late, " NIGHTLY ", window: 1h, estimate: 50m, command: [scan]},"
+                     "       {job: plain, " NIGHTLY ", command: [prune]}]");
+    const char *const jobs[][2] = {{"waits", "dump"}, {"skips", "copy"}, {"late", "scan"}, {"plain", "prune"}};
+    advance_to("03:05");
+    for (size_t i = 0; i < sizeof jobs / sizeof jobs[0]; i++) {
+        program_install("a", jobs[i][1], 2 * MINUTE_MS, 0);
+        follow_advice(jobs[i][0]);
+        advance_by(10 * MINUTE_MS);
+        expect_int(execution_count(jobs[i][1]), 1);
+    }
+    baton_ok("status");
+}
+
+SCENARIO(the_advice_for_two_failed_hosts_retries_the_one_that_the_cause_names)
+{
+    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, parallel: 2, shell: patch}]";
+    program_install("a", "patch", 10 * SECOND_MS, 3);
+    program_install("b", "patch", 20 * SECOND_MS, 3);
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    advance_to("03:01");
+    for (const char *host = "ba"; *host != 0; host++) {
+        expect_contains(json_text(entry_of("problems", "patch"), "text"), format("failed on %c ", *host));
+        program_install(format("%c", *host), "patch", SECOND_MS, 0);
+        follow_advice("patch");
+    }
+    expect_int(execution_count("patch"), 4);
+    baton_ok("status");
+}
+
 SCENARIO(a_tolerated_failure_of_a_job_that_has_left_every_file_is_resumed)
 {
     struct agent *agent =
