@@ -163,7 +163,9 @@ static bool read_root(struct loader *loader, struct value *root)
 {
     if (root == NULL || root->kind != VALUE_MAPPING) {
         return loader_fail(loader, loader->file, "the file %s",
-                           root == NULL ? "is empty" : "has to be keys with values");
+                           root == NULL               ? "is empty"
+                           : root->kind == VALUE_LIST ? "has to be keys with values: put a list of jobs under \"jobs:\""
+                                                      : "has to be keys with values");
     }
     if (!accept_bare_jobs(loader, root) || !keys_check(loader, root, SCOPE_AGENT | SCOPE_YAML_ROOT)) {
         return false;
