@@ -225,11 +225,12 @@ struct cluster {
     unsigned think_ms;  /* a client's pause, about */
     unsigned strike_ms; /* the nemesis's, at most */
     unsigned n_clients;
-    unsigned n_founders;    /* the first ones; 1: whoever has an empty disk must join */
-    bool reborn;            /* it is another cluster by now, which the audit knows nothing of */
-    bool quiet;             /* clients start nothing new */
-    bool only_agents;       /* … but the agents do */
-    uint64_t outage_end_ns; /* of the last long one */
+    unsigned n_founders;       /* the first ones; 1: whoever has an empty disk must join */
+    bool reborn;               /* it is another cluster by now, which the audit knows nothing of */
+    bool quiet;                /* clients start nothing new */
+    bool only_agents;          /* … but the agents do */
+    uint64_t outage_end_ns;    /* of the last long one */
+    uint64_t isolation_end_ns; /* the same if it isolated all members, else 0 */
     bool calm;
     bool disks_are_slow; /* in an otherwise calm stretch */
     bool lagging;        /* the nemesis likes to leave one member behind */

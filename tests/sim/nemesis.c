@@ -125,8 +125,8 @@ static void slow_disk(struct cluster *cluster, struct member *member)
 static void mend_network(void *arg)
 {
     struct cluster *cluster = arg;
-    if (cluster->world.now_ns < cluster->outage_end_ns) {
-        return; /* the timer of an earlier partition must not end a long outage */
+    if (cluster->world.now_ns < cluster->isolation_end_ns) {
+        return; /* the timer of an earlier partition; `mend` is not due before that end */
     }
     cluster->mend = NULL;
     say(cluster, "mends the network", NULL);
@@ -422,6 +422,7 @@ void nemesis_outage(struct cluster *cluster, uint64_t ns)
     uint64_t die = rng_below(&cluster->rng, 3);
     cluster->calm = false;
     cluster->outage_end_ns = cluster->world.now_ns + ns;
+    cluster->isolation_end_ns = die == 1 ? cluster->outage_end_ns : 0;
     say(cluster, die == 0 ? "stops all for long" : die == 1 ? "isolates all" : "stops all but the leader", NULL);
     for (unsigned i = 0; i < MEMBERS; i++) {
         struct member *member = &cluster->members[i];
