@@ -19,6 +19,7 @@
 #include "replica/state/state.h"
 #include "replica/timetables/facts.h"
 #include "replica/wait/queue.h"
+#include "replica/wait/standbys.h"
 
 #define TICK_LOOKS 16u
 

@@ -4,6 +4,7 @@
 
 #include "replica/state/state.h"
 #include "replica/wait/queue.h"
+#include "replica/wait/standbys.h"
 
 static struct wait_queue *queue_of(const struct waiters *waiters, const struct event *event, struct slice schedule_id)
 {

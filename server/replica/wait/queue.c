@@ -7,6 +7,7 @@
 #include "base/check.h"
 #include "base/checksum.h"
 #include "codec/copy.h"
+#include "replica/wait/standbys.h"
 
 void waiters_close(struct waiters *waiters)
 {

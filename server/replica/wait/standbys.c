@@ -1,7 +1,7 @@
-/* standbys: the places of a firing's standbys, and which standbys are dismissed because their hosts may be unreachable. */
+#include "replica/wait/standbys.h"
+
 #include "base/limits.h"
 #include "base/loop.h"
-#include "replica/wait/queue.h"
 
 static struct waiter *standby_of(struct chain_link *link)
 {
