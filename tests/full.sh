@@ -21,6 +21,7 @@ batond=build/release/server/node/batond
 steps() {
     #    name packages after description command
     step build unit - 'the release preset' build release
+    step slow - build 'the tier of tests/run.sh that CI leaves out' tests/run.sh slow
     step e2e-long e2e build 'the end-to-end tests that are marked long' \
         tests/e2e/run.sh "$batond" --long -test_capacity -test_million -test_monitoring -test_10000_firings -test_1000_rounds \
         -test_a_real_ldap
@@ -58,8 +59,8 @@ steps() {
     # The default of three workers per CPU is for tests that mostly wait. With ThreadSanitizer they mostly compute.
     step tsan-e2e e2e tsan-build 'end-to-end tests with ThreadSanitizer' \
         with_tsan tests/e2e/run.sh build/tsan/server/node/batond --sanitized --jobs "$((jobs < 16 ? jobs + 1 : 16))"
-    step asan-slow unit asan-build 'the unit and model tests that CI runs only without sanitizers' \
-        run_ctest asan -L '^(slow|contract|core|replica)$'
+    step asan-slow unit asan-build 'the unit tests, model tests and scenarios that CI runs only without sanitizers' \
+        run_ctest asan -L '^(slow|contract|core|replica|fleet)$'
     step asan-e2e-all e2e asan-build 'end-to-end tests, sanitized' tests/e2e/run.sh build/asan/server/node/batond --sanitized
     step coverage e2e - 'line and branch coverage' tests/coverage.sh
     step sim-coverage unit - 'which branches the simulator reaches' tests/sim/coverage.sh

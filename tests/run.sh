@@ -3,7 +3,8 @@
 #
 #   tests/run.sh          install packages, build, and test every behaviour of server and clients
 #   tests/run.sh quick    the fast tests only: needs no root, and installs nothing
-#   tests/run.sh extra    what .ci/run adds: sanitizers, analysis, fuzzing, packages, containers, Kubernetes, docs
+#   tests/run.sh extra    what .ci/run adds: the fleet simulator, sanitizers, analysis, packages, docs
+#   tests/run.sh slow     what tests/full.sh adds from here: fuzzing, other builds, containers, Kubernetes
 #   tests/run.sh STEP...  only these steps, after installing and building what they need
 #   tests/run.sh --list   list the steps
 #
@@ -37,7 +38,9 @@ steps() {
     step cluster e2e build 'real clusters under faults, with checked histories (root)' tests/cluster/run.sh "$batond"
     step web web build 'the dashboard in Chromium' tests/web/run.sh "$batond"
 
-    step fleet-sim unit build 'a simulated fleet keeps the six promises, from fixed seeds' tests/fleet/run.sh build/release/tests/fleet/fleet_sim
+    step fleet-sim unit build 'a simulated fleet keeps the six promises, from 6 fixed seeds' \
+        env BATON_FLEET_SEEDS=6 tests/fleet/run.sh build/release/tests/fleet/fleet_sim
+    step fleet-sim-all unit build 'the same from all 16 fixed seeds' tests/fleet/run.sh build/release/tests/fleet/fleet_sim
     step format analysis - 'clang-format' tests/checks/format.sh
     step shell analysis - 'shellcheck' tests/checks/shell.sh
     step spelling analysis - 'codespell' tests/checks/spelling.sh
@@ -56,8 +59,8 @@ steps() {
     step client-only client-only build 'the client builds alone, with libcurl 7.76 and with musl' tests/checks/client-only.sh "$batond"
     step 32-bit install build 'the programs compile for a 32-bit target' tests/checks/32-bit.py
     step asan-build unit - 'the asan preset: AddressSanitizer and UBSan' build asan
-    step asan-unit unit asan-build 'fast unit tests of what the simulator does not cover, sanitized' \
-        run_ctest asan -LE '^(sim|slow|contract|core|replica)$'
+    step asan-unit unit asan-build 'fast unit tests of what the simulators do not cover, sanitized' \
+        run_ctest asan -LE '^(sim|slow|contract|core|replica|fleet)$'
     step asan-sim unit asan-build 'the simulator, sanitized' run_ctest asan -L '^sim$'
     step asan-fleet-sim unit asan-build 'the fleet simulator, sanitized' \
         build/asan/tests/fleet/fleet_sim --from 1001 --hours 4 --hosts 3 --jobs 8 --nodes 1
@@ -89,14 +92,17 @@ DEFAULT='build web languages cluster e2e' # those that leave CPU time to the bac
 DEFAULT_BACKGROUND='unit model sim'
 EXTRA_ALONE='cost' # a busy CPU would change its counts
 EXTRA='format shell spelling includes modules limits runner other-systems lint lint-self-test openapi openapi-types licenses alerts chart monitoring
-    workflow release-scripts compat packages containers kubernetes docs asan-unit asan-e2e'
-EXTRA_BACKGROUND='fleet-sim asan-build fuzz asan-sim asan-fleet-sim tidy cppcheck install client-only 32-bit'
+    workflow release-scripts compat packages docs asan-unit asan-e2e'
+EXTRA_BACKGROUND='asan-build fleet-sim asan-sim asan-fleet-sim tidy cppcheck'
+SLOW='containers kubernetes'
+SLOW_BACKGROUND='fleet-sim-all fuzz install client-only 32-bit'
 
 # shellcheck disable=SC2086 # lists of words
 list() {
     echo 'tests/run.sh quick' && list_steps $QUICK
     echo 'tests/run.sh' && list_steps $DEFAULT $DEFAULT_BACKGROUND
     echo 'tests/run.sh extra' && list_steps $EXTRA_ALONE $EXTRA $EXTRA_BACKGROUND
+    echo 'tests/run.sh slow' && list_steps $SLOW $SLOW_BACKGROUND
 }
 
 installs=true
@@ -111,6 +117,7 @@ case $* in
 quick) chosen=$QUICK installs=false ;;
 '') alone=build chosen=$DEFAULT meanwhile=$DEFAULT_BACKGROUND niceness=5 ;;
 extra) alone=$EXTRA_ALONE chosen=$EXTRA meanwhile=$EXTRA_BACKGROUND niceness=19 ;;
+slow) alone=build chosen=$SLOW meanwhile=$SLOW_BACKGROUND niceness=19 ;;
 *) require_steps "$@" && chosen=$* ;;
 esac
 

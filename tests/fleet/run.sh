@@ -1,5 +1,5 @@
 #!/bin/sh
-# Simulates CI's seeds, and checks that a seed always gives the same run.
+# Simulates the fixed seeds, the first BATON_FLEET_SEEDS of them (default 16), and checks that a seed always gives the same run.
 #
 #   tests/fleet/run.sh FLEET_SIM [OPTION...]    the options are those of FLEET_SIM --help
 set -u
@@ -18,4 +18,4 @@ if [ -z "$first" ] || [ "$first" != "$(summary --verbose)" ]; then
 fi
 # Among the other events, a command rarely hangs for long enough to overrun.
 "$program" --from 17 --seeds 2 --hours 24 --hosts 2 --jobs 8 --nodes 1 --event 'command hangs' "$@" || exit
-exec "$program" --from 1 --seeds 16 --workers "$(nproc)" "$@"
+exec "$program" --from 1 --seeds "${BATON_FLEET_SEEDS:-16}" --workers "$(nproc)" "$@"

@@ -3,7 +3,7 @@
 #
 #   tests/fuzz/run.sh [--fixed] SECONDS [TARGET…]    all of them unless named: tests/fuzz/TARGET.c
 #
-# --fixed starts from seed 1 and the repository's inputs alone, so that CI tries the same mutations in every run.
+# --fixed starts from seed 1 and the repository's inputs alone, so that every run tries the same mutations.
 #
 # Ends with a line `N passed, N failed`, and with 0 when none failed. Builds the preset fuzz first (clang and its libFuzzer).
 #

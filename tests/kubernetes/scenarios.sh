@@ -2,7 +2,7 @@
 # Runs the commands of the Kubernetes pages on a real Kubernetes (cluster.sh). The scenarios run side by side, each in its own
 # namespace. The last line is `N passed, N failed`.
 #
-#   tests/kubernetes/scenarios.sh [SCENARIO...]    names of files in scenarios/; unless given, those of CI (tests/full.sh has the rest)
+#   tests/kubernetes/scenarios.sh [SCENARIO...]    names of files in scenarios/; unless given, the basic ones (tests/full.sh has the rest)
 #
 # It uses the image and the static baton that tests/containers/run.sh leaves in build/containers.
 set -u

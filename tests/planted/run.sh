@@ -8,7 +8,7 @@
 # seeds (1,000) has gone unnoticed, and fails here, as does a build without mistakes that fails the last seed too.
 # BATON_PLANTED_ROUNDS says how often each is looked for (1).
 #
-# The mistakes named fleet-* are for the fleet simulator instead, which must find a new breach with CI's seeds.
+# The mistakes named fleet-* are for the fleet simulator instead, which must find a new breach with its 16 fixed seeds.
 # The last line is `N passed, N failed`.
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -61,7 +61,7 @@ look_in_fleet() {
     { cmake --preset release -B "$home" -DBATON_PLANT="$1" && cmake --build "$home" -j "$jobs" --target fleet_sim; } >"$home/build.log" 2>&1 ||
         { echo "FAILED  $1: it isn't built, $home/build.log" && return 1; }
     tests/fleet/run.sh "$home/tests/fleet/fleet_sim" --fail-fast >"$home/$1.txt"
-    breach=$(grep -m 1 '^BREACH' "$home/$1.txt") || { echo "FAILED  $1: CI's seeds find no new breach" && return 1; }
+    breach=$(grep -m 1 '^BREACH' "$home/$1.txt") || { echo "FAILED  $1: the fixed seeds find no new breach" && return 1; }
     echo "ok      $1: ${breach#BREACH }"
 }
 
