@@ -363,6 +363,20 @@ static void an_ack_of_a_failed_start_does_not_cover_one_on_another_host(void **s
     fixture_close(&f);
 }
 
+static void an_ack_of_a_failure_does_not_cover_an_earlier_failed_start(void **state)
+{
+    (void)state;
+    struct fixture f = {0};
+    firings_open(&f);
+    fail_to_start(&f, "h2");
+    fail_attempt(&f, (struct firing_ask){.is_bare = true}, FIRING_REASON_NONE);
+    acknowledge(&f);
+    assert_true(is_acknowledged(&f, "failing"));
+    fail_to_start(&f, "h2");
+    assert_false(is_acknowledged(&f, "failing"));
+    fixture_close(&f);
+}
+
 static void a_clock_step_does_not_change_which_failures_are_new(void **state)
 {
     (void)state;
@@ -471,6 +485,7 @@ int main(void)
         cmocka_unit_test(an_attempt_that_failed_before_an_ack_does_not_end_it),
         cmocka_unit_test(an_older_firing_with_the_newest_reason_does_not_end_an_ack),
         cmocka_unit_test(an_ack_of_a_failed_start_does_not_cover_one_on_another_host),
+        cmocka_unit_test(an_ack_of_a_failure_does_not_cover_an_earlier_failed_start),
         cmocka_unit_test(a_clock_step_does_not_change_which_failures_are_new),
         cmocka_unit_test(a_new_failure_ends_an_ack_even_after_its_run_is_forgotten),
         cmocka_unit_test(no_ack_holds_with_more_causes_than_fit),
