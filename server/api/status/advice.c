@@ -218,6 +218,7 @@ static void advise_awaiting_start(struct advice *advice, const struct job_status
     struct advice trigger = {0};
     advice_add(&trigger, "trigger", job->id);
     advise_reading(advice, "history", job->id);
+    advice->awaits_start = true;
     advice_set_alternative(advice, "If it has not started a minute after the repair", &trigger);
 }
 

@@ -117,7 +117,7 @@ static void advice_merge_line(struct advice *advice, struct slice line)
 
 void advice_merge(struct advice *advice, const struct advice *effect)
 {
-    if (effect->only_reads) {
+    if (effect->only_reads || advice->awaits_start) {
         return;
     }
     if (advice->only_reads) {

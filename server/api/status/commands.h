@@ -9,6 +9,7 @@ struct advice {
     struct buffer commands;    /* lines */
     struct buffer alternative; /* a further command, with its purpose */
     bool only_reads;           /* no command can repair it, so these show where to look */
+    bool awaits_start;         /* the job starts by itself, so the commands of its effects must not trigger it */
     bool begins_with_root;     /* the first command is about another job, which has its own if it has a problem */
 };
 /* Appends the line "baton VERB ARGUMENT", quoted for a shell; advice_add_option extends that line. `value` may be absent. */

@@ -113,6 +113,18 @@ SCENARIO(a_firing_that_could_not_start_runs_once_after_the_repair)
     baton_ok("status");
 }
 
+SCENARIO(the_missed_child_of_a_firing_that_could_not_start_does_not_trigger_it)
+{
+    agent_start("a", "jobs: [{job: dump, " NIGHTLY ", window: 2h, command: [dump]},"
+                     "       {job: copy, " NIGHTLY ", after: [dump], window: 5m, shell: work 1s}]");
+    advance_to("03:10");
+    program_install("a", "dump", SECOND_MS, 0);
+    follow_advice("dump");
+    follow_advice("copy");
+    expect_int(execution_count("dump"), 1);
+    baton_ok("status");
+}
+
 SCENARIO(the_advice_for_two_failed_hosts_retries_the_one_that_the_cause_names)
 {
     const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, parallel: 2, shell: patch}]";
