@@ -9,7 +9,6 @@
 #include <sys/stat.h>
 
 #include "adopt/agent_side.h"
-#include "common/global_options.h"
 #include "common/system.h"
 #include "crontab/crontab.h"
 #include "time/zone.h"
@@ -134,7 +133,7 @@ bool receipt_has_agent(void);
 bool receipt_has_agent_with_zone(void); /* one whose TZ is set */
 bool receipt_has_file(const char *path);
 
-/* ---- plan.c, handover.c ---- */
+/* ---- plan.c ---- */
 
 /* Both sides, paired. */
 struct inventory {
@@ -149,20 +148,5 @@ void plan_print_line(const struct source *source, const struct source_line *line
                      const char *remark);
 /* With `has_choice`, only chosen lines show as `share`. */
 void plan_print(const struct inventory *inventory, bool has_choice);
-
-/* Gives the agent the chosen lines, removes the retired files, and then takes the lines from cron. `service` is for the unit;
- * NULL: the agent is running already. */
-bool handover_apply(const struct inventory *inventory, const struct common *service);
-bool handover_undo(const struct inventory *inventory);
-
-/* ---- unit.c ---- */
-
-/* Asks the service with nothing but the settings that the unit will get. Returns an exit code. */
-int unit_check_service(const struct common *service);
-/* Whether the token may lock the schedules in `listing`, the output of `baton agent --check`. */
-bool unit_check_rights(const struct common *service, FILE *listing);
-bool unit_start(const struct common *service);
-bool unit_reload(void); /* false without a message: the unit is not active */
-bool unit_remove(void);
 
 #endif

@@ -7,6 +7,8 @@
 #include <unistd.h>
 
 #include "adopt/adopt.h"
+#include "adopt/handover.h"
+#include "adopt/unit.h"
 #include "common/errors.h"
 #include "common/text.h"
 

@@ -9,7 +9,8 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "adopt/adopt.h"
+#include "adopt/handover.h"
+#include "adopt/unit.h"
 #include "common/errors.h"
 
 #define STAGE ADOPT_DIRECTORY "/.new" /* the agent ignores names with a dot */

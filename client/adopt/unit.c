@@ -4,6 +4,7 @@
 #include <unistd.h>
 
 #include "adopt/adopt.h"
+#include "adopt/unit.h"
 #include "common/client_file.h"
 #include "common/errors.h"
 #include "common/text.h"

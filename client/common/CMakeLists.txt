@@ -6,6 +6,7 @@ add_library(baton_common STATIC
     global_options.c
     options.c
     options_nearest.c
+    request_path.c
     sandbox.c
     words.c)
 target_link_libraries(baton_common PUBLIC baton_system baton_lib baton_time)

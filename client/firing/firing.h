@@ -43,6 +43,7 @@
 #include <stdint.h>
 
 #include "baton.h"
+#include "common/moment.h"
 
 enum {
     FIRING_NAME_BYTES = 160,        /* more than the service accepts, so that it reports a name that is too long */
@@ -90,11 +91,6 @@ enum firing_event {
     FIRING_ERROR,          /* on this host, such as a process that was killed or could not be started */
     FIRING_CANNOT_START, /* only in the agent: the job's program, directory or user is missing, so no attempt was used */
     FIRING_FINISHED,     /* this host has nothing more to do */
-};
-
-struct moment {
-    int64_t wall_ms;
-    uint64_t boot_ms; /* CLOCK_BOOTTIME */
 };
 
 enum decline_reason { DECLINE_NONE, DECLINE_CONDITION, DECLINE_SKIP, DECLINE_BUSY };

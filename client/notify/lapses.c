@@ -6,7 +6,8 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "command/api/request.h"
+#include "common/request_path.h"
+#include "lib/call.h"
 #include "lib/client.h"
 #include "lib/deadline.h"
 #include "lib/event_stream.h"

@@ -4,9 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "command/api/request.h"
 #include "command/run/clock.h"
 #include "common/client_file.h"
+#include "common/request_path.h"
+#include "lib/call.h"
 #include "lib/client.h"
 #include "lib/result.h"
 

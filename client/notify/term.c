@@ -3,8 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "command/api/request.h"
+#include "common/request_path.h"
 #include "common/text.h"
+#include "lib/call.h"
 
 enum { LEASE_MS = 9000 /* the most that the service grants */, STANDBY_MS = 5000 };
 

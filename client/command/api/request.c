@@ -1,6 +1,5 @@
 #include "command/api/request.h"
 
-#include <inttypes.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -45,11 +44,6 @@ bool request_connect(struct request *request)
 bool request_open(struct request *request, const struct usage *usage, int argc, char **argv)
 {
     return request_parse(request, usage, argc, argv) && request_connect(request);
-}
-
-bool request_is_not_found(const struct baton_result *result)
-{
-    return strcmp(result->code, "not_found") == 0;
 }
 
 /* An unknown route and a missing object have the same code, so another request has to tell them apart. */
@@ -147,42 +141,6 @@ json_t *request_call(struct request *request, struct baton_call *call)
 json_t *request_find(struct request *request, struct baton_call *call)
 {
     return call_checked(request, call, true);
-}
-
-/* ---- paths ---- */
-
-char *request_path(const char *before, const char *name, const char *after)
-{
-    char *escaped = baton_call_escape(name);
-    char *path;
-    if (escaped == NULL || asprintf(&path, "%s%s%s", before, escaped, after) < 0) {
-        abort();
-    }
-    free(escaped);
-    return path;
-}
-
-char *request_query(char *path, const char *key, const char *value)
-{
-    if (value == NULL) {
-        return path;
-    }
-    char *escaped = baton_call_escape(value);
-    char *longer;
-    char mark = strchr(path, '?') == NULL ? '?' : '&';
-    if (escaped == NULL || asprintf(&longer, "%s%c%s=%s", path, mark, key, escaped) < 0) {
-        abort();
-    }
-    free(escaped);
-    free(path);
-    return longer;
-}
-
-char *request_query_number(char *path, const char *key, uint64_t value)
-{
-    char number[32];
-    (void)snprintf(number, sizeof number, "%" PRIu64, value);
-    return request_query(path, key, value != OPTION_ABSENT ? number : NULL);
 }
 
 /* ---- records ---- */

@@ -14,6 +14,7 @@
 #include "command/format/output.h"
 #include "command/format/show.h"
 #include "common/global_options.h"
+#include "common/request_path.h"
 #include "lib/call.h"
 
 /* A cheap read that is 404 on a server without timetables. */
@@ -56,17 +57,6 @@ json_t *request_find(struct request *request, struct baton_call *call);
 
 /* The second half of request_call, for a caller that inspects the result of baton_call first. False: it was an error. */
 bool request_check(struct request *request, const struct baton_result *result, const json_t *answer);
-
-bool request_is_not_found(const struct baton_result *result);
-
-/* `name` percent-encoded between the two. malloc'd, as is what request_query gives. */
-char *request_path(const char *before, const char *name, const char *after);
-
-/* Adds "?key=value" or "&key=value" to a path of request_path or of here; nothing when `value` is NULL. Returns the new path. */
-char *request_query(char *path, const char *key, const char *value);
-
-/* The same for a number; nothing when it is OPTION_ABSENT. */
-char *request_query_number(char *path, const char *key, uint64_t value);
 
 /* Adds a member to a body; nothing when it is OPTION_ABSENT. */
 void request_set_number(json_t *body, const char *key, uint64_t value);

@@ -1,11 +1,11 @@
-/* clock: the two clocks of `baton run`, and instants as text. Wall-clock times are Unix milliseconds. */
+/* clock: the wall clock and the boot clock, and instants as text. Wall-clock times are Unix milliseconds. */
 #ifndef BATON_COMMAND_RUN_CLOCK_H
 #define BATON_COMMAND_RUN_CLOCK_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "firing/firing.h"
+#include "common/moment.h"
 
 enum {
     RUN_TIME_BYTES = 32, /* "2026-01-02T03:04:05.678Z" */
