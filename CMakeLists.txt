@@ -39,7 +39,7 @@ set(BATON_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize= takes them (addre
 if(BATON_TESTS AND BATON_CLIENT_ONLY)
     message(FATAL_ERROR "The tests need the server: turn BATON_TESTS off for a client-only or static build")
 elseif(BATON_TESTS)
-    enable_language(CXX) # client/baton.hpp
+    enable_language(CXX) # client/lib/cpp/baton.hpp
     set(CMAKE_CXX_STANDARD 17)
     set(CMAKE_CXX_STANDARD_REQUIRED ON)
 endif()

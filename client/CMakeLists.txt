@@ -5,6 +5,6 @@ else()
     pkg_search_module(CRYPTO REQUIRED IMPORTED_TARGET gnutls>=3.7 libcrypto>=1.1.1)
 endif()
 
-foreach(part lib names job time backup crontab firing common spec bundle authority setup output command agent notify adopt baton)
+foreach(part lib shared base run agent notify cli)
     add_subdirectory(${part})
 endforeach()

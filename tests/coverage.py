@@ -56,10 +56,10 @@ def measured(build, paths):
 
 def lines_by_room(build):
     # A room that wasn't built has run nothing, too.
-    files = [*TOP.glob("server/*/CMakeLists.txt"), *TOP.glob("client/*/CMakeLists.txt")]
-    rooms = {file.parent.relative_to(TOP).as_posix(): [0, 0] for file in files}
+    files = [*TOP.glob("server/*/CMakeLists.txt"), *TOP.glob("client/*/**/CMakeLists.txt")]
+    rooms = {file.parent.relative_to(TOP).as_posix(): [0, 0] for file in files if any(file.parent.glob("*.c"))}
     for name, lines in measured(build, ["server", "client"]).items():
-        room = rooms.setdefault("/".join(name.split("/")[:2]), [0, 0])
+        room = rooms[max((room for room in rooms if name.startswith(f"{room}/")), key=len)]
         room[0] += sum(ran > 0 for _, ran, _ in lines.values())
         room[1] += len(lines)
     low = 0
@@ -68,7 +68,7 @@ def lines_by_room(build):
         floor = FLOORS.get(room, FLOOR)
         low += percent < floor
         verdict = f"  TOO FEW, at least {floor} %" if percent < floor else ""
-        print(f"{room:16} {ran:6} of {lines:6} lines  {percent:5.1f} %{verdict}")
+        print(f"{room:22} {ran:6} of {lines:6} lines  {percent:5.1f} %{verdict}")
     return low
 
 

@@ -1,6 +1,7 @@
 # `baton agent`: the jobs of a node by a timetable.
-add_subdirectory(monitor)
-add_subdirectory(config)
+foreach(part crontab adopt monitor config)
+    add_subdirectory(${part})
+endforeach()
 
 add_library(baton_agent STATIC
     agent.c
@@ -41,4 +42,4 @@ add_library(baton_agent STATIC
     sync/sync.c
     watch.c)
 target_include_directories(baton_agent PUBLIC ${PROJECT_SOURCE_DIR}/client)
-target_link_libraries(baton_agent PUBLIC baton_adopt baton_agent_config baton_agent_monitor baton_command baton_common baton_firing baton_job PkgConfig::JANSSON)
+target_link_libraries(baton_agent PUBLIC baton_adopt baton_agent_config baton_agent_monitor baton_run PkgConfig::JANSSON)

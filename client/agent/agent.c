@@ -19,12 +19,12 @@
 #include "agent/config/reboot.h"
 #include "agent/process.h"
 #include "agent/sync/pre_stop.h"
+#include "base/clock.h"
+#include "base/log/log_line.h"
+#include "base/options.h"
 #include "baton.h"
-#include "command/run/clock.h"
-#include "common/errors.h"
-#include "common/options.h"
-#include "output/log_line.h"
-#include "output/mail.h"
+#include "run/output/mail.h"
+#include "shared/system/errors.h"
 
 static void describe_job(const void *agent, const char *schedule, struct log_line *line)
 {

@@ -11,15 +11,15 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "adopt/agent_side.h"
+#include "agent/adopt/agent_side.h"
 #include "agent/config/config.h"
 #include "agent/job_state.h"
 #include "agent/link.h"
-#include "agent/monitor/log.h"
 #include "agent/monitor/web.h"
 #include "agent/sync/sync.h"
-#include "common/words.h"
-#include "job/user.h"
+#include "base/log/log.h"
+#include "base/words.h"
+#include "run/job/user.h"
 
 struct hook;      /* hook.c */
 struct obstacles; /* obstacles.c */

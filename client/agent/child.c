@@ -7,8 +7,8 @@
 #include <unistd.h>
 
 #include "agent/agent.h"
-#include "command/run/handover.h"
 #include "lib/result.h"
+#include "run/handover.h"
 
 /* After so many, a longer delay gives no other host a turn. It would only leave this one idle, and then start all jobs late. */
 enum { UNRIVALLED_RUNS = 64 };

@@ -3,7 +3,7 @@
 #include <sys/epoll.h>
 
 #include "agent/agent.h"
-#include "command/run/check.h"
+#include "run/check.h"
 
 void condition_decline(struct agent *agent, struct pending *pending, const struct decline *decline)
 {

@@ -5,10 +5,10 @@
 
 #include "agent/agent.h"
 #include "agent/sync/heartbeat.h"
-#include "command/run/check.h"
 #include "lib/acquire_body.h"
 #include "lib/call.h"
 #include "lib/result.h"
+#include "run/check.h"
 
 /* The service's limits. */
 enum { HEARTBEAT_JOBS_MAX = 10000, HEARTBEAT_ID_BYTES_MAX = 400 << 10, SOURCE_BYTES_MAX = 256 };

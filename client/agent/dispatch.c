@@ -4,7 +4,7 @@
 #include <sys/param.h>
 
 #include "agent/agent.h"
-#include "command/run/check.h"
+#include "run/check.h"
 
 /* A grant lapses unless its process confirms it within 5 s. On a busy host, further grants would only make all of them late. */
 enum { STARTS_MOST = 64, START_MS = 5000 };

@@ -3,8 +3,8 @@
 #include <string.h>
 
 #include "agent/agent.h"
+#include "base/sandbox.h"
 #include "baton.h"
-#include "common/sandbox.h"
 #include "lib/result.h"
 
 static void log_skip(struct agent *agent, enum log_level level, const char *schedule, const char *occurrence,

@@ -10,9 +10,9 @@
 
 #include "agent/agent.h"
 #include "agent/process.h"
-#include "command/run/clock.h"
-#include "common/sandbox.h"
-#include "output/relay.h"
+#include "base/clock.h"
+#include "base/sandbox.h"
+#include "run/output/relay.h"
 
 enum { HOOKS_PER_SCHEDULE = 8 };
 

@@ -5,8 +5,8 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "command/run/clock.h"
-#include "firing/times.h"
+#include "base/clock.h"
+#include "run/firing/times.h"
 
 enum { SECOND_MS = 1000, YEAR_S = 366 * 86400 };
 enum { WITHDRAWAL_MS = 500 }; /* for the service to learn that a timetable is withdrawn */

@@ -8,9 +8,9 @@
 
 #include "agent/agent.h"
 #include "agent/process.h"
-#include "command/run/handover.h"
-#include "common/run_defaults.h"
-#include "spec/command_line.h"
+#include "base/run_defaults.h"
+#include "run/handover.h"
+#include "run/spec/command_line.h"
 
 enum { CHANNEL_FD = PROCESS_FIRST_FD, INPUT_FD };
 

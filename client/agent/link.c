@@ -10,7 +10,7 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "command/run/clock.h"
+#include "base/clock.h"
 #include "lib/acquire_body.h"
 #include "lib/client.h"
 #include "lib/deadline.h"

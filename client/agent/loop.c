@@ -8,7 +8,7 @@
 #include <unistd.h>
 
 #include "agent/agent.h"
-#include "command/run/clock.h"
+#include "base/clock.h"
 
 enum {
     LOOK_MOST_MS = 30000, /* new zone rules, and a step of the clock that nobody announces, are noticed so late */

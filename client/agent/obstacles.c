@@ -14,9 +14,9 @@
 #include "agent/agent.h"
 #include "agent/config/program.h"
 #include "agent/config/reboot.h"
-#include "common/text.h"
 #include "lib/client.h"
 #include "lib/result.h"
+#include "shared/system/text.h"
 
 enum {
     CHECK_MS = 10000,

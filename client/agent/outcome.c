@@ -5,10 +5,10 @@
 #include <string.h>
 #include <sys/wait.h>
 
-#include "common/errors.h"
-#include "common/run_defaults.h"
-#include "firing/refusal.h"
+#include "base/run_defaults.h"
 #include "lib/result.h"
+#include "run/firing/refusal.h"
+#include "shared/system/errors.h"
 
 #define OUTCOME_NAME(name_, text_) text_,
 const char *const outcome_run_names[RUN_KINDS] = {OUTCOME_RUNS(OUTCOME_NAME)};

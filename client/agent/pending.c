@@ -3,7 +3,7 @@
 #include <sys/param.h>
 
 #include "agent/job_state.h"
-#include "firing/times.h"
+#include "run/firing/times.h"
 
 enum { SECOND_MS = 1000, ASKING_MS = 2000 };
 

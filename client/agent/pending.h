@@ -8,9 +8,9 @@
 #include "agent/config/config.h"
 #include "agent/link.h"
 #include "agent/outcome.h"
-#include "command/run/check.h"
-#include "command/run/ttl.h"
-#include "firing/firing.h"
+#include "run/check.h"
+#include "run/firing/firing.h"
+#include "run/ttl.h"
 
 enum { PENDING_TRIGGER_WINDOW_MS = 3600000 }; /* the service's window for a trigger, unless the job has its own */
 

@@ -7,8 +7,8 @@
 #include <sys/resource.h>
 #include <unistd.h>
 
-#include "common/client_file.h"
-#include "job/process.h"
+#include "base/client_file.h"
+#include "run/job/process.h"
 
 static bool has_prefix(const char *text, const char *prefix)
 {

@@ -5,8 +5,8 @@
 #include <stdbool.h>
 #include <sys/types.h>
 
-#include "common/words.h"
-#include "job/user.h"
+#include "base/words.h"
+#include "run/job/user.h"
 
 /* Sets the agent's variables. Of those that begin with BATON_, only where the service is, and its token if `has_token`. */
 void words_inherit(struct words *words, bool has_token);

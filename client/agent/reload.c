@@ -7,8 +7,8 @@
 
 #include "agent/agent.h"
 #include "agent/config/reboot.h"
-#include "common/text.h"
-#include "output/archive.h"
+#include "run/output/archive.h"
+#include "shared/system/text.h"
 
 static void job_state_free(struct agent *agent, struct job_state *job_state)
 {

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "agent/agent.h"
-#include "command/run/clock.h"
+#include "base/clock.h"
 #include "lib/client.h"
 #include "lib/result.h"
 

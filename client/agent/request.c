@@ -5,16 +5,16 @@
 #include <sys/param.h>
 
 #include "agent/agent.h"
-#include "command/run/run.h"
-#include "common/errors.h"
-#include "common/run_defaults.h"
-#include "common/text.h"
-#include "firing/refusal.h"
+#include "base/run_defaults.h"
 #include "lib/acquire_body.h"
 #include "lib/client.h"
 #include "lib/deadline.h"
 #include "lib/result.h"
-#include "time/duration.h"
+#include "run/firing/refusal.h"
+#include "run/run.h"
+#include "shared/system/errors.h"
+#include "shared/system/text.h"
+#include "shared/time/duration.h"
 
 enum {
     START_MS = 1000,  /* a process takes less to start its command */

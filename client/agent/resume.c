@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "agent/agent.h"
-#include "command/record/record.h"
 #include "lib/result.h"
-#include "time/datetime.h"
+#include "run/record/record.h"
+#include "shared/time/datetime.h"
 
 /* Agents may share a state directory. */
 static bool is_own(const struct agent *agent, const char *schedule, const json_t *turn)

@@ -16,10 +16,10 @@
 #include <unistd.h>
 
 #include "agent/agent.h"
-#include "command/run/clock.h"
-#include "common/run_defaults.h"
-#include "output/log_queue.h"
-#include "output/mail.h"
+#include "base/clock.h"
+#include "base/log/log_queue.h"
+#include "base/run_defaults.h"
+#include "run/output/mail.h"
 
 enum { REPORT_MS = 15000 }; /* for killing what is left, and for the release */
 

@@ -6,7 +6,7 @@
 #include <unistd.h>
 
 #include "agent/agent.h"
-#include "job/tree.h"
+#include "run/job/tree.h"
 
 enum { RECHECK_MS = 500, OPTIONS_BYTES = 16384 };
 

@@ -36,7 +36,7 @@ target_include_directories(baton_objects PUBLIC ${PROJECT_SOURCE_DIR}/client)
 target_link_libraries(baton_objects PUBLIC PkgConfig::JANSSON PRIVATE PkgConfig::CURL)
 
 add_library(baton_lib STATIC $<TARGET_OBJECTS:baton_objects>)
-target_include_directories(baton_lib PUBLIC ${PROJECT_SOURCE_DIR}/client)
+target_include_directories(baton_lib PUBLIC ${PROJECT_SOURCE_DIR}/client INTERFACE cpp)
 target_link_libraries(baton_lib PUBLIC PkgConfig::JANSSON PkgConfig::CURL)
 
 if(BATON_STATIC) # only the program
@@ -45,7 +45,7 @@ endif()
 
 add_library(baton_shared SHARED $<TARGET_OBJECTS:baton_objects>)
 set_target_properties(baton_shared PROPERTIES OUTPUT_NAME baton VERSION ${PROJECT_VERSION} SOVERSION 0)
-target_include_directories(baton_shared INTERFACE ${PROJECT_SOURCE_DIR}/client)
+target_include_directories(baton_shared INTERFACE ${PROJECT_SOURCE_DIR}/client cpp)
 target_link_libraries(baton_shared PRIVATE PkgConfig::JANSSON PkgConfig::CURL)
 
 # One object, in which what is hidden has become local: an archive of the objects as they are would give its user's program a
@@ -70,9 +70,9 @@ write_basic_package_version_file(baton-config-version.cmake COMPATIBILITY SameMa
 install(TARGETS baton_shared LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libbaton)
 install(TARGETS baton_shared LIBRARY DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libbaton0 NAMELINK_SKIP EXCLUDE_FROM_ALL)
 install(FILES ${archive} DESTINATION ${CMAKE_INSTALL_LIBDIR} COMPONENT libbaton)
-install(FILES ../baton.h ../baton.hpp DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT libbaton)
-install(FILES ../baton/themisdb.hpp ../baton/themisdb_cron.hpp ../baton/themisdb_handler.hpp ../baton/themisdb_names.hpp
-    ../baton/themisdb_reports.hpp ../baton/themisdb_waiters.hpp ../baton/themisdb_zone.hpp
+install(FILES ../baton.h cpp/baton.hpp DESTINATION ${CMAKE_INSTALL_INCLUDEDIR} COMPONENT libbaton)
+install(FILES cpp/baton/themisdb.hpp cpp/baton/themisdb_cron.hpp cpp/baton/themisdb_handler.hpp cpp/baton/themisdb_names.hpp
+    cpp/baton/themisdb_reports.hpp cpp/baton/themisdb_waiters.hpp cpp/baton/themisdb_zone.hpp
     DESTINATION ${CMAKE_INSTALL_INCLUDEDIR}/baton COMPONENT libbaton)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/baton.pc DESTINATION ${CMAKE_INSTALL_LIBDIR}/pkgconfig COMPONENT libbaton)
 install(FILES ${CMAKE_CURRENT_BINARY_DIR}/baton-config.cmake ${CMAKE_CURRENT_BINARY_DIR}/baton-config-version.cmake

@@ -37,10 +37,11 @@ add_library(baton_static STATIC ${CMAKE_CURRENT_BINARY_DIR}/whole.o)
 add_library(baton_shared SHARED $<TARGET_OBJECTS:baton_objects>)
 set_target_properties(baton_shared PROPERTIES VERSION ${version} SOVERSION 0)
 
-# Copies, because client/ has folders such as common/ and time/ that would shadow the parent's.
-file(GLOB headers RELATIVE ${client} ${client}/baton.h* ${client}/baton/*.hpp)
+# Copies, because client/ has folders such as base/ and lib/ that would shadow the parent's.
+configure_file(${client}/baton.h include/baton.h COPYONLY)
+file(GLOB_RECURSE headers RELATIVE ${client}/lib/cpp ${client}/lib/cpp/*.hpp)
 foreach(header IN LISTS headers)
-    configure_file(${client}/${header} include/${header} COPYONLY)
+    configure_file(${client}/lib/cpp/${header} include/${header} COPYONLY)
 endforeach()
 
 foreach(library baton_static baton_shared)

@@ -16,4 +16,4 @@ add_library(baton_notify STATIC
     survey.c
     term.c
     webhook_curl.c)
-target_link_libraries(baton_notify PUBLIC baton_agent_monitor baton_command baton_common baton_job PkgConfig::JANSSON)
+target_link_libraries(baton_notify PUBLIC baton_common baton_job baton_output PkgConfig::JANSSON)

@@ -7,11 +7,11 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "common/errors.h"
-#include "common/global_options.h"
+#include "base/global_options.h"
 #include "lib/client.h"
 #include "lib/result.h"
 #include "notify/notifier.h"
+#include "shared/system/errors.h"
 
 enum {
     SETTLE_MS = 300000,

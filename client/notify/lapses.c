@@ -6,7 +6,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
-#include "common/request_path.h"
+#include "base/request_path.h"
 #include "lib/call.h"
 #include "lib/client.h"
 #include "lib/deadline.h"

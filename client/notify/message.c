@@ -6,9 +6,9 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "common/text.h"
 #include "lib/call.h"
 #include "lib/result.h"
+#include "shared/system/text.h"
 
 #define ZERO_WIDTH_SPACE "\xe2\x80\x8b"
 

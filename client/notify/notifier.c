@@ -10,14 +10,14 @@
 #include <sys/signalfd.h>
 #include <unistd.h>
 
-#include "command/run/clock.h"
-#include "common/errors.h"
+#include "base/clock.h"
 #include "lib/call.h"
 #include "lib/result.h"
 #include "notify/lapses.h"
 #include "notify/outage.h"
 #include "notify/survey.h"
 #include "notify/term.h"
+#include "shared/system/errors.h"
 
 enum {
     POLL_MS = 2000,

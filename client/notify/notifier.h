@@ -2,7 +2,7 @@
 #ifndef BATON_NOTIFY_NOTIFIER_H
 #define BATON_NOTIFY_NOTIFIER_H
 
-#include "agent/monitor/log.h"
+#include "base/log/log.h"
 #include "baton.h"
 #include "notify/receiver.h"
 

@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/run_defaults.h"
+#include "base/run_defaults.h"
 #include "lib/result.h"
-#include "time/datetime.h"
+#include "shared/time/datetime.h"
 
 enum {
     DETAILS_BYTES_MAX = 32 << 20, /* further subjects are reported by name only */

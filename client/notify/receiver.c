@@ -5,7 +5,7 @@
 #include <sys/eventfd.h>
 #include <sys/param.h>
 
-#include "command/run/clock.h"
+#include "base/clock.h"
 #include "lib/client.h"
 
 bool receiver_is_configured(const struct receiver *receiver)

@@ -8,11 +8,11 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "command/run/clock.h"
-#include "common/words.h"
-#include "job/process.h"
+#include "base/clock.h"
+#include "base/words.h"
 #include "notify/receiver.h"
-#include "time/duration.h"
+#include "run/job/process.h"
+#include "shared/time/duration.h"
 
 enum { WAIT_STEP_NS = 10000000, EXIT_NOT_FOUND = 127 };
 

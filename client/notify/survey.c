@@ -4,9 +4,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "command/run/clock.h"
-#include "common/client_file.h"
-#include "common/request_path.h"
+#include "base/client_file.h"
+#include "base/clock.h"
+#include "base/request_path.h"
 #include "lib/call.h"
 #include "lib/client.h"
 #include "lib/result.h"

@@ -3,9 +3,9 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "common/request_path.h"
-#include "common/text.h"
+#include "base/request_path.h"
 #include "lib/call.h"
+#include "shared/system/text.h"
 
 enum { LEASE_MS = 9000 /* the most that the service grants */, STANDBY_MS = 5000 };
 

@@ -6,7 +6,7 @@
 
 #include "lib/trust.h"
 #include "notify/receiver.h"
-#include "output/excerpt.h"
+#include "run/output/excerpt.h"
 
 enum { RESPONSE_BYTES = 4096, QUOTE_BYTES = 200, URL_SECRET_BYTES_MIN = 12 };
 

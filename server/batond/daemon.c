@@ -20,8 +20,8 @@
 #include "base/check.h"
 #include "batond/daemon.h"
 #include "batond/reload.h"
-#include "common/own_program.h"
 #include "peer/network_uv.h"
+#include "shared/system/own_program.h"
 #include "storage/disk_uv.h"
 #include "sys/sd_notify.h"
 

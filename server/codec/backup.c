@@ -4,10 +4,10 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "backup/framing.h"
 #include "base/checksum.h"
 #include "base/limits.h"
 #include "codec/snapshot.h"
+#include "shared/backup/framing.h"
 
 /* ---- writing ---- */
 

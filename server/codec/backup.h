@@ -1,6 +1,6 @@
 /* backup: a whole state as a file that leaves the cluster: the chunks of a snapshot between a head and an end, each with a
  * checksum that holds those before it, too. So what was cut off, altered, or put together from two files is noticed, and where.
- * client/backup/framing.h has the layout. Knows no files: bytes go out and come in through whoever has them. */
+ * client/shared/backup/framing.h has the layout. Knows no files: bytes go out and come in through whoever has them. */
 #ifndef BATON_CODEC_BACKUP_H
 #define BATON_CODEC_BACKUP_H
 

@@ -9,8 +9,8 @@
 #include "base/hash_table.h"
 #include "base/list.h"
 #include "cron/definition.h"
-#include "time/cron.h"
-#include "time/zone.h"
+#include "shared/time/cron.h"
+#include "shared/time/zone.h"
 
 enum {
     EXPRESSIONS = 256, /* direct-mapped: a collision costs one more parse */

@@ -6,7 +6,7 @@
 #include <strings.h>
 #include <time.h>
 
-#include "time/timetable.h"
+#include "shared/time/timetable.h"
 
 #define EVERY_MAX_MS (366u * UINT64_C(86400000))
 

@@ -1,4 +1,4 @@
-/* definition: when a timetable fires, as clients write it and as the lock table stores it. The grammar is that of client/time,
+/* definition: when a timetable fires, as clients write it and as the lock table stores it. The grammar is that of client/shared/time,
  * so servers and clients come to the same instants. Nothing here may run inside apply: zone files differ between nodes. */
 #ifndef BATON_CRON_DEFINITION_H
 #define BATON_CRON_DEFINITION_H

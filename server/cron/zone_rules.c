@@ -4,8 +4,8 @@
 
 #include "base/checksum.h"
 #include "cron/definition.h"
-#include "time/timetable.h"
-#include "time/zone.h"
+#include "shared/time/timetable.h"
+#include "shared/time/zone.h"
 
 #define COVERED_S (367 * INT64_C(86400))
 

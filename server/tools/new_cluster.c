@@ -13,7 +13,7 @@
 
 #include "codec/backup.h"
 #include "replica/offline.h"
-#include "setup/setup.h"
+#include "shared/setup/setup.h"
 #include "storage/storage.h"
 #include "tools/new_cluster.h"
 #include "tools/printer.h"

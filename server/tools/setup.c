@@ -1,5 +1,5 @@
-/* batond setup and batond service: their command lines. The installer is client/setup. */
-#include "setup/setup.h"
+/* batond setup and batond service: their command lines. The installer is client/shared/setup. */
+#include "shared/setup/setup.h"
 
 #include <stdio.h>
 #include <string.h>

@@ -17,28 +17,28 @@ CLIENT_ROOMS = {folder.name for folder in (TOP / "client").iterdir() if folder.i
 
 # Headers of the client that the server uses, and where: each exists once for the whole project.
 SHARED = {
-    "backup/framing.h": r"server/codec/backup\.c$|tests/",
+    "shared/backup/framing.h": r"server/codec/backup\.c$|tests/",
     "lib/trust.h": r"server/batond/[a-z0-9_]*_curl\.c$",
-    "common/own_program.h": r"server/batond/daemon\.c$",
-    "setup/setup.h": r"server/tools/",
-    "time/cron.h": r"server/cron/",
-    "time/zone.h": r"server/cron/",
-    "time/timetable.h": r"server/(cron|replica/timetables)/",
+    "shared/system/own_program.h": r"server/batond/daemon\.c$",
+    "shared/setup/setup.h": r"server/tools/",
+    "shared/time/cron.h": r"server/cron/",
+    "shared/time/zone.h": r"server/cron/",
+    "shared/time/timetable.h": r"server/(cron|replica/timetables)/",
 }
 
 # Each foreign library has one room: a pattern of its headers, and the paths below server/ (or client/) that may have it.
 FOREIGN = [
-    (r"xxhash\.h", r"server/base/|client/backup/"),
+    (r"xxhash\.h", r"server/base/|client/shared/backup/"),
     (r"sys/queue\.h", r"server/"),  # a container: a header without a library, and without effects
     (r"protobuf-c/.*|.*\.pb-c\.h", r"server/codec/"),
     (r"libaio\.h", r"server/storage/"),
     (r"raft(/.*)?\.h", r"server/replica/"),
     (r"microhttpd\.h", r"server/http/|client/agent/"),
-    (r"jansson\.h", r"server/api/|client/(lib|firing|command|agent|notify|bundle|authority|setup)/"),
+    (r"jansson\.h", r"server/api/|client/(lib|shared/(bundle|setup)|base/format|run/(firing|record)|notify|cli(?!/adopt)|agent(?!/(adopt|crontab)))/|client/run/[a-z_]*\.[ch]$"),
     (r"gnutls/.*", r".*_tls\.[ch]$"),
-    (r"openssl/.*", r"client/bundle/[a-z_]*_tls\.c$"),
+    (r"openssl/.*", r"client/shared/bundle/[a-z_]*_tls\.c$"),
     (r"uv\.h", r"server/(storage|peer|sys)/[a-z0-9_]*_uv\.[ch]$|server/(http|tools|batond)/"),
-    (r"curl/.*", r"client/lib/|(client/(notify|setup)|server/(tools|batond))/[a-z0-9_]*_curl\.[ch]$"),
+    (r"curl/.*", r"client/lib/[a-z_]*\.[ch]$|(client/(notify|shared/setup)|server/(tools|batond))/[a-z0-9_]*_curl\.[ch]$"),
     (r"yaml\.h", r"client/agent/config/"),
     (r"cmocka\.h", r"tests/"),
     (r"sanitizer/asan_interface\.h", r"server/replica/libraft/deferred_free\.c$"),  # only in builds with the sanitizer
@@ -85,7 +85,7 @@ def client_complaint(path, quote, header):
     """The same as `complain`, for what isn't a foreign library's header."""
     room = path.split("/")[1]
     target = header.split("/")[0]
-    if target in ROOMS and quote == '"':
+    if quote == '"' and (TOP / "server" / header).exists():
         return "the client shares nothing with the server"
     if quote == "<":
         is_cpp = path.endswith(".hpp") and re.fullmatch(r"[a-z_]+", header)
@@ -93,7 +93,7 @@ def client_complaint(path, quote, header):
     if path.endswith(".hpp"):  # all of them are installed
         return "" if header == "baton.h" or header.endswith(".hpp") else "an installed header may not include a private one"
     if header == "baton.h":
-        return "job knows nothing of locks" if room == "job" else ""
+        return "job knows nothing of locks" if path.startswith("client/run/job/") else ""
     if target in CLIENT_ROOMS and "/" in header:
         return "" if room in CLIENT_ROOMS else "an installed header may not include a private one"
     return f'write "{header}" as "room/file.h"'
@@ -113,7 +113,8 @@ def complain(path, quote, header):
         return client_complaint(path, quote, header)
     target = header.split("/")[0]
     if target in ROOMS and quote == '"':
-        return ""
+        is_clients = (TOP / "client" / header).exists()  # both sides have a folder named base
+        return f"{header} is the client's" if is_clients and path.startswith("server/") else ""
     if quote == '"':
         return "" if path.startswith("tests/") else f'write "{header}" as "room/file.h"'
     if path.startswith("tests/"):
@@ -137,16 +138,16 @@ def self_test():
         ("server/batond/main.c", '"', "replica/replica.h"),
         ("server/batond/a_curl.c", "<", "curl/curl.h"),
         ("server/replica/a.c", "<", "raft.h"),
-        ("client/baton.hpp", "<", "functional"),
-        ("client/baton.hpp", '"', "baton.h"),
+        ("client/lib/cpp/baton.hpp", "<", "functional"),
+        ("client/lib/cpp/baton.hpp", '"', "baton.h"),
         ("client/lib/a.c", "<", "curl/curl.h"),
         ("client/lib/a.c", "<", "jansson.h"),
-        ("client/job/a.c", '"', "job/job.h"),
-        ("client/job/a.c", "<", "sys/wait.h"),
-        ("client/command/a.c", '"', "lib/call.h"),
-        ("client/command/a.c", '"', "job/job.h"),
-        ("client/command/a.c", '"', "baton.h"),
-        ("client/agent/a.c", '"', "time/duration.h"),
+        ("client/run/job/a.c", '"', "run/job/job.h"),
+        ("client/run/job/a.c", "<", "sys/wait.h"),
+        ("client/cli/a.c", '"', "lib/call.h"),
+        ("client/cli/a.c", '"', "run/job/job.h"),
+        ("client/cli/a.c", '"', "baton.h"),
+        ("client/agent/a.c", '"', "shared/time/duration.h"),
         ("client/agent/config/a.c", "<", "yaml.h"),
         ("client/agent/a.c", "<", "microhttpd.h"),
         ("tests/core/a.c", "<", "cmocka.h"),
@@ -172,13 +173,14 @@ def self_test():
         ("client/lib/a.c", '"', "call.h"),
         ("client/lib/a.c", "<", "functional"),
         ("client/lib/a.c", "<", "gnutls/gnutls.h"),
-        ("client/job/a.c", '"', "baton.h"),
-        ("client/job/a.c", "<", "jansson.h"),
-        ("client/command/a.c", "<", "curl/curl.h"),
+        ("client/run/job/a.c", '"', "baton.h"),
+        ("client/run/job/a.c", "<", "jansson.h"),
+        ("client/cli/a.c", "<", "curl/curl.h"),
         ("client/baton.h", '"', "lib/call.h"),
-        ("client/baton.hpp", "<", "curl/curl.h"),
+        ("client/lib/cpp/baton.hpp", "<", "curl/curl.h"),
         ("server/batond/a.c", '"', "lib/call.h"),
-        ("server/core/a.c", '"', "time/timetable.h"),
+        ("server/batond/a.c", '"', "base/options.h"),
+        ("server/core/a.c", '"', "shared/time/timetable.h"),
         ("tests/contract/contract_model.c", '"', "core/model/command.h"),
         ("tests/contract/contract_model.h", '"', "base/check.h"),
         ("tests/contract/contract_model.c", '"', "contract_core.h"),

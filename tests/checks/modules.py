@@ -41,15 +41,19 @@ def module_of(folder: str) -> str:
     return "/".join(folder.split("/")[:2])
 
 
+def is_server(path: str) -> bool:
+    """The folders of a server module implement one interface. Those of the client each have their own."""
+    return path.startswith("server/")
+
+
 def read_table(text: str) -> Table:
-    """Adds what the table leaves implicit: base for the server, and a module's outside dependencies for its folders."""
+    """Adds what the server's rows leave implicit: base, and a module's outside dependencies for its folders."""
     table: Table = {}
     for folder, cell in ROW.findall(text):
         side, module = folder.split("/")[0], module_of(folder)
         table[folder] = {name if name.startswith(SIDES) else f"{side}/{name}" for name in NAME.findall(cell)}
-        table[folder] |= {used for used in table.get(module, ()) if module_of(used) != module}
-        if side == "server" and folder != "server/base":
-            table[folder].add("server/base")
+        if is_server(folder) and folder != "server/base":
+            table[folder] |= {"server/base", *(used for used in table.get(module, ()) if module_of(used) != module)}
     return table
 
 
@@ -89,7 +93,7 @@ def check_includes(table: Table, files: Files) -> Iterator[str]:
     public = public_headers(files)
     for path, header in includes(files):
         folder, target = folder_of(path), folder_of(header)
-        is_own_interface = target == module_of(folder) and header in public
+        is_own_interface = is_server(path) and target == module_of(folder) and header in public
         if target != folder and target not in table.get(folder, ()) and not is_own_interface:
             yield f"{path}: includes {header}, but {folder} may not use {target}"
         elif module_of(path) != module_of(header) and PRIVATE_NAME.search(header):
@@ -109,12 +113,12 @@ def check_sizes(files: Files) -> Iterator[str]:
 
 
 def check_calls(table: Table, defined: dict[str, set[str]], undefined: dict[str, set[str]]) -> Iterator[str]:
-    """A module's interface may be implemented in any of its folders, so calls from outside count for the whole module."""
+    """A server module's interface may be implemented in any of its folders, so calls from outside count for the whole module."""
     homes = {(path.split("/")[0], symbol): path for path, symbols in defined.items() for symbol in symbols}
     for path, symbols in undefined.items():
         folder = folder_of(path)
         allowed = table.get(folder, set()) | {folder}
-        other_modules = {module_of(used) for used in allowed} - {module_of(folder)}
+        other_modules = {module_of(used) for used in allowed if is_server(used)} - {module_of(folder)}
         for symbol in sorted(symbols):
             home = homes.get((path.split("/")[0], symbol))
             if home and folder_of(home) not in allowed and module_of(home) not in other_modules:
@@ -174,6 +178,9 @@ def self_test() -> None:
     assert "no source files" in "".join(check_table(table | {"server/c": {"server/d"}}, tree))
     assert not list(check_calls(table, {"server/a/b/x.c": {"f"}}, {"server/c/x.c": {"f"}}))
     assert list(check_calls(table, {"server/a/x.c": {"f"}}, {"server/a/b/x.c": {"f"}}))
+    client = read_table("| `client/a` | | `c` |\n| `client/a/b` | | |\n| `client/c` | | |\n| `client/c/d` | | |\n")
+    assert list(check_includes(client, {"client/a/b/x.c": '#include "c/x.h"'}))
+    assert list(check_calls(client, {"client/c/d/x.c": {"f"}}, {"client/a/x.c": {"f"}}))
     one, other = f"{ACYCLIC}a.c", f"{ACYCLIC}b.c"
     assert not list(check_file_cycles({one: {"f"}, other: {"g"}}, {one: {"g"}}))
     assert list(check_file_cycles({one: {"f"}, other: {"g"}}, {one: {"g"}, other: {"f"}}))

@@ -6,11 +6,11 @@
 
 #include <cmocka.h>
 
-#include "backup/framing.h"
 #include "base/checksum.h"
 #include "codec/backup.h"
 #include "core/model/feature_version.h"
 #include "sample.h"
+#include "shared/backup/framing.h"
 
 #define HEAD_BYTES 56u
 

@@ -78,7 +78,7 @@ def compile_programs(commit: str) -> None:
     for source, name in PROGRAMS.items():
         program = TREE / "build/release" / name
         program.parent.mkdir(parents=True, exist_ok=True)
-        compiler = ["cc", "-std=c11", f"-I{old}/client"] if source.endswith(".c") else ["c++", "-std=c++17", f"-I{TREE}/client"]
+        compiler = ["cc", "-std=c11", f"-I{old}/client"] if source.endswith(".c") else ["c++", "-std=c++17", f"-I{TREE}/client", f"-I{TREE}/client/lib/cpp"]
         libraries = [f"-L{library}", f"-Wl,-rpath,{library}", "-lbaton", "-ljansson"]
         if subprocess.run([*compiler, "-D_GNU_SOURCE", "-pthread", "-o", program, TREE / source, *libraries], check=False).returncode != 0:
             sys.exit(f"run.sh: {source} of the release no longer builds with today's libbaton")

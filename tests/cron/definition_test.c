@@ -11,7 +11,7 @@
 #include <unistd.h>
 
 #include "cron/definition.h"
-#include "time/timetable.h"
+#include "shared/time/timetable.h"
 
 #define NOW_S INT64_C(1767225600) /* 2026-01-01 */
 

@@ -12,7 +12,7 @@ endif()
 # The `baton` program as one object, from the libraries that the real one is linked from. The calls of os/calls.h are renamed in it,
 # and its other symbols become local, since the server has some of the same names. A planted bug's file replaces the library's.
 file(GLOB_RECURSE planted ${PLANTED_DIR}/client/*.c)
-add_library(fleet_main OBJECT ${PROJECT_SOURCE_DIR}/client/baton/main.c ${planted})
+add_library(fleet_main OBJECT ${PROJECT_SOURCE_DIR}/client/cli/main.c ${planted})
 target_link_libraries(fleet_main PRIVATE baton_agent)
 
 set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS os/calls.h)
@@ -22,7 +22,7 @@ list(TRANSFORM calls REPLACE "\\(" "")
 list(TRANSFORM calls PREPEND --wrap= OUTPUT_VARIABLE wraps)
 list(TRANSFORM calls REPLACE "(.+)" "--redefine-sym=__wrap_\\1=os_\\1" OUTPUT_VARIABLE renames)
 
-set(libraries agent agent_config agent_monitor notify adopt command authority setup bundle output spec common system firing crontab job time lib)
+set(libraries agent agent_config agent_monitor notify adopt command authority setup bundle run output spec common system firing crontab job time lib)
 list(TRANSFORM libraries PREPEND baton_)
 list(TRANSFORM libraries REPLACE "(.+)" "$<TARGET_FILE:\\1>" OUTPUT_VARIABLE archives)
 add_custom_command(

@@ -6,7 +6,7 @@
 
 #include "base/check.h"
 #include "fuzz.h"
-#include "time/cron.h"
+#include "shared/time/cron.h"
 
 enum { NOW_S = 1767225600 /* 2026-01-01T00:00:00Z */, FIRINGS = 10, MINUTE_S = 60, SEARCH_S = 86400 };
 

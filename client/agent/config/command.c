@@ -9,10 +9,10 @@
 #include "agent/config/loader.h"
 #include "agent/config/program.h"
 #include "agent/config/unit.h"
-#include "common/sandbox.h"
-#include "crontab/host_local.h"
-#include "job/user.h"
+#include "agent/crontab/host_local.h"
+#include "base/sandbox.h"
 #include "lib/result.h"
+#include "run/job/user.h"
 
 static void warn_of_program(struct loader *loader, struct place place, const char *key, const struct program *program,
                             const struct user *user)

@@ -6,7 +6,7 @@
 #include <string.h>
 
 #include "agent/config/loader.h"
-#include "job/user.h"
+#include "run/job/user.h"
 
 static void keep_value(void *value)
 {

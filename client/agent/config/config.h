@@ -7,14 +7,14 @@
 #include <stdint.h>
 #include <sys/types.h>
 
-#include "agent/monitor/log.h"
+#include "base/arena.h"
+#include "base/client_file.h"
+#include "base/log/log.h"
+#include "base/words.h"
 #include "baton.h"
-#include "common/arena.h"
-#include "common/client_file.h"
-#include "common/words.h"
-#include "spec/spec.h"
-#include "time/timetable.h"
-#include "time/zone_cache.h"
+#include "run/spec/spec.h"
+#include "shared/time/timetable.h"
+#include "shared/time/zone_cache.h"
 
 enum { CONFIG_JOBS_MAX = 10000, CONFIG_PATHS_MAX = 256, CONFIG_FILE_BYTES_MAX = 16 << 20, CONFIG_WHY_BYTES = 1024 };
 enum { CONFIG_CAUSE_BYTES = 200 };

@@ -9,11 +9,11 @@
 
 #include "agent/config/loader.h"
 #include "agent/config/unit.h"
-#include "common/sandbox.h"
-#include "common/text.h"
-#include "crontab/crontab.h"
-#include "crontab/host_local.h"
-#include "job/user.h"
+#include "agent/crontab/crontab.h"
+#include "agent/crontab/host_local.h"
+#include "base/sandbox.h"
+#include "run/job/user.h"
+#include "shared/system/text.h"
 
 enum { VARIABLES_MAX = 1000, USER_MISSES_MAX = 100 };
 

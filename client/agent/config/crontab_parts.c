@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "agent/config/loader.h"
-#include "common/text.h"
-#include "crontab/crontab.h"
+#include "agent/crontab/crontab.h"
+#include "shared/system/text.h"
 
 bool crontabs_check_rights(struct loader *loader, int line, const char *key)
 {

@@ -5,7 +5,7 @@
 #include <string.h>
 
 #include "agent/config/loader.h"
-#include "crontab/crontab.h"
+#include "agent/crontab/crontab.h"
 
 /* A key that is not set adds nothing, so that a release with more keys computes the same hash. */
 static uint64_t hash_key(uint64_t hash, const struct key *key, const void *member)

@@ -7,9 +7,9 @@
 #include <unistd.h>
 
 #include "agent/config/loader.h"
-#include "crontab/crontab.h"
+#include "agent/crontab/crontab.h"
 #include "lib/result.h"
-#include "time/duration.h"
+#include "shared/time/duration.h"
 
 #define DAY_MS UINT64_C(86400000)
 

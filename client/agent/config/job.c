@@ -4,8 +4,8 @@
 #include <strings.h>
 
 #include "agent/config/loader.h"
-#include "common/run_defaults.h"
-#include "time/duration.h"
+#include "base/run_defaults.h"
+#include "shared/time/duration.h"
 
 enum { YEAR_S = 366 * 86400, GAPS_CHECKED = 32 };
 

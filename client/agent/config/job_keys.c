@@ -3,7 +3,7 @@
 #include <strings.h>
 
 #include "agent/config/loader.h"
-#include "common/text.h"
+#include "shared/system/text.h"
 
 enum { CHECK_BYTES_MAX = 4096 };
 

@@ -6,7 +6,7 @@
 
 #include "agent/config/loader.h"
 #include "agent/monitor/web.h"
-#include "common/options.h"
+#include "base/options.h"
 #include "lib/client.h"
 
 enum { TEXT_BYTES_MAX = 4096, ENDPOINTS_MAX = 32 };

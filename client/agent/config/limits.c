@@ -2,7 +2,7 @@
 #include <string.h>
 
 #include "agent/config/loader.h"
-#include "common/options.h"
+#include "base/options.h"
 #include "lib/result.h"
 
 #define LIMITS_HINT "limits: {heavy: 2}, or in a crontab limits=heavy:2"

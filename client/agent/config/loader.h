@@ -10,7 +10,7 @@
 #include <stdarg.h>
 
 #include "agent/config/config.h"
-#include "spec/reader.h"
+#include "run/spec/reader.h"
 
 #define COMMAND_HINT "write [program, argument, ...], or use \"shell\" for a shell line"
 

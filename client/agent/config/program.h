@@ -3,7 +3,7 @@
 #define BATON_AGENT_CONFIG_PROGRAM_H
 
 #include "agent/config/config.h"
-#include "job/user.h"
+#include "run/job/user.h"
 
 enum { PROGRAM_WHY_BYTES = 384 };
 

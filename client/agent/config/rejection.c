@@ -3,7 +3,7 @@
 #include <string.h>
 
 #include "agent/config/loader.h"
-#include "time/duration.h"
+#include "shared/time/duration.h"
 
 static bool is_key(const char *text)
 {

@@ -6,7 +6,7 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "common/sandbox.h"
+#include "base/sandbox.h"
 
 #define PACKAGED_FILE "/etc/baton/agent.yaml"
 #define PACKAGED_UNIT "/lib/systemd/system/baton-agent.service"

@@ -1,3 +1,3 @@
-add_library(baton_agent_monitor STATIC log.c web.c)
+add_library(baton_agent_monitor STATIC web.c)
 target_include_directories(baton_agent_monitor PUBLIC ${PROJECT_SOURCE_DIR}/client)
-target_link_libraries(baton_agent_monitor PUBLIC baton_common baton_output PkgConfig::MHD)
+target_link_libraries(baton_agent_monitor PUBLIC PkgConfig::MHD)

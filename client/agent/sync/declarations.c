@@ -10,7 +10,7 @@
 #include "lib/call.h"
 #include "lib/random.h"
 #include "lib/result.h"
-#include "time/cron.h"
+#include "shared/time/cron.h"
 
 enum {
     RETRY_FIRST_MS = 250, /* after a request without an answer; doubled up to 16 times that */

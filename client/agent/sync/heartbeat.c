@@ -13,7 +13,7 @@
 #include <unistd.h>
 
 #include "agent/sync/pace.h"
-#include "command/run/clock.h"
+#include "base/clock.h"
 #include "lib/call.h"
 #include "lib/client.h"
 #include "lib/random.h"

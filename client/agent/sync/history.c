@@ -4,7 +4,7 @@
 
 #include "agent/sync/sync_private.h"
 #include "lib/result.h"
-#include "time/datetime.h"
+#include "shared/time/datetime.h"
 
 static enum baton_status get(struct sync *sync, const char *schedule, const char *rest, json_t **response,
                              struct baton_result *result)

@@ -8,7 +8,7 @@
 #include "agent/sync/sync_private.h"
 #include "lib/call.h"
 #include "lib/result.h"
-#include "time/datetime.h"
+#include "shared/time/datetime.h"
 
 _Static_assert(sizeof(struct sync_notice) <= PIPE_BUF, "a notice is written and read in one piece");
 

@@ -9,10 +9,10 @@
 #include <unistd.h>
 
 #include "agent/sync/sync_private.h"
-#include "command/record/record.h"
-#include "firing/refusal.h"
 #include "lib/call.h"
 #include "lib/result.h"
+#include "run/firing/refusal.h"
+#include "run/record/record.h"
 
 enum { RECHECK_MS = 2000 };
 

@@ -9,7 +9,7 @@
 #include <unistd.h>
 
 #include "agent/sync/sync.h"
-#include "common/errors.h"
+#include "shared/system/errors.h"
 
 /* False: errno says why. */
 typedef bool lock_action(int fd);

@@ -6,7 +6,7 @@
 
 #include "agent/sync/heartbeat.h"
 #include "agent/sync/sync.h"
-#include "command/run/clock.h"
+#include "base/clock.h"
 #include "lib/event_stream.h"
 #include "lib/exchange.h"
 

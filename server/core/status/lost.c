@@ -1,5 +1,5 @@
 /* An open firing is lost once no host will ask for it again, which may be long before the ledger closes it. Agents declare for how
- * long they ask; client/firing/firing.c has their side of these rules. */
+ * long they ask; client/run/firing/firing.c has their side of these rules. */
 #include "core/ledger/declarers.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"

@@ -4,7 +4,7 @@
 #include "core/model/instant.h"
 #include "replica/state/feature_version.h"
 #include "replica/timetables/timetables.h"
-#include "time/timetable.h"
+#include "shared/time/timetable.h"
 
 /* Instants outside this range have no place in a ledger. */
 static bool is_recordable(int64_t at_s)

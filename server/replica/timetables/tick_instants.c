@@ -1,7 +1,7 @@
 #include "replica/timetables/tick_instants.h"
 
 #include "replica/timetables/timetables.h"
-#include "time/timetable.h"
+#include "shared/time/timetable.h"
 
 /* The newest instant that the tick would close at once; 0: none. */
 static int64_t newest_over_s(const struct timetable *timetable, uint64_t window_ms, int64_t now_ms)

@@ -9,7 +9,7 @@
 #include <stdlib.h>
 
 #include "replica/timetables/timetables.h"
-#include "time/timetable.h"
+#include "shared/time/timetable.h"
 
 #define STEP_WORK      64u /* of one step, and so of one entry. A look at a timetable, with its tick, is one unit */
 #define ZONE_READ_WORK 8u

@@ -6,7 +6,7 @@
 #include "core/model/feature_version.h"
 #include "cron/zone_rules.h"
 #include "replica/state/feature_version.h"
-#include "time/timetable.h"
+#include "shared/time/timetable.h"
 
 void schedule_name_set(struct schedule_name *name, struct slice id)
 {

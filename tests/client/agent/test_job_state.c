@@ -10,7 +10,7 @@
 #include <cmocka.h>
 
 #include "agent/job_state.h"
-#include "firing/times.h"
+#include "run/firing/times.h"
 
 enum { HOUR_S = 3600, DAY_S = 24 * HOUR_S, MIDNIGHT_S = 20454 * DAY_S, BOOT_MS = 5000000 };
 

@@ -13,7 +13,7 @@
 
 #include <cmocka.h>
 
-#include "command/cmd/fence_file.h"
+#include "cli/cmd/fence_file.h"
 
 static char directory[] = "/tmp/baton-fence-XXXXXX";
 static char path[64];

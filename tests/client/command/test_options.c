@@ -11,8 +11,8 @@
 
 #include <cmocka.h>
 
-#include "command/cmd/command.h"
-#include "common/global_options.h"
+#include "base/global_options.h"
+#include "cli/cmd/command.h"
 
 struct values {
     const char *text;

@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "command/format/table.h"
+#include "base/format/table.h"
 
 static const struct table_column columns[] = {
     {"NAME", TABLE_LEFT, true}, {"N", TABLE_RIGHT, false}, {"NOTE", TABLE_LEFT, true}, {"LAST", TABLE_LEFT, true}};

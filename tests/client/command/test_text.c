@@ -8,7 +8,7 @@
 
 #include <cmocka.h>
 
-#include "common/text.h"
+#include "shared/system/text.h"
 
 static void controls_are_written_out(void **state)
 {

@@ -8,9 +8,9 @@
 
 #include <cmocka.h>
 
-#include "firing/firing.h"
-#include "firing/times.h"
 #include "lib/result.h"
+#include "run/firing/firing.h"
+#include "run/firing/times.h"
 
 #define PLANNED_MS INT64_C(1800000000000)
 #define SAME       (BATON_SAME_OCCURRENCE | BATON_ATTEMPTS_KNOWN)

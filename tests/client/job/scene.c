@@ -14,7 +14,7 @@
 
 #include <cmocka.h>
 
-#include "job/tree.h"
+#include "run/job/tree.h"
 
 enum { WITNESS = 9 };
 

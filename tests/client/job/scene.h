@@ -3,7 +3,7 @@
 #ifndef BATON_TESTS_JOB_SCENE_H
 #define BATON_TESTS_JOB_SCENE_H
 
-#include "job/job.h"
+#include "run/job/job.h"
 
 struct scene {
     struct job_options options;

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "command/run/clock.h"
+#include "base/clock.h"
 #include "notify/outage.h"
 #include "notify/receiver.h"
 

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "output/excerpt.h"
+#include "run/output/excerpt.h"
 
 static char *variables[] = {(char[]){"DB_Password=two words"},
                             (char[]){"SSH_KEY=first line\r\nsecond line"},

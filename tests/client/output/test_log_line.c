@@ -8,7 +8,7 @@
 #include <cmocka.h>
 #include <jansson.h>
 
-#include "output/log_line.h"
+#include "base/log/log_line.h"
 
 static void expect(bool is_json, const char *ending)
 {

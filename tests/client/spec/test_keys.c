@@ -9,7 +9,7 @@
 
 #include <cmocka.h>
 
-#include "spec/command_line.h"
+#include "run/spec/command_line.h"
 
 static struct client_arena *arena;
 

@@ -11,8 +11,8 @@
 
 #include <cmocka.h>
 
-#include "spec/keys.h"
-#include "time/duration.h"
+#include "run/spec/keys.h"
+#include "shared/time/duration.h"
 
 enum { ROW_BYTES = 1024 };
 

@@ -10,9 +10,9 @@
 
 #include <cmocka.h>
 
-#include "time/cron.h"
-#include "time/timetable.h"
-#include "time/zone.h"
+#include "shared/time/cron.h"
+#include "shared/time/timetable.h"
+#include "shared/time/zone.h"
 
 enum { BEGIN_S = 1767225600 /* 2026-01-01T00:00:00Z */, MINUTES = 10 * 366 * 1440, MARGIN = 3 * 1440 };
 

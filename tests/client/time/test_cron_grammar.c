@@ -11,7 +11,7 @@
 
 #include <cmocka.h>
 
-#include "time/timetable.h"
+#include "shared/time/timetable.h"
 
 enum { BEGIN_S = 1767225600 /* 2026-01-01T00:00:00Z */, DAY_S = 86400, DAYS = 4 * 366, SEEDS = 400, TEXT_BYTES = 256 };
 enum { SECOND, MINUTE, HOUR, DAY, MONTH, WEEKDAY, FIELDS };

@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "time/datetime.h"
+#include "shared/time/datetime.h"
 
 static int64_t utc(const char *text)
 {

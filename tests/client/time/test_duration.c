@@ -7,7 +7,7 @@
 
 #include <cmocka.h>
 
-#include "time/duration.h"
+#include "shared/time/duration.h"
 
 static void what_people_write_is_understood(void **state)
 {

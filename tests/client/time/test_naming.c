@@ -6,7 +6,7 @@
 
 #include <cmocka.h>
 
-#include "time/timetable.h"
+#include "shared/time/timetable.h"
 
 enum { DAY_S = 86400, HOUR_S = 3600, MARCH_2027_S = 1803859200 /* 2027-03-01T00:00:00Z */ };
 

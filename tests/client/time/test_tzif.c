@@ -12,8 +12,8 @@
 
 #include <cmocka.h>
 
-#include "time/zone.h"
-#include "time/zone_rule.h"
+#include "shared/time/zone.h"
+#include "shared/time/zone_rule.h"
 
 enum { DAY_S = 86400 };
 #define YEAR_2026_S INT64_C(1767225600)

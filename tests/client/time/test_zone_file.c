@@ -10,7 +10,7 @@
 
 #include <cmocka.h>
 
-#include "time/zone.h"
+#include "shared/time/zone.h"
 
 enum { WINTER_S = 1767225600 /* 2026-01-01T00:00:00Z */ };
 

@@ -30,9 +30,9 @@
 
 #include "agent/monitor/web.h"
 #include "agent/process.h"
-#include "job/job.h"
-#include "job/tree.h"
-#include "output/relay.h"
+#include "run/job/job.h"
+#include "run/job/tree.h"
+#include "run/output/relay.h"
 
 /* What _FORTIFY_SOURCE may call instead. */
 ssize_t __read_chk(int fd, void *bytes, size_t len, size_t room);

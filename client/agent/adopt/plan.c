@@ -1,0 +1,115 @@
+/* The listing: who runs each line, and where the two sides disagree. */
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/adopt/adopt.h"
+
+const char *plan_reason_to_stay(const struct source_line *line, bool is_forced)
+{
+    return (is_forced || line->is_moved) && line->obstacle.yields_to_force ? NULL : line->obstacle.why;
+}
+
+/* Users write these lines and root reads them, so only printable ASCII reaches the terminal. */
+static void print_plain(const char *text)
+{
+    for (const char *at = text; *at != 0 && *at != '\n'; at++) {
+        (void)putchar(*at == '\t' ? ' ' : *at >= ' ' && *at <= '~' ? *at : '?');
+    }
+}
+
+static void print_row(const char *state, const char *path, int number, const char *text, const char *remark)
+{
+    printf("%-5s  ", state);
+    print_plain(path);
+    printf(":%d  ", number);
+    print_plain(text);
+    if (remark != NULL) {
+        printf("  (%s)", remark);
+    }
+    (void)putchar('\n');
+}
+
+void plan_print_line(const struct source *source, const struct source_line *line, const char *state, const char *remark)
+{
+    print_row(state, source->path, (int)(line - source->lines) + 1, line->text, remark);
+}
+
+/* Only root can see the agent's side. */
+static void print_moved(const struct moved_file *files, const struct source *source, const struct source_line *line)
+{
+    bool is_root = geteuid() == 0;
+    if (line->file == NULL && moved_is_edited(files, source, line)) {
+        plan_print_line(source, line, "lost",
+                        "runs nowhere: the agent still has an older line: run baton adopt --sync");
+    } else if (is_root && line->file == NULL) {
+        plan_print_line(source, line, "lost",
+                        "runs nowhere: the agent's file is missing; name it with --apply, or remove the mark");
+    } else if (is_root && !receipt_has_file(line->file->path)) {
+        plan_print_line(source, line, "lost", "runs nowhere: no agent has it; start the agent, or use --undo");
+    } else if (line->file != NULL && line->file->state == MOVED_OUTDATED) {
+        plan_print_line(source, line, "stale",
+                        "the agent still has the old variables or settings: run baton adopt --sync");
+    } else {
+        plan_print_line(source, line, "moved", plan_reason_to_stay(line, true));
+    }
+}
+
+/* A tool that looks for its line and misses it behind the mark appends it again. */
+static bool repeats_moved_line(const struct source *source, const struct source_line *line)
+{
+    for (const struct source_line *other = source->lines; line->job != NULL && line->job->repeats > 0 && other < line;
+         other++) {
+        if (other->is_moved && other->file != NULL && other->len == line->len &&
+            memcmp(other->text, line->text, (size_t)line->len) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void print_entry(const struct source *source, const struct source_line *line, bool has_choice)
+{
+    const char *reason = plan_reason_to_stay(line, line->is_chosen);
+    const char *remark = reason == NULL && repeats_moved_line(source, line)
+                             ? "runs twice: the agent has the same line above; delete one unless that is meant"
+                             : reason;
+    plan_print_line(source, line, reason != NULL || (has_choice && !line->is_chosen) ? "stays" : "share",
+                    line->file != NULL ? "runs twice: the agent has it too; name it with --apply, or leave it to "
+                                         "cron with baton adopt --sync"
+                                       : remark);
+}
+
+static void print_orphan(const struct moved_file *file)
+{
+    const char *job = "";
+    int job_number = 0;
+    int number = 1;
+    for (const char *at = file->text; *at != 0; at = strchrnul(at, '\n'), at += *at == '\n', number++) {
+        if (strchr("#\n", at[strspn(at, " \t")]) == NULL && !syntax_is_variable(at + strspn(at, " \t"))) {
+            job = at;
+            job_number = number;
+        }
+    }
+    char remark[512];
+    (void)snprintf(remark, sizeof remark,
+                   "edited or deleted in %.300s, but the agent still has it: run baton adopt --sync", file->origin);
+    print_row("stale", file->path, job_number, job, remark);
+}
+
+void plan_print(const struct inventory *inventory, bool has_choice)
+{
+    for (const struct source *source = inventory->sources; source != NULL; source = source->next) {
+        for (const struct source_line *line = source->lines; line < source->lines + source->line_count; line++) {
+            if (line->is_entry && line->is_moved) {
+                print_moved(inventory->files, source, line);
+            } else if (line->is_entry) {
+                print_entry(source, line, has_choice);
+            }
+        }
+    }
+    for (const struct moved_file *file = inventory->files; file != NULL; file = file->next) {
+        if (file->state == MOVED_ORPHANED) {
+            print_orphan(file);
+        }
+    }
+}

@@ -1,0 +1,93 @@
+/* The locks by which an agent confirms its files. They belong to a descriptor, since a process loses its own locks whenever it
+ * has listed the directory. */
+#include <fcntl.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/adopt/adopt.h"
+
+enum { BYTE_OF_AGENT, BYTE_OF_ZONE, BYTE_OF_FIRST_FILE };
+
+static off_t byte_of(const char *name)
+{
+    return BYTE_OF_FIRST_FILE + (off_t)(crontab_hash(CRONTAB_HASH_START, name) >> (66 - 8 * sizeof(off_t)));
+}
+
+static int directory_open(void)
+{
+    return open(ADOPT_DIRECTORY, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+}
+
+static void lock(int directory, off_t byte)
+{
+    (void)fcntl(directory, F_OFD_SETLK, &(struct flock){.l_type = F_RDLCK, .l_start = byte, .l_len = 1});
+}
+
+static bool is_locked(off_t byte)
+{
+    int directory = directory_open();
+    if (directory < 0) {
+        return false;
+    }
+    struct flock query = {.l_type = F_WRLCK, .l_start = byte, .l_len = 1};
+    bool is_held = fcntl(directory, F_OFD_GETLK, &query) == 0 && query.l_type != F_UNLCK;
+    (void)close(directory);
+    return is_held;
+}
+
+bool receipts_are_expected(const char *const *paths)
+{
+    char real[PATH_MAX];
+    char own[PATH_MAX];
+    while (*paths != NULL && strcmp(*paths, ADOPT_DIRECTORY) != 0 &&
+           (realpath(*paths, real) == NULL || realpath(ADOPT_DIRECTORY, own) == NULL || strcmp(real, own) != 0)) {
+        paths++;
+    }
+    return *paths != NULL;
+}
+
+void receipts_withdraw(struct receipts *receipts)
+{
+    if (receipts->is_open) {
+        (void)close(receipts->directory);
+    }
+    receipts->is_open = false;
+}
+
+void receipts_set(struct receipts *receipts, const char *const *names)
+{
+    struct stat status;
+    uint64_t hash = stat(ADOPT_DIRECTORY, &status) == 0 ? status.st_ino : 0; /* it may have been replaced */
+    for (const char *const *name = names; *name != NULL; name++) {
+        hash = crontab_hash(hash, *name);
+    }
+    int directory = receipts->is_open && hash == receipts->hash ? -1 : directory_open();
+    if (directory < 0) {
+        return;
+    }
+    if (getenv("TZ") != NULL) {
+        lock(directory, BYTE_OF_ZONE);
+    }
+    lock(directory, BYTE_OF_AGENT);
+    for (const char *const *name = names; *name != NULL; name++) {
+        lock(directory, byte_of(*name));
+    }
+    receipts_withdraw(receipts);
+    *receipts = (struct receipts){.is_open = true, .directory = directory, .hash = hash};
+}
+
+bool receipt_has_agent(void)
+{
+    return is_locked(BYTE_OF_AGENT);
+}
+
+bool receipt_has_agent_with_zone(void)
+{
+    return is_locked(BYTE_OF_ZONE);
+}
+
+bool receipt_has_file(const char *path)
+{
+    return is_locked(byte_of(strrchr(path, '/') + 1));
+}

@@ -1,0 +1,168 @@
+#include "agent/crontab/host_local.h"
+
+#include <ctype.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <spawn.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#define SEPARATORS " \t\n;&|(){}<>\"'`%"
+
+static bool is_in_url(const char *command, const char *at)
+{
+    const char *start = at;
+    while (start > command && strchr(SEPARATORS, start[-1]) == NULL) {
+        start--;
+    }
+    return memmem(start, (size_t)(at - start), "://", strlen("://")) != NULL;
+}
+
+/* What follows `word` as a word of its own or as the end of a path; NULL: there is none. */
+static const char *find_word(const char *command, const char *word)
+{
+    for (const char *at = command; (at = strstr(at, word)) != NULL; at++) {
+        if ((at == command || strchr(SEPARATORS "/", at[-1]) != NULL) && strchr(SEPARATORS, at[strlen(word)]) != NULL &&
+            !is_in_url(command, at)) {
+            return at + strlen(word);
+        }
+    }
+    return NULL;
+}
+
+static bool continues_name(char c)
+{
+    return isalnum((unsigned char)c) || c == '.' || c == '-' || c == '_';
+}
+
+/* root@localhost is only a mail address. */
+static bool has_host(const char *command, const char *host)
+{
+    for (const char *at = command; (at = strstr(at, host)) != NULL; at++) {
+        bool is_option_value = at - command >= 2 && at[-2] == '-' && at[-1] == 'h';
+        bool is_mail_address = at > command && at[-1] == '@' && at[strlen(host)] != ':' && !is_in_url(command, at);
+        if ((at == command || is_option_value || !continues_name(at[-1])) && !continues_name(at[strlen(host)]) &&
+            !is_mail_address) {
+            return true;
+        }
+    }
+    return false;
+}
+
+const char *host_local_program(const char *command)
+{
+    static const char *const programs[] = {"run-parts",
+                                           "logrotate",
+                                           "anacron",
+                                           "e2scrub_all",
+                                           "fstrim",
+                                           "checkarray",
+                                           "raid-check",
+                                           "sa1",
+                                           "sa2",
+                                           "debian-sa1",
+                                           "sessionclean",
+                                           "tmpwatch",
+                                           "tmpreaper",
+                                           "updatedb",
+                                           "mandb",
+                                           "ntpdate",
+                                           "hwclock",
+                                           "apt-get",
+                                           "apt",
+                                           "unattended-upgrade",
+                                           "unattended-upgrades",
+                                           "dnf",
+                                           "yum",
+                                           "zypper",
+                                           "certbot",
+                                           "freshclam",
+                                           "journalctl",
+                                           "systemctl",
+                                           "systemd-tmpfiles",
+                                           "reboot",
+                                           "shutdown",
+                                           "poweroff",
+                                           "halt",
+                                           "kexec",
+                                           "needrestart",
+                                           "sysctl",
+                                           "chronyc",
+                                           "docker-gc",
+                                           "xfs_scrub",
+                                           "nodetool",
+                                           "zpool",
+                                           "zfs",
+                                           "zfs-auto-snapshot",
+                                           "btrfs",
+                                           "mdadm",
+                                           "smartctl",
+                                           "xfs_fsr",
+                                           "e4defrag",
+                                           "swapoff",
+                                           "drop_caches",
+                                           "crictl"};
+    /* Programs that also do work that hosts can share. */
+    static const char *const actions[][2] = {
+        {"docker", "prune"},     {"docker", "restart"},  {"podman", "prune"},           {"podman", "restart"},
+        {"nerdctl", "prune"},    {"buildah", "prune"},   {"docker-compose", "restart"}, {"snap", "refresh"},
+        {"init", "6"},           {"service", "restart"}, {"service", "reload"},         {"supervisorctl", "restart"},
+        {"nginx", "reload"},     {"etcdctl", "defrag"},  {"redis-cli", "bgrewriteaof"}, {"redis-cli", "BGREWRITEAOF"},
+        {"redis-cli", "bgsave"}, {"redis-cli", "BGSAVE"}};
+    static const char *const hosts[] = {"localhost", "localhost.localdomain", "127.0.0.1", "127.0.1.1", "0.0.0.0",
+                                        "::1"};
+    for (size_t i = 0; i < sizeof programs / sizeof programs[0]; i++) {
+        if (find_word(command, programs[i]) != NULL) {
+            return programs[i];
+        }
+    }
+    for (size_t i = 0; i < sizeof actions / sizeof actions[0]; i++) {
+        const char *rest = find_word(command, actions[i][0]);
+        if (rest != NULL && find_word(rest, actions[i][1]) != NULL) {
+            return actions[i][0];
+        }
+    }
+    for (size_t i = 0; i < sizeof hosts / sizeof hosts[0]; i++) {
+        if (has_host(command, hosts[i])) {
+            return hosts[i];
+        }
+    }
+    return NULL;
+}
+
+bool host_local_next_variable(const char **at, char name[HOST_LOCAL_NAME_BYTES])
+{
+    const char *dollar = strchr(*at, '$');
+    if (dollar == NULL) {
+        return false;
+    }
+    size_t len = 0;
+    for (*at = dollar + (dollar[1] == '{' ? 2 : 1); isalnum((unsigned char)**at) || **at == '_'; ++*at) {
+        name[len] = **at;
+        len += len + 1 < HOST_LOCAL_NAME_BYTES;
+    }
+    name[len] = 0;
+    return true;
+}
+
+bool host_local_is_packaged(const char *path)
+{
+    posix_spawn_file_actions_t quiet;
+    if (strncmp(path, "/etc/cron.d/", strlen("/etc/cron.d/")) != 0 || posix_spawn_file_actions_init(&quiet) != 0) {
+        return false;
+    }
+    char program[] = "/usr/bin/dpkg-query";
+    char option[] = "--search";
+    char *const arguments[] = {program, option, (char *)path, NULL};
+    char *const environment[] = {NULL};
+    pid_t pid = 0;
+    bool is_started = posix_spawn_file_actions_addopen(&quiet, STDOUT_FILENO, "/dev/null", O_WRONLY, 0) == 0 &&
+                      posix_spawn_file_actions_adddup2(&quiet, STDOUT_FILENO, STDERR_FILENO) == 0 &&
+                      posix_spawn(&pid, program, &quiet, NULL, arguments, environment) == 0;
+    (void)posix_spawn_file_actions_destroy(&quiet);
+    int status = -1;
+    while (is_started && waitpid(pid, &status, 0) < 0 && errno == EINTR) {
+    }
+    return status == 0;
+}

@@ -1,0 +1,48 @@
+#include "base/environment.h"
+
+#include <stdbool.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/run_defaults.h"
+
+static const char blanks[] = " \t\r\n";
+
+static const char *skip_bom(const char *text)
+{
+    return strncmp(text, "\xef\xbb\xbf", 3) == 0 ? text + 3 : text;
+}
+
+/* `entry` is "NAME=value". Returns a trimmed copy, or `entry` when there is nothing to trim or no memory. */
+static char *entry_trim(char *entry)
+{
+    const char *name = skip_bom(entry);
+    const char *equals = strchr(name, '=');
+    bool is_commands = strncmp(name, RUN_USER_ENV_PREFIX, strlen(RUN_USER_ENV_PREFIX)) == 0 ||
+                       strncmp(name, RUN_JOB_ENV_PREFIX, strlen(RUN_JOB_ENV_PREFIX)) == 0; /* literal values */
+    if (strncmp(name, "BATON_", 6) != 0 || is_commands || equals == NULL) {
+        return entry;
+    }
+    size_t name_len = (size_t)(equals + 1 - name);
+    const char *value = skip_bom(equals + 1);
+    value += strspn(value, blanks);
+    size_t value_len = strlen(value);
+    while (value_len > 0 && strchr(blanks, value[value_len - 1]) != NULL) {
+        value_len--;
+    }
+    char *trimmed = name_len + value_len < strlen(entry) ? calloc(name_len + value_len + 1, 1) : NULL;
+    if (trimmed == NULL) {
+        return entry;
+    }
+    memcpy(trimmed, name, name_len);
+    memcpy(trimmed + name_len, value, value_len);
+    return trimmed;
+}
+
+void environment_trim(void)
+{
+    for (char **entry = environ; *entry != NULL; entry++) {
+        *entry = entry_trim(*entry);
+    }
+}

@@ -1,0 +1,107 @@
+#include "base/format/explain.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/format/phrase.h"
+#include "base/global_options.h"
+#include "shared/system/errors.h"
+
+/* A sentence is the phrase of some fields of the problem between two texts. */
+struct sentence {
+    const char *code;
+    const char *field; /* only when the problem's `field` is this one; NULL: any */
+    const char *before;
+    const struct part *parts;
+    const char *after;
+};
+
+static const struct part nothing[] = {{NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part minimum[] = {{"", "minimum_ms", SHOW_DURATION, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part maximum[] = {{"", "maximum_ms", SHOW_DURATION, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part remaining[] = {{"", "remaining_ms", SHOW_TIME, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part freeze[] = {{"", "scope", SHOW_TEXT, " is frozen"},
+                                     {"by ", "actor", SHOW_TEXT, ""},
+                                     {"for another ", "remaining_ms", SHOW_TIME, ""},
+                                     {"because: ", "reason", SHOW_TEXT, ""},
+                                     {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part drain[] = {
+    {"by ", "actor", SHOW_TEXT, ""}, {"because: ", "reason", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part group[] = {{"", "group", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+
+static const struct sentence sentences[] = {
+    {"ttl_too_short", NULL, "the TTL must cover the estimate and its margin: give --ttl ", minimum, " or more"},
+    {"ttl_too_long", NULL, "the TTL exceeds the policy's maximum: give --ttl ", maximum, " or less"},
+    {"invalid_field", "ttl_ms", "the TTL is invalid, or missing for a schedule without an estimate: give --ttl DUR",
+     nothing, ", up to 7d"},
+    {"invalid_field", "outcome", "a valid outcome is required: --outcome succeeded, failed, abandoned or ended",
+     nothing, ""},
+    {"no_timetable", NULL,
+     "the schedule has no timetable: an agent, baton run --cron or baton schedule set --cron declares one", nothing,
+     ""},
+    {"frozen", NULL, "", freeze, "; baton unfreeze ends the freeze"},
+    {"drained", NULL, "this host is drained ", drain, "; baton undrain ends the drain"},
+    {"host_is_up", NULL, "the host is up: stop its agent first, or use baton drain to keep jobs off it", nothing, ""},
+    {"cooling_down", NULL, "the schedule is in its cool-down: try again in ", remaining, ", or give --wait DUR"},
+    {"group_full", NULL, "other schedules hold all slots of group ", group, ": try again later, or give --wait DUR"},
+};
+
+/* The requests that the service's sentences recommend. Of two that begin alike, the longer is first. */
+static const struct {
+    const char *request;
+    const char *command;
+} equivalents[] = {
+    {"Authorization: Bearer SECRET", "give --token-file FILE, or set BATON_TOKEN_FILE"},
+    {"GET /health", "baton health"},
+    {"GET /cluster", "baton cluster"},
+    {"DELETE /cluster/members/", "baton member rm "},
+    {"GET /status", "baton status"},
+    {"GET /hosts?state=drained", "baton hosts"},
+    {"GET /hosts", "baton hosts"},
+    {"GET /timetables", "baton schedule list"},
+    {"GET /groups", "baton group list"},
+    {"PUT /groups/", "baton group set "},
+    {"GET /freezes", "baton freezes"},
+    {"DELETE /freezes/", "baton unfreeze "},
+};
+
+static void detail_translate(const char *detail, char *text, size_t size)
+{
+    enum { EQUIVALENTS = sizeof equivalents / sizeof equivalents[0] };
+    text[0] = 0;
+    for (size_t len = 0; *detail != 0 && len < size;) {
+        size_t i = 0;
+        while (i < EQUIVALENTS && strncmp(detail, equivalents[i].request, strlen(equivalents[i].request)) != 0) {
+            i++;
+        }
+        if (i < EQUIVALENTS) {
+            len += (size_t)snprintf(text + len, size - len, "%s", equivalents[i].command);
+            detail += strlen(equivalents[i].request);
+        } else {
+            len += (size_t)snprintf(text + len, size - len, "%c", *detail++);
+        }
+    }
+}
+
+void explain(const struct baton_result *result, const json_t *problem, char *text, size_t size)
+{
+    static const struct output plain;
+    const char *field = json_string_value(json_object_get(problem, "field"));
+    const char *code = json_is_true(json_object_get(problem, "drained")) ? "drained" : result->code;
+    bool has_own_detail = json_object_get(problem, "blocked_by") != NULL; /* a halt, for one, is no freeze */
+    for (size_t i = 0; problem != NULL && !has_own_detail && i < sizeof sentences / sizeof sentences[0]; i++) {
+        const struct sentence *sentence = &sentences[i];
+        if (strcmp(sentence->code, code) != 0 ||
+            (sentence->field != NULL && (field == NULL || strcmp(sentence->field, field) != 0))) {
+            continue;
+        }
+        char middle[2048];
+        phrase(&plain, sentence->parts, problem, middle, sizeof middle);
+        (void)snprintf(text, size, "%s%s%s", sentence->before, middle, sentence->after);
+        return;
+    }
+    bool is_outage = common_exit(result) == EXIT_UNAVAILABLE;
+    char detail[2 * sizeof result->text];
+    detail_translate(result->text, detail, sizeof detail);
+    (void)snprintf(text, size, "%s%s", is_outage ? "the lock service is unavailable: " : "", detail);
+}

@@ -1,0 +1,166 @@
+#include "base/format/show.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "shared/system/text.h"
+#include "shared/time/datetime.h"
+#include "shared/time/duration.h"
+
+enum { VALUE_BYTES = 16384 }; /* room for the members of a cluster, and for its reasons; the rest is cut */
+
+/* "2026-03-01T02:00:00.312Z" as "2026-03-01 03:00:00" where that is local time. What isn't such an instant stays as it is. */
+static void show_local(const char *instant, char *text, size_t size)
+{
+    int64_t at_s;
+    if (datetime_parse(instant, &at_s)) {
+        datetime_format_local(at_s, text, size);
+    } else {
+        (void)snprintf(text, size, "%s", instant);
+    }
+}
+
+static void duration_value(const json_t *value, bool exact, char *text, size_t size)
+{
+    if (json_is_integer(value) && json_integer_value(value) >= 0) {
+        uint64_t ms = (uint64_t)json_integer_value(value);
+        duration_format(exact ? ms : duration_coarse(ms), text, size);
+    }
+}
+
+static void runtime_value(const struct output *output, const json_t *value, char *text, size_t size)
+{
+    enum { TENTHS_BELOW_MS = 120000 }; /* where duration_format begins with minutes */
+    json_int_t ms = json_integer_value(value);
+    if (output->is_terminal && json_is_integer(value) && ms >= 0 && ms < TENTHS_BELOW_MS) {
+        (void)snprintf(text, size, "%.1fs", (double)ms / 1000);
+    } else {
+        duration_value(value, false, text, size);
+    }
+}
+
+static void words_value(const json_t *value, char *text, size_t size)
+{
+    size_t len = 0;
+    for (size_t i = 0; i < json_array_size(value); i++) {
+        const json_t *word = json_array_get(value, i);
+        if (len < size && json_is_string(word)) {
+            len += (size_t)snprintf(text + len, size - len, "%s%s", len > 0 ? " " : "", json_string_value(word));
+        }
+    }
+}
+
+static enum table_colour outcome_colour(const char *outcome)
+{
+    static const struct {
+        const char *outcome;
+        enum table_colour colour;
+    } colours[] = {{"succeeded", TABLE_GOOD},  {"failed", TABLE_BAD},      {"expired", TABLE_BAD},
+                   {"revoked", TABLE_NOTABLE}, {"ok", TABLE_GOOD},         {"degraded", TABLE_NOTABLE},
+                   {"unavailable", TABLE_BAD}, {"unreachable", TABLE_BAD}, {"missed", TABLE_BAD},
+                   {"up", TABLE_GOOD},         {"down", TABLE_BAD}};
+    for (size_t i = 0; i < sizeof colours / sizeof colours[0]; i++) {
+        if (strcmp(outcome, colours[i].outcome) == 0) {
+            return colours[i].colour;
+        }
+    }
+    return TABLE_PLAIN;
+}
+
+bool show_is_skipped(const json_t *firing)
+{
+    return text_is_same(json_string_value(json_object_get(firing, "reason")), "skipped");
+}
+
+enum table_colour show_value(const struct output *output, const struct show_field *field, const json_t *object,
+                             char *text, size_t size)
+{
+    const json_t *value = json_object_get(object, field->key);
+    const char *string = json_string_value(value);
+    text[0] = 0;
+    switch (field->kind) {
+    case SHOW_OUTCOME:
+    case SHOW_TEXT:
+        (void)snprintf(text, size, "%s", string != NULL ? string : "");
+        return field->kind == SHOW_OUTCOME && !show_is_skipped(object) ? outcome_colour(text) : TABLE_PLAIN;
+    case SHOW_NUMBER:
+    case SHOW_PLURAL:
+        if (json_is_integer(value) && (field->kind == SHOW_NUMBER || json_integer_value(value) > 1)) {
+            (void)snprintf(text, size, "%" JSON_INTEGER_FORMAT, json_integer_value(value));
+        }
+        break;
+    case SHOW_DURATION:
+    case SHOW_TIME:
+        duration_value(value, field->kind == SHOW_DURATION, text, size);
+        break;
+    case SHOW_RUNTIME:
+        runtime_value(output, value, text, size);
+        break;
+    case SHOW_INSTANT:
+        if (string != NULL && output->is_terminal) {
+            show_local(string, text, size);
+        } else if (string != NULL) {
+            (void)snprintf(text, size, "%s", string);
+        }
+        break;
+    case SHOW_WORDS:
+        words_value(value, text, size);
+        break;
+    case SHOW_FLAG:
+        (void)snprintf(text, size, "%s", json_is_true(value) ? "yes" : "");
+        break;
+    case SHOW_YES:
+        (void)snprintf(text, size, "%s", json_is_true(value) ? "yes" : json_is_false(value) ? "no" : "");
+        break;
+    }
+    return TABLE_PLAIN;
+}
+
+struct table *show_table(const struct output *output, const struct show_field *fields)
+{
+    struct table_column columns[TABLE_COLUMNS_MAX];
+    int n = 0;
+    for (; fields[n].title != NULL; n++) {
+        enum show_kind kind = fields[n].kind;
+        bool right = kind == SHOW_NUMBER || kind == SHOW_DURATION || kind == SHOW_TIME || kind == SHOW_RUNTIME;
+        columns[n] =
+            (struct table_column){fields[n].title, right ? TABLE_RIGHT : TABLE_LEFT, .shrinks = fields[n].shrinks};
+    }
+    return table_open(output, columns, n);
+}
+
+void show_row(struct table *table, const struct output *output, const struct show_field *fields, const json_t *object)
+{
+    char text[VALUE_BYTES];
+    for (; fields->title != NULL; fields++) {
+        enum table_colour colour = show_value(output, fields, object, text, sizeof text);
+        table_cell(table, colour, text);
+    }
+}
+
+struct table *show_record_open(const struct output *output)
+{
+    static const struct table_column columns[2];
+    return table_open(output, columns, 2);
+}
+
+void show_record_lines(struct table *table, const struct output *output, const struct show_field *fields,
+                       const json_t *object)
+{
+    char text[VALUE_BYTES];
+    for (; fields->title != NULL; fields++) {
+        if (json_object_get(object, fields->key) == NULL) {
+            continue;
+        }
+        enum table_colour colour = show_value(output, fields, object, text, sizeof text);
+        table_cell(table, TABLE_FAINT, fields->title);
+        table_cell(table, colour, text);
+    }
+}
+
+void show_record(const struct output *output, const struct show_field *fields, const json_t *object)
+{
+    struct table *table = show_record_open(output);
+    show_record_lines(table, output, fields, object);
+    table_close(table);
+}

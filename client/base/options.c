@@ -1,0 +1,462 @@
+/* Reads argv from left to right: a long option, a bundle of letters, or an argument. Variables of the environment come
+ * afterwards, for what wasn't given, so that a broken variable can be overruled. */
+#include "base/options.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/global_options.h"
+#include "base/words.h"
+#include "lib/result.h"
+#include "shared/system/errors.h"
+#include "shared/system/text.h"
+#include "shared/time/duration.h"
+
+enum { ENTRIES_MAX = 128 };
+
+struct parser {
+    const struct usage *usage;
+    struct option_entry common[COMMON_OPTIONS];
+    const struct option_entry *entries[ENTRIES_MAX]; /* the usage's own, then the common ones */
+    bool is_given[ENTRIES_MAX];
+    int count;
+    struct arguments *arguments;
+    int least; /* arguments, without the command */
+    int most;
+};
+
+/* ---- values ---- */
+
+bool options_parse_number(const char *text, uint64_t *number)
+{
+    char *end;
+    uint64_t value = strtoull(text, &end, 10);
+    bool is_valid = text[0] >= '0' && text[0] <= '9' && *end == 0 && value >> 53 == 0;
+    *number = is_valid ? value : *number;
+    return is_valid;
+}
+
+static bool flag_parse(const char *text, bool *flag)
+{
+    bool yes = strcmp(text, "1") == 0 || strcmp(text, "true") == 0;
+    if (!yes && strcmp(text, "0") != 0 && strcmp(text, "false") != 0) {
+        return false;
+    }
+    *flag = yes;
+    return true;
+}
+
+static bool list_parse(const char *text, struct words *list)
+{
+    for (;; text++) {
+        text += strspn(text, " ");
+        size_t len = strcspn(text, ",");
+        words_add(list, "%.*s", (int)len, text);
+        text += len;
+        if (len == 0 || *text == 0) {
+            return len > 0 && !list->is_broken;
+        }
+    }
+}
+
+/* `from` is "--ttl" or "BATON_TTL". */
+static bool value_set(const struct usage *usage, const struct option_entry *entry, const char *value, const char *from)
+{
+    const char *wanted = NULL;
+    if (entry->text != NULL) {
+        int at = 0;
+        while (at < entry->repeats_max && entry->text[at] != NULL) {
+            at++;
+        }
+        if (at > 0 && at == entry->repeats_max) {
+            command_complain("%s can be given at most %d times", from, at);
+            return false;
+        }
+        entry->text[at] = value;
+        bool is_bad_path = strcmp(entry->value, "FILE") == 0 && name_has_control(value);
+        wanted = value[0] == 0 ? "a value that isn't empty" : is_bad_path ? "a path without control characters" : NULL;
+    } else if (entry->duration_ms != NULL) {
+        wanted = duration_parse(value, entry->duration_ms) ? NULL : "a duration such as 90s, 10m or 1h30m";
+    } else if (entry->number != NULL) {
+        wanted = options_parse_number(value, entry->number) ? NULL : "a whole number";
+    } else if (entry->pairs != NULL) {
+        words_add(entry->pairs, "%s", value);
+        wanted = strchr(value, '=') != NULL && !entry->pairs->is_broken ? NULL : "KEY=VALUE";
+    } else if (entry->list != NULL) {
+        wanted = list_parse(value, entry->list) ? NULL : "one value, or several with commas between them";
+    } else {
+        wanted = flag_parse(value, entry->flag) ? NULL : "1 or 0";
+    }
+    if (wanted != NULL) {
+        command_complain("%s requires %s, not \"%.200s\" (see baton %s --help)", from, wanted, value, usage->name);
+    }
+    return wanted == NULL;
+}
+
+/* ---- finding ---- */
+
+/* `table` may be NULL. */
+static void entries_add(struct parser *parser, const struct option_entry *table)
+{
+    for (; table != NULL && table->name != NULL; table++) {
+        parser->entries[parser->count++] = table;
+    }
+}
+
+/* By name, of which `len` bytes count, or by letter. It then counts as given. */
+static const struct option_entry *entry_find(struct parser *parser, const char *name, size_t len, char letter)
+{
+    for (int i = 0; i < parser->count; i++) {
+        const struct option_entry *entry = parser->entries[i];
+        if (name == NULL ? entry->letter == letter
+                         : strlen(entry->name) == len && memcmp(entry->name, name, len) == 0) {
+            parser->is_given[i] = true;
+            return entry;
+        }
+    }
+    return NULL;
+}
+
+static void complain_unknown(const struct parser *parser, const char *option)
+{
+    const char *names[ENTRIES_MAX + 2] = {NULL};
+    for (int i = 0; i < parser->count; i++) {
+        names[i] = parser->entries[i]->name;
+    }
+    names[parser->count] = "help";
+    char name[64];
+    (void)snprintf(name, sizeof name, "%.*s", (int)strcspn(option, "="), option);
+    const char *nearest = strncmp(name, "--", 2) == 0 ? options_nearest(name + 2, names) : NULL;
+    if (nearest != NULL) {
+        command_complain("there is no option %.200s: did you mean --%s? (see baton %s --help)", option, nearest,
+                         parser->usage->name);
+    } else {
+        command_complain("there is no option %.200s (see baton %s --help)", option, parser->usage->name);
+    }
+}
+
+/* ---- help ---- */
+
+enum { HELP_WIDTH = 80 };
+
+/* Prints `len` bytes and then `more` as one paragraph, in which a line end is a blank. */
+static void print_paragraph(const char *text, size_t len, const char *more, size_t column, size_t indent)
+{
+    char *joined;
+    if (asprintf(&joined, "%.*s%s", (int)len, text, more) < 0) {
+        abort();
+    }
+    for (char *at = joined; (at = strchr(at, '\n')) != NULL;) {
+        *at = ' ';
+    }
+    text_print_wrapped(stdout, joined, (struct text_margins){column, indent, HELP_WIDTH});
+    putchar('\n');
+    free(joined);
+}
+
+/* An empty or an indented line ends a paragraph, and the latter is one by itself. */
+static void print_about(const char *text)
+{
+    while (*text != 0) {
+        size_t indent = strspn(text, " ");
+        size_t len = strcspn(text, "\n");
+        while (indent == 0 && len > 0 && text[len] != 0 && strchr("\n ", text[len + 1]) == NULL) {
+            len += 1 + strcspn(text + len + 1, "\n");
+        }
+        print_paragraph(text, len, "", 0, indent > 0 ? indent + 2 : 0);
+        text += len + (text[len] == '\n');
+    }
+}
+
+/* A long command goes on after a backslash, which never stands within quotes or a comment. */
+static void print_example(const char *text)
+{
+    for (int indent = 2; *text != 0;) {
+        size_t len = strcspn(text, "\n");
+        size_t cut = 0;
+        char quote = 0;
+        for (size_t i = 1; i < len && (cut == 0 || indent + i + 2 <= HELP_WIDTH) && text[0] != '#' && text[i] != '#';
+             i++) {
+            if (text[i] == '"' || text[i] == '\'') {
+                quote = quote == 0 ? text[i] : quote == text[i] ? 0 : quote;
+            }
+            cut = quote == 0 && text[i] == ' ' && text[i - 1] != ' ' ? i : cut;
+        }
+        bool is_cut = indent + len > HELP_WIDTH && cut > 0;
+        len = is_cut ? cut : len;
+        printf("%*s%.*s%s\n", indent, "", (int)len, text, is_cut ? " \\" : "");
+        text += len + (text[len] != 0);
+        indent = is_cut ? 4 : 2;
+    }
+}
+
+static void print_entries(const struct option_entry *entry)
+{
+    enum { COLUMN = 26 };
+    for (; entry != NULL && entry->name != NULL; entry++) {
+        if (entry->help == NULL) {
+            continue;
+        }
+        char letter[8] = "    ";
+        if (entry->letter != 0) {
+            (void)snprintf(letter, sizeof letter, "-%c, ", entry->letter);
+        }
+        int len = printf("  %s--%s%s%s", letter, entry->name, entry->value != NULL ? " " : "",
+                         entry->value != NULL ? entry->value : "");
+        if (len > COLUMN - 2) {
+            len = 0;
+            putchar('\n');
+        }
+        char variable[64] = "";
+        if (entry->variable != NULL) {
+            (void)snprintf(variable, sizeof variable, " [%s]", entry->variable);
+        }
+        printf("%*s", COLUMN - len, "");
+        print_paragraph(entry->help, strlen(entry->help), variable, COLUMN, COLUMN);
+    }
+}
+
+/* The line of `lines` that begins with `code` (-1: with none), behind `after`; NULL: there is no other. */
+static const char *exit_line(const char *lines, int code, const char *after)
+{
+    const char *line = after == NULL ? lines : strchr(after, '\n');
+    for (; line != NULL && line[0] != 0; line = strchr(line, '\n')) {
+        line += line[0] == '\n';
+        bool has_code = line[0] >= '0' && line[0] <= '9';
+        if (code < 0 ? !has_code : has_code && strtol(line, NULL, 10) == code) {
+            return line;
+        }
+    }
+    return NULL;
+}
+
+/* By number; what the subcommand says of one wins over what is usual. */
+static void print_exits(const struct usage *usage)
+{
+    static const struct {
+        int code;
+        const char *text;
+        bool is_asking; /* only of those that ask the service */
+    } usual[] = {
+        {EXIT_DONE, "0    success", false},
+        {EXIT_REFUSED, "1    rejected by the service: held by another client, frozen, not found, …", true},
+        {EXIT_USAGE, "64   usage error or invalid value", false},
+        {EXIT_OUTPUT, "74   a file, or standard output, can't be read or written", false},
+        {EXIT_DENIED, "77   denied: the API token is missing, unknown or lacks permission", true},
+        {EXIT_UNAVAILABLE, "125  the service is unavailable, or the result is unknown", true},
+    };
+    const char *own = usage->exits != NULL ? usage->exits : "";
+    for (int code = -1; code <= 255; code++) {
+        const char *line = exit_line(own, code, NULL);
+        for (size_t i = 0; line == NULL && i < sizeof usual / sizeof usual[0]; i++) {
+            bool is_said = !usual[i].is_asking || (usage->common != NULL && !(usage->command_follows && code == 1));
+            line = usual[i].code == code && is_said ? usual[i].text : NULL;
+        }
+        for (; line != NULL; line = exit_line(own, code, line)) {
+            printf("  ");
+            print_paragraph(line, strcspn(line, "\n"), "", 2, strlen("  125  "));
+        }
+    }
+}
+
+static void print_help(const struct parser *parser)
+{
+    const struct usage *usage = parser->usage;
+    printf("usage: baton %s [options]%s%s\n\n", usage->name, usage->arguments[0] != 0 ? " " : "", usage->arguments);
+    print_about(usage->about);
+    putchar('\n');
+    if (usage->example != NULL) {
+        printf("example:\n");
+        print_example(usage->example);
+        putchar('\n');
+    }
+    printf("options:\n");
+    print_entries(usage->options);
+    print_entries(usage->more_options);
+    print_entries(parser->common);
+    printf("  -h, --help              show this help\n\nexit codes:\n");
+    print_exits(usage);
+}
+
+/* ---- parsing ---- */
+
+/* What became of one element of argv. */
+enum step { STEP_NEXT, STEP_HELP, STEP_WRONG, STEP_REST };
+
+static enum step entry_take(struct parser *parser, const struct option_entry *entry, const char *value,
+                            const char *from)
+{
+    if (entry->flag != NULL) {
+        *entry->flag = true;
+        return STEP_NEXT;
+    }
+    if (value == NULL) {
+        command_complain("%s requires a value: %s %s (see baton %s --help)", from, from, entry->value,
+                         parser->usage->name);
+        return STEP_WRONG;
+    }
+    return value_set(parser->usage, entry, value, from) ? STEP_NEXT : STEP_WRONG;
+}
+
+/* "--name", "--name=value"; `next` is the argument behind it, and *used says whether it was the value. */
+static enum step take_long(struct parser *parser, const char *option, const char *next, bool *used)
+{
+    size_t len = strcspn(option + 2, "=");
+    const char *value = option[2 + len] == '=' ? option + 2 + len + 1 : NULL;
+    if (strcmp(option, "--help") == 0) {
+        return STEP_HELP;
+    }
+    const struct option_entry *entry = entry_find(parser, option + 2, len, 0);
+    if (entry == NULL) {
+        complain_unknown(parser, option);
+        return STEP_WRONG;
+    }
+    if (entry->flag != NULL && value != NULL) {
+        command_complain("--%s takes no value (see baton %s --help)", entry->name, parser->usage->name);
+        return STEP_WRONG;
+    }
+    *used = entry->flag == NULL && value == NULL;
+    char from[64];
+    (void)snprintf(from, sizeof from, "--%s", entry->name);
+    return entry_take(parser, entry, *used ? next : value, from);
+}
+
+/* "-v", "-vt10m", "-vt 10m". */
+static enum step take_letters(struct parser *parser, const char *option, const char *next, bool *used)
+{
+    for (const char *at = option + 1; *at != 0; at++) {
+        const struct option_entry *entry = entry_find(parser, NULL, 0, *at);
+        if (entry == NULL && *at == 'h') {
+            return STEP_HELP;
+        }
+        char from[] = {'-', *at, 0};
+        if (entry == NULL) {
+            complain_unknown(parser, at == option + 1 ? option : from);
+            return STEP_WRONG;
+        }
+        bool ends = entry->flag == NULL;
+        *used = ends && at[1] == 0;
+        enum step step = entry_take(parser, entry, *used ? next : at + 1, from);
+        if (ends || step != STEP_NEXT) {
+            return step;
+        }
+    }
+    return STEP_NEXT;
+}
+
+static enum step take_argument(struct parser *parser, const char *text)
+{
+    struct arguments *arguments = parser->arguments;
+    if (arguments->count == parser->most) {
+        if (parser->usage->command_follows) {
+            return STEP_REST;
+        }
+        command_complain("\"%.200s\" is one argument too many: baton %s %s (see baton %s --help)", text,
+                         parser->usage->name, parser->usage->arguments, parser->usage->name);
+        return STEP_WRONG;
+    }
+    arguments->list[arguments->count++] = text;
+    return STEP_NEXT;
+}
+
+static enum step parse_all(struct parser *parser, int argc, char **argv)
+{
+    bool options_over = false;
+    for (int i = 1; i < argc; i++) {
+        const char *text = argv[i];
+        bool used = false;
+        enum step step;
+        if (options_over || text[0] != '-' || text[1] == 0) {
+            step = take_argument(parser, text);
+        } else if (strcmp(text, "--") == 0) {
+            options_over = true;
+            step = parser->usage->command_follows ? STEP_REST : STEP_NEXT;
+            i += parser->usage->command_follows;
+        } else if (text[1] == '-') {
+            step = take_long(parser, text, argv[i + 1], &used);
+        } else {
+            step = take_letters(parser, text, argv[i + 1], &used);
+        }
+        i += used;
+        if (step == STEP_REST) {
+            parser->arguments->command = argv + i;
+            return STEP_NEXT;
+        }
+        if (step != STEP_NEXT) {
+            return step;
+        }
+    }
+    return STEP_NEXT;
+}
+
+static bool variables_take(struct parser *parser)
+{
+    for (int i = 0; i < parser->count; i++) {
+        const struct option_entry *entry = parser->entries[i];
+        const char *value = parser->is_given[i] || entry->variable == NULL ? NULL : getenv(entry->variable);
+        if (value != NULL && value[0] != 0 && !value_set(parser->usage, entry, value, entry->variable)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static void count_arguments(struct parser *parser)
+{
+    const char *word = parser->usage->arguments;
+    while (*word != 0 && strncmp(word, "[--]", strlen("[--]")) != 0) {
+        parser->least += word[0] != '[';
+        word += strcspn(word, " ");
+        parser->most = word[-1] == '.' ? OPTIONS_ARGUMENTS : parser->most + 1;
+        word += strspn(word, " ");
+    }
+}
+
+int options_parse(const struct usage *usage, int argc, char **argv, struct arguments *arguments)
+{
+    struct parser parser = {.usage = usage, .arguments = arguments};
+    entries_add(&parser, usage->options);
+    entries_add(&parser, usage->more_options);
+    if (usage->common != NULL) {
+        common_options(usage->common, parser.common);
+        entries_add(&parser, parser.common);
+    }
+    *arguments = (struct arguments){.command = argv + argc};
+    count_arguments(&parser);
+    enum step step = parse_all(&parser, argc, argv);
+    if (step == STEP_HELP) {
+        print_help(&parser);
+        return EXIT_DONE;
+    }
+    if (step != STEP_NEXT || !variables_take(&parser) || (usage->common != NULL && !common_check(usage->common))) {
+        return EXIT_USAGE;
+    }
+    if (arguments->count < parser.least) {
+        command_complain("missing argument: baton %s %s (see baton %s --help)", usage->name, usage->arguments,
+                         usage->name);
+        return EXIT_USAGE;
+    }
+    return OPTIONS_GO_ON;
+}
+
+int options_skip_common(int argc, char **argv)
+{
+    struct common common;
+    struct parser parser = {0};
+    common_options(&common, parser.common);
+    entries_add(&parser, parser.common);
+    int i = 1;
+    while (i < argc && argv[i][0] == '-') {
+        const char *text = argv[i];
+        bool is_long = text[1] == '-';
+        const struct option_entry *entry =
+            entry_find(&parser, is_long ? text + 2 : NULL, is_long ? strcspn(text + 2, "=") : 0, text[1]);
+        if (entry == NULL) {
+            return i;
+        }
+        bool has_value = is_long ? strchr(text, '=') != NULL : text[2] != 0;
+        i += entry->flag != NULL || has_value ? 1 : 2;
+    }
+    return i < argc ? i : argc;
+}

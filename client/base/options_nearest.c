@@ -1,0 +1,59 @@
+/* What somebody probably meant who typed something else. */
+#include <string.h>
+
+#include "base/options.h"
+
+/* Levenshtein's distance, of at most the first bytes of both. */
+static size_t distance(const char *a, const char *b)
+{
+    enum { MOST = 32 };
+    size_t row[MOST + 1];
+    size_t columns = strnlen(b, MOST);
+    size_t rows = strnlen(a, MOST);
+    for (size_t j = 0; j <= columns; j++) {
+        row[j] = j;
+    }
+    for (size_t i = 1; i <= rows; i++) {
+        size_t diagonal = row[0];
+        row[0] = i;
+        for (size_t j = 1; j <= columns; j++) {
+            size_t least = diagonal + (a[i - 1] != b[j - 1]);
+            least = row[j] + 1 < least ? row[j] + 1 : least;
+            least = row[j - 1] + 1 < least ? row[j - 1] + 1 : least;
+            diagonal = row[j];
+            row[j] = least;
+        }
+    }
+    return row[columns];
+}
+
+/* Whether `name` gives `text` when letters are left out of it, but for the first: "ls" is "list". */
+static bool is_shortened(const char *text, const char *name)
+{
+    if (text[0] != name[0]) {
+        return false;
+    }
+    for (; *name != 0 && *text != 0; name++) {
+        text += *text == *name;
+    }
+    return *text == 0;
+}
+
+const char *options_nearest(const char *text, const char *const *names)
+{
+    const char *nearest = NULL;
+    const size_t len = strlen(text);
+    const size_t most = len < 12 ? len / 3 + 1 : 4; /* "lst" is near "list", and "foo" is near nothing */
+    size_t least = most + 1;
+    for (; *names != NULL; names++) {
+        size_t cost = distance(text, *names);
+        if (cost > 1 && len >= 2 && is_shortened(text, *names)) {
+            cost = strncmp(text, *names, len) == 0 ? 1 : most;
+        }
+        if (cost < least) {
+            least = cost;
+            nearest = *names;
+        }
+    }
+    return nearest;
+}

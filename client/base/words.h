@@ -1,0 +1,19 @@
+/* words: a growing list of strings, for the arguments and variables of a process. */
+#ifndef BATON_BASE_WORDS_H
+#define BATON_BASE_WORDS_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* Owned strings, NULL-terminated once there is one. Zero is the empty list. */
+struct words {
+    char **list;
+    size_t count;
+    bool is_broken; /* memory ran out, so something is missing */
+};
+
+void words_add(struct words *words, const char *format, ...) __attribute__((format(printf, 2, 3)));
+void words_set(struct words *words, const char *variable); /* adds "NAME=value" unless NAME is there */
+void words_close(struct words *words);
+
+#endif

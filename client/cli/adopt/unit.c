@@ -1,0 +1,186 @@
+/* The systemd unit for moved lines. It is separate from baton-agent.service, whose jobs and sandbox stay as they are. */
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/adopt/adopt.h"
+#include "base/client_file.h"
+#include "cli/adopt/unit.h"
+#include "lib/call.h"
+#include "shared/system/errors.h"
+#include "shared/system/text.h"
+
+#define UNIT_FILE "/etc/systemd/system/" ADOPT_UNIT
+
+enum { STARTUP_S = 60 };
+
+/* The checks and the unit must use the same file. The host's goes before root's own, which may have an admin token. */
+static void choose_client_file(void)
+{
+    const char *named = getenv(CLIENT_FILE_VARIABLE);
+    char path[PATH_MAX] = CLIENT_FILE_SYSTEM;
+    if ((named == NULL || named[0] == 0) && (access(path, F_OK) == 0 || client_file_find(path))) {
+        (void)setenv(CLIENT_FILE_VARIABLE, path, 1);
+    }
+}
+
+int unit_check_service(const struct common *service)
+{
+    choose_client_file();
+    const char *options[][2] = {
+        {"--endpoint", service->endpoints}, {"--ca-file", service->ca_file}, {"--token-file", service->token_file}};
+    char timeout[48];
+    (void)snprintf(timeout, sizeof timeout, "--timeout=%llums", (unsigned long long)service->timeout_ms);
+    const char *argv[10] = {"/proc/self/exe", "list"};
+    int count = 2;
+    for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
+        if (options[i][1] != NULL) {
+            argv[count++] = options[i][0];
+            argv[count++] = options[i][1];
+        }
+    }
+    argv[count] = service->timeout_ms != 0 ? timeout : NULL;
+    return system_run(argv);
+}
+
+/* Renewing a lock that was never granted changes nothing, but needs the same permission as running the job. */
+bool unit_check_rights(const struct common *service, FILE *listing)
+{
+    struct baton *client;
+    if (common_open(service, &client) != OPTIONS_GO_ON) {
+        return false;
+    }
+    json_t *body = system_require(json_pack("{sI}", "token", ((json_int_t)1 << 53) - 1));
+    bool is_allowed = true;
+    rewind(listing);
+    for (char id[256]; fscanf(listing, "%255s%*[^\n]", id) == 1;) {
+        char path[PATH_MAX];
+        struct baton_result result;
+        (void)snprintf(path, sizeof path, "/locks/%s/renew", id);
+        struct baton_call call = {.method = "POST", .path = path, .body = body, .may_repeat = true};
+        if (baton_call(client, &call, NULL, &result) != BATON_OK && result.http_status != 409) {
+            command_complain("the agent could not run %s: %s", id, result.text);
+            is_allowed = false;
+        }
+    }
+    json_decref(body);
+    baton_close(client);
+    return is_allowed;
+}
+
+static bool systemctl(const char *verb, const char *unit)
+{
+    if (system_run((const char *[]){"systemctl", "--quiet", verb, unit, NULL}) != 0) {
+        command_complain("systemctl %s failed: see journalctl -u " ADOPT_UNIT, verb);
+        return false;
+    }
+    return true;
+}
+
+/* Prints `value` inside a quoted word of a unit file; nothing if it is NULL. */
+static void print_quoted(FILE *out, const char *before, const char *value, const char *after)
+{
+    if (value == NULL) {
+        return;
+    }
+    (void)fputs(before, out);
+    for (; *value != 0; value++) {
+        if ((unsigned char)*value < ' ' || *value == '"' || *value == '\\') {
+            (void)fprintf(out, "\\x%02x", (unsigned)*value);
+        } else {
+            (void)fprintf(out, "%s%c", *value == '%' ? "%" : "", *value);
+        }
+    }
+    (void)fputs(after, out);
+}
+
+/* Symbolic links are kept, since they are how secrets are often rotated. */
+static void print_path(FILE *out, const char *before, const char *path)
+{
+    char directory[PATH_MAX];
+    if (path != NULL && path[0] != '/') {
+        print_quoted(out, before, getcwd(directory, sizeof directory), "/");
+        before = "";
+    }
+    print_quoted(out, before, path, "\"\n");
+}
+
+static char *unit_render(const struct common *service)
+{
+    char program[PATH_MAX];
+    char *text = NULL;
+    size_t len;
+    FILE *out = system_require(open_memstream(&text, &len));
+    (void)fputs("# Written by baton adopt. Change it with: systemctl edit " ADOPT_UNIT "\n"
+                "[Unit]\nDescription=baton agent for the lines moved from cron\nWants=network-online.target\n"
+                "After=network-online.target nss-user-lookup.target remote-fs.target batond.service\n\n[Service]\n",
+                out);
+    print_quoted(out, "ExecStart=\"", realpath("/proc/self/exe", program),
+                 "\" agent --crontab " ADOPT_DIRECTORY " --system --set output=labelled\n");
+    print_quoted(out, "Environment=\"BATON_ENDPOINT=", service->endpoints, "\"\n");
+    print_quoted(out, "Environment=\"BATON_HOLDER=", service->holder, "\"\n");
+    print_quoted(out, "Environment=\"BATON_PREFIX=", getenv("BATON_PREFIX"), "\"\n");
+    if (!text_is_same(getenv(CLIENT_FILE_VARIABLE), CLIENT_FILE_SYSTEM)) {
+        print_quoted(out, "Environment=\"" CLIENT_FILE_VARIABLE "=", getenv(CLIENT_FILE_VARIABLE), "\"\n");
+    }
+    print_path(out, "Environment=\"BATON_CA_FILE=", service->ca_file);
+    print_path(out, "Environment=\"BATON_TOKEN_FILE=", service->token_file);
+    (void)fputs("Type=exec\nExecReload=/bin/sh -c 'kill -HUP $MAINPID'\nStateDirectory=baton-cron\n"
+                "KillMode=process\nKillSignal=SIGUSR1\nTimeoutStopSec=infinity\nDelegate=yes\n"
+                "Restart=on-failure\nRestartSec=5\n\n[Install]\nWantedBy=multi-user.target\n",
+                out);
+    return system_require(fclose(out) == 0 ? text : NULL);
+}
+
+static bool await_agent(void)
+{
+    for (int waited_s = 0; waited_s < STARTUP_S; waited_s++) {
+        (void)sleep(1);
+        if (!systemctl("is-active", ADOPT_UNIT)) {
+            return false;
+        }
+        if (receipt_has_agent()) {
+            return true;
+        }
+    }
+    command_complain("the agent has not started within %d s: see journalctl -u " ADOPT_UNIT, STARTUP_S);
+    return false;
+}
+
+bool unit_start(const struct common *service)
+{
+    char archive[PATH_MAX];
+    if (system_find_archive(archive) && strcmp(archive, SYSTEM_PREFIX) != 0) {
+        command_complain("the unit would depend on the unpacked archive: run %s/baton setup, and use " SYSTEM_PREFIX
+                         "/bin/baton",
+                         archive);
+        return false;
+    }
+    struct stat status;
+    char *old = system_read(UNIT_FILE, &status);
+    char *text = unit_render(service);
+    bool is_new = old == NULL;
+    bool is_same = !is_new && strcmp(old, text) == 0 && receipt_has_agent();
+    bool is_started = system_write(UNIT_FILE, text, &(struct stat){.st_mode = 0644}) &&
+                      systemctl("daemon-reload", NULL) && systemctl("enable", ADOPT_UNIT) &&
+                      systemctl(is_same ? "start" : "restart", ADOPT_UNIT) && await_agent();
+    free(old);
+    free(text);
+    if (!is_started && is_new) {
+        (void)unit_remove();
+    }
+    return is_started;
+}
+
+bool unit_reload(void)
+{
+    return system_has_systemd() && system_run((const char *[]){"systemctl", "is-active", ADOPT_UNIT, NULL}) == 0 &&
+           systemctl("reload", ADOPT_UNIT);
+}
+
+bool unit_remove(void)
+{
+    return access(UNIT_FILE, F_OK) != 0 || !system_has_systemd() ||
+           (systemctl("stop", ADOPT_UNIT) && systemctl("disable", ADOPT_UNIT) &&
+            (unlink(UNIT_FILE) == 0 || system_fail("remove", UNIT_FILE)) && systemctl("daemon-reload", NULL));
+}

@@ -1,0 +1,172 @@
+#include "cli/api/health.h"
+
+#include <pthread.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/client_file.h"
+#include "lib/client.h"
+#include "lib/result.h"
+#include "shared/system/errors.h"
+
+enum {
+    ENDPOINTS_MAX = 32, /* as many as the library takes */
+    PATIENCE_MS = 3000, /* unless --timeout says more: a node that is silent for so long isn't well */
+};
+static const char default_endpoint[] = "http://127.0.0.1:7420";
+
+enum baton_status health_ask(struct baton *client, json_t **answer, struct baton_result *result)
+{
+    struct baton_call call = {.method = "GET", .path = "/health", .is_one_round = true};
+    (void)baton_call(client, &call, answer, result);
+    if (json_string_value(json_object_get(*answer, "status")) == NULL) { /* a problem has a number there */
+        json_decref(*answer);
+        *answer = NULL;
+    }
+    if (result->status == BATON_OK && *answer == NULL) {
+        *result = (struct baton_result){
+            .status = BATON_UNAVAILABLE, .text = "the server isn't baton", .endpoint_error = "not_baton"};
+    }
+    return result->status;
+}
+
+void health_limit_timeout(struct common *common)
+{
+    common->timeout_ms = common->timeout_ms != 0 ? common->timeout_ms : PATIENCE_MS;
+}
+
+/* One endpoint, asked on a thread of its own: dead ones are silent all at the same time. */
+struct health_probe {
+    struct common common; /* with this endpoint only */
+    struct baton *client;
+    pthread_t thread;
+    char *endpoint;
+    json_t *health; /* NULL: no answer */
+    struct baton_result result;
+};
+
+static void *probe_run(void *context)
+{
+    struct health_probe *probe = context;
+    (void)health_ask(probe->client, &probe->health, &probe->result);
+    return NULL;
+}
+
+/* Opens a client for each endpoint of the list. False: it was said what is wrong. */
+static bool probes_open(struct request *request, struct health_probe *probes, int *n)
+{
+    struct client_file file;
+    struct baton_options all = {.endpoints = request->common.endpoints, .token_file = request->common.token_file};
+    if (!client_file_apply(&file, &all)) {
+        command_complain("%s", file.why);
+        request_fail(request, EXIT_USAGE);
+        return false;
+    }
+    char *list = strdup(all.endpoints != NULL ? all.endpoints : default_endpoint);
+    char *rest = NULL;
+    int code = OPTIONS_GO_ON;
+    for (char *part = strtok_r(list, ", ", &rest); part != NULL && code == OPTIONS_GO_ON;
+         part = strtok_r(NULL, ", ", &rest)) {
+        if (*n == ENDPOINTS_MAX) {
+            command_complain("there are more than %d endpoints: query fewer at once", ENDPOINTS_MAX);
+            code = EXIT_USAGE;
+            break;
+        }
+        struct health_probe *probe = &probes[*n];
+        *n += 1;
+        probe->endpoint = strdup(part);
+        probe->common = request->common;
+        probe->common.endpoints = probe->endpoint;
+        probe->common.ignores_client_file = file.state == CLIENT_FILE_FOREIGN; /* the list counts as a whole */
+        health_limit_timeout(&probe->common);
+        code = common_open(&probe->common, &probe->client);
+        if (code == OPTIONS_GO_ON) {
+            result_clean(probe->client->credentials_hint, sizeof probe->client->credentials_hint, file.why);
+        }
+    }
+    free(list);
+    if (*n == 0) {
+        command_complain("--endpoint names no endpoint");
+        code = EXIT_USAGE;
+    }
+    request_fail(request, code == OPTIONS_GO_ON ? 0 : code);
+    return code == OPTIONS_GO_ON;
+}
+
+static void probes_run(struct health_probe *probes, int n)
+{
+    bool runs[ENDPOINTS_MAX];
+    for (int i = 0; i < n; i++) {
+        runs[i] = pthread_create(&probes[i].thread, NULL, probe_run, &probes[i]) == 0;
+        if (!runs[i]) {
+            (void)probe_run(&probes[i]);
+        }
+    }
+    for (int i = 0; i < n; i++) {
+        if (runs[i]) {
+            (void)pthread_join(probes[i].thread, NULL);
+        }
+    }
+}
+
+/* 0 when there is none, or a negative one, so that differences are numbers, too. */
+static json_int_t number_of(const json_t *object, const char *key)
+{
+    json_int_t number = json_integer_value(json_object_get(object, key));
+    return number > 0 ? number : 0;
+}
+
+/* Who leads in the newest term that anybody knows of, and who the members are. */
+static json_t *summary(const struct health_probe *probes, int n)
+{
+    const json_t *newest = NULL;
+    json_int_t committed = 0;
+    json_t *nodes = json_array();
+    for (int i = 0; i < n; i++) {
+        const json_t *health = probes[i].health;
+        bool leads = json_is_string(json_object_get(health, "leader"));
+        bool is_newer = newest == NULL || number_of(health, "term") > number_of(newest, "term") ||
+                        (number_of(health, "term") == number_of(newest, "term") && leads);
+        newest = health != NULL && is_newer ? health : newest;
+        json_int_t own = number_of(health, "commit_index");
+        committed = own > committed ? own : committed;
+    }
+    for (int i = 0; i < n; i++) {
+        json_t *health = probes[i].health;
+        json_t *lag = health == NULL ? json_null() : json_integer(committed - number_of(health, "applied_index"));
+        json_array_append_new(nodes,
+                              json_pack("{s:s, s:o, s:O?, s:s?, s:s*}", "endpoint", probes[i].endpoint, "lag", lag,
+                                        "health", health, "error", health == NULL ? probes[i].result.text : NULL,
+                                        "endpoint_error", result_nonempty(probes[i].result.endpoint_error)));
+    }
+    return json_pack("{s:O?, s:O?, s:O?, s:o}", "leader", json_object_get(newest, "leader"), "term",
+                     json_object_get(newest, "term"), "members", json_object_get(newest, "members"), "nodes", nodes);
+}
+
+json_t *health_of_cluster(struct request *request, bool *can_serve)
+{
+    struct health_probe probes[ENDPOINTS_MAX] = {0};
+    json_t *cluster = NULL;
+    int n = 0;
+    if (probes_open(request, probes, &n)) {
+        probes_run(probes, n);
+        cluster = summary(probes, n);
+    }
+    for (int i = 0; i < n; i++) {
+        if (can_serve != NULL && probes[i].result.status == BATON_OK) {
+            *can_serve = true;
+        }
+        baton_close(probes[i].client);
+        json_decref(probes[i].health);
+        free(probes[i].endpoint);
+    }
+    return cluster;
+}
+
+bool health_node_is_rebooting(struct baton *client, const char *node)
+{
+    json_t *host = node[0] != 0 ? request_peek(client, request_path("/hosts/", node, "")) : NULL;
+    bool is_rebooting = result_string(host, "phase")[0] != 0;
+    json_decref(host);
+    return is_rebooting;
+}

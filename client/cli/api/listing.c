@@ -1,0 +1,183 @@
+/* Rows are printed as their pages arrive, so that a million locks need not fit into memory. */
+#include "cli/api/listing.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+
+#include "shared/system/errors.h"
+
+/* ---- pages ---- */
+
+static json_t *page_rows(const struct pages *pages)
+{
+    return json_object_get(pages->page, pages->key);
+}
+
+/* Moves `after` past the current page. False: that page was the last. */
+static bool page_turn(struct pages *pages)
+{
+    json_t *next = json_object_get(pages->page, "next");
+    if (!json_is_string(next) || !output_flush(&pages->request->output)) {
+        return false;
+    }
+    if ((pages->at == 0 && !pages->has_empty_pages) || json_equal(next, pages->after)) {
+        command_complain("the server's pagination does not advance after \"%s\"", json_string_value(next));
+        request_fail(pages->request, EXIT_UNAVAILABLE);
+        return false;
+    }
+    json_decref(pages->after);
+    pages->after = json_incref(next);
+    return true;
+}
+
+static bool page_load(struct pages *pages)
+{
+    char *path = request_query(request_path(pages->path, "", ""), "after", json_string_value(pages->after));
+    struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
+    json_decref(pages->page);
+    pages->page = pages->is_optional ? request_find(pages->request, &call) : request_call(pages->request, &call);
+    pages->at = 0;
+    free(path);
+    return pages->page != NULL;
+}
+
+json_t *pages_peek(struct pages *pages)
+{
+    while (!pages->is_done && pages->at == json_array_size(page_rows(pages))) {
+        pages->is_done = pages->request->code != 0 || (pages->page != NULL && !page_turn(pages)) || !page_load(pages);
+    }
+    return pages->is_done ? NULL : json_array_get(page_rows(pages), pages->at);
+}
+
+void pages_advance(struct pages *pages)
+{
+    pages->at++;
+}
+
+void pages_close(struct pages *pages)
+{
+    json_decref(pages->page);
+    json_decref(pages->after);
+    free(pages->path);
+}
+
+void pages_print_json(struct pages *pages, const char *before)
+{
+    struct request *request = pages->request;
+    const json_t *row = pages_peek(pages);
+    if (pages->page == NULL) {
+        return;
+    }
+    (void)fprintf(request->output.file, "%s\"%s\":[", before, pages->key);
+    request->has_begun = true;
+    for (const char *comma = ""; row != NULL; comma = ",") {
+        char *text = output_json_text(&request->output, row);
+        (void)fprintf(request->output.file, "%s%s", comma, text);
+        free(text);
+        pages_advance(pages);
+        row = pages_peek(pages);
+    }
+    if (request->code == 0) {
+        (void)fputc(']', request->output.file);
+    }
+}
+
+/* ---- tables ---- */
+
+void listing_open(struct listing *listing, struct request *request, const struct list_layout *layout)
+{
+    *listing = (struct listing){.request = request, .layout = layout, .is_empty = true};
+    listing->table = show_table(&request->output, layout->fields);
+}
+
+static bool has_values(const struct output *output, const struct show_field *fields, const json_t *object)
+{
+    char text[64] = "";
+    for (; fields->title != NULL && text[0] == 0; fields++) {
+        (void)show_value(output, fields, object, text, sizeof text);
+    }
+    return text[0] != 0;
+}
+
+void listing_add(struct listing *listing, json_t *row)
+{
+    const struct list_layout *layout = listing->layout;
+    const struct output *output = &listing->request->output;
+    json_t *object = layout->summarize != NULL ? layout->summarize(output, row) : json_incref(row);
+    if (layout->base_columns != 0 && !has_values(output, layout->fields + layout->base_columns, object)) {
+        table_shorten_row(listing->table, layout->base_columns);
+    }
+    show_row(listing->table, output, layout->fields, object);
+    json_decref(object);
+    listing->is_empty = false;
+}
+
+void listing_close(struct listing *listing)
+{
+    const struct request *request = listing->request;
+    table_close(listing->table);
+    if (request->code == 0 && listing->is_empty && request->output.is_terminal && listing->layout->none != NULL) {
+        (void)fprintf(request->output.file, "%s\n", listing->layout->none);
+    }
+}
+
+/* ---- complete lists ---- */
+
+static void print_document(struct pages *pages)
+{
+    pages_print_json(pages, "{");
+    if (pages->request->code == 0) {
+        bool is_paged = json_object_get(pages->page, "next") != NULL;
+        (void)fprintf(pages->request->output.file, "%s}\n", is_paged ? ",\"next\":null" : "");
+    }
+}
+
+static void print_table(struct pages *pages, const struct list_layout *layout)
+{
+    struct listing listing;
+    listing_open(&listing, pages->request, layout);
+    for (json_t *row; (row = pages_peek(pages)) != NULL; pages_advance(pages)) {
+        listing_add(&listing, row);
+    }
+    listing_close(&listing);
+}
+
+void listing_print(struct request *request, char *path, const char *key, const struct list_layout *layout)
+{
+    struct pages pages = {.request = request, .key = key};
+    pages.path = path;
+    if (request->common.json) {
+        print_document(&pages);
+    } else {
+        print_table(&pages, layout);
+    }
+    pages_close(&pages);
+}
+
+void listing_print_response(struct request *request, json_t *response, const char *key,
+                            const struct list_layout *layout)
+{
+    if (response != NULL && !request->common.json) {
+        const json_t *rows = json_object_get(response, key);
+        struct listing listing;
+        listing_open(&listing, request, layout);
+        for (size_t i = 0; i < json_array_size(rows); i++) {
+            listing_add(&listing, json_array_get(rows, i));
+        }
+        listing_close(&listing);
+    }
+    request_print(request, response, NULL);
+}
+
+int listing_command(int argc, char **argv, const struct listed *listed)
+{
+    struct request request;
+    const struct usage usage = {
+        .name = listed->name, .arguments = "[PREFIX]", .about = listed->about, .example = listed->example};
+    if (request_open(&request, &usage, argc, argv)) {
+        char *path = request_query(request_path(listed->path, "", ""), "prefix", request.arguments.list[0]);
+        listing_print(&request, path, listed->key,
+                      &(struct list_layout){.fields = listed->fields, .none = listed->none});
+    }
+    return request_close(&request);
+}

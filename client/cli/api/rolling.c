@@ -1,0 +1,93 @@
+#include "cli/api/rolling.h"
+
+#include "cli/api/listing.h"
+#include "lib/result.h"
+
+bool rolling_is_job(const json_t *job)
+{
+    return result_has_string(json_object_get(job, "constraints"), "hosts", "each");
+}
+
+json_t *rolling_members(struct request *request, const char *id)
+{
+    json_t *members = json_array();
+    struct pages pages = {.request = request,
+                          .path = request_path("/timetables?prefix=", id, "%40"),
+                          .key = "timetables",
+                          .is_optional = true};
+    char shortest[BATON_NAME_MAX + 1];
+    bool may_have_members = name_member(id, "a", shortest, NULL);
+    for (json_t *timetable; may_have_members && (timetable = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
+        if (result_has_string(json_object_get(timetable, "constraints"), "job", id)) {
+            json_array_append(members, timetable);
+        }
+    }
+    pages_close(&pages);
+    return members;
+}
+
+char *rolling_round_path(const char *id, const json_t *round)
+{
+    char *path =
+        request_query(request_path("/schedules/", id, "/rounds"), "occurrence", result_string(round, "occurrence"));
+    return request_query(path, "retries", json_is_integer(json_object_get(round, "retried")) ? "true" : NULL);
+}
+
+enum severity { SEVERITY_NONE, SEVERITY_SKIPPED, SEVERITY_EXCUSED, SEVERITY_MISSED, SEVERITY_FAILED };
+
+static enum severity severity_of(const json_t *record)
+{
+    if (result_has_string(record, "state", "failed")) {
+        return SEVERITY_FAILED;
+    }
+    if (!result_has_string(record, "state", "missed")) {
+        return SEVERITY_NONE;
+    }
+    if (result_has_string(record, "reason", "frozen") || result_has_string(record, "reason", "drained")) {
+        return SEVERITY_EXCUSED;
+    }
+    return result_has_string(record, "reason", "skipped") ? SEVERITY_SKIPPED : SEVERITY_MISSED;
+}
+
+void rolling_explain_round(json_t *round)
+{
+    static const char *const keys[] = {"reason", "holder", "exit_code", "message"};
+    const json_t *hosts = json_object_get(round, "hosts");
+    const json_t *worst = NULL;
+    for (size_t i = 0; i < json_array_size(hosts); i++) {
+        worst = severity_of(json_array_get(hosts, i)) > severity_of(worst) ? json_array_get(hosts, i) : worst;
+    }
+    if (severity_of(worst) < SEVERITY_MISSED && !result_has_string(round, "state", "missed")) {
+        worst = NULL;
+    }
+    for (size_t i = 0; i < sizeof keys / sizeof keys[0]; i++) {
+        json_object_set(round, keys[i], worst != NULL ? json_object_get(worst, keys[i]) : json_null());
+    }
+    if (worst == NULL &&
+        result_has_string(round, "state", "missed")) { /* all hosts stay out, and the window is still open */
+        (void)json_object_set(round, "reason", json_object_get(json_array_get(hosts, 0), "pending_reason"));
+    }
+    (void)json_object_set(round, "trigger", json_object_get(json_array_get(hosts, 0), "trigger"));
+    (void)json_object_set(round, "forced", json_object_get(json_array_get(hosts, 0), "forced"));
+}
+
+json_t *rolling_firings(struct request *request, const char *id, uint64_t limit)
+{
+    json_t *response = request_fetch(
+        request, "GET", request_query_number(request_path("/schedules/", id, "/firings"), "limit", limit), NULL);
+    json_t *rolling =
+        request_try(request, "GET", request_query_number(request_path("/schedules/", id, "/rounds"), "limit", limit));
+    json_t *rounds = json_object_get(rolling, "rounds");
+    for (size_t i = 0; i < json_array_size(rounds); i++) {
+        rolling_explain_round(json_array_get(rounds, i));
+    }
+    if (json_array_size(rounds) > 0) {
+        json_object_set(response, "firings", rounds);
+    }
+    json_decref(rolling);
+    if (request->code != 0) {
+        json_decref(response);
+        return NULL;
+    }
+    return response;
+}

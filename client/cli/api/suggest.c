@@ -1,0 +1,119 @@
+#include "cli/api/suggest.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "base/words.h"
+#include "cli/api/request.h"
+#include "lib/result.h"
+#include "shared/system/errors.h"
+
+enum { PAGE_ROWS = 1000, PAGES_MAX = 30, SUGGESTIONS = 3 };
+
+const struct collection collection_jobs = {"/status", "/status/", "jobs", "id", "job"};
+const struct collection collection_hosts = {"/hosts", "/hosts/", "hosts", "name", "host"};
+static const struct collection timetables = {.path = "/timetables", .key = "timetables", .name_key = "schedule_id"};
+
+/* Adds the names as keys to `names`. */
+static void names_read(struct baton *client, const struct collection *collection, json_t *names)
+{
+    json_t *page = NULL;
+    for (int i = 0; i < PAGES_MAX && (i == 0 || result_string(page, "next")[0] != 0); i++) {
+        char *path = request_query_number(request_path(collection->path, "", ""), "limit", PAGE_ROWS);
+        path = request_query(path, "after", result_nonempty(result_string(page, "next")));
+        json_decref(page);
+        page = request_peek(client, path);
+        const json_t *rows = json_object_get(page, collection->key);
+        for (size_t at = 0; at < json_array_size(rows); at++) {
+            json_object_set_new(names, result_string(json_array_get(rows, at), collection->name_key), json_null());
+        }
+    }
+    json_decref(page);
+}
+
+/* Whether both have digits, but not the same ones. */
+static bool numbers_differ(const char *a, const char *b)
+{
+    static const char digits[] = "0123456789";
+    a = strpbrk(a, digits);
+    b = strpbrk(b, digits);
+    bool have_digits = a != NULL && b != NULL;
+    while (a != NULL && b != NULL && *a == *b) {
+        a = strpbrk(a + 1, digits);
+        b = strpbrk(b + 1, digits);
+    }
+    return have_digits && (a != NULL || b != NULL);
+}
+
+/* Removes the closest name from `names` and returns it, malloc'd. NULL: none is close, or contains `typed`. */
+static char *closest_remove(struct words *names, const char *typed)
+{
+    const char *nearest = names->count > 0 ? options_nearest(typed, (const char *const *)names->list) : NULL;
+    for (size_t i = 0; i < names->count; i++) {
+        char *name = names->list[i];
+        if (nearest != NULL ? name == nearest : strcasestr(name, typed) != NULL) {
+            memmove(names->list + i, names->list + i + 1, (names->count-- - i) * sizeof *names->list);
+            return name;
+        }
+    }
+    return NULL;
+}
+
+static void suggest(struct baton *client, const struct collection *collection, const char *typed, bool may_be_unused,
+                    char text[SUGGESTION_BYTES])
+{
+    json_t *known = json_object();
+    names_read(client, collection, known);
+    bool is_member = strchr(typed, '@') != NULL;
+    if (collection == &collection_jobs && is_member) { /* the status lists no members of rolling jobs */
+        names_read(client, &timetables, known);
+    }
+    struct words names = {0};
+    for (void *at = json_object_iter(known); at != NULL; at = json_object_iter_next(known, at)) {
+        const char *name = json_object_iter_key(at);
+        bool is_sibling = !is_member && numbers_differ(name, typed) && strstr(name, typed) == NULL;
+        if (strcmp(name, typed) != 0 && !(may_be_unused && is_sibling)) {
+            words_add(&names, "%s", name);
+        }
+    }
+    json_decref(known);
+    size_t len = 0;
+    char *name;
+    for (int i = 0; i < SUGGESTIONS && (name = closest_remove(&names, typed)) != NULL; i++) {
+        len +=
+            (size_t)snprintf(text + len, SUGGESTION_BYTES - len, "%s%.256s", i == 0 ? ": did you mean " : " or ", name);
+        free(name);
+    }
+    (void)snprintf(text + len, SUGGESTION_BYTES - len, "%s", len > 0 ? "?" : "");
+    words_close(&names);
+}
+
+void suggest_names(struct baton *client, const struct collection *collection, const char *typed,
+                   char text[SUGGESTION_BYTES])
+{
+    suggest(client, collection, typed, false, text);
+}
+
+bool suggest_if_unknown(struct baton *client, const struct collection *collection, const char *typed,
+                        char text[SUGGESTION_BYTES])
+{
+    char *path = request_path(collection->item_path, typed, "");
+    struct baton_result result;
+    (void)baton_call(client, &(struct baton_call){.method = "GET", .path = path, .timeout_ms = REQUEST_PEEK_MS}, NULL,
+                     &result);
+    free(path);
+    text[0] = 0;
+    if (request_is_not_found(&result)) {
+        suggest(client, collection, typed, true, text);
+    }
+    return request_is_not_found(&result);
+}
+
+void suggest_warn(struct baton *client, const struct collection *collection, const char *typed)
+{
+    char names[SUGGESTION_BYTES];
+    (void)suggest_if_unknown(client, collection, typed, names);
+    if (names[0] != 0) {
+        command_complain("there is no %s %s%s", collection->noun, typed, names);
+    }
+}

@@ -1,0 +1,202 @@
+/* baton acquire: a lock for a shell script. The token goes to standard output, and nothing else. */
+#include <ctype.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/api/request.h"
+#include "cli/cmd/command.h"
+#include "lib/acquire.h"
+#include "lib/random.h"
+#include "run/occurrence.h"
+
+struct wanted {
+    uint64_t ttl_ms;
+    uint64_t estimate_ms;
+    uint64_t wait_ms;
+    const char *occurrence;
+    const char *metadata;
+    const char *key;
+};
+
+/* Any other text after an @ is a name like any other. A word is probably a typo, and would name one firing for ever. */
+static const char *expand_occurrence(const char *wanted, char instant[RUN_TIME_BYTES])
+{
+    char warning[OCCURRENCE_WARNING_BYTES];
+    if (occurrence_is_suspect(wanted, warning)) {
+        command_complain("warning: %s", warning);
+    }
+    const char *expanded = occurrence_expand(wanted, instant);
+    if (expanded != NULL || wanted == NULL) {
+        return expanded;
+    }
+    if (isalpha((unsigned char)wanted[1]) && strpbrk(wanted, "0123456789") == NULL) {
+        command_complain(
+            "warning: --occurrence %.100s is taken literally; only @minute, @hour, @day and @firing are expanded",
+            wanted);
+    }
+    return wanted;
+}
+
+/* NULL: it was said what is wrong. */
+static json_t *body_of(struct request *request, const struct wanted *wanted)
+{
+    char instant[RUN_TIME_BYTES];
+    const char *occurrence = expand_occurrence(wanted->occurrence, instant);
+    json_t *body = json_pack("{s:s, s:s*, s:b}", "holder", baton_holder(request->client), "occurrence", occurrence,
+                             "provisional", true);
+    if (body == NULL) {
+        command_complain("--holder and --occurrence are printable ASCII without blanks");
+        return NULL;
+    }
+    request_set_number(body, "ttl_ms", wanted->ttl_ms);
+    request_set_number(body, "estimated_duration_ms", wanted->estimate_ms);
+    request_set_number(body, "wait_ms", wanted->wait_ms);
+    if (wanted->metadata != NULL) {
+        json_error_t error;
+        json_t *metadata = json_loads(wanted->metadata, JSON_REJECT_DUPLICATES, &error);
+        if (!json_is_object(metadata)) {
+            command_complain("--metadata requires a JSON object such as {\"pid\": 4711}%s%s",
+                             metadata == NULL ? ": " : "", metadata == NULL ? error.text : "");
+            json_decref(metadata);
+            json_decref(body);
+            return NULL;
+        }
+        json_object_set_new(body, "metadata", metadata);
+    }
+    return body;
+}
+
+/* Nobody got the token: the lock would be taken until its time is over, and no job would run. */
+static void give_back(struct request *request, const char *schedule, const char *token)
+{
+    char *path =
+        request_query(request_query(request_path("/locks/", schedule, ""), "token", token), "outcome", "abandoned");
+    (void)baton_call(request->client, &(struct baton_call){.method = "DELETE", .path = path, .may_repeat = true}, NULL,
+                     NULL);
+    free(path);
+}
+
+/* Confirms a provisional grant. What was waited for may have been granted a while ago: this way its time counts from now. */
+static json_t *renew(struct request *request, const char *schedule, json_t *lock)
+{
+    json_t *body = json_pack("{s:O}", "token", json_object_get(lock, "token"));
+    json_t *renewed = request_fetch(request, "POST", request_path("/locks/", schedule, "/renew"), body);
+    json_decref(body);
+    return renewed;
+}
+
+static void print_warning(void *context, const char *code, const char *line)
+{
+    (void)context;
+    (void)code;
+    command_complain("warning: %s", line);
+}
+
+static void warn(struct request *request, const struct baton_request *asked, struct acquire_reply *reply)
+{
+    char warning[OCCURRENCE_WARNING_BYTES];
+    acquire_read_facts(asked, reply);
+    acquire_each_warning(asked, reply, print_warning, NULL);
+    uint64_t age_ms = occurrence_own_run_age_ms(reply->response, baton_holder(request->client));
+    if (occurrence_is_too_coarse(asked->occurrence, age_ms, warning)) {
+        command_complain("warning: schedule %s: %s", asked->schedule, warning);
+    }
+}
+
+/* The grant, to be decref'd. NULL: the error was printed. */
+static json_t *ask(struct request *request, const struct baton_request *asked, json_t *body)
+{
+    struct acquire_reply reply = {0};
+    char *path = request_path("/locks/", asked->schedule, "");
+    struct baton_call call = {.path = path, .idempotency_key = asked->idempotency_key, .wait_ms = asked->wait_ms};
+    (void)acquire_send(request->client, body, &call, &reply.response, &reply.result);
+    free(path);
+    warn(request, asked, &reply);
+    if (request_check(request, &reply.result, reply.response)) {
+        return reply.response;
+    }
+    json_decref(reply.response);
+    return NULL;
+}
+
+static void acquire(struct request *request, const char *schedule, const struct wanted *wanted, json_t *body)
+{
+    char drawn[RANDOM_KEY_BYTES]; /* for all attempts, so that a lost response doesn't lose the lock */
+    if (wanted->key == NULL && !random_key(drawn)) {
+        command_complain(RANDOM_KEY_FAILED);
+        request_fail(request, EXIT_UNAVAILABLE);
+        return;
+    }
+    bool waits = wanted->wait_ms != OPTION_ABSENT && wanted->wait_ms > 0;
+    const struct baton_request asked = {.schedule = schedule,
+                                        .occurrence = wanted->occurrence,
+                                        .wait_ms = waits ? wanted->wait_ms : 0,
+                                        .idempotency_key = wanted->key != NULL ? wanted->key : drawn};
+    json_t *lock = ask(request, &asked, body);
+    const json_t *number = json_object_get(lock, "token");
+    if (lock != NULL && (!json_is_integer(number) || json_integer_value(number) <= 0)) {
+        command_complain("the response has no token: check --endpoint");
+        request_fail(request, EXIT_UNAVAILABLE);
+    }
+    if (request->code != 0) {
+        json_decref(lock);
+        return;
+    }
+    char token[24];
+    (void)snprintf(token, sizeof token, "%" JSON_INTEGER_FORMAT, json_integer_value(number));
+    if (waits || json_is_true(json_object_get(lock, "provisional"))) {
+        json_t *renewed = renew(request, schedule, lock);
+        json_decref(lock);
+        lock = renewed;
+    }
+    if (lock != NULL && request->common.json) {
+        output_json(&request->output, lock);
+    } else if (lock != NULL) {
+        (void)fprintf(request->output.file, "%s\n", token);
+    }
+    bool is_told = output_flush(&request->output) && lock != NULL;
+    if (!is_told && wanted->key == NULL) { /* with his key the caller is given this very lock again */
+        give_back(request, schedule, token);
+    }
+    json_decref(lock);
+}
+
+int command_acquire(int argc, char **argv)
+{
+    struct request request;
+    struct wanted wanted = {.ttl_ms = OPTION_ABSENT, .estimate_ms = OPTION_ABSENT, .wait_ms = OPTION_ABSENT};
+    const struct option_entry options[] = {
+        {"ttl", 0, "DUR", "how long the lock lasts unless it is renewed", .duration_ms = &wanted.ttl_ms},
+        {"estimate", 0, "DUR", "expected run time; the TTL must be longer", .duration_ms = &wanted.estimate_ms},
+        {"occurrence", 0, "TEXT",
+         "which firing this is; one that succeeded isn't granted again:\nits planned instant; @minute, @hour or @day "
+         "in UTC; or\n"
+         "@firing, by the service's timetable",
+         .text = &wanted.occurrence},
+        {"wait", 0, "DUR", "maximum time to wait for the lock", .duration_ms = &wanted.wait_ms},
+        {"metadata", 0, "JSON", "a JSON object that is shown with the lock", .text = &wanted.metadata},
+        {"key", 0, "TEXT", "an idempotency key: a retry with it returns the same lock", .text = &wanted.key},
+        {0},
+    };
+    const struct usage usage = {
+        .name = "acquire",
+        .arguments = "SCHEDULE",
+        .about = "Acquires the lock of SCHEDULE and prints its fencing token, for renew, release and fence-check.\n"
+                 "The job is not stopped when the lock expires: use baton run for that.",
+        .example = "token=$(baton acquire nightly --ttl 10m) || exit\n"
+                   "/usr/local/bin/nightly-job\n"
+                   "baton release nightly \"$token\"",
+        .options = options,
+    };
+    if (request_open(&request, &usage, argc, argv)) {
+        json_t *body = body_of(&request, &wanted);
+        if (body == NULL) {
+            request_fail(&request, EXIT_USAGE);
+        } else {
+            acquire(&request, request.arguments.list[0], &wanted, body);
+        }
+        json_decref(body);
+    }
+    return request_close(&request);
+}

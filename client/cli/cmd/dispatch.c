@@ -1,0 +1,91 @@
+/* From a name to a subcommand; also for `baton schedule set` and the like. */
+#include <stdio.h>
+#include <string.h>
+
+#include "base/options.h"
+#include "baton.h"
+#include "cli/cmd/command.h"
+
+static void print_commands(const char *program, const struct command *table)
+{
+    bool top = strchr(program, ' ') == NULL;
+    if (top) {
+        printf("baton %s: client of a replicated lock service for scheduled jobs\n\n", baton_version());
+    }
+    printf("usage: %s COMMAND [options]\n%s", program, table->run != NULL ? "\ncommands:\n" : "");
+    for (; table->name != NULL; table++) {
+        if (table->run == NULL) {
+            printf("\n%s:\n", table->summary);
+        } else if (table->summary != NULL) {
+            printf("  %-12s %s\n", table->name, table->summary);
+        }
+    }
+    printf("\n%s COMMAND --help shows its options, an example and exit codes.\n", program);
+    if (top) {
+        printf("\n--endpoint, --token-file and the other common options may also precede\n"
+               "COMMAND, or be set in the environment: BATON_ENDPOINT, BATON_TOKEN_FILE, …\n"
+               "Their defaults come from one client file: $BATON_CLIENT_CONFIG,\n"
+               "~/.config/baton/client.env or /etc/baton/client.env.\n");
+    }
+}
+
+/* Says what is wrong; the one that was probably meant is named. */
+static int complain_unknown(const char *program, const struct command *table, const char *name)
+{
+    enum { MOST = 64 };
+    const char *names[MOST + 1] = {NULL};
+    for (int n = 0; n < MOST && table->name != NULL; table++) {
+        if (table->run != NULL) {
+            names[n++] = table->name;
+        }
+    }
+    bool wants_report = strchr(program, ' ') == NULL && strcmp(name, "report") == 0;
+    const char *nearest = wants_report ? "history --since 7d" : options_nearest(name, names);
+    const char *what = name[0] == '-' ? "option" : "command";
+    if (nearest != NULL) {
+        command_complain("there is no %s \"%.200s\": did you mean %s %s? (see %s --help)", what, name, program, nearest,
+                         program);
+    } else {
+        command_complain("there is no %s \"%.200s\" (see %s --help)", what, name, program);
+    }
+    return EXIT_USAGE;
+}
+
+/* `baton --endpoint URL list` becomes `baton list --endpoint URL`: what stands in front of the name goes behind it. False:
+ * there is no name. */
+static bool name_to_front(int argc, char **argv)
+{
+    int at = options_skip_common(argc, argv);
+    if (at > 1 && at < argc) {
+        char *name = argv[at];
+        memmove(argv + 2, argv + 1, (size_t)(at - 1) * sizeof *argv);
+        argv[1] = name;
+    }
+    return at < argc;
+}
+
+int command_dispatch(const char *program, const struct command *table, int argc, char **argv)
+{
+    if (!name_to_front(argc, argv)) {
+        command_complain("missing command: %s COMMAND (see %s --help)", program, program);
+        return EXIT_USAGE;
+    }
+    const char *name = argv[1];
+    bool asks_help = strcmp(name, "help") == 0; /* `baton help list` is `baton list --help` */
+    if (strcmp(name, "--help") == 0 || strcmp(name, "-h") == 0 || (asks_help && argc < 3)) {
+        print_commands(program, table);
+        return EXIT_DONE;
+    }
+    if (strcmp(name, "--version") == 0 && strchr(program, ' ') == NULL) {
+        printf("baton %s\n", baton_version());
+        return EXIT_DONE;
+    }
+    for (const struct command *command = table; command->name != NULL; command++) {
+        if (command->run != NULL && strcmp(command->name, argv[1 + asks_help]) == 0) {
+            char option[] = "--help";
+            char *help[] = {argv[1 + asks_help], option, NULL};
+            return asks_help ? command->run(2, help) : command->run(argc - 1, argv + 1);
+        }
+    }
+    return complain_unknown(program, table, argv[1 + asks_help]);
+}

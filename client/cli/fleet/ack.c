@@ -1,0 +1,105 @@
+/* baton ack and unack: a known problem no longer fails the status or raises an alert. */
+#include "cli/api/actor.h"
+#include "cli/fleet/fleet.h"
+#include "cli/fleet/lookup.h"
+#include "cli/fleet/period.h"
+#include "shared/system/errors.h"
+
+/* An older node has no such route, which its 404 does not tell from an unknown job. */
+static bool cluster_takes_acks(struct request *request)
+{
+    json_t *actions = request_try(request, "GET", request_path("/actions?limit=1", "", ""));
+    if (actions == NULL && request->code == 0) {
+        command_complain("the cluster does not support acknowledgements: upgrade all nodes (baton cluster shows their "
+                         "versions)");
+        request_fail(request, EXIT_REFUSED);
+    }
+    json_decref(actions);
+    return request->code == 0;
+}
+
+/* The response, or NULL after an error was reported. Unless `covered` is NULL, it gets what status says about the job's problem. */
+static json_t *ack_call(struct request *request, const char *method, const json_t *body, json_t *covered)
+{
+    json_t *job = cluster_takes_acks(request) ? lookup_call(request, &collection_jobs, "GET", "", NULL) : NULL;
+    if (covered != NULL) {
+        (void)json_object_set(covered, "cause", json_object_get(json_object_get(job, "cause"), "text"));
+        (void)json_object_set(covered, "hosts", json_object_get(job, "failed_hosts"));
+        (void)json_object_set(covered, "round", json_object_get(json_object_get(job, "round"), "text"));
+    }
+    json_decref(job);
+    return request->code != 0
+               ? NULL
+               : request_fetch(request, method, request_path("/schedules/", request->arguments.list[0], "/ack"), body);
+}
+
+static void ack_put(struct request *request, json_t *body, uint64_t ttl_ms)
+{
+    const struct show_field fields[] = {
+        {"acknowledged", "schedule_id", SHOW_TEXT, false},
+        {"cause", "cause", SHOW_TEXT, false},
+        {"hosts", "hosts", SHOW_WORDS, false},
+        {"round", "round", SHOW_TEXT, false},
+        {ttl_ms == OPTION_ABSENT ? "until a success, or" : "until", "expires_at", SHOW_INSTANT, false},
+        {NULL, NULL, SHOW_TEXT, false},
+    };
+    request_set_number(body, "ttl_ms", ttl_ms);
+    json_t *covered = json_object();
+    json_t *response = ack_call(request, "PUT", body, covered);
+    if (response != NULL && !request->common.json) {
+        (void)json_object_update(response, covered);
+    }
+    json_decref(covered);
+    request_print(request, response, fields);
+}
+
+int fleet_ack(int argc, char **argv)
+{
+    struct request request;
+    struct period period = {.ttl_ms = OPTION_ABSENT};
+    const char *reason = NULL;
+    const char *actor = NULL;
+    const struct option_entry options[] = {
+        {"reason", 'r', "TEXT", "shown by baton status and baton history; required", .text = &reason},
+        {"for", 0, "DUR", "last this long, at most 365d, also if the job succeeds", .duration_ms = &period.ttl_ms},
+        {"until", 0, "TIME", PERIOD_UNTIL_HELP, .text = &period.until},
+        ACTOR_OPTION(&actor),
+        {0},
+    };
+    const struct usage usage = {
+        .name = "ack",
+        .arguments = "JOB",
+        .about =
+            "Acknowledges the causes and hosts of a job's present problem, until its next success and for at most\n"
+            "a week. baton status then lists the job apart and exits with 0, and no alert is sent. Any other\n"
+            "cause or host is a new problem. The job keeps running and keeps its state, and no halt ends.",
+        .example = "baton ack backup --reason \"disk is full, see TICKET-12\"",
+        .exits = "1    there is no such job, or it has no problem",
+        .options = options};
+    if (!request_open(&request, &usage, argc, argv)) {
+        return request_close(&request);
+    }
+    request_fail(&request,
+                 reason_check(reason, usage.name) && period_resolve(&period, usage.name) ? EXIT_DONE : EXIT_USAGE);
+    json_t *body = request.code == 0 ? actor_body(&request, actor, reason) : NULL;
+    if (body != NULL) {
+        ack_put(&request, body, period.ttl_ms);
+    }
+    json_decref(body);
+    return request_close(&request);
+}
+
+int fleet_unack(int argc, char **argv)
+{
+    struct request request;
+    const struct usage usage = {.name = "unack",
+                                .arguments = "JOB",
+                                .about = "Ends the acknowledgement of a job, so that its problem counts again.",
+                                .example = "baton unack backup",
+                                .exits = "1    there is no such job, or it is not acknowledged",
+                                .records_actor = true};
+    if (request_open(&request, &usage, argc, argv)) {
+        request_print(&request, ack_call(&request, "DELETE", NULL, NULL), NULL);
+    }
+    return request_close(&request);
+}

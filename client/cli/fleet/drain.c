@@ -1,0 +1,138 @@
+/* baton drain and undrain: no new locks for one holder. */
+#include <stdlib.h>
+
+#include "cli/api/actor.h"
+#include "cli/fleet/fleet.h"
+#include "cli/fleet/lookup.h"
+#include "cli/fleet/period.h"
+#include "lib/result.h"
+#include "shared/system/errors.h"
+
+enum { POLL_MS = 500 };
+
+struct drain {
+    const char *reason;
+    const char *actor;
+    struct period period;
+    bool waits;
+};
+
+/* NULL: the host has no drain and no agent, or an error was reported. */
+static json_t *host_poll(struct request *request)
+{
+    char *path = request_path(collection_hosts.item_path, request->arguments.list[0], "");
+    return lookup_poll(request, path, POLL_MS);
+}
+
+/* Takes the reference to `host`. */
+static void locks_await(struct request *request, json_t *host)
+{
+    const char *name = request->arguments.list[0];
+    size_t announced = 0;
+    size_t count;
+    while (field_flag(host, "drained") && (count = json_array_size(json_object_get(host, "running"))) > 0) {
+        if (count != announced && request->output.is_terminal && !request->common.json) {
+            command_complain("waiting for %s%s",
+                             result_string(json_array_get(json_object_get(host, "running"), 0), "schedule_id"),
+                             count > 1 ? " and other jobs" : "");
+        }
+        announced = count;
+        json_decref(host);
+        host = host_poll(request);
+    }
+    if (request->code == 0 && !field_flag(host, "drained")) {
+        command_complain("the drain of %s ended while waiting, so jobs can start there again", name);
+        request_fail(request, EXIT_REFUSED);
+    }
+    json_decref(host);
+}
+
+static void drain_print(struct request *request, json_t *response)
+{
+    static const struct show_field fields[] = {
+        {"drained", "host", SHOW_TEXT, false},  {"by", "actor", SHOW_TEXT, false},
+        {"reason", "reason", SHOW_TEXT, false}, {"until", "expires_at", SHOW_INSTANT, false},
+        {NULL, NULL, SHOW_TEXT, false},
+    };
+    if (!request->common.json) {
+        (void)json_object_update(response, json_object_get(response, "drain"));
+    }
+    request_print(request, response, fields);
+    request->has_begun = true;
+    (void)output_flush(&request->output);
+}
+
+static void drain_start(struct request *request, const struct drain *drain)
+{
+    json_t *body = actor_body(request, drain->actor, drain->reason);
+    if (body == NULL) {
+        return;
+    }
+    request_set_number(body, "ttl_ms", drain->period.ttl_ms);
+    json_t *response = lookup_call(request, &collection_hosts, "PUT", "/drain", body);
+    json_decref(body);
+    if (response == NULL) {
+        return;
+    }
+    drain_print(request, response);
+    char *path = request_path(collection_hosts.item_path, request->arguments.list[0], "");
+    json_t *host = drain->waits
+                       ? host_poll(request)
+                       : request_find(request, &(struct baton_call){.method = "GET", .path = path, .may_repeat = true});
+    free(path);
+    if (result_has_string(host, "state", "unknown")) {
+        char sentence[512];
+        (void)snprintf(sentence, sizeof sentence, "%.256s is drained, but no agent has that name",
+                       request->arguments.list[0]);
+        lookup_suggest(request, &collection_hosts, sentence);
+    }
+    if (drain->waits) {
+        locks_await(request, json_incref(host));
+    }
+    json_decref(host);
+}
+
+int fleet_drain(int argc, char **argv)
+{
+    struct request request;
+    struct drain drain = {.period.ttl_ms = OPTION_ABSENT};
+    const struct option_entry options[] = {
+        {"for", 0, "DUR", "end the drain after this long (default: at baton undrain)",
+         .duration_ms = &drain.period.ttl_ms},
+        {"until", 0, "TIME", PERIOD_UNTIL_HELP, .text = &drain.period.until},
+        {"wait", 'w', NULL, "return only when the host holds no lock", .flag = &drain.waits},
+        {"reason", 'r', "TEXT", "shown by baton hosts and to refused clients", .text = &drain.reason},
+        ACTOR_OPTION(&drain.actor),
+        {0},
+    };
+    const struct usage usage = {
+        .name = "drain",
+        .arguments = "HOST",
+        .about = "Refuses new locks to HOST, so that other hosts run its jobs. Running jobs finish.\n"
+                 "HOST is any holder name, with or without an agent. A new drain replaces the old one.",
+        .example = "baton drain db-1 --wait --reason \"kernel update\"",
+        .exits = "1    the request was refused, or the drain ended during --wait",
+        .options = options};
+    if (request_open(&request, &usage, argc, argv)) {
+        if (period_resolve(&drain.period, usage.name)) {
+            drain_start(&request, &drain);
+        } else {
+            request_fail(&request, EXIT_USAGE);
+        }
+    }
+    return request_close(&request);
+}
+
+int fleet_undrain(int argc, char **argv)
+{
+    struct request request;
+    const struct usage usage = {.name = "undrain",
+                                .records_actor = true,
+                                .arguments = "HOST",
+                                .about = "Ends the drain of HOST, so that it gets locks again.",
+                                .example = "baton undrain db-1"};
+    if (request_open(&request, &usage, argc, argv)) {
+        request_print(&request, lookup_call(&request, &collection_hosts, "DELETE", "/drain", NULL), NULL);
+    }
+    return request_close(&request);
+}

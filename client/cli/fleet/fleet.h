@@ -1,0 +1,20 @@
+/* fleet: the commands that show and manage jobs and hosts. */
+#ifndef BATON_CLI_FLEET_FLEET_H
+#define BATON_CLI_FLEET_FLEET_H
+
+/* argv[0] is the subcommand's name. They return the exit code. */
+int fleet_status(int argc, char **argv);
+int fleet_next(int argc, char **argv);
+int fleet_hosts(int argc, char **argv);
+int fleet_host_rm(int argc, char **argv);
+int fleet_drain(int argc, char **argv);
+int fleet_undrain(int argc, char **argv);
+int fleet_pause(int argc, char **argv);
+int fleet_resume(int argc, char **argv);
+int fleet_stop(int argc, char **argv);
+int fleet_trigger(int argc, char **argv);
+int fleet_ack(int argc, char **argv);
+int fleet_unack(int argc, char **argv);
+int fleet_history(int argc, char **argv);
+
+#endif

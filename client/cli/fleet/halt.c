@@ -1,0 +1,162 @@
+#include "cli/fleet/halt.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/api/actor.h"
+#include "cli/api/rolling.h"
+#include "cli/fleet/advice.h"
+#include "cli/fleet/lookup.h"
+#include "lib/result.h"
+#include "shared/system/errors.h"
+
+enum { MEMBER_BYTES = 2 * BATON_NAME_MAX + 2 };
+
+/* `host` NULL: those of all hosts. */
+static int64_t halts_delete(struct request *request, const char *host)
+{
+    char *path = request_query(request_path("/schedules/", request->arguments.list[0], "/halt"), "holder", host);
+    /* Without a host, a second request could end the halt that the next host has caused meanwhile. */
+    struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = host != NULL};
+    json_t *response = lookup_send(request, &collection_jobs, "job", &call);
+    int64_t count = field_number(response, "resumed");
+    json_decref(response);
+    free(path);
+    return count;
+}
+
+/* ---- live locks ---- */
+
+/* The response that lists those of the job's members, or NULL. */
+static json_t *locks_peek(const struct request *request)
+{
+    return request_peek(request->client, request_path("/locks?limit=1000&prefix=", request->arguments.list[0], "%40"));
+}
+
+/* "holds the lock of patch@db-2, which expires at …". */
+static void lock_describe(const struct request *request, const json_t *lock, char *text, size_t size)
+{
+    static const struct show_field end_field = {"", "expires_at", SHOW_INSTANT, false};
+    char end[64];
+    (void)show_value(&request->output, &end_field, lock, end, sizeof end);
+    (void)snprintf(text, size, "%s still holds the lock of %s, which expires at %s", result_string(lock, "holder"),
+                   result_string(lock, "schedule_id"), end[0] != 0 ? end : "no time");
+}
+
+/* The service cannot tell a host that has just died from one that is running, so each lock is named. */
+static void lock_warn_of_halt(const struct request *request, const json_t *lock)
+{
+    char text[1024];
+    struct finding finding = {0};
+    lock_describe(request, lock, text, sizeof text);
+    advice_resume_without(&finding, request->arguments.list[0], result_string(lock, "holder"));
+    command_complain("%s. If that host is dead, this will halt the job, except after %s", text, finding.command);
+}
+
+static void lock_warn_of_wait(const struct request *request, const json_t *lock)
+{
+    char text[1024];
+    char options[64];
+    struct finding finding = {0};
+    lock_describe(request, lock, text, sizeof text);
+    (void)snprintf(options, sizeof options, " %lld --force --reason dead", (long long)field_number(lock, "token"));
+    advice_set(&finding, "revoke", result_string(lock, "schedule_id"), options);
+    command_complain("%s. It keeps its slot until then. If the job has surely stopped there, end the lock with %s",
+                     text, finding.command);
+}
+
+int64_t halt_end_all(struct request *request)
+{
+    json_t *job = lookup_peek_job(request, request->arguments.list[0]);
+    /* Read first, since the next hosts get their locks at once. */
+    json_t *held =
+        result_has_string(json_object_get(job, "constraints"), "on_error", "stop") ? locks_peek(request) : NULL;
+    int64_t count = halts_delete(request, NULL);
+    const json_t *locks = json_object_get(held, "locks");
+    for (size_t i = 0; request->code == 0 && i < json_array_size(locks); i++) {
+        lock_warn_of_halt(request, json_array_get(locks, i));
+    }
+    json_decref(held);
+    json_decref(job);
+    return count;
+}
+
+/* ---- without one host ---- */
+
+static void host_refuse(struct request *request, const char *host)
+{
+    const char *id = request->arguments.list[0];
+    json_t *members = rolling_members(request, id);
+    const char **names = calloc(json_array_size(members) + 1, sizeof *names);
+    if (names == NULL) {
+        abort();
+    }
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        const char *member = result_string(json_array_get(members, i), "schedule_id");
+        names[i] = member + strnlen(member, strlen(id) + 1);
+    }
+    const char *nearest = options_nearest(host, names);
+    if (nearest != NULL) {
+        command_complain("%s has no host %.256s: did you mean %s?", id, host, nearest);
+    } else {
+        command_complain("%s has no host %.256s: baton status %s lists its hosts", id, host, id);
+    }
+    request_fail(request, EXIT_REFUSED);
+    free(names);
+    json_decref(members);
+}
+
+/* A host that was forgotten may still have a halt. */
+static void host_require(struct request *request, const json_t *job, const char *host)
+{
+    const json_t *halt = json_object_get(job, "halt");
+    char id[MEMBER_BYTES];
+    (void)snprintf(id, sizeof id, "%.256s@%.256s", request->arguments.list[0], host);
+    json_t *member =
+        name_is_schedule(id) ? request_try(request, "GET", request_path(collection_jobs.item_path, id, "")) : NULL;
+    bool is_known = member != NULL || (result_has_string(halt, "job", request->arguments.list[0]) &&
+                                       result_has_string(halt, "host", host));
+    if (request->code == 0 && !is_known && !rolling_is_job(job)) {
+        command_complain("%s is not a rolling job: baton drain keeps jobs off a host", request->arguments.list[0]);
+        request_fail(request, EXIT_REFUSED);
+    } else if (request->code == 0 && !is_known) {
+        host_refuse(request, host);
+    }
+    json_decref(member);
+}
+
+static void host_drain(struct request *request, const char *host)
+{
+    char reason[MEMBER_BYTES];
+    (void)snprintf(reason, sizeof reason, "%.256s was resumed without it", request->arguments.list[0]);
+    json_t *body = actor_body(request, request->actor, request->reason != NULL ? request->reason : reason);
+    if (body != NULL) {
+        json_decref(request_fetch(request, "PUT", request_path(collection_hosts.item_path, host, "/drain"), body));
+    }
+    if (request->code == 0) {
+        command_complain("%s is drained, and runs no job until baton undrain %s", host, host);
+    }
+    json_decref(body);
+}
+
+int64_t halt_leave_out(struct request *request, const char *host)
+{
+    json_t *job = lookup_call(request, &collection_jobs, "GET", "", NULL);
+    if (job != NULL) {
+        host_require(request, job, host);
+    }
+    json_decref(job);
+    if (request->code == 0) {
+        host_drain(request, host);
+    }
+    int64_t count = request->code == 0 ? halts_delete(request, host) : 0;
+    json_t *held = request->code == 0 ? locks_peek(request) : NULL;
+    const json_t *locks = json_object_get(held, "locks");
+    for (size_t i = 0; i < json_array_size(locks); i++) {
+        if (result_has_string(json_array_get(locks, i), "holder", host)) {
+            lock_warn_of_wait(request, json_array_get(locks, i));
+        }
+    }
+    json_decref(held);
+    return count;
+}

@@ -1,0 +1,183 @@
+/* baton history: the firings of a job and what admins did to it, in one table. */
+#include "cli/fleet/history.h"
+
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+
+#include "cli/fleet/fleet.h"
+#include "cli/fleet/lookup.h"
+#include "lib/result.h"
+#include "shared/system/errors.h"
+#include "shared/time/datetime.h"
+#include "shared/time/duration.h"
+
+struct selection {
+    const char *id; /* NULL: all jobs, hosts and settings */
+    int64_t since_ms;
+    uint64_t limit;
+    bool only_actions;
+};
+
+static const struct show_field fields[] = {
+    {"START", "at", SHOW_INSTANT, false},
+    {"HOST", "host", SHOW_TEXT, false},
+    {"LATE", "lateness_ms", SHOW_RUNTIME, false},
+    {"DURATION", "duration_ms", SHOW_RUNTIME, false},
+    {"RESULT", "result", SHOW_OUTCOME, false},
+    {"NOTE", "note", SHOW_TEXT, false},
+    {NULL, NULL, SHOW_TEXT, false},
+};
+
+static const char about[] =
+    "Lists the firings of a job, newest first: start, host, lateness, duration and result. A rolling job has a row\n"
+    "for each host of a round. The same table shows who triggered, stopped, paused, resumed or acknowledged the job,\n"
+    "and why.\n"
+    "\n"
+    "With --since and no JOB, it prints a report with one row for each job: successes, problems, and the median and\n"
+    "longest duration of the successes. DATA SINCE says where the retained records do not reach back that far.";
+
+struct dated_row {
+    int64_t at_ms;
+    size_t position;
+    json_t *row;
+};
+
+static int compare_newest_first(const void *a, const void *b)
+{
+    const struct dated_row *first = a;
+    const struct dated_row *second = b;
+    if (first->at_ms != second->at_ms) {
+        return first->at_ms > second->at_ms ? -1 : 1;
+    }
+    return first->position > second->position ? -1 : 1;
+}
+
+/* A new array. */
+static json_t *rows_select(const json_t *rows, const struct selection *selection)
+{
+    size_t n = json_array_size(rows);
+    struct dated_row *dated = calloc(n + 1, sizeof *dated);
+    if (dated == NULL) {
+        abort();
+    }
+    for (size_t i = 0; i < n; i++) {
+        dated[i] = (struct dated_row){history_instant_ms(json_array_get(rows, i), "at"), i, json_array_get(rows, i)};
+    }
+    qsort(dated, n, sizeof *dated, compare_newest_first);
+    json_t *selected = json_array();
+    for (size_t i = 0; i < n && i < selection->limit && dated[i].at_ms >= selection->since_ms; i++) {
+        (void)json_array_append(selected, dated[i].row);
+    }
+    free(dated);
+    return selected;
+}
+
+/* A terminal gets the lines of a run's output divided by bars. */
+static json_t *row_summarize(const struct output *output, json_t *row)
+{
+    const char *note = result_string(row, "note");
+    if (!output->is_terminal || strchr(note, '\n') == NULL) {
+        return json_incref(row);
+    }
+    char *text = NULL;
+    size_t size = 0;
+    FILE *joined = open_memstream(&text, &size);
+    if (joined == NULL) {
+        abort();
+    }
+    while (*note != 0) {
+        size_t len = strcspn(note, "\r\n");
+        (void)fprintf(joined, "%s%.*s", ftell(joined) > 0 ? " | " : "", (int)len, note);
+        note += len + strspn(note + len, "\r\n");
+    }
+    (void)fclose(joined);
+    json_t *summary = json_copy(row);
+    (void)json_object_set_new(summary, "note", json_string(text));
+    free(text);
+    return summary;
+}
+
+static void history_print(struct request *request, const struct selection *selection)
+{
+    const char *id = selection->id;
+    json_t *rows = json_array();
+    json_t *job = id != NULL ? request_try(request, "GET", request_path(collection_jobs.item_path, id, "")) : NULL;
+    history_add_actions(request, id, rows);
+    bool is_known = id == NULL || job != NULL;
+    for (size_t i = 0; i < json_array_size(rows); i++) { /* a removed job, but not any name under a wide pause */
+        is_known |= result_has_string(json_array_get(rows, i), "subject", id);
+    }
+    size_t n_actions = json_array_size(rows);
+    if (!selection->only_actions) {
+        history_add_firings(request, id, job, rows);
+        history_add_runs(request, id, rows);
+    }
+    if (request->code == 0 && !is_known && json_array_size(rows) == n_actions) {
+        json_decref(lookup_call(request, &collection_jobs, "GET", "", NULL)); /* reports that it is unknown */
+    }
+    if (request->code == 0) {
+        listing_print_response(
+            request, json_pack("{s:o}", "history", rows_select(rows, selection)), "history",
+            &(struct list_layout){.fields = fields, .none = "nothing is recorded", .summarize = row_summarize});
+    }
+    json_decref(job);
+    json_decref(rows);
+}
+
+/* False: the error was reported. */
+static bool since_parse(const char *text, int64_t *since_ms)
+{
+    struct timespec now;
+    struct datetime_span span;
+    uint64_t ago_ms;
+    (void)clock_gettime(CLOCK_REALTIME, &now);
+    if (duration_parse(text, &ago_ms)) {
+        int64_t now_ms = now.tv_sec * 1000 + now.tv_nsec / 1000000;
+        *since_ms = ago_ms < (uint64_t)now_ms ? now_ms - (int64_t)ago_ms : 0;
+    } else if (datetime_parse_past(text, now.tv_sec, &span)) {
+        *since_ms = span.first_s * 1000;
+    } else {
+        command_complain("--since: \"%.100s\" is neither a duration in d, h, m or s (a week is 7d), nor a time such "
+                         "as " DATETIME_FORMS,
+                         text);
+        return false;
+    }
+    return true;
+}
+
+int fleet_history(int argc, char **argv)
+{
+    struct request request;
+    struct selection selection = {.limit = OPTION_ABSENT};
+    const char *since = NULL;
+    const struct option_entry options[] = {
+        {"since", 0, "TIME", "only from then on: a duration such as 7d, or a local time such as monday",
+         .text = &since},
+        {"actions", 0, NULL, "only what admins did; without JOB, also to hosts, groups and the cluster",
+         .flag = &selection.only_actions},
+        {"limit", 'n', "N", "only the newest N rows of a history", .number = &selection.limit},
+        {0},
+    };
+    const struct usage usage = {.name = "history",
+                                .arguments = "[JOB]",
+                                .about = about,
+                                .example = "baton history backup\nbaton history --since 7d\nbaton history --actions",
+                                .exits = "1    there is no such job",
+                                .options = options};
+    if (!request_open(&request, &usage, argc, argv)) {
+        return request_close(&request);
+    }
+    selection.id = request.arguments.list[0];
+    if (since != NULL && !since_parse(since, &selection.since_ms)) {
+        request_fail(&request, EXIT_USAGE);
+    } else if (selection.id != NULL || selection.only_actions) {
+        history_print(&request, &selection);
+    } else if (since != NULL) {
+        history_report(&request, selection.since_ms);
+    } else {
+        command_complain("name a job, or give --since 7d for a report on all jobs (see baton history --help)");
+        request_fail(&request, EXIT_USAGE);
+    }
+    return request_close(&request);
+}

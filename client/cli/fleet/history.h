@@ -1,0 +1,23 @@
+/* history: what the files of `baton history` share.
+ *
+ * A row is a firing, a run or an admin's action as the service shows it, with these members added: `kind` ("firing", "run" or
+ * "action"), `at`, `host`, `result`, `note`, and where they are known `lateness_ms` and `duration_ms`. */
+#ifndef BATON_CLI_FLEET_HISTORY_H
+#define BATON_CLI_FLEET_HISTORY_H
+
+#include "cli/api/request.h"
+
+/* ---- history_rows.c: each appends to the array `rows`; an error sets request->code ---- */
+
+/* `job` is its status, or NULL. A rolling job has a row for each host of a round. */
+void history_add_firings(struct request *request, const char *id, const json_t *job, json_t *rows);
+void history_add_runs(struct request *request, const char *id, json_t *rows);    /* those that `rows` lack */
+void history_add_actions(struct request *request, const char *id, json_t *rows); /* `id` NULL: all */
+
+int64_t history_instant_ms(const json_t *row, const char *key); /* 0: it has none */
+
+/* ---- history_report.c ---- */
+
+void history_report(struct request *request, int64_t since_ms);
+
+#endif

@@ -1,0 +1,119 @@
+/* baton history --since: one row for each job. */
+#include <stdlib.h>
+
+#include "cli/api/rolling.h"
+#include "cli/fleet/history.h"
+#include "cli/fleet/lookup.h"
+#include "lib/result.h"
+
+static const struct show_field fields[] = {
+    {"JOB", "id", SHOW_TEXT, false},
+    {"SUCCESSES", "successes", SHOW_NUMBER, false},
+    {"PROBLEMS", "problems", SHOW_NUMBER, false},
+    {"USUAL", "usual_duration_ms", SHOW_RUNTIME, false},
+    {"LONGEST", "longest_duration_ms", SHOW_RUNTIME, false},
+    {"DATA SINCE", "note", SHOW_TEXT, false},
+    {NULL, NULL, SHOW_TEXT, false},
+};
+
+static const struct show_field reach = {"", "data_since", SHOW_INSTANT, false};
+
+/* How many of the row's firings since then are problems. A range of misses may begin earlier. */
+static int64_t row_count_problems(const json_t *row, bool is_rolling, int64_t since_ms)
+{
+    bool is_excused =
+        result_has_string(row, "reason", "frozen") || (is_rolling && result_has_string(row, "reason", "drained"));
+    if (!result_has_string(row, "result", "missed")) {
+        return result_has_string(row, "result", "failed") || result_has_string(row, "result", "expired");
+    }
+    int64_t first_ms = history_instant_ms(row, "first_planned_at");
+    int64_t last_ms = history_instant_ms(row, "planned_at");
+    int64_t count = is_excused ? 0 : field_number(row, "count");
+    if (count > 1 && first_ms < since_ms && since_ms <= last_ms) {
+        return 1 + (int64_t)((double)(count - 1) * (double)(last_ms - since_ms) / (double)(last_ms - first_ms));
+    }
+    return count;
+}
+
+static int compare_durations(const void *a, const void *b)
+{
+    return (*(const int64_t *)a > *(const int64_t *)b) - (*(const int64_t *)a < *(const int64_t *)b);
+}
+
+/* `oldest_ms` is 0 without any record. */
+static void summary_set_reach(json_t *summary, const struct output *output, int64_t oldest_ms, int64_t since_ms)
+{
+    char instant[64];
+    (void)json_object_set_new(summary, "data_since",
+                              oldest_ms > since_ms ? field_instant_new(oldest_ms / 1000) : json_null());
+    (void)show_value(output, &reach, summary, instant, sizeof instant);
+    (void)json_object_set_new(summary, "note",
+                              oldest_ms == 0         ? json_string("no data")
+                              : oldest_ms > since_ms ? json_sprintf("data only since %s", instant)
+                                                     : json_null());
+}
+
+static json_t *job_summarize(const json_t *job, const json_t *rows, const struct output *output, int64_t since_ms)
+{
+    int64_t *durations_ms = calloc(json_array_size(rows) + 1, sizeof *durations_ms);
+    if (durations_ms == NULL) {
+        abort();
+    }
+    size_t n = 0;
+    int64_t problems = 0;
+    int64_t oldest_ms = 0;
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+        int64_t at_ms = history_instant_ms(row, "at");
+        int64_t first_ms = field_number(row, "count") > 1 ? history_instant_ms(row, "first_planned_at") : at_ms;
+        oldest_ms = oldest_ms == 0 || first_ms < oldest_ms ? first_ms : oldest_ms;
+        if (at_ms >= since_ms && result_has_string(row, "result", "succeeded")) {
+            durations_ms[n++] = field_number(row, "duration_ms");
+        } else if (at_ms >= since_ms) {
+            problems += row_count_problems(row, rolling_is_job(job), since_ms);
+        }
+    }
+    qsort(durations_ms, n, sizeof *durations_ms, compare_durations);
+    json_t *summary =
+        json_pack("{s:s, s:I, s:I, s:o?, s:o?}", "id", result_string(job, "id"), "successes", (json_int_t)n, "problems",
+                  (json_int_t)problems, "usual_duration_ms", n > 0 ? json_integer(durations_ms[(n - 1) / 2]) : NULL,
+                  "longest_duration_ms", n > 0 ? json_integer(durations_ms[n - 1]) : NULL);
+    free(durations_ms);
+    summary_set_reach(summary, output, oldest_ms, since_ms);
+    return summary;
+}
+
+/* A terminal has the column's title, so the instant is enough, and the row fits on one line. */
+static json_t *summary_shorten(const struct output *output, json_t *summary)
+{
+    char instant[64];
+    json_t *row = json_copy(summary);
+    (void)show_value(output, &reach, summary, instant, sizeof instant);
+    if (output->is_terminal && instant[0] != 0) {
+        (void)json_object_set_new(row, "note", json_string(instant));
+    }
+    return row;
+}
+
+void history_report(struct request *request, int64_t since_ms)
+{
+    json_t *summaries = json_array();
+    struct pages pages;
+    (void)lookup_list(&pages, request, &collection_jobs, NULL, NULL);
+    for (const json_t *job; request->code == 0 && (job = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
+        json_t *rows = json_array();
+        history_add_firings(request, result_string(job, "id"), job, rows);
+        if (json_array_size(rows) == 0) {
+            history_add_runs(request, result_string(job, "id"), rows);
+        }
+        (void)json_array_append_new(summaries, job_summarize(job, rows, &request->output, since_ms));
+        json_decref(rows);
+    }
+    pages_close(&pages);
+    if (request->code == 0) {
+        listing_print_response(
+            request, json_pack("{s:o, s:O}", "since", field_instant_new(since_ms / 1000), "jobs", summaries), "jobs",
+            &(struct list_layout){.fields = fields, .none = "there are no jobs", .summarize = summary_shorten});
+    }
+    json_decref(summaries);
+}

@@ -1,0 +1,188 @@
+#include "cli/fleet/history.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/api/rolling.h"
+#include "cli/fleet/lookup.h"
+#include "lib/result.h"
+#include "shared/system/errors.h"
+#include "shared/system/text.h"
+#include "shared/time/datetime.h"
+
+enum { NOTE_BYTES = 4096 };
+
+int64_t history_instant_ms(const json_t *row, const char *key)
+{
+    const char *text = result_string(row, key);
+    const char *fraction = strchr(text, '.');
+    int64_t at_s;
+    return datetime_parse(text, &at_s) ? at_s * 1000 + (fraction != NULL ? strtol(fraction + 1, NULL, 10) % 1000 : 0)
+                                       : 0;
+}
+
+static void row_set_span(json_t *row, const char *key, const char *from, const char *to)
+{
+    int64_t from_ms = history_instant_ms(row, from);
+    int64_t to_ms = history_instant_ms(row, to);
+    if (from_ms != 0 && to_ms != 0) {
+        (void)json_object_set_new(row, key, json_integer(to_ms > from_ms ? to_ms - from_ms : 0));
+    }
+}
+
+/* Appends "LABEL VALUE" after a comma, unless the row has no such value. Underscores in a code become spaces. */
+static void note_add(char *note, const struct output *output, const struct show_field *field, const json_t *row)
+{
+    char value[NOTE_BYTES];
+    size_t len = strlen(note);
+    (void)show_value(output, field, row, value, sizeof value);
+    for (char *at = value; field->title[0] == 0 && (at = strchr(at, '_')) != NULL;) {
+        *at = ' ';
+    }
+    if (value[0] != 0) {
+        (void)snprintf(note + len, NOTE_BYTES - len, "%s%s%.2048s", len > 0 ? ", " : "", field->title, value);
+    }
+}
+
+/* `text` ends the note, and may be empty. */
+static void row_add(json_t *rows, json_t *row, const char *result, char *note, const char *text)
+{
+    size_t len = strlen(note);
+    (void)snprintf(note + len, NOTE_BYTES - len, "%s%s", len > 0 && text[0] != 0 ? ": " : "", text);
+    (void)json_object_set_new(row, "result", json_string(result));
+    (void)json_object_set_new(row, "note", json_string(note));
+    (void)json_array_append(rows, row);
+}
+
+/* ---- firings and runs ---- */
+
+static void row_describe_end(json_t *row, char *note, const struct output *output)
+{
+    static const struct show_field exit_code = {"exit code ", "exit_code", SHOW_NUMBER, false};
+    if (field_number(row, "exit_code") != 0) {
+        note_add(note, output, &exit_code, row);
+    }
+    if (json_object_get(row, "host") == NULL) {
+        (void)json_object_set(row, "host", json_object_get(row, "holder"));
+    }
+}
+
+static void firing_add(json_t *rows, json_t *row, const struct output *output)
+{
+    static const struct show_field reason = {"", "reason", SHOW_TEXT, false};
+    static const struct show_field details[] = {
+        {"", "pending_reason", SHOW_TEXT, false},       {"attempt ", "attempts", SHOW_PLURAL, false},
+        {"firings: ", "count", SHOW_PLURAL, false},     {"the first at ", "first_planned_at", SHOW_INSTANT, false},
+        {"rerun of ", "rerun_of", SHOW_INSTANT, false},
+    };
+    char note[NOTE_BYTES] = "";
+    bool has_started = history_instant_ms(row, "started_at") != 0;
+    (void)json_object_set_new(row, "kind", json_string("firing"));
+    (void)json_object_set(row, "at", json_object_get(row, has_started ? "started_at" : "planned_at"));
+    row_set_span(row, "lateness_ms", "planned_at", "started_at");
+    row_set_span(row, "duration_ms", "started_at", "ended_at");
+    if (result_has_string(row, "reason", "frozen")) {
+        (void)snprintf(note, sizeof note, "during a pause");
+    } else if (!show_is_skipped(row) &&
+               !(result_has_string(row, "reason", "exit_code") && field_number(row, "exit_code") != 0)) {
+        note_add(note, output, &reason, row);
+    }
+    row_describe_end(row, note, output);
+    for (size_t i = 0; i < sizeof details / sizeof details[0]; i++) {
+        note_add(note, output, &details[i], row);
+    }
+    row_add(rows, row, show_is_skipped(row) ? "skipped" : result_string(row, "state"), note,
+            result_string(row, "message"));
+}
+
+static void firings_add(json_t *rows, const json_t *firings, const struct output *output)
+{
+    for (size_t i = 0; i < json_array_size(firings); i++) {
+        firing_add(rows, json_array_get(firings, i), output);
+    }
+}
+
+void history_add_firings(struct request *request, const char *id, const json_t *job, json_t *rows)
+{
+    json_t *response =
+        rolling_is_job(job) ? request_try(request, "GET", request_path("/schedules/", id, "/rounds")) : NULL;
+    const json_t *rounds = json_object_get(response, "rounds");
+    for (size_t i = 0; i < json_array_size(rounds); i++) {
+        firings_add(rows, json_object_get(json_array_get(rounds, i), "hosts"), &request->output);
+    }
+    if (field_flag(response, "more")) {
+        command_complain("only the newest %zu rounds are shown: baton history %s@HOST has a host's older firings",
+                         json_array_size(rounds), id);
+    }
+    if (json_array_size(rounds) == 0) {
+        json_decref(response);
+        response = request_try(request, "GET", request_path("/schedules/", id, "/firings"));
+        firings_add(rows, json_object_get(response, "firings"), &request->output);
+    }
+    json_decref(response);
+}
+
+static bool rows_have_run(const json_t *rows, const json_t *run)
+{
+    for (size_t i = 0; i < json_array_size(rows); i++) {
+        if (field_number(json_array_get(rows, i), "token") == field_number(run, "token")) {
+            return true;
+        }
+    }
+    return false;
+}
+
+void history_add_runs(struct request *request, const char *id, json_t *rows)
+{
+    json_t *response = request_try(request, "GET", request_path("/schedules/", id, "/runs"));
+    const json_t *runs = json_object_get(response, "runs");
+    for (size_t i = 0; i < json_array_size(runs); i++) {
+        json_t *run = json_array_get(runs, i);
+        bool has_succeeded = result_has_string(run, "late_outcome", "succeeded");
+        const char *message = result_string(run, "message");
+        char note[NOTE_BYTES] = "";
+        if (rows_have_run(rows, run) ||
+            (result_has_string(run, "outcome", "abandoned") && message[0] == 0 && !has_succeeded)) {
+            continue;
+        }
+        (void)json_object_set_new(run, "kind", json_string("run"));
+        (void)json_object_set(run, "at", json_object_get(run, "acquired_at"));
+        row_set_span(run, "lateness_ms", "occurrence", "acquired_at");
+        row_describe_end(run, note, &request->output);
+        row_add(rows, run, has_succeeded ? "succeeded" : result_string(run, "outcome"), note, message);
+    }
+    json_decref(response);
+}
+
+/* ---- actions ---- */
+
+static void action_add(json_t *rows, json_t *row, const char *id, const struct output *output)
+{
+    static const struct show_field scope = {"for ", "subject", SHOW_TEXT, false};
+    static const struct show_field details[] = {{"by ", "actor", SHOW_TEXT, false},
+                                                {"token ", "token_name", SHOW_TEXT, false},
+                                                {"until ", "expires_at", SHOW_INSTANT, false}};
+    char result[NOTE_BYTES] = "";
+    char note[NOTE_BYTES] = "";
+    (void)json_object_set_new(row, "kind", json_string("action"));
+    note_add(result, output, &(struct show_field){"", "action", SHOW_TEXT, false}, row);
+    if (!text_is_same(result_string(row, "subject"), id)) {
+        note_add(note, output, &scope, row);
+    }
+    for (size_t i = 0; i < sizeof details / sizeof details[0]; i++) {
+        note_add(note, output, &details[i], row);
+    }
+    row_add(rows, row, result, note, result_string(row, "reason"));
+}
+
+void history_add_actions(struct request *request, const char *id, json_t *rows)
+{
+    struct pages pages = {.request = request,
+                          .path = request_query(request_path("/actions", "", ""), "schedule", id),
+                          .key = "actions",
+                          .is_optional = true};
+    for (json_t *row; request->code == 0 && (row = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
+        action_add(rows, row, id, &request->output);
+    }
+    pages_close(&pages);
+}

@@ -1,0 +1,272 @@
+/* baton pause, resume and stop. A pause is a freeze whose scope is the job. */
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/api/actor.h"
+#include "cli/api/rolling.h"
+#include "cli/fleet/finding.h"
+#include "cli/fleet/fleet.h"
+#include "cli/fleet/halt.h"
+#include "cli/fleet/lookup.h"
+#include "cli/fleet/period.h"
+#include "lib/result.h"
+#include "shared/system/errors.h"
+
+static bool is_pattern(const char *id)
+{
+    return strchr(id, '*') != NULL;
+}
+
+/* Fails the request if the job is unknown. A cluster without job status cannot tell, so every name passes there. */
+static void job_require(struct request *request, const char *id)
+{
+    if (is_pattern(id)) {
+        return;
+    }
+    json_t *job = request_try(request, "GET", request_path(collection_jobs.item_path, id, ""));
+    json_t *any = job == NULL ? request_try(request, "GET", request_path("/status?limit=1", "", "")) : NULL;
+    if (any != NULL) {
+        char names[SUGGESTION_BYTES];
+        suggest_names(request->client, &collection_jobs, id, names);
+        command_complain("there is no job %.256s%s", id, names[0] != 0 ? names : " (baton freeze takes any name)");
+        request_fail(request, EXIT_REFUSED);
+    }
+    json_decref(any);
+    json_decref(job);
+}
+
+/* False: it was reported that one is invalid. */
+static bool ids_check(struct request *request)
+{
+    for (int i = 0; i < request->arguments.count && request->code == 0; i++) {
+        const char *id = request->arguments.list[i];
+        if (!is_pattern(id) && !name_is_schedule(id)) {
+            command_complain("\"%.256s\" is not a job's id: baton status lists them", id);
+            request_fail(request, EXIT_USAGE);
+        }
+    }
+    return request->code == 0;
+}
+
+/* ---- pause ---- */
+
+static void jobs_pause(struct request *request, const json_t *body)
+{
+    static const struct show_field fields[] = {
+        {"PAUSED", "scope", SHOW_TEXT, false},
+        {"UNTIL", "expires_at", SHOW_INSTANT, false},
+        {"LEFT", "remaining_ms", SHOW_TIME, false},
+        {NULL, NULL, SHOW_TEXT, false},
+    };
+    json_t *freezes = json_array();
+    for (int i = 0; i < request->arguments.count && request->code == 0; i++) {
+        char *path = request_path("/freezes/", request->arguments.list[i], "");
+        (void)json_array_append_new(freezes, request_fetch(request, "PUT", path, body));
+    }
+    if (request->code == 0 || !request->common.json) {
+        listing_print_response(request, json_pack("{s:O}", "freezes", freezes), "freezes",
+                               &(struct list_layout){.fields = fields});
+    }
+    json_decref(freezes);
+}
+
+/* In `--until monday 06:00`, the time arrives as an argument. */
+static bool period_check(const struct arguments *arguments, struct period *period)
+{
+    for (int i = 0; period->until != NULL && i < arguments->count; i++) {
+        const char *word = arguments->list[i];
+        if (strchr(period->until, ':') == NULL && strchr(word, ':') != NULL && word[strspn(word, "0123456789:")] == 0) {
+            command_complain("quote the time: --until '%.100s %.100s'", period->until, word);
+            return false;
+        }
+    }
+    if (period->until == NULL && period->ttl_ms == OPTION_ABSENT) {
+        command_complain("a pause needs an end: --until 'monday 06:00' or --for 2h (see baton pause --help)");
+        return false;
+    }
+    return period_resolve(period, "pause");
+}
+
+int fleet_pause(int argc, char **argv)
+{
+    struct request request;
+    struct period period = {.ttl_ms = OPTION_ABSENT};
+    const char *reason = "paused";
+    const char *actor = NULL;
+    const struct option_entry options[] = {
+        {"for", 0, "DUR", "end the pause after this long, at most 365d", .duration_ms = &period.ttl_ms},
+        {"until", 0, "TIME", PERIOD_UNTIL_HELP, .text = &period.until},
+        {"reason", 'r', "TEXT", "shown by baton status and to refused clients", .text = &reason},
+        ACTOR_OPTION(&actor),
+        {0},
+    };
+    const struct usage usage = {
+        .name = "pause",
+        .arguments = "JOB...",
+        .about = "Keeps jobs from starting until the given time, or until baton resume. Running jobs finish.\n"
+                 "JOB is an id, JOB@HOST for one host of a rolling job, or a quoted prefix followed by *.\n"
+                 "If one of the jobs is unknown, none is paused.",
+        .example = "baton pause backup report --until 'monday 06:00'",
+        .options = options};
+    if (!request_open(&request, &usage, argc, argv) || !ids_check(&request)) {
+        return request_close(&request);
+    }
+    request_fail(&request, period_check(&request.arguments, &period) ? EXIT_DONE : EXIT_USAGE);
+    for (int i = 0; i < request.arguments.count; i++) {
+        job_require(&request, request.arguments.list[i]);
+    }
+    json_t *body = request.code == 0 ? actor_body(&request, actor, reason) : NULL;
+    if (body != NULL) {
+        request_set_number(body, "ttl_ms", period.ttl_ms);
+        actor_warn_of_holder(&request, usage.name);
+        jobs_pause(&request, body);
+    }
+    json_decref(body);
+    return request_close(&request);
+}
+
+/* ---- resume ---- */
+
+static bool freeze_end(struct request *request, const char *scope)
+{
+    json_t *response = request_try(request, "DELETE", request_path("/freezes/", scope, ""));
+    bool has_ended = response != NULL;
+    json_decref(response);
+    return has_ended;
+}
+
+/* Returns how many it has ended. */
+static int64_t pauses_end(struct request *request, const char *id)
+{
+    int64_t count = freeze_end(request, id);
+    json_t *job = lookup_peek_job(request, id);
+    struct pages pages = {.request = request, .path = request_path("/freezes?prefix=", id, "%40"), .key = "freezes"};
+    for (const json_t *freeze; rolling_is_job(job) && (freeze = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
+        count += freeze_end(request, result_string(freeze, "scope"));
+    }
+    pages_close(&pages);
+    json_decref(job);
+    if (count == 0) {
+        job_require(request, id);
+    }
+    return count;
+}
+
+static void job_resume(struct request *request, const char *id, bool is_halt, const char *without)
+{
+    int64_t count = without != NULL ? halt_leave_out(request, without)
+                    : is_halt       ? halt_end_all(request)
+                                    : pauses_end(request, id);
+    if (request->code != 0) {
+        return;
+    }
+    request_print(request, json_pack("{s:I}", "resumed", (json_int_t)count), NULL);
+    char lead[512];
+    (void)snprintf(lead, sizeof lead, "%.256s is still", id);
+    json_t *job = lookup_peek_job(request, id);
+    bool is_paused = finding_warn_of_pause(&request->output, job, lead, "");
+    bool is_halted = finding_warn_of_halt(job, lead);
+    if (without != NULL && !is_halted && field_number(json_object_get(job, "round"), "missed") > 0) {
+        command_complain("the round's window has closed: baton trigger %s --remaining runs the hosts that it left out",
+                         id);
+    }
+    json_decref(job);
+    bool has_no_effect = count == 0 && without == NULL;
+    if (has_no_effect && (is_paused || is_halted)) {
+        request_fail(request, EXIT_REFUSED);
+    } else if (has_no_effect) {
+        command_complain("%s was not %s", id, is_halt ? "halted" : "paused");
+    }
+}
+
+int fleet_resume(int argc, char **argv)
+{
+    struct request request;
+    bool is_halt = false;
+    const char *without = NULL;
+    const struct option_entry options[] = {
+        {"halt", 0, NULL, "end the halt after a failed host instead, so that the others go on", .flag = &is_halt},
+        {"without", 0, "HOST",
+         "go on without this dead host: drain it, and end its halt, also one that\nits lock has yet to cause",
+         .text = &without},
+        {0},
+    };
+    const struct usage usage = {
+        .name = "resume",
+        .records_actor = true,
+        .arguments = "JOB",
+        .about = "Ends the pause of a job, and those of its single hosts. Says if a freeze or a halt remains.",
+        .example = "baton resume backup\nbaton resume compact --halt\nbaton resume patch --without db-2",
+        .exits = "1    there is no such job or host, or nothing was ended and it is still paused or halted",
+        .options = options};
+    if (request_open(&request, &usage, argc, argv) && ids_check(&request)) {
+        job_resume(&request, request.arguments.list[0], is_halt, without);
+    }
+    return request_close(&request);
+}
+
+/* ---- stop ---- */
+
+static void job_stop(struct request *request, const char *id, const json_t *body)
+{
+    static const struct show_field fields[] = {
+        {"STOPPED ON", "holder", SHOW_TEXT, false},
+        {"TOKEN", "token", SHOW_NUMBER, false},
+        {"AFTER", "duration_ms", SHOW_TIME, false},
+        {"OCCURRENCE", "occurrence", SHOW_TEXT, true},
+        {NULL, NULL, SHOW_TEXT, false},
+    };
+    char *path = request_path("/schedules/", id, "/stop");
+    /* A second request could stop the next firing. */
+    json_t *response = lookup_send(request, &collection_jobs, "job",
+                                   &(struct baton_call){.method = "POST", .path = path, .body = body});
+    free(path);
+    if (response == NULL) {
+        return;
+    }
+    bool was_running = json_array_size(json_object_get(response, "runs")) > 0;
+    long long firings = field_number(response, "stopped");
+    listing_print_response(request, response, "runs", &(struct list_layout){.fields = fields});
+    json_t *job = was_running ? lookup_peek_job(request, id) : NULL;
+    if (rolling_is_job(job) && result_has_string(json_object_get(job, "constraints"), "on_error", "stop")) {
+        command_complain("a stopped host halts the others, also in later rounds: once it has exited, baton resume %s "
+                         "--halt ends that",
+                         id);
+    }
+    if (rolling_is_job(job) && field_number(json_object_get(job, "round"), "missed") > 0) {
+        command_complain("cancelled turns do not start again: baton trigger %s --remaining finishes the round", id);
+    } else if (!was_running && firings > 0) {
+        command_complain("%s was not running: %lld open firing%s cancelled", id, firings,
+                         firings == 1 ? " was" : "s were");
+    } else if (!was_running) {
+        command_complain("%s is not running: nothing was stopped (baton pause keeps it from starting)", id);
+    }
+    json_decref(job);
+}
+
+int fleet_stop(int argc, char **argv)
+{
+    struct request request;
+    const char *reason = "stopped";
+    const char *actor = NULL;
+    const struct option_entry options[] = {
+        {"reason", 'r', "TEXT", "shown by baton history", .text = &reason},
+        ACTOR_OPTION(&actor),
+        {0},
+    };
+    const struct usage usage = {
+        .name = "stop",
+        .arguments = "JOB",
+        .about = "Stops the running job, and no other host starts this firing. If the job is not running, its open\n"
+                 "firings are cancelled. JOB covers all hosts of a rolling job, and JOB@HOST one.",
+        .example = "baton stop backup --reason \"the disk is filling\"",
+        .options = options};
+    if (request_open(&request, &usage, argc, argv) && ids_check(&request)) {
+        json_t *body = actor_body(&request, actor, reason);
+        if (body != NULL) {
+            job_stop(&request, request.arguments.list[0], body);
+        }
+        json_decref(body);
+    }
+    return request_close(&request);
+}

@@ -1,0 +1,34 @@
+#include "cli/fleet/period.h"
+
+#include <time.h>
+
+#include "base/options.h"
+#include "shared/system/errors.h"
+#include "shared/time/datetime.h"
+
+enum { MAX_DAYS = 365 };
+
+bool period_resolve(struct period *period, const char *command)
+{
+    struct timespec now;
+    int64_t until_s = 0;
+    (void)clock_gettime(CLOCK_REALTIME, &now);
+    if (period->until != NULL && period->ttl_ms != OPTION_ABSENT) {
+        command_complain("give either --for or --until (see baton %s --help)", command);
+        return false;
+    }
+    if (period->until != NULL && !datetime_parse_local(period->until, now.tv_sec, &until_s)) {
+        command_complain("--until: \"%.100s\" is not a time such as " DATETIME_FORMS, period->until);
+        return false;
+    }
+    if (period->until != NULL) {
+        period->ttl_ms = until_s > now.tv_sec ? (uint64_t)((until_s - now.tv_sec) * 1000 - now.tv_nsec / 1000000) : 0;
+    }
+    if (period->ttl_ms == 0 || (period->ttl_ms != OPTION_ABSENT && period->ttl_ms > MAX_DAYS * UINT64_C(86400000))) {
+        command_complain("%s: %s %s must end in the future, within %dd (see baton %s --help)",
+                         period->until != NULL ? "--until" : "--for", command[0] == 'a' ? "an" : "a", command, MAX_DAYS,
+                         command);
+        return false;
+    }
+    return true;
+}

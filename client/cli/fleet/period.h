@@ -1,0 +1,19 @@
+/* period: how long a drain, a pause or an acknowledgement lasts, from --for or --until. */
+#ifndef BATON_CLI_FLEET_PERIOD_H
+#define BATON_CLI_FLEET_PERIOD_H
+
+#include <stdbool.h>
+#include <stdint.h>
+
+#define PERIOD_UNTIL_HELP                                                                                              \
+    "end it at this local time: 06:00, monday, 'monday 06:00', 2027-01-04,\n'2027-01-04 06:00', or RFC 3339"
+
+struct period {
+    const char *until;
+    uint64_t ttl_ms; /* OPTION_ABSENT: no end was given */
+};
+
+/* Turns `until` into `ttl_ms`, and checks the range. False: the error was reported. */
+bool period_resolve(struct period *period, const char *command);
+
+#endif

@@ -1,0 +1,232 @@
+/* baton trigger: opens an extra firing, and says what it has to wait for. */
+#include "cli/fleet/trigger.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "cli/api/actor.h"
+#include "cli/fleet/finding.h"
+#include "cli/fleet/fleet.h"
+#include "cli/fleet/lookup.h"
+#include "lib/random.h"
+#include "lib/result.h"
+#include "shared/system/errors.h"
+
+struct trigger {
+    const char *actor;
+    const char *reason;
+    const char *firing;
+    bool is_forced;
+    bool is_for_remaining;
+    bool waits;
+};
+
+static void parents_warn(const struct request *request, const json_t *job)
+{
+    const json_t *parents = json_object_get(json_object_get(job, "constraints"), "after");
+    for (size_t i = 0; json_is_string(json_array_get(parents, i)); i++) {
+        const char *id = json_string_value(json_array_get(parents, i));
+        json_t *parent = lookup_peek_job(request, id);
+        if (!result_has_string(parent, "state", "ok") || field_flag(parent, "running")) {
+            command_complain("the trigger waits until %s has succeeded: see baton status %s", id, id);
+        }
+        json_decref(parent);
+    }
+}
+
+static void obstacles_warn(const struct request *request, const json_t *job, const struct trigger *trigger)
+{
+    static const char lead[] = "the trigger waits, because the job is";
+    const char *id = request->arguments.list[0];
+    json_t *overview = request_peek(request->client, request_path("/status?limit=1&prefix=", id, ""));
+    if (field_flag(overview, "restored")) {
+        command_complain("the trigger waits for the end of the freeze after a restore: see baton status");
+    } else if (!trigger->is_forced) {
+        (void)finding_warn_of_pause(&request->output, job, lead, "; a trigger with --force passes it");
+    }
+    json_decref(overview);
+    const json_t *halt = json_object_get(job, "halt");
+    bool retries = trigger->is_for_remaining
+                       ? result_has_string(halt, "job", id) && json_object_get(halt, "agent") == NULL
+                       : result_has_string(halt, "host", strchr(id, '@') != NULL ? strchr(id, '@') + 1 : NULL);
+    if (!retries) {
+        (void)finding_warn_of_halt(job, lead);
+    }
+    const json_t *hosts = json_object_get(job, "hosts");
+    bool has_host = json_array_size(hosts) == 0 && !result_has_string(job, "state", "no_host");
+    for (size_t i = 0; i < json_array_size(hosts); i++) {
+        has_host |= (result_has_string(json_array_get(hosts, i), "state", "up") ||
+                     field_flag(json_array_get(hosts, i), "rebooting")) &&
+                    !field_flag(json_array_get(hosts, i), "drained");
+    }
+    if (!has_host) {
+        command_complain(
+            "the trigger waits, because the job's hosts are down, stopped or drained: see baton hosts --prefix %s", id);
+    }
+    if (trigger->firing == NULL) { /* a rerun depends on its parents' past, not on their state */
+        parents_warn(request, job);
+    }
+}
+
+/* Its success would end the halt. */
+static bool halting_host_runs(const json_t *job)
+{
+    const char *host = result_string(json_object_get(job, "halt"), "host");
+    const json_t *holders = json_object_get(job, "holders");
+    for (size_t i = 0; i < json_array_size(holders); i++) {
+        if (result_has_string(json_array_get(holders, i), "holder", host)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The hosts that have not succeeded, if there are any, are running or still wait in the newest round. */
+static void none_remaining_report(struct request *request, const struct trigger *trigger)
+{
+    json_t *job = lookup_peek_job(request, request->arguments.list[0]);
+    const json_t *round = json_object_get(job, "round");
+    bool is_open = field_number(round, "running") + field_number(round, "waiting") > 0;
+    if (is_open) {
+        command_complain("nothing was triggered, because the hosts that remain still have their turn: %s",
+                         result_string(round, "text"));
+        if (strstr(result_string(round, "text"), "waiting: paused") != NULL) {
+            command_complain(
+                "a host without a window has skipped a firing that came due during a pause: to run it, trigger "
+                "the job without --remaining");
+        }
+    } else {
+        command_complain("nothing was triggered, because no host remains: %s",
+                         json_is_object(round)
+                             ? "all have succeeded in the newest round, or still have their turn in it"
+                             : "the newest firing has succeeded or is still open");
+    }
+    if (is_open && !halting_host_runs(job) && finding_warn_of_halt(job, "the round is")) {
+        request_fail(request, EXIT_REFUSED);
+    }
+    if (is_open && trigger->waits && request->code == 0) {
+        json_t *opened = json_pack("{s:O, s:O, s:O*}", "occurrence", json_object_get(round, "occurrence"), "hosts",
+                                   json_object_get(round, "total"), "retried", json_object_get(round, "retried"));
+        trigger_follow(request, opened, job);
+        json_decref(opened);
+    } else {
+        request_print(request, json_pack("{s:n, s:i}", "occurrence", "hosts", 0), NULL);
+    }
+    json_decref(job);
+}
+
+static json_t *trigger_send(struct request *request, const struct trigger *trigger, struct baton_call *call)
+{
+    struct baton_result result;
+    json_t *response = NULL;
+    (void)baton_call(request->client, call, &response, &result);
+    if (strcmp(result.code, "none_remaining") == 0) {
+        none_remaining_report(request, trigger);
+    } else if (request_check(request, &result, response)) {
+        return response;
+    }
+    json_decref(response);
+    return NULL;
+}
+
+/* NULL: none was opened, and the reason was reported. */
+static json_t *firing_open(struct request *request, const struct trigger *trigger)
+{
+    char key[RANDOM_KEY_BYTES]; /* so that a retry opens no second firing */
+    if (!random_key(key)) {
+        command_complain(RANDOM_KEY_FAILED);
+        request_fail(request, EXIT_UNAVAILABLE);
+        return NULL;
+    }
+    json_t *body = actor_body(request, trigger->actor, trigger->reason);
+    if (body != NULL && trigger->firing != NULL) {
+        (void)json_object_set_new(body, "rerun_of", trigger_find_original(request, trigger->firing));
+    }
+    if (request->code == 0 && trigger->is_forced) {
+        json_decref(lookup_call(request, &collection_jobs, "GET", "", NULL)); /* explains an older cluster */
+        json_object_set_new(body, "force", json_true());
+    }
+    if (trigger->is_for_remaining) {
+        (void)json_object_set_new(body, "remaining", json_true());
+    }
+    request->feature = "triggers";
+    request->names_job = true;
+    char *path = request_path("/schedules/", request->arguments.list[0], "/trigger");
+    struct baton_call call = {.method = "POST", .path = path, .body = body, .idempotency_key = key, .may_repeat = true};
+    json_t *opened = request->code == 0 ? trigger_send(request, trigger, &call) : NULL;
+    free(path);
+    json_decref(body);
+    return opened;
+}
+
+static void trigger_run(struct request *request, const struct trigger *trigger)
+{
+    static const struct show_field fields[] = {
+        {"occurrence", "occurrence", SHOW_TEXT, false}, {"planned", "planned_at", SHOW_INSTANT, false},
+        {"state", "state", SHOW_OUTCOME, false},        {"rerun of", "rerun_of", SHOW_INSTANT, false},
+        {"hosts", "hosts", SHOW_NUMBER, false},         {NULL, NULL, SHOW_TEXT, false},
+    };
+    json_t *opened = firing_open(request, trigger);
+    if (opened == NULL) {
+        return;
+    }
+    if (trigger->waits) {
+        (void)json_object_del(opened, "state");
+    }
+    if (!trigger->waits || !request->common.json) {
+        request_print(request, json_incref(opened), fields);
+        (void)output_flush(&request->output);
+    }
+    json_t *job = lookup_peek_job(request, request->arguments.list[0]);
+    if (job != NULL) {
+        obstacles_warn(request, job, trigger);
+    }
+    if (trigger->waits) {
+        trigger_follow(request, opened, job);
+    }
+    json_decref(job);
+    json_decref(opened);
+}
+
+int fleet_trigger(int argc, char **argv)
+{
+    struct request request;
+    struct trigger trigger = {0};
+    const struct option_entry options[] = {
+        {"wait", 'w', NULL, "follow the run, print its error, and exit with the job's exit code",
+         .flag = &trigger.waits},
+        {"firing", 0, "INSTANT",
+         "rerun this past firing: its time as baton firings prints it, or a day\nwith one firing, such as tuesday, "
+         "yesterday or 2027-01-05",
+         .text = &trigger.firing},
+        {"remaining", 0, NULL, "run only the hosts that have not succeeded in the newest round",
+         .flag = &trigger.is_for_remaining},
+        {"force", 0, NULL, "run although the job is paused; halts, drains and slots still apply",
+         .flag = &trigger.is_forced},
+        {"reason", 'r', "TEXT", "reason to record", .text = &trigger.reason},
+        ACTOR_OPTION(&trigger.actor),
+        {0},
+    };
+    const struct usage usage = {
+        .name = "trigger",
+        .arguments = "SCHEDULE",
+        .about =
+            "Opens an extra firing now, which one of the agents that have the job runs. A rolling job runs on all its\n"
+            "hosts, or as JOB@HOST on one. Requires a timetable and the admin role.\n"
+            "To run a job once at a later time, give it the cron expression \"@at 2027-01-08 02:00\".",
+        .example =
+            "baton trigger nightly --wait\nbaton trigger nightly --firing tuesday --reason \"the disk was replaced\"\n"
+            "baton trigger patch --remaining",
+        .exits = "1    refused; with --wait also: the firing was missed, or failed without an exit code",
+        .options = options};
+    if (!request_open(&request, &usage, argc, argv)) {
+        return request_close(&request);
+    }
+    if (trigger.is_for_remaining && trigger.firing != NULL) {
+        command_complain("--remaining continues the newest round, so it cannot be combined with --firing");
+        request_fail(&request, EXIT_USAGE);
+    } else {
+        trigger_run(&request, &trigger);
+    }
+    return request_close(&request);
+}

@@ -1,0 +1,241 @@
+/* trigger --wait. It polls the ledger, which unlike the event stream has no gaps after a failover. */
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/format/phrase.h"
+#include "cli/api/rolling.h"
+#include "cli/fleet/finding.h"
+#include "cli/fleet/lookup.h"
+#include "cli/fleet/trigger.h"
+#include "lib/result.h"
+#include "shared/system/errors.h"
+#include "shared/time/datetime.h"
+
+enum {
+    POLL_STEP_MS = 50,
+    POLL_MAX_MS = 1000,
+    OTHER_HOSTS_MS = 30000,      /* after one host has given up, another may still be in its check */
+    DEFAULT_WINDOW_MS = 3600000, /* of a trigger, in the service */
+    PROGRESS_BYTES = 2048,
+};
+
+/* The firing or round, as a new reference. NULL: the error was reported. */
+static json_t *firing_poll(struct request *request, const json_t *opened, bool is_round, long delay_ms)
+{
+    const char *id = request->arguments.list[0];
+    const char *occurrence = result_string(opened, "occurrence");
+    char *path = is_round ? rolling_round_path(id, opened) : request_path("/schedules/", id, "/firings");
+    json_t *response = lookup_poll(request, path, delay_ms);
+    const json_t *firings = json_object_get(response, is_round ? "rounds" : "firings");
+    json_t *found = NULL;
+    for (size_t i = 0; i < json_array_size(firings) && found == NULL; i++) {
+        if (result_has_string(json_array_get(firings, i), "occurrence", occurrence)) {
+            found = json_incref(json_array_get(firings, i));
+        }
+    }
+    json_decref(response);
+    if (found == NULL && request->code == 0) {
+        command_complain("%s is no longer recorded, so its result is unknown", occurrence);
+        request_fail(request, EXIT_UNAVAILABLE);
+    } else if (found != NULL && is_round) {
+        rolling_explain_round(found);
+    }
+    return found;
+}
+
+static bool is_closed(const json_t *firing)
+{
+    return !result_has_string(firing, "state", "open") && !result_has_string(firing, "state", "running");
+}
+
+/* Such a firing stays open until its window ends. */
+static bool is_given_up(const json_t *firing)
+{
+    return result_has_string(firing, "pending_reason", "skipped") ||
+           result_has_string(firing, "pending_reason", "could_not_start");
+}
+
+/* The first host of a round that waits for `reason`, or NULL. */
+static const json_t *host_waiting_for(const json_t *round, const char *reason)
+{
+    const json_t *hosts = json_object_get(round, "hosts");
+    for (size_t i = 0; i < json_array_size(hosts); i++) {
+        if (result_has_string(json_array_get(hosts, i), "pending_reason", reason)) {
+            return json_array_get(hosts, i);
+        }
+    }
+    return NULL;
+}
+
+/* A host that waits for something other than its turn, or NULL. A drained one counts only if no other host takes part. */
+static const json_t *host_blocked(const json_t *round)
+{
+    static const char *const reasons[] = {"frozen",     "halted",    "dependency",     "declined",
+                                          "hosts_busy", "rebooting", "could_not_start"};
+    const json_t *host = NULL;
+    for (size_t i = 0; i < sizeof reasons / sizeof reasons[0] && host == NULL; i++) {
+        host = host_waiting_for(round, reasons[i]);
+    }
+    return host == NULL && field_number(round, "skipped") == field_number(round, "total")
+               ? host_waiting_for(round, "drained")
+               : host;
+}
+
+/* Skipped and halted hosts keep a round open until its window ends, although its result is known. */
+static bool round_is_decided(const struct request *request, const json_t *round)
+{
+    if (field_number(round, "running") > 0) {
+        return false;
+    }
+    bool is_waiting = field_number(round, "waiting") > 0 || host_blocked(round) != NULL;
+    json_t *job =
+        is_waiting && field_number(round, "failed") > 0 ? lookup_peek_job(request, request->arguments.list[0]) : NULL;
+    bool is_halted = finding_warn_of_halt(job, "the round is");
+    json_decref(job);
+    return !is_waiting || is_halted;
+}
+
+static const char *obstacle_text(const json_t *host)
+{
+    if (result_has_string(host, "pending_reason", "frozen")) {
+        return "the job is paused";
+    }
+    const char *message = result_nonempty(result_string(host, "message"));
+    return message != NULL ? message : result_string(host, "pending_reason");
+}
+
+/* Reports changes on standard error: all of them on a terminal, and otherwise only why the firing waits. */
+static void progress_report(const struct output *output, const json_t *firing, char last[PROGRESS_BYTES])
+{
+    static const struct part running[] = {{"running on ", "holder", SHOW_TEXT, ""},
+                                          {"attempt ", "attempts", SHOW_PLURAL, ""},
+                                          {NULL, NULL, SHOW_TEXT, NULL}};
+    const json_t *blocked = host_blocked(firing);
+    char text[PROGRESS_BYTES] = "";
+    if (blocked != NULL) {
+        (void)snprintf(text, sizeof text, "the trigger waits on %s: %s", result_string(blocked, "host"),
+                       obstacle_text(blocked));
+    } else if (json_object_get(firing, "text") != NULL) {
+        (void)snprintf(text, sizeof text, "%s", output->is_terminal ? result_string(firing, "text") : "");
+    } else if (result_has_string(firing, "pending_reason", "nobody_asked")) {
+        (void)snprintf(text, sizeof text, "%s", output->is_terminal ? "waiting for an agent" : "");
+    } else if (result_has_string(firing, "pending_reason", "skipped")) {
+        (void)snprintf(text, sizeof text, "a host skipped the trigger; the others have %d s to take it",
+                       OTHER_HOSTS_MS / 1000);
+    } else if (result_has_string(firing, "state", "open")) {
+        const char *reason = result_string(firing, "pending_reason");
+        const char *message = result_string(firing, "message");
+        (void)snprintf(text, sizeof text, "the trigger waits for %s (%s)%s%s", finding_describe_wait(reason), reason,
+                       message[0] != 0 ? ": " : "", message);
+    } else if (output->is_terminal) {
+        phrase(output, running, firing, text, sizeof text);
+    }
+    if (text[0] != 0 && strcmp(text, last) != 0) {
+        command_complain("%s", text);
+    }
+    memcpy(last, text, sizeof text);
+}
+
+/* If only_if holds the firing back, says how long that can last, and returns true. */
+static bool decline_explain(const struct request *request, const json_t *firing, const json_t *job)
+{
+    static const struct show_field end_field = {"", "ends_at", SHOW_INSTANT, false};
+    const json_t *host = host_waiting_for(firing, "declined");
+    if (host == NULL && !result_has_string(firing, "pending_reason", "declined")) {
+        return false;
+    }
+    char id[1024];
+    (void)snprintf(id, sizeof id, "%s%s%s", request->arguments.list[0], host != NULL ? "@" : "",
+                   result_string(host, "host"));
+    json_t *timetable = request_peek(request->client, request_path("/schedules/", id, "/timetable"));
+    if (timetable == NULL) {
+        return false;
+    }
+    int64_t window_ms = field_number(timetable, "window_ms");
+    int64_t planned_s = 0;
+    (void)datetime_parse(result_string(firing, "planned_at"), &planned_s);
+    json_object_set_new(timetable, "ends_at",
+                        field_instant_new(planned_s + (window_ms > 0 ? window_ms : DEFAULT_WINDOW_MS) / 1000));
+    char end[64];
+    (void)show_value(&request->output, &end_field, timetable, end, sizeof end);
+    json_decref(timetable);
+    bool checks_again = window_ms > 0 || result_has_string(json_object_get(job, "constraints"), "hosts", "each");
+    command_complain("%s", checks_again ? "a host that declined checks again every 30 s"
+                                        : "the job has no window, so only a host that has not declined can run it");
+    command_complain("the trigger stays open until %s, also after Ctrl-C", end);
+    return true;
+}
+
+static void error_report(struct request *request, const json_t *firing)
+{
+    struct output errors;
+    output_init(&errors, stderr);
+    const char *message = result_string(firing, "message");
+    if (is_given_up(firing)) {
+        command_complain("the job could not start, and the trigger stays open: see baton status %s",
+                         request->arguments.list[0]);
+    } else if (message[0] == 0 && result_string(firing, "holder")[0] != 0) {
+        command_complain("any output is on %s; the job printed nothing, or report_output is off",
+                         result_string(firing, "holder"));
+    }
+    while (*message != 0) {
+        char line[PROGRESS_BYTES];
+        size_t len = strcspn(message, "\n");
+        (void)snprintf(line, sizeof line, "%.*s", (int)len, message);
+        finding_print_line(&errors, "", line);
+        message += len + (message[len] != 0);
+    }
+    int64_t code = field_number(firing, "exit_code");
+    request_fail(request, code >= 1 && code <= UINT8_MAX ? (int)code : EXIT_REFUSED);
+}
+
+static void result_report(struct request *request, json_t *firing)
+{
+    static const struct part parts[] = {{"", "reason", SHOW_TEXT, ""},
+                                        {"", "pending_reason", SHOW_TEXT, ""},
+                                        {"on ", "holder", SHOW_TEXT, ""},
+                                        {"exit code ", "exit_code", SHOW_NUMBER, ""},
+                                        {NULL, NULL, SHOW_TEXT, NULL}};
+    static const struct show_field fields[] = {{"state", "state", SHOW_OUTCOME, false},
+                                               {"result", "result", SHOW_TEXT, false},
+                                               {NULL, NULL, SHOW_TEXT, false}};
+    if (!request->common.json) {
+        char text[PROGRESS_BYTES];
+        phrase(&request->output, parts, firing, text, sizeof text);
+        const char *round = result_nonempty(result_string(firing, "text"));
+        json_object_set_new(firing, "result", json_string_nocheck(round != NULL ? round : text));
+    }
+    request_print(request, json_incref(firing), fields);
+    (void)output_flush(&request->output);
+    const char *reason = result_string(firing, is_given_up(firing) ? "pending_reason" : "reason");
+    if (reason[0] != 0 && strcmp(reason, "skipped") != 0) {
+        error_report(request, firing);
+    }
+}
+
+void trigger_follow(struct request *request, const json_t *opened, const json_t *job)
+{
+    bool is_round = field_number(opened, "hosts") > 0;
+    bool has_other_hosts = json_array_size(json_object_get(job, "hosts")) > 1 &&
+                           !result_has_string(json_object_get(job, "cause"), "code", "could_not_start");
+    long patience_ms = has_other_hosts ? OTHER_HOSTS_MS : 0;
+    long given_up_ms = 0;
+    char progress[PROGRESS_BYTES] = "";
+    bool is_over = false;
+    bool is_explained = false;
+    for (long delay_ms = POLL_STEP_MS; !is_over; delay_ms = MIN(delay_ms + POLL_STEP_MS, POLL_MAX_MS)) {
+        json_t *firing = firing_poll(request, opened, is_round, delay_ms);
+        if (firing == NULL) {
+            return;
+        }
+        given_up_ms = is_given_up(firing) ? given_up_ms + delay_ms : 0;
+        is_over = is_round ? round_is_decided(request, firing) : is_closed(firing) || given_up_ms > patience_ms;
+        if (is_over) {
+            result_report(request, firing);
+        } else {
+            progress_report(&request->output, firing, progress);
+            is_explained = is_explained || decline_explain(request, firing, job);
+        }
+        json_decref(firing);
+    }
+}

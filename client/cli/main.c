@@ -1,0 +1,89 @@
+/* The `baton` program: finds the subcommand and hands over. */
+#include <errno.h>
+#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "agent/command.h"
+#include "base/client_file.h"
+#include "base/environment.h"
+#include "cli/adopt/command.h"
+#include "cli/cmd/command.h"
+#include "cli/fleet/fleet.h"
+#include "notify/command.h"
+
+/* In the order of --help. */
+static const struct command commands[] = {
+    {"", "everyday commands", NULL},
+    {"status", "show the problems of jobs, hosts and the cluster, or one job", fleet_status},
+    {"history", "list a job's firings and who changed it, or report on all jobs", fleet_history},
+    {"logs", "print or follow the output of a job's run", command_logs},
+    {"next", "list the coming firings of all jobs", fleet_next},
+    {"trigger", "run a job now, or rerun a past firing", fleet_trigger},
+    {"stop", "stop a running job; no other host starts that firing", fleet_stop},
+    {"pause", "keep jobs from starting until a given time", fleet_pause},
+    {"resume", "end a pause, or the halt of a rolling job", fleet_resume},
+    {"ack", "acknowledge a job's problem, so that it raises no alert", fleet_ack},
+    {"unack", "end an acknowledgement", fleet_unack},
+    {"hosts", "list the hosts that run an agent, or show one", fleet_hosts},
+    {"drain", "keep new jobs off a host", fleet_drain},
+    {"undrain", "end a drain", fleet_undrain},
+    {"", "job and host commands", NULL},
+    {"agent", "run jobs on a timetable, each firing on one host", command_agent},
+    {"run", "run a command under a lock; stop it if the lock is lost", command_run},
+    {"adopt", "move lines of this host's crontabs from cron to an agent", command_adopt},
+    {"notify", "send a message when something breaks or recovers", command_notify},
+    {"schedule", "manage policies and timetables: set, get, list, rm", command_schedule},
+    {"group", "manage concurrency groups: set, get, list, rm", command_group},
+    {"host", "manage hosts: rm", command_host},
+    {"firings", "list a schedule's firings, and why any was missed or failed", command_firings},
+    {"runs", "list the recent runs of a schedule", command_runs},
+    {"watch", "stream events", command_watch},
+    {"", "lock commands", NULL},
+    {"acquire", "acquire a lock and print its fencing token, for shell scripts", command_acquire},
+    {"renew", "extend a lock", command_renew},
+    {"release", "release a lock and report the job's outcome", command_release},
+    {"revoke", "revoke a lock from its holder", command_revoke},
+    {"show", "show a lock's holders and its last run", command_show},
+    {"list", "list held locks", command_list},
+    {"freeze", "block new locks for a period", command_freeze},
+    {"unfreeze", "end a freeze", command_unfreeze},
+    {"freezes", "list active freezes", command_freezes},
+    {"fence-check", "reject a stale fencing token, using a local file", command_fence_check},
+    {"", "cluster and setup commands", NULL},
+    {"cluster", "show the leader and the status of each member", command_cluster},
+    {"health", "check whether a node can serve requests", command_health},
+    {"member", "manage cluster members: rm, sync", command_member},
+    {"backup", "download and verify a backup of the cluster", command_backup},
+    {"init", "create a cluster's CA, and a bundle for each host", command_init},
+    {"bundle", "add nodes and hosts, renew certificates, rotate tokens", command_bundle},
+    {"setup", "install a bundle for a job host or the admin", command_setup},
+    {"service", "run the agent or notifier that setup installed, without systemd", command_service},
+    {"token", "create API tokens: new", command_token},
+    {NULL, NULL, NULL},
+};
+
+/* A descriptor that is closed would be given to the next file or connection, and what is printed would go there. To this one
+ * nothing can be written, so that a closed standard output is still noticed. */
+static void open_standard_files(void)
+{
+    int file;
+    do {
+        file = open("/dev/null", O_RDONLY);
+    } while (file >= 0 && file <= STDERR_FILENO);
+    (void)close(file);
+}
+
+int main(int argc, char **argv)
+{
+    open_standard_files();
+    environment_trim();
+    client_file_anchor_variable();
+    int code = command_dispatch("baton", commands, argc, argv);
+    if (fflush(stdout) != 0 && code == EXIT_DONE) { /* of --help; the others have looked themselves */
+        command_complain("can't write the output: %s", strerror(errno));
+        code = EXIT_OUTPUT;
+    }
+    return code;
+}

@@ -1,0 +1,103 @@
+/* baton schedule rm: removes one part of a schedule, or all of it. */
+#include "cli/api/rolling.h"
+#include "cli/schedule/schedule.h"
+#include "lib/result.h"
+#include "shared/system/errors.h"
+
+struct removal {
+    bool timetable;
+    bool occurrences;
+    bool purge;
+};
+
+/* Removes the part from each host of a rolling job. Returns the last response; NULL: there was none. */
+static json_t *members_remove(struct request *request, const char *job, const char *route, bool is_timetable)
+{
+    json_t *members = rolling_members(request, job);
+    json_t *last = NULL;
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        const json_t *member = json_array_get(members, i);
+        if (is_timetable && json_is_true(json_object_get(member, "enforced"))) {
+            continue; /* removing the job's own timetable hands this one back to its host */
+        }
+        json_decref(last);
+        last = request_try(request, "DELETE", request_path("/schedules/", result_string(member, "schedule_id"), route));
+    }
+    json_decref(members);
+    return last;
+}
+
+/* Otherwise a purge would remove some hosts before it is refused for the one that runs. */
+static void idle_require(struct request *request, const char *id)
+{
+    json_t *job = request_try(request, "GET", request_path("/status/", id, ""));
+    if (rolling_is_job(job) && json_is_true(json_object_get(job, "running"))) {
+        command_complain("the lock of a host is held: wait for the job, or use baton stop %s", id);
+        request_fail(request, EXIT_REFUSED);
+    }
+    json_decref(job);
+}
+
+static void remove_part(struct request *request, const char *schedule, const struct removal *removal)
+{
+    const char *route = "";
+    if (removal->timetable) {
+        route = "/timetable";
+        request->what = "timetable for schedule";
+        request->feature = "timetables";
+    } else if (removal->occurrences) {
+        route = "/occurrences";
+        request->what = "schedule";
+        request->feature = "clearing the occurrence memory";
+    } else if (removal->purge) {
+        route = "?purge=true";
+        request->what = "schedule";
+        request->feature = "--purge";
+        idle_require(request, schedule);
+    } else {
+        request->what = "policy for schedule";
+    }
+    request->names_job = true;
+    json_t *response = route[0] != 0 ? members_remove(request, schedule, route, removal->timetable) : NULL;
+    if (response != NULL) {
+        json_decref(request_try(request, "DELETE", request_path("/schedules/", schedule, route)));
+        json_object_set_new(response, "schedule_id", json_string(schedule));
+        request_print(request, request->code == 0 ? json_incref(response) : NULL, NULL);
+    } else if (request->code == 0) {
+        request_record(request, "DELETE", request_path("/schedules/", schedule, route), NULL, NULL);
+    }
+    json_decref(response);
+}
+
+int schedule_rm(int argc, char **argv)
+{
+    struct request request;
+    struct removal removal = {0};
+    const struct option_entry options[] = {
+        {"timetable", 0, NULL, "remove the timetable instead; clients that still have the job\ndeclare it again",
+         .flag = &removal.timetable},
+        {"occurrences", 0, NULL, "clear the occurrence memory instead: past firings can run again",
+         .flag = &removal.occurrences},
+        {"purge", 0, NULL,
+         "remove everything: policy, timetable, firings, runs and\noccurrence memory; rejected while the lock is held",
+         .flag = &removal.purge},
+        {0},
+    };
+    const struct usage usage = {
+        .name = "schedule rm",
+        .records_actor = true,
+        .arguments = "SCHEDULE",
+        .about = "Removes the policy of a schedule, so that the defaults apply. Locks, runs and the timetable remain.\n"
+                 "The options cover all hosts of a rolling job. baton schedule delete is an alias.",
+        .example = "baton schedule rm nightly\nbaton schedule rm nightly --purge",
+        .options = options};
+    if (request_open(&request, &usage, argc, argv)) {
+        if (removal.timetable + removal.occurrences + removal.purge > 1) {
+            command_complain("give only one of --timetable, --occurrences and --purge (see baton schedule rm --help)");
+            request_fail(&request, EXIT_USAGE);
+        } else {
+            remove_part(&request, request.arguments.list[0], &removal);
+        }
+    }
+    return request_close(&request);
+}

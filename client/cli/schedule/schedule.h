@@ -1,0 +1,16 @@
+/* schedule: the subcommands of `baton schedule`. A schedule has a policy, a timetable, both or neither; the service keeps
+ * them at separate routes. */
+#ifndef BATON_CLI_SCHEDULE_SCHEDULE_H
+#define BATON_CLI_SCHEDULE_SCHEDULE_H
+
+#include "cli/api/request.h"
+
+int schedule_set(int argc, char **argv);
+int schedule_get(int argc, char **argv);
+int schedule_list(int argc, char **argv);
+int schedule_rm(int argc, char **argv);
+
+/* Prints a schedule as one record or JSON object. Either part may be NULL. Releases both references. */
+void schedule_print(struct request *request, json_t *policy, json_t *timetable);
+
+#endif

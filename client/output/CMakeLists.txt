@@ -1,3 +1,0 @@
-# Log records, and what a job prints.
-add_library(baton_output STATIC archive.c excerpt.c log_line.c log_queue.c mail.c relay.c relay_process.c)
-target_link_libraries(baton_output PUBLIC baton_common baton_job baton_lib baton_time)

@@ -1,0 +1,32 @@
+# One run of a job, for `baton run` and the agent.
+foreach(part job firing spec output)
+    add_subdirectory(${part})
+endforeach()
+
+add_library(baton_run STATIC
+    ask.c
+    attempt.c
+    capture.c
+    check.c
+    conditions.c
+    control.c
+    cron_zone.c
+    environment.c
+    handover.c
+    kubernetes_job.c
+    loop.c
+    naming.c
+    occurrence.c
+    options.c
+    outcome.c
+    peers.c
+    prepare.c
+    progress.c
+    reboot.c
+    refusal.c
+    status.c
+    ttl.c
+    verify.c
+    zone_change.c
+    record/record.c)
+target_link_libraries(baton_run PUBLIC baton_common baton_firing baton_job baton_output baton_spec)

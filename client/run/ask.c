@@ -1,0 +1,185 @@
+#include "run/ask.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "lib/acquire_body.h"
+#include "lib/call.h"
+#include "lib/deadline.h"
+#include "lib/result.h"
+
+enum { RESPONSE_PATIENCE_MS = 1000 };
+
+/* ---- attempts ---- */
+
+/* 0.3.0 doesn't say how many are left. There they are the policy's. */
+static void count_attempts(struct run *run, struct acquire_reply *reply)
+{
+    const json_t *lock =
+        reply->lock != NULL ? reply->response : json_array_get(json_object_get(reply->response, "holders"), 0);
+    uint64_t attempt = 0;
+    if (!run->options.standby || (reply->result.facts & BATON_ATTEMPTS_KNOWN) != 0 ||
+        !result_number(lock, "attempt", &attempt)) {
+        return;
+    }
+    const struct run_policy *policy = run_policy(run);
+    uint64_t most = policy->is_loaded ? policy->max_attempts : run->options.spec.attempts;
+    reply->result.attempts_left = most > attempt ? most - attempt : 0;
+    reply->result.facts |= BATON_ATTEMPTS_KNOWN;
+}
+
+static void take_grant(struct run *run, const struct acquire_reply *reply)
+{
+    struct grant *grant = &run->grant;
+    *grant = (struct grant){.lock = reply->lock,
+                            .attempts_left = reply->result.attempts_left,
+                            .acquired_ms = run_wall_ms(),
+                            .is_unplanned = (reply->result.facts & BATON_UNPLANNED) != 0,
+                            .is_declared = (reply->result.facts & BATON_DECLARED) != 0};
+    (void)result_number(reply->response, "attempt", &grant->attempt);
+    (void)result_number(reply->response, "ttl_ms", &grant->ttl_ms);
+    if (run->options.standby && grant->attempt > 1 && !grant->is_declared) {
+        grant->delay_ms = run->options.spec.retry_delay_ms;
+    }
+    uint64_t allowed = grant->attempt + grant->attempts_left;
+    if (allowed < run->options.spec.attempts && !grant->is_declared) {
+        char text[RUN_TEXT_BYTES];
+        (void)snprintf(text, sizeof text,
+                       "schedule %s: --attempts is %" PRIu64 ", but the service allows %" PRIu64
+                       ": %sraise it with baton schedule set --max-attempts",
+                       run->options.schedule, run->options.spec.attempts, allowed,
+                       run->firing.rules.has_timetable ? "" : "add --cron or --every, or ");
+        run_warn_as(run, json_object_get(reply->response, "timetable") != NULL ? "timetable" : "no_ledger", text);
+    }
+}
+
+/* ---- requests ---- */
+
+void ask_open(struct ask *ask, struct run *run)
+{
+    const struct run_options *options = &run->options;
+    const char *name = run_occurrence(run);
+    *ask = (struct ask){
+        .request = {.schedule = options->schedule,
+                    .estimated_duration_ms = options->spec.estimate_ms,
+                    .occurrence = name != NULL                 ? name
+                                  : run->naming.awaits_trigger ? BATON_FIRING
+                                                               : options->occurrence,
+                    .idempotency_key = options->key,
+                    .flags = (run_options_serve_firing(options) ? BATON_STANDBY : 0u) |
+                             (options->spec.is_rolling && run->firing.rules.has_timetable ? BATON_KEEP_ORDER : 0u) |
+                             (options->spec.may_overlap ? BATON_OVERLAP : 0u) |
+                             (options->keeps_timetable ? BATON_KEEP_TIMETABLE : 0u),
+                    .timetable = run->firing.rules.has_timetable ? &run->naming.declaration : NULL},
+        .ttl = ttl_choose(options),
+    };
+    ask->request.ttl_ms = ask->ttl.ms;
+    if (run->firing.rules.has_constraints || (run->firing.rules.has_timetable && !options->keeps_timetable)) {
+        ask->request.constraints = &run->options.spec.constraints;
+    }
+}
+
+void ask_close(struct ask *ask)
+{
+    json_decref(ask->reply.response);
+    ask->reply = (struct acquire_reply){0};
+}
+
+void ask_drop_key(struct ask *ask)
+{
+    ask->request.idempotency_key = NULL;
+}
+
+static void give_warning(void *context, const char *code, const char *line)
+{
+    run_warn_as(context, code, line);
+}
+
+/* A grant of 0.3.0 that nobody learns of lasts for its TTL, so a signal waits for a response that should come soon. */
+static uint64_t patience_ms(const struct run *run, uint64_t wait_ms)
+{
+    if (wait_ms > 0) {
+        return 0;
+    }
+    return run->options.standby || run->options.spec.wait_ms > 0 ? RESPONSE_PATIENCE_MS : RUN_HOUR_MS;
+}
+
+static enum baton_status take_reply(struct ask *ask, struct run *run)
+{
+    struct acquire_reply *reply = &ask->reply;
+    acquire_each_warning(&ask->request, reply, give_warning, run);
+    count_attempts(run, reply);
+    if (reply->lock != NULL) {
+        take_grant(run, reply);
+    }
+    return reply->result.status;
+}
+
+enum baton_status ask_adopt(struct ask *ask, struct run *run)
+{
+    ask->request.ttl_ms = 0; /* the agent has chosen it */
+    (void)acquire_adopt(run->client, &ask->request, run->handover.grant, run->handover.sent_ns, &ask->reply);
+    return take_reply(ask, run);
+}
+
+enum baton_status ask_send(struct ask *ask, struct run *run, uint64_t wait_ms)
+{
+    struct acquire_reply *reply = &ask->reply;
+    ask_close(ask);
+    if (ask->request.idempotency_key == NULL) {
+        if (!random_key(ask->drawn_key)) {
+            return result_set(&reply->result, BATON_UNAVAILABLE, RANDOM_KEY_FAILED);
+        }
+        ask->request.idempotency_key = ask->drawn_key;
+    }
+    ask->request.wait_ms = wait_ms;
+    firing_amend_request(&run->firing, &ask->request, &run->options.spec.constraints);
+    control_cancel_calls(&run->control, run->client, patience_ms(run, wait_ms));
+    struct baton_call times = {0};
+    if (run->firing.last_start_ms != INT64_MAX) {
+        times.repeat_until_ns = deadline_now_ns() + run_left_ms(run) * NS_PER_MS;
+    }
+    while (acquire_ask(run->client, &ask->request, &times, reply) != BATON_OK &&
+           ttl_adapt(&ask->ttl, &run->options, reply)) {
+        ask->request.ttl_ms = ask->ttl.ms;
+        ask_close(ask);
+    }
+    if (strcmp(reply->result.blocked_by, "declined") == 0) {
+        (void)snprintf(reply->result.text, sizeof reply->result.text, "%s", run->firing.decline.message);
+    } else if (run->naming.awaits_trigger && strcmp(reply->result.code, "outside_window") == 0) {
+        (void)snprintf(reply->result.text, sizeof reply->result.text, "no firing is due, and no trigger is open");
+    }
+    return take_reply(ask, run);
+}
+
+void ask_declare(struct run *run)
+{
+    char path[sizeof "/schedules//timetable" + BATON_NAME_MAX];
+    if (run->options.keeps_timetable || !name_is_schedule(run->options.schedule)) {
+        return;
+    }
+    (void)snprintf(path, sizeof path, "/schedules/%s/timetable", run->options.schedule);
+    json_t *body = acquire_body_timetable(&run->naming.declaration, baton_holder(run->client));
+    if (run->options.spec.has_expected_every) {
+        (void)json_object_set_new(body, "expected_every_ms",
+                                  json_integer((json_int_t)run->options.spec.expected_every_ms));
+    }
+    if (body != NULL &&
+        (!run->firing.rules.has_constraints ||
+         json_object_set_new(body, "constraints", acquire_body_constraints(&run->options.spec.constraints)) == 0)) {
+        struct baton_call call = {.method = "PUT",
+                                  .path = path,
+                                  .body = body,
+                                  .may_repeat = true,
+                                  .is_one_round = run->options.spec.has_expected_every};
+        struct baton_result result;
+        control_cancel_calls(&run->control, run->client, 0);
+        (void)baton_call(run->client, &call, NULL, &result);
+        if (strcmp(result.code, "unknown_field") == 0 && json_object_del(body, "expected_every_ms") == 0) {
+            run_warn_as(run, "timetable", "--expected-every has no effect until all nodes of the service are upgraded");
+            (void)baton_call(run->client, &call, NULL, NULL);
+        }
+    }
+    json_decref(body);
+}

@@ -1,0 +1,401 @@
+/* The command while its lock is held, with its retries. News of the lock, and signals from users and the terminal, reach it
+ * here. */
+#include "run/attempt.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <stdatomic.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/eventfd.h>
+#include <sys/param.h>
+#include <unistd.h>
+
+#include "base/log/log_queue.h"
+#include "lib/lock.h"
+#include "lib/result.h"
+#include "shared/system/errors.h"
+
+/* Some ask twice for one stop: `timeout` sends its signal to its child and to the group that this is in. */
+enum { AGAIN_MS = 1000 };
+
+/* The command's last lines precede the log lines about its end, unless the log takes longer than this. */
+enum { LAST_LINES_MS = 250 };
+
+/* Asked again, the command has no more time. */
+static void stop(struct attempt *attempt)
+{
+    uint64_t now = run_boot_ms();
+    if (attempt->stopped_ms == 0 || now - attempt->stopped_ms >= AGAIN_MS) {
+        job_stop(attempt->job);
+    }
+    attempt->stopped_ms = attempt->stopped_ms == 0 ? now : attempt->stopped_ms;
+}
+
+/* ---- news ---- */
+
+static void take_event(void *context, struct baton_lock *lock, enum baton_event event,
+                       const struct baton_result *result)
+{
+    struct attempt *attempt = context;
+    (void)lock;
+    (void)result;
+    (void)atomic_fetch_or(&attempt->told, 1u << event);
+    (void)eventfd_write(attempt->news, 1);
+}
+
+static void hear_lock(struct attempt *attempt)
+{
+    struct grant *grant = &attempt->run->grant;
+    eventfd_t count;
+    (void)eventfd_read(attempt->news, &count);
+    unsigned told = atomic_exchange(&attempt->told, 0);
+    grant->is_lost = grant->is_lost || (told & (1u << BATON_LOST | 1u << BATON_OVER)) != 0;
+    grant->is_revoked = grant->is_revoked || (told & 1u << BATON_REVOKED) != 0;
+    if (attempt->job == NULL) {
+        return;
+    }
+    job_extend(attempt->job, baton_lock_deadline_ns(grant->lock)); /* in the past when the lock is lost */
+    if (grant->is_revoked && attempt->stopped_ms == 0) {
+        stop(attempt);
+    }
+}
+
+/* SIGTERM is how services are stopped: it gives the command a limited time. */
+static void hear_signals(struct attempt *attempt)
+{
+    for (int number; (number = control_next_signal(&attempt->run->control)) != 0;) {
+        if (attempt->job != NULL && number == SIGTERM) {
+            stop(attempt);
+        } else if (attempt->job != NULL) {
+            job_signal(attempt->job, number);
+        }
+    }
+    if (attempt->job != NULL && attempt->run->control.stop_signal != 0) {
+        job_keep_nothing(attempt->job); /* a command that catches Ctrl-C and exits has not ended by itself */
+    }
+}
+
+void attempt_hear(struct attempt *attempt, int timeout_ms)
+{
+    struct pollfd watched[] = {
+        {.fd = attempt->run->control.events, .events = POLLIN},
+        {.fd = attempt->news, .events = POLLIN},
+        {.fd = attempt->job != NULL ? job_fd(attempt->job) : -1, .events = POLLIN},
+    };
+    (void)poll(watched, 3, timeout_ms);
+    hear_signals(attempt);
+    hear_lock(attempt);
+}
+
+void attempt_rely_on(struct attempt *attempt, const json_t *lock, uint64_t sent_ns)
+{
+    struct baton_lock *own = attempt->run->grant.lock;
+    struct deadline_terms terms = {.first_sent_ns = sent_ns, .last_sent_ns = sent_ns, .ttl_ms = DEADLINE_MS_MAX};
+    (void)result_number(lock, "remaining_ms", &terms.remaining_ms);
+    if (attempt->is_extended) {
+        atomic_store(&own->deadline_ns, deadline_of(&terms));
+        return;
+    }
+    keeper_close(own->keeper);
+    own->keeper = NULL;
+    own->sent_ns = sent_ns;
+    atomic_store(&own->deadline_ns, deadline_of(&terms));
+    attempt->is_extended = json_is_string(json_object_get(lock, "phase"));
+    (void)(attempt->is_extended ? baton_observe : baton_keep)(own, take_event, attempt);
+}
+
+/* ---- one start ---- */
+
+/* Adds to `job` what the command and its checks have in common. */
+static struct job_result run_job(struct attempt *attempt, struct job_options job)
+{
+    struct run *run = attempt->run;
+    struct job_result result = {.end = JOB_NO_PROCESS, .exit_code = -1, .error = ENOMEM};
+    struct words environment = {0};
+    run_environment(run, &environment);
+    job.environment = environment.list;
+    job.heritage = &run->heritage;
+    job.user = run->user;
+    job.kept_fds = run->options.kept_fds;
+    job.kept_fd_count = run->options.kept_fd_count;
+    job.directory = run->options.spec.directory;
+    job.is_directory_optional = run->handover.is_directory_optional;
+    job.deadline_ns = baton_lock_deadline_ns(run->grant.lock);
+    job.reap_ms = run->grant.stop_times.reap_ms;
+    job.stop_signal = run->options.stop_signal;
+    job.held_fd = attempt->record.fd;
+    attempt->job = environment.is_broken ? NULL : job_start(&job, &result);
+    words_close(&environment);
+    while (attempt->job != NULL) {
+        attempt_hear(attempt, -1);
+        attempt->job = job_poll(attempt->job, &result) ? NULL : attempt->job;
+    }
+    return result;
+}
+
+static struct job_result execute(struct attempt *attempt)
+{
+    struct run *run = attempt->run;
+    const struct spec *spec = &run->options.spec;
+    run->report.attempts++;
+    if (run->options.input_fd != OPTION_ABSENT) {
+        (void)dup2((int)run->options.input_fd, STDIN_FILENO);
+        (void)lseek(STDIN_FILENO, 0, SEEK_SET);
+    }
+    const struct job_options job = {
+        .command = spec->command,
+        .max_runtime_ms = spec->max_runtime_ms > 0 ? spec->max_runtime_ms - run->report.duration_ms : 0,
+        .kill_after_ms = run->grant.stop_times.kill_after_ms,
+        .keeps_children = spec->keeps_children,
+        .output_fds = run->relay.shared != NULL ? run->relay.fds : NULL,
+    };
+    const struct job_result result = run_job(attempt, job);
+    run->report.duration_ms += result.duration_ms;
+    run->report.kept += result.kept;
+    run->report.stopped += result.survivors == 0 ? result.left_behind : 0;
+    return result;
+}
+
+/* A check gets no time between the stop signal and SIGKILL, so it never outlasts its limit. */
+struct job_result attempt_run_check(struct attempt *attempt, char *const *command, uint64_t limit_ms,
+                                    bool keeps_children)
+{
+    struct run *run = attempt->run;
+    struct relay relay = {0};
+    const struct relay_options silent = {
+        .is_silent = true, .archive = run->archive, .schedule = run->options.schedule, .user = run->user};
+    int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
+    struct job_result result = {.end = JOB_NO_PROCESS, .exit_code = -1};
+    if (nothing >= 0 && relay_open(&relay, &silent)) {
+        result = run_job(attempt, (struct job_options){.command = command,
+                                                       .max_runtime_ms = MAX(limit_ms, 1),
+                                                       .keeps_children = keeps_children,
+                                                       .output_fds = relay.fds,
+                                                       .input_fd = nothing});
+        run_capture_check(run, &relay);
+    } else {
+        result.error = errno;
+    }
+    if (nothing >= 0) {
+        (void)close(nothing);
+    }
+    attempt->result.survivors += result.survivors;
+    attempt->result.end = result.end == JOB_UNGUARDED ? JOB_UNGUARDED : attempt->result.end;
+    return result;
+}
+
+/* ---- retries ---- */
+
+/* A turn that has begun goes on when its agent restarts. */
+static bool is_called_off(const struct run *run, bool has_begun)
+{
+    return has_begun && run->firing.rules.is_member ? run->control.stop_signal != 0
+                                                    : control_is_stopping(&run->control);
+}
+
+/* Keeps the lock for `ms` without a command. False: nothing may start any more. */
+static bool rest(struct attempt *attempt, uint64_t ms, bool has_begun)
+{
+    const struct run *run = attempt->run;
+    uint64_t until_ms = run_boot_ms() + ms;
+    for (uint64_t left_ms = 0;;) {
+        attempt_hear(attempt, (int)(left_ms < RUN_SECOND_MS ? left_ms : RUN_SECOND_MS));
+        if (is_called_off(run, has_begun) || run->grant.is_lost || run->grant.is_revoked) {
+            return false;
+        }
+        uint64_t now_ms = run_boot_ms();
+        if (now_ms >= until_ms) {
+            return run_left_ms(run) > 0;
+        }
+        left_ms = until_ms - now_ms;
+    }
+}
+
+/* The lock is renewed, so its TTL is no limit. */
+static bool retries(struct attempt *attempt, const struct job_result *result)
+{
+    const struct run *run = attempt->run;
+    const struct run_options *options = &run->options;
+    bool failed = (result->end == JOB_EXITED && !spec_is_success(&options->spec, result->exit_code)) ||
+                  result->end == JOB_SIGNALLED;
+    if (!failed || run->report.attempts > options->spec.retry || result->survivors > 0) {
+        return false;
+    }
+    bool is_overlong = options->spec.max_runtime_ms > 0 && run->report.duration_ms >= options->spec.max_runtime_ms;
+    if (is_overlong || run_left_ms(run) <= options->spec.retry_delay_ms) {
+        command_complain("schedule %s: the command failed, and what is left of %s is too short to try again",
+                         options->schedule, is_overlong ? "--max-runtime" : "the firing's window");
+        return false;
+    }
+    return rest(attempt, options->spec.retry_delay_ms, true);
+}
+
+/* ---- the whole ---- */
+
+static void begin_report(struct run *run)
+{
+    run->has_attempted = true;
+    run->report = (struct run_report){
+        .token = baton_lock_token(run->grant.lock), .acquired_ms = run->grant.acquired_ms, .command_exit_code = -1};
+}
+
+static void open_record(struct attempt *attempt)
+{
+    const struct run *run = attempt->run;
+    struct record_lock lock = {.token = run->report.token};
+    (void)snprintf(lock.schedule, sizeof lock.schedule, "%s", run->options.schedule);
+    (void)snprintf(lock.holder, sizeof lock.holder, "%s", baton_holder(run->client));
+    record_open(&attempt->record, run->handover.records, &lock);
+}
+
+/* What held before the wait may not hold now. Unless the checks pass with the stage of the grant, the lock is given back. */
+static enum firing_event check_again(struct attempt *attempt)
+{
+    struct run *run = attempt->run;
+    const struct firing *firing = &run->firing;
+    if (!firing->rules.has_checks || (run_boot_ms() < firing->fresh_until_ms && !firing->rules.reports_stage)) {
+        return FIRING_CHECK_PASSED;
+    }
+    enum firing_event event = run_recheck_conditions(run);
+    const struct stage *stage = &run->decline.stage;
+    if (event == FIRING_CHECK_PASSED && firing->stage.is_known &&
+        (!stage->is_known || stage->number != firing->stage.number)) {
+        run_return_grant(run);
+        return FIRING_ERROR;
+    }
+    if (event == FIRING_CHECK_PASSED && rest(attempt, 0, false)) {
+        return event;
+    }
+    run_abandon(run, run->decline.message);
+    return event == FIRING_DECLINED ? event : FIRING_ERROR;
+}
+
+static bool has_succeeded(const struct attempt *attempt)
+{
+    const struct run *run = attempt->run;
+    return attempt->result.end == JOB_EXITED && spec_is_success(&run->options.spec, attempt->result.exit_code) &&
+           !run->report.is_unverified;
+}
+
+/* A success that can't be reported stays in the record, for the agent. */
+static enum firing_event conclude(struct attempt *attempt)
+{
+    struct run *run = attempt->run;
+    bool is_success = has_succeeded(attempt);
+    if (is_success) {
+        relay_note_success(&run->relay);
+    }
+    json_t *success = is_success && attempt->result.survivors == 0 ? json_integer(attempt->result.exit_code) : NULL;
+    (void)record_append(&attempt->record, json_pack("{s:n, s:o?}", "turn", "succeeded_with", success));
+    relay_finish(&run->relay);
+    relay_flush(&run->relay, LAST_LINES_MS);
+    if (run->control.terminal_signal == SIGINT &&
+        (attempt->result.signal == SIGINT || (run->report.step != NULL && !is_success))) {
+        run->dies_of = SIGINT;
+    }
+    enum firing_event event = run_conclude(run, &attempt->result);
+    (run->report.is_unreported ? record_leave : record_close)(&attempt->record);
+    relay_flush(&run->relay, LOG_QUEUE_EXIT_MS);
+    return event;
+}
+
+/* What follows the reboot, or the success of a command that needs none. `began_ms` is the end of what the duration has so far. */
+static enum firing_event end_turn(struct attempt *attempt, enum reboot_end reboot, uint64_t began_ms)
+{
+    struct run *run = attempt->run;
+    if (reboot == REBOOT_LEFT) {
+        run->report.outcome = "rebooting";
+        record_leave(&attempt->record);
+        baton_forget(run->grant.lock);
+        run->grant.lock = NULL;
+        return FIRING_FINISHED;
+    }
+    if (reboot == REBOOT_DONE) {
+        attempt_verify(attempt);
+    }
+    run->report.duration_ms += run->report.step != NULL ? run_boot_ms() - began_ms : 0;
+    return conclude(attempt);
+}
+
+static enum firing_event supervise(struct attempt *attempt)
+{
+    struct run *run = attempt->run;
+    if (run->grant.delay_ms > 0 && !rest(attempt, run->grant.delay_ms, false)) {
+        run_abandon(run, NULL);
+        return FIRING_HANDED_BACK;
+    }
+    enum firing_event event = check_again(attempt);
+    if (event != FIRING_CHECK_PASSED) {
+        return event;
+    }
+    begin_report(run);
+    open_record(attempt);
+    if (run->options.spec.reboot_if != NULL && !record_sync(&attempt->record)) {
+        attempt->result = (struct job_result){.end = JOB_NO_PROCESS, .exit_code = -1, .error = errno};
+        (void)snprintf(run->report.text, sizeof run->report.text,
+                       "reboot_if needs a STATE_DIRECTORY in which the turn can be stored: %s",
+                       run->handover.records != NULL ? strerror(errno) : "it is not set");
+        return conclude(attempt);
+    }
+    run->report.started_ms = run_wall_ms();
+    run_progress_started(run);
+    do {
+        attempt->result = execute(attempt);
+    } while (retries(attempt, &attempt->result));
+    if (!has_succeeded(attempt)) {
+        return conclude(attempt);
+    }
+    uint64_t ended_ms = run_boot_ms();
+    attempt->until_ms = ended_ms + run->options.spec.verify_timeout_ms;
+    return end_turn(attempt, reboot_if_needed(attempt), ended_ms);
+}
+
+/* The report already has a text if the job's user is gone. Nothing may run then. */
+static enum firing_event resume(struct attempt *attempt)
+{
+    struct run *run = attempt->run;
+    const struct run_report refusal = run->report;
+    uint64_t began_ms = run_boot_ms();
+    begin_report(run);
+    run->report.started_ms = run_wall_ms();
+    atomic_store(&run->grant.lock->deadline_ns, 0); /* the handover's times may be of another boot */
+    if (!record_adopt(&attempt->record, run->handover.records, run->report.token)) {
+        return end_turn(attempt, REBOOT_LEFT, began_ms);
+    }
+    run_progress_started(run);
+    if (refusal.outcome != NULL || run->options.spec.reboot_if == NULL ||
+        !run_options_stop_times(&run->options, run->grant.ttl_ms, &run->grant.stop_times)) {
+        attempt_begin_step(attempt, "the reboot");
+        attempt_fail(attempt, "the turn can't go on: %s",
+                     run->options.spec.reboot_if == NULL ? "the job was removed, or no longer has reboot_if"
+                                                         : refusal.text);
+        return conclude(attempt);
+    }
+    return end_turn(attempt, reboot_resume(attempt), began_ms);
+}
+
+enum firing_event run_attempt(struct run *run)
+{
+    struct attempt attempt = {.run = run, .news = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK), .record.fd = -1};
+    enum firing_event event = FIRING_FINISHED;
+    run_archive_begin(run);
+    if (run->handover.is_stored) {
+        event = resume(&attempt);
+    } else if (attempt.news >= 0 && run_capture_open(run) &&
+               baton_keep(run->grant.lock, take_event, &attempt) == BATON_OK) {
+        event = supervise(&attempt);
+    } else {
+        struct job_result result = {.end = JOB_NO_PROCESS, .exit_code = -1, .error = errno};
+        begin_report(run);
+        (void)run_conclude(run, &result);
+    }
+    relay_close(&run->relay);
+    run_archive_end(run);
+    free(run->check_output.bytes);
+    run->check_output.bytes = NULL;
+    (void)close(attempt.news);
+    return event;
+}

@@ -1,0 +1,76 @@
+/* attempt: one turn under a lock, shared by the files of its steps.
+ *
+ *     command ── succeeded ──▶ reboot_if ── 0 ──▶ reboot.c ── the boot, and another process ──▶ verify.c ──▶ outcome.c
+ *                                  └── otherwise ──────────────────────────────────────────────────▲
+ */
+#ifndef BATON_RUN_ATTEMPT_H
+#define BATON_RUN_ATTEMPT_H
+
+#include "run/record/record.h"
+#include "run/run.h"
+
+/* The library's thread writes `told` and `news`, and nothing else. Times are on CLOCK_BOOTTIME. */
+struct attempt {
+    struct run *run;
+    struct job *job;       /* NULL between two starts */
+    int news;              /* eventfd: `told` has changed */
+    _Atomic unsigned told; /* bit N: enum baton_event N */
+    struct record record;
+    uint64_t stopped_ms;      /* when it was first asked to stop; 0: it wasn't */
+    struct job_result result; /* the command's. Its `end` changes if a later step is stopped */
+    uint64_t until_ms;        /* the present step after the command fails at this time */
+    bool is_extended;         /* the lock lasts beyond `until_ms`, and is no longer renewed in the background */
+};
+
+/* ---- attempt.c ---- */
+
+/* Returns when there is news of a signal, the lock or the job, at the latest after `timeout_ms` unless that is -1. */
+void attempt_hear(struct attempt *attempt, int timeout_ms);
+
+/* Takes the deadline from `lock`, the response to a request that was sent at `sent_ns`. If that has a phase, it is extended. */
+void attempt_rely_on(struct attempt *attempt, const json_t *lock, uint64_t sent_ns);
+
+/* Runs the command of a key for at most `limit_ms`, and keeps the end of its output in run->check_output. */
+struct job_result attempt_run_check(struct attempt *attempt, char *const *command, uint64_t limit_ms,
+                                    bool keeps_children);
+
+/* ---- verify.c ---- */
+
+/* Starts a step after the command. `step` is static, and names it in messages. */
+void attempt_begin_step(struct attempt *attempt, const char *step);
+
+uint64_t attempt_left_ms(const struct attempt *attempt); /* until `until_ms` */
+
+/* Whether a signal, a revocation, the loss of the lock or a check's survivors have ended the attempt. Sets `result`. */
+bool attempt_is_interrupted(struct attempt *attempt);
+
+/* The attempt ends as `unverified`. */
+void attempt_fail(struct attempt *attempt, const char *format, ...) __attribute__((format(printf, 2, 3)));
+
+enum { CHECK_END_BYTES = 160 };
+
+/* "exited with 3", "timed out", … */
+const char *attempt_describe_check(const struct job_result *result, char text[CHECK_END_BYTES]);
+
+/* A renewal that states the phase. It leaves the lock's local deadline alone. `response` may be NULL. */
+enum baton_status attempt_send_phase(struct attempt *attempt, const char *phase, uint64_t ttl_ms, json_t **response,
+                                     struct baton_result *result);
+
+/* Runs `verify`, if the job has it, until it succeeds or the attempt has failed. */
+void attempt_verify(struct attempt *attempt);
+
+/* ---- reboot.c ---- */
+
+enum reboot_end {
+    REBOOT_DONE,   /* or not needed: `verify` is next */
+    REBOOT_FAILED, /* the attempt is over */
+    REBOOT_LEFT,   /* this process is to end, and to leave the lock and the record to the next agent */
+};
+
+/* After the command has succeeded. */
+enum reboot_end reboot_if_needed(struct attempt *attempt);
+
+/* In place of the command, for the turn that an earlier process has stored in `attempt->record`. */
+enum reboot_end reboot_resume(struct attempt *attempt);
+
+#endif

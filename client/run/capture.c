@@ -1,0 +1,163 @@
+/* What a command prints, when it doesn't inherit the descriptors: its relay, and what a failure reports of it. */
+#include <errno.h>
+#include <libgen.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "lib/client.h"
+#include "run/output/archive.h"
+#include "run/output/excerpt.h"
+#include "run/run.h"
+
+/* The path is copied, because the relay's new name overwrites the arguments. */
+static bool open_with_mail(struct run *run, struct relay_options relay)
+{
+    char program[PATH_MAX];
+    struct words environment = {0};
+    char *const *line = run->options.spec.command;
+    while (line[1] != NULL) {
+        line++;
+    }
+    (void)snprintf(program, sizeof program, "%s", run->options.mailer);
+    run_environment(run, &environment);
+    struct mail mail = {program, environment.list, .fd = -1, .is_for_failure = run->options.mails_only_failure};
+    relay.mail = &mail;
+    bool is_open = !environment.is_broken && mail_open(&mail, *line) && relay_open(&run->relay, &relay);
+    if (mail.fd >= 0) {
+        (void)close(mail.fd);
+    }
+    words_close(&environment);
+    return is_open;
+}
+
+void run_archive_begin(struct run *run)
+{
+    char records[PATH_MAX];
+    if (run->options.spec.keep_output == 0 || run->handover.records == NULL) {
+        return;
+    }
+    struct archive_run own = {.planned_s = run->firing.planned_ms / RUN_SECOND_MS,
+                              .token = baton_lock_token(run->grant.lock)};
+    (void)snprintf(own.schedule, sizeof own.schedule, "%s", run->options.schedule);
+    (void)snprintf(records, sizeof records, "%s", run->handover.records);
+    int fd = archive_begin(dirname(records), &own, run->options.spec.keep_output);
+    if (fd < 0) {
+        run_warn(run, "keep_output: the output is not kept, because STATE_DIRECTORY/output can't be written: %s",
+                 strerror(errno));
+    }
+    run->archive = fd > 0 ? fd : 0;
+}
+
+void run_archive_end(struct run *run)
+{
+    archive_end(run->archive > 0 ? run->archive : -1);
+    run->archive = 0;
+}
+
+bool run_capture_open(struct run *run)
+{
+    const struct run_options *options = &run->options;
+    const struct relay_options relay = {.is_labelled = options->spec.is_labelled,
+                                        .is_json = run_options_log_json(options),
+                                        .archive = run->archive,
+                                        .schedule = options->schedule,
+                                        .occurrence = run_occurrence(run),
+                                        .user = run->user};
+    if (options->mailer != NULL) {
+        return open_with_mail(run, relay);
+    }
+    return (!options->spec.is_labelled && !options->spec.reports_output && run->archive == 0) ||
+           relay_open(&run->relay, &relay);
+}
+
+void run_capture_check(struct run *run, struct relay *relay)
+{
+    relay_finish(relay);
+    if (run->check_output.bytes == NULL) {
+        run->check_output.bytes = malloc(RELAY_TAIL_BYTES);
+    }
+    size_t len = run->check_output.bytes != NULL ? relay_copy_tail(relay, run->check_output.bytes) : 0;
+    run->check_output.len = len > 0 ? len : run->check_output.len;
+    relay_flush(relay, RUN_SECOND_MS); /* reaps it */
+    relay_close(relay);
+}
+
+/* Of the step that ran last. */
+static size_t copy_tail(const struct run *run, char tail[RELAY_TAIL_BYTES])
+{
+    if (run->report.step == NULL) {
+        return relay_copy_tail(&run->relay, tail);
+    }
+    if (run->check_output.len > 0) {
+        memcpy(tail, run->check_output.bytes, run->check_output.len);
+    }
+    return run->check_output.len;
+}
+
+/* A pipe can be read only once, and the client has kept what it delivered. */
+static void add_api_token(struct words *variables, const struct baton *client)
+{
+    char secret[SECRET_BYTES_MAX + 1];
+    char why[256];
+    struct stat file;
+    if (client->piped_secret.has_delivered) {
+        words_add(variables, "TOKEN=%s", client->piped_secret.text);
+    } else if (client->token_file != NULL && stat(client->token_file, &file) == 0 && S_ISREG(file.st_mode) &&
+               secret_read(client->token_file, secret, why, sizeof why) == SECRET_OK) {
+        words_add(variables, "TOKEN=%s", secret);
+    }
+    explicit_bzero(secret, sizeof secret);
+}
+
+/* The fencing token is a plain number and no secret. */
+static void list_variables(const struct run *run, struct words *variables)
+{
+    run_environment(run, variables);
+    for (size_t i = 0; i < variables->count; i++) {
+        char *variable = variables->list[i];
+        const char *value = strncmp(variable, "BATON_TOKEN=", 12) == 0 ? variable + 12 : NULL;
+        if (value != NULL && value[strspn(value, "0123456789")] == 0) {
+            variable[0] = 0;
+        }
+    }
+    add_api_token(variables, run->client);
+}
+
+void run_capture_quote(const struct run *run, char message[RUN_TEXT_BYTES])
+{
+    size_t len = strlen(message);
+    size_t begin = len > 0 ? len + 1 : 0;
+    char *tail = run->options.spec.reports_output && begin < RUN_TEXT_BYTES ? malloc(RELAY_TAIL_BYTES) : NULL;
+    if (tail == NULL) {
+        return;
+    }
+    struct words variables = {0};
+    list_variables(run, &variables);
+    if (!variables.is_broken) {
+        size_t tail_len = copy_tail(run, tail);
+        excerpt_render(tail, tail_len, tail_len == RELAY_TAIL_BYTES, variables.list, message + begin,
+                       RUN_TEXT_BYTES - begin);
+        if (len > 0 && message[begin] != 0) {
+            message[len] = '\n';
+        }
+    }
+    words_close(&variables);
+    free(tail);
+}
+
+int run_capture_export(const struct run *run)
+{
+    char *tail = run->options.spec.reports_output ? malloc(RELAY_TAIL_BYTES) : NULL;
+    size_t len = tail != NULL ? copy_tail(run, tail) : 0;
+    int fd = len > 0 ? memfd_create("output", MFD_CLOEXEC) : -1;
+    if (fd >= 0) {
+        (void)!pwrite(fd, tail, len, 0);
+    }
+    free(tail);
+    return fd;
+}

@@ -1,0 +1,103 @@
+/* A crontab's variables always reach its jobs, but few of them move the firings: Debian's and BusyBox's cron schedule by
+ * neither CRON_TZ nor TZ, and cronie by CRON_TZ alone. All of them obey the TZ that the daemon itself was started with. */
+#include "run/cron_zone.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <unistd.h>
+
+#include "run/job/tree.h"
+
+enum { ANCESTORS_MAX = 64, PROC_PATH_BYTES = 48 };
+
+struct process {
+    pid_t id;
+    char command[TREE_NAME_BYTES];
+};
+
+static bool find_daemon(struct process *process)
+{
+    process->id = getppid();
+    for (int i = 0; i < ANCESTORS_MAX && process->id > 0; i++) {
+        pid_t parent = tree_parent_of(process->id, process->command);
+        if (strcasecmp(process->command, "cron") == 0 || strcasecmp(process->command, "crond") == 0) {
+            return true;
+        }
+        process->id = parent;
+    }
+    return false;
+}
+
+/* cronie's daemon is "crond", and "cron" on SUSE. BusyBox's is "crond" too. */
+static bool is_cronie(const struct process *daemon)
+{
+    if (strcasecmp(daemon->command, "cron") == 0) {
+        return access("/etc/debian_version", F_OK) != 0;
+    }
+    char link[PROC_PATH_BYTES];
+    char program[PATH_MAX];
+    (void)snprintf(link, sizeof link, "/proc/%d/exe", (int)daemon->id); /* only root may read it */
+    bool is_known = realpath(link, program) != NULL || realpath("/usr/sbin/crond", program) != NULL;
+    return !is_known || strstr(program, "busybox") == NULL;
+}
+
+/* False: the variable is unset or empty. */
+static bool take_value(const char *value, char name[ZONE_NAME_BYTES])
+{
+    if (value == NULL || value[value[0] == ':'] == 0) {
+        return false;
+    }
+    (void)snprintf(name, ZONE_NAME_BYTES, "%s", value + (value[0] == ':'));
+    return true;
+}
+
+/* Containers often set their zone this way. Only a job of the daemon's own user can see it. */
+static bool take_daemon_tz(const struct process *daemon, char name[ZONE_NAME_BYTES])
+{
+    char path[PROC_PATH_BYTES];
+    (void)snprintf(path, sizeof path, "/proc/%d/environ", (int)daemon->id);
+    FILE *file = fopen(path, "re");
+    if (file == NULL) {
+        return false;
+    }
+    char *entry = NULL;
+    size_t size = 0;
+    bool is_taken = false;
+    while (!is_taken && getdelim(&entry, &size, 0, file) > 0) {
+        is_taken = strncmp(entry, "TZ=", 3) == 0 && strncmp(entry, "TZ=:/", 5) != 0 && take_value(entry + 3, name);
+    }
+    free(entry);
+    (void)fclose(file);
+    return is_taken;
+}
+
+bool cron_zone_name(char name[ZONE_NAME_BYTES], const char **source, char *why, size_t why_size)
+{
+    struct process daemon;
+    bool has_daemon = find_daemon(&daemon);
+    if ((!has_daemon || is_cronie(&daemon)) && take_value(getenv("CRON_TZ"), name)) {
+        *source = "CRON_TZ";
+        return true;
+    }
+    if (has_daemon && take_daemon_tz(&daemon, name)) {
+        *source = "the cron daemon's TZ";
+        return true;
+    }
+    *source = !has_daemon && getenv("TZ") != NULL ? "TZ" : "this host's time zone";
+    return zone_host_name(!has_daemon, name, why, why_size);
+}
+
+/* Only for wildcard lines, since BusyBox's cron differs from Debian's and cronie on the others. Only near a change, since a
+ * service of 0.4.0 rejects a declaration with the marker. */
+bool cron_zone_mark_dst(struct timetable *timetable, const char *text, int64_t now_s,
+                        char marked[TIMETABLE_MARKED_BYTES])
+{
+    struct process daemon;
+    int64_t next_s;
+    return timetable->every_s == 0 && timetable->cron.is_wildcard && !timetable->cron.follows_clock &&
+           timetable_next(timetable, now_s + TIMETABLE_EARLY_MS / 1000, &next_s) && find_daemon(&daemon) &&
+           timetable_mark_dst(timetable, text, now_s, next_s, marked);
+}

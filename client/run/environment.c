@@ -1,0 +1,138 @@
+/* What the command is told through its environment. */
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "base/client_file.h"
+#include "base/run_defaults.h"
+#include "run/run.h"
+#include "shared/time/datetime.h"
+
+static bool is_named(const char *variable, const char *name)
+{
+    size_t length = strlen(name);
+    return strncmp(variable, name, length) == 0 && variable[length] == '=';
+}
+
+/* Options of this run, which a `baton run` within the command would take for its own, and what is told anew. */
+static bool is_dropped(const char *variable)
+{
+    static const char *const names[] = {"OCCURRENCE",     "SIGNAL",     "SKIP_EXIT_CODE", "STATUS_FILE", "SCHEDULE",
+                                        "TOKEN",          "DEADLINE",   "ATTEMPT",        "HOLDER",      "KEY",
+                                        "KUBERNETES_JOB", "PLANNED_AT", "PREFIX"};
+    if (strncmp(variable, "BATON_", 6) != 0) {
+        return false;
+    }
+    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+        if (key->variable != NULL && is_named(variable, key->variable)) {
+            return true;
+        }
+    }
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (is_named(variable + 6, names[i])) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* "NAME=value" if `variable` sets that for the command alone; else NULL. */
+static char *unwrap(const struct run *run, char *variable)
+{
+    if (strncmp(variable, RUN_JOB_ENV_PREFIX, strlen(RUN_JOB_ENV_PREFIX)) == 0) {
+        return variable + strlen(RUN_JOB_ENV_PREFIX);
+    }
+    size_t length = strlen(RUN_USER_ENV_PREFIX);
+    return run->user != NULL && strncmp(variable, RUN_USER_ENV_PREFIX, length) == 0 ? variable + length : NULL;
+}
+
+/* Whether a variable is set that way. `name` ends at a zero byte or "=". */
+static bool is_overridden(const struct run *run, const char *name)
+{
+    size_t length = strcspn(name, "=");
+    for (char **entry = environ; *entry != NULL; entry++) {
+        const char *set = unwrap(run, *entry);
+        if (set != NULL && strncmp(set, name, length) == 0 && set[length] == '=') {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* What a command with --user doesn't inherit. Another user isn't told where the caller's secret is. */
+static bool is_callers(const struct run *run, const char *variable)
+{
+    if (run->user == NULL) {
+        return false;
+    }
+    if (is_named(variable, "BATON_TOKEN_FILE")) {
+        return !run->user->is_caller;
+    }
+    return is_named(variable, "HOME") || is_named(variable, "USER") || is_named(variable, "LOGNAME");
+}
+
+static bool is_inherited(const struct run *run, const char *variable)
+{
+    bool is_stale = run->options.spec.directory != NULL && is_named(variable, "PWD");
+    bool is_cleaned = run->options.has_clean_environment && !is_named(variable, CLIENT_FILE_VARIABLE);
+    return !is_cleaned && !is_stale && !is_dropped(variable) && !is_callers(run, variable) &&
+           !is_overridden(run, variable);
+}
+
+/* Unless `value` is NULL, or the job sets the variable itself. */
+static void add(struct words *environment, const struct run *run, const char *name, const char *value)
+{
+    if (value != NULL && !is_overridden(run, name)) {
+        words_add(environment, "%s=%s", name, value);
+    }
+}
+
+static void add_lock(struct words *environment, const struct run *run)
+{
+    char token[24];
+    char attempt[24];
+    char deadline[RUN_TIME_BYTES];
+    (void)snprintf(token, sizeof token, "%" PRIu64, baton_lock_token(run->grant.lock));
+    uint64_t earlier = run->options.standby && run->grant.attempt > 0 ? run->grant.attempt - 1 : 0;
+    (void)snprintf(attempt, sizeof attempt, "%" PRIu64, earlier + run->report.attempts);
+    run_time_format(run_wall_ms() + baton_lock_left_ms(run->grant.lock), deadline);
+    add(environment, run, "BATON_TOKEN", token);
+    add(environment, run, "BATON_DEADLINE", deadline);
+    add(environment, run, "BATON_ATTEMPT", attempt);
+}
+
+/* Without a planned instant, it is when this process started. */
+static void add_planned_at(struct words *environment, const struct run *run)
+{
+    char instant[RUN_TIME_BYTES];
+    int64_t planned_s = 0;
+    const char *granted = run->grant.lock != NULL ? baton_lock_planned_at(run->grant.lock) : NULL;
+    bool is_instant = datetime_parse(granted != NULL ? granted : run->firing.name, &planned_s);
+    run_time_format_s(is_instant ? planned_s : run->firing.planned_ms / RUN_SECOND_MS, instant);
+    add(environment, run, "BATON_PLANNED_AT", instant);
+}
+
+void run_environment(const struct run *run, struct words *environment)
+{
+    for (char **entry = environ; *entry != NULL; entry++) {
+        const char *set = unwrap(run, *entry);
+        if (set != NULL || is_inherited(run, *entry)) {
+            words_add(environment, "%s", set != NULL ? set : *entry);
+        }
+    }
+    const struct user *account = run->user != NULL ? run->user : &(const struct user){0};
+    const char *directory = run->options.spec.directory;
+    add(environment, run, "BATON_SCHEDULE", run->options.schedule);
+    add(environment, run, "BATON_HOLDER", baton_holder(run->client));
+    if (run->report.attempts > 0 && run->report.outcome == NULL) { /* the command, not a check */
+        add_lock(environment, run);
+    }
+    add_planned_at(environment, run);
+    add(environment, run, "BATON_PREFIX", run->options.prefix);
+    add(environment, run, "BATON_OCCURRENCE", run_occurrence(run));
+    add(environment, run, "PWD", directory != NULL && directory[0] == '/' ? directory : NULL);
+    add(environment, run, "HOME", account->home);
+    add(environment, run, "USER", account->name);
+    add(environment, run, "LOGNAME", account->name);
+}

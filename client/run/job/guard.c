@@ -1,0 +1,357 @@
+/* The outer guard forks the inner one, which forks the command. Then both settle: a session, standard streams and a working
+ * directory of their own, no descriptor that isn't theirs. From there each sleeps until a child ends, the caller says or
+ * dies, or the next instant on its list has come, and looks at everything again. */
+#include "run/job/guard.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <sys/param.h>
+#include <sys/prctl.h>
+#include <sys/signalfd.h>
+#include <sys/socket.h>
+#include <sys/timerfd.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "run/job/process.h"
+
+enum {
+    KILL_PAUSE_MS = 2,    /* between rounds of killing; doubled each time */
+    KILL_PAUSE_STEPS = 6, /* so often */
+    FOREIGN_ROUNDS = 3,   /* when only other users' processes are left: give up after so many */
+    GIVE_UP_MS = 5000,    /* after the deadline, or the first round when that is later */
+};
+
+struct guard {
+    struct guard_setup *setup;
+    struct guard_shared *shared;
+    int socket;
+    int signals;
+    int timer;
+    pid_t outer;
+    bool caller_died;
+    bool inner_died;
+    uint64_t alarmed_ns; /* outer: since when the inner one should be ending it */
+    uint64_t stopped_ns; /* inner: when the stop signal went out */
+    struct guard_ending ending;
+};
+
+uint64_t guard_now_ns(void)
+{
+    struct timespec now;
+    (void)clock_gettime(CLOCK_BOOTTIME, &now);
+    return (uint64_t)now.tv_sec * 1000000000u + (uint64_t)now.tv_nsec;
+}
+
+uint64_t guard_earlier(uint64_t ns, uint64_t ms)
+{
+    return ms < ns / NS_PER_MS ? ns - ms * NS_PER_MS : 0;
+}
+
+static uint64_t later(uint64_t ns, uint64_t ms)
+{
+    return ms < (UINT64_MAX - ns) / NS_PER_MS ? ns + ms * NS_PER_MS : UINT64_MAX;
+}
+
+void guard_give_reason(struct guard_shared *shared, enum job_end reason)
+{
+    int none = GUARD_NO_REASON;
+    pid_t command = atomic_load(&shared->command);
+    bool is_exiting = command > 0 && tree_is_exiting(command);
+    if (atomic_load(&shared->ended_ns) != 0 || atomic_load(&shared->reason) != GUARD_NO_REASON) {
+        return;
+    }
+    if (is_exiting) {
+        atomic_store(&shared->had_exited, true); /* first: another process may act on the reason at once */
+    }
+    (void)atomic_compare_exchange_strong(&shared->reason, &none, (int)reason);
+}
+
+uint64_t guard_kill_below(struct guard_ending *ending, struct guard_shared *shared, struct tree *tree,
+                          const struct cgroup *cgroup, pid_t root)
+{
+    uint64_t now = guard_now_ns();
+    if (ending->give_up_ns == 0) {
+        uint64_t deadline = atomic_load(&shared->deadline_ns);
+        ending->give_up_ns = later(deadline > now ? deadline : now, GIVE_UP_MS);
+    }
+    cgroup_kill(cgroup);
+    unsigned lived = tree_kill(tree, root);
+    unsigned round = ending->rounds++;
+    if (lived == 0) {
+        return 0;
+    }
+    if (now >= ending->give_up_ns || (lived == tree->foreign && round >= FOREIGN_ROUNDS)) {
+        atomic_store(&shared->survivors, lived);
+        return 0;
+    }
+    return later(guard_now_ns(), (uint64_t)KILL_PAUSE_MS << (round < KILL_PAUSE_STEPS ? round : KILL_PAUSE_STEPS));
+}
+
+/* ---- what both do ---- */
+
+/* Before there is anything to guard: without its eyes a guard must not let the command start. */
+static bool guard_open(struct guard *guard)
+{
+    sigset_t cues;
+    (void)sigemptyset(&cues);
+    (void)sigaddset(&cues, SIGCHLD);
+    (void)sigaddset(&cues, SIGHUP); /* the outer guard died */
+    guard->signals = signalfd(-1, &cues, SFD_CLOEXEC | SFD_NONBLOCK);
+    guard->timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
+    return guard->signals >= 0 && guard->timer >= 0;
+}
+
+static void guard_settle(const struct guard *guard)
+{
+    (void)setsid();
+    (void)!chdir("/");
+    process_hurry(0);
+    int nowhere = open("/dev/null", O_RDWR | O_CLOEXEC);
+    for (int file = 0; file <= STDERR_FILENO && nowhere >= 0; file++) {
+        (void)dup2(nowhere, file);
+    }
+    const struct guard_setup *setup = guard->setup;
+    const int kept[] = {guard->socket, guard->signals, guard->timer, setup->cgroup.kill, setup->options.held_fd};
+    process_close_but(kept, sizeof kept / sizeof kept[0]);
+    process_rename("baton-guard");
+}
+
+/* Relative, because libfaketime shifts absolute timers on every clock. It is set again if the process was held up in between. */
+void guard_set_timer(int timer, uint64_t at_ns)
+{
+    uint64_t now_ns;
+    do {
+        now_ns = guard_now_ns();
+        uint64_t left_ns = at_ns > now_ns ? at_ns - now_ns : 1; /* 0 would switch it off */
+        struct itimerspec next = {.it_value = {(time_t)(left_ns / 1000000000u), (long)(left_ns % 1000000000u)}};
+        (void)timerfd_settime(timer, 0, &next, NULL);
+    } while (guard_now_ns() - now_ns > 1000000);
+}
+
+/* Sleeps until there is something to look at, at the latest until `until_ns`. */
+static void guard_wait(struct guard *guard, uint64_t until_ns)
+{
+    guard_set_timer(guard->timer, MIN(until_ns, (uint64_t)INT64_MAX));
+    struct pollfd watched[] = {
+        {.fd = guard->signals, .events = POLLIN},
+        {.fd = guard->timer, .events = POLLIN},
+        {.fd = guard->caller_died ? -1 : guard->socket, .events = POLLIN},
+    };
+    (void)poll(watched, 3, -1);
+    char bytes[sizeof(struct signalfd_siginfo) * 4];
+    while (read(guard->signals, bytes, sizeof bytes) > 0) {
+    }
+    if (watched[2].revents != 0) {
+        ssize_t got;
+        while ((got = recv(guard->socket, bytes, sizeof bytes, MSG_DONTWAIT)) > 0) {
+        }
+        guard->caller_died = got == 0 || (errno != EAGAIN && errno != EINTR);
+    }
+}
+
+/* Both processes store the child's pid, since either may be frozen or killed before it runs again. */
+static pid_t guard_fork(_Atomic int *child)
+{
+    pid_t pid = fork();
+    if (pid >= 0) {
+        atomic_store(child, pid == 0 ? getpid() : pid);
+    }
+    return pid;
+}
+
+/* False: no child is left, so nothing is, since whatever is orphaned becomes ours. The command's status is stored before
+ * the command is reaped, so that it is not lost with this guard. */
+static bool guard_reap(struct guard *guard)
+{
+    struct guard_shared *shared = guard->shared;
+    siginfo_t child = {0};
+    while (waitid(P_ALL, 0, &child, WEXITED | WNOHANG | WNOWAIT | __WALL) == 0) {
+        pid_t pid = child.si_pid;
+        if (pid == 0) {
+            return true;
+        }
+        if (pid == atomic_load(&shared->command) && atomic_load(&shared->ended_ns) == 0) {
+            int status = child.si_code == CLD_EXITED ? child.si_status << 8 : child.si_status;
+            atomic_store(&shared->status, status);
+            atomic_store(&shared->ended_ns, guard_now_ns());
+        }
+        guard->inner_died = guard->inner_died || pid == atomic_load(&shared->inner);
+        (void)waitpid(pid, NULL, WNOHANG | __WALL);
+    }
+    return false;
+}
+
+static _Noreturn void guard_end(struct guard *guard)
+{
+    atomic_store(&guard->shared->over, true);
+    (void)cgroup_remove(&guard->setup->cgroup);
+    (void)send(guard->socket, "", 1, MSG_DONTWAIT | MSG_NOSIGNAL);
+    _exit(0);
+}
+
+/* Returns when to look again. */
+static uint64_t guard_kill(struct guard *guard)
+{
+    uint64_t next =
+        guard_kill_below(&guard->ending, guard->shared, &guard->setup->tree, &guard->setup->cgroup, getpid());
+    if (atomic_load(&guard->shared->survivors) > 0) {
+        guard_end(guard);
+    }
+    return next != 0 ? next : later(guard_now_ns(), KILL_PAUSE_MS); /* what is dead is to be reaped */
+}
+
+/* ---- the inner guard ---- */
+
+static bool inner_may_keep(const struct guard_shared *shared)
+{
+    return atomic_load(&shared->keeps_children) && atomic_load(&shared->reason) == GUARD_NO_REASON &&
+           WIFEXITED(atomic_load(&shared->status));
+}
+
+/* Why to stop it now; GUARD_NO_REASON: not yet, ask again at *wake. */
+static int inner_reason(const struct guard *guard, uint64_t now, uint64_t *wake)
+{
+    const struct job_options *options = &guard->setup->options;
+    const struct guard_shared *shared = guard->shared;
+    uint64_t ended_ns = atomic_load(&shared->ended_ns);
+    *wake = guard_earlier(atomic_load(&shared->deadline_ns), options->reap_ms + options->kill_after_ms);
+    if (now >= *wake) {
+        return JOB_DEADLINE;
+    }
+    if (atomic_load(&shared->stops) > 0 || guard->caller_died || getppid() != guard->outer) {
+        return JOB_STOPPED;
+    }
+    uint64_t end = ended_ns != 0                 ? later(ended_ns, inner_may_keep(shared) ? JOB_KEEP_MS : JOB_LINGER_MS)
+                   : options->max_runtime_ms > 0 ? later(atomic_load(&shared->started_ns), options->max_runtime_ms)
+                                                 : UINT64_MAX;
+    *wake = MIN(*wake, end);
+    return now < end ? GUARD_NO_REASON : ended_ns != 0 ? JOB_EXITED : JOB_MAX_RUNTIME;
+}
+
+static void inner_pass_signals(struct guard_shared *shared)
+{
+    uint64_t signals = atomic_exchange(&shared->signals, 0);
+    for (int number = 1; signals != 0 && number <= 64; number++) {
+        if ((signals >> (number - 1) & 1) != 0 && atomic_load(&shared->ended_ns) == 0) {
+            (void)kill(atomic_load(&shared->command), number); /* not reaped yet, so the number is its own */
+        }
+    }
+}
+
+static uint64_t inner_step(struct guard *guard, uint64_t now)
+{
+    struct guard_shared *shared = guard->shared;
+    struct tree *tree = &guard->setup->tree;
+    inner_pass_signals(shared);
+    if (guard->stopped_ns == 0) {
+        uint64_t wake;
+        int reason = inner_reason(guard, now, &wake);
+        if (reason == JOB_EXITED && inner_may_keep(shared)) {
+            atomic_store(&shared->kept, tree_count(tree, getpid()));
+            cgroup_dissolve(&guard->setup->cgroup);
+            guard_end(guard);
+        }
+        if (reason == GUARD_NO_REASON) {
+            return wake;
+        }
+        unsigned count = tree_count(tree, getpid()); /* first, since the command may exit while this reads /proc */
+        guard_give_reason(shared, (enum job_end)reason);
+        if (atomic_load(&shared->ended_ns) != 0) {
+            atomic_store(&shared->left_behind, count);
+        }
+        tree_signal(tree, guard->setup->options.stop_signal);
+        guard->stopped_ns = now;
+    }
+    uint64_t last_ns = guard_earlier(atomic_load(&shared->deadline_ns), guard->setup->options.reap_ms);
+    uint64_t kill_ns = MIN(later(guard->stopped_ns, guard->setup->options.kill_after_ms), last_ns);
+    return now < kill_ns && atomic_load(&shared->stops) < 2 ? kill_ns : guard_kill(guard);
+}
+
+static _Noreturn void inner_run(struct guard_setup *setup, pid_t outer)
+{
+    struct guard guard = {.setup = setup, .shared = setup->shared, .socket = setup->inner_socket, .outer = outer};
+    (void)prctl(PR_SET_CHILD_SUBREAPER, 1);
+    (void)prctl(PR_SET_PDEATHSIG, SIGHUP); /* a cue to look; getppid() tells */
+    atomic_store(&setup->shared->started_ns, guard_now_ns());
+    pid_t self = getpid();
+    uint64_t wake;
+    bool is_open = guard_open(&guard);
+    if (is_open && inner_reason(&guard, guard_now_ns(), &wake) == JOB_DEADLINE) {
+        guard_give_reason(setup->shared, JOB_LATE);
+        guard_end(&guard);
+    }
+    pid_t command = is_open ? guard_fork(&setup->shared->command) : -1;
+    if (command == 0) {
+        process_become(setup, self);
+    }
+    if (command < 0) {
+        atomic_store(&setup->shared->fork_error, errno);
+        guard_end(&guard);
+    }
+    guard_settle(&guard);
+    while (guard_reap(&guard)) {
+        guard_wait(&guard, inner_step(&guard, guard_now_ns()));
+    }
+    guard_end(&guard);
+}
+
+/* ---- the outer guard ---- */
+
+/* By when the inner guard must have ended it, if it can. */
+static uint64_t outer_limit(struct guard *guard, uint64_t now)
+{
+    const struct job_options *options = &guard->setup->options;
+    const struct guard_shared *shared = guard->shared;
+    uint64_t limit = guard_earlier(atomic_load(&shared->deadline_ns), options->reap_ms * 4 / 5);
+    uint64_t patience_ms = options->kill_after_ms + 2 * options->reap_ms;
+    if (guard->alarmed_ns == 0 && (guard->caller_died || atomic_load(&shared->stops) > 0)) {
+        guard->alarmed_ns = now;
+    }
+    if (guard->alarmed_ns != 0) {
+        limit = MIN(limit, later(guard->alarmed_ns, patience_ms));
+    }
+    if (options->max_runtime_ms > 0) {
+        uint64_t end = later(atomic_load(&shared->started_ns), options->max_runtime_ms);
+        limit = MIN(limit, later(end, JOB_LINGER_MS + patience_ms));
+    }
+    return guard->inner_died ? 0 : limit;
+}
+
+static uint64_t outer_step(struct guard *guard, uint64_t now)
+{
+    uint64_t limit = outer_limit(guard, now);
+    if (now < limit) {
+        return limit;
+    }
+    if (!guard->inner_died) {
+        guard_give_reason(guard->shared, atomic_load(&guard->shared->stops) > 0 ? JOB_STOPPED : JOB_DEADLINE);
+    }
+    return guard_kill(guard);
+}
+
+void guard_run(struct guard_setup *setup)
+{
+    struct guard guard = {.setup = setup, .shared = setup->shared, .socket = setup->outer_socket};
+    (void)signal(SIGCHLD, SIG_DFL); /* ignored, it would hide how children ended */
+    (void)close(setup->caller_ends[0]);
+    (void)close(setup->caller_ends[1]);
+    (void)prctl(PR_SET_CHILD_SUBREAPER, 1);
+    atomic_store(&setup->shared->started_ns, guard_now_ns()); /* until the inner one knows better */
+    pid_t self = getpid();
+    pid_t inner = guard_open(&guard) ? guard_fork(&setup->shared->inner) : -1;
+    if (inner == 0) {
+        inner_run(setup, self);
+    }
+    if (inner < 0) {
+        atomic_store(&setup->shared->fork_error, errno);
+        guard_end(&guard);
+    }
+    guard_settle(&guard);
+    while (guard_reap(&guard) && !(guard.inner_died && atomic_load(&guard.shared->over))) {
+        guard_wait(&guard, outer_step(&guard, guard_now_ns()));
+    }
+    guard_end(&guard);
+}

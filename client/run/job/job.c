@@ -1,0 +1,346 @@
+/* The caller's side: it starts the outer guard, tells both guards what it is told, and is the last one to end the job when
+ * neither of them could. */
+#include "run/job/job.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/epoll.h>
+#include <sys/mman.h>
+#include <sys/socket.h>
+#include <sys/timerfd.h>
+#include <sys/wait.h>
+#include <unistd.h>
+
+#include "run/job/guard.h"
+
+enum { CGROUP_PATIENCE_MS = 1000, CGROUP_PAUSE_MS = 5, STATUS_PATIENCE_MS = 1000 };
+
+struct job {
+    struct guard_shared *shared;
+    struct tree tree;
+    struct cgroup cgroup;
+    pid_t outer;
+    int outer_socket;
+    int inner_socket;
+    int timer;
+    int events; /* epoll over the three */
+    struct guard_ending ending;
+    uint64_t reap_ms;
+    uint64_t status_until_ns; /* 0: the guards were not woken for the status */
+};
+
+static void note_file(void *context, int file)
+{
+    struct job_heritage *heritage = context;
+    if (file < JOB_FILES) {
+        heritage->files[file / 64] |= (uint64_t)1 << (file % 64);
+    }
+}
+
+void job_heritage_get(struct job_heritage *heritage)
+{
+    *heritage = (struct job_heritage){0};
+    (void)sigemptyset(&heritage->ignored);
+    (void)pthread_sigmask(SIG_SETMASK, NULL, &heritage->blocked);
+    for (int number = 1; number < NSIG; number++) {
+        struct sigaction action;
+        if (sigaction(number, NULL, &action) == 0 && action.sa_handler == SIG_IGN) {
+            (void)sigaddset(&heritage->ignored, number);
+        }
+    }
+    if (!tree_each_number("/proc/self/fd", note_file, heritage)) {
+        memset(heritage->files, 0xff, sizeof heritage->files); /* better one too many than one too few */
+    }
+}
+
+static void job_close_file(int *file)
+{
+    if (*file >= 0) {
+        (void)close(*file);
+    }
+    *file = -1;
+}
+
+static void job_free(struct job *job)
+{
+    job_close_file(&job->outer_socket);
+    job_close_file(&job->inner_socket);
+    job_close_file(&job->timer);
+    job_close_file(&job->events);
+    cgroup_close(&job->cgroup);
+    tree_close(&job->tree);
+    if (job->shared != NULL) {
+        (void)munmap(job->shared, sizeof *job->shared);
+    }
+    free(job);
+}
+
+/* ---- start ---- */
+
+/* The caller's last word comes after both guards'. */
+static uint64_t job_last_ns(const struct job *job)
+{
+    return guard_earlier(atomic_load(&job->shared->deadline_ns), job->reap_ms * 3 / 5);
+}
+
+static bool job_watch(const struct job *job, int file)
+{
+    struct epoll_event event = {.events = EPOLLIN, .data = {.fd = file}};
+    return file >= 0 && epoll_ctl(job->events, EPOLL_CTL_ADD, file, &event) == 0;
+}
+
+/* False: errno says why. The guards' ends of the sockets go into `setup`. */
+static bool job_open(struct job *job, struct guard_setup *setup)
+{
+    int outer[2] = {-1, -1};
+    int inner[2] = {-1, -1};
+    void *memory = mmap(NULL, sizeof *job->shared, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    job->shared = memory == MAP_FAILED ? NULL : memory;
+    if (job->shared == NULL || !tree_open(&job->tree) ||
+        socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, outer) != 0) {
+        return false;
+    }
+    job->outer_socket = outer[0];
+    setup->outer_socket = outer[1];
+    if (socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, inner) != 0) {
+        return false;
+    }
+    job->inner_socket = inner[0];
+    setup->inner_socket = inner[1];
+    job->timer = timerfd_create(CLOCK_BOOTTIME, TFD_CLOEXEC | TFD_NONBLOCK);
+    job->events = epoll_create1(EPOLL_CLOEXEC);
+    return job->events >= 0 && job_watch(job, job->timer) && job_watch(job, job->outer_socket) &&
+           job_watch(job, job->inner_socket);
+}
+
+static bool job_fork(struct job *job, struct guard_setup *setup)
+{
+    sigset_t all;
+    sigset_t before;
+    setup->shared = job->shared;
+    setup->tree = job->tree;
+    setup->cgroup = job->cgroup;
+    setup->caller_ends[0] = job->outer_socket;
+    setup->caller_ends[1] = job->inner_socket;
+    (void)sigfillset(&all);
+    (void)pthread_sigmask(SIG_SETMASK, &all, &before);
+    job->outer = fork();
+    if (job->outer == 0) {
+        guard_run(setup);
+    }
+    int error = errno;
+    (void)pthread_sigmask(SIG_SETMASK, &before, NULL);
+    errno = error;
+    return job->outer > 0;
+}
+
+struct job *job_start(const struct job_options *options, struct job_result *result)
+{
+    struct guard_setup setup = {.options = *options, .outer_socket = -1, .inner_socket = -1};
+    *result = (struct job_result){.end = JOB_NO_PROCESS, .error = ENOMEM};
+    struct job *job = calloc(1, sizeof *job);
+    if (job == NULL) {
+        return NULL;
+    }
+    job->outer_socket = job->inner_socket = job->timer = job->events = -1;
+    cgroup_open(&job->cgroup);
+    setup.options.reap_ms = job->reap_ms = options->reap_ms > 0 ? options->reap_ms : JOB_REAP_MS;
+    setup.options.stop_signal = options->stop_signal > 0 ? options->stop_signal : SIGTERM;
+    bool started = job_open(job, &setup);
+    if (started) {
+        atomic_store(&job->shared->deadline_ns, options->deadline_ns);
+        atomic_store(&job->shared->reason, GUARD_NO_REASON);
+        atomic_store(&job->shared->keeps_children, options->keeps_children);
+        started = job_fork(job, &setup);
+    }
+    result->error = errno;
+    job_close_file(&setup.outer_socket);
+    job_close_file(&setup.inner_socket);
+    if (!started) {
+        job_free(job);
+        return NULL;
+    }
+    guard_set_timer(job->timer, job_last_ns(job));
+    return job;
+}
+
+/* ---- while it runs ---- */
+
+int job_fd(const struct job *job)
+{
+    return job->events;
+}
+
+/* "Look at what is shared." When the socket is full, it was said already. */
+static void job_wake(const struct job *job)
+{
+    int error = errno;
+    (void)send(job->inner_socket, "", 1, MSG_DONTWAIT | MSG_NOSIGNAL);
+    (void)send(job->outer_socket, "", 1, MSG_DONTWAIT | MSG_NOSIGNAL);
+    errno = error;
+}
+
+void job_extend(struct job *job, uint64_t deadline_ns)
+{
+    if (atomic_exchange(&job->shared->deadline_ns, deadline_ns) > deadline_ns) {
+        job_wake(job); /* a later one they find out when the earlier one has come */
+        guard_set_timer(job->timer, job_last_ns(job));
+    }
+}
+
+void job_stop(struct job *job)
+{
+    (void)atomic_fetch_add(&job->shared->stops, 1);
+    job_wake(job);
+}
+
+void job_keep_nothing(struct job *job)
+{
+    atomic_store(&job->shared->keeps_children, false);
+}
+
+void job_signal(struct job *job, int number)
+{
+    if (number >= 1 && number <= 64) {
+        (void)atomic_fetch_or(&job->shared->signals, (uint64_t)1 << (number - 1));
+        job_wake(job);
+    }
+}
+
+/* ---- the end ---- */
+
+/* True: the guard at the other side is dead. From then on its socket would always be readable. */
+static bool job_hear(const struct job *job, int socket)
+{
+    char bytes[64];
+    ssize_t got;
+    while ((got = recv(socket, bytes, sizeof bytes, MSG_DONTWAIT)) > 0) {
+    }
+    bool died = got == 0 || (errno != EAGAIN && errno != EINTR);
+    if (died) {
+        (void)epoll_ctl(job->events, EPOLL_CTL_DEL, socket, NULL);
+    }
+    return died;
+}
+
+static void job_judge(const struct job *job, struct job_result *result)
+{
+    const struct guard_shared *shared = job->shared;
+    uint64_t ended_ns = atomic_load(&shared->ended_ns);
+    int status = atomic_load(&shared->status);
+    int reason = atomic_load(&shared->reason);
+    *result = (struct job_result){
+        .left_behind = atomic_load(&shared->left_behind),
+        .kept = atomic_load(&shared->kept),
+        .survivors = atomic_load(&shared->survivors),
+        .duration_ms = ((ended_ns != 0 ? ended_ns : guard_now_ns()) - atomic_load(&shared->started_ns)) / NS_PER_MS,
+        .exit_code = ended_ns != 0 && WIFEXITED(status) ? WEXITSTATUS(status) : -1,
+        .signal = ended_ns != 0 && WIFSIGNALED(status) ? WTERMSIG(status) : 0,
+    };
+    if (atomic_load(&shared->fork_error) != 0) {
+        result->end = JOB_NO_PROCESS;
+        result->error = atomic_load(&shared->fork_error);
+    } else if (atomic_load(&shared->directory_error) != 0) {
+        result->end = JOB_NO_DIRECTORY;
+        result->error = atomic_load(&shared->directory_error);
+    } else if (atomic_load(&shared->exec_error) != 0) {
+        result->error = atomic_load(&shared->exec_error);
+        result->end = result->error == ENOENT ? JOB_NOT_FOUND : JOB_NOT_EXECUTABLE;
+    } else if (reason != GUARD_NO_REASON && !(ended_ns != 0 && atomic_load(&shared->had_exited))) {
+        result->end = (enum job_end)reason;
+    } else if (!atomic_load(&shared->over)) {
+        result->end = JOB_UNGUARDED;
+    } else if (ended_ns == 0) { /* the inner guard was killed before it could tell which one the command is */
+        result->end = JOB_SIGNALLED;
+        result->signal = SIGKILL;
+    } else {
+        result->end = WIFSIGNALED(status) ? JOB_SIGNALLED : JOB_EXITED;
+    }
+}
+
+/* Only a guard can reap the command. If that had exited by itself, the frozen `guard` gets a moment to record its
+ * status. Nothing else of the job is alive by now. */
+static bool job_awaits_status(struct job *job, pid_t guard)
+{
+    if (!atomic_load(&job->shared->had_exited) || atomic_load(&job->shared->ended_ns) != 0) {
+        return false;
+    }
+    if (job->status_until_ns == 0) {
+        job->status_until_ns = guard_now_ns() + (uint64_t)STATUS_PATIENCE_MS * NS_PER_MS;
+        (void)kill(guard, SIGCONT);
+    }
+    guard_set_timer(job->timer, job->status_until_ns);
+    return guard_now_ns() < job->status_until_ns;
+}
+
+/* The deadline is here, and neither guard has ended it: both are frozen, or the outer one is dead and the inner one frozen.
+ * Whichever is left stays the parent of the rest until nothing of that lives. */
+static void job_end_it(struct job *job, bool outer_died)
+{
+    pid_t root = outer_died ? atomic_load(&job->shared->inner) : job->outer;
+    guard_give_reason(job->shared, JOB_DEADLINE);
+    if (root == 0) { /* the inner guard has not run yet, and will find it too late to start the command */
+        atomic_store(&job->shared->over, true);
+        return;
+    }
+    uint64_t next = guard_kill_below(&job->ending, job->shared, &job->tree, &job->cgroup, root);
+    if (next != 0) {
+        guard_set_timer(job->timer, next);
+        return;
+    }
+    if (job_awaits_status(job, root)) {
+        return;
+    }
+    (void)kill(root, SIGKILL);
+    atomic_store(&job->shared->over, true);
+}
+
+/* Both guards are dead, so nobody is above what is left. Only a cgroup can still end it, and tell that it has ended; without
+ * one there is nothing to wait for. */
+static bool job_is_abandoned(struct job *job)
+{
+    uint64_t now = guard_now_ns();
+    if (job->ending.give_up_ns == 0) {
+        job->ending.give_up_ns = now + (uint64_t)CGROUP_PATIENCE_MS * NS_PER_MS;
+    }
+    cgroup_kill(&job->cgroup);
+    if (cgroup_remove(&job->cgroup)) {
+        atomic_store(&job->shared->over, true);
+        return true;
+    }
+    guard_set_timer(job->timer, now + (uint64_t)CGROUP_PAUSE_MS * NS_PER_MS);
+    return job->cgroup.kill < 0 || now >= job->ending.give_up_ns;
+}
+
+bool job_poll(struct job *job, struct job_result *result)
+{
+    bool outer_died = job_hear(job, job->outer_socket);
+    bool inner_died = job_hear(job, job->inner_socket);
+    bool over = atomic_load(&job->shared->over);
+    if (over) {
+        /* a guard has seen to it */
+    } else if (outer_died && inner_died) {
+        over = job_is_abandoned(job);
+    } else if (guard_now_ns() >= job_last_ns(job)) {
+        job_end_it(job, outer_died);
+        over = atomic_load(&job->shared->over);
+    } else {
+        guard_set_timer(job->timer, job_last_ns(job));
+    }
+    if (!over) {
+        return false;
+    }
+    /* The guards have nothing left to do. Either may be frozen, by somebody or by the other, which was about to kill it. */
+    if (!inner_died && atomic_load(&job->shared->inner) > 0) {
+        (void)kill(atomic_load(&job->shared->inner),
+                   SIGKILL); /* the number is its own until the outer one has reaped it */
+    }
+    if (waitpid(job->outer, NULL, WNOHANG) == 0) { /* the agent may have reaped it, with all its other children */
+        (void)kill(job->outer, SIGKILL);
+        (void)waitpid(job->outer, NULL, 0);
+    }
+    job_judge(job, result);
+    job_free(job);
+    return true;
+}

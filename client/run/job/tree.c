@@ -1,0 +1,357 @@
+#include "run/job/tree.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <signal.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <sys/param.h>
+#include <sys/resource.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+enum {
+    CAPACITY_AT_FIRST = 1 << 14, /* doubled when there are more processes */
+    HIGHEST_PRIORITY = -20,
+    FLAG_EXITING = 4,   /* PF_EXITING in the flags of /proc/PID/stat */
+    FREEZE_ROUNDS = 16, /* something that forks faster than it is frozen is killed all the same, and looked at again */
+};
+
+struct tree_process {
+    pid_t pid;
+    pid_t parent;
+    bool below;  /* the root */
+    bool placed; /* `below` is known */
+    bool frozen; /* by us, or it can't be */
+};
+
+static bool look_open(struct tree_look *look)
+{
+    size_t size = CAPACITY_AT_FIRST * sizeof *look->processes;
+    void *memory = mmap(NULL, size, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    *look = (struct tree_look){.processes = memory == MAP_FAILED ? NULL : memory, .capacity = CAPACITY_AT_FIRST};
+    return look->processes != NULL;
+}
+
+static void look_close(struct tree_look *look)
+{
+    if (look->processes != NULL) {
+        (void)munmap(look->processes, look->capacity * sizeof *look->processes);
+    }
+    *look = (struct tree_look){0};
+}
+
+bool tree_open(struct tree *tree)
+{
+    *tree = (struct tree){0};
+    if (access("/proc/self", R_OK) != 0) {
+        return false;
+    }
+    if (!look_open(&tree->now) || !look_open(&tree->before)) {
+        tree_close(tree);
+        errno = ENOMEM;
+        return false;
+    }
+    return true;
+}
+
+void tree_close(struct tree *tree)
+{
+    look_close(&tree->now);
+    look_close(&tree->before);
+}
+
+/* ---- one look at /proc ---- */
+
+struct directory_entry { /* as getdents64 gives them; opendir would need malloc */
+    uint64_t inode;
+    int64_t offset;
+    uint16_t length;
+    uint8_t type;
+    char name[];
+};
+
+static int number_of(const char *name)
+{
+    int number = 0;
+    for (const char *digit = name; *digit != 0; digit++) {
+        if (*digit < '0' || *digit > '9' || number > (INT32_MAX - 9) / 10) {
+            return -1;
+        }
+        number = number * 10 + (*digit - '0');
+    }
+    return name[0] == 0 ? -1 : number;
+}
+
+bool tree_each_number(const char *directory, void (*each)(void *context, int number), void *context)
+{
+    _Alignas(struct directory_entry) char entries[16384];
+    int file = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    if (file < 0) {
+        return false;
+    }
+    long got;
+    while ((got = syscall(SYS_getdents64, file, entries, sizeof entries)) > 0) {
+        for (long at = 0; at < got;) {
+            const struct directory_entry *entry = (const struct directory_entry *)(entries + at);
+            int number = number_of(entry->name);
+            if (number >= 0 && number != file) {
+                each(context, number);
+            }
+            at += entry->length;
+        }
+    }
+    (void)close(file);
+    return got == 0;
+}
+
+/* Opens /proc/PID; snprintf isn't safe here. */
+static int process_open(pid_t pid)
+{
+    char path[32] = "/proc/";
+    char digits[12];
+    int count = 0;
+    do {
+        digits[count++] = (char)('0' + pid % 10);
+        pid /= 10;
+    } while (pid > 0);
+    for (int i = 0; i < count; i++) {
+        path[6 + i] = digits[count - 1 - i];
+    }
+    return open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+}
+
+struct process_stat {
+    char state; /* 0: the process is gone */
+    char name[TREE_NAME_BYTES];
+    long parent;
+    long group;
+    unsigned long flags;
+    long threads; /* a process whose first thread has ended looks like a zombie while the others run */
+};
+
+/* `directory` is an open /proc/PID. */
+static struct process_stat stat_of(int directory)
+{
+    char text[1024];
+    struct process_stat stat = {0};
+    int file = openat(directory, "stat", O_RDONLY | O_CLOEXEC);
+    if (file < 0) {
+        return stat;
+    }
+    ssize_t got = read(file, text, sizeof text - 1);
+    (void)close(file);
+    text[got > 0 ? got : 0] = 0;
+    /* "PID (NAME) STATE PARENT …": the name may hold anything, the rest holds no bracket. */
+    const char *name = strchr(text, '(');
+    const char *field = strrchr(text, ')');
+    if (name != NULL && field != NULL && name < field) {
+        memcpy(stat.name, name + 1, MIN((size_t)(field - name - 1), sizeof stat.name - 1));
+    }
+    field = field != NULL ? strchr(field, ' ') : NULL;
+    for (int number = 3; field != NULL && number <= 20; number++, field = strchr(field + 1, ' ')) {
+        stat.state = number == 3 ? field[1] : stat.state;
+        stat.parent = number == 4 ? strtol(field, NULL, 10) : stat.parent;
+        stat.group = number == 5 ? strtol(field, NULL, 10) : stat.group;
+        stat.flags = number == 9 ? strtoul(field, NULL, 10) : stat.flags;
+        stat.threads = number == 20 ? strtol(field, NULL, 10) : stat.threads;
+    }
+    return stat;
+}
+
+static bool has_ended(const struct process_stat *stat)
+{
+    return stat->state == 0 || stat->state == 'X' || (stat->state == 'Z' && stat->threads <= 1);
+}
+
+/* 0 when it has ended, reaped or not. */
+static pid_t parent_of(int directory)
+{
+    struct process_stat stat = stat_of(directory);
+    return has_ended(&stat) ? 0 : (pid_t)stat.parent;
+}
+
+static struct process_stat stat_by_number(pid_t pid)
+{
+    int directory = process_open(pid);
+    if (directory < 0) {
+        return (struct process_stat){0};
+    }
+    struct process_stat stat = stat_of(directory);
+    (void)close(directory);
+    return stat;
+}
+
+bool tree_is_exiting(pid_t pid)
+{
+    struct process_stat stat = stat_by_number(pid);
+    return stat.state != 0 && (has_ended(&stat) || ((stat.flags & FLAG_EXITING) != 0 && stat.threads <= 1));
+}
+
+pid_t tree_group_of(pid_t pid)
+{
+    struct process_stat stat = stat_by_number(pid);
+    return has_ended(&stat) ? 0 : (pid_t)stat.group;
+}
+
+pid_t tree_parent_of(pid_t pid, char name[TREE_NAME_BYTES])
+{
+    struct process_stat stat = stat_by_number(pid);
+    memcpy(name, stat.name, sizeof stat.name);
+    return (pid_t)stat.parent;
+}
+
+static bool look_grow(struct tree_look *look)
+{
+    size_t size = look->capacity * sizeof *look->processes;
+    void *memory = mremap(look->processes, size, 2 * size, MREMAP_MAYMOVE);
+    if (memory == MAP_FAILED) {
+        return false;
+    }
+    look->processes = memory;
+    look->capacity *= 2;
+    return true;
+}
+
+static void look_add(void *context, int number)
+{
+    struct tree_look *look = context;
+    struct process_stat stat = stat_by_number(number);
+    pid_t parent = has_ended(&stat) ? 0 : (pid_t)stat.parent;
+    if (parent > 0 && (look->count < look->capacity || look_grow(look))) {
+        look->processes[look->count++] = (struct tree_process){.pid = number, .parent = parent};
+    }
+}
+
+/* /proc lists them in ascending order. */
+static struct tree_process *look_find(const struct tree_look *look, pid_t pid)
+{
+    size_t from = 0;
+    size_t to = look->count;
+    while (from < to) {
+        size_t middle = from + (to - from) / 2;
+        if (look->processes[middle].pid < pid) {
+            from = middle + 1;
+        } else {
+            to = middle;
+        }
+    }
+    return from < look->count && look->processes[from].pid == pid ? &look->processes[from] : NULL;
+}
+
+/* Up to the first whose place is known, then the same way again, marking. A number that was reused while /proc was read
+ * could make a circle; the marks of the first way end it. */
+static void look_place(const struct tree_look *look, pid_t root, struct tree_process *process)
+{
+    struct tree_process *at = process;
+    while (at != NULL && !at->placed && at->parent != root) {
+        at->placed = true;
+        at = look_find(look, at->parent);
+    }
+    if (at == NULL || (at->placed && !at->below)) {
+        return;
+    }
+    at->placed = true;
+    at->below = true;
+    for (; process != at; process = look_find(look, process->parent)) {
+        process->below = true;
+    }
+}
+
+unsigned tree_count(struct tree *tree, pid_t root)
+{
+    struct tree_look reused = tree->before;
+    tree->before = tree->now;
+    tree->now = reused;
+    struct tree_look *look = &tree->now;
+    look->count = 0;
+    (void)tree_each_number("/proc", look_add, look);
+    unsigned below = 0;
+    for (size_t i = 0; i < look->count; i++) {
+        look_place(look, root, &look->processes[i]);
+        below += look->processes[i].below;
+    }
+    return below;
+}
+
+/* ---- signals ---- */
+
+/* To this process and no other that has its number now: it has to have the parent that was seen, or this
+ * subreaper if that has died since. */
+static bool process_signal(const struct tree_process *process, int number)
+{
+    int directory = process_open(process->pid);
+    if (directory < 0) {
+        return false;
+    }
+    bool sent = false;
+    int error = ESRCH;
+    pid_t parent = parent_of(directory);
+    if (parent == process->parent || parent == getpid()) {
+        sent = syscall(SYS_pidfd_send_signal, directory, number, NULL, 0) == 0;
+        if (!sent && errno != EPERM && errno != ESRCH) { /* a kernel before 5.1, or a sandbox that doesn't know it */
+            sent = kill(process->pid, number) == 0;
+        }
+        error = errno;
+    }
+    (void)close(directory);
+    errno = error;
+    return sent;
+}
+
+void process_hurry(pid_t pid)
+{
+    (void)setpriority(PRIO_PROCESS, (id_t)pid, HIGHEST_PRIORITY);
+}
+
+void tree_signal(const struct tree *tree, int number)
+{
+    for (size_t i = 0; i < tree->now.count; i++) {
+        const struct tree_process *process = &tree->now.processes[i];
+        if (process->below && process_signal(process, number)) {
+            (void)process_signal(process, SIGCONT);
+        }
+    }
+}
+
+/* Freezes what this look found and those before hadn't; false when there was no such process. */
+static bool tree_freeze(struct tree *tree)
+{
+    bool any = false;
+    for (size_t i = 0; i < tree->now.count; i++) {
+        struct tree_process *process = &tree->now.processes[i];
+        if (process->below) {
+            const struct tree_process *known = look_find(&tree->before, process->pid);
+            process->frozen = known != NULL && known->frozen && known->parent == process->parent;
+            any = any || !process->frozen;
+            if (!process->frozen) {
+                (void)process_signal(process, SIGSTOP);
+                process_hurry(process->pid); /* frozen: the number is still its own */
+                process->frozen = true;
+            }
+        }
+    }
+    return any;
+}
+
+unsigned tree_kill(struct tree *tree, pid_t root)
+{
+    unsigned lived = 0;
+    tree->now.count = 0; /* what an earlier call froze may have been woken since */
+    for (int round = 0; round < FREEZE_ROUNDS; round++) {
+        lived = tree_count(tree, root);
+        if (!tree_freeze(tree)) {
+            break;
+        }
+    }
+    tree->foreign = 0;
+    for (size_t i = 0; i < tree->now.count; i++) {
+        errno = 0;
+        if (tree->now.processes[i].below && !process_signal(&tree->now.processes[i], SIGKILL)) {
+            tree->foreign += errno == EPERM;
+        }
+    }
+    return lived;
+}

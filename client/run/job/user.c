@@ -1,0 +1,174 @@
+#include "run/job/user.h"
+
+#include <errno.h>
+#include <grp.h>
+#include <linux/capability.h>
+#include <pwd.h>
+#include <shadow.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/prctl.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { DAY_S = 86400, USUAL_GROUPS = 256 };
+
+struct account {
+    struct passwd entry;
+    char strings[16384];
+};
+
+/* By name or numeric id; points into `account`. NULL: there is none, or else errno says why it is unknown. */
+static const struct passwd *user_find_account(const char *name, struct account *account)
+{
+    struct passwd *found = NULL;
+    errno = getpwnam_r(name, &account->entry, account->strings, sizeof account->strings, &found);
+    if (found != NULL || name[0] == 0 || name[strspn(name, "0123456789")] != 0) {
+        return found;
+    }
+    unsigned long long id = strtoull(name, NULL, 10);
+    errno =
+        id < UINT32_MAX ? getpwuid_r((uid_t)id, &account->entry, account->strings, sizeof account->strings, &found) : 0;
+    return found;
+}
+
+/* Without CAP_KILL the guards couldn't stop the command when its lock ends. */
+static bool may_switch_user(void)
+{
+    const uint32_t needed = 1u << CAP_SETUID | 1u << CAP_SETGID | 1u << CAP_KILL;
+    struct __user_cap_header_struct header = {.version = _LINUX_CAPABILITY_VERSION_3};
+    struct __user_cap_data_struct sets[_LINUX_CAPABILITY_U32S_3] = {{0}};
+    return geteuid() == 0 && syscall(SYS_capget, &header, sets) == 0 && (sets[0].effective & needed) == needed;
+}
+
+/* Asks once in the usual case, since each question may go to a directory server. */
+static bool groups_load(struct user *user)
+{
+    user->group_count = USUAL_GROUPS;
+    for (int room = 0; room < user->group_count;) {
+        room = user->group_count;
+        free(user->groups);
+        user->groups = calloc((size_t)room, sizeof *user->groups);
+        if (user->groups != NULL && getgrouplist(user->name, user->gid, user->groups, &user->group_count) >= 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* The caller's commands keep the groups of this process, so they need no directory server. */
+static bool groups_inherit(struct user *user)
+{
+    int count = getgroups(0, NULL);
+    user->group_count = count + 1;
+    user->groups = count >= 0 ? calloc((size_t)user->group_count, sizeof *user->groups) : NULL;
+    if (user->groups == NULL) {
+        return false;
+    }
+    user->groups[0] = getegid();
+    return getgroups(count, user->groups + 1) == count;
+}
+
+/* Keeps errno. */
+static void explain_lookup(const char *name, char *why, size_t why_size)
+{
+    int error = errno;
+    (void)snprintf(why, why_size, "the account of \"%.60s\" can't be loaded: %s", name,
+                   error == ETIMEDOUT ? "getent does not answer; check this host's directory service"
+                                      : strerror(error));
+    errno = error;
+}
+
+struct user *user_open(const char *name, char *why, size_t why_size)
+{
+    struct account storage;
+    const struct passwd *account = user_find_account(name, &storage);
+    if (account == NULL && errno != 0 && errno != ENOENT && errno != ESRCH) {
+        explain_lookup(name, why, why_size);
+        return NULL;
+    }
+    if (account == NULL) {
+        (void)snprintf(why, why_size, "there is no user \"%.60s\" on this host", name);
+        return NULL;
+    }
+    bool is_caller = account->pw_uid == geteuid();
+    if (!is_caller && !may_switch_user()) {
+        (void)snprintf(why, why_size,
+                       "not permitted to run commands as \"%.60s\": baton must run as root, with CAP_SETUID, "
+                       "CAP_SETGID and CAP_KILL",
+                       name);
+        return NULL;
+    }
+    struct user *user = malloc(sizeof *user);
+    if (user != NULL) {
+        *user = (struct user){.uid = account->pw_uid,
+                              .gid = account->pw_gid,
+                              .is_caller = is_caller,
+                              .name = strdup(account->pw_name),
+                              .home = strdup(account->pw_dir)};
+    }
+    if (user == NULL || user->name == NULL || user->home == NULL || !(is_caller ? groups_inherit : groups_load)(user)) {
+        explain_lookup(name, why, why_size);
+        user_close(user);
+        return NULL;
+    }
+    return user;
+}
+
+void user_close(struct user *user)
+{
+    if (user != NULL) {
+        free(user->groups);
+        free(user->name);
+        free(user->home);
+        free(user);
+    }
+}
+
+bool user_has_expired(const struct user *user, char *why, size_t why_size)
+{
+    struct spwd entry;
+    struct spwd *found = NULL;
+    char strings[4096];
+    if (user == NULL || getspnam_r(user->name, &entry, strings, sizeof strings, &found) != 0 || found == NULL) {
+        return false;
+    }
+    explicit_bzero(strings, sizeof strings); /* the password's hash */
+    long today = (long)(time(NULL) / DAY_S);
+    bool is_account = entry.sp_expire >= 0 && today >= entry.sp_expire;
+    bool is_password =
+        entry.sp_lstchg == 0 || (entry.sp_lstchg > 0 && entry.sp_max >= 0 && today - entry.sp_lstchg > entry.sp_max);
+    if (is_account || is_password) {
+        (void)snprintf(why, why_size, "the %s of \"%.60s\" has expired on this host",
+                       is_account ? "account" : "password", user->name);
+    }
+    return is_account || is_password;
+}
+
+bool user_become(const struct user *user)
+{
+    if (user->is_caller) {
+        return true;
+    }
+    (void)prctl(PR_CAP_AMBIENT, PR_CAP_AMBIENT_CLEAR_ALL, 0, 0, 0); /* secure bits can make setresuid keep them */
+    return setgroups((size_t)user->group_count, user->groups) == 0 && setresgid(user->gid, user->gid, user->gid) == 0 &&
+           setresuid(user->uid, user->uid, user->uid) == 0;
+}
+
+bool user_may_access(const struct user *user, const char *path, int access)
+{
+    struct stat file;
+    if (stat(path, &file) != 0) {
+        return false;
+    }
+    bool is_member = false;
+    for (int i = 0; i < user->group_count; i++) {
+        is_member = is_member || user->groups[i] == file.st_gid;
+    }
+    unsigned shift = file.st_uid == user->uid ? 6 : is_member ? 3 : 0;
+    return user->uid == 0 || (file.st_mode >> shift & (unsigned)access) != 0;
+}

@@ -1,0 +1,73 @@
+/* The CronJob controller names a Job CRONJOB-MINUTES, the planned time in minutes since 1970. A pod cannot see who created its
+ * Job, and people number manual Jobs too (x-manual-1, x-20261226, x-1798253327), so only a plausible time counts as planned. */
+#include "run/kubernetes_job.h"
+
+#include <stdlib.h>
+#include <string.h>
+
+#include "shared/system/errors.h"
+
+enum {
+    MINUTE_S = 60,
+    AHEAD_MINUTES = 60,           /* the node's clock may be behind the controller's */
+    LATE_MINUTES = 366 * 24 * 60, /* a Job may be suspended, or start long after a missed firing */
+    NAME_BYTES = 63,              /* as a label value */
+};
+
+static bool is_job_name(const char *name)
+{
+    size_t length = strspn(name, "abcdefghijklmnopqrstuvwxyz0123456789-.");
+    return length > 0 && length <= NAME_BYTES && name[length] == 0;
+}
+
+/* False: the Job is a manual one. */
+static bool planned_time(const char *name, int64_t *planned_s)
+{
+    const char *dash = strrchr(name, '-');
+    if (dash == NULL || dash[1] < '1' || dash[1] > '9') {
+        return false;
+    }
+    char *end;
+    long long minutes = strtoll(dash + 1, &end, 10);
+    long long now_minutes = (long long)(run_wall_ms() / RUN_SECOND_MS / MINUTE_S);
+    if (*end != 0 || minutes > now_minutes + AHEAD_MINUTES || minutes < now_minutes - LATE_MINUTES) {
+        return false;
+    }
+    *planned_s = minutes * MINUTE_S;
+    return true;
+}
+
+/* A manual Job has the same command line as the scheduled ones, and must run without using up one of their firings. */
+static void take_plain_lock(struct run_options *options)
+{
+    struct spec *spec = &options->spec;
+    options->occurrence = spec->cron = spec->every = spec->timezone = NULL;
+    options->standby = options->keeps_timetable = spec->has_window = spec->has_attempts = false;
+    spec->retry_delay_ms = spec->retry > 0 ? spec->retry_delay_ms : 0;
+}
+
+bool kubernetes_job_apply(struct run_options *options)
+{
+    const char *name = options->kubernetes_job;
+    if (name == NULL) {
+        return true;
+    }
+    if (!is_job_name(name)) {
+        command_complain("--kubernetes-job \"%.100s\" is not the name of a Job: set BATON_KUBERNETES_JOB from the pod "
+                         "label job-name",
+                         name);
+        return false;
+    }
+    if (options->occurrence != NULL) {
+        command_complain("--kubernetes-job and --occurrence both name the firing: remove one");
+        return false;
+    }
+    int64_t planned_s = 0;
+    if (planned_time(name, &planned_s)) {
+        run_time_format_s(planned_s, options->kubernetes_firing);
+        options->occurrence = options->kubernetes_firing;
+    } else {
+        take_plain_lock(options);
+    }
+    return true;
+}

@@ -1,0 +1,174 @@
+#include "run/naming.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/param.h>
+
+#include "lib/random.h"
+#include "run/cron_zone.h"
+#include "run/occurrence.h"
+#include "shared/system/errors.h"
+#include "shared/time/datetime.h"
+
+enum {
+    WHY_BYTES = 400,
+    UNPLANNED_WINDOW_MS = 60000, /* at least, for an instant of an expression that has been replaced */
+};
+
+/* ---- the timetable ---- */
+
+/* The option, or its variable if `value` came from there. */
+static const char *place_of(const char *value, const char *option, const char *variable)
+{
+    return value == getenv(variable) ? variable : option;
+}
+
+static bool load_zone(struct naming *naming, const char *name, const char *place)
+{
+    char why[WHY_BYTES];
+    if (!zone_make(&naming->zone, name, (int64_t)(run_wall_ms() / RUN_SECOND_MS), why, sizeof why)) {
+        command_complain("%s: %s", place, why);
+        return false;
+    }
+    return true;
+}
+
+/* `written`: the zone in front of the expression, or "". */
+static bool open_zone(struct naming *naming, const struct run_options *options, const char *written)
+{
+    const char *given = options->spec.timezone;
+    const char *place = place_of(given, "--timezone", "BATON_TIMEZONE");
+    if (written[0] != 0 && given != NULL && place[0] == '-' && strcasecmp(written, given) != 0) {
+        command_complain("--cron names the time zone %s, and --timezone names %.100s: remove one", written, given);
+        return false;
+    }
+    if (written[0] != 0) {
+        return load_zone(naming, written, place_of(options->spec.cron, "--cron", "BATON_CRON"));
+    }
+    if (given != NULL || naming->timetable.every_s != 0) {
+        return load_zone(naming, given != NULL ? given : "UTC", place);
+    }
+    char name[ZONE_NAME_BYTES];
+    char why[WHY_BYTES];
+    if (!cron_zone_name(name, &place, why, sizeof why)) {
+        command_complain("%s; give --timezone", why);
+        return false;
+    }
+    return load_zone(naming, name, place);
+}
+
+static bool open_timetable(struct naming *naming, const struct run_options *options)
+{
+    char zone_name[ZONE_NAME_BYTES] = "";
+    char why[WHY_BYTES];
+    struct timetable *timetable = &naming->timetable;
+    if (options->spec.every != NULL && !timetable_parse_every(options->spec.every, timetable, why, sizeof why)) {
+        command_complain("%s: %s", place_of(options->spec.every, "--every", "BATON_EVERY"), why);
+        return false;
+    }
+    if (options->spec.cron != NULL && !timetable_parse(options->spec.cron, timetable, zone_name, why, sizeof why)) {
+        command_complain("%s \"%.200s\": %s", place_of(options->spec.cron, "--cron", "BATON_CRON"), options->spec.cron,
+                         why);
+        return false;
+    }
+    timetable->zone = &naming->zone;
+    bool is_cron = timetable->every_s == 0;
+    naming->declaration = (struct baton_timetable){
+        .cron = is_cron ? options->spec.cron : NULL,
+        .timezone = is_cron && zone_name[0] == 0 ? naming->zone.name : NULL,
+        .every_ms = (uint64_t)timetable->every_s * RUN_SECOND_MS,
+        .window_ms = options->spec.window_ms,
+        .max_attempts = options->spec.attempts,
+        .retry_delay_ms = options->spec.retry_delay_ms,
+    };
+    return open_zone(naming, options, zone_name);
+}
+
+/* ---- the firing ---- */
+
+static int64_t next_firing_ms(const struct naming *naming, int64_t after_s)
+{
+    int64_t next_s = 0;
+    return timetable_next(&naming->timetable, after_s, &next_s) ? next_s * RUN_SECOND_MS : INT64_MAX;
+}
+
+static bool repeats(const struct timetable *timetable)
+{
+    return !timetable_is_manual(timetable) && !timetable_is_at(timetable);
+}
+
+/* Where the window ends without --window. */
+static int64_t default_window_end_ms(const struct naming *naming, const struct firing *firing, bool is_instant,
+                                     int64_t now_ms)
+{
+    if (!is_instant) {
+        return now_ms + RUN_HOUR_MS; /* as the service has it for a trigger */
+    }
+    if (!repeats(&naming->timetable)) {
+        return firing->planned_ms + TIMETABLE_AT_WINDOW_MS;
+    }
+    int64_t planned_s = firing->planned_ms / RUN_SECOND_MS;
+    int64_t end_ms = next_firing_ms(naming, planned_s);
+    bool is_planned = timetable_fires_at(&naming->timetable, planned_s);
+    return is_planned || end_ms > now_ms + UNPLANNED_WINDOW_MS ? end_ms : now_ms + UNPLANNED_WINDOW_MS;
+}
+
+static bool place_in_time(struct naming *naming, struct firing *firing, const struct run_options *options)
+{
+    int64_t now_ms = (int64_t)run_wall_ms();
+    int64_t planned_s = 0;
+    naming->is_by_clock = firing->name[0] == 0;
+    if (naming->is_by_clock &&
+        cron_zone_mark_dst(&naming->timetable, options->spec.cron, now_ms / RUN_SECOND_MS, naming->marked_cron)) {
+        naming->declaration.cron = naming->marked_cron;
+    }
+    naming->awaits_trigger = naming->is_by_clock && !timetable_name(&naming->timetable, now_ms, &planned_s);
+    if (timetable_never_fires(&naming->timetable, now_ms / RUN_SECOND_MS) ||
+        (naming->awaits_trigger && repeats(&naming->timetable))) {
+        command_complain("%s \"%.200s\": it never fires", place_of(options->spec.cron, "--cron", "BATON_CRON"),
+                         options->spec.cron);
+        return false;
+    }
+    naming->is_by_clock = naming->is_by_clock && !naming->awaits_trigger;
+    firing->is_rerun = naming->awaits_trigger; /* or the service would name no rerun */
+    if (naming->is_by_clock) {
+        run_time_format_s(planned_s, firing->name);
+    }
+    bool is_instant = datetime_parse(firing->name, &planned_s);
+    firing->planned_ms = is_instant ? planned_s * RUN_SECOND_MS : now_ms;
+    firing->due_ms = MAX(firing->planned_ms, now_ms);
+    firing->window_end_ms = options->spec.window_ms != 0 ? firing->planned_ms + (int64_t)options->spec.window_ms
+                                                         : default_window_end_ms(naming, firing, is_instant, now_ms);
+    firing->last_start_ms = firing->window_end_ms;
+    return true;
+}
+
+bool naming_open(struct naming *naming, struct firing *firing, const struct run_options *options)
+{
+    char instant[RUN_TIME_BYTES];
+    const char *name = occurrence_expand(options->occurrence, instant);
+    *firing = (struct firing){
+        .rules = {.has_timetable = run_options_have_timetable(options),
+                  .has_window = options->spec.window_ms != 0,
+                  .stands_by = options->standby,
+                  .has_own_key = options->key != NULL,
+                  .is_member = options->spec.is_rolling,
+                  .has_constraints = spec_has_constraints(&options->spec),
+                  .has_checks = spec_has_checks(&options->spec),
+                  .has_stage = spec_has_stage(&options->spec),
+                  .reports_stage = options->spec.stage != NULL,
+                  .attempts = options->spec.attempts,
+                  .retry_delay_ms = options->spec.retry_delay_ms,
+                  .wait_ms = options->spec.wait_ms},
+        .seed = random_below(UINT64_MAX),
+        .planned_ms = (int64_t)run_wall_ms(),
+        .window_end_ms = INT64_MAX,
+        .last_start_ms = INT64_MAX,
+    };
+    if (name != NULL && strcmp(name, BATON_FIRING) != 0) {
+        (void)snprintf(firing->name, sizeof firing->name, "%s", name);
+    }
+    return !firing->rules.has_timetable || (open_timetable(naming, options) && place_in_time(naming, firing, options));
+}

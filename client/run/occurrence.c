@@ -1,0 +1,113 @@
+#include "run/occurrence.h"
+
+#include <stdio.h>
+#include <string.h>
+#include <strings.h>
+
+#include "baton.h"
+#include "lib/result.h"
+#include "shared/time/datetime.h"
+#include "shared/time/duration.h"
+
+struct period {
+    const char *word;
+    uint64_t ms;
+    uint64_t repeat_ms; /* a request within this time after a run is taken for a repeat of the same firing */
+};
+
+static const struct period periods[] = {
+    {"@minute", 60000, 10000},
+    {"@hour", RUN_HOUR_MS, 240000},
+    {"@day", 86400000, RUN_HOUR_MS - 60000},
+};
+
+static const struct period *period_find(const char *word)
+{
+    for (size_t i = 0; word != NULL && i < sizeof periods / sizeof periods[0]; i++) {
+        if (strcmp(word, periods[i].word) == 0) {
+            return &periods[i];
+        }
+    }
+    return NULL;
+}
+
+const char *occurrence_expand(const char *wanted, char text[RUN_TIME_BYTES])
+{
+    if (wanted == NULL || wanted[0] != '@' || strcmp(wanted, BATON_FIRING) == 0) {
+        return wanted;
+    }
+    const struct period *period = period_find(wanted);
+    if (period == NULL) {
+        return NULL;
+    }
+    run_time_format(run_wall_ms() / period->ms * period->ms, text);
+    return text;
+}
+
+/* What to write in place of a word that names a period; NULL: it is no such word. */
+static const char *advice_for(const char *wanted)
+{
+    static const struct {
+        const char *word;
+        const char *advice;
+    } words[] = {
+        {"minute", "@minute"}, {"minutely", "@minute"}, {"hour", "@hour"},  {"hourly", "@hour"},  {"day", "@day"},
+        {"daily", "@day"},     {"today", "@day"},       {"date", "@day"},   {"night", "@day"},    {"nightly", "@day"},
+        {"midnight", "@day"},  {"firing", "@firing"},   {"now", "--cron"},  {"week", "--cron"},   {"weekly", "--cron"},
+        {"month", "--cron"},   {"monthly", "--cron"},   {"year", "--cron"}, {"yearly", "--cron"},
+    };
+    for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+        if (strcasecmp(wanted, words[i].word) == 0) {
+            return words[i].advice;
+        }
+    }
+    return NULL;
+}
+
+bool occurrence_is_suspect(const char *wanted, char warning[OCCURRENCE_WARNING_BYTES])
+{
+    const char *advice = wanted != NULL ? advice_for(wanted) : NULL;
+    if (advice != NULL) {
+        (void)snprintf(warning, OCCURRENCE_WARNING_BYTES,
+                       "--occurrence %s is a fixed name, so the job runs only once: did you mean %s?", wanted, advice);
+        return true;
+    }
+    if (wanted != NULL && (strpbrk(wanted, "$`%") != NULL || strstr(wanted, "{{") != NULL)) {
+        (void)snprintf(warning, OCCURRENCE_WARNING_BYTES,
+                       "--occurrence %.128s looks like a placeholder that wasn't expanded. As a fixed name it lets the "
+                       "job run only once",
+                       wanted);
+        return true;
+    }
+    return false;
+}
+
+uint64_t occurrence_own_run_age_ms(const json_t *problem, const char *holder)
+{
+    const char *code = result_string(problem, "code");
+    const json_t *run = json_object_get(problem, "run");
+    int64_t at_s = 0;
+    if ((strcmp(code, "occurrence_done") != 0 && strcmp(code, "attempts_exhausted") != 0) ||
+        !result_has_string(run, "holder", holder) || !datetime_parse(result_string(run, "acquired_at"), &at_s)) {
+        return 0;
+    }
+    int64_t age_ms = (int64_t)run_wall_ms() - at_s * RUN_SECOND_MS;
+    return age_ms > 0 ? (uint64_t)age_ms : 0;
+}
+
+bool occurrence_is_too_coarse(const char *wanted, uint64_t age_ms, char warning[OCCURRENCE_WARNING_BYTES])
+{
+    const struct period *period = period_find(wanted);
+    bool is_fixed = wanted != NULL && wanted[0] != '@' && strpbrk(wanted, "0123456789") == NULL;
+    if (period != NULL ? age_ms < period->repeat_ms : !is_fixed || age_ms < RUN_HOUR_MS) {
+        return false;
+    }
+    (void)snprintf(
+        warning, OCCURRENCE_WARNING_BYTES,
+        "skipped, because this holder ran --occurrence %.128s %s ago, and %s%s%s. If this is another firing, "
+        "name the firings with baton run --cron",
+        wanted, DURATION_TEXT(duration_coarse(age_ms)),
+        period != NULL ? "that allows one run per " : "a fixed name runs only once",
+        period != NULL ? period->word + 1 : "", period != NULL ? " in UTC" : "");
+    return true;
+}

@@ -1,0 +1,279 @@
+#include "run/output/excerpt.h"
+
+#include <ctype.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "shared/system/text.h"
+
+#define MASK "***"
+
+/* Rules only mark bytes, so secrets that overlap are all masked. */
+struct source {
+    char *bytes; /* `len` of them, any of which may be zero, and then a zero */
+    bool *is_secret;
+    size_t len;
+};
+
+static void mark(struct source *source, const char *begin, const char *end)
+{
+    memset(source->is_secret + (begin - source->bytes), true, (size_t)(end - begin));
+}
+
+static const char *find(const struct source *source, const char *from, const char *needle, size_t len)
+{
+    return memmem(from, (size_t)(source->bytes + source->len - from), needle, len);
+}
+
+/* Leaves out the sequences that set colors or move the cursor, which would hide a secret from the rules. */
+static void copy_without_colors(struct source *source, const char *output, size_t len)
+{
+    for (size_t at = 0; at < len; at++) {
+        size_t end = at + 2;
+        bool is_sequence = end < len && output[at] == '\x1b' && output[at + 1] == '[';
+        while (is_sequence && end < len && output[end] >= '0' && output[end] <= '?') {
+            end++;
+        }
+        if (is_sequence && end < len && isalpha((unsigned char)output[end])) {
+            at = end;
+        } else {
+            source->bytes[source->len++] = output[at];
+        }
+    }
+}
+
+/* ---- the rules ---- */
+
+static bool name_is(const char *name, size_t len, const char *other)
+{
+    return len == strlen(other) && strncmp(name, other, len) == 0;
+}
+
+static bool is_shell_name(const char *name, size_t len)
+{
+    return name_is(name, len, "PWD") || name_is(name, len, "OLDPWD");
+}
+
+static bool is_secret_name(const char *name, size_t len)
+{
+    static const char *const words[] = {"PASS", "PWD", "SECRET", "TOKEN", "KEY"};
+    for (size_t at = 0; at < len; at++) {
+        for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+            if (strlen(words[i]) <= len - at && strncasecmp(name + at, words[i], strlen(words[i])) == 0) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* Each line of a value counts by itself, as those of a private key. */
+static void mark_value(struct source *source, const char *value)
+{
+    for (size_t len; *value != 0; value += len + strspn(value + len, "\r\n")) {
+        len = strcspn(value, "\r\n");
+        for (const char *at = source->bytes;
+             len >= EXCERPT_SECRET_BYTES_MIN && (at = find(source, at, value, len)) != NULL; at += len) {
+            mark(source, at, at + len);
+        }
+    }
+}
+
+static void mark_variables(struct source *source, char *const *variables)
+{
+    for (; *variables != NULL; variables++) {
+        const char *equals = strchr(*variables, '=');
+        size_t len = equals != NULL ? (size_t)(equals - *variables) : 0;
+        if (equals != NULL && is_secret_name(*variables, len) && !is_shell_name(*variables, len)) {
+            mark_value(source, equals + 1);
+        }
+    }
+}
+
+/* A value ends at white space, or with its line. Only a quote at its start protects spaces: a later one usually closes a quoted URL,
+ * which the cause of the error follows. */
+static const char *skip_value(const char *at)
+{
+    if (*at == '"' || *at == '\'') {
+        for (char quote = *at++; *at != 0 && *at != '\n' && *at != quote; at++) {
+            at += *at == '\\' && at[1] != 0 && at[1] != '\n' ? 1 : 0;
+        }
+    }
+    return at + strcspn(at, " \t\n\v\f\r");
+}
+
+static const char *find_name_before(const struct source *source, const char *end)
+{
+    while (end > source->bytes && (isalnum((unsigned char)end[-1]) || end[-1] == '_' || end[-1] == '-')) {
+        end--;
+    }
+    return end;
+}
+
+/* PWD is the shell's directory, but also the password of an ODBC connection string. The caller goes on at `value`, which may be the
+ * next name. */
+static void mark_if_secret(struct source *source, const char *name, size_t len, const char *value)
+{
+    bool is_path = value[*value == '"' || *value == '\'' ? 1 : 0] == '/';
+    if (is_secret_name(name, len) && !(is_path && is_shell_name(name, len))) {
+        mark(source, value, skip_value(value));
+    }
+}
+
+/* NAME=value and NAME = value. */
+static void mark_assignments(struct source *source)
+{
+    for (const char *at = source->bytes; (at = find(source, at, "=", 1)) != NULL;) {
+        bool is_spaced = at > source->bytes && at[-1] == ' ' && at[1] == ' ';
+        const char *end = is_spaced ? at - 1 : at;
+        const char *name = find_name_before(source, end);
+        at += is_spaced ? 2 : 1;
+        mark_if_secret(source, name, (size_t)(end - name), at);
+    }
+}
+
+static bool ends_with(const char *name, const char *end, const char *word)
+{
+    return (size_t)(end - name) >= strlen(word) && strncmp(end - strlen(word), word, strlen(word)) == 0;
+}
+
+/* NAME: value and "NAME":value. A colon also follows the name of an exception, such as KeyError, and the cause follows that. */
+static void mark_members(struct source *source)
+{
+    for (const char *at = source->bytes; (at = find(source, at, ":", 1)) != NULL;) {
+        const char *end = at++;
+        while (end > source->bytes && end[-1] == ' ') {
+            end--;
+        }
+        const char *last = end;
+        while (end > source->bytes && (end[-1] == '"' || end[-1] == '\'' || end[-1] == '\\')) {
+            end--;
+        }
+        const char *name = find_name_before(source, end);
+        const char *value = at + strspn(at, " \t");
+        if ((end < last || value > at) && !ends_with(name, end, "Error") && !ends_with(name, end, "Exception")) {
+            mark_if_secret(source, name, (size_t)(end - name), value);
+        }
+    }
+}
+
+static void mark_bearers(struct source *source)
+{
+    static const char scheme[] = "Bearer ";
+    for (const char *at = source->bytes; at < source->bytes + source->len; at++) {
+        if (strncasecmp(at, scheme, strlen(scheme)) == 0) {
+            const char *value = at + strlen(scheme) + strspn(at + strlen(scheme), " ");
+            mark(source, value, skip_value(value));
+        }
+    }
+}
+
+/* `at` follows "://". A password may hold an unescaped @ or /, unless what precedes the / is a port. */
+static void mark_url(struct source *source, const char *at)
+{
+    const char *password = NULL;
+    const char *end = NULL;
+    for (; *at != 0 && !isspace((unsigned char)*at) && strncmp(at, "://", 3) != 0; at++) {
+        if (*at == ':' && password == NULL) {
+            password = at + 1;
+        } else if (*at == '@' && password != NULL) {
+            end = at;
+        } else if (*at == '/' && (password == NULL || end != NULL ||
+                                  (at > password && password + strspn(password, "0123456789") == at))) {
+            break;
+        }
+    }
+    if (end != NULL) {
+        mark(source, password, end);
+    }
+}
+
+static void mark_urls(struct source *source)
+{
+    for (const char *at = source->bytes; (at = find(source, at, "://", 3)) != NULL;) {
+        at += 3;
+        mark_url(source, at);
+    }
+}
+
+/* The first line may begin inside a secret, which no rule recognizes then. Of a very long line the second half stays. */
+static void mark_cut_line(struct source *source)
+{
+    const char *newline = memchr(source->bytes, '\n', source->len / 2);
+    mark(source, source->bytes, newline != NULL ? newline : source->bytes + source->len / 2);
+}
+
+/* ---- the text ---- */
+
+/* Returns the length without white space at the end. A carriage return ends a line, as a progress bar means it to. */
+static size_t render(const struct source *source, char *text)
+{
+    size_t len = 0;
+    for (size_t at = 0, step; at < source->len; at += step) {
+        const char *byte = source->bytes + at;
+        step = 1;
+        if (source->is_secret[at]) {
+            len += at > 0 && source->is_secret[at - 1] ? 0 : (size_t)(stpcpy(text + len, MASK) - (text + len));
+        } else if (*byte == '\t') {
+            text[len++] = ' ';
+        } else if (*byte != '\n' && *byte != '\r') {
+            len += text_escape_character(byte, &step, text + len);
+        } else if (*byte == '\n' || byte[1] != '\n') {
+            text[len++] = '\n';
+        }
+    }
+    while (len > 0 && (text[len - 1] == '\n' || text[len - 1] == ' ')) {
+        len--;
+    }
+    text[len] = 0;
+    return len;
+}
+
+/* The lines among the last `room` bytes. The first is cut only if half of the room would stay empty without it. */
+static const char *find_last_lines(const char *text, size_t len, size_t room)
+{
+    const char *begin = text;
+    if (len > room) {
+        begin = text + len - room;
+        const char *boundary = strchr(begin - 1, '\n');
+        begin = boundary != NULL && boundary <= begin + room / 2 ? boundary : begin;
+    }
+    while (*begin == '\n' || ((unsigned char)*begin & 0xc0) == 0x80) {
+        begin++;
+    }
+    return begin;
+}
+
+void excerpt_render(const char *output, size_t len, bool is_cut, char *const *variables, char *text, size_t size)
+{
+    struct source source = {.bytes = calloc(len + 1, 1), .is_secret = calloc(len + 1, sizeof(bool))};
+    char *whole = malloc(4 * len + TEXT_CHARACTER_BYTES); /* "\x00" is the longest form of a byte */
+    text[0] = 0;
+    if (source.bytes != NULL && source.is_secret != NULL && whole != NULL) {
+        copy_without_colors(&source, output, len);
+        mark_variables(&source, variables);
+        mark_assignments(&source);
+        mark_members(&source);
+        mark_bearers(&source);
+        mark_urls(&source);
+        if (is_cut) {
+            mark_cut_line(&source);
+        }
+        const char *lines = find_last_lines(whole, render(&source, whole), size - 1);
+        memcpy(text, lines, strlen(lines) + 1);
+    }
+    free(source.bytes);
+    free(source.is_secret);
+    free(whole);
+}
+
+const char *excerpt_for_log(const char *output, size_t len, char text[EXCERPT_LOG_BYTES])
+{
+    static char *const no_variables[] = {NULL};
+    text[0] = 0;
+    if (len > 0) {
+        excerpt_render(output, len, false, no_variables, text, EXCERPT_LOG_BYTES);
+    }
+    return text;
+}

@@ -1,0 +1,23 @@
+/* excerpt: the last lines of a job's output as a short text that may leave the host. Pure.
+ *
+ * Secrets are masked in the whole output before it is cut, so a cut never exposes a part of one. */
+#ifndef BATON_RUN_OUTPUT_EXCERPT_H
+#define BATON_RUN_OUTPUT_EXCERPT_H
+
+#include <stdbool.h>
+#include <stddef.h>
+
+/* A shorter value, such as "1" or "us", would mask unrelated text everywhere. */
+enum { EXCERPT_SECRET_BYTES_MIN = 4 };
+
+/* `is_cut`: the command printed more before `output`.
+ * `variables` are "NAME=value" and end with NULL; the values of those with a secret's name are masked. `text` becomes valid UTF-8
+ * of less than `size` bytes, whose only control character is the newline between lines. It is empty if memory runs out. */
+void excerpt_render(const char *output, size_t len, bool is_cut, char *const *variables, char *text, size_t size);
+
+enum { EXCERPT_LOG_BYTES = 1024 };
+
+/* The same for the local log, where no variable is masked. */
+const char *excerpt_for_log(const char *output, size_t len, char text[EXCERPT_LOG_BYTES]);
+
+#endif

@@ -1,0 +1,158 @@
+/* Before the first request: the time that the command needs of its window, and likely mistakes on the command line. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/run_defaults.h"
+#include "lib/call.h"
+#include "lib/result.h"
+#include "run/firing/times.h"
+#include "run/occurrence.h"
+#include "run/run.h"
+#include "shared/system/errors.h"
+#include "shared/time/duration.h"
+
+enum {
+    GET_TIMEOUT_MS = 3000,
+    GET_WITH_GRANT_MS = 1500, /* leaves time to confirm it */
+    SPREAD_WITHIN_MS = 2000,  /* of the planned instant */
+};
+
+static enum baton_status get(struct run *run, const char *collection, const char *schedule, const char *rest,
+                             json_t **response)
+{
+    char path[sizeof "/schedules/" + BATON_NAME_MAX + 32];
+    *response = NULL;
+    if (!name_is_schedule(schedule)) {
+        return BATON_INVALID; /* the acquire says what is wrong with it */
+    }
+    (void)snprintf(path, sizeof path, "/%s/%s%s", collection, schedule, rest);
+    struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
+    call.timeout_ms = run->common.timeout_ms != 0 ? run->common.timeout_ms : GET_TIMEOUT_MS;
+    if (run->firing.state == FIRING_STARTING) {
+        call.timeout_ms = GET_WITH_GRANT_MS;
+    }
+    control_cancel_calls(&run->control, run->client, 0);
+    enum baton_status status = baton_call(run->client, &call, response, NULL);
+    if (status != BATON_OK) {
+        json_decref(*response);
+        *response = NULL;
+    }
+    return status;
+}
+
+enum baton_status run_get(struct run *run, const char *rest, json_t **response)
+{
+    return get(run, "schedules", run->options.schedule, rest, response);
+}
+
+json_t *run_get_halt(struct run *run)
+{
+    json_t *status;
+    (void)get(run, "status", run->options.schedule, "", &status);
+    json_t *halt = json_incref(json_object_get(status, "halt"));
+    json_decref(status);
+    return halt;
+}
+
+const struct run_policy *run_policy(struct run *run)
+{
+    struct run_policy *policy = &run->policy;
+    if (policy->is_loaded) {
+        return policy;
+    }
+    json_t *response;
+    *policy = (struct run_policy){.margin_ms = RUN_MARGIN_MS, .max_attempts = 1};
+    const char *job = run->options.spec.is_rolling ? run->options.spec.id : run->options.schedule;
+    policy->is_loaded = get(run, "schedules", job, "", &response) != BATON_UNAVAILABLE;
+    if (response != NULL) {
+        (void)result_number(response, "estimated_duration_ms", &policy->estimate_ms);
+        (void)result_number(response, "safety_margin_ms", &policy->margin_ms);
+        (void)result_number(response, "max_attempts", &policy->max_attempts);
+    }
+    json_decref(response);
+    return policy;
+}
+
+/* Estimate and margin. The policy is read unless --margin says that the caller knows them. */
+static uint64_t needs_ms(struct run *run)
+{
+    const struct run_options *options = &run->options;
+    uint64_t sum_ms = options->spec.estimate_ms + options->spec.margin_ms;
+    if (!options->spec.has_margin) {
+        const struct run_policy *policy = run_policy(run);
+        sum_ms = MAX(options->spec.estimate_ms, policy->estimate_ms) + policy->margin_ms;
+    }
+    return MAX(sum_ms, spec_least_ttl_ms(&options->spec));
+}
+
+static bool fit_window(struct run *run)
+{
+    uint64_t ms = needs_ms(run);
+    if (ms > run->options.spec.window_ms) {
+        command_complain("--window %s is too short: estimate, margin and the time to stop the command take %s. Give a "
+                         "longer window, or a smaller --estimate or --margin",
+                         DURATION_TEXT(run->options.spec.window_ms), DURATION_TEXT(ms));
+        return false;
+    }
+    run->firing.last_start_ms = firing_times_last_start_ms(run->firing.window_end_ms, ms);
+    return true;
+}
+
+/* systemd's ExecStart and Kubernetes' args have no shell to take these. */
+static const char *find_shell_syntax(char *const *command)
+{
+    static const char *const words[] = {"&&", "||", "2>&1", ">/dev/null", "2>/dev/null"};
+    for (; *command != NULL; command++) {
+        for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
+            if (strcmp(*command, words[i]) == 0) {
+                return words[i];
+            }
+        }
+    }
+    return NULL;
+}
+
+static void warn_of_mistakes(struct run *run)
+{
+    char warning[OCCURRENCE_WARNING_BYTES];
+    const struct run_options *options = &run->options;
+    if (occurrence_is_suspect(options->occurrence, warning)) {
+        run_warn(run, "%s", warning);
+    }
+    if (find_shell_syntax(options->spec.command) != NULL) {
+        run_warn(run, "%s gets \"%s\" as an argument, since no shell reads the command: use -c 'LINE'",
+                 options->spec.command[0], find_shell_syntax(options->spec.command));
+    }
+    if (run->naming.declaration.cron != NULL && run->naming.timetable.cron.may_be_quartz) {
+        run_warn(run, "--cron \"%.200s\": Sunday is 0 or 7 here, but 1 in Quartz. Use weekday names",
+                 options->spec.cron);
+    }
+    if (options->spec.retry_delay_ms > 0 && options->spec.retry == 0 && !options->standby &&
+        !run->firing.rules.has_timetable) {
+        run_warn(run, "--retry-delay has no effect without --attempts or --retry");
+    }
+}
+
+/* A host that starts on time waits a moment, so that the fastest clock doesn't win every firing. */
+static uint64_t spread_ms(struct run *run)
+{
+    if (!run->naming.is_by_clock || llabs((int64_t)run_wall_ms() - run->firing.planned_ms) > SPREAD_WITHIN_MS) {
+        return 0;
+    }
+    uint64_t most_ms = MIN(run_left_ms(run) / 4, FIRING_SPREAD_MS);
+    return firing_times_draw_ms(baton_holder(run->client), run->options.schedule, run->firing.name, most_ms);
+}
+
+bool run_prepare(struct run *run)
+{
+    if (run->options.spec.window_ms != 0 && !fit_window(run)) {
+        return false;
+    }
+    if (run->options.progress_fd == OPTION_ABSENT) { /* a supervisor has checked the job, and spreads its starts */
+        warn_of_mistakes(run);
+        run->firing.ask_ms = run_boot_ms() + spread_ms(run);
+    }
+    return true;
+}

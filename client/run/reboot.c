@@ -1,0 +1,339 @@
+/* A turn that goes on after a reboot of its host.
+ *
+ *  1. The turn is stored in the lock's record, before the service hears of it: another job of this host may order the reboot as soon
+ *     as this lock is in phase `rebooting`.
+ *  2. The phase is requested once a second, with a TTL that covers verify_timeout, until the host has no other lock at work.
+ *  3. One job of the host runs its reboot_command. Nothing renews the lock from then on, so its deadline tells how much time is left,
+ *     whatever becomes of this host's clocks.
+ *  4. A stop leaves the lock and the record alone, unless the service says that no reboot can be under way.
+ *  5. The next agent starts a process for the record. In the same boot, that returns to step 2 or 3. */
+#include <errno.h>
+#include <signal.h>
+#include <stdio.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "base/log/log_queue.h"
+#include "lib/call.h"
+#include "lib/deadline.h"
+#include "lib/result.h"
+#include "run/attempt.h"
+#include "run/check.h"
+#include "run/firing/refusal.h"
+#include "shared/time/datetime.h"
+#include "shared/time/duration.h"
+
+enum { POLL_MS = 1000 };
+
+static json_int_t integer_of(const json_t *object, const char *key)
+{
+    return json_integer_value(json_object_get(object, key));
+}
+
+/* A renewal cannot shorten a lock, so the grant's TTL is the least. */
+static uint64_t extension_ms(const struct run *run)
+{
+    return MAX(run->options.spec.verify_timeout_ms + run->handover.margin_ms, run->grant.ttl_ms);
+}
+
+/* The service's wall clock at the time of a response, rounded down to a second at most. */
+static int64_t service_time_ms(const json_t *lock)
+{
+    int64_t expires_s = 0;
+    (void)datetime_parse(result_string(lock, "expires_at"), &expires_s);
+    return expires_s * RUN_SECOND_MS - integer_of(lock, "remaining_ms");
+}
+
+/* Takes `note`. False: the attempt has failed. */
+static bool store(struct attempt *attempt, json_t *note)
+{
+    if (record_append(&attempt->record, note) && record_sync(&attempt->record)) {
+        return true;
+    }
+    attempt_fail(attempt, "the host was not rebooted, because the turn can't be stored in STATE_DIRECTORY: %s",
+                 strerror(errno));
+    return false;
+}
+
+/* ---- step 3 ---- */
+
+/* The shutdown may kill the command before it has exited. */
+static bool has_failed(const struct job_result *result)
+{
+    int code = result->exit_code;
+    bool is_killed = code == 128 + SIGTERM || code == 128 + SIGHUP || code == 128 + SIGKILL;
+    return result->error != 0 || (result->end == JOB_EXITED && code != 0 && !is_killed);
+}
+
+/* `is_own`: this job has ordered it. */
+static enum reboot_end await_shutdown(struct attempt *attempt, bool is_own)
+{
+    struct run *run = attempt->run;
+    while (!control_poll(&run->control)) {
+        if (run->grant.is_revoked || run->grant.is_lost) {
+            (void)attempt_is_interrupted(attempt);
+        } else if (attempt_left_ms(attempt) == 0) {
+            attempt_fail(attempt, "the host did not reboot within %s",
+                         DURATION_TEXT(run->options.spec.verify_timeout_ms));
+        } else if (!is_own && !record_has_other_order(&attempt->record)) {
+            attempt_fail(attempt, "the host did not reboot: the job that was to reboot it has failed");
+        } else {
+            attempt_hear(attempt, (int)MIN(attempt_left_ms(attempt), POLL_MS));
+            continue;
+        }
+        return REBOOT_FAILED;
+    }
+    return REBOOT_LEFT;
+}
+
+/* `lock` is the response to the last poll. */
+static enum reboot_end order(struct attempt *attempt, const json_t *lock, uint64_t sent_ms)
+{
+    struct run *run = attempt->run;
+    char end[CHECK_END_BYTES];
+    attempt->until_ms = sent_ms + run->options.spec.verify_timeout_ms;
+    int turnstile = record_lock_directory(&attempt->record);
+    bool is_own = !record_has_other_order(&attempt->record);
+    bool is_stored =
+        store(attempt, json_pack("{s:b, s:I, s:I}", "has_ordered", is_own, "until_ms", (json_int_t)attempt->until_ms,
+                                 "ordered_at_ms", (json_int_t)service_time_ms(lock)));
+    record_unlock_directory(turnstile);
+    if (!is_stored) {
+        return REBOOT_FAILED;
+    }
+    run_progress_phase(run, "rebooting");
+    attempt_hear(attempt, 0); /* the syncs may have taken seconds */
+    if (is_own && attempt_left_ms(attempt) > 0 && !run->grant.is_revoked && !run->grant.is_lost) {
+        attempt_begin_step(attempt, "the reboot");
+        const struct job_result result =
+            attempt_run_check(attempt, run->options.spec.reboot_command, attempt_left_ms(attempt), true);
+        if (has_failed(&result) && !control_poll(&run->control)) {
+            attempt_fail(attempt, "the host was not rebooted: reboot_command %s", attempt_describe_check(&result, end));
+            return REBOOT_FAILED;
+        }
+    }
+    return await_shutdown(attempt, is_own);
+}
+
+/* ---- step 2 ---- */
+
+enum answer {
+    ANSWER_NONE,
+    ANSWER_NOT_YET, /* so no job of this host has ordered a reboot */
+    ANSWER_NOW,
+    ANSWER_NEVER, /* the attempt is over */
+};
+
+/* `why` gets what the reboot waits for. *response is to be decref'd. */
+static enum answer poll_service(struct attempt *attempt, json_t **response, char why[RUN_TEXT_BYTES])
+{
+    struct run *run = attempt->run;
+    struct baton_result result;
+    uint64_t sent_ns = deadline_now_ns();
+    if (attempt_send_phase(attempt, "rebooting", extension_ms(run), response, &result) == BATON_OK) {
+        attempt_rely_on(attempt, *response, sent_ns);
+        bool awaits_locks = json_is_true(json_object_get(*response, "awaits_locks"));
+        (void)snprintf(why, RUN_TEXT_BYTES, "%s",
+                       awaits_locks ? "other jobs of this host were still running"
+                                    : "its turn to reboot came too late");
+        return awaits_locks ? ANSWER_NOT_YET : ANSWER_NOW;
+    }
+    if (strcmp(result.code, "group_full") == 0) {
+        (void)snprintf(why, RUN_TEXT_BYTES, "other hosts of the job were still rebooting");
+        return ANSWER_NOT_YET;
+    }
+    if (refusal_may_pass(&result)) {
+        (void)snprintf(why, RUN_TEXT_BYTES, "the service was unavailable: %.900s", result.text);
+        return ANSWER_NONE;
+    }
+    if (strcmp(result.code, "lock_lost") == 0) {
+        run->grant.is_revoked = result_has_string(json_object_get(*response, "run"), "outcome", "revoked");
+        run->grant.is_lost = !run->grant.is_revoked;
+    } else if (strcmp(result.code, "ttl_too_long") == 0) {
+        attempt_fail(attempt,
+                     "the host was not rebooted, because the job's policy allows no TTL of %s: raise it with baton "
+                     "schedule set --max-ttl, or shorten verify_timeout",
+                     DURATION_TEXT(extension_ms(run)));
+    } else {
+        attempt_fail(attempt, "the host was not rebooted: %s", result.text);
+    }
+    return ANSWER_NEVER;
+}
+
+/* A stop is judged by a poll that was sent after it. */
+static enum reboot_end await_permission(struct attempt *attempt)
+{
+    struct run *run = attempt->run;
+    char why[RUN_TEXT_BYTES];
+    attempt_begin_step(attempt, "the wait for the reboot");
+    run_progress_phase(run, "awaiting_reboot");
+    for (;;) {
+        json_t *response = NULL;
+        bool was_stopping = control_poll(&run->control);
+        bool was_signalled = run->control.stop_signal != 0;
+        uint64_t sent_ms = run_boot_ms();
+        enum answer answer = poll_service(attempt, &response, why);
+        attempt_hear(attempt, 0);
+        bool is_held = !run->grant.is_revoked && !run->grant.is_lost;
+        bool is_in_time = attempt_left_ms(attempt) > 0;
+        if (answer == ANSWER_NOW && is_held && is_in_time && !control_is_stopping(&run->control)) {
+            enum reboot_end end = order(attempt, response, sent_ms);
+            json_decref(response);
+            return end;
+        }
+        json_decref(response);
+        if (answer == ANSWER_NEVER || !is_held || (answer == ANSWER_NOT_YET && was_signalled)) {
+            (void)attempt_is_interrupted(attempt);
+            return REBOOT_FAILED;
+        }
+        if (answer != ANSWER_NOT_YET && (was_stopping || (answer == ANSWER_NOW && is_in_time))) {
+            return REBOOT_LEFT;
+        }
+        if (!is_in_time) {
+            attempt_fail(attempt, "the host was not rebooted within %s, because %s",
+                         DURATION_TEXT(run->options.spec.verify_timeout_ms), why);
+            return REBOOT_FAILED;
+        }
+        attempt_hear(attempt, run->control.stop_signal != 0 ? 0 : (int)MIN(attempt_left_ms(attempt), POLL_MS));
+    }
+}
+
+/* ---- step 1 ---- */
+
+enum reboot_end reboot_if_needed(struct attempt *attempt)
+{
+    struct run *run = attempt->run;
+    const struct spec *spec = &run->options.spec;
+    char end[CHECK_END_BYTES];
+    if (spec->reboot_if == NULL) {
+        return REBOOT_DONE;
+    }
+    attempt_begin_step(attempt, "reboot_if");
+    if (attempt_is_interrupted(attempt)) {
+        return REBOOT_FAILED;
+    }
+    uint64_t limit_ms = MIN(spec->verify_timeout_ms, (uint64_t)CHECK_LIMIT_S * RUN_SECOND_MS);
+    const struct job_result check = attempt_run_check(attempt, spec->reboot_if, limit_ms, false);
+    if (attempt_is_interrupted(attempt)) {
+        return REBOOT_FAILED;
+    }
+    if (check.end != JOB_EXITED || check.exit_code == 126 || check.exit_code == 127) {
+        attempt_fail(attempt, "reboot_if %s", attempt_describe_check(&check, end));
+        return REBOOT_FAILED;
+    }
+    if (check.exit_code != 0) {
+        return REBOOT_DONE;
+    }
+    relay_note_success(&run->relay); /* the command's mail can't wait for the boot */
+    relay_finish(&run->relay);
+    relay_flush(&run->relay, LOG_QUEUE_EXIT_MS);
+    relay_close(&run->relay);
+    json_t *turn = json_pack("{s:O, s:I, s:I, s:i, s:i}", "turn", run->handover.message, "until_ms",
+                             (json_int_t)attempt->until_ms, "duration_ms", (json_int_t)run->report.duration_ms,
+                             "starts", (int)run->report.attempts, "exit_code", attempt->result.exit_code);
+    return store(attempt, turn) ? await_permission(attempt) : REBOOT_FAILED;
+}
+
+/* ---- step 5 ---- */
+
+/* The lock as the service has it now, to be decref'd. NULL: `end` says what follows. */
+static json_t *find_lock(struct attempt *attempt, uint64_t *sent_ns, enum reboot_end *end)
+{
+    struct run *run = attempt->run;
+    char path[sizeof "/locks/" + BATON_NAME_MAX];
+    struct baton_result result = {.status = BATON_UNAVAILABLE};
+    json_t *status = NULL;
+    (void)snprintf(path, sizeof path, "/locks/%s", run->options.schedule);
+    control_cancel_calls(&run->control, run->client, 0);
+    while (refusal_may_pass(&result) && attempt_left_ms(attempt) > 0 && !control_poll(&run->control)) {
+        struct baton_call call = {.method = "GET", .path = path, .may_repeat = true, .is_for_held_lock = true};
+        json_decref(status);
+        if (baton_call(run->client, &call, &status, &result) != BATON_OK) {
+            control_sleep(&run->control, POLL_MS);
+        }
+        *sent_ns = call.last_sent_ns;
+    }
+    const json_t *found = result.status == BATON_OK ? result_find_holder(status, run->report.token) : NULL;
+    json_t *lock = result_has_string(found, "holder", baton_holder(run->client)) ? json_deep_copy(found) : NULL;
+    json_decref(status);
+    *end = refusal_may_pass(&result) && control_is_stopping(&run->control) ? REBOOT_LEFT : REBOOT_FAILED;
+    if (lock == NULL && result.status == BATON_OK) {
+        attempt_fail(attempt, "the lock had ended when the agent was back: it was revoked, or verify_timeout was over");
+    } else if (lock == NULL && *end == REBOOT_FAILED) {
+        attempt_fail(attempt, "the lock could not be read when the agent was back: %s", result.text);
+    }
+    return lock;
+}
+
+/* Cluster time stands still while the service is down, perhaps with this host. So the service's wall clock counts too, but only up
+ * to the agent's start: a host that was back in time may have waited for the service since. */
+static uint64_t time_left_ms(const struct run *run, const json_t *lock, const json_t *notes)
+{
+    int64_t timeout_ms = (int64_t)run->options.spec.verify_timeout_ms;
+    int64_t gone_ms = (int64_t)extension_ms(run) - integer_of(lock, "remaining_ms");
+    if (json_object_get(notes, "ordered_at_ms") != NULL) {
+        int64_t back_at_ms = service_time_ms(lock) - (int64_t)(run_boot_ms() - run->handover.agent_began_ms);
+        gone_ms = MAX(gone_ms, back_at_ms - integer_of(notes, "ordered_at_ms") - RUN_SECOND_MS);
+    }
+    return (uint64_t)(timeout_ms - MIN(MAX(gone_ms, 0), timeout_ms));
+}
+
+static enum reboot_end judge_boot(struct attempt *attempt, const json_t *lock, const json_t *notes)
+{
+    struct run *run = attempt->run;
+    uint64_t left_ms = time_left_ms(run, lock, notes);
+    uint64_t usable_ms = baton_lock_left_ms(run->grant.lock);
+    usable_ms -= MIN(usable_ms, run->grant.stop_times.reap_ms + JOB_REAP_MS); /* a check must end before the lock */
+    attempt->until_ms = run_boot_ms() + MIN(left_ms, usable_ms);
+    run->report.duration_ms += run->options.spec.verify_timeout_ms - left_ms;
+    if (!attempt->is_extended) {
+        attempt_fail(attempt, "the host rebooted before the service had granted that");
+    } else if (left_ms == 0) {
+        attempt_fail(attempt, "the host was not back within %s", DURATION_TEXT(run->options.spec.verify_timeout_ms));
+    }
+    return run->report.is_unverified ? REBOOT_FAILED : REBOOT_DONE;
+}
+
+static enum reboot_end resume(struct attempt *attempt, const struct record_content *stored)
+{
+    struct run *run = attempt->run;
+    enum reboot_end end;
+    uint64_t sent_ns = 0;
+    json_t *lock = find_lock(attempt, &sent_ns, &end);
+    if (lock == NULL) {
+        return end;
+    }
+    attempt_rely_on(attempt, lock, sent_ns);
+    attempt->until_ms = (uint64_t)integer_of(stored->notes, "until_ms");
+    run->grant.is_revoked = json_is_true(json_object_get(lock, "revoking"));
+    const json_t *has_ordered = json_object_get(stored->notes, "has_ordered");
+    if (run->grant.is_revoked) {
+        (void)attempt_is_interrupted(attempt);
+    } else if (stored->has_rebooted) {
+        end = judge_boot(attempt, lock, stored->notes);
+    } else if (has_ordered != NULL) {
+        end = await_shutdown(attempt, json_is_true(has_ordered));
+    } else {
+        end = await_permission(attempt);
+    }
+    json_decref(lock);
+    return end;
+}
+
+enum reboot_end reboot_resume(struct attempt *attempt)
+{
+    struct run *run = attempt->run;
+    struct record_content stored;
+    enum reboot_end end = REBOOT_LEFT;
+    record_read(attempt->record.path, &stored);
+    if (json_is_object(json_object_get(stored.notes, "turn"))) {
+        run->report.attempts = (unsigned)integer_of(stored.notes, "starts");
+        run->report.duration_ms = (uint64_t)integer_of(stored.notes, "duration_ms");
+        attempt->result = (struct job_result){.exit_code = (int)integer_of(stored.notes, "exit_code")};
+        attempt->until_ms = run_boot_ms() + run->options.spec.verify_timeout_ms;
+        attempt_begin_step(attempt, "the reboot");
+        end = resume(attempt, &stored);
+    }
+    json_decref(stored.notes);
+    return end;
+}

@@ -1,0 +1,119 @@
+#include "run/spec/command_line.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "shared/system/errors.h"
+#include "shared/time/duration.h"
+
+/* A key that only the agent's file may set reaches `baton run` by its own name, which --help does not list. */
+static const char *option_of(const struct key *key)
+{
+    bool is_argument = (key->flags & KEY_IN_RUN) != 0 && !key_is_run_command(key);
+    return key->option == NULL && is_argument ? key->name : key->option;
+}
+
+/* Shell completion offers the words of a placeholder such as stop|keep. */
+static void describe(const struct key *key, struct spec_option *option)
+{
+    const char *placeholder = key->placeholder != NULL    ? key->placeholder
+                              : key->type == KEY_DURATION ? "DUR"
+                              : key->type == KEY_COMMAND  ? "LINE"
+                                                          : "N";
+    const char *preset = (key->flags & KEY_BARE_OPTION) == 0 ? key_describe_default(key) : NULL;
+    if (key->words[0] != NULL) {
+        (void)snprintf(option->placeholder, sizeof option->placeholder, "%s|%s", key->words[0], key->words[1]);
+    } else {
+        (void)snprintf(option->placeholder, sizeof option->placeholder, "%s", placeholder);
+    }
+    (void)snprintf(option->help, sizeof option->help, preset != NULL ? "%s%s (default: %s)" : "%s%s",
+                   (key->flags & KEY_NEEDS_EACH) != 0 ? "with --each-host: " : "", key->help, preset);
+}
+
+void spec_options_open(struct spec_options *options)
+{
+    struct option_entry *entry = options->entries;
+    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+        struct spec_option *option = &options->of_key[key - spec_keys];
+        if (option_of(key) == NULL) {
+            continue;
+        }
+        describe(key, option);
+        *entry = (struct option_entry){option_of(key), key->letter, option->placeholder,
+                                       key->option != NULL ? option->help : NULL, .variable = key->variable};
+        if ((key->flags & KEY_BARE_OPTION) != 0) {
+            entry->value = NULL;
+            entry->flag = &option->flag;
+        } else if (key->type == KEY_IDS || key->type == KEY_EXIT_CODES) {
+            entry->list = &option->list;
+        } else {
+            entry->text = &option->text;
+        }
+        entry++;
+    }
+}
+
+void spec_options_close(struct spec_options *options)
+{
+    for (size_t i = 0; i < SPEC_KEYS_MAX; i++) {
+        words_close(&options->of_key[i].list);
+    }
+}
+
+bool spec_options_read(const struct spec_options *options, const struct spec_reader *reader, struct spec *spec)
+{
+    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+        const struct spec_option *option = &options->of_key[key - spec_keys];
+        const char *text = option->flag ? key->words[1] : option->text;
+        char label[64];
+        (void)snprintf(label, sizeof label, "--%s", key->option != NULL ? key->option : key->name);
+        struct spec_reader own = *reader;
+        own.label = key->variable != NULL && text == getenv(key->variable) ? key->variable : label;
+        if (!spec_takes(spec, key) && (text != NULL || option->list.count > 0)) {
+            command_complain("%s is for a job that runs on every host: add --each-host", own.label);
+            return false;
+        }
+        if (spec_takes(spec, key) && !spec_read(&own, key, text, option->list.list, spec)) {
+            command_complain("%s", own.why);
+            return false;
+        }
+    }
+    return true;
+}
+
+static void add_argument(struct words *arguments, const struct key *key, const char *value)
+{
+    if (value != NULL && (key->preset == NULL || strcmp(value, key->preset) != 0)) {
+        words_add(arguments, (key->flags & KEY_BARE_OPTION) != 0 ? "--%s" : "--%s=%s", option_of(key), value);
+    }
+}
+
+void spec_add_arguments(const struct spec *spec, struct words *arguments)
+{
+    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+        const void *member = (const char *)spec + key->member;
+        char text[32];
+        if ((key->flags & KEY_IN_RUN) == 0 || key_is_run_command(key)) {
+            continue;
+        }
+        if (key->type == KEY_SWITCH) {
+            add_argument(arguments, key, *(const bool *)member ? key->words[1] : NULL);
+        } else if (key->type == KEY_DURATION || key->type == KEY_NUMBER) {
+            uint64_t number = *(const uint64_t *)member;
+            (void)snprintf(text, sizeof text, "%" PRIu64, number);
+            if (number != 0 || key->preset != NULL) {
+                add_argument(arguments, key, key->type == KEY_DURATION ? DURATION_TEXT(number) : text);
+            }
+        } else if (key->type == KEY_EXIT_CODES) {
+            char *const *codes = *(char **const *)member;
+            add_argument(arguments, key, codes[1] == NULL ? codes[0] : NULL);
+            for (size_t i = 0; codes[1] != NULL && codes[i] != NULL; i++) {
+                words_add(arguments, "--%s=%s", option_of(key), codes[i]);
+            }
+        } else {
+            add_argument(arguments, key, *(const char *const *)member);
+        }
+    }
+}

@@ -1,0 +1,82 @@
+#include "run/spec/spec.h"
+
+#include <stdlib.h>
+
+#include "run/job/job.h"
+#include "shared/system/text.h"
+
+bool spec_has_constraints(const struct spec *spec)
+{
+    return spec->is_rolling || spec->constraints.group != NULL || spec->constraints.after != NULL;
+}
+
+bool spec_has_stage(const struct spec *spec)
+{
+    return spec->stage != NULL || (spec->constraints.flags & BATON_FIXED_STAGE) != 0;
+}
+
+bool spec_has_checks(const struct spec *spec)
+{
+    return spec->only_if != NULL || spec->skip_if != NULL || spec->stage != NULL;
+}
+
+bool spec_is_success(const struct spec *spec, int exit_code)
+{
+    char *const *code = spec->success_codes;
+    while (*code != NULL && strtol(*code, NULL, 10) != exit_code) {
+        code++;
+    }
+    return *code != NULL;
+}
+
+/* Renewal begins at a third of the TTL, so the stop signal can't be due before half of it is over. */
+uint64_t spec_least_ttl_ms(const struct spec *spec)
+{
+    return spec->has_kill_after ? 2 * (spec->kill_after_ms + JOB_REAP_MS) : 4 * JOB_REAP_MS;
+}
+
+static bool is_same_list(char *const *a, char *const *b)
+{
+    for (; a != NULL && b != NULL && text_is_same(*a, *b); a++, b++) {
+        if (*a == NULL) {
+            return true;
+        }
+    }
+    return a == b;
+}
+
+static bool is_same_member(enum key_type type, const void *a, const void *b)
+{
+    switch (type) {
+    case KEY_TEXT:
+    case KEY_ID:
+    case KEY_CHOICE:
+        return text_is_same(*(const char *const *)a, *(const char *const *)b);
+    case KEY_SWITCH:
+        return *(const bool *)a == *(const bool *)b;
+    case KEY_DURATION:
+    case KEY_NUMBER:
+    case KEY_HOST_COUNT:
+        return *(const uint64_t *)a == *(const uint64_t *)b;
+    case KEY_WORDS:
+    case KEY_COMMAND:
+    case KEY_IDS:
+    case KEY_EXIT_CODES:
+        return is_same_list(*(char **const *)a, *(char **const *)b);
+    case KEY_CUSTOM:
+        break;
+    }
+    return true;
+}
+
+bool spec_is_same(const struct spec *a, const struct spec *b, unsigned flags)
+{
+    for (const struct key *key = spec_keys; key->name != NULL; key++) {
+        if ((key->flags & flags) != 0 &&
+            !is_same_member(key->type, (const char *)a + key->member, (const char *)b + key->member)) {
+            return false;
+        }
+    }
+    return (flags & KEY_IN_REQUEST) == 0 ||
+           (a->constraints.flags == b->constraints.flags && a->constraints.stage == b->constraints.stage);
+}

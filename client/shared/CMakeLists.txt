@@ -1,0 +1,4 @@
+# What batond links too.
+foreach(part system time backup names bundle setup)
+    add_subdirectory(${part})
+endforeach()

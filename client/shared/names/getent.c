@@ -1,0 +1,169 @@
+#include "shared/names/getent.h"
+
+#include <errno.h>
+#include <fcntl.h>
+#include <poll.h>
+#include <signal.h>
+#include <spawn.h>
+#include <stdatomic.h>
+#include <stdint.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/wait.h>
+#include <time.h>
+#include <unistd.h>
+
+enum { ANSWER_MS = 5000, PAUSE_MS = 20000, OUTPUT_BYTES_MAX = 16 << 20, EXIT_NO_DATABASE = 1, EXIT_NO_KEY = 2 };
+
+/* The agent's loop looks up accounts for many jobs in a row. After one timeout, the others fail at once until this time.
+ * Hosts have no pause: threads look them up, and one slow name says nothing about the next. */
+static _Atomic int64_t accounts_paused_until_ms;
+
+static int64_t now_ms(void)
+{
+    struct timespec now;
+    (void)clock_gettime(CLOCK_MONOTONIC, &now);
+    return (int64_t)now.tv_sec * 1000 + now.tv_nsec / 1000000;
+}
+
+/* Never by PATH, which may be a job's. NULL: there is none. */
+static const char *program_find(void)
+{
+    static const char *const paths[] = {"/usr/bin/getent", "/bin/getent", "/run/current-system/sw/bin/getent"};
+    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
+        if (access(paths[i], X_OK) == 0) {
+            return paths[i];
+        }
+    }
+    return NULL;
+}
+
+/* The process leads its own group, and inherits no variable, descriptor or signal setting. Returns an error number. */
+static int process_start(pid_t *pid, const char *const *argv, int output)
+{
+    posix_spawn_file_actions_t files;
+    posix_spawnattr_t attributes;
+    sigset_t signals;
+    (void)posix_spawn_file_actions_init(&files); /* neither can fail in glibc */
+    (void)posix_spawnattr_init(&attributes);
+    (void)sigemptyset(&signals);
+    (void)posix_spawnattr_setsigmask(&attributes, &signals);
+    (void)sigfillset(&signals);
+    (void)posix_spawnattr_setsigdefault(&attributes, &signals);
+    (void)posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | POSIX_SPAWN_SETPGROUP);
+    bool is_arranged = posix_spawn_file_actions_adddup2(&files, output, STDOUT_FILENO) == 0 &&
+                       posix_spawn_file_actions_addopen(&files, STDIN_FILENO, "/dev/null", O_RDONLY, 0) == 0 &&
+                       posix_spawn_file_actions_addopen(&files, STDERR_FILENO, "/dev/null", O_WRONLY, 0) == 0 &&
+                       posix_spawn_file_actions_addclosefrom_np(&files, STDERR_FILENO + 1) == 0;
+    char *const environment[] = {NULL};
+    int error = is_arranged ? posix_spawn(pid, argv[0], &files, &attributes, (char *const *)argv, environment) : ENOMEM;
+    (void)posix_spawnattr_destroy(&attributes);
+    (void)posix_spawn_file_actions_destroy(&files);
+    return error;
+}
+
+/* Returns an error number. */
+static int output_collect(int from, FILE *output)
+{
+    const int64_t deadline_ms = now_ms() + ANSWER_MS;
+    char bytes[4096];
+    char last = '\n';
+    for (;;) {
+        int64_t left_ms = deadline_ms - now_ms();
+        int ready = poll(&(struct pollfd){.fd = from, .events = POLLIN}, 1, left_ms > 0 ? (int)left_ms : 0);
+        if (ready == 0) {
+            return ETIMEDOUT;
+        }
+        ssize_t len = ready > 0 ? read(from, bytes, sizeof bytes) : -1;
+        if (len == 0) {
+            return last == '\n' ? 0 : EIO;
+        }
+        if (len > 0 ? fwrite(bytes, (size_t)len, 1, output) != 1 : errno != EINTR) {
+            return EIO;
+        }
+        last = len > 0 ? bytes[len - 1] : last;
+    }
+}
+
+/* The status is lost where SIGCHLD is ignored or another thread reaps all children. The output alone decides then. */
+static bool process_has_failed(pid_t pid)
+{
+    int status = 0;
+    while (waitpid(pid, &status, 0) < 0 && errno == EINTR) {
+    }
+    int code = WIFEXITED(status) ? WEXITSTATUS(status) : -1;
+    return code != 0 && code != EXIT_NO_DATABASE && code != EXIT_NO_KEY;
+}
+
+/* Returns an error number. */
+static int process_run(const char *const *argv, FILE *output)
+{
+    int ends[2];
+    if (pipe2(ends, O_CLOEXEC) != 0) {
+        return errno;
+    }
+    pid_t pid = 0;
+    int error = process_start(&pid, argv, ends[1]);
+    (void)close(ends[1]);
+    if (error == 0) {
+        error = output_collect(ends[0], output);
+        if (error != 0) {
+            (void)kill(-pid, SIGKILL);
+        }
+        error = process_has_failed(pid) && error == 0 ? EIO : error;
+    }
+    (void)close(ends[0]);
+    return error;
+}
+
+FILE *getent_ask(const char *database, const char *key)
+{
+    /* glibc's getent would take "-x" for an option, and musl's takes "--" for a key. */
+    const char *program = key[0] != 0 && key[0] != '-' ? program_find() : NULL;
+    bool is_account = strcmp(database, "ahosts") != 0;
+    if (program == NULL || (is_account && now_ms() < accounts_paused_until_ms)) {
+        errno = program == NULL ? 0 : ETIMEDOUT;
+        return NULL;
+    }
+    FILE *output = fmemopen(NULL, OUTPUT_BYTES_MAX, "w+");
+    if (output == NULL) {
+        return NULL;
+    }
+    int error = process_run((const char *[]){program, database, key, NULL}, output);
+    if (error == 0 && ftell(output) > 0 && fseek(output, 0, SEEK_SET) == 0) {
+        return output;
+    }
+    (void)fclose(output);
+    if (error == ETIMEDOUT && is_account) {
+        accounts_paused_until_ms = now_ms() + PAUSE_MS;
+    }
+    errno = error == ENOENT ? 0 : error; /* its interpreter is missing */
+    return NULL;
+}
+
+bool getent_is_redundant(const char *database)
+{
+    FILE *file = fopen("/etc/nsswitch.conf", "re");
+    if (file == NULL) {
+        return false;
+    }
+    bool is_listed = false;
+    bool has_others = false;
+    char *line = NULL;
+    for (size_t size = 0; getline(&line, &size, file) > 0;) {
+        line[strcspn(line, "#")] = 0;
+        char *rest = NULL;
+        const char *word = strtok_r(line, ": \t\n", &rest);
+        bool is_its_line = word != NULL && strcmp(word, database) == 0;
+        is_listed = is_listed || is_its_line;
+        /* A line for initgroups, if there is one, replaces that for group in a user's list of groups. */
+        is_its_line =
+            is_its_line || (word != NULL && strcmp(word, "initgroups") == 0 && strcmp(database, "group") == 0);
+        while (is_its_line && (word = strtok_r(NULL, " \t\n", &rest)) != NULL) {
+            has_others = has_others || (strcmp(word, "files") != 0 && strcmp(word, "dns") != 0);
+        }
+    }
+    free(line);
+    (void)fclose(file);
+    return is_listed && !has_others;
+}

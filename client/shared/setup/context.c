@@ -1,0 +1,160 @@
+/* Paths, and the texts that live as long as a setup. */
+#include <limits.h>
+#include <pwd.h>
+#include <stdarg.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "lib/secret.h"
+#include "shared/bundle/crypto.h"
+#include "shared/setup/setup_private.h"
+
+static void log_as_batond(void *context, const char *level, const char *text)
+{
+    (void)context;
+    (void)level;
+    char *escaped = text_escape(text);
+    (void)fprintf(stderr, "batond: %s\n", escaped);
+    free(escaped);
+}
+
+void setup_init(struct setup *setup, bool is_batond)
+{
+    *setup = (struct setup){.pool = system_require(json_array())};
+    if (is_batond) {
+        command_log_to(log_as_batond, NULL);
+    }
+}
+
+json_t *setup_keep(struct setup *setup, json_t *value)
+{
+    return json_array_append_new(setup->pool, value) == 0 ? value : NULL;
+}
+
+const char *setup_format(struct setup *setup, const char *format, ...)
+{
+    char *text = NULL;
+    va_list values;
+    va_start(values, format);
+    int len = vasprintf(&text, format, values);
+    va_end(values);
+    const json_t *kept = system_require(len < 0 ? NULL : setup_keep(setup, json_string_nocheck(text)));
+    free(text);
+    return json_string_value(kept);
+}
+
+const char *setup_digest(struct setup *setup, const char *text)
+{
+    char digest[CRYPTO_DIGEST_TEXT_BYTES];
+    crypto_sha256(text, strlen(text), digest);
+    return setup_format(setup, "%s", digest);
+}
+
+const char *setup_path(struct setup *setup, const char *name)
+{
+    return setup_format(setup, "%s/%s", setup->directory, name);
+}
+
+const char *setup_read(struct setup *setup, const char *path)
+{
+    char target[PATH_MAX];
+    struct stat status;
+    char *text = realpath(path, target) == NULL ? NULL : system_read(target, &status);
+    const char *kept = text == NULL ? NULL : setup_format(setup, "%s", text);
+    free(text);
+    return kept;
+}
+
+static const char *user_directory(struct setup *setup)
+{
+    const char *config = getenv("XDG_CONFIG_HOME");
+    if (config != NULL && config[0] == '/') {
+        return setup_format(setup, "%s/baton", config);
+    }
+    const char *home = getenv("HOME");
+    if (home == NULL || home[0] != '/') {
+        const struct passwd *user = getpwuid(geteuid());
+        home = user == NULL ? NULL : user->pw_dir;
+    }
+    return home == NULL ? NULL : setup_format(setup, "%s/.config/baton", home);
+}
+
+bool setup_locate(struct setup *setup, const char *root)
+{
+    char path[PATH_MAX];
+    if (root == NULL) {
+        setup->root = "";
+    } else if (realpath(root, path) != NULL) {
+        setup->root = strcmp(path, "/") == 0 ? "" : setup_format(setup, "%s", path);
+    } else if (root[0] == '/') {
+        setup->root = root;
+    } else if (root[0] != 0 && getcwd(path, sizeof path) != NULL) {
+        setup->root = setup_format(setup, "%s/%s", path, root);
+    } else {
+        return system_fail("find the directory of --root", root);
+    }
+    setup->is_system = setup->root[0] == 0 && !setup->is_per_user;
+    setup->directory = setup->is_per_user && root == NULL
+                           ? user_directory(setup)
+                           : setup_format(setup, "%s/%s/baton", setup->root, setup->is_per_user ? ".config" : "etc");
+    if (setup->directory == NULL) {
+        command_complain("this user has no home directory: set HOME, or give --root DIR");
+    }
+    return setup->directory != NULL;
+}
+
+const char *setup_url(struct setup *setup, const struct bundle_node *node)
+{
+    return setup_format(setup, strchr(node->host, ':') != NULL ? "https://[%s]:%u" : "https://%s:%u", node->host,
+                        (unsigned)node->http_port);
+}
+
+const char *setup_cluster(struct setup *setup)
+{
+    return setup->bundle.first_ca != NULL ? setup->bundle.first_ca : setup_digest(setup, setup->bundle.ca);
+}
+
+const char *field_get(const json_t *object, const char *key)
+{
+    return json_string_value(json_object_get(object, key));
+}
+
+void field_set(json_t *object, const char *key, const char *text)
+{
+    if (text == NULL) {
+        (void)json_object_del(object, key);
+    } else if (json_object_set_new_nocheck(object, key, json_string_nocheck(text)) != 0) {
+        (void)system_require(NULL);
+    }
+}
+
+json_t *setup_section(struct setup *setup, const char *key)
+{
+    if (!json_is_object(json_object_get(setup->record, key))) {
+        (void)json_object_set_new(setup->record, key, json_object());
+    }
+    return system_require(json_object_get(setup->record, key));
+}
+
+const char *setup_holder(struct setup *setup, const json_t *record)
+{
+    char host[HOST_NAME_MAX + 1] = "";
+    (void)gethostname(host, sizeof host - 1);
+    const char *holder = field_get(record, "holder");
+    return holder != NULL ? holder : setup_format(setup, "%s", host);
+}
+
+const char *setup_token_name(const struct setup *setup)
+{
+    return setup->bundle.kind == BUNDLE_ADMIN ? "admin-token" : "client-token";
+}
+
+const char *setup_token(struct setup *setup)
+{
+    char secret[SECRET_BYTES_MAX + 1];
+    char why[256];
+    return secret_read(setup_path(setup, setup_token_name(setup)), secret, why, sizeof why) == SECRET_OK
+               ? setup_format(setup, "%s", secret)
+               : NULL;
+}

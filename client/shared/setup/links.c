@@ -1,0 +1,72 @@
+/* Symbolic links to the archive's installed programs, where a package would have the programs themselves. Cron, the agent's
+ * crontabs and RHEL's sudo don't search /usr/local. */
+#include <errno.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "shared/setup/setup_private.h"
+
+static const char *const commands[] = {"bin/baton", "sbin/batond"};
+
+static const char *link_of(struct setup *setup, const char *command)
+{
+    return setup_format(setup, "%s/usr/%s", setup->root, command);
+}
+
+static const char *program_of(struct setup *setup, const char *command)
+{
+    return setup_format(setup, "%s" SYSTEM_PREFIX "/%s", setup->root, command);
+}
+
+static bool is_linked(struct setup *setup, const char *command)
+{
+    struct stat link;
+    struct stat program;
+    return lstat(link_of(setup, command), &link) == 0 && S_ISLNK(link.st_mode) &&
+           stat(link_of(setup, command), &link) == 0 && stat(program_of(setup, command), &program) == 0 &&
+           link.st_dev == program.st_dev && link.st_ino == program.st_ino;
+}
+
+void links_add(struct setup *setup)
+{
+    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+        const char *link = link_of(setup, commands[i]);
+        const char *program = program_of(setup, commands[i]);
+        if (access(program, F_OK) == 0 && !is_linked(setup, commands[i]) &&
+            symlink(setup_format(setup, "../local/%s", commands[i]), link) != 0 && setup->is_system) {
+            command_complain("warning: can't create the link %s: %s. In crontabs, write %s", link, strerror(errno),
+                             program);
+        }
+    }
+}
+
+bool links_remove(struct setup *setup)
+{
+    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+        if (is_linked(setup, commands[i]) && !tree_remove(link_of(setup, commands[i]))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+bool links_include(struct setup *setup, const char *path)
+{
+    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+        if (strcmp(path, link_of(setup, commands[i])) == 0) {
+            return is_linked(setup, commands[i]);
+        }
+    }
+    return false;
+}
+
+const char *links_packaged_program(struct setup *setup)
+{
+    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+        struct stat status;
+        if (lstat(link_of(setup, commands[i]), &status) == 0 && S_ISREG(status.st_mode)) {
+            return link_of(setup, commands[i]);
+        }
+    }
+    return NULL;
+}

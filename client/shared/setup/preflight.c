@@ -1,0 +1,396 @@
+/* The reasons to refuse a valid bundle on this host. Each *_fault function returns a message, or NULL if it has no objection. */
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+#include <unistd.h>
+
+#include "shared/setup/setup_private.h"
+
+bool preflight_has_data(struct setup *setup)
+{
+    return access(setup_format(setup, "%s/identity", setup->data_directory), F_OK) == 0;
+}
+
+const char *preflight_data_mark(struct setup *setup)
+{
+    return setup_format(setup, "cluster=%s\nnode=%s\n", setup_cluster(setup), setup->bundle.name);
+}
+
+/* Whether a file that was written by hand has `setting`, but none of this cluster's URLs. */
+static bool names_other_cluster(struct setup *setup, const char *name, const char *setting)
+{
+    const char *text = setup_read(setup, setup_path(setup, name));
+    bool is_other = text != NULL && strstr(setup_format(setup, "\n%s", text), setting) != NULL;
+    for (int i = 0; is_other && i < setup->bundle.node_count; i++) {
+        is_other = strstr(text, setup_url(setup, &setup->bundle.nodes[i])) == NULL;
+    }
+    return is_other;
+}
+
+/* The files that tie this host to its cluster. agent.yaml and the operator's own files are not among them. */
+static const char *cluster_files(struct setup *setup)
+{
+    json_t *files = json_object_get(setup->old_record, "files");
+    const char *list = files != NULL ? "setup.state" : "ca.pem";
+    for (void *at = json_object_iter(files); at != NULL; at = json_object_iter_next(files, at)) {
+        const char *name = json_object_iter_key(at);
+        if (strcmp(name, "agent.yaml") != 0 && access(setup_path(setup, name), F_OK) == 0) {
+            list = setup_format(setup, "%s %s", list, name);
+        }
+    }
+    return list;
+}
+
+static const char *cluster_fault(struct setup *setup)
+{
+    const char *recorded = field_get(setup->old_record, "cluster");
+    const char *ca = setup_read(setup, setup_path(setup, "ca.pem"));
+    if (recorded != NULL ? strcmp(recorded, setup_cluster(setup)) != 0
+                         : ca != NULL && strstr(ca, setup->bundle.ca) == NULL) {
+        return setup_format(
+            setup,
+            "%s belongs to another cluster: its CA is not the bundle's. Use a bundle of that "
+            "cluster. " BUNDLE_LOST_ADVICE ". That keeps all data and jobs, which a new baton init does not. "
+            "To leave the cluster instead, stop its services here, keep agent.yaml, and move away only: %s",
+            setup->directory, cluster_files(setup));
+    }
+    static const char *const settings[][2] = {
+        {"client.env", "\nBATON_ENDPOINT="}, {"notify.env", "\nBATON_ENDPOINT="}, {"agent.yaml", "\nendpoints:"}};
+    for (size_t i = 0; recorded == NULL && i < sizeof settings / sizeof settings[0]; i++) {
+        if (names_other_cluster(setup, settings[i][0], settings[i][1])) {
+            return setup_format(setup, "%s has the endpoints of another cluster: remove them from that file",
+                                setup_path(setup, settings[i][0]));
+        }
+    }
+    return NULL;
+}
+
+static const char *serial_fault(struct setup *setup)
+{
+    if (setup->bundle.ca_serial < json_integer_value(json_object_get(setup->old_record, "ca_serial"))) {
+        return setup_format(setup,
+                            "%s has a CA that was replaced: copy the current bundle from the directory that baton "
+                            "bundle replace-ca wrote",
+                            setup->request->file);
+    }
+    long long serial = (long long)setup->bundle.serial;
+    long long installed =
+        json_integer_value(json_object_get(json_object_get(setup->old_record, "serials"), setup->bundle.name));
+    return serial >= installed ? NULL
+                               : setup_format(setup,
+                                              "%s is older than the installed bundle (serial %lld, installed %lld): "
+                                              "copy the current one from the CA's directory",
+                                              setup->request->file, serial, installed);
+}
+
+static const char *installed_node(struct setup *setup)
+{
+    const char *name = field_get(setup->old_record, "node");
+    return name != NULL ? name : field_get(env_file_read(setup, "node.env"), "BATON_NODE");
+}
+
+static const char *configuration_fault(struct setup *setup)
+{
+    const char *installed = installed_node(setup);
+    if (installed != NULL) {
+        return strcmp(installed, setup->bundle.name) == 0
+                   ? NULL
+                   : setup_format(setup, "this host is node %s, but the bundle is for another node, %s: use %s.bundle",
+                                  installed, setup->bundle.name, installed);
+    }
+    /* The operator's variables override node.env, so on a new node they must not contradict it. */
+    const json_t *planned = env_file_parse(setup, install_find(setup, "node.env")->text, "\n");
+    static const char *const names[] = {"BATON_CLUSTER", "BATON_JOIN",     "BATON_NODE",    "BATON_CLUSTER_KEY_FILE",
+                                        "BATON_TOKENS",  "BATON_TLS_CERT", "BATON_TLS_KEY", "BATON_TLS_CA"};
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        const char *value = field_get(setup->settings, names[i]);
+        if (value != NULL && !text_is_same(value, field_get(planned, names[i]))) {
+            return setup_format(setup,
+                                "this node is configured by hand for another cluster: %s or the unit sets %s=%s. "
+                                "Remove that setting if it is no longer needed",
+                                setup_path(setup, "batond.env"), names[i], value);
+        }
+    }
+    for (int i = 0; i < setup->file_count; i++) {
+        if (setup->files[i].state == FILE_CONFLICT && text_is_same(setup->files[i].group, "batond")) {
+            return setup_format(setup, "%s was not written by setup and may belong to another cluster: move it away",
+                                setup_path(setup, setup->files[i].name));
+        }
+    }
+    return NULL;
+}
+
+/* Data without a mark on a node that is already set up was restored from a backup. */
+static const char *data_fault(struct setup *setup)
+{
+    const char *mark = setup_read(setup, setup_format(setup, "%s/" SETUP_DATA_MARK, setup->data_directory));
+    if (!preflight_has_data(setup) ||
+        (mark == NULL ? installed_node(setup) != NULL : strcmp(mark, preflight_data_mark(setup)) == 0)) {
+        return NULL;
+    }
+    const json_t *owner = env_file_parse(setup, mark, "\n");
+    const char *node = field_get(owner, "node");
+    if (node != NULL && text_is_same(field_get(owner, "cluster"), field_get(setup->record, "cluster"))) {
+        return setup_format(setup, "%s has the data of another node, %s: use %s.bundle", setup->data_directory, node,
+                            node);
+    }
+    return setup_format(
+        setup,
+        "%s has the data of another cluster: to keep it, use a bundle of that cluster. " BUNDLE_LOST_ADVICE
+        ". If the data is no longer needed, stop batond and move it "
+        "away. To restore a backup, run setup before batond restore",
+        setup->data_directory);
+}
+
+/* This node's entry in a value of BATON_MOVED or BATON_CLUSTER, which may be NULL; "": there is none. */
+static const char *own_entry(struct setup *setup, const char *list)
+{
+    const char *at =
+        strstr(setup_format(setup, ",%s", list != NULL ? list : ""), setup_format(setup, ",%s=", setup->bundle.name));
+    return at != NULL ? setup_format(setup, "%.*s", (int)strcspn(at + 1, ","), at + 1) : "";
+}
+
+bool preflight_moves_node(struct setup *setup)
+{
+    const char *installed = field_get(env_file_read(setup, "node.env"), "BATON_MOVED");
+    return installed_node(setup) != NULL &&
+           strcmp(own_entry(setup, installed), own_entry(setup, setup->bundle.moved)) != 0;
+}
+
+void preflight_warn_of_empty_move(struct setup *setup)
+{
+    if (own_entry(setup, setup->bundle.moved)[0] != 0 && !preflight_has_data(setup)) {
+        command_complain("warning: %s has moved, but %s has no data. If it ran on another machine, stop batond here "
+                         "and copy that directory from there",
+                         setup->bundle.name, setup->data_directory);
+    }
+}
+
+static const char *address_fault(struct setup *setup)
+{
+    const struct bundle_node *self = setup->self;
+    bool is_moving = preflight_moves_node(setup);
+    if (setup->request->is_behind_nat || (installed_node(setup) != NULL && !is_moving) ||
+        probe_bind(self->host, 0) == 0) {
+        return NULL;
+    }
+    const char *advice = is_moving ? "Give this host the address first" : "Run it on that host";
+    for (int i = 0; !is_moving && i < setup->bundle.node_count; i++) {
+        const struct bundle_node *node = &setup->bundle.nodes[i];
+        if (node != self && probe_bind(node->host, 0) == 0) {
+            advice = setup_format(setup, "This host has %s, so use %s.bundle", node->host, node->name);
+        }
+    }
+    return setup_format(setup,
+                        "the bundle is for %s at %s, which is not an address of this host. %s. If that address is "
+                        "forwarded to this host, or is a name that only others can resolve, add --nat",
+                        self->name, self->host, advice);
+}
+
+/* Whether the installed node has this port, which its restart frees. */
+static bool is_own_port(struct setup *setup, unsigned port)
+{
+    const json_t *installed = env_file_read(setup, "node.env");
+    const char *entry = own_entry(setup, field_get(installed, "BATON_MOVED"));
+    entry = entry[0] != 0 ? entry : own_entry(setup, field_get(installed, "BATON_CLUSTER"));
+    const char *bracket = strchr(entry, ']');
+    const char *http = strchr(bracket != NULL ? bracket : entry, ':');
+    const char *raft = http != NULL ? strchr(http + 1, ':') : NULL;
+    unsigned long http_port = http != NULL ? strtoul(http + 1, NULL, 10) : BUNDLE_HTTP_PORT;
+    return entry[0] != 0 && (port == http_port || port == (raft != NULL ? strtoul(raft + 1, NULL, 10) : http_port + 1));
+}
+
+/* For a node that is new here or moves. Data without an installed node may belong to a batond that was started by hand. */
+static bool ports_check(struct setup *setup)
+{
+    bool has_moved = own_entry(setup, setup->bundle.moved)[0] != 0;
+    if (installed_node(setup) != NULL ? !preflight_moves_node(setup) : preflight_has_data(setup) && !has_moved) {
+        return true;
+    }
+    const unsigned ports[] = {setup->self->http_port, setup->self->raft_port};
+    const char *const overrides[] = {"BATON_HTTP", "BATON_RAFT"};
+    for (size_t i = 0; i < 2; i++) {
+        if (field_get(setup->settings, overrides[i]) == NULL && !is_own_port(setup, ports[i]) &&
+            probe_bind(setup->self->host, ports[i]) == EADDRINUSE) {
+            command_complain("port %u is already in use: stop the program that listens there (ss -ltnp shows it)",
+                             ports[i]);
+            return false;
+        }
+    }
+    return true;
+}
+
+/* NULL: this setup replaces none. */
+static const char *replaced_token(struct setup *setup)
+{
+    return install_changes(setup, setup_token_name(setup)) ? setup_token(setup) : NULL;
+}
+
+static bool replaces_ca(struct setup *setup)
+{
+    return setup->bundle.first_ca != NULL && install_find(setup, "ca.pem")->state == FILE_OUTDATED;
+}
+
+/* The new CA must not cut this host off from a cluster that it still reaches. A node shares ca.pem with its host's jobs. */
+static const char *ca_order_fault(struct setup *setup)
+{
+    if (!replaces_ca(setup)) {
+        return NULL;
+    }
+    const char *own = field_get(setup->old_record, "node");
+    if (own != NULL && bundle_find_node(&setup->bundle, own) != NULL) {
+        return setup_format(setup,
+                            "the bundle has a new CA, and this host is also node %s: first run batond setup %s.bundle",
+                            own, own);
+    }
+    bool is_reached = false;
+    for (int i = 0; i < setup->bundle.node_count; i++) {
+        if (probe_get_with_new_ca(setup, &setup->bundle.nodes[i], "/health", NULL).status != 0) {
+            return NULL;
+        }
+        is_reached = is_reached || probe_get(setup, &setup->bundle.nodes[i], "/health", NULL).status != 0;
+    }
+    return is_reached ? "no node uses the bundle's new CA yet, so the working CA stays: set up a node first" : NULL;
+}
+
+static const char *token_fault(struct setup *setup)
+{
+    const char *old = replaced_token(setup);
+    if (old == NULL) {
+        return NULL;
+    }
+    probe_getter *get = replaces_ca(setup) ? probe_get_with_new_ca : probe_get;
+    for (int i = 0; i < setup->bundle.node_count; i++) {
+        const struct bundle_node *node = &setup->bundle.nodes[i];
+        struct probe with_new = get(setup, node, "/cluster", setup->bundle.token);
+        if (!probe_is_denied(&with_new)) {
+            continue;
+        }
+        struct probe with_old = get(setup, node, "/cluster", old);
+        if (!probe_is_denied(&with_old)) {
+            return setup_format(setup,
+                                "%s does not accept the bundle's token yet (401), so the working token stays: set up "
+                                "the nodes first, with their current bundles",
+                                node->name);
+        }
+    }
+    return NULL;
+}
+
+/* On a node, the tokens file shows it. The node's notifier would get this token too. */
+static const char *rotation_fault(struct setup *setup)
+{
+    const char *tokens = setup_read(setup, setup_path(setup, "tokens"));
+    if (!install_token_expires(setup, tokens, setup_digest(setup, setup->bundle.token))) {
+        return NULL;
+    }
+    return "the bundle's token has been rotated: copy the current bundle from the CA's directory";
+}
+
+bool preflight_rejects_jobs(struct setup *setup)
+{
+    const char *path = setup_path(setup, "agent.yaml");
+    const char *client_file = setup_format(setup, "BATON_CLIENT_CONFIG=%s", setup_path(setup, "client.env"));
+    const char *baton = setup_format(setup, "/proc/%d/exe", (int)getpid());
+    return access(path, F_OK) == 0 && system_run((const char *[]){"env", client_file, baton, "agent", "--config", path,
+                                                                  "--check", NULL}) == EXIT_CONFIG;
+}
+
+const char *preflight_own_holder(struct setup *setup)
+{
+    const char *yaml = setup_read(setup, setup_path(setup, "agent.yaml"));
+    const char *key = yaml != NULL ? strstr(setup_format(setup, "\n%s", yaml), "\nholder:") : NULL;
+    if (key != NULL) {
+        const char *value = key + strlen("\nholder:");
+        value += strspn(value, " \t'\"");
+        return setup_format(setup, "%.*s", (int)strcspn(value, " \t\r\n'\""), value);
+    }
+    return field_get(env_file_parse(setup, units_property(setup, SETUP_AGENT, "Environment"), " "), "BATON_HOLDER");
+}
+
+/* The cluster would reject all of this host's jobs. */
+static const char *binding_fault(struct setup *setup)
+{
+    const char *bound = setup->bundle.holder;
+    const char *own = bound != NULL ? preflight_own_holder(setup) : NULL;
+    if (own == NULL) {
+        own = field_get(env_file_parse(setup, install_find(setup, "client.env")->appended, "\n"), "BATON_HOLDER");
+    }
+    if (bound == NULL || own == NULL || strcmp(own, bound) == 0) {
+        return NULL;
+    }
+    return setup_format(
+        setup,
+        "the bundle's token is bound to %s, but agent.yaml, client.env or the agent's unit sets the holder %s: remove "
+        "that setting, or issue a bundle with baton bundle add-host DIR NAME --holder %s",
+        bound, own, own);
+}
+
+/* The token would be replaced, but not the holder that goes with it. */
+static const char *edited_holder_fault(struct setup *setup)
+{
+    const char *bound = setup->bundle.holder;
+    if (bound == NULL || install_find(setup, "client.env")->state < FILE_EDITED) {
+        return NULL;
+    }
+    const char *holder = field_get(env_file_read(setup, "client.env"), "BATON_HOLDER");
+    if (strcmp(holder != NULL ? holder : setup_holder(setup, NULL), bound) == 0) {
+        return NULL;
+    }
+    return setup_format(setup,
+                        "the bundle's token is bound to %s, but %s was edited: set BATON_HOLDER=%s there, or delete "
+                        "the file. Then repeat this command",
+                        bound, setup_path(setup, "client.env"), bound);
+}
+
+const char *preflight_replaced_holder(struct setup *setup)
+{
+    const char *bound = setup->bundle.holder;
+    const char *holder = setup_holder(setup, setup->old_record);
+    return bound != NULL && strcmp(holder, bound) != 0 && replaced_token(setup) != NULL ? holder : NULL;
+}
+
+/* Running jobs would pick up a token that can't renew their locks. */
+static const char *holder_fault(struct setup *setup)
+{
+    const char *old = replaced_token(setup);
+    const char *holder = preflight_replaced_holder(setup);
+    if (holder == NULL) {
+        return NULL;
+    }
+    if (preflight_rejects_jobs(setup)) {
+        return "the agent can't take up its new holder while agent.yaml is invalid: correct that file first";
+    }
+    const char *path = setup_format(setup, "/locks?holder=%s", probe_escape(setup, holder));
+    for (int i = 0; i < setup->bundle.node_count; i++) {
+        const json_t *locks = json_object_get(probe_get(setup, &setup->bundle.nodes[i], path, old).body, "locks");
+        for (size_t k = 0; k < json_array_size(locks); k++) {
+            const char *id = field_get(json_array_get(locks, k), "schedule_id");
+            if (id != NULL && strstr(id, "baton.notify") == NULL) {
+                return setup_format(setup,
+                                    "%s is running here as holder %s, and would lose its lock with a token bound to "
+                                    "%s: wait for it, or run baton drain %s first",
+                                    id, holder, setup->bundle.holder, holder);
+            }
+        }
+    }
+    return NULL;
+}
+
+bool preflight_check(struct setup *setup)
+{
+    typedef const char *fault_finder(struct setup *);
+    static fault_finder *const of_node[] = {cluster_fault, configuration_fault, data_fault,
+                                            serial_fault,  address_fault,       NULL};
+    static fault_finder *const of_client[] = {cluster_fault,  serial_fault,        ca_order_fault,
+                                              rotation_fault, token_fault,         binding_fault,
+                                              holder_fault,   edited_holder_fault, NULL};
+    for (fault_finder *const *find = setup->self != NULL ? of_node : of_client; *find != NULL; find++) {
+        const char *fault = (*find)(setup);
+        if (fault != NULL) {
+            command_complain("%s", fault);
+            return false;
+        }
+    }
+    return setup->self == NULL || ports_check(setup);
+}

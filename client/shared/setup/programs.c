@@ -1,0 +1,418 @@
+/* Installs the release archive that this program runs from in /usr/local, or removes it again.
+ *
+ * All changed files are copied before the first one is replaced, so a full disk leaves the old version whole. The server's folder
+ * counts as one file, since its loader and libraries must match. The manifest is a JSON object, saved before and after the change:
+ *
+ *   version     of the archive
+ *   files       the paths below the prefix, as keys
+ *   restarts    the units that still run replaced programs, each with its restart_mark */
+#include <elf.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/mman.h>
+#include <unistd.h>
+
+#include "shared/setup/setup_private.h"
+
+#define SERVER   "lib/baton/server"
+#define MANIFEST "lib/baton/installed.json"
+
+static const char *const units[] = {"batond", "baton-notify", "baton-agent", "baton-cron"};
+
+/* What is installed. Each is named, since an archive may be unpacked among other software, even into the prefix. */
+static const char *const parts[] = {"bin/baton",
+                                    "lib/baton/baton-agent-stop",
+                                    "lib/baton/batond-configured",
+                                    "lib/baton/server",
+                                    "lib/systemd/system/baton-agent-sandbox.service",
+                                    "lib/systemd/system/baton-agent.service",
+                                    "lib/systemd/system/baton-notify.service",
+                                    "lib/systemd/system/batond.service",
+                                    "lib/sysusers.d/baton-agent.conf",
+                                    "lib/sysusers.d/baton-notify.conf",
+                                    "lib/sysusers.d/batond.conf",
+                                    "sbin/batond",
+                                    "share/bash-completion/completions/baton",
+                                    "share/bash-completion/completions/batond",
+                                    "share/doc/baton",
+                                    "share/doc/batond",
+                                    "share/man/man1/baton.1.gz",
+                                    "share/man/man8/batond.8.gz"};
+
+struct programs {
+    struct setup *setup;
+    const char *archive, *prefix;
+    bool has_server;
+    json_t *manifest, *files, *restarts; /* the latter two are parts of the first */
+    json_t *wanted, *changed;            /* paths, as keys */
+};
+
+static const char *source_of(const struct programs *programs, const char *file)
+{
+    return setup_format(programs->setup, "%s/%s", programs->archive, file);
+}
+
+static const char *target_of(const struct programs *programs, const char *file)
+{
+    return setup_format(programs->setup, "%s/%s", programs->prefix, file);
+}
+
+static bool is_of_server(const char *file)
+{
+    return strstr(file, "batond") != NULL || strcmp(file, SERVER) == 0;
+}
+
+/* A manifest may be damaged. */
+static bool is_ours(const char *file)
+{
+    return strstr(file, "baton") != NULL && strstr(file, "..") == NULL && strcmp(file, MANIFEST) != 0;
+}
+
+/* ---- refusals ---- */
+
+/* 0: it is no 64-bit program. A 64-bit kernel may well run a 32-bit system. */
+static unsigned machine_of(const char *path)
+{
+    Elf64_Ehdr header = {0};
+    int file = open(path, O_RDONLY | O_CLOEXEC);
+    bool is_read = read(file, &header, sizeof header) == sizeof header;
+    (void)close(file);
+    return is_read && header.e_ident[EI_CLASS] == ELFCLASS64 ? header.e_machine : 0;
+}
+
+/* The output goes to memory, since a bare root has no /dev/null. */
+static bool program_runs(const char *path)
+{
+    FILE *output = system_require(fdopen(memfd_create("version", MFD_CLOEXEC), "w"));
+    int code = system_run_into((const char *[]){path, "--version", NULL}, output);
+    (void)fclose(output);
+    return code == 0;
+}
+
+/* On a full disk, tar leaves the remaining files empty. systemd would take such a unit for a masked one. */
+static const char *missing_part(const struct programs *programs)
+{
+    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
+        const char *path = source_of(programs, parts[i]);
+        struct stat status;
+        if ((programs->has_server || !is_of_server(parts[i])) &&
+            (stat(path, &status) != 0 || (S_ISREG(status.st_mode) && status.st_size == 0) ||
+             (strstr(parts[i], "bin/") != NULL && !program_runs(path)))) {
+            return path;
+        }
+    }
+    return NULL;
+}
+
+static bool archive_check(const struct programs *programs)
+{
+    const char *packaged = links_packaged_program(programs->setup);
+    if (packaged != NULL) {
+        command_complain("%s is installed, and the archive would hide it. Run that program's setup, and upgrade its "
+                         "package. Or remove the packages baton and batond first, which keeps settings and data",
+                         packaged);
+        return false;
+    }
+    unsigned native = programs->setup->is_system ? machine_of("/bin/sh") : 0;
+    if (native != 0 && native != machine_of(source_of(programs, "bin/baton"))) {
+        command_complain("this archive is for another architecture, and runs here only in an emulator: use that for %s",
+                         native == EM_AARCH64 ? "arm64" : "amd64");
+        return false;
+    }
+    const char *missing = missing_part(programs);
+    if (missing != NULL) {
+        command_complain("%s is missing, empty or does not run: unpack the archive again", missing);
+    }
+    return missing == NULL;
+}
+
+static bool version_check(const struct programs *programs)
+{
+    const char *installed = field_get(programs->manifest, "version");
+    if (installed == NULL || strverscmp(installed, BATON_VERSION) <= 0 || programs->setup->request->may_downgrade) {
+        return true;
+    }
+    command_complain("this archive has version " BATON_VERSION ", but %s is installed in %s: run the installed "
+                     "program's setup, or add --downgrade",
+                     installed, programs->prefix);
+    return false;
+}
+
+/* ---- the manifest ---- */
+
+static json_t *manifest_section(json_t *manifest, const char *key)
+{
+    if (!json_is_object(json_object_get(manifest, key))) {
+        (void)json_object_set_new(manifest, key, json_object());
+    }
+    return system_require(json_object_get(manifest, key));
+}
+
+/* An installation rebuilds a manifest that is lost or damaged. */
+static void manifest_load(struct programs *programs)
+{
+    json_t *manifest = setup_keep(programs->setup, json_load_file(target_of(programs, MANIFEST), 0, NULL));
+    programs->manifest =
+        json_is_object(manifest) ? manifest : system_require(setup_keep(programs->setup, json_object()));
+    programs->files = manifest_section(programs->manifest, "files");
+    programs->restarts = manifest_section(programs->manifest, "restarts");
+}
+
+static bool manifest_save(const struct programs *programs)
+{
+    const struct stat public = {.st_uid = geteuid(), .st_gid = getegid(), .st_mode = 0644};
+    const char *path = target_of(programs, MANIFEST);
+    char *text = system_require(json_dumps(programs->manifest, JSON_INDENT(2) | JSON_SORT_KEYS));
+    bool is_saved = text_is_same(setup_read(programs->setup, path), text) || system_write(path, text, &public);
+    free(text);
+    return is_saved;
+}
+
+/* ---- files ---- */
+
+static void files_find(struct programs *programs, const char *file)
+{
+    if (is_of_server(file) && !programs->has_server) {
+        return;
+    }
+    json_t *names = strcmp(file, SERVER) == 0 ? NULL : tree_names(programs->setup, source_of(programs, file));
+    for (void *at = json_object_iter(names); at != NULL; at = json_object_iter_next(names, at)) {
+        files_find(programs, setup_format(programs->setup, "%s/%s", file, json_object_iter_key(at)));
+    }
+    if (names == NULL && is_ours(file)) {
+        field_set(programs->wanted, file, "");
+        /* An archive that was unpacked over the installed one differs from it only in the version. */
+        if (!text_is_same(field_get(programs->manifest, "version"), BATON_VERSION) ||
+            !tree_is_same(programs->setup, source_of(programs, file), target_of(programs, file))) {
+            field_set(programs->changed, file, "");
+        }
+    }
+}
+
+/* Removes what is not wanted, with baton's own directories once they are empty, and all copies that were not put into place. */
+static bool files_prune(struct programs *programs)
+{
+    json_t *files = system_require(setup_keep(programs->setup, json_copy(programs->files)));
+    for (void *at = json_object_iter(files); at != NULL; at = json_object_iter_next(files, at)) {
+        const char *file = json_object_iter_key(at);
+        bool is_wanted = json_object_get(programs->wanted, file) != NULL;
+        if (!is_ours(file)) {
+            continue;
+        }
+        if (!tree_discard(programs->setup, target_of(programs, file)) ||
+            (!is_wanted && !tree_remove(target_of(programs, file)))) {
+            return false;
+        }
+        for (const char *end = file + strlen(file); !is_wanted && end > strstr(file, "baton"); end--) {
+            if (*end == '/') {
+                (void)rmdir(target_of(programs, setup_format(programs->setup, "%.*s", (int)(end - file), file)));
+            }
+        }
+        field_set(programs->files, file, is_wanted ? "" : NULL);
+    }
+    return true;
+}
+
+static void restarts_plan(struct programs *programs)
+{
+    json_t *changed = programs->changed;
+    for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
+        for (void *at = json_object_iter(changed); at != NULL; at = json_object_iter_next(changed, at)) {
+            const char *file = json_object_iter_key(at);
+            if (strncmp(file, "share/", strlen("share/")) != 0 && is_of_server(file) == is_of_server(units[i])) {
+                field_set(programs->restarts, units[i], restart_mark(programs->setup, units[i]));
+                break;
+            }
+        }
+    }
+}
+
+static bool files_replace(struct programs *programs)
+{
+    struct setup *setup = programs->setup;
+    json_t *changed = programs->changed;
+    bool is_done = true;
+    for (void *at = json_object_iter(changed); is_done && at != NULL; at = json_object_iter_next(changed, at)) {
+        const char *file = json_object_iter_key(at);
+        is_done = tree_stage(setup, source_of(programs, file), target_of(programs, file));
+    }
+    restarts_plan(programs);
+    (void)json_object_update(programs->files, programs->wanted);
+    field_set(programs->manifest, "version", BATON_VERSION);
+    is_done = is_done && manifest_save(programs);
+    bool has_selinux = setup->is_system && access("/sys/fs/selinux/enforce", F_OK) == 0;
+    for (void *at = json_object_iter(changed); at != NULL; at = json_object_iter_next(changed, at)) {
+        const char *target = target_of(programs, json_object_iter_key(at));
+        is_done = is_done && tree_commit(setup, target);
+        (void)tree_discard(setup, target);
+        if (is_done && has_selinux) { /* a unit in a new directory has inherited the label of libraries */
+            (void)system_run((const char *[]){"restorecon", "-R", target, NULL});
+        }
+    }
+    return is_done && files_prune(programs) && manifest_save(programs);
+}
+
+/* ---- services ---- */
+
+static bool users_add(const struct programs *programs)
+{
+    struct setup *setup = programs->setup;
+    return !setup->is_system || ((!programs->has_server || accounts_add(setup, programs->archive, SETUP_NODE)) &&
+                                 accounts_add(setup, programs->archive, SETUP_AGENT) &&
+                                 accounts_add(setup, programs->archive, SETUP_NOTIFIER));
+}
+
+static bool units_reload(const struct setup *setup)
+{
+    return !setup->is_system || !system_has_systemd() ||
+           system_run((const char *[]){"systemctl", "daemon-reload", NULL}) == 0;
+}
+
+/* `command` is an ExecStart as systemctl shows it. A unit from the days of a package names a program's link. */
+static bool runs_installed(struct setup *setup, const char *command)
+{
+    char path[64] = "";
+    (void)sscanf(command, "{ path=%63s", path);
+    return strstr(command, SYSTEM_PREFIX "/") != NULL || links_include(setup, path);
+}
+
+static bool units_restart(struct programs *programs)
+{
+    struct setup *setup = programs->setup;
+    if (json_object_size(programs->restarts) > 0 && !units_reload(setup)) {
+        command_complain("systemctl daemon-reload failed: correct the cause, and repeat this command");
+        return false;
+    }
+    bool is_done = true;
+    for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
+        const char *command = units_show(setup, units[i], "ExecStart");
+        if (command[0] != 0 && !runs_installed(setup, command)) {
+            command_complain("warning: %s runs a program outside " SYSTEM_PREFIX ": correct the ExecStart that "
+                             "systemctl cat %s shows",
+                             units[i], units[i]);
+            field_set(programs->restarts, units[i], NULL);
+        }
+        const char *mark = field_get(programs->restarts, units[i]);
+        enum restart_result result = mark != NULL ? restart_unit(setup, units[i], mark) : RESTART_DONE;
+        if (result == RESTART_DONE) {
+            field_set(programs->restarts, units[i], NULL);
+        }
+        is_done = is_done && result != RESTART_FAILED;
+    }
+    return manifest_save(programs) && is_done;
+}
+
+/* ---- the commands ---- */
+
+static int archive_install(struct programs *programs)
+{
+    struct setup *setup = programs->setup;
+    if (!version_check(programs) || !users_add(programs)) {
+        return EXIT_REFUSED;
+    }
+    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
+        files_find(programs, parts[i]);
+    }
+    bool is_upgrade = field_get(programs->manifest, "version") != NULL;
+    if (!files_replace(programs)) {
+        return EXIT_OUTPUT;
+    }
+    bool is_changed = json_object_size(programs->changed) > 0;
+    command_say("%s: %s baton%s " BATON_VERSION, programs->prefix, is_changed ? "installed" : "unchanged,",
+                programs->has_server ? " and batond" : "");
+    if (is_changed && is_upgrade && !(setup->is_system && system_has_systemd())) {
+        command_say("restart the services that run here: they still have the old programs");
+    }
+    links_add(setup);
+    return EXIT_DONE;
+}
+
+static int archive_remove(struct programs *programs)
+{
+    struct setup *setup = programs->setup;
+    if (runs_installed(setup, units_show(setup, "baton-cron", "ExecStart"))) {
+        command_complain("baton adopt has moved jobs here from cron: give them back first, with baton adopt --undo");
+        return EXIT_REFUSED;
+    }
+    for (enum setup_service service = SETUP_NOTIFIER + 1; service-- > SETUP_NODE;) {
+        const char *unit = units_name(service);
+        if ((strstr(units_property(setup, service, "FragmentPath"), SYSTEM_PREFIX "/") != NULL ||
+             runs_installed(setup, units_property(setup, service, "ExecStart"))) &&
+            system_run((const char *[]){"systemctl", "--quiet", "disable", "--now", unit, NULL}) != 0) {
+            command_complain("can't stop %s: correct the cause, and repeat this command", unit);
+            return EXIT_REFUSED;
+        }
+    }
+    for (size_t i = 0; field_get(programs->manifest, "version") == NULL && i < sizeof parts / sizeof parts[0]; i++) {
+        field_set(programs->files, parts[i], ""); /* the manifest is damaged */
+    }
+    if (!links_remove(setup) || !files_prune(programs) || !tree_remove(target_of(programs, MANIFEST))) {
+        return EXIT_OUTPUT;
+    }
+    (void)rmdir(target_of(programs, "lib/baton"));
+    (void)units_reload(setup);
+    command_say("%s: removed baton; its users, %s/etc/baton and its data in %s/var/lib stay", programs->prefix,
+                setup->root, setup->root);
+    if (!(setup->is_system && system_has_systemd())) {
+        command_say("stop the services that run here: without systemd, setup can't");
+    }
+    return EXIT_DONE;
+}
+
+static struct programs programs_of(struct setup *setup)
+{
+    char archive[PATH_MAX];
+    struct programs programs = {
+        .setup = setup,
+        .archive = system_find_archive(archive) ? setup_format(setup, "%s", archive) : NULL,
+        .prefix = setup_format(setup, "%s" SYSTEM_PREFIX, setup->root),
+        .wanted = system_require(setup_keep(setup, json_object())),
+        .changed = system_require(setup_keep(setup, json_object())),
+    };
+    programs.has_server = setup->request->is_batond || access(target_of(&programs, SERVER), F_OK) == 0 ||
+                          access(target_of(&programs, "sbin/batond"), F_OK) == 0;
+    return programs;
+}
+
+bool programs_are_installed(struct setup *setup)
+{
+    return access(setup_format(setup, "%s" SYSTEM_PREFIX "/" MANIFEST, setup->root), F_OK) == 0;
+}
+
+bool programs_have_archive(struct setup *setup)
+{
+    const struct programs programs = programs_of(setup);
+    bool may_install = setup->root[0] != 0 || geteuid() == 0;
+    if (programs.archive != NULL && !may_install && access(target_of(&programs, "bin/baton"), F_OK) != 0) {
+        command_say("baton itself is not installed: copy %s to a directory in your PATH, or run as root: %s setup",
+                    source_of(&programs, "bin/baton"), env_file_quote(setup, source_of(&programs, "baton")));
+    }
+    if (programs.archive == NULL && programs_are_installed(setup) && links_packaged_program(setup) != NULL) {
+        command_complain("warning: the archive's installation in %s hides %s: remove the package, or run as root: "
+                         "baton setup --uninstall",
+                         programs.prefix, links_packaged_program(setup));
+    }
+    return programs.archive != NULL && may_install;
+}
+
+int programs_change(const struct setup *setup, bool *has_restarted)
+{
+    struct setup host = *setup; /* the programs serve the whole host, also with the admin's bundle */
+    host.is_system = setup->root[0] == 0;
+    struct programs programs = programs_of(&host);
+    bool is_removal = setup->request->is_uninstall;
+    if (!is_removal && !archive_check(&programs)) {
+        return EXIT_REFUSED;
+    }
+    int lock = install_lock(&host, programs.prefix, 0755);
+    if (lock < 0) {
+        return EXIT_OUTPUT;
+    }
+    manifest_load(&programs);
+    int code = is_removal ? archive_remove(&programs) : archive_install(&programs);
+    *has_restarted = is_removal || (code == EXIT_DONE && units_restart(&programs));
+    (void)close(lock);
+    return code;
+}

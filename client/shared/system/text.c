@@ -1,0 +1,177 @@
+#include "shared/system/text.h"
+
+#include <locale.h>
+#include <pthread.h>
+#include <stdint.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/ioctl.h>
+#include <unistd.h>
+#include <wchar.h>
+
+int32_t text_decode(const char *at, size_t *len)
+{
+    const unsigned char *byte = (const unsigned char *)at;
+    static const int32_t least[] = {0, 0x80, 0x800, 0x10000};
+    int more = byte[0] < 0x80 ? 0 : byte[0] >= 0xf0 ? 3 : byte[0] >= 0xe0 ? 2 : 1;
+    *len = 1;
+    if (more == 0) {
+        return byte[0];
+    }
+    if (byte[0] < 0xc2 || byte[0] > 0xf4) {
+        return -1;
+    }
+    int32_t value = byte[0] & (0x3f >> more);
+    for (int i = 1; i <= more; i++) {
+        if ((byte[i] & 0xc0) != 0x80) { /* the zero at the end is none, so nothing behind it is read */
+            return -1;
+        }
+        value = value << 6 | (byte[i] & 0x3f);
+    }
+    if (value < least[more] || value > 0x10ffff || (value >= 0xd800 && value <= 0xdfff)) {
+        return -1;
+    }
+    *len = (size_t)more + 1;
+    return value;
+}
+
+struct range {
+    int32_t first;
+    int32_t last;
+};
+
+/* Not seen, yet with an effect: controls, reading direction, invisible marks, tags, other line ends. */
+static const struct range unseen[] = {
+    {0, 0x1f},        {0x7f, 0x9f},     {0xad, 0xad},     {0x61c, 0x61c},   {0x180e, 0x180e},   {0x200b, 0x200f},
+    {0x2028, 0x202e}, {0x2060, 0x206f}, {0xfeff, 0xfeff}, {0xfff9, 0xfffb}, {0xe0000, 0xe0fff},
+};
+
+static bool is_shown(int32_t value)
+{
+    for (size_t i = 0; i < sizeof unseen / sizeof unseen[0]; i++) {
+        if (value >= unseen[i].first && value <= unseen[i].last) {
+            return false;
+        }
+    }
+    return value >= 0;
+}
+
+bool text_is_plain(const char *text)
+{
+    size_t len;
+    for (; *text != 0; text += len) {
+        if (!is_shown(text_decode(text, &len))) {
+            return false;
+        }
+    }
+    return true;
+}
+
+size_t text_escape_character(const char *at, size_t *len, char escaped[TEXT_CHARACTER_BYTES])
+{
+    int32_t value = text_decode(at, len);
+    if ((value >= ' ' && value <= '~') || is_shown(value)) {
+        memcpy(escaped, at, *len);
+        return *len;
+    }
+    const char *form = value > 0xffff ? "\\U%08x" : value > 0xff ? "\\u%04x" : "\\x%02x";
+    unsigned number = value < 0 ? (unsigned char)*at : (unsigned)value;
+    return (size_t)(value == '\n'   ? sprintf(escaped, "\\n")
+                    : value == '\t' ? sprintf(escaped, "\\t")
+                                    : sprintf(escaped, form, number));
+}
+
+char *text_escape(const char *text)
+{
+    char *escaped = malloc(strlen(text) * 4 + TEXT_CHARACTER_BYTES); /* of one byte the longest is "\x1b" */
+    if (escaped == NULL) {
+        abort();
+    }
+    char *to = escaped;
+    for (size_t len; *text != 0; text += len) {
+        to += text_escape_character(text, &len, to);
+    }
+    *to = 0;
+    return escaped;
+}
+
+static locale_t utf8; /* zero: this system has no such locale */
+
+static void load_utf8(void)
+{
+    utf8 = newlocale(LC_CTYPE_MASK, "C.UTF-8", (locale_t)0);
+}
+
+/* Texts are UTF-8 whatever the user's locale is. Most are ASCII, so the locale is loaded on first use. */
+static int unicode_width(int32_t value)
+{
+    static pthread_once_t once = PTHREAD_ONCE_INIT;
+    (void)pthread_once(&once, load_utf8);
+    locale_t before = uselocale(utf8);
+    int width = wcwidth((wchar_t)value);
+    (void)uselocale(before);
+    return width;
+}
+
+/* As the locale knows it; one column for what it doesn't. */
+static size_t character_width(int32_t value)
+{
+    int width = value < 0x80 ? 1 : unicode_width(value);
+    return width < 0 ? 1 : (size_t)width;
+}
+
+size_t text_width(const char *text)
+{
+    size_t width;
+    (void)text_fit(text, SIZE_MAX, &width);
+    return width;
+}
+
+size_t text_fit(const char *text, size_t width, size_t *used)
+{
+    size_t at = 0;
+    size_t len;
+    *used = 0;
+    for (; text[at] != 0; at += len) {
+        size_t own = character_width(text_decode(text + at, &len));
+        if (*used + own > width) {
+            break;
+        }
+        *used += own;
+    }
+    return at;
+}
+
+bool text_is_same(const char *a, const char *b)
+{
+    return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
+}
+
+void text_print_wrapped(FILE *file, const char *text, struct text_margins margins)
+{
+    for (size_t column = margins.column; *text != 0; column = margins.indent) {
+        size_t used;
+        size_t len = text_fit(text, margins.width > column ? margins.width - column : 0, &used);
+        const char *blank = text[len] != 0 ? memrchr(text, ' ', len + 1) : NULL;
+        len = blank != NULL && blank > text ? (size_t)(blank - text) : len + strcspn(text + len, " ");
+        (void)fprintf(file, "%.*s", (int)len, text);
+        text += len + strspn(text + len, " ");
+        if (*text != 0) {
+            (void)fprintf(file, "\n%*s", (int)margins.indent, "");
+        }
+    }
+}
+
+size_t text_terminal_width(FILE *file)
+{
+    enum { WIDTH_DEFAULT = 80, WIDTH_LEAST = 20 };
+    struct winsize size;
+    if (isatty(fileno(file)) == 0) {
+        return 0;
+    }
+    if (ioctl(fileno(file), TIOCGWINSZ, &size) != 0 || size.ws_col == 0) {
+        return WIDTH_DEFAULT;
+    }
+    return size.ws_col < WIDTH_LEAST ? WIDTH_LEAST : size.ws_col;
+}

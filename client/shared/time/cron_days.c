@@ -1,0 +1,123 @@
+/* The matching days of a month are computed as one set, in which bit n is day n. */
+#include "shared/time/cron_days.h"
+
+#include <sys/param.h>
+
+#include "shared/time/calendar.h"
+
+enum { SUNDAY = 0, SATURDAY = 6, WEEK_DAYS = 7, MONTH_WEEKS = 5 };
+
+#define BIT(n)     (UINT64_C(1) << (n))
+#define EVERY_WEEK UINT64_C(0x10204081) /* as a factor, it repeats seven bits five times */
+
+struct month {
+    struct date date;
+    int64_t day_zero; /* the last day of the month before */
+    int length;
+};
+
+static struct month month_of(int64_t day)
+{
+    struct date date = calendar_date(day);
+    return (struct month){.date = date, .day_zero = day - date.day, .length = calendar_month_length(date)};
+}
+
+static void month_advance(struct month *month)
+{
+    month->day_zero += month->length;
+    month->date.year += month->date.month == 12;
+    month->date.month = month->date.month % 12 + 1;
+    month->length = calendar_month_length(month->date);
+}
+
+static void month_retreat(struct month *month)
+{
+    month->date.year -= month->date.month == 1;
+    month->date.month = (month->date.month + 10) % 12 + 1;
+    month->length = calendar_month_length(month->date);
+    month->day_zero -= month->length;
+}
+
+/* Those of the days 1 to 7 whose weekday is among the low seven bits of `weekdays`. */
+static uint64_t in_first_week(uint64_t weekdays, int first_weekday)
+{
+    weekdays %= BIT(WEEK_DAYS);
+    return (weekdays | weekdays << WEEK_DAYS) >> first_weekday << 1 & (BIT(WEEK_DAYS + 1) - 2);
+}
+
+/* Moves Saturdays back and Sundays ahead by a day, or the other way by two where they would leave the month. */
+static uint64_t nearest_workdays(uint64_t days, int length, int first_weekday)
+{
+    uint64_t saturdays = days & in_first_week(BIT(SATURDAY), first_weekday) * EVERY_WEEK;
+    uint64_t sundays = days & in_first_week(BIT(SUNDAY), first_weekday) * EVERY_WEEK;
+    return (days & ~saturdays & ~sundays) | (saturdays & ~BIT(1)) >> 1 | (saturdays & BIT(1)) << 2 |
+           (sundays & ~BIT(length)) << 1 | (sundays & BIT(length)) >> 2;
+}
+
+static uint64_t days_by_date(const struct cron *cron, int length, int first_weekday)
+{
+    uint64_t targets = (cron->nearest_workdays & (BIT(length + 1) - 1)) | (cron->last_workday ? BIT(length) : 0);
+    uint64_t days = cron->days | nearest_workdays(targets, length, first_weekday);
+    for (uint64_t before = cron->days_before_last; before != 0; before &= before - 1) {
+        days |= BIT(length) >> __builtin_ctzll(before);
+    }
+    return days;
+}
+
+static uint64_t days_by_weekday(const struct cron *cron, int length, int first_weekday)
+{
+    uint64_t last_week = ~(BIT(length - WEEK_DAYS + 1) - 1);
+    uint64_t days = in_first_week(cron->weekdays, first_weekday) * EVERY_WEEK |
+                    (in_first_week(cron->last_weekdays, first_weekday) * EVERY_WEEK & last_week);
+    for (int shift = 0; shift < MONTH_WEEKS * WEEK_DAYS; shift += WEEK_DAYS) {
+        days |= in_first_week(cron->nth_weekdays >> shift, first_weekday) << shift;
+    }
+    return days;
+}
+
+/* The matching days of `month` from `first` to `last`. The month must overlap that range. */
+static uint64_t matching_days(const struct cron *cron, const struct month *month, int64_t first, int64_t last)
+{
+    if ((cron->months & BIT(month->date.month)) == 0) {
+        return 0;
+    }
+    int first_weekday = calendar_weekday(month->day_zero + 1);
+    uint64_t by_date = days_by_date(cron, month->length, first_weekday);
+    uint64_t by_weekday = days_by_weekday(cron, month->length, first_weekday);
+    uint64_t range = BIT(MIN(last - month->day_zero, month->length) + 1) - BIT(MAX(first - month->day_zero, 1));
+    return (cron->either_day ? by_date | by_weekday : by_date & by_weekday) & range;
+}
+
+bool cron_days_first(const struct cron *cron, int64_t first, int64_t last, int64_t *day)
+{
+    for (struct month month = month_of(first); first <= last && month.day_zero < last; month_advance(&month)) {
+        uint64_t days = matching_days(cron, &month, first, last);
+        if (days != 0) {
+            *day = month.day_zero + __builtin_ctzll(days);
+            return true;
+        }
+    }
+    return false;
+}
+
+bool cron_days_last(const struct cron *cron, int64_t first, int64_t last, int64_t *day)
+{
+    for (struct month month = month_of(last); first <= last && month.day_zero + month.length >= first;
+         month_retreat(&month)) {
+        uint64_t days = matching_days(cron, &month, first, last);
+        if (days != 0) {
+            *day = month.day_zero + 63 - __builtin_clzll(days);
+            return true;
+        }
+    }
+    return false;
+}
+
+uint64_t cron_days_count(const struct cron *cron, int64_t first, int64_t last)
+{
+    uint64_t count = 0;
+    for (struct month month = month_of(first); first <= last && month.day_zero < last; month_advance(&month)) {
+        count += (uint64_t)__builtin_popcountll(matching_days(cron, &month, first, last));
+    }
+    return count;
+}

@@ -1,0 +1,200 @@
+#include "shared/time/datetime.h"
+
+#include <string.h>
+#include <strings.h>
+#include <time.h>
+
+#include "shared/time/calendar.h"
+
+/* Each read_* function returns the text after what it has read, or NULL. It takes NULL too, so that calls can be chained. */
+
+static const char *read_number(const char *text, int digits, int most, int *number)
+{
+    *number = 0;
+    for (int i = 0; i < digits; i++, text++) {
+        if (text == NULL || *text < '0' || *text > '9') {
+            return NULL;
+        }
+        *number = *number * 10 + (*text - '0');
+    }
+    return *number <= most ? text : NULL;
+}
+
+static const char *read_one_of(const char *text, const char *characters)
+{
+    return text != NULL && *text != 0 && strchr(characters, *text) != NULL ? text + 1 : NULL;
+}
+
+static const char *read_date(const char *text, struct date *date)
+{
+    int year;
+    text = read_one_of(read_number(text, 4, 9999, &year), "-");
+    text = read_one_of(read_number(text, 2, 12, &date->month), "-");
+    text = read_number(text, 2, 31, &date->day);
+    date->year = year;
+    return text != NULL && date->month > 0 && date->day > 0 && date->day <= calendar_month_length(*date) ? text : NULL;
+}
+
+/* H:MM, HH:MM or HH:MM:SS, as seconds since midnight. */
+static const char *read_time(const char *text, int *seconds)
+{
+    int hour;
+    int minute;
+    int second = 0;
+    text = read_number(text, text != NULL && text[0] != 0 && text[1] == ':' ? 1 : 2, 23, &hour);
+    text = read_number(read_one_of(text, ":"), 2, 59, &minute);
+    if (read_one_of(text, ":") != NULL) {
+        text = read_number(text + 1, 2, 59, &second);
+    }
+    *seconds = hour * 3600 + minute * 60 + second;
+    return text;
+}
+
+/* The name, or at least three letters of it. Sunday is 0. */
+static const char *read_weekday(const char *text, int *weekday)
+{
+    static const char *const names[] = {"sunday", "monday", "tuesday", "wednesday", "thursday", "friday", "saturday"};
+    size_t len = strcspn(text, " ");
+    for (int i = 0; i < 7; i++) {
+        if (len >= 3 && strncasecmp(text, names[i], len) == 0) {
+            *weekday = i;
+            return text + len;
+        }
+    }
+    return NULL;
+}
+
+bool datetime_parse(const char *text, int64_t *at_s)
+{
+    struct tm parts = {0};
+    const char *rest = text != NULL ? strptime(text, "%Y-%m-%d", &parts) : NULL;
+    if (rest == NULL || rest[0] == 0 || strchr("Tt ", rest[0]) == NULL) {
+        return false;
+    }
+    rest = strptime(rest + 1, "%H:%M:%S", &parts);
+    if (rest != NULL && rest[0] == '.') {
+        rest += 1 + strspn(rest + 1, "0123456789");
+    }
+    rest = rest != NULL ? strptime(strcmp(rest, "z") == 0 ? "Z" : rest, "%z", &parts) : NULL;
+    if (rest == NULL || rest[0] != 0) {
+        return false;
+    }
+    long offset_s = parts.tm_gmtoff;
+    *at_s = (int64_t)timegm(&parts) - offset_s;
+    return true;
+}
+
+const char *datetime_read_wall_time(const char *text, int64_t *local_s)
+{
+    struct date date;
+    int seconds;
+    text = read_one_of(read_date(text, &date), " \tT");
+    if (text == NULL) {
+        return NULL;
+    }
+    text = read_time(text + strspn(text, " \t"), &seconds);
+    *local_s = calendar_days(date) * CALENDAR_DAY_S + seconds;
+    return text;
+}
+
+static int64_t local_instant(struct date date, int seconds)
+{
+    return mktime(&(struct tm){.tm_year = (int)date.year - 1900,
+                               .tm_mon = date.month - 1,
+                               .tm_mday = date.day,
+                               .tm_hour = seconds / 3600,
+                               .tm_min = seconds / 60 % 60,
+                               .tm_sec = seconds % 60,
+                               .tm_isdst = -1});
+}
+
+/* A local time as it was typed. */
+struct typed {
+    bool has_date, has_time;
+    int64_t day;
+    int weekday; /* -1: any */
+    int seconds;
+};
+
+/* "today", "tomorrow" or "yesterday". */
+static const char *read_relative_date(const char *text, time_t now_s, struct date *date)
+{
+    static const char *const names[] = {"yesterday", "today", "tomorrow"};
+    struct tm now;
+    for (int i = 0; i < 3; i++) {
+        if (strncasecmp(text, names[i], strlen(names[i])) == 0 && localtime_r(&now_s, &now) != NULL) {
+            *date = calendar_date(calendar_day_of(now_s + now.tm_gmtoff) + i - 1);
+            return text + strlen(names[i]);
+        }
+    }
+    return NULL;
+}
+
+static bool typed_parse(const char *text, int64_t now_s, struct typed *typed)
+{
+    struct date date;
+    const char *rest = read_date(text, &date);
+    rest = rest != NULL ? rest : read_relative_date(text, now_s, &date);
+    *typed = (struct typed){.has_date = rest != NULL, .day = rest != NULL ? calendar_days(date) : 0, .weekday = -1};
+    rest = rest != NULL ? rest : read_weekday(text, &typed->weekday);
+    typed->has_time = rest == NULL || *rest != 0;
+    if (typed->has_time) {
+        rest = read_time(rest == NULL ? text : read_one_of(rest, " T"), &typed->seconds);
+    }
+    return rest != NULL && *rest == 0;
+}
+
+/* Its date, or else the nearest day on which it lies after `now_s` (`step` 1) or does not (-1). */
+static int64_t typed_day(const struct typed *typed, int64_t now_s, int step)
+{
+    if (typed->has_date) {
+        return typed->day;
+    }
+    for (int64_t day = calendar_day_of(now_s) - step;;
+         day += step) { /* the local date may differ from the date in UTC */
+        bool is_ahead = local_instant(calendar_date(day), typed->seconds) > now_s;
+        if (is_ahead == (step > 0) && (typed->weekday < 0 || calendar_weekday(day) == typed->weekday)) {
+            return day;
+        }
+    }
+}
+
+static bool span_parse(const char *text, int64_t now_s, int step, struct datetime_span *span)
+{
+    struct date date;
+    struct typed typed;
+    if (read_date(text, &date) != NULL && datetime_parse(text, &span->first_s)) {
+        span->last_s = span->first_s;
+        return true;
+    }
+    if (!typed_parse(text, now_s, &typed)) {
+        return false;
+    }
+    int64_t day = typed_day(&typed, now_s, step);
+    span->first_s = local_instant(calendar_date(day), typed.seconds);
+    span->last_s = typed.has_time ? span->first_s : local_instant(calendar_date(day + 1), 0) - 1;
+    return true;
+}
+
+bool datetime_parse_local(const char *text, int64_t now_s, int64_t *at_s)
+{
+    struct datetime_span span;
+    if (!span_parse(text, now_s, 1, &span)) {
+        return false;
+    }
+    *at_s = span.first_s;
+    return true;
+}
+
+bool datetime_parse_past(const char *text, int64_t now_s, struct datetime_span *span)
+{
+    return span_parse(text, now_s, -1, span);
+}
+
+void datetime_format_local(int64_t at_s, char *text, size_t size)
+{
+    struct tm local;
+    if (localtime_r(&(time_t){at_s}, &local) == NULL || strftime(text, size, "%Y-%m-%d %H:%M:%S", &local) == 0) {
+        text[0] = 0;
+    }
+}

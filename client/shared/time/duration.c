@@ -1,0 +1,91 @@
+#include "shared/time/duration.h"
+
+#include <inttypes.h>
+#include <stdio.h>
+#include <string.h>
+
+static const uint64_t MOST_MS = (UINT64_C(1) << 53) - 1; /* what a number in JSON carries exactly */
+
+struct unit {
+    const char *name;
+    uint64_t ms;
+};
+
+/* The largest first. */
+static const struct unit units[] = {
+    {"d", 86400000}, {"h", 3600000}, {"m", 60000}, {"s", 1000}, {"ms", 1},
+};
+enum { UNITS = sizeof units / sizeof units[0] };
+
+/* Reads a number of at most MOST_MS; NULL when there is none, or a larger one. */
+static const char *number_parse(const char *at, uint64_t *number)
+{
+    const char *begin = at;
+    *number = 0;
+    for (; *at >= '0' && *at <= '9'; at++) {
+        *number = *number * 10 + (uint64_t)(*at - '0');
+        if (*number > MOST_MS) {
+            return NULL;
+        }
+    }
+    return at == begin ? NULL : at;
+}
+
+/* The place of the unit that `at` begins with, or UNITS. Units are letters only, so the whole word has to be one. */
+static int unit_find(const char *at)
+{
+    size_t len = strspn(at, "abcdefghijklmnopqrstuvwxyz");
+    int i = 0;
+    while (i < UNITS && (strlen(units[i].name) != len || memcmp(units[i].name, at, len) != 0)) {
+        i++;
+    }
+    return i;
+}
+
+bool duration_parse(const char *text, uint64_t *ms)
+{
+    if (strcmp(text, "0") == 0) {
+        *ms = 0;
+        return true;
+    }
+    uint64_t sum = 0;
+    int last = -1;
+    do {
+        uint64_t number;
+        text = number_parse(text, &number);
+        if (text == NULL) {
+            return false;
+        }
+        int unit = unit_find(text);
+        if (unit == UNITS || unit <= last || number > (MOST_MS - sum) / units[unit].ms) {
+            return false;
+        }
+        sum += number * units[unit].ms;
+        text += strlen(units[unit].name);
+        last = unit;
+    } while (*text != 0);
+    *ms = sum;
+    return true;
+}
+
+const char *duration_format(uint64_t ms, char *text, size_t size)
+{
+    size_t len = 0;
+    for (int i = 0; i < UNITS && ms > 0 && len < size; i++) {
+        bool begins = ms >= 2 * units[i].ms || ms == units[i].ms;
+        if ((len > 0 || begins) && ms >= units[i].ms) {
+            len += (size_t)snprintf(text + len, size - len, "%" PRIu64 "%s", ms / units[i].ms, units[i].name);
+            ms %= units[i].ms;
+        }
+    }
+    if (len == 0) {
+        (void)snprintf(text, size, "0s");
+    }
+    return text;
+}
+
+uint64_t duration_coarse(uint64_t ms)
+{
+    uint64_t step = ms >= 86400000 ? 3600000 : ms >= 3600000 ? 60000 : ms >= 2000 ? 1000 : 1;
+    return ms - ms % step;
+}

@@ -1,0 +1,86 @@
+#include "shared/time/zone.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+
+#include "shared/time/zone_file.h"
+
+enum { DAY_S = 86400 };
+
+/* Without right/…, whose clocks count leap seconds: Unix time doesn't. */
+static bool is_name(const char *name)
+{
+    return strncasecmp(name, "right/", 6) != 0 && name[0] != 0 && strlen(name) < ZONE_NAME_BYTES &&
+           strchr("./", name[0]) == NULL && strstr(name, "..") == NULL &&
+           name[strspn(name, "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789_+-/")] == 0;
+}
+
+static void span_add(struct zone *zone, int64_t from_s, int64_t offset_s)
+{
+    int64_t shown_s = from_s + offset_s;
+    if (zone->count > 0) {
+        const struct zone_span *last = &zone->spans[zone->count - 1];
+        int64_t last_end_s = from_s + last->offset_s;
+        shown_s = last_end_s > last->shown_s ? last_end_s : last->shown_s;
+    }
+    zone->spans[zone->count++] = (struct zone_span){from_s, offset_s, shown_s};
+}
+
+/* A table that is full ends early. */
+static void spans_find(struct zone *zone, const struct tzif *tzif, int64_t at_s)
+{
+    while (at_s < zone->end_s) {
+        int64_t until_s;
+        int64_t offset_s = tzif_offset(tzif, at_s, &until_s);
+        if (zone->count == ZONE_SPANS) {
+            zone->end_s = at_s;
+        } else if (zone->count == 0 || offset_s != zone->spans[zone->count - 1].offset_s) {
+            span_add(zone, at_s, offset_s);
+        }
+        at_s = until_s;
+    }
+}
+
+bool zone_make(struct zone *zone, const char *name, int64_t now_s, char *why, size_t why_size)
+{
+    *zone = (struct zone){.made_s = now_s, .end_s = now_s + (int64_t)ZONE_REACH_DAYS * DAY_S};
+    if (!is_name(name)) {
+        (void)snprintf(why, why_size, "\"%.100s\" is no name of a time zone, such as Europe/Berlin", name);
+        return false;
+    }
+    memcpy(zone->name, name, strlen(name) + 1);
+    int64_t from_s = now_s - (int64_t)ZONE_REACH_DAYS * DAY_S;
+    if (strcasecmp(name, "UTC") == 0) {
+        span_add(zone, from_s, 0);
+        return true;
+    }
+    struct tzif tzif;
+    uint8_t *bytes = zone_file_read(name, &tzif, why, why_size);
+    if (bytes == NULL) {
+        return false;
+    }
+    spans_find(zone, &tzif, from_s);
+    free(bytes);
+    return true;
+}
+
+int zone_span_at(const struct zone *zone, int64_t at_s)
+{
+    int first = 0;
+    for (int end = zone->count; end - first > 1;) {
+        int middle = (first + end) / 2;
+        if (zone->spans[middle].from_s <= at_s) {
+            first = middle;
+        } else {
+            end = middle;
+        }
+    }
+    return first;
+}
+
+int64_t zone_offset(const struct zone *zone, int64_t at_s)
+{
+    return zone->spans[zone_span_at(zone, at_s)].offset_s;
+}

@@ -1,0 +1,76 @@
+#include "shared/time/zone_cache.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <strings.h>
+#include <sys/stat.h>
+
+enum { TABLE_AGE_MAX_S = 86400 };
+
+struct zone_cache_entry {
+    struct zone zone;
+    struct zone_cache_entry *older;
+    int64_t checked_s;
+    struct stat file; /* just before the rules were read; zero: not found */
+};
+
+/* Reads the rules unless their file is known to be unchanged. It is not known if the file was so new
+ * that a second write could have had the same timestamp. */
+static bool zone_update(struct zone_cache_entry *cached, const char *name, int64_t now_s, char *why, size_t why_size)
+{
+    struct stat file = {0};
+    bool is_unchanged = zone_stat(name, &file) && file.st_dev == cached->file.st_dev &&
+                        file.st_ino == cached->file.st_ino && file.st_ctime == cached->file.st_ctime &&
+                        file.st_ctime < cached->zone.made_s - 1;
+    cached->checked_s = now_s;
+    if (is_unchanged && llabs(now_s - cached->zone.made_s) <= TABLE_AGE_MAX_S) {
+        return true;
+    }
+    struct zone fresh;
+    if (!zone_make(&fresh, name, now_s, why, why_size)) {
+        return false;
+    }
+    cached->zone = fresh;
+    cached->file = file;
+    return true;
+}
+
+const struct zone *zone_cache_get(struct zone_cache *cache, const char *name, int64_t now_s, char *why, size_t why_size)
+{
+    for (const struct zone_cache_entry *cached = cache->newest; cached != NULL; cached = cached->older) {
+        if (strcasecmp(cached->zone.name, name) == 0) {
+            return &cached->zone;
+        }
+    }
+    struct zone_cache_entry *cached = calloc(1, sizeof *cached);
+    if (cached == NULL) {
+        (void)snprintf(why, why_size, "out of memory");
+        return NULL;
+    }
+    if (!zone_update(cached, name, now_s, why, why_size)) {
+        free(cached);
+        return NULL;
+    }
+    cached->older = cache->newest;
+    cache->newest = cached;
+    return &cached->zone;
+}
+
+void zone_cache_refresh(struct zone_cache *cache, int64_t now_s)
+{
+    for (struct zone_cache_entry *cached = cache->newest; cached != NULL; cached = cached->older) {
+        char why[256];
+        if (cached->checked_s != now_s) {
+            (void)zone_update(cached, cached->zone.name, now_s, why, sizeof why); /* on failure the old rules stay */
+        }
+    }
+}
+
+void zone_cache_close(struct zone_cache *cache)
+{
+    while (cache->newest != NULL) {
+        struct zone_cache_entry *cached = cache->newest;
+        cache->newest = cached->older;
+        free(cached);
+    }
+}

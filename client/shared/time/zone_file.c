@@ -1,0 +1,143 @@
+#include "shared/time/zone_file.h"
+
+#include <dirent.h>
+#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/stat.h>
+#include <unistd.h>
+
+#include "shared/time/zone.h"
+
+enum { FILE_BYTES_MAX = 64 * 1024 };
+
+/* malloc'd; NULL: there is no such file, or it is no zone file (the folder also has tables of text). */
+static uint8_t *read_file(const char *path, size_t *len)
+{
+    int fd = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK);
+    if (fd < 0) {
+        return NULL;
+    }
+    uint8_t *bytes = malloc(FILE_BYTES_MAX);
+    ssize_t part = -1;
+    for (*len = 0; bytes != NULL && (part = read(fd, bytes + *len, FILE_BYTES_MAX - *len)) > 0;) {
+        *len += (size_t)part;
+    }
+    (void)close(fd);
+    if (part < 0 || memcmp(bytes, "TZif", *len < 4 ? *len : 4) != 0) {
+        free(bytes);
+        return NULL;
+    }
+    return bytes;
+}
+
+/* Gives `part`, the last part of `path`, the letter case of its directory entry. */
+static void respell_part(char *path, char *part)
+{
+    part[-1] = 0;
+    DIR *directory = opendir(path);
+    part[-1] = '/';
+    if (directory == NULL) {
+        return;
+    }
+    for (const struct dirent *entry; (entry = readdir(directory)) != NULL;) {
+        if (strcasecmp(entry->d_name, part) == 0) {
+            memcpy(part, entry->d_name, strlen(part)); // NOLINT(bugprone-not-null-terminated-result): same length
+            break;
+        }
+    }
+    (void)closedir(directory);
+}
+
+/* `name` is the end of `path`. */
+static void respell(char *path, char *name)
+{
+    while (*name != 0) {
+        char *end = name + strcspn(name, "/");
+        char separator = *end;
+        *end = 0;
+        if (access(path, F_OK) != 0) {
+            respell_part(path, name);
+        }
+        *end = separator;
+        name = separator != 0 ? end + 1 : end;
+    }
+}
+
+/* NULL: the default. */
+static const char *given_folder(void)
+{
+    const char *given = getenv("TZDIR");
+    return given != NULL && given[0] != 0 ? given : NULL;
+}
+
+/* NULL: there is none. */
+static const char *system_folder(void)
+{
+    static const char *const folders[] = {"/usr/share/zoneinfo", "/etc/zoneinfo" /* NixOS */, "/usr/lib/zoneinfo"};
+    for (size_t i = 0; i < sizeof folders / sizeof folders[0]; i++) {
+        if (access(folders[i], F_OK) == 0) {
+            return folders[i];
+        }
+    }
+    return NULL;
+}
+
+static const char *zones_folder(void)
+{
+    return given_folder() != NULL ? given_folder() : system_folder();
+}
+
+static bool find_path(const char *name, char path[PATH_MAX])
+{
+    const char *folder = zones_folder();
+    if (folder == NULL || realpath(folder, path) == NULL || strlen(path) + 1 + strlen(name) >= PATH_MAX) {
+        return false;
+    }
+    char *end = stpcpy(path + strlen(path), "/");
+    memcpy(end, name, strlen(name) + 1);
+    respell(path, end);
+    return true;
+}
+
+bool zone_stat(const char *name, struct stat *status)
+{
+    char path[PATH_MAX];
+    return find_path(name, path) && stat(path, status) == 0;
+}
+
+uint8_t *zone_file_read(const char *name, struct tzif *tzif, char *why, size_t why_size)
+{
+    bool is_given = given_folder() != NULL;
+    char path[PATH_MAX];
+    size_t len = 0;
+    uint8_t *bytes = find_path(name, path) ? read_file(path, &len) : NULL;
+    if (bytes != NULL && tzif_parse(bytes, len, tzif)) {
+        return bytes;
+    }
+    if (bytes != NULL) {
+        (void)snprintf(why, why_size, "the zone file %.150s is truncated or damaged: reinstall tzdata", path);
+    } else if (is_given || zone_stat("Etc/UTC", &(struct stat){0})) {
+        (void)snprintf(why, why_size, "there is no time zone \"%s\" in %.120s/%s", name, zones_folder(),
+                       is_given ? " (TZDIR)" : "");
+    } else {
+        (void)snprintf(why, why_size,
+                       "the time zone \"%s\" can't be looked up: install the package tzdata, or set TZDIR", name);
+    }
+    free(bytes);
+    return NULL;
+}
+
+uint8_t *zone_file_read_path(const char *path, struct tzif *tzif)
+{
+    size_t len = 0;
+    uint8_t *bytes = read_file(path, &len);
+    if (bytes != NULL && !tzif_parse(bytes, len, tzif)) {
+        free(bytes);
+        return NULL;
+    }
+    return bytes;
+}

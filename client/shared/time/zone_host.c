@@ -1,0 +1,108 @@
+/* The name of this host's time zone. */
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#include "shared/time/zone.h"
+#include "shared/time/zone_file.h"
+
+#define LOCALTIME "/etc/localtime"
+
+/* What follows "zoneinfo/" in a path; NULL: there is no such part. */
+static const char *name_in_path(const char *path)
+{
+    const char *name = strstr(path, "zoneinfo/");
+    if (name == NULL) {
+        return NULL;
+    }
+    name += strlen("zoneinfo/");
+    return strncmp(name, "posix/", strlen("posix/")) == 0 ? name + strlen("posix/") : name;
+}
+
+static bool keep(const char *found, char name[ZONE_NAME_BYTES])
+{
+    if (found == NULL || found[0] == 0 || strlen(found) >= ZONE_NAME_BYTES) {
+        return false;
+    }
+    /* One spelling, so that hosts don't declare different timetables. */
+    bool is_utc = strcmp(found, "Etc/UTC") == 0 || strcmp(found, "UTC0") == 0;
+    (void)snprintf(name, ZONE_NAME_BYTES, "%s", is_utc ? "UTC" : found);
+    return true;
+}
+
+/* Whether the zone `name` has other offsets in the coming year than the file at `path`. That happens in containers: cp and bind
+ * mounts replace the rules of /etc/localtime, but leave its link to Etc/UTC and /etc/timezone as they are. */
+static bool is_stale(const char *name, const char *path)
+{
+    const int64_t week_s = 604800;
+    const int64_t now_s = time(NULL);
+    struct zone named;
+    struct tzif used;
+    char why[256];
+    uint8_t *bytes = zone_make(&named, name, now_s, why, sizeof why) ? zone_file_read_path(path, &used) : NULL;
+    bool differs = false;
+    for (int64_t at_s = now_s; bytes != NULL && !differs && at_s <= now_s + 52 * week_s; at_s += week_s) {
+        int64_t until_s;
+        differs = tzif_offset(&used, at_s, &until_s) != zone_offset(&named, at_s);
+    }
+    free(bytes);
+    return differs;
+}
+
+static bool keep_for(const char *path, const char *found, char name[ZONE_NAME_BYTES])
+{
+    return keep(found, name) && !is_stale(name, path);
+}
+
+/* The link's own target first: it has the name that the administrator chose. */
+static bool name_of_file(const char *path, char name[ZONE_NAME_BYTES])
+{
+    char target[PATH_MAX] = "";
+    return keep_for(path, name_in_path(path), name) ||
+           (readlink(path, target, sizeof target - 1) > 0 && keep_for(path, name_in_path(target), name)) ||
+           (realpath(path, target) != NULL && keep_for(path, name_in_path(target), name));
+}
+
+static bool name_in_etc_timezone(char name[ZONE_NAME_BYTES])
+{
+    char line[ZONE_NAME_BYTES + 2] = "";
+    FILE *file = fopen("/etc/timezone", "re");
+    if (file == NULL) {
+        return false;
+    }
+    bool is_read = fgets(line, sizeof line, file) != NULL;
+    (void)fclose(file);
+    line[strcspn(line, " \t\r\n")] = 0;
+    return is_read && keep_for(LOCALTIME, line, name);
+}
+
+static bool name_of_system(char name[ZONE_NAME_BYTES], char *why, size_t why_size)
+{
+    if (access(LOCALTIME, F_OK) != 0) {
+        return keep("UTC", name); /* as in the C library */
+    }
+    if (name_of_file(LOCALTIME, name) || name_in_etc_timezone(name)) {
+        return true;
+    }
+    (void)snprintf(why, why_size,
+                   "this host's time zone has no name: neither the link " LOCALTIME " nor /etc/timezone names "
+                   "the zone that is in use");
+    return false;
+}
+
+bool zone_host_name(bool obeys_tz, char name[ZONE_NAME_BYTES], char *why, size_t why_size)
+{
+    const char *tz = obeys_tz ? getenv("TZ") : NULL;
+    tz = tz != NULL && tz[0] == ':' ? tz + 1 : tz;
+    if (tz == NULL || strcmp(tz, LOCALTIME) == 0) {
+        return name_of_system(name, why, why_size);
+    }
+    if (tz[0] == '/' ? name_of_file(tz, name) : keep(tz[0] == 0 ? "UTC" : tz, name)) {
+        return true;
+    }
+    (void)snprintf(why, why_size, "TZ=%.100s doesn't name a time zone, such as Europe/Berlin", tz);
+    return false;
+}
