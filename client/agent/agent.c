@@ -60,7 +60,7 @@ static void print_firings(const struct config_job *job, int64_t now_s)
     for (int i = 0; i < FIRINGS && timetable_next(&job->timetable, at_s, &at_s); i++) {
         int64_t offset_min = zone_offset(job->timetable.zone, at_s) / 60;
         char local[32];
-        run_time_format_s(at_s + offset_min * 60, local);
+        clock_format_s(at_s + offset_min * 60, local);
         local[strcspn(local, "Z")] = 0;
         int64_t away_min = offset_min < 0 ? -offset_min : offset_min;
         printf("  %s%c%02d:%02d", local, offset_min < 0 ? '-' : '+', (int)(away_min / 60), (int)(away_min % 60));
@@ -293,7 +293,7 @@ int command_agent(int argc, char **argv)
     }
     char why[CONFIG_WHY_BYTES];
     struct config_verdict verdict;
-    agent.began = agent.now = run_now();
+    agent.began = agent.now = clock_now();
     agent.instance = (uint64_t)agent.now.wall_ms * 1000 + (uint64_t)getpid() % 1000;
     watch_reset(&agent);
     struct config *config = config_load_first(&agent.options, agent.now.wall_ms / 1000, why, &verdict);

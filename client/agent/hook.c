@@ -77,8 +77,8 @@ static void add_job(struct words *environment, const struct config_job *job, con
 void hook_add_environment(struct words *environment, const struct pending *pending, const struct config *config,
                           const struct config_job *job, const struct user *user)
 {
-    char planned_at[RUN_TIME_BYTES];
-    run_time_format_s(pending->planned_at_s, planned_at);
+    char planned_at[CLOCK_TEXT_BYTES];
+    clock_format_s(pending->planned_at_s, planned_at);
     words_add(environment, "BATON_SCHEDULE=%s", job->schedule);
     words_add(environment, "BATON_OCCURRENCE=%s", pending->firing.name);
     words_add(environment, "BATON_PLANNED_AT=%s", planned_at);

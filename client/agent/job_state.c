@@ -139,7 +139,7 @@ static struct pending pending_planned(struct job_state *job_state, int64_t plann
 {
     struct pending pending = {
         .job_state = job_state, .planned_at_s = planned_s, .firing.planned_ms = planned_s * SECOND_MS};
-    run_time_format_s(planned_s, pending.firing.name);
+    clock_format_s(planned_s, pending.firing.name);
     if (!timetable_next(&job_state->job->timetable, planned_s, &pending.ends_s)) {
         pending.ends_s = planned_s + YEAR_S;
     }
@@ -219,7 +219,7 @@ static bool drop(struct job_state *job_state, int64_t planned_s, enum outcome_sk
                  struct job_state_miss *miss)
 {
     *miss = (struct job_state_miss){.reason = reason, .text = text};
-    run_time_format_s(planned_s, miss->occurrence);
+    clock_format_s(planned_s, miss->occurrence);
     job_state->skips[reason]++;
     return true;
 }

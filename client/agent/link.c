@@ -129,7 +129,7 @@ static bool is_batch_cancelled(void *context)
     eventfd_t count;
     (void)eventfd_read(link->wake, &count);
     uint64_t give_up_ms = atomic_load(&link->give_up_ms);
-    return give_up_ms != 0 && run_boot_ms() >= give_up_ms;
+    return give_up_ms != 0 && clock_boot_ms() >= give_up_ms;
 }
 
 /* By 0.3.0, or by a proxy that passes on only the paths that it knows. */
@@ -170,14 +170,14 @@ static void send_together(struct link *link, const struct queue *batch)
     for (struct link_request *request = batch->first; request != NULL; request = request->next) {
         request->has_reply = is_served && !needs_single_route(&request->item);
     }
-    link->unsupported_until_ms = is_served ? 0 : run_boot_ms() + UNSUPPORTED_MS;
+    link->unsupported_until_ms = is_served ? 0 : clock_boot_ms() + UNSUPPORTED_MS;
 }
 
 /* Returns the reply of an outage, or NULL. */
 static const struct acquire_reply *send_batch(struct link *link, const struct queue *batch)
 {
     baton_call_cancel_when(link->client, link->wake, is_batch_cancelled, link);
-    if (run_boot_ms() >= link->unsupported_until_ms) {
+    if (clock_boot_ms() >= link->unsupported_until_ms) {
         send_together(link, batch);
     }
     for (struct link_request *request = batch->first; request != NULL; request = request->next) {
@@ -375,7 +375,7 @@ void link_close(struct link *link)
 void link_hurry(struct link *link)
 {
     uint64_t none = 0;
-    (void)atomic_compare_exchange_strong(&link->give_up_ms, &none, run_boot_ms() + HURRY_MS);
+    (void)atomic_compare_exchange_strong(&link->give_up_ms, &none, clock_boot_ms() + HURRY_MS);
     (void)eventfd_write(link->wake, 1);
 }
 

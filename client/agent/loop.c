@@ -25,7 +25,7 @@ static void watch_clock(struct agent *agent)
 
 static void read_time(struct agent *agent)
 {
-    struct moment now = run_now();
+    struct moment now = clock_now();
     int64_t set_ms = now.wall_ms - agent->now.wall_ms - (int64_t)(now.boot_ms - agent->now.boot_ms);
     agent->now = now;
     zone_cache_refresh(&agent->config->zones, now.wall_ms / 1000);
@@ -83,7 +83,7 @@ static int work(struct agent *agent)
     timeout_ms = MIN(timeout_ms, adopted_ms);
     agent_forget_job_states(agent);
     uint64_t due_ms = (agent->now.boot_ms + timeout_ms + TICK_MS - 1) / TICK_MS * TICK_MS;
-    uint64_t now_ms = run_boot_ms(); /* starting many jobs takes a while */
+    uint64_t now_ms = clock_boot_ms(); /* starting many jobs takes a while */
     timeout_ms = due_ms > now_ms ? due_ms - now_ms : 0;
     int web_ms = agent->web != NULL ? web_run(agent->web) : -1;
     return (int)(web_ms >= 0 ? MIN(timeout_ms, (uint64_t)web_ms) : timeout_ms);

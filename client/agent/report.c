@@ -37,7 +37,7 @@ static const struct pending *foremost(const struct job_state *job_state)
 static json_t *instant_or_null(bool is_known, int64_t at_s)
 {
     char text[32];
-    run_time_format_s(at_s, text);
+    clock_format_s(at_s, text);
     return is_known ? json_string(text) : json_null();
 }
 

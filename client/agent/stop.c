@@ -116,7 +116,7 @@ static void follow_runs(struct agent *agent)
     for (uint64_t wake_ms = 0; has_runs(agent) || agent->hooks != NULL;) {
         struct pollfd fds[] = {{.fd = agent->channels, .events = POLLIN}, {.fd = agent->signals, .events = POLLIN}};
         (void)poll(fds, sizeof fds / sizeof fds[0], (int)MIN(wake_ms, INT_MAX));
-        agent->now = run_now();
+        agent->now = clock_now();
         children_read(agent);
         for (struct signalfd_siginfo info; read(agent->signals, &info, sizeof info) > 0;) {
             if (info.ssi_signo == SIGTERM || info.ssi_signo == SIGQUIT || info.ssi_signo == SIGINT) {

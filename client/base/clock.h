@@ -8,18 +8,18 @@
 #include "base/moment.h"
 
 enum {
-    RUN_TIME_BYTES = 32, /* "2026-01-02T03:04:05.678Z" */
-    RUN_SECOND_MS = 1000,
-    RUN_HOUR_MS = 3600000,
+    CLOCK_TEXT_BYTES = 32, /* "2026-01-02T03:04:05.678Z" */
+    CLOCK_SECOND_MS = 1000,
+    CLOCK_HOUR_MS = 3600000,
 };
 
-uint64_t run_wall_ms(void);
-uint64_t run_boot_ms(void); /* CLOCK_BOOTTIME */
-struct moment run_now(void);
+uint64_t clock_wall_ms(void);
+uint64_t clock_boot_ms(void); /* CLOCK_BOOTTIME */
+struct moment clock_now(void);
 
-void run_time_format(uint64_t wall_ms, char text[RUN_TIME_BYTES]);
+void clock_format(uint64_t wall_ms, char text[CLOCK_TEXT_BYTES]);
 
 /* Without a fraction, as firings are named. */
-void run_time_format_s(int64_t at_s, char text[RUN_TIME_BYTES]);
+void clock_format_s(int64_t at_s, char text[CLOCK_TEXT_BYTES]);
 
 #endif

@@ -80,7 +80,7 @@ static void notifier_succeed(struct notifier *notifier, const char *role)
         log_event(notifier->log, LOG_INFO, role, "name", notifier->setup->name, NULL);
     }
     notifier->role = role;
-    outage_update(&notifier->outage, true, run_boot_ms());
+    outage_update(&notifier->outage, true, clock_boot_ms());
 }
 
 static void notifier_fail(struct notifier *notifier, struct baton_result *result)
@@ -109,7 +109,7 @@ static void notifier_fail(struct notifier *notifier, struct baton_result *result
         log_event(notifier->log, LOG_WARNING, "can't use the service", "error", result->text, NULL);
     }
     notifier->failure = *result;
-    outage_update(&notifier->outage, false, run_boot_ms());
+    outage_update(&notifier->outage, false, clock_boot_ms());
 }
 
 /* How long the oldest backlog has lasted. */
@@ -119,7 +119,7 @@ static struct report notifier_report(const struct notifier *notifier)
     report.undelivered_ms = 0;
     report.error = "";
     for (const struct backlog *backlog = notifier->backlogs; backlog < notifier->backlogs + RECEIVERS; backlog++) {
-        int64_t age_ms = backlog->since_ms != 0 ? (int64_t)(run_boot_ms() - backlog->since_ms) : 0;
+        int64_t age_ms = backlog->since_ms != 0 ? (int64_t)(clock_boot_ms() - backlog->since_ms) : 0;
         if (age_ms > report.undelivered_ms) {
             report.undelivered_ms = age_ms;
             report.error = backlog->error[0] != 0 ? backlog->error : "no response yet";
@@ -210,7 +210,7 @@ static bool notifier_can_alert(const struct notifier *notifier, uint64_t now_ms)
 static void notifier_send_notices(struct notifier *notifier)
 {
     struct notifier_setup *setup = notifier->setup;
-    uint64_t now_ms = run_boot_ms();
+    uint64_t now_ms = clock_boot_ms();
     for (int r = 0; r < RECEIVERS; r++) {
         struct receiver *receiver = &setup->receivers[r];
         enum outage_news news = notifier->outage.owed[r];
@@ -233,7 +233,7 @@ static void notifier_send_probe(struct notifier *notifier, struct receiver *rece
 {
     static const struct notice probe = {"ok", "Alerts reach this receiver",
                                         "This is a test, because an earlier message did not reach every receiver."};
-    if (receiver_is_ready(receiver, run_boot_ms())) {
+    if (receiver_is_ready(receiver, clock_boot_ms())) {
         receiver_start(receiver, message_of_notice(receiver_format(receiver), &probe), notifier->done_fd);
     }
 }
@@ -243,7 +243,7 @@ static void notifier_send_probe(struct notifier *notifier, struct receiver *rece
 static bool notifier_omit_undelivered(const struct notifier *notifier, const struct backlog *backlog,
                                       struct digest *due)
 {
-    if (backlog->since_ms == 0 || run_boot_ms() - backlog->since_ms < REPORT_UNDELIVERED_MS) {
+    if (backlog->since_ms == 0 || clock_boot_ms() - backlog->since_ms < REPORT_UNDELIVERED_MS) {
         return true;
     }
     char key[BATON_NAME_MAX + 32];
@@ -268,8 +268,8 @@ static void notifier_send_digests(struct notifier *notifier, const struct observ
             }
             continue;
         }
-        backlog->since_ms = backlog->since_ms != 0 ? backlog->since_ms : run_boot_ms();
-        if (receiver_is_ready(receiver, run_boot_ms())) {
+        backlog->since_ms = backlog->since_ms != 0 ? backlog->since_ms : clock_boot_ms();
+        if (receiver_is_ready(receiver, clock_boot_ms())) {
             notifier->deliveries[r].digest = due;
             receiver_start(receiver, message_of_digest(receiver_format(receiver), &due, observation),
                            notifier->done_fd);
@@ -293,17 +293,17 @@ static uint64_t notifier_observe(struct notifier *notifier)
         .name = setup->name,
         .prefix = setup->prefix,
         .needs_series = setup->rules.after > 1,
-        .checks_cluster = is_degraded || notifier->follows_gap || run_boot_ms() >= notifier->cluster_ms,
+        .checks_cluster = is_degraded || notifier->follows_gap || clock_boot_ms() >= notifier->cluster_ms,
         .record = record,
         .observation = &observation,
     };
     if (survey_run(&survey)) {
         notifier_succeed(notifier, "active");
         notifier->follows_gap = false;
-        notifier->worked_ms = run_boot_ms();
+        notifier->worked_ms = clock_boot_ms();
         notifier->report.at_ms = observation.now_ms;
         notifier->report.feature_version = observation.has_problems ? 6 : 5;
-        notifier->cluster_ms = survey.checks_cluster ? run_boot_ms() + CLUSTER_POLL_MS : notifier->cluster_ms;
+        notifier->cluster_ms = survey.checks_cluster ? clock_boot_ms() + CLUSTER_POLL_MS : notifier->cluster_ms;
         if (notifier->lapses == NULL) {
             int64_t since_ms = record->unused_ms != 0 ? record->unused_ms : observation.now_ms;
             notifier->lapses = lapses_open(setup->client, setup->prefix, since_ms);
@@ -330,12 +330,12 @@ static uint64_t notifier_stand_by(struct notifier *notifier)
     int64_t reported_ms = notifier->term.report.at_ms;
     enum baton_status status = term_begin(&notifier->term, &result);
     if (reported_ms != 0 && notifier->term.report.at_ms != 0 && notifier->term.report.at_ms != reported_ms) {
-        notifier->worked_ms = run_boot_ms();
+        notifier->worked_ms = clock_boot_ms();
     }
     /* A takeover doesn't restart the time. It may lie before this machine's boot, and unsigned numbers wrap around. */
     for (int r = 0; r < RECEIVERS; r++) {
         uint64_t undelivered_ms = (uint64_t)notifier->term.report.undelivered_ms;
-        notifier->backlogs[r].since_ms = undelivered_ms != 0 ? run_boot_ms() - undelivered_ms : 0;
+        notifier->backlogs[r].since_ms = undelivered_ms != 0 ? clock_boot_ms() - undelivered_ms : 0;
     }
     notifier->report.at_ms = 0;
     if (status == BATON_HELD) {
@@ -349,8 +349,8 @@ static uint64_t notifier_stand_by(struct notifier *notifier)
 /* A message is recorded as soon as it is accepted. */
 static void notifier_pause(struct notifier *notifier, uint64_t pause_ms)
 {
-    uint64_t end_ms = run_boot_ms() + pause_ms;
-    for (uint64_t now_ms = end_ms - pause_ms; !notifier_is_stopping(notifier); now_ms = run_boot_ms()) {
+    uint64_t end_ms = clock_boot_ms() + pause_ms;
+    for (uint64_t now_ms = end_ms - pause_ms; !notifier_is_stopping(notifier); now_ms = clock_boot_ms()) {
         eventfd_t count;
         (void)eventfd_read(notifier->done_fd, &count);
         notifier_collect(notifier, false);

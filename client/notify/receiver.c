@@ -70,7 +70,7 @@ bool receiver_finish(struct receiver *receiver)
         receiver->format.halvings++;
     }
     if (!attempt->is_accepted) {
-        receiver->retry_ms = run_boot_ms() + receiver_back_off_ms(receiver->failures, attempt->retry_after_ms);
+        receiver->retry_ms = clock_boot_ms() + receiver_back_off_ms(receiver->failures, attempt->retry_after_ms);
     }
     return attempt->is_accepted;
 }

@@ -69,9 +69,9 @@ void shell_send(struct receiver *receiver)
         return;
     }
     int status = -1;
-    uint64_t end_ms = run_boot_ms() + receiver->timeout_ms;
+    uint64_t end_ms = clock_boot_ms() + receiver->timeout_ms;
     while (waitpid(pid, &status, WNOHANG) == 0) {
-        if (run_boot_ms() >= end_ms) {
+        if (clock_boot_ms() >= end_ms) {
             (void)kill(-pid, SIGKILL);
             (void)waitpid(pid, NULL, 0);
             (void)snprintf(attempt->error, sizeof attempt->error, "killed after %s",

@@ -165,8 +165,8 @@ static bool survey_collection(struct survey *survey, const struct collection *co
         }
     }
     if (is_read && watermark_ms != 0) {
-        char since[RUN_TIME_BYTES];
-        run_time_format((uint64_t)watermark_ms, since);
+        char since[CLOCK_TEXT_BYTES];
+        clock_format((uint64_t)watermark_ms, since);
         bool has_detail = collection == &jobs && survey->needs_series;
         char *query = request_query(list_path(collection, has_detail ? "100" : "1000"), "changed_since", since);
         json_t *changed =

@@ -34,7 +34,7 @@ static void take_grant(struct run *run, const struct acquire_reply *reply)
     struct grant *grant = &run->grant;
     *grant = (struct grant){.lock = reply->lock,
                             .attempts_left = reply->result.attempts_left,
-                            .acquired_ms = run_wall_ms(),
+                            .acquired_ms = clock_wall_ms(),
                             .is_unplanned = (reply->result.facts & BATON_UNPLANNED) != 0,
                             .is_declared = (reply->result.facts & BATON_DECLARED) != 0};
     (void)result_number(reply->response, "attempt", &grant->attempt);
@@ -102,7 +102,7 @@ static uint64_t patience_ms(const struct run *run, uint64_t wait_ms)
     if (wait_ms > 0) {
         return 0;
     }
-    return run->options.standby || run->options.spec.wait_ms > 0 ? RESPONSE_PATIENCE_MS : RUN_HOUR_MS;
+    return run->options.standby || run->options.spec.wait_ms > 0 ? RESPONSE_PATIENCE_MS : CLOCK_HOUR_MS;
 }
 
 static enum baton_status take_reply(struct ask *ask, struct run *run)

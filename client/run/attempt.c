@@ -27,7 +27,7 @@ enum { LAST_LINES_MS = 250 };
 /* Asked again, the command has no more time. */
 static void stop(struct attempt *attempt)
 {
-    uint64_t now = run_boot_ms();
+    uint64_t now = clock_boot_ms();
     if (attempt->stopped_ms == 0 || now - attempt->stopped_ms >= AGAIN_MS) {
         job_stop(attempt->job);
     }
@@ -200,13 +200,13 @@ static bool is_called_off(const struct run *run, bool has_begun)
 static bool rest(struct attempt *attempt, uint64_t ms, bool has_begun)
 {
     const struct run *run = attempt->run;
-    uint64_t until_ms = run_boot_ms() + ms;
+    uint64_t until_ms = clock_boot_ms() + ms;
     for (uint64_t left_ms = 0;;) {
-        attempt_hear(attempt, (int)(left_ms < RUN_SECOND_MS ? left_ms : RUN_SECOND_MS));
+        attempt_hear(attempt, (int)(left_ms < CLOCK_SECOND_MS ? left_ms : CLOCK_SECOND_MS));
         if (is_called_off(run, has_begun) || run->grant.is_lost || run->grant.is_revoked) {
             return false;
         }
-        uint64_t now_ms = run_boot_ms();
+        uint64_t now_ms = clock_boot_ms();
         if (now_ms >= until_ms) {
             return run_left_ms(run) > 0;
         }
@@ -256,7 +256,7 @@ static enum firing_event check_again(struct attempt *attempt)
 {
     struct run *run = attempt->run;
     const struct firing *firing = &run->firing;
-    if (!firing->rules.has_checks || (run_boot_ms() < firing->fresh_until_ms && !firing->rules.reports_stage)) {
+    if (!firing->rules.has_checks || (clock_boot_ms() < firing->fresh_until_ms && !firing->rules.reports_stage)) {
         return FIRING_CHECK_PASSED;
     }
     enum firing_event event = run_recheck_conditions(run);
@@ -316,7 +316,7 @@ static enum firing_event end_turn(struct attempt *attempt, enum reboot_end reboo
     if (reboot == REBOOT_DONE) {
         attempt_verify(attempt);
     }
-    run->report.duration_ms += run->report.step != NULL ? run_boot_ms() - began_ms : 0;
+    run->report.duration_ms += run->report.step != NULL ? clock_boot_ms() - began_ms : 0;
     return conclude(attempt);
 }
 
@@ -340,7 +340,7 @@ static enum firing_event supervise(struct attempt *attempt)
                        run->handover.records != NULL ? strerror(errno) : "it is not set");
         return conclude(attempt);
     }
-    run->report.started_ms = run_wall_ms();
+    run->report.started_ms = clock_wall_ms();
     run_progress_started(run);
     do {
         attempt->result = execute(attempt);
@@ -348,7 +348,7 @@ static enum firing_event supervise(struct attempt *attempt)
     if (!has_succeeded(attempt)) {
         return conclude(attempt);
     }
-    uint64_t ended_ms = run_boot_ms();
+    uint64_t ended_ms = clock_boot_ms();
     attempt->until_ms = ended_ms + run->options.spec.verify_timeout_ms;
     return end_turn(attempt, reboot_if_needed(attempt), ended_ms);
 }
@@ -358,9 +358,9 @@ static enum firing_event resume(struct attempt *attempt)
 {
     struct run *run = attempt->run;
     const struct run_report refusal = run->report;
-    uint64_t began_ms = run_boot_ms();
+    uint64_t began_ms = clock_boot_ms();
     begin_report(run);
-    run->report.started_ms = run_wall_ms();
+    run->report.started_ms = clock_wall_ms();
     atomic_store(&run->grant.lock->deadline_ns, 0); /* the handover's times may be of another boot */
     if (!record_adopt(&attempt->record, run->handover.records, run->report.token)) {
         return end_turn(attempt, REBOOT_LEFT, began_ms);

@@ -41,7 +41,7 @@ void run_archive_begin(struct run *run)
     if (run->options.spec.keep_output == 0 || run->handover.records == NULL) {
         return;
     }
-    struct archive_run own = {.planned_s = run->firing.planned_ms / RUN_SECOND_MS,
+    struct archive_run own = {.planned_s = run->firing.planned_ms / CLOCK_SECOND_MS,
                               .token = baton_lock_token(run->grant.lock)};
     (void)snprintf(own.schedule, sizeof own.schedule, "%s", run->options.schedule);
     (void)snprintf(records, sizeof records, "%s", run->handover.records);
@@ -83,7 +83,7 @@ void run_capture_check(struct run *run, struct relay *relay)
     }
     size_t len = run->check_output.bytes != NULL ? relay_copy_tail(relay, run->check_output.bytes) : 0;
     run->check_output.len = len > 0 ? len : run->check_output.len;
-    relay_flush(relay, RUN_SECOND_MS); /* reaps it */
+    relay_flush(relay, CLOCK_SECOND_MS); /* reaps it */
     relay_close(relay);
 }
 

@@ -15,7 +15,7 @@ static struct check *start(const struct run *run, struct decline *decline)
                                           .user = run->options.spec.user,
                                           .directory = run->options.spec.directory,
                                           .is_directory_optional = run->handover.is_directory_optional,
-                                          .left_ms = firing_check_ms(&run->firing, run_wall_ms())};
+                                          .left_ms = firing_check_ms(&run->firing, clock_wall_ms())};
     *decline = (struct decline){DECLINE_CONDITION, "the check can't start: out of memory", .is_error = true};
     struct check *check = environment.is_broken ? NULL : check_start(&options, decline);
     words_close(&environment);

@@ -105,11 +105,11 @@ bool control_is_stopping(const struct control *control)
 
 void control_sleep(struct control *control, uint64_t ms)
 {
-    uint64_t until_ms = run_boot_ms() + ms;
-    for (uint64_t now_ms = run_boot_ms(); now_ms < until_ms && !control_poll(control); now_ms = run_boot_ms()) {
+    uint64_t until_ms = clock_boot_ms() + ms;
+    for (uint64_t now_ms = clock_boot_ms(); now_ms < until_ms && !control_poll(control); now_ms = clock_boot_ms()) {
         uint64_t left_ms = until_ms - now_ms;
         struct pollfd watched = {.fd = control->events, .events = POLLIN};
-        (void)poll(&watched, 1, (int)(left_ms < RUN_SECOND_MS ? left_ms : RUN_SECOND_MS));
+        (void)poll(&watched, 1, (int)(left_ms < CLOCK_SECOND_MS ? left_ms : CLOCK_SECOND_MS));
     }
 }
 
@@ -120,9 +120,9 @@ static bool is_cancelled(void *context)
         return false;
     }
     if (control->cancel_at_ms == 0) {
-        control->cancel_at_ms = run_boot_ms() + control->patience_ms;
+        control->cancel_at_ms = clock_boot_ms() + control->patience_ms;
     }
-    return run_boot_ms() >= control->cancel_at_ms;
+    return clock_boot_ms() >= control->cancel_at_ms;
 }
 
 void control_cancel_calls(struct control *control, struct baton *client, uint64_t patience_ms)

@@ -92,11 +92,11 @@ static void add_lock(struct words *environment, const struct run *run)
 {
     char token[24];
     char attempt[24];
-    char deadline[RUN_TIME_BYTES];
+    char deadline[CLOCK_TEXT_BYTES];
     (void)snprintf(token, sizeof token, "%" PRIu64, baton_lock_token(run->grant.lock));
     uint64_t earlier = run->options.standby && run->grant.attempt > 0 ? run->grant.attempt - 1 : 0;
     (void)snprintf(attempt, sizeof attempt, "%" PRIu64, earlier + run->report.attempts);
-    run_time_format(run_wall_ms() + baton_lock_left_ms(run->grant.lock), deadline);
+    clock_format(clock_wall_ms() + baton_lock_left_ms(run->grant.lock), deadline);
     add(environment, run, "BATON_TOKEN", token);
     add(environment, run, "BATON_DEADLINE", deadline);
     add(environment, run, "BATON_ATTEMPT", attempt);
@@ -105,11 +105,11 @@ static void add_lock(struct words *environment, const struct run *run)
 /* Without a planned instant, it is when this process started. */
 static void add_planned_at(struct words *environment, const struct run *run)
 {
-    char instant[RUN_TIME_BYTES];
+    char instant[CLOCK_TEXT_BYTES];
     int64_t planned_s = 0;
     const char *granted = run->grant.lock != NULL ? baton_lock_planned_at(run->grant.lock) : NULL;
     bool is_instant = datetime_parse(granted != NULL ? granted : run->firing.name, &planned_s);
-    run_time_format_s(is_instant ? planned_s : run->firing.planned_ms / RUN_SECOND_MS, instant);
+    clock_format_s(is_instant ? planned_s : run->firing.planned_ms / CLOCK_SECOND_MS, instant);
     add(environment, run, "BATON_PLANNED_AT", instant);
 }
 

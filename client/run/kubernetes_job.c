@@ -29,7 +29,7 @@ static bool planned_time(const char *name, int64_t *planned_s)
     }
     char *end;
     long long minutes = strtoll(dash + 1, &end, 10);
-    long long now_minutes = (long long)(run_wall_ms() / RUN_SECOND_MS / MINUTE_S);
+    long long now_minutes = (long long)(clock_wall_ms() / CLOCK_SECOND_MS / MINUTE_S);
     if (*end != 0 || minutes > now_minutes + AHEAD_MINUTES || minutes < now_minutes - LATE_MINUTES) {
         return false;
     }
@@ -64,7 +64,7 @@ bool kubernetes_job_apply(struct run_options *options)
     }
     int64_t planned_s = 0;
     if (planned_time(name, &planned_s)) {
-        run_time_format_s(planned_s, options->kubernetes_firing);
+        clock_format_s(planned_s, options->kubernetes_firing);
         options->occurrence = options->kubernetes_firing;
     } else {
         take_plain_lock(options);

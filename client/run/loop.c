@@ -86,7 +86,7 @@ static struct firing_response respond_to_request(struct loop *loop, enum baton_s
     bool is_named_by_service = run->options.occurrence == NULL || strcmp(run->options.occurrence, BATON_FIRING) == 0;
     if (granted != NULL && is_named_by_service && (!firing->rules.has_timetable || run->naming.awaits_trigger)) {
         if (run->has_attempted && strcmp(granted, firing->name) != 0) {
-            firing->last_start_ms = (int64_t)run_wall_ms();
+            firing->last_start_ms = (int64_t)clock_wall_ms();
         } else {
             (void)snprintf(firing->name, sizeof firing->name, "%s", granted);
         }
@@ -97,7 +97,7 @@ static struct firing_response respond_to_request(struct loop *loop, enum baton_s
 /* False: the grant was given back, and the report says why. */
 static bool check_grant(struct run *run)
 {
-    char other[RUN_TIME_BYTES];
+    char other[CLOCK_TEXT_BYTES];
     struct run_report *report = &run->report;
     if (!run_options_stop_times(&run->options, run->grant.ttl_ms, &run->grant.stop_times)) {
         *report = (struct run_report){.outcome = "invalid", .exit_code = EXIT_USAGE, .command_exit_code = -1};
@@ -208,7 +208,7 @@ static void conclude_refused(struct loop *loop)
                               (result->facts & BATON_ENOUGH_STANDBYS) == 0;
     bool is_outside = strcmp(result->code, "outside_window") == 0 &&
                       (!run->naming.awaits_trigger ||
-                       timetable_is_spent(&run->naming.timetable, run->firing.planned_ms / RUN_SECOND_MS));
+                       timetable_is_spent(&run->naming.timetable, run->firing.planned_ms / CLOCK_SECOND_MS));
     run->has_explained_skip = has_waited_in_vain || is_outside;
     if (has_waited_in_vain) {
         run_warn(run, "schedule %s: firing %s did not run, because the wait timed out: %s", run->options.schedule,
@@ -285,7 +285,7 @@ void run_loop(struct run *run)
         ask_declare(run);
     }
     for (;;) {
-        const struct firing_host host = {.is_cancelled = control_poll(&run->control), .now = run_now()};
+        const struct firing_host host = {.is_cancelled = control_poll(&run->control), .now = clock_now()};
         const struct firing_decision decision = firing_decide(&run->firing, &response, &host);
         if (decision.needs_new_key) {
             ask_drop_key(&loop.ask);

@@ -28,7 +28,7 @@ static const char *place_of(const char *value, const char *option, const char *v
 static bool load_zone(struct naming *naming, const char *name, const char *place)
 {
     char why[WHY_BYTES];
-    if (!zone_make(&naming->zone, name, (int64_t)(run_wall_ms() / RUN_SECOND_MS), why, sizeof why)) {
+    if (!zone_make(&naming->zone, name, (int64_t)(clock_wall_ms() / CLOCK_SECOND_MS), why, sizeof why)) {
         command_complain("%s: %s", place, why);
         return false;
     }
@@ -78,7 +78,7 @@ static bool open_timetable(struct naming *naming, const struct run_options *opti
     naming->declaration = (struct baton_timetable){
         .cron = is_cron ? options->spec.cron : NULL,
         .timezone = is_cron && zone_name[0] == 0 ? naming->zone.name : NULL,
-        .every_ms = (uint64_t)timetable->every_s * RUN_SECOND_MS,
+        .every_ms = (uint64_t)timetable->every_s * CLOCK_SECOND_MS,
         .window_ms = options->spec.window_ms,
         .max_attempts = options->spec.attempts,
         .retry_delay_ms = options->spec.retry_delay_ms,
@@ -91,7 +91,7 @@ static bool open_timetable(struct naming *naming, const struct run_options *opti
 static int64_t next_firing_ms(const struct naming *naming, int64_t after_s)
 {
     int64_t next_s = 0;
-    return timetable_next(&naming->timetable, after_s, &next_s) ? next_s * RUN_SECOND_MS : INT64_MAX;
+    return timetable_next(&naming->timetable, after_s, &next_s) ? next_s * CLOCK_SECOND_MS : INT64_MAX;
 }
 
 static bool repeats(const struct timetable *timetable)
@@ -104,12 +104,12 @@ static int64_t default_window_end_ms(const struct naming *naming, const struct f
                                      int64_t now_ms)
 {
     if (!is_instant) {
-        return now_ms + RUN_HOUR_MS; /* as the service has it for a trigger */
+        return now_ms + CLOCK_HOUR_MS; /* as the service has it for a trigger */
     }
     if (!repeats(&naming->timetable)) {
         return firing->planned_ms + TIMETABLE_AT_WINDOW_MS;
     }
-    int64_t planned_s = firing->planned_ms / RUN_SECOND_MS;
+    int64_t planned_s = firing->planned_ms / CLOCK_SECOND_MS;
     int64_t end_ms = next_firing_ms(naming, planned_s);
     bool is_planned = timetable_fires_at(&naming->timetable, planned_s);
     return is_planned || end_ms > now_ms + UNPLANNED_WINDOW_MS ? end_ms : now_ms + UNPLANNED_WINDOW_MS;
@@ -117,15 +117,15 @@ static int64_t default_window_end_ms(const struct naming *naming, const struct f
 
 static bool place_in_time(struct naming *naming, struct firing *firing, const struct run_options *options)
 {
-    int64_t now_ms = (int64_t)run_wall_ms();
+    int64_t now_ms = (int64_t)clock_wall_ms();
     int64_t planned_s = 0;
     naming->is_by_clock = firing->name[0] == 0;
     if (naming->is_by_clock &&
-        cron_zone_mark_dst(&naming->timetable, options->spec.cron, now_ms / RUN_SECOND_MS, naming->marked_cron)) {
+        cron_zone_mark_dst(&naming->timetable, options->spec.cron, now_ms / CLOCK_SECOND_MS, naming->marked_cron)) {
         naming->declaration.cron = naming->marked_cron;
     }
     naming->awaits_trigger = naming->is_by_clock && !timetable_name(&naming->timetable, now_ms, &planned_s);
-    if (timetable_never_fires(&naming->timetable, now_ms / RUN_SECOND_MS) ||
+    if (timetable_never_fires(&naming->timetable, now_ms / CLOCK_SECOND_MS) ||
         (naming->awaits_trigger && repeats(&naming->timetable))) {
         command_complain("%s \"%.200s\": it never fires", place_of(options->spec.cron, "--cron", "BATON_CRON"),
                          options->spec.cron);
@@ -134,10 +134,10 @@ static bool place_in_time(struct naming *naming, struct firing *firing, const st
     naming->is_by_clock = naming->is_by_clock && !naming->awaits_trigger;
     firing->is_rerun = naming->awaits_trigger; /* or the service would name no rerun */
     if (naming->is_by_clock) {
-        run_time_format_s(planned_s, firing->name);
+        clock_format_s(planned_s, firing->name);
     }
     bool is_instant = datetime_parse(firing->name, &planned_s);
-    firing->planned_ms = is_instant ? planned_s * RUN_SECOND_MS : now_ms;
+    firing->planned_ms = is_instant ? planned_s * CLOCK_SECOND_MS : now_ms;
     firing->due_ms = MAX(firing->planned_ms, now_ms);
     firing->window_end_ms = options->spec.window_ms != 0 ? firing->planned_ms + (int64_t)options->spec.window_ms
                                                          : default_window_end_ms(naming, firing, is_instant, now_ms);
@@ -147,7 +147,7 @@ static bool place_in_time(struct naming *naming, struct firing *firing, const st
 
 bool naming_open(struct naming *naming, struct firing *firing, const struct run_options *options)
 {
-    char instant[RUN_TIME_BYTES];
+    char instant[CLOCK_TEXT_BYTES];
     const char *name = occurrence_expand(options->occurrence, instant);
     *firing = (struct firing){
         .rules = {.has_timetable = run_options_have_timetable(options),
@@ -163,7 +163,7 @@ bool naming_open(struct naming *naming, struct firing *firing, const struct run_
                   .retry_delay_ms = options->spec.retry_delay_ms,
                   .wait_ms = options->spec.wait_ms},
         .seed = random_below(UINT64_MAX),
-        .planned_ms = (int64_t)run_wall_ms(),
+        .planned_ms = (int64_t)clock_wall_ms(),
         .window_end_ms = INT64_MAX,
         .last_start_ms = INT64_MAX,
     };

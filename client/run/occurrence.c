@@ -17,8 +17,8 @@ struct period {
 
 static const struct period periods[] = {
     {"@minute", 60000, 10000},
-    {"@hour", RUN_HOUR_MS, 240000},
-    {"@day", 86400000, RUN_HOUR_MS - 60000},
+    {"@hour", CLOCK_HOUR_MS, 240000},
+    {"@day", 86400000, CLOCK_HOUR_MS - 60000},
 };
 
 static const struct period *period_find(const char *word)
@@ -31,7 +31,7 @@ static const struct period *period_find(const char *word)
     return NULL;
 }
 
-const char *occurrence_expand(const char *wanted, char text[RUN_TIME_BYTES])
+const char *occurrence_expand(const char *wanted, char text[CLOCK_TEXT_BYTES])
 {
     if (wanted == NULL || wanted[0] != '@' || strcmp(wanted, BATON_FIRING) == 0) {
         return wanted;
@@ -40,7 +40,7 @@ const char *occurrence_expand(const char *wanted, char text[RUN_TIME_BYTES])
     if (period == NULL) {
         return NULL;
     }
-    run_time_format(run_wall_ms() / period->ms * period->ms, text);
+    clock_format(clock_wall_ms() / period->ms * period->ms, text);
     return text;
 }
 
@@ -91,7 +91,7 @@ uint64_t occurrence_own_run_age_ms(const json_t *problem, const char *holder)
         !result_has_string(run, "holder", holder) || !datetime_parse(result_string(run, "acquired_at"), &at_s)) {
         return 0;
     }
-    int64_t age_ms = (int64_t)run_wall_ms() - at_s * RUN_SECOND_MS;
+    int64_t age_ms = (int64_t)clock_wall_ms() - at_s * CLOCK_SECOND_MS;
     return age_ms > 0 ? (uint64_t)age_ms : 0;
 }
 
@@ -99,7 +99,7 @@ bool occurrence_is_too_coarse(const char *wanted, uint64_t age_ms, char warning[
 {
     const struct period *period = period_find(wanted);
     bool is_fixed = wanted != NULL && wanted[0] != '@' && strpbrk(wanted, "0123456789") == NULL;
-    if (period != NULL ? age_ms < period->repeat_ms : !is_fixed || age_ms < RUN_HOUR_MS) {
+    if (period != NULL ? age_ms < period->repeat_ms : !is_fixed || age_ms < CLOCK_HOUR_MS) {
         return false;
     }
     (void)snprintf(

@@ -10,7 +10,7 @@ enum { OCCURRENCE_WARNING_BYTES = 512 };
 
 /* "@minute", "@hour" and "@day" as the start of the current one in UTC, written to `text`. "@firing", NULL and any text without
  * a leading "@" are themselves. NULL for any other word. */
-const char *occurrence_expand(const char *wanted, char text[RUN_TIME_BYTES]);
+const char *occurrence_expand(const char *wanted, char text[CLOCK_TEXT_BYTES]);
 
 /* True: `wanted` looks like a word without its "@", or like a placeholder that nothing has filled in. */
 bool occurrence_is_suspect(const char *wanted, char warning[OCCURRENCE_WARNING_BYTES]);

@@ -170,7 +170,7 @@ static const char *find_orphan(const struct run_options *options)
 
 static bool check_naming(const struct run_options *options)
 {
-    char instant[RUN_TIME_BYTES];
+    char instant[CLOCK_TEXT_BYTES];
     const char *occurrence = options->occurrence;
     bool has_timetable = run_options_have_timetable(options);
     if (options->spec.cron != NULL && options->spec.every != NULL) {

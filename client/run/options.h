@@ -27,7 +27,7 @@ struct run_options {
     bool standby;           /* implied by --attempts */
     bool keeps_timetable;
     const char *kubernetes_job;
-    char kubernetes_firing[RUN_TIME_BYTES]; /* `occurrence` may point here */
+    char kubernetes_firing[CLOCK_TEXT_BYTES]; /* `occurrence` may point here */
     /* the command */
     uint64_t input_fd;
     struct words kept_fd_words; /* as given; run_options_settle reads them, and the caller closes them */

@@ -212,10 +212,10 @@ static uint64_t overtime_ms(const struct run *run, enum baton_outcome outcome)
     if (outcome != BATON_SUCCEEDED || (run->grant.attempts_left == 0 && !holds_round)) {
         return 0;
     }
-    int64_t deadline_ms = (int64_t)(run_wall_ms() + baton_lock_left_ms(run->grant.lock));
+    int64_t deadline_ms = (int64_t)(clock_wall_ms() + baton_lock_left_ms(run->grant.lock));
     uint64_t beyond_ms =
         run->firing.window_end_ms > deadline_ms ? (uint64_t)(run->firing.window_end_ms - deadline_ms) : 0;
-    return MIN(beyond_ms, holds_round ? 24 * RUN_HOUR_MS : RUN_HOUR_MS);
+    return MIN(beyond_ms, holds_round ? 24 * CLOCK_HOUR_MS : CLOCK_HOUR_MS);
 }
 
 /* The note joins baton's own first line of the message, so reported output always begins on the second. */
@@ -274,7 +274,7 @@ enum firing_event run_conclude(struct run *run, const struct job_result *result)
     run->report.exit_code = verdict.exit_code;
     run->report.command_exit_code = result->error != 0 ? -1 : result->exit_code;
     run->report.command_signal = result->signal;
-    run->report.ended_ms = run_wall_ms();
+    run->report.ended_ms = clock_wall_ms();
     if (run->report.step != NULL && reason != NULL) {
         char output[EXCERPT_LOG_BYTES];
         run_progress_output(run, BATON_WARNING, run->report.step,

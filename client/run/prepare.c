@@ -138,7 +138,7 @@ static void warn_of_mistakes(struct run *run)
 /* A host that starts on time waits a moment, so that the fastest clock doesn't win every firing. */
 static uint64_t spread_ms(struct run *run)
 {
-    if (!run->naming.is_by_clock || llabs((int64_t)run_wall_ms() - run->firing.planned_ms) > SPREAD_WITHIN_MS) {
+    if (!run->naming.is_by_clock || llabs((int64_t)clock_wall_ms() - run->firing.planned_ms) > SPREAD_WITHIN_MS) {
         return 0;
     }
     uint64_t most_ms = MIN(run_left_ms(run) / 4, FIRING_SPREAD_MS);
@@ -152,7 +152,7 @@ bool run_prepare(struct run *run)
     }
     if (run->options.progress_fd == OPTION_ABSENT) { /* a supervisor has checked the job, and spreads its starts */
         warn_of_mistakes(run);
-        run->firing.ask_ms = run_boot_ms() + spread_ms(run);
+        run->firing.ask_ms = clock_boot_ms() + spread_ms(run);
     }
     return true;
 }

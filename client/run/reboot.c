@@ -41,7 +41,7 @@ static int64_t service_time_ms(const json_t *lock)
 {
     int64_t expires_s = 0;
     (void)datetime_parse(result_string(lock, "expires_at"), &expires_s);
-    return expires_s * RUN_SECOND_MS - integer_of(lock, "remaining_ms");
+    return expires_s * CLOCK_SECOND_MS - integer_of(lock, "remaining_ms");
 }
 
 /* Takes `note`. False: the attempt has failed. */
@@ -171,7 +171,7 @@ static enum reboot_end await_permission(struct attempt *attempt)
         json_t *response = NULL;
         bool was_stopping = control_poll(&run->control);
         bool was_signalled = run->control.stop_signal != 0;
-        uint64_t sent_ms = run_boot_ms();
+        uint64_t sent_ms = clock_boot_ms();
         enum answer answer = poll_service(attempt, &response, why);
         attempt_hear(attempt, 0);
         bool is_held = !run->grant.is_revoked && !run->grant.is_lost;
@@ -212,7 +212,7 @@ enum reboot_end reboot_if_needed(struct attempt *attempt)
     if (attempt_is_interrupted(attempt)) {
         return REBOOT_FAILED;
     }
-    uint64_t limit_ms = MIN(spec->verify_timeout_ms, (uint64_t)CHECK_LIMIT_S * RUN_SECOND_MS);
+    uint64_t limit_ms = MIN(spec->verify_timeout_ms, (uint64_t)CHECK_LIMIT_S * CLOCK_SECOND_MS);
     const struct job_result check = attempt_run_check(attempt, spec->reboot_if, limit_ms, false);
     if (attempt_is_interrupted(attempt)) {
         return REBOOT_FAILED;
@@ -272,8 +272,8 @@ static uint64_t time_left_ms(const struct run *run, const json_t *lock, const js
     int64_t timeout_ms = (int64_t)run->options.spec.verify_timeout_ms;
     int64_t gone_ms = (int64_t)extension_ms(run) - integer_of(lock, "remaining_ms");
     if (json_object_get(notes, "ordered_at_ms") != NULL) {
-        int64_t back_at_ms = service_time_ms(lock) - (int64_t)(run_boot_ms() - run->handover.agent_began_ms);
-        gone_ms = MAX(gone_ms, back_at_ms - integer_of(notes, "ordered_at_ms") - RUN_SECOND_MS);
+        int64_t back_at_ms = service_time_ms(lock) - (int64_t)(clock_boot_ms() - run->handover.agent_began_ms);
+        gone_ms = MAX(gone_ms, back_at_ms - integer_of(notes, "ordered_at_ms") - CLOCK_SECOND_MS);
     }
     return (uint64_t)(timeout_ms - MIN(MAX(gone_ms, 0), timeout_ms));
 }
@@ -284,7 +284,7 @@ static enum reboot_end judge_boot(struct attempt *attempt, const json_t *lock, c
     uint64_t left_ms = time_left_ms(run, lock, notes);
     uint64_t usable_ms = baton_lock_left_ms(run->grant.lock);
     usable_ms -= MIN(usable_ms, run->grant.stop_times.reap_ms + JOB_REAP_MS); /* a check must end before the lock */
-    attempt->until_ms = run_boot_ms() + MIN(left_ms, usable_ms);
+    attempt->until_ms = clock_boot_ms() + MIN(left_ms, usable_ms);
     run->report.duration_ms += run->options.spec.verify_timeout_ms - left_ms;
     if (!attempt->is_extended) {
         attempt_fail(attempt, "the host rebooted before the service had granted that");
@@ -330,7 +330,7 @@ enum reboot_end reboot_resume(struct attempt *attempt)
         run->report.attempts = (unsigned)integer_of(stored.notes, "starts");
         run->report.duration_ms = (uint64_t)integer_of(stored.notes, "duration_ms");
         attempt->result = (struct job_result){.exit_code = (int)integer_of(stored.notes, "exit_code")};
-        attempt->until_ms = run_boot_ms() + run->options.spec.verify_timeout_ms;
+        attempt->until_ms = clock_boot_ms() + run->options.spec.verify_timeout_ms;
         attempt_begin_step(attempt, "the reboot");
         end = resume(attempt, &stored);
     }

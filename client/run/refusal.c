@@ -74,8 +74,8 @@ void run_check_repeat(struct run *run, const json_t *problem)
     char warning[OCCURRENCE_WARNING_BYTES];
     const struct firing *firing = &run->firing;
     uint64_t age_ms = occurrence_own_run_age_ms(problem, baton_holder(run->client));
-    if (run->naming.is_by_clock && age_ms >= RUN_HOUR_MS &&
-        (int64_t)run_wall_ms() - firing->planned_ms >= RUN_HOUR_MS) {
+    if (run->naming.is_by_clock && age_ms >= CLOCK_HOUR_MS &&
+        (int64_t)clock_wall_ms() - firing->planned_ms >= CLOCK_HOUR_MS) {
         run_warn(run,
                  "schedule %s: skipped, because this holder has already run the firing of %s. If it was due again, "
                  "check that the timetable and time zone (%s) match the timer that starts baton run",
@@ -103,9 +103,9 @@ static bool has_run_elsewhere(struct run *run)
 
 void run_miss_window(struct run *run)
 {
-    char last_start[RUN_TIME_BYTES];
+    char last_start[CLOCK_TEXT_BYTES];
     struct baton_result result = {.status = BATON_REFUSED, .code = "outside_window"};
-    run_time_format_s(run->firing.last_start_ms / RUN_SECOND_MS, last_start);
+    clock_format_s(run->firing.last_start_ms / CLOCK_SECOND_MS, last_start);
     (void)snprintf(result.text, sizeof result.text, "the window of firing %s has closed: its last start was %s",
                    run->firing.name, last_start);
     run_refuse(run, &result);

@@ -114,7 +114,7 @@ static inline const char *run_occurrence(const struct run *run)
 /* 0: nothing may start any more. */
 static inline uint64_t run_left_ms(const struct run *run)
 {
-    return firing_left_ms(&run->firing, (int64_t)run_wall_ms());
+    return firing_left_ms(&run->firing, (int64_t)clock_wall_ms());
 }
 
 /* peers.c */
@@ -125,7 +125,7 @@ struct peers {
 struct peers run_read_peers(struct run *run);
 
 /* zone_change.c: whether the firing's local time has run already, under other rules of its time zone and as `name`. */
-bool run_find_shifted_run(struct run *run, char name[RUN_TIME_BYTES]);
+bool run_find_shifted_run(struct run *run, char name[CLOCK_TEXT_BYTES]);
 
 /* loop.c: asks, stands by and runs until this host is done with the firing, and fills the report. */
 void run_loop(struct run *run);

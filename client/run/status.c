@@ -42,8 +42,8 @@ bool run_status_prepare(const char *file)
 
 static json_t *time_of(uint64_t wall_ms)
 {
-    char text[RUN_TIME_BYTES];
-    run_time_format(wall_ms, text);
+    char text[CLOCK_TEXT_BYTES];
+    clock_format(wall_ms, text);
     return wall_ms == 0 ? json_null() : json_string(text);
 }
 

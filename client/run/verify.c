@@ -20,7 +20,7 @@ void attempt_begin_step(struct attempt *attempt, const char *step)
 
 uint64_t attempt_left_ms(const struct attempt *attempt)
 {
-    uint64_t now_ms = run_boot_ms();
+    uint64_t now_ms = clock_boot_ms();
     return attempt->until_ms > now_ms ? attempt->until_ms - now_ms : 0;
 }
 
@@ -98,7 +98,7 @@ static bool announce(struct attempt *attempt)
 
 static void pause_until(struct attempt *attempt, uint64_t until_ms)
 {
-    for (uint64_t now_ms; (now_ms = run_boot_ms()) < until_ms && !attempt_is_interrupted(attempt);) {
+    for (uint64_t now_ms; (now_ms = clock_boot_ms()) < until_ms && !attempt_is_interrupted(attempt);) {
         attempt_hear(attempt, (int)(until_ms - now_ms));
     }
 }
@@ -114,7 +114,7 @@ void attempt_verify(struct attempt *attempt)
     attempt_begin_step(attempt, "verify");
     run_progress_phase(attempt->run, "verifying");
     for (uint64_t left_ms; !attempt_is_interrupted(attempt);) {
-        uint64_t next_ms = run_boot_ms() + VERIFY_EVERY_MS;
+        uint64_t next_ms = clock_boot_ms() + VERIFY_EVERY_MS;
         if (attempt_left_ms(attempt) == 0) {
             attempt_fail(attempt, "verify did not succeed within %s: the last check %s",
                          DURATION_TEXT(spec->verify_timeout_ms), last);

@@ -13,8 +13,8 @@ enum { MINUTE_S = 60, QUARTER_S = 900, SHIFT_MOST_S = 3 * 3600 };
 
 static bool has_run_at(const json_t *firings, int64_t at_s)
 {
-    char name[RUN_TIME_BYTES];
-    run_time_format_s(at_s, name);
+    char name[CLOCK_TEXT_BYTES];
+    clock_format_s(at_s, name);
     for (size_t i = 0; i < json_array_size(firings); i++) {
         if (result_has_string(json_array_get(firings, i), "occurrence", name)) {
             return json_integer_value(json_object_get(json_array_get(firings, i), "attempts")) > 0;
@@ -43,7 +43,7 @@ static bool was_updated_since(const struct zone *zone, const json_t *firing)
     struct stat file;
     int64_t started_s;
     return fraction != NULL && datetime_parse(started, &started_s) && zone_stat(zone->name, &file) &&
-           ((int64_t)file.st_ctim.tv_sec - started_s) * RUN_SECOND_MS + file.st_ctim.tv_nsec / 1000000 >
+           ((int64_t)file.st_ctim.tv_sec - started_s) * CLOCK_SECOND_MS + file.st_ctim.tv_nsec / 1000000 >
                strtol(fraction + 1, NULL, 10);
 }
 
@@ -67,8 +67,8 @@ static bool has_other_rules(struct run *run, const struct zone *zone, const json
     }
     bool was_edited = json_array_size(json_object_get(timetable, "conflicts")) > 0 ||
                       (result_number(timetable, "changed_age_ms", &age_ms) &&
-                       (int64_t)(run_wall_ms() - age_ms) > other_s * RUN_SECOND_MS);
-    int64_t shift_s = llabs(run->firing.planned_ms / RUN_SECOND_MS - other_s);
+                       (int64_t)(clock_wall_ms() - age_ms) > other_s * CLOCK_SECOND_MS);
+    int64_t shift_s = llabs(run->firing.planned_ms / CLOCK_SECOND_MS - other_s);
     bool is_explained = !json_is_true(json_object_get(other, "unplanned"))
                             ? run->grant.is_unplanned || was_updated_since(zone, other)
                             : (shift_s < MINUTE_S || shift_s % QUARTER_S == 0) &&
@@ -89,10 +89,10 @@ static bool load_timetable(const struct baton_timetable *declaration, struct tim
     const char *zone_name = name[0] != 0 || declaration->timezone == NULL ? name : declaration->timezone;
     timetable->zone = zone;
     return strcasecmp(zone_name, "UTC") != 0 &&
-           zone_make(zone, zone_name, (int64_t)(run_wall_ms() / RUN_SECOND_MS), why, sizeof why);
+           zone_make(zone, zone_name, (int64_t)(clock_wall_ms() / CLOCK_SECOND_MS), why, sizeof why);
 }
 
-bool run_find_shifted_run(struct run *run, char name[RUN_TIME_BYTES])
+bool run_find_shifted_run(struct run *run, char name[CLOCK_TEXT_BYTES])
 {
     struct timetable timetable;
     struct zone zone;
@@ -111,7 +111,7 @@ bool run_find_shifted_run(struct run *run, char name[RUN_TIME_BYTES])
         is_found = datetime_parse(result_string(firing, "occurrence"), &other_s) &&
                    is_shifted(&timetable, firings, planned_s, other_s) && has_other_rules(run, &zone, firing, other_s);
         if (is_found) {
-            run_time_format_s(other_s, name);
+            clock_format_s(other_s, name);
         }
     }
     json_decref(ledger);

@@ -211,7 +211,7 @@ static void pause_unavailable(struct sync *sync, const struct baton_result *resu
     sync_notify(sync, &notice);
     uint64_t pause_ms = (uint64_t)RETRY_FIRST_MS << (declarations->failures < 4 ? declarations->failures : 4);
     declarations->failures++;
-    declarations->paused_until_ms = run_boot_ms() + result->remaining_ms + pause_ms / 2 + random_below(pause_ms);
+    declarations->paused_until_ms = clock_boot_ms() + result->remaining_ms + pause_ms / 2 + random_below(pause_ms);
 }
 
 /* One warning for all jobs, which run without a timetable meanwhile. */
@@ -222,7 +222,7 @@ static void pause_blocked(struct sync *sync, int cause, const char *text)
         sync_warn(sync, "timetables not declared", "", text);
     }
     declarations->blocked_by = cause;
-    declarations->paused_until_ms = run_boot_ms() + BLOCKED_MS / 2 + random_below(BLOCKED_MS);
+    declarations->paused_until_ms = clock_boot_ms() + BLOCKED_MS / 2 + random_below(BLOCKED_MS);
     for (size_t i = 0; i < declarations->count; i++) {
         /* An answer releases held firings, and only a service without a ledger never says which id a line has. */
         if (!declarations->list[i].is_answered && (cause == 404 || !declarations->list[i].has_legacy_id)) {
@@ -295,7 +295,7 @@ static void take_timetable(struct sync *sync, struct declaration *declaration, c
     }
     uint64_t age_ms;
     answer(sync, declaration, result_number(timetable, "changed_age_ms", &age_ms) ? (int64_t)age_ms : -1, problem);
-    declaration->due_ms = declaration->is_unmarked ? run_boot_ms() + REFUSED_MS : SYNC_NEVER;
+    declaration->due_ms = declaration->is_unmarked ? clock_boot_ms() + REFUSED_MS : SYNC_NEVER;
 }
 
 /* NULL: its expression has no DST marker. */
@@ -381,7 +381,7 @@ static void report_rejection(struct sync *sync, struct declaration *declaration,
                        : "the declaration was rejected",
                    result->text);
     answer(sync, declaration, -1, problem);
-    declaration->due_ms = run_boot_ms() + REFUSED_MS;
+    declaration->due_ms = clock_boot_ms() + REFUSED_MS;
 }
 
 static void declare(struct sync *sync, struct declaration *declaration)
@@ -395,7 +395,7 @@ static void declare(struct sync *sync, struct declaration *declaration)
     struct baton_result result;
     /* Such a service rejects the timetable of each acquire too, so only this would bring back one that was deleted. */
     if (declaration->is_unmarked && (sync_get(sync, path, NULL, &result) == BATON_OK || result.http_status != 404)) {
-        declaration->due_ms = run_boot_ms() + REFUSED_MS;
+        declaration->due_ms = clock_boot_ms() + REFUSED_MS;
         return;
     }
     json_t *timetable = NULL;
@@ -462,7 +462,7 @@ static bool look_up_legacy_ids(struct sync *sync)
     /* First, since an event may ask for the next look-up while this one is under way. */
     declarations->needs_lookup = false;
     if (legacy_look_up(sync, &result) > 0) {
-        declarations->paused_until_ms = run_boot_ms() + BLOCKED_MS;
+        declarations->paused_until_ms = clock_boot_ms() + BLOCKED_MS;
         declarations->needs_lookup = true;
     } else if (result.status != BATON_OK && pause_if_general(sync, &result)) {
         declarations->needs_lookup = true;
@@ -473,7 +473,7 @@ static bool look_up_legacy_ids(struct sync *sync)
 uint64_t declarations_work(struct sync *sync)
 {
     struct declarations *declarations = &sync->declarations;
-    uint64_t now_ms = run_boot_ms();
+    uint64_t now_ms = clock_boot_ms();
     uint64_t due_ms = SYNC_NEVER;
     if (now_ms < declarations->paused_until_ms) {
         return declarations->paused_until_ms;

@@ -23,7 +23,7 @@ enum {
 
 static uint64_t in_about_ms(uint64_t ms)
 {
-    return run_boot_ms() + pace_about_ms(ms, random_below(UINT32_MAX));
+    return clock_boot_ms() + pace_about_ms(ms, random_below(UINT32_MAX));
 }
 
 static bool is_ours(const struct sync *sync, const char *schedule)
@@ -121,7 +121,7 @@ static void stream_open(struct sync *sync)
                           .connect_ms = CONNECT_MS,
                           .needs_new_connection = feed->failures > 0};
     feed->is_open = true;
-    feed->opened_ms = run_boot_ms();
+    feed->opened_ms = clock_boot_ms();
     feed->open_ms = SYNC_NEVER;
     (void)exchange_begin(sync->client, feed->endpoint, &feed->stream); /* else it has ended at once */
 }
@@ -141,15 +141,15 @@ static uint64_t stream_pause_ms(struct sync *sync)
 static void stream_tend(struct sync *sync)
 {
     struct feed *feed = &sync->feed;
-    if (run_boot_ms() >= feed->open_ms) {
+    if (clock_boot_ms() >= feed->open_ms) {
         stream_close(sync);
         stream_open(sync);
     }
     if (!feed->is_open || exchange_poll(sync->client, &feed->stream)) {
         return;
     }
-    feed->failures = run_boot_ms() - feed->opened_ms > LASTING_MS ? 0 : feed->failures;
-    feed->open_ms = run_boot_ms() + stream_pause_ms(sync);
+    feed->failures = clock_boot_ms() - feed->opened_ms > LASTING_MS ? 0 : feed->failures;
+    feed->open_ms = clock_boot_ms() + stream_pause_ms(sync);
     feed->failures++;
     uint64_t poll_ms = in_about_ms(POLL_MS);
     feed->poll_ms = poll_ms < feed->poll_ms ? poll_ms : feed->poll_ms;
@@ -196,7 +196,7 @@ uint64_t feed_work(struct sync *sync)
         feed_reset(sync);
         return SYNC_NEVER;
     }
-    if (declarations->failures == 0 && run_boot_ms() >= list_due_ms(sync)) {
+    if (declarations->failures == 0 && clock_boot_ms() >= list_due_ms(sync)) {
         feed->list_ms = SYNC_NEVER; /* first, since an event may ask for the next list while this one is under way */
         feed->poll_ms = in_about_ms(feed->is_heard ? POLL_STREAMING_MS : POLL_MS);
         struct baton_result result;

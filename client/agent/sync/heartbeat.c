@@ -99,7 +99,7 @@ static bool is_past_end(void *context)
     eventfd_t count;
     (void)eventfd_read(heartbeat->wake, &count);
     uint64_t end_ms = atomic_load(&heartbeat->end_ms);
-    return end_ms != 0 && run_boot_ms() >= end_ms;
+    return end_ms != 0 && clock_boot_ms() >= end_ms;
 }
 
 /* Repeats the call without the fields of feature version 6 if the service doesn't know them. */
@@ -212,7 +212,7 @@ static json_t *send_full(struct heartbeat *heartbeat, struct baton_result *resul
 static void handle_loss(struct heartbeat *heartbeat)
 {
     heartbeat->losses++;
-    heartbeat->lost_ms = run_boot_ms();
+    heartbeat->lost_ms = clock_boot_ms();
     heartbeat->revision[0] = 0;
     heartbeat->has_epoch = heartbeat->has_epoch && heartbeat->losses >= NAMESAKE_LOSSES;
 }
@@ -281,9 +281,9 @@ static void publish(struct heartbeat *heartbeat)
 /* Each agent keeps to one node, and returns to it after a failover, so that a fleet stays spread over the nodes. */
 static void go_home(struct heartbeat *heartbeat)
 {
-    if (run_boot_ms() >= heartbeat->home_ms) {
+    if (clock_boot_ms() >= heartbeat->home_ms) {
         heartbeat->current.client->current = heartbeat->home;
-        heartbeat->home_ms = run_boot_ms() + pace_about_ms(HOME_MS, random_below(UINT32_MAX));
+        heartbeat->home_ms = clock_boot_ms() + pace_about_ms(HOME_MS, random_below(UINT32_MAX));
     }
 }
 
@@ -326,7 +326,7 @@ static bool recall(struct heartbeat *heartbeat, struct baton_result *result)
 
 static void beat(struct heartbeat *heartbeat)
 {
-    uint64_t began_ms = run_boot_ms();
+    uint64_t began_ms = clock_boot_ms();
     bool is_full = heartbeat->is_changed || heartbeat->revision[0] == 0;
     bool was_accepted = heartbeat->has_epoch && heartbeat->failures == 0;
     struct baton_result result;
@@ -352,7 +352,7 @@ static void beat(struct heartbeat *heartbeat)
                                         .retry_after_ms = result.remaining_ms,
                                         .is_in_step = response != NULL && !was_accepted};
     heartbeat->due_ms =
-        (last.failures > 0 ? run_boot_ms() : began_ms) + pace_heartbeat_ms(&last, random_below(UINT32_MAX));
+        (last.failures > 0 ? clock_boot_ms() : began_ms) + pace_heartbeat_ms(&last, random_below(UINT32_MAX));
     json_decref(response);
     publish(heartbeat);
 }
@@ -416,7 +416,7 @@ static void *heartbeat_run(void *context)
 {
     struct heartbeat *heartbeat = context;
     while (atomic_load(&heartbeat->end_ms) == 0) {
-        uint64_t now_ms = run_boot_ms();
+        uint64_t now_ms = clock_boot_ms();
         eventfd_t count;
         if (now_ms >= heartbeat->due_ms) {
             beat(heartbeat);
@@ -480,7 +480,7 @@ void heartbeat_close(struct heartbeat *heartbeat)
     (void)pthread_mutex_lock(&heartbeat->mutex);
     bool may_be_known = heartbeat->published.state == HEARTBEAT_ACCEPTED || heartbeat->published.is_pending;
     (void)pthread_mutex_unlock(&heartbeat->mutex);
-    atomic_store(&heartbeat->end_ms, run_boot_ms() + (may_be_known ? STOP_MS : STOP_UNKNOWN_MS));
+    atomic_store(&heartbeat->end_ms, clock_boot_ms() + (may_be_known ? STOP_MS : STOP_UNKNOWN_MS));
     (void)eventfd_write(heartbeat->wake, 1);
     (void)pthread_join(heartbeat->thread, NULL);
     heartbeat_free(heartbeat);

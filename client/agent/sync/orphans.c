@@ -157,7 +157,7 @@ uint64_t orphans_work(struct sync *sync)
     if (atomic_exchange(&sync->may_have_orphans, false)) {
         find_records(sync);
     }
-    if (run_boot_ms() < sync->orphans_due_ms) {
+    if (clock_boot_ms() < sync->orphans_due_ms) {
         return sync->orphans_due_ms;
     }
     bool is_done = report_successes(sync, &result);
@@ -169,6 +169,6 @@ uint64_t orphans_work(struct sync *sync)
     is_done = is_done && json_array_size(sync->orphans) == 0;
     sync->orphans_due_ms =
         is_done ? SYNC_NEVER
-                : run_boot_ms() + RECHECK_MS + (result.status == BATON_UNAVAILABLE ? result.remaining_ms : 0);
+                : clock_boot_ms() + RECHECK_MS + (result.status == BATON_UNAVAILABLE ? result.remaining_ms : 0);
     return sync->orphans_due_ms;
 }

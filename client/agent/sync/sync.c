@@ -20,7 +20,7 @@ static void reconfigure(struct sync *sync, struct baton *client, json_t *timetab
     declarations_replace(sync, baton_holder(client), timetables);
     json_decref(sync->timetables);
     sync->timetables = timetables;
-    sync->configured_ms = run_boot_ms();
+    sync->configured_ms = clock_boot_ms();
     client->wake_fds[0] = (struct curl_waitfd){.fd = sync->wake, .events = CURL_WAIT_POLLIN};
     client->wake_fds[1] = (struct curl_waitfd){.fd = heartbeat_fd(sync->heartbeat), .events = CURL_WAIT_POLLIN};
     client->n_wake_fds = 1;
@@ -67,7 +67,7 @@ static uint64_t work(struct sync *sync)
 {
     uint64_t held_until_ms = presence_work(sync);
     uint64_t orphans_ms = orphans_work(sync);
-    if (run_boot_ms() < held_until_ms) {
+    if (clock_boot_ms() < held_until_ms) {
         return MIN(orphans_ms, held_until_ms);
     }
     uint64_t declare_ms = declarations_work(sync);
@@ -86,7 +86,7 @@ static void *sync_run(void *context)
             continue;
         }
         uint64_t due_ms = work(sync);
-        uint64_t now_ms = run_boot_ms();
+        uint64_t now_ms = clock_boot_ms();
         sync->client->n_wake_fds = 2; /* only here: during a request, nobody would clear the heartbeat's descriptor */
         client_turn(sync->client, due_ms > now_ms ? due_ms - now_ms : 0);
         sync->client->n_wake_fds = 1;

@@ -20,7 +20,7 @@ struct wanted {
 };
 
 /* Any other text after an @ is a name like any other. A word is probably a typo, and would name one firing for ever. */
-static const char *expand_occurrence(const char *wanted, char instant[RUN_TIME_BYTES])
+static const char *expand_occurrence(const char *wanted, char instant[CLOCK_TEXT_BYTES])
 {
     char warning[OCCURRENCE_WARNING_BYTES];
     if (occurrence_is_suspect(wanted, warning)) {
@@ -41,7 +41,7 @@ static const char *expand_occurrence(const char *wanted, char instant[RUN_TIME_B
 /* NULL: it was said what is wrong. */
 static json_t *body_of(struct request *request, const struct wanted *wanted)
 {
-    char instant[RUN_TIME_BYTES];
+    char instant[CLOCK_TEXT_BYTES];
     const char *occurrence = expand_occurrence(wanted->occurrence, instant);
     json_t *body = json_pack("{s:s, s:s*, s:b}", "holder", baton_holder(request->client), "occurrence", occurrence,
                              "provisional", true);

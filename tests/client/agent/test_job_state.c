@@ -115,7 +115,7 @@ static void expect_at(struct scene *scene, const char *wanted, int64_t firing_s)
     char instant[32];
     bool is_found = step(scene, &action);
     assert_string_equal(action.what, wanted);
-    run_time_format_s(MIDNIGHT_S + firing_s, instant);
+    clock_format_s(MIDNIGHT_S + firing_s, instant);
     assert_string_equal(action.occurrence, is_found ? instant : "");
 }
 
@@ -659,7 +659,7 @@ static int fast_share(int64_t every_s, uint64_t jitter_ms, bool remembers)
         pending_apply_job(&pending, &scene.job);
         int64_t least_ms = INT64_MAX;
         int first = 0;
-        run_time_format_s(pending.firing.planned_ms / 1000, pending.firing.name);
+        clock_format_s(pending.firing.planned_ms / 1000, pending.firing.name);
         for (int i = 0; i < HOSTS; i++) {
             uint64_t delay_ms = pending_delay_ms(&pending, &scene.job, holders[i], recent_runs[i]);
             assert_in_range(delay_ms, 0, jitter_ms != 0 ? jitter_ms : FIRING_SPREAD_MS);

@@ -38,8 +38,8 @@ static int world_close(void **state)
 
 static json_t *instant(int at_s)
 {
-    char text[RUN_TIME_BYTES];
-    run_time_format((uint64_t)(START + at_s * 1000ll), text);
+    char text[CLOCK_TEXT_BYTES];
+    clock_format((uint64_t)(START + at_s * 1000ll), text);
     return at_s != 0 ? json_string(text) : json_null();
 }
 
