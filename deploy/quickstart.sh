@@ -9,8 +9,8 @@ set -eu
 
 root=$(cd "$(dirname "$0")/.." && pwd)
 home=$root/build/quickstart
-batond=$root/build/release/server/node/batond
-baton=$root/build/release/client/command/baton
+batond=$root/build/release/bin/batond
+baton=$root/build/release/bin/baton
 spec=n1=127.0.0.1:7420,n2=127.0.0.1:7422,n3=127.0.0.1:7424
 n1=http://127.0.0.1:7420
 n2=http://127.0.0.1:7422

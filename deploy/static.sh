@@ -135,9 +135,9 @@ build_program() {
     PKG_CONFIG_PATH=${PKG_CONFIG_PATH:+$PKG_CONFIG_PATH:}$libraries/lib/pkgconfig \
         cmake --fresh -S "$root" -B "$work/cmake" -G Ninja --log-level=WARNING -DBATON_STATIC=ON -DCMAKE_BUILD_TYPE=Release \
         -DCMAKE_C_FLAGS_RELEASE='-O2 -DNDEBUG' $cmake_cross
-    rm -f "$work/cmake/client/command/baton" # ninja doesn't notice a replaced library such as libc.a
+    rm -f "$work/cmake/bin/baton" # ninja doesn't notice a replaced library such as libc.a
     cmake --build "$work/cmake" --target baton
-    "${tool_prefix}strip" -o "$work/baton" "$work/cmake/client/command/baton"
+    "${tool_prefix}strip" -o "$work/baton" "$work/cmake/bin/baton"
 }
 
 # The Debian packages whose archives the linker took code from, as NAME or NAME:ARCH.

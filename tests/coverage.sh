@@ -19,7 +19,7 @@ tests/coverage.py "$build" clear
 ctest --test-dir "$build" --no-tests=error --output-on-failure -j "$jobs" -E '^sim_instrumented$' || status=1
 "$build/tests/sim/sim" --seeds 60 --from 1 --jobs "$jobs" || status=1
 # Without what measures time, or calls of the system, of which writing the counts makes some.
-BATON_E2E_POLITE=1 tests/e2e/run.sh "$build/server/node/batond" test_client test_process test_tls test_tokens test_backup test_wrong_input \
+BATON_E2E_POLITE=1 tests/e2e/run.sh "$build/bin/batond" test_client test_process test_tls test_tokens test_backup test_wrong_input \
     test_members test_reload test_pages test_timetables test_ledger test_crontab test_acquire_batch test_quotas \
     test_status test_host_api test_constraints_api test_adopt test_agent_detach test_setup test_bundle test_foreign_hosts \
     -frozen -reaches_the_disk || status=1

@@ -16,7 +16,7 @@ cd "$(dirname "$0")/.." || exit 1
 script=$PWD/tests/full.sh
 . tests/steps.sh
 
-batond=build/release/server/node/batond
+batond=build/release/bin/batond
 
 steps() {
     #    name packages after description command
@@ -58,10 +58,10 @@ steps() {
         with_tsan run_ctest tsan -LE '^(codec|contract|cron|fuzz|planted|replica|sim|slow)$'
     # The default of three workers per CPU is for tests that mostly wait. With ThreadSanitizer they mostly compute.
     step tsan-e2e e2e tsan-build 'end-to-end tests with ThreadSanitizer' \
-        with_tsan tests/e2e/run.sh build/tsan/server/node/batond --sanitized --jobs "$((jobs < 16 ? jobs + 1 : 16))"
+        with_tsan tests/e2e/run.sh build/tsan/bin/batond --sanitized --jobs "$((jobs < 16 ? jobs + 1 : 16))"
     step asan-slow unit asan-build 'the unit tests, model tests and scenarios that CI runs only without sanitizers' \
         run_ctest asan -L '^(slow|contract|core|replica|fleet)$'
-    step asan-e2e-all e2e asan-build 'end-to-end tests, sanitized' tests/e2e/run.sh build/asan/server/node/batond --sanitized
+    step asan-e2e-all e2e asan-build 'end-to-end tests, sanitized' tests/e2e/run.sh build/asan/bin/batond --sanitized
     step coverage e2e - 'line and branch coverage' tests/coverage.sh
     step sim-coverage unit - 'which branches the simulator reaches' tests/sim/coverage.sh
     step planted unit - 'each planted bug is found: 20 times, or by the fixed seeds of the fleet simulator' repeat BATON_PLANTED_ROUNDS=20 tests/planted/run.sh

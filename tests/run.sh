@@ -18,8 +18,8 @@ script=$PWD/tests/run.sh
 # Fixed seeds, so that no run fails by chance. tests/full.sh uses fresh ones.
 export BATON_CLUSTER_SEED="${BATON_CLUSTER_SEED:-1}" BATON_FLIPS_SEED="${BATON_FLIPS_SEED:-1}"
 
-batond=build/release/server/node/batond
-baton=build/release/client/command/baton
+batond=build/release/bin/batond
+baton=build/release/bin/baton
 
 steps() {
     #    name packages after description command
@@ -82,7 +82,7 @@ sanitized_third() {
     commit=$(git rev-parse --short=7 HEAD) || commit=0
     third=${BATON_ASAN_THIRD:-$((0x$commit % 3 + 1))}
     echo "note: third $third of 3; repeat it with: BATON_ASAN_THIRD=$third tests/run.sh asan-e2e"
-    tests/e2e/run.sh build/asan/server/node/batond --sanitized --part "$third/3"
+    tests/e2e/run.sh build/asan/bin/batond --sanitized --part "$third/3"
 }
 
 # In a tier, the steps that only compute run at a lower priority beside those that mostly wait. The README's tier keeps the

@@ -70,6 +70,5 @@ if(BATON_STATIC)
     target_link_options(baton PRIVATE -static -Wl,--gc-sections -Wl,-Map=${PROJECT_BINARY_DIR}/baton.map)
     target_link_libraries(baton PRIVATE baton_names)
 endif()
-# BUILD/client/command/baton is a documented path that users' scripts rely on.
-set_target_properties(baton PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/client/command)
+baton_program(baton client/command)
 install(TARGETS baton RUNTIME DESTINATION bin COMPONENT baton)

@@ -15,6 +15,5 @@ target_compile_definitions(batond_program PRIVATE BATON_LIBRAFT_VERSION="${RAFT_
 
 add_executable(batond)
 target_link_libraries(batond PRIVATE batond_program baton_names)
-# BUILD/server/node/batond is a documented path that users' scripts rely on.
-set_target_properties(batond PROPERTIES RUNTIME_OUTPUT_DIRECTORY ${PROJECT_BINARY_DIR}/server/node)
+baton_program(batond server/node)
 install(TARGETS batond RUNTIME DESTINATION sbin COMPONENT batond)

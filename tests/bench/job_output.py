@@ -9,7 +9,7 @@ import runs
 import systems
 from harness import Cluster, Node, equal, unique
 
-BATON = systems.BUILD / "client/command/baton"
+BATON = systems.BUILD / "bin/baton"
 FLOOD = f"yes {'x' * 79} | head -c 1000000000"
 WAYS = {
     "cat": ([], f"{FLOOD} | cat"),

@@ -65,7 +65,7 @@ def describe(options):
 
 def main():
     options = parse()
-    harness.BATOND = str(systems.BUILD / "server/node/batond")
+    harness.BATOND = str(systems.BUILD / "bin/batond")
     for ending in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(ending, lambda *_: sys.exit(1))  # so that the harness ends what it has started
     if options.quick or options.record:

@@ -9,7 +9,7 @@ import systems
 from harness import STARTED, Cluster, Node, equal, unique
 from test_tls import Authority
 
-DYNAMIC = systems.BUILD / "client/command/baton"
+DYNAMIC = systems.BUILD / "bin/baton"
 STATIC = systems.REPOSITORY / "build/static/baton"
 RUNS = 200  # of each command in a round
 SKIPPED = 1  # the exit code of flock -n

@@ -16,7 +16,7 @@ server=
 trap '[ -z "$server" ] || { kill "$server"; wait "$server"; }; rm -rf "$mine"' EXIT
 trap 'exit 1' HUP INT TERM
 . tests/checks.sh
-baton=$mine/glibc/client/command/baton
+baton=$mine/glibc/bin/baton
 
 # configure NAME MODULE [OPTION...]: pkg-config knows only the client's libraries, with MODULE as the one for TLS.
 configure() {
@@ -73,7 +73,7 @@ builds_with_musl() {
         cp -rs "$architecture/asm" "$architecture/openssl" "$mine/include" || return 1
     configure musl libcrypto -DCMAKE_C_COMPILER=musl-gcc -DCMAKE_C_FLAGS="-O0 -idirafter $mine/include" \
         -DCMAKE_EXE_LINKER_FLAGS=-Wl,--allow-shlib-undefined -DCMAKE_SHARED_LINKER_FLAGS=-Wl,--no-undefined &&
-        cmake --build "$build" && readelf -l "$build/client/command/baton" | grep ld-musl
+        cmake --build "$build" && readelf -l "$build/bin/baton" | grep ld-musl
 }
 
 check 'the client builds alone, with libcurl 7.76' builds_with_old_curl

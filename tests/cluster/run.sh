@@ -11,7 +11,7 @@
 # BATON_CLUSTER_SEED repeats what was chosen by chance, as far as real processes can repeat.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-batond=$here/../../build/release/server/node/batond
+batond=$here/../../build/release/bin/batond
 if [ $# -gt 0 ] && [ -f "$1" ]; then
     batond=$1
     shift

@@ -6,7 +6,7 @@
 # BATON_OLD_BATOND names a batond of release 0.3.0 or earlier. Without it, one is built from this repository's history.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-batond=$here/../../build/release/server/node/batond
+batond=$here/../../build/release/bin/batond
 if [ $# -gt 0 ] && [ -f "$1" ]; then
     batond=$1
     shift

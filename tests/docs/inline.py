@@ -9,7 +9,7 @@ import socket
 import subprocess
 import tempfile
 
-BATON = pathlib.Path(__file__).resolve().parents[2] / "build/release/client/command/baton"
+BATON = pathlib.Path(__file__).resolve().parents[2] / "build/release/bin/baton"
 COMMAND = re.compile(r"`baton ([^`]+)`")
 STANDS_FOR = {"[options] ": "", "COMMAND…": "true", " COMMAND ": " run ", " …": " -- true", "TOKEN": "1"}
 USAGE = 64

@@ -13,7 +13,7 @@ here=$(cd "$(dirname "$0")" && pwd)
     echo "the documentation is tested as root only"
     exit 77
 }
-[ -x "$here/../../build/release/server/node/batond" ] || {
+[ -x "$here/../../build/release/bin/batond" ] || {
     echo "run.sh: nothing is built: cmake --preset release && cmake --build --preset release" >&2
     exit 1
 }

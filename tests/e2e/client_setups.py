@@ -20,7 +20,7 @@ def preload(library: pathlib.Path) -> dict[str, str]:
 
 def fault_library(name: str) -> dict[str, str]:
     """The environment that preloads a library of tests/faults."""
-    library = pathlib.Path(str(harness.BATOND)).parents[2] / "tests" / "faults" / f"lib{name}.so"
+    library = pathlib.Path(harness.built(f"tests/faults/lib{name}.so"))
     harness.check(library.exists(), f"{library}: build the tests first")
     return preload(library)
 

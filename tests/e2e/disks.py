@@ -43,7 +43,7 @@ def single(directory, *flags):
 
 def faulty(node, at=None, error=0, trace=None):
     """Environment for a start of `node` whose call `at` fails with `error`."""
-    library = os.path.join(os.path.dirname(harness.BATOND), "../../tests/faults/libdisk_faults.so")
+    library = harness.built("tests/faults/libdisk_faults.so")
     check(os.path.exists(library), f"{library}: build the tests first")
     environment = {
         "LD_PRELOAD": os.path.abspath(library),

@@ -27,7 +27,7 @@ def carried(program: str) -> list[str]:
         return [os.path.abspath(f"{ARCHIVE}/{program}")]
     batond = pathlib.Path(str(harness.BATOND)).resolve()
     loader = re.findall(r"/\S*/ld-\S+", pathlib.Path("/proc/self/maps").read_text(encoding="utf-8"))[0]
-    return [loader, str(batond if program == "batond" else batond.parents[2] / "tests/client/baton_carried")]
+    return [loader, str(batond if program == "batond" else harness.built("tests/client/baton_carried"))]
 
 
 class NoSuchName(socketserver.BaseRequestHandler):

@@ -10,6 +10,7 @@ import http.client
 import json
 import os
 import random
+import re
 import shutil
 import select
 import signal
@@ -41,8 +42,12 @@ def use_build_of(batond):
     """Tests this batond, and the baton of the same build directory unless BATON_PROGRAM names another."""
     global BATOND, BATON
     BATOND = os.path.abspath(batond)
-    beside = os.path.join(os.path.dirname(BATOND), "../../client/command/baton")
-    BATON = os.path.abspath(os.environ.get("BATON_PROGRAM") or beside)
+    BATON = os.path.abspath(os.environ.get("BATON_PROGRAM") or built("bin/baton"))
+
+
+def built(path):
+    """A file of the build directory that BATOND is in, as bin/batond or as server/node/batond."""
+    return os.path.join(re.sub(r"/(bin|server/node)$", "", os.path.dirname(BATOND)), path)
 
 
 class Failure(Exception):

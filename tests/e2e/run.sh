@@ -28,8 +28,8 @@ if [ $# -gt 0 ] && [ -f "$1" ]; then
     shift
 else
     for preset in release debug asan clang; do
-        [ -n "$batond" ] || [ ! -x "$root/build/$preset/server/node/batond" ] ||
-            batond=$root/build/$preset/server/node/batond
+        [ -n "$batond" ] || [ ! -x "$root/build/$preset/bin/batond" ] ||
+            batond=$root/build/$preset/bin/batond
     done
 fi
 [ -n "$batond" ] || {

@@ -16,7 +16,7 @@ from peerwire import Proxy
 
 def program(name):
     """Beside batond in its build directory, or where BATON_CLIENT_TESTS says."""
-    beside = os.path.join(os.path.dirname(harness.BATOND), "../../tests/client/lib")
+    beside = harness.built("tests/client/lib")
     path = os.path.join(os.environ.get("BATON_CLIENT_TESTS") or beside, name)
     check(os.path.exists(path), f"{path} isn't built")
     return path

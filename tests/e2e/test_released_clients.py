@@ -74,7 +74,7 @@ def test_a_script_sees_the_same_with_either_command_and_server():
 
 def test_a_program_linked_with_the_old_library_runs_with_either_library_and_server():
     old_folder = os.path.dirname(old("libbaton.so"))
-    new_folder = os.path.join(os.path.dirname(harness.BATON), "../lib")
+    new_folder = harness.built("client/lib")
     program = os.path.join(harness.ROOT, unique("program"))
     subprocess.run(["cc", "-o", program, os.path.join(FIXTURES, "program.c"), f"-I{old_folder}", f"-L{old_folder}", "-lbaton"], check=True)
     with server(old("batond")) as old_server, server(None) as new_server:

@@ -13,7 +13,7 @@ FIRST_MARGIN, SECOND_MARGIN = 30000, 45000
 
 
 def next_build():
-    path = os.path.join(os.path.dirname(harness.BATOND), "../../tests/rules/batond_next")
+    path = harness.built("tests/rules/batond_next")
     check(os.path.exists(path), f"{path}: build the tests first")
     return os.path.abspath(path)
 

@@ -39,7 +39,7 @@ unconfigured() {
 
 # in_checkout SCRIPT: where the secrets are made.
 in_checkout() {
-    (cd "$scratch" && ln -sfn "$root/deploy" deploy && PATH=$root/build/release/client/command:$PATH sh -euc "umask 077; $1")
+    (cd "$scratch" && ln -sfn "$root/deploy" deploy && PATH=$root/build/release/bin:$PATH sh -euc "umask 077; $1")
 }
 
 # hand_over HOST: the secrets, to those on the host who need them.

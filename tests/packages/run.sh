@@ -73,7 +73,7 @@ licenses() {
 manuals() {
     made=$root/build/release/deploy/packages
     mandoc -T lint -W warning "$made/batond.8" "$made/baton.1" "$made/libbaton.3" || return 1
-    for command in "server/node/batond" "client/command/baton" "client/command/baton run" "client/command/baton schedule set"; do
+    for command in "bin/batond" "bin/baton" "bin/baton run" "bin/baton schedule set"; do
         page=$(find "$made" -name "$(basename "${command%% *}").[18]")
         mandoc -T ascii "$page" | sed 's/.\x08//g' >"$scratch/page"
         # shellcheck disable=SC2086 # a program and its arguments
@@ -120,7 +120,7 @@ for unit in batond baton-agent; do
 done
 check 'manuals are right, and have what --help has' manuals
 check 'bash completes commands, options and schedules' \
-    "$here/completion.py" "$root/build/release/server/node/batond" "$root/build/release/client/command/baton"
+    "$here/completion.py" "$root/build/release/bin/batond" "$root/build/release/bin/baton"
 check 'libraft and libaio come with notices and sources' licenses
 check 'a program is compiled with libbaton-dev' compile
 check "without systemd and beside Debian's libraft, batond runs and the accounts exist" without_systemd

@@ -23,7 +23,7 @@ class Database(Process):
     """A node with one schedule at first. The timeout is raised, so that a busy machine causes no skip."""
 
     def __init__(self, name, node="db-a", zone="UTC", zoneinfo=ZONEINFO, prefix=(), **config):
-        program = pathlib.Path(harness.BATOND).parents[2] / "tests/themisdb/themisdb_node"
+        program = pathlib.Path(harness.built("tests/themisdb/themisdb_node"))
         super().__init__([*prefix, str(program)], {"TZ": str(zone), "TZDIR": str(zoneinfo)})
         self.jobs = 0
         defaults = {"endpoints": url(shared_node()), "tenant": "acme", "cron": CRON, "ttl_ms": 60000, "timeout_ms": 20000}
