@@ -1,6 +1,6 @@
 /* entry: the bytes of one log entry (all operations of one loop turn), through protobuf-c.
  *
- * The bytes are kept for ever and read by later versions: tests/golden holds them, and changing a field's meaning is not
+ * The bytes are kept for ever and read by later versions: tests/unit/server/codec/golden holds them, and changing a field's meaning is not
  * done. An entry that can't be understood is a reason to stop (law 9), so decoding tells why. */
 #ifndef BATON_CODEC_ENTRY_H
 #define BATON_CODEC_ENTRY_H

@@ -2,7 +2,7 @@
  * validation and deep copies all walk these tables. Private to codec.
  *
  * A row gives the field's place in the struct and the rule for its value. Its type and its label (required, optional or repeated)
- * come from protobuf-c's descriptor, so the rows stand in the order of the field numbers. tests/codec/test_layout.c compares every
+ * come from protobuf-c's descriptor, so the rows stand in the order of the field numbers. tests/unit/server/codec/test_layout.c compares every
  * table with its descriptor.
  *
  * An optional field is written when

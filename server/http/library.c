@@ -1,7 +1,7 @@
 /* library: starts libmicrohttpd, decides how far it is trusted, and hands connections to it.
  *
  * Some optimizations rely on behaviour that its manual doesn't promise (docs/internals/libmicrohttpd.md). They are on only for the
- * versions that tests/http has passed with. */
+ * versions that tests/unit/server/http has passed with. */
 #include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>

@@ -55,7 +55,7 @@ def with_held(held):
 
 def table_bytes():
     """For a lock, beyond its strings; the most of several kinds of names."""
-    said = systems.output("sh", "-c", '"$0" 2>&1 || :', systems.BUILD / "tests/core/test_core_memory")
+    said = systems.output("sh", "-c", '"$0" 2>&1 || :', systems.BUILD / "tests/unit/server/core/test_core_memory")
     return max(float(each) for each in re.findall(r"([\d.]+) bytes each", said))
 
 

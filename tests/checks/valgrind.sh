@@ -6,7 +6,7 @@
 # Without those that measure memory or costs, or take millions of steps. Ends with a line `N passed, N failed`.
 set -u
 cd "$(dirname "$0")/../.." || exit 1
-tests=${1:-build/release}/tests/core
+tests=${1:-build/release}/tests/unit/server/core
 passed=0
 failed=0
 logs=$(mktemp -d) || exit 1

@@ -22,6 +22,7 @@ LINKED = (
     "build/release/client/lib",
     "build/release/tests/faults",
     "build/tools",
+    "build/release/tests/client/baton_carried",
     "tests/upgrade/build.sh",
 )
 # Source and program. C is compiled with the release's header, which tests the ABI. The C++ headers are code, so they are today's.

@@ -28,7 +28,7 @@ REFUSED_EARLIER = {400, 413, 414, 431, 501, 505}
 # What no run has to see, with the reason: (operation or None for all, status, code).
 NEED_NOT_BE_SEEN = {
     ("acquireLocks", 503, "not_ready"): "only in the moments in which the process starts or stops",
-    (None, 503, "overloaded"): "takes 12 000 requests under way; tests/node/test_service.c reaches it in a smaller pool",
+    (None, 503, "overloaded"): "takes 12 000 requests under way; tests/unit/server/service/test_service.c reaches it in a smaller pool",
     ("putAck", 504, "outcome_unknown"): "a read comes first, so the quorum would have to go between that and the write",
     **{
         (name, status, None): "each comes from the same place as for a lock, and is written like the other errors"

@@ -1,4 +1,4 @@
-"""libbaton with real nodes: tests/client/lib/hold.c keeps locks through what happens to nodes, contend.cpp is the C++ adapter."""
+"""libbaton with real nodes: tests/e2e/programs/hold.c keeps locks through what happens to nodes, contend.cpp is the C++ adapter."""
 
 import os
 import signal

@@ -1,4 +1,4 @@
-"""`baton notify` with a real cluster, webhook and mail system. tests/client/notify and tests/fleet/scenarios have the timing rules."""
+"""`baton notify` with a real cluster, webhook and mail system. tests/unit/client/notify and tests/fleet/scenarios have the timing rules."""
 
 import json
 import pathlib

@@ -1,4 +1,4 @@
-"""Nodes whose wall clocks are wrong. tests/replica/wall_clock_test.c and ticks_test.c have the variants."""
+"""Nodes whose wall clocks are wrong. tests/unit/server/replica/wall_clock_test.c and ticks_test.c have the variants."""
 
 import datetime
 import os

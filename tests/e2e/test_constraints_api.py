@@ -1,4 +1,4 @@
-"""Rolling jobs, dependencies, declines, stops and reruns over HTTP, through a follower. tests/core has the rules themselves."""
+"""Rolling jobs, dependencies, declines, stops and reruns over HTTP, through a follower. tests/unit/server/core has the rules themselves."""
 
 import os
 from typing import Any

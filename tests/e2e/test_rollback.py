@@ -1,4 +1,4 @@
-"""A node that is started from an old copy of its data directory. tests/replica/rollback_test.c has the variants."""
+"""A node that is started from an old copy of its data directory. tests/unit/server/replica/rollback_test.c has the variants."""
 
 import os
 import shutil

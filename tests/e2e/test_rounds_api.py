@@ -1,4 +1,4 @@
-"""Stages, phases, reboots and tolerated failures over HTTP, through a follower. tests/core has the rules themselves."""
+"""Stages, phases, reboots and tolerated failures over HTTP, through a follower. tests/unit/server/core has the rules themselves."""
 
 from typing import Any
 

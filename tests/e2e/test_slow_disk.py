@@ -1,4 +1,4 @@
-"""Failover with real processes whose syncs are slow. tests/replica/slow_disk_test.c has the variants and the time bound."""
+"""Failover with real processes whose syncs are slow. tests/unit/server/replica/slow_disk_test.c has the variants and the time bound."""
 
 import os
 

@@ -1,4 +1,4 @@
-"""GET /status over HTTP. The rules and their timing are tested in tests/core/test_core_status*.c."""
+"""GET /status over HTTP. The rules and their timing are tested in tests/unit/server/core/test_core_status*.c."""
 
 import datetime
 from typing import Any

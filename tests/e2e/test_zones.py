@@ -1,4 +1,4 @@
-"""Spellings of a time zone, and nodes whose tzdata differs. tests/replica/zone_rules_test.c has the variants of the latter."""
+"""Spellings of a time zone, and nodes whose tzdata differs. tests/unit/server/replica/zone_rules_test.c has the variants of the latter."""
 
 import pathlib
 

@@ -39,7 +39,7 @@ add_library(fleet_system OBJECT cluster.c os/channel.c os/curl.c os/descriptor.c
             os/process.c os/thread.c os/web.c)
 add_library(fleet_program STATIC program.o)
 set_target_properties(fleet_program PROPERTIES LINKER_LANGUAGE C)
-target_include_directories(fleet_system PUBLIC . ${PROJECT_SOURCE_DIR}/tests PRIVATE ${PROJECT_SOURCE_DIR}/client)
+target_include_directories(fleet_system PUBLIC . PRIVATE ${PROJECT_SOURCE_DIR}/client)
 target_link_libraries(fleet_system PUBLIC fleet_program sim_world baton_service baton_replica PkgConfig::CURL PkgConfig::MHD PkgConfig::YAML)
 
 add_executable(fleet_sim main.c account.c alerts.c events.c fleet.c hosts.c incidents.c jobs.c journal_file.c known.c operator.c probe.c runs.c)

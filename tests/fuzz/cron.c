@@ -47,7 +47,7 @@ static bool is_shown(const struct cron *cron, time_t at_s)
            (cron->either_day ? by_day || by_weekday : by_day && by_weekday);
 }
 
-/* tests/client/time/test_cron_grammar.c has a model of the others. */
+/* tests/unit/client/shared/time/test_cron_grammar.c has a model of the others. */
 static bool is_classic(const struct cron *cron)
 {
     return cron->seconds == 1 && !cron->last_workday &&

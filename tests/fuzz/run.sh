@@ -39,7 +39,7 @@ begin() {
     target=$1
     mkdir -p "$corpus/$target" "build/fuzz/found/$target" || exit 1
     set -- "$corpus/$target"
-    for folder in "tests/fuzz/corpus/$target" "tests/fuzz/found/$target" "tests/client/agent/$target"; do
+    for folder in "tests/fuzz/corpus/$target" "tests/fuzz/found/$target" "tests/unit/client/agent/$target"; do
         [ ! -d "$folder" ] || set -- "$@" "$folder"
     done
     nice "build/fuzz/tests/fuzz/fuzz_$target" -max_total_time="$seconds" -seed="$seed" -reload=0 -timeout=60 -print_final_stats=1 \

@@ -8,7 +8,7 @@ import pathlib
 import struct
 
 HERE = pathlib.Path(__file__).resolve().parent
-GOLDEN = HERE.parent / "golden/codec"
+GOLDEN = HERE.parent / "unit/server/codec/golden"
 KINDS = """hello proof founding_question founding_answer request_vote request_vote_result append_entries append_entries_result
     install_snapshot timeout_now operations outcomes read_index read_index_result snapshot_chunk snapshot_ack cancel
     watermark clock""".split()
@@ -46,7 +46,7 @@ def varint(number):
 
 
 def hello(connection, founding=False, keyed=False):
-    """Of n2 to n1, as tests/peer/member.c has it: (kind, body)."""
+    """Of n2 to n1, as tests/unit/server/peer/member.c has it: (kind, body)."""
     numbers = [(1, 1), (2, 2), (3, 1), (4, 2), (15, 1), (16, 2), (5, founding), (6, keyed), (17, 2)]
     texts = [(7, b"\xcc" * 16), (8, b"\2" * 16), (9, b"\x20" * 16), (10, bytes(32)), (12, b"n2"), (13, b"n1"), (18, b"n2:7002")]
     body = b"".join(varint(field << 3) + varint(int(value)) for field, value in numbers)

@@ -2,7 +2,7 @@
  * refuses them with a reason and changes nothing, or goes on with a log that the next start finds again. */
 #include <string.h>
 
-#include "../storage/member.h"
+#include "../unit/server/storage/member.h"
 #include "fuzz.h"
 #include "seal.h"
 #include "storage/storage_private.h"

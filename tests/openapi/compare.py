@@ -35,7 +35,7 @@ CODES_OF_KIND = {
 }
 # Codes that a batch reports in the result of an item, never for the whole request.
 CODES_OF_ITEMS = {"/acquisitions": {"no_leader", "outcome_unknown"}}
-# Another protocol's, whose errors and bodies have a form of their own: tests/api/test_fleetlock.c and tests/e2e/test_fleetlock.py.
+# Another protocol's, whose errors and bodies have a form of their own: tests/unit/server/api/test_fleetlock.c and tests/e2e/test_fleetlock.py.
 OTHERS = {"/v1/pre-reboot", "/v1/steady-state"}
 PROBLEM = "application/problem+json"
 DOUBTS = set().union(*CODES_OF_KIND.values())

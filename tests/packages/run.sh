@@ -39,7 +39,7 @@ prepare() {
 }
 
 compile() {
-    layer dev "$scratch/$suite" && cp "$here/../client/lib/installed/program.c" "$layer" && in_system dev '
+    layer dev "$scratch/$suite" && cp "$root/tests/unit/client/lib/installed/program.c" "$layer" && in_system dev '
         apt-get install -q --no-install-recommends gcc libc6-dev pkg-config /packages/libbaton*.deb
         cc /program.c -o /tmp/program $(pkg-config --cflags --libs baton)
         /tmp/program | grep "lock service unavailable"'

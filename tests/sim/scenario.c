@@ -8,7 +8,7 @@
 
 #define RECOVERY_NS      (15 * SIM_S) /* a leader, and an answer from everybody, after the faults have ended */
 #define FAIL_OVER_NS     (3 * SIM_S)
-/* The promise is 10 s (tests/replica/slow_disk_test.c). Segments here hold a few entries, and a member doesn't campaign while
+/* The promise is 10 s (tests/unit/server/replica/slow_disk_test.c). Segments here hold a few entries, and a member doesn't campaign while
  * an entry waits for the syncs of a new one. */
 #define SLOW_ELECTION_NS (20 * SIM_S)
 #define QUICK_MS         150u          /* without waiting for an election time-out */

@@ -1,7 +1,7 @@
 /* keys: the table of job keys. Everything that names, reads, documents, compares or forwards a job's settings walks it:
  *
  *     YAML, crontab comments, --set    agent/config/keys.c       a reload       spec_is_same
- *     options, --help, the handover    command_line.h            the manual     tests/client/spec/test_manual.c
+ *     options, --help, the handover    command_line.h            the manual     tests/unit/client/run/spec/test_manual.c
  *
  * Shell completion and the man page are made from --help. */
 #ifndef BATON_RUN_SPEC_KEYS_H

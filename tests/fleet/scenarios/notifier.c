@@ -1,4 +1,4 @@
-/* What `baton notify` sends, and when. tests/client/notify has its rules one by one. */
+/* What `baton notify` sends, and when. tests/unit/client/notify has its rules one by one. */
 #include "scenario.h"
 
 #define NOTIFY "notify --webhook-file webhook"

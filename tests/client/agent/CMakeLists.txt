@@ -1,7 +1,0 @@
-baton_test(test_agent_job_state SOURCES test_job_state.c LINK baton_agent PkgConfig::CMOCKA LABELS client)
-baton_test(test_agent_pace SOURCES test_pace.c LINK baton_agent PkgConfig::CMOCKA LABELS client)
-baton_test(test_agent_config SOURCES test_config.c LINK baton_agent_config PkgConfig::CMOCKA LABELS client)
-target_compile_definitions(test_agent_config PRIVATE CONFIG_FILES="${CMAKE_CURRENT_SOURCE_DIR}/config")
-baton_test(test_agent_load_size SOURCES test_load_size.c LINK baton_agent_config PkgConfig::CMOCKA LABELS client)
-baton_test(test_agent_input SOURCES test_input.c LINK baton_agent_config PkgConfig::CMOCKA LABELS client)
-baton_test(test_agent_crontab SOURCES test_crontab.c LINK baton_agent_config PkgConfig::CMOCKA LABELS client)

@@ -1,2 +1,0 @@
-baton_test(test_notify_record SOURCES test_record.c LINK baton_notify PkgConfig::CMOCKA LABELS client)
-baton_test(test_notify_message SOURCES test_message.c LINK baton_notify PkgConfig::CMOCKA LABELS client)

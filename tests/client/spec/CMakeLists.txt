@@ -1,3 +1,0 @@
-baton_test(test_spec_keys SOURCES test_keys.c LINK baton_spec PkgConfig::CMOCKA LABELS client)
-baton_test(test_spec_manual SOURCES test_manual.c LINK baton_spec PkgConfig::CMOCKA LABELS client)
-target_compile_definitions(test_spec_manual PRIVATE MANUAL="${PROJECT_SOURCE_DIR}/docs/reference/settings.md")

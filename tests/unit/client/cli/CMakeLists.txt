@@ -1,0 +1,2 @@
+baton_test(test_command_options SOURCES test_options.c LINK baton_command PkgConfig::CMOCKA)
+baton_test(test_command_fence_file SOURCES test_fence_file.c LINK baton_command PkgConfig::CMOCKA)

@@ -1,0 +1,8 @@
+add_library(service_rig OBJECT service_rig.c fake_world.c)
+target_link_libraries(service_rig PUBLIC baton_service PkgConfig::CMOCKA)
+foreach(part authorize covered service routes health metrics events firings hosts waiting wait_denial groups schedule_metrics backup stale_write)
+    baton_test(test_node_${part} SOURCES test_${part}.c LINK baton_service service_rig)
+endforeach()
+set_property(TEST test_node_covered APPEND PROPERTY LABELS auth)
+set_property(TEST test_node_events APPEND PROPERTY LABELS events)
+set_property(TEST test_node_health test_node_metrics test_node_schedule_metrics APPEND PROPERTY LABELS metrics)
