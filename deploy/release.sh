@@ -63,7 +63,7 @@ check_tags() {
 install_tools() {
     apt-get -q update # source packages and the base image come from the mirrors in apt's lists
     tests/deps.sh image node
-    tests/kubernetes/run.sh --install
+    tests/deploy/kubernetes/run.sh --install
 }
 
 # pack FOLDER FILE: an archive of a folder of $work. Its compression follows from its name.
@@ -108,7 +108,7 @@ build_archive_and_rpms() {
 }
 
 build_image() {
-    DEADLINE_SECONDS=7200 REVISION=$commit PREBUILT=$tree/build/static$cross "$tree/tests/containers/run.sh" --build
+    DEADLINE_SECONDS=7200 REVISION=$commit PREBUILT=$tree/build/static$cross "$tree/tests/deploy/containers/run.sh" --build
     mv "$tree/build/containers$cross/image.tar" "$out/baton-image-$version-linux-$arch.tar" # Debian 12's Podman fails to load it compressed
 }
 

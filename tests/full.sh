@@ -37,19 +37,19 @@ steps() {
         repeat BATON_ROUNDS=1000 env BATON_SEED=fresh tests/e2e/run.sh "$batond" requests_made_by_chance
     step frozen-jobs e2e build '500 jobs whose baton run is stopped beyond its lease' \
         repeat BATON_FROZEN_ROUNDS=500 tests/e2e/run.sh "$batond" frozen_processes
-    step image containers - 'the container image' tests/containers/run.sh --build
+    step image containers - 'the container image' tests/deploy/containers/run.sh --build
     step kubernetes-dns kubernetes image 'the Kubernetes scenarios where DNS caches all responses for 30 s' \
-        env DNS_CACHE=30 tests/kubernetes/scenarios.sh install upgrade scale rollback manifests recovery
+        env DNS_CACHE=30 tests/deploy/kubernetes/scenarios.sh install upgrade scale rollback manifests recovery
     step kubernetes-jobs kubernetes image 'the DaemonSet, the sidecar and restarts of the CronJob, with TLS' \
-        tests/kubernetes/scenarios.sh agents sidecar cronjob
-    step release release - 'deploy/release.sh, and each of its files in use' tests/release/downloads.sh
+        tests/deploy/kubernetes/scenarios.sh agents sidecar cronjob
+    step release release - 'deploy/release.sh, and each of its files in use' tests/deploy/release/downloads.sh
     step ldap packages build "the archive's programs with slapd, and with the CAs and time zones of other distributions" tests/e2e/ldap.sh
-    step mail packages build 'mail through Exim and Postfix, sudo and a backup, as jobs of the sandboxed agent' tests/packages/mail.sh
-    step archive packages build 'the archive in an empty root, and its RPMs in Debian 11' tests/archive/run.sh
-    step archive-setup packages - 'setup from the archive, and its upgrade, on Debian 11 under systemd' tests/packages/setup.sh
-    step arm64 release release "a cluster of that release's amd64 and arm64 archives, the foreign one under qemu" tests/arm64/run.sh
-    step reboots packages build 'three hosts under systemd are patched and rebooted in turn, with failures' tests/packages/reboots.sh
-    step recipes packages build "the manual's recipes with etcd, PostgreSQL, restic, par2 and nginx" tests/packages/recipes.sh
+    step mail packages build 'mail through Exim and Postfix, sudo and a backup, as jobs of the sandboxed agent' tests/deploy/packages/mail.sh
+    step archive packages build 'the archive in an empty root, and its RPMs in Debian 11' tests/deploy/archive/run.sh
+    step archive-setup packages - 'setup from the archive, and its upgrade, on Debian 11 under systemd' tests/deploy/packages/setup.sh
+    step arm64 release release "a cluster of that release's amd64 and arm64 archives, the foreign one under qemu" tests/deploy/arm64/run.sh
+    step reboots packages build 'three hosts under systemd are patched and rebooted in turn, with failures' tests/deploy/packages/reboots.sh
+    step recipes packages build "the manual's recipes with etcd, PostgreSQL, restic, par2 and nginx" tests/deploy/packages/recipes.sh
     step fleet e2e build '10,000 firings under faults and edits, with equal clocks and with skewed ones' \
         tests/e2e/run.sh "$batond" --jobs 1 test_10000_firings
     step tsan-build unit - 'the tsan preset: ThreadSanitizer' build tsan

@@ -48,8 +48,8 @@ steps() {
     step lint-self-test lint lint 'each linter rejects a bad file' tests/lint/run.sh --self-test
     step runner - - 'the step runner of this script' tests/checks/runner.sh
     step other-systems - - 'elsewhere than on Debian, the quickstart and this script say what to do' tests/checks/other-systems.sh
-    step workflow analysis - 'actionlint on the GitHub workflow' tests/release/workflow.sh
-    step release-scripts languages - "the checks of release.sh, set-address.sh, and the READMEs' install commands" tests/release/scripts.sh
+    step workflow analysis - 'actionlint on the GitHub workflow' tests/deploy/release/workflow.sh
+    step release-scripts languages - "the checks of release.sh, set-address.sh, and the READMEs' install commands" tests/deploy/release/scripts.sh
     step openapi node - 'lints openapi/baton.yaml' tests/openapi/lint.sh
     step openapi-types node - 'type-checks requests against generated TypeScript types' tests/openapi/types.sh
     step licenses unit build 'docs/reference/licenses.md lists the linked libraries' tests/checks/licenses.sh "$batond" "$baton"
@@ -68,12 +68,12 @@ steps() {
     step fuzz fuzz - 'each fuzz target, briefly and from a fixed seed' tests/fuzz/run.sh --fixed 5
     step compat languages build "a part of the last release's tests, against today's programs and packages" tests/compat/run.sh
     step cost bench build 'instructions and system calls per request' tests/bench/run.sh --quick
-    step alerts monitoring - 'alert rules and the Grafana dashboard' tests/monitoring/run.sh
-    step monitoring monitoring build 'a real Prometheus watches a real cluster' tests/monitoring/run.sh "$batond"
-    step packages packages build 'Debian packages under real systemds (root)' tests/packages/run.sh
-    step containers containers - 'the image and compose.yaml (root)' tests/containers/run.sh
-    step chart node - 'the Helm chart and the manifests' tests/kubernetes/run.sh
-    step kubernetes kubernetes containers 'the chart, the manifests and the CronJob on a real Kubernetes (root)' tests/kubernetes/scenarios.sh
+    step alerts monitoring - 'alert rules and the Grafana dashboard' tests/deploy/monitoring/run.sh
+    step monitoring monitoring build 'a real Prometheus watches a real cluster' tests/deploy/monitoring/run.sh "$batond"
+    step packages packages build 'Debian packages under real systemds (root)' tests/deploy/packages/run.sh
+    step containers containers - 'the image and compose.yaml (root)' tests/deploy/containers/run.sh
+    step chart node - 'the Helm chart and the manifests' tests/deploy/kubernetes/run.sh
+    step kubernetes kubernetes containers 'the chart, the manifests and the CronJob on a real Kubernetes (root)' tests/deploy/kubernetes/scenarios.sh
     step docs docs build 'the commands in the documentation (root)' tests/docs/run.sh
 }
 

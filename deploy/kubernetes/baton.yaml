@@ -1,4 +1,4 @@
-# Made by tests/kubernetes/run.sh --write from deploy/helm/baton, with its default values: change those.
+# Made by tests/deploy/kubernetes/run.sh --write from deploy/helm/baton, with its default values: change those.
 ---
 # A stopping node asks the API server whether it is being scaled away.
 apiVersion: networking.k8s.io/v1

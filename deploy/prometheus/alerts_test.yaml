@@ -2,7 +2,7 @@
 #
 #   promtool test rules alerts_test.yaml alerts_days_test.yaml
 #
-# Those that are about days are in the other file. tests/monitoring/check.py holds that each alert has both.
+# Those that are about days are in the other file. tests/deploy/monitoring/check.py holds that each alert has both.
 
 rule_files:
   - alerts.yaml

@@ -1,4 +1,4 @@
-"""`baton adopt` on cron files in a mount namespace. tests/packages/nodes.sh runs it with real cron and systemd."""
+"""`baton adopt` on cron files in a mount namespace. tests/deploy/packages/nodes.sh runs it with real cron and systemd."""
 
 import os
 import pathlib

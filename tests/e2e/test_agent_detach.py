@@ -1,4 +1,4 @@
-"""SIGUSR1, with which systemd stops a root agent. tests/packages has the units."""
+"""SIGUSR1, with which systemd stops a root agent. tests/deploy/packages has the units."""
 
 import pathlib
 import signal

@@ -1,4 +1,4 @@
-"""`baton member sync` outside a pod, and with an API server that throttles. tests/kubernetes tests it in a real cluster."""
+"""`baton member sync` outside a pod, and with an API server that throttles. tests/deploy/kubernetes tests it in a real cluster."""
 
 import http.server
 import json

@@ -1,4 +1,4 @@
-"""What --check says of setuid programs. tests/packages/mail.sh has the real unit and real mail servers."""
+"""What --check says of setuid programs. tests/deploy/packages/mail.sh has the real unit and real mail servers."""
 
 import json
 import pathlib

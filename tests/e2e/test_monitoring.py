@@ -1,5 +1,5 @@
 """A real Prometheus with the files of deploy/ watches three real nodes behind TLS and tokens; and the labels and HELP texts of all
-metrics. tests/monitoring/run.sh runs this, and checks the files themselves."""
+metrics. tests/deploy/monitoring/run.sh runs this, and checks the files themselves."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-"""`batond setup` and `baton setup` below --root. tests/packages runs them with accounts and systemd."""
+"""`batond setup` and `baton setup` below --root. tests/deploy/packages runs them with accounts and systemd."""
 
 import hashlib
 import json

@@ -1,4 +1,4 @@
-"""Setup from an unpacked archive, below --root. tests/packages/setup.sh runs the real archive with accounts and systemd."""
+"""Setup from an unpacked archive, below --root. tests/deploy/packages/setup.sh runs the real archive with accounts and systemd."""
 
 import json
 import os

@@ -1,4 +1,4 @@
-"""What setup asks of systemd, with a mock systemctl in a mount namespace. tests/packages uses the real one."""
+"""What setup asks of systemd, with a mock systemctl in a mount namespace. tests/deploy/packages uses the real one."""
 
 import harness
 import marks
