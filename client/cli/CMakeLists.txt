@@ -4,6 +4,7 @@ add_subdirectory(authority)
 add_library(baton_command STATIC
     adopt/command.c
     adopt/handover.c
+    adopt/plan.c
     adopt/unit.c
     api/actor.c
     api/health.c

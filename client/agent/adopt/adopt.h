@@ -94,6 +94,8 @@ bool access_may_be_denied(const struct daemon *cron, const char *user, bool is_s
 
 /* Gives each entry its obstacle. */
 void rules_apply(const struct daemon *cron, struct source *source);
+/* NULL: the line can move. */
+const char *rules_reason_to_stay(const struct source_line *line, bool is_forced);
 
 /* How cron reads a line, compared with the agent. */
 enum reading { READ_ALIKE, READ_DIFFERENTLY, READ_REJECTED };
@@ -132,21 +134,5 @@ char *moved_render(const struct daemon *cron, const struct source *source, const
 bool receipt_has_agent(void);
 bool receipt_has_agent_with_zone(void); /* one whose TZ is set */
 bool receipt_has_file(const char *path);
-
-/* ---- plan.c ---- */
-
-/* Both sides, paired. */
-struct inventory {
-    struct daemon cron;
-    struct source *sources;
-    struct moved_file *files;
-};
-
-/* NULL: the line can move. */
-const char *plan_reason_to_stay(const struct source_line *line, bool is_forced);
-void plan_print_line(const struct source *source, const struct source_line *line, const char *state,
-                     const char *remark);
-/* With `has_choice`, only chosen lines show as `share`. */
-void plan_print(const struct inventory *inventory, bool has_choice);
 
 #endif

@@ -150,7 +150,7 @@ void moved_pair(struct moved_file *files, struct source *source)
 /* A copy of a file, or one whose new name turns it off, doesn't inherit the jobs. */
 static bool is_renamed(const struct moved_file *file, const struct source *source, const struct source_line *line)
 {
-    return source->owner == NULL && plan_reason_to_stay(line, true) == NULL && line->job != NULL &&
+    return source->owner == NULL && rules_reason_to_stay(line, true) == NULL && line->job != NULL &&
            strstr(file->text, line->job->command) != NULL && access(file->origin, F_OK) != 0;
 }
 

@@ -227,3 +227,8 @@ void rules_apply(const struct daemon *cron, struct source *source)
         }
     }
 }
+
+const char *rules_reason_to_stay(const struct source_line *line, bool is_forced)
+{
+    return (is_forced || line->is_moved) && line->obstacle.yields_to_force ? NULL : line->obstacle.why;
+}

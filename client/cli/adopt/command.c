@@ -80,7 +80,7 @@ static bool choose_named(struct source *sources, const char *name, bool is_force
         if (!line->is_entry || (has_number && number != (uint64_t)i + 1)) {
             continue;
         }
-        if (plan_reason_to_stay(line, is_forced && has_number) == NULL) {
+        if (rules_reason_to_stay(line, is_forced && has_number) == NULL) {
             choose(source, line);
             has_chosen = true;
         } else {
@@ -102,7 +102,7 @@ static bool choose_on_terminal(struct source *sources)
     size_t size = 0;
     for (struct source *source = sources; source != NULL; source = source->next) {
         for (struct source_line *line = source->lines; line < source->lines + source->line_count; line++) {
-            if (!feof(stdin) && line->is_entry && !line->is_moved && plan_reason_to_stay(line, false) == NULL) {
+            if (!feof(stdin) && line->is_entry && !line->is_moved && rules_reason_to_stay(line, false) == NULL) {
                 plan_print_line(source, line, "share", NULL);
                 printf("Run this line on only one of the hosts? [y/N] ");
                 (void)fflush(stdout);
@@ -125,7 +125,7 @@ static bool choose_edited(struct moved_file *files, const struct source *source)
     bool is_valid = true;
     for (int i = 0; i < source->line_count; i++) {
         const struct source_line *line = &source->lines[i];
-        if (moved_is_edited(files, source, line) && plan_reason_to_stay(line, true) != NULL) {
+        if (moved_is_edited(files, source, line) && rules_reason_to_stay(line, true) != NULL) {
             command_complain("can't move %s:%d (%s): correct or delete it, then repeat --sync", source->path, i + 1,
                              line->obstacle.why);
             is_valid = false;

@@ -2,8 +2,8 @@
 #ifndef BATON_CLI_ADOPT_HANDOVER_H
 #define BATON_CLI_ADOPT_HANDOVER_H
 
-#include "agent/adopt/adopt.h"
 #include "base/global_options.h"
+#include "cli/adopt/plan.h"
 
 /* Gives the agent the chosen lines, removes the retired files, and then takes the lines from cron. `service` is for the unit;
  * NULL: the agent is running already. */

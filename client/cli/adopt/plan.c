@@ -1,13 +1,7 @@
-/* The listing: who runs each line, and where the two sides disagree. */
+#include "cli/adopt/plan.h"
+
 #include <string.h>
 #include <unistd.h>
-
-#include "agent/adopt/adopt.h"
-
-const char *plan_reason_to_stay(const struct source_line *line, bool is_forced)
-{
-    return (is_forced || line->is_moved) && line->obstacle.yields_to_force ? NULL : line->obstacle.why;
-}
 
 /* Users write these lines and root reads them, so only printable ASCII reaches the terminal. */
 static void print_plain(const char *text)
@@ -50,7 +44,7 @@ static void print_moved(const struct moved_file *files, const struct source *sou
         plan_print_line(source, line, "stale",
                         "the agent still has the old variables or settings: run baton adopt --sync");
     } else {
-        plan_print_line(source, line, "moved", plan_reason_to_stay(line, true));
+        plan_print_line(source, line, "moved", rules_reason_to_stay(line, true));
     }
 }
 
@@ -69,7 +63,7 @@ static bool repeats_moved_line(const struct source *source, const struct source_
 
 static void print_entry(const struct source *source, const struct source_line *line, bool has_choice)
 {
-    const char *reason = plan_reason_to_stay(line, line->is_chosen);
+    const char *reason = rules_reason_to_stay(line, line->is_chosen);
     const char *remark = reason == NULL && repeats_moved_line(source, line)
                              ? "runs twice: the agent has the same line above; delete one unless that is meant"
                              : reason;
