@@ -1,4 +1,4 @@
-/* Rules 1 to 6. What a version once said it says for ever: logs that were written under it are replayed.
+/* Rules 1 to 7. What a version once said it says for ever: logs that were written under it are replayed.
  *
  * Rules 2 add groups, freezes, batches of renewals, changes of the members, when a schedule is overdue, and renewals and releases that are bound to a
  * holder. Of what was there before they change one thing: a success that is reported when its run is kept no longer closes its
@@ -15,9 +15,10 @@
  * identify a firing by its local time across different rules of a time zone, and ignore the letter case of a zone's name. They add
  * agents, drains and notifiers, and declarers follow presence. They add rolling jobs, dependencies, declines and overlapping grants.
  *
- * Rules 6 are not released yet, so they may still change. They let a holder return a grant without a reason. They add stages, the
- * order of turns, percentages, tolerated failures, phases and reboots, and correct the rules for absent members and for parents.
- * They record admin actions, and add acknowledgements. */
+ * Rules 6 let a holder return a grant without a reason. They add stages, the order of turns, percentages, tolerated failures, phases
+ * and reboots, and correct the rules for absent members and for parents. They record admin actions, and add acknowledgements.
+ *
+ * Rules 7 are not released yet, so they may still change. */
 #include "core/model/feature_version.h"
 
 #include <stddef.h>
@@ -33,7 +34,7 @@ static const struct policy default_policy = {
 
 uint32_t rules_version_newest(void)
 {
-    return 6;
+    return 7;
 }
 
 static uint32_t version_needed_by_policy(const struct policy *policy)
