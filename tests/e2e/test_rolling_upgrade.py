@@ -11,6 +11,7 @@ import time
 import harness
 import marks
 import upgrade_fleet
+import upgrade_stages
 from disks import big_entries
 from harness import RULES, Cluster, blast, check, check_listed, end_load, equal, post_bytes, run_load, unique, wait_for
 from test_client_agent import job as agent_job
@@ -138,6 +139,16 @@ def has_version_6(node):
     return is_accepted(node.request("PUT", f"/schedules/{job}@h/timetable", staged), 6)
 
 
+def has_version_7(node):
+    """Before it, both programs apply all that version 6 added, and their hashes are compared. No request needs version 7 yet."""
+    check(has_version_6(node), "version 6 is in force throughout")
+    if rules_of(node) < 7:
+        part = unique("mixed")
+        upgrade_fleet.fill(node, part)
+        upgrade_stages.fill(node, part)
+    return rules_of(node) >= 7
+
+
 def upgrade_from(version, has_what_is_new):
     old = released(version)
     (old_name, was), (_, now) = versions_of(old), versions_of(harness.BATOND)
@@ -186,6 +197,10 @@ def upgrade_from(version, has_what_is_new):
         for node in cluster.nodes:
             check_listed(node, granted)
         return f"{len(granted)} grants, {common_hashes(cluster.nodes)} hashes compared"
+
+
+def test_0_6_0_and_this_version_share_stages_reboots_and_actions():
+    return upgrade_from("0.6.0", has_version_7)
 
 
 def test_0_5_0_and_this_version_share_hosts_and_rolling_jobs():
@@ -274,6 +289,16 @@ def test_jobs_of_0_3_0_run_once_with_the_leader_last() -> str:
 
 
 @marks.long
+def test_jobs_of_0_6_0_run_once_with_the_leader_first() -> str:
+    return upgrade_with_jobs("0.6.0", leader_first=True)
+
+
+@marks.long
+def test_jobs_of_0_6_0_run_once_with_the_leader_last() -> str:
+    return upgrade_with_jobs("0.6.0", leader_first=False)
+
+
+@marks.long
 def test_jobs_of_0_5_0_run_once_with_the_leader_first() -> str:
     return upgrade_with_jobs("0.5.0", leader_first=True)
 
@@ -312,6 +337,11 @@ def upgrade_during_round(version: str) -> str:
         for node in cluster.nodes:
             check_listed(node, granted)
         return f"{order}; {len(granted)} grants"
+
+
+@marks.long
+def test_a_round_goes_on_while_0_6_0_is_upgraded() -> str:
+    return upgrade_during_round("0.6.0")
 
 
 def test_a_round_goes_on_while_0_5_0_is_upgraded() -> str:

@@ -9,6 +9,7 @@ import time
 
 import upgrade
 import upgrade_fleet
+import upgrade_stages
 from fake_clock import fake_clock
 from harness import ROOT, RULES, Node, check, equal, free_port, unique, wait_for
 from test_rules import rules_of
@@ -64,6 +65,9 @@ def check_release(version):
     fleet = expected.get("fleet")  # from 0.5.0 on
     if fleet:
         covers(upgrade_fleet.state_of(node), fleet["state"], f"{version}.fleet")
+    stages = expected.get("stages")  # from 0.6.0 on
+    if stages:
+        covers(upgrade_stages.state_of(node), stages, f"{version}.stages")
     found = upgrade.hashes(node)
     for index, value in expected["hashes"].items():
         equal(found.get(int(index)), {value}, f"hash of the state at index {index}")
@@ -91,6 +95,8 @@ def check_release(version):
     equal(node.request("GET", "/groups/new").json, {"name": "new", "slots": 1, "held": 0, "schedules": 1}, "the group")
     for part, occurrence in fleet["occurrences"].items() if fleet else ():
         upgrade_fleet.check_in_force(node, part, occurrence)
+        if stages:
+            upgrade_stages.check_in_force(node, part)
     equal(node.stop(), 0, "exit")
     shutil.rmtree(node.directory)
 

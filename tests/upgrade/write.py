@@ -17,6 +17,7 @@ sys.path.insert(0, os.path.join(HERE, "../e2e"))
 import harness  # noqa: E402
 import upgrade  # noqa: E402
 import upgrade_fleet  # noqa: E402
+import upgrade_stages  # noqa: E402
 from harness import Node, check, equal, free_port, unique, wait_for  # noqa: E402
 
 WEEK = 7 * 24 * 3600 * 1000
@@ -93,14 +94,18 @@ def main():
     fill(node)
     fill_ledger(node, "ledger-in-snapshot")
     in_snapshot, in_log = upgrade_fleet.PARTS
+    upgrade_stages.fill_with_tokens(node, in_snapshot)
     occurrences = {in_snapshot: upgrade_fleet.fill(node, in_snapshot)}
+    upgrade_stages.fill(node, in_snapshot)
     upgrade_fleet.wait_down(node)
     upgrade_fleet.beat(node, "up-in-snapshot", "backup")
     churn(node)
     equal(ok(node.request("GET", "/hosts/up-in-snapshot"))["state"], "up", "a host after the snapshot")
     snapshots = sorted(os.listdir(os.path.join(node.directory, "snapshot")))
     fill_ledger(node, "ledger-in-log")
+    upgrade_stages.fill_with_tokens(node, in_log)
     occurrences[in_log] = upgrade_fleet.fill(node, in_log)
+    upgrade_stages.fill(node, in_log)
     upgrade_fleet.wait_down(node)  # an agent that is up would go down while a test compares the state
     for i in range(10):  # so that a hash is logged after it
         ok(node.acquire(f"late-{i}", "host-a", WEEK), 201)
@@ -108,6 +113,7 @@ def main():
     expected = {"version": version, "state": upgrade.state_of(node), "last_token": node.acquire("last", "h", WEEK).json["token"]}
     expected["state"] = upgrade.state_of(node)
     expected["fleet"] = {"occurrences": occurrences, "state": upgrade_fleet.state_of(node)}
+    expected["stages"] = upgrade_stages.state_of(node)
     equal(node.stop(), 0, "exit")
     equal(sorted(os.listdir(os.path.join(node.directory, "snapshot"))), snapshots, "the snapshots, which must leave the rest in the log")
     expected["hashes"] = {str(index): sorted(values)[0] for index, values in sorted(upgrade.hashes(node).items())[-5:]}
