@@ -4,9 +4,10 @@ import pathlib
 import sys
 
 tests = pathlib.Path(__file__).resolve().parents[1]
-directories = [tests / name for name in ("conformance", "python", "node", "go", "themisdb")]
-sys.path += map(str, [tests / "e2e", *directories])
+sys.path.append(str(tests / "e2e"))
 
 import runner  # noqa: E402
 
+directories = [tests / name for name in runner.LIBRARY_SUITES]
+sys.path += map(str, directories)
 sys.exit(runner.main(directories, jobs_per_cpu=3, covers_openapi=False))

@@ -19,8 +19,8 @@ def allow_files(count):
     """Lets this process, and what it starts, open `count` files."""
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
     if soft < count:
-        if hard < count:
-            marks.require_root()
+        if hard < count and not marks.has_root():
+            raise marks.Skip(f"needs root, or a hard limit of {count} open files")
         resource.setrlimit(resource.RLIMIT_NOFILE, (count, max(count, hard)))
 
 

@@ -3,6 +3,7 @@
 import argparse
 import collections
 import contextlib
+import json
 import os
 import pathlib
 import re
@@ -18,6 +19,7 @@ from results import Result, Summary, Verdict
 from selection import Test
 
 CLEAN_UP_SECONDS = 30
+LIBRARY_SUITES = ("conformance", "python", "node", "go", "themisdb")  # the folders of tests/conformance/run.sh
 
 
 class Worker:
@@ -135,10 +137,13 @@ class Run:
         problems = [line for summary in self.summaries for line in (summary.problems if summary else ["a worker died"])]
         self.check("every node stopped with 0, and no process was left behind", problems)
 
-    def check_openapi(self) -> None:
-        claim = "everything that openapi/baton.yaml describes was seen"
+    def unseen(self) -> list[str]:
+        """What openapi/baton.yaml describes and no test of this run saw."""
         sets = [summary.unseen for summary in self.summaries if summary]
-        unseen = sorted(set.intersection(*sets)) if sets else ["no worker reported"]
+        return sorted(set.intersection(*sets)) if sets else ["no worker reported"]
+
+    def check_openapi(self, unseen: list[str]) -> None:
+        claim = "everything that openapi/baton.yaml describes was seen"
         if unseen and (self.counts[Verdict.SKIPPED] or self.counts[Verdict.FAILED]):
             self.report(Verdict.SKIPPED, f"end: {claim}: {len(unseen)} items may depend on skipped or failed tests")
         else:
@@ -158,9 +163,10 @@ def parse(arguments: list[str], jobs_per_cpu: int) -> tuple[argparse.Namespace, 
     jobs = os.environ.get("BATON_E2E_JOBS") or min(jobs_per_cpu * len(os.sched_getaffinity(0)), 16)
     parser.add_argument("--jobs", type=int, default=jobs)
     parser.add_argument("--part", type=part_of, default=(1, 1))
+    parser.add_argument("--unseen", type=pathlib.Path)
     parser.add_argument("--list", action="store_true")
     subsets = parser.add_mutually_exclusive_group()
-    for subset in ("quick", "sanitized", "long"):
+    for subset in selection.SUBSETS:
         subsets.add_argument(f"--{subset}", dest="subset", action="store_const", const=subset)
     options, names = parser.parse_known_args(arguments)
     if unknown := [name for name in names if name.startswith("--")]:
@@ -197,8 +203,12 @@ def main(directories: list[pathlib.Path], jobs_per_cpu: int, covers_openapi: boo
     finally:
         run.abort()
     run.check_processes()
-    if covers_openapi and not names and options.subset is None and parts == 1:
-        run.check_openapi()
+    if options.unseen and options.subset == "ordinary":
+        options.unseen.write_text(json.dumps(run.unseen()))
+    elif options.unseen:
+        run.check_openapi([item for item in json.loads(options.unseen.read_text()) if item in run.unseen()])
+    elif covers_openapi and not names and options.subset is None and parts == 1:
+        run.check_openapi(run.unseen())
     passed, failed, skipped = (run.counts[verdict] for verdict in Verdict)
     print(f"{time.monotonic() - began:.0f} s, {run.cpu_seconds:.0f} s CPU")
     print(f"{passed} passed, {failed} failed" + (f", {skipped} skipped" if skipped else ""))

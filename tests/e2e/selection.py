@@ -7,12 +7,16 @@ import pathlib
 
 import marks
 
+SUBSETS = ("quick", "ordinary", "extra", "sanitized", "long")
+E2E = pathlib.Path(__file__).resolve().parent
+
 
 @dataclasses.dataclass(frozen=True)
 class Test:
     module: str
     function: str
     marks: marks.Marks
+    is_ordinary: bool  # only tests of this directory can be
 
     @property
     def name(self) -> str:
@@ -32,7 +36,9 @@ def discover(directory: pathlib.Path) -> list[Test]:
             if name.startswith("test_") and function.__module__ == path.stem:
                 for mark in getattr(module, "MARKS", ()):
                     mark(function)
-                tests.append((path.stem, function.__code__.co_firstlineno, Test(path.stem, name, marks.of(function))))
+                own = marks.of(function)
+                test = Test(path.stem, name, own, is_ordinary=directory == E2E and own.is_ordinary)
+                tests.append((path.stem, function.__code__.co_firstlineno, test))
     return [test for _, _, test in sorted(tests, key=lambda found: found[:2])]
 
 
@@ -42,13 +48,17 @@ def _matching(tests: list[Test], part: str) -> list[Test]:
 
 
 def select(tests: list[Test], names: list[str], subset: str | None) -> list[Test]:
-    """`names` are NAME and -NAME, and `subset` is "quick", "sanitized", "long" or None, as run.sh describes them."""
+    """`names` are NAME and -NAME, and `subset` is one of SUBSETS or None, as run.sh describes them."""
     wanted = [name for name in names if not name.startswith("-")]
     unwanted = [name[1:] for name in names if name.startswith("-")]
     if subset == "long":
         tests = [test for test in tests if test.marks.long]
     elif subset == "quick":
         tests = [test for test in tests if test.marks.quick]
+    elif subset == "ordinary":
+        tests = [test for test in tests if test.is_ordinary]
+    elif subset == "extra":
+        tests = [test for test in tests if not test.is_ordinary and not test.marks.long]
     elif subset == "sanitized":
         tests = [test for test in tests if not test.marks.unsanitized and not test.marks.long]
     named = {test for part in wanted or [""] for test in _matching(tests, part)}

@@ -27,6 +27,7 @@ MARKS = (marks.unsanitized, marks.takes(100))
 
 def released(version):
     """The program of that release. It shares nothing with this build but its source's history."""
+    marks.refuse_if_ordinary("old_release")
     made = subprocess.run([os.path.join(FIXTURES, "build.sh"), version], stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True)
     check(made.returncode == 0, f"build.sh {version}: {(made.stdout + made.stderr)[-2000:]}")
     return made.stdout.strip()

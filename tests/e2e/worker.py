@@ -38,6 +38,7 @@ def cpu_seconds() -> float:
 
 
 def call(test: Test) -> tuple[Verdict, str]:
+    marks.is_ordinary_running = test.is_ordinary
     try:
         if test.marks.root:
             marks.require_root()
