@@ -203,6 +203,7 @@ def test_headers():
         return str(flat)
 
 
+@marks.takes(10)
 def test_request_time():
     """Half requests, and ones that come a byte at a time, are closed after --request-timeout."""
     allow_files(3000)

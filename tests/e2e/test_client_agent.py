@@ -11,6 +11,7 @@ import time
 import urllib.request
 
 import harness
+import marks
 from fake_clock import fake_clock
 from harness import check, equal, free_port, shared_cluster, unique, wait_for
 from runs import environment
@@ -237,6 +238,7 @@ def test_several_agents_on_one_host_need_no_ports():
 # ---- monitoring ----
 
 
+@marks.other_programs
 def test_metrics_pass_promtool():
     good, bad = fresh(), fresh()
     agent = Agent([job(good, every="1s"), job(bad, "exit 3", every="1s", retry=1)])

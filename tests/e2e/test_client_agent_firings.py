@@ -90,7 +90,7 @@ def test_a_restored_service_gets_the_timetables_again():
 
 
 @marks.unsanitized
-@marks.takes(100)
+@marks.old_release
 def test_a_service_without_a_ledger_costs_one_warning():
     with Cluster(size=1) as cluster:
         node = cluster.nodes[0]
@@ -112,7 +112,7 @@ def test_a_service_without_a_ledger_costs_one_warning():
 
 
 @marks.unsanitized
-@marks.takes(100)
+@marks.old_release
 def test_a_catch_up_runs_during_a_rolling_upgrade():
     with Cluster() as cluster:
         cluster.nodes[2].binary = released("0.3.0")

@@ -32,7 +32,7 @@ def cannot_start(name: str) -> dict[str, str]:
 
 
 @marks.unsanitized
-@marks.takes(100)
+@marks.old_release
 def test_heartbeats_begin_after_an_upgrade() -> None:
     with Cluster(size=1) as cluster:
         node = cluster.nodes[0]
@@ -53,7 +53,7 @@ def test_heartbeats_begin_after_an_upgrade() -> None:
 
 
 @marks.unsanitized
-@marks.takes(30)
+@marks.old_release
 def test_a_rejected_file_and_expected_every_are_reported_after_an_upgrade() -> None:
     with Cluster(size=1) as cluster:
         node = cluster.nodes[0]

@@ -3,6 +3,7 @@
 import signal
 from typing import Any
 
+import marks
 from harness import Cluster, equal, wait_for
 from runs import Run
 from test_client_agent import FIRED, Agent, fresh, job, nodes
@@ -33,6 +34,7 @@ def wait_reason(schedule: str, occurrence: str, reason: str) -> None:
 # ---- older clusters ----
 
 
+@marks.old_release
 def test_an_old_cluster_starts_no_job_with_constraints() -> None:
     with Cluster(1) as cluster:
         cluster.nodes[0].binary = released("0.4.0")
@@ -47,6 +49,7 @@ def test_an_old_cluster_starts_no_job_with_constraints() -> None:
         equal({line.split()[0] for line in agent.lines}, {"yes"}, "the jobs that ran")
 
 
+@marks.old_release
 def test_during_an_upgrade_only_the_jobs_with_constraints_wait() -> None:
     with Cluster() as cluster:
         new, _, old = cluster.nodes

@@ -9,6 +9,7 @@ import threading
 from collections.abc import Iterator
 
 import harness
+import marks
 from disks import single
 from harness import ROOT, Cluster, Node, check, equal, free_port, leader_and_follower, unique, wait_for
 from program import DENIED, OK, OUTPUT, UNAVAILABLE, USAGE, Client
@@ -114,6 +115,7 @@ def test_only_a_regular_file_is_replaced() -> None:
     check_saved(path)
 
 
+@marks.root
 def test_a_backup_to_a_full_disk_keeps_the_previous_one() -> None:
     disk = harness.mount_tmpfs("4k")
     path = previous_backup(disk)
@@ -135,6 +137,7 @@ def test_a_stale_backup_needs_no_leader() -> None:
         check_saved(path)
 
 
+@marks.old_release
 def test_a_backup_of_several_chunks_from_0_5_0() -> None:
     node = single(os.path.join(ROOT, unique("n1")))
     node.binary = released("0.5.0")

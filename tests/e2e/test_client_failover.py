@@ -66,6 +66,7 @@ def test_thirty_runs_behind_a_balancer_with_a_paused_or_dead_follower():
 
 
 @marks.takes(15)
+@marks.other_programs
 def test_thirty_runs_with_a_recent_libcurl():
     thirty_runs(**recent_libcurl())
 
@@ -193,10 +194,13 @@ def every_address(**variables):
     equal((done.returncode, done.stderr), (OK, b""), f"baton run past {refusing}, {ignoring} and {silent}")
 
 
+@marks.root
 def test_every_address_of_a_name_is_tried():
     every_address()
 
 
+@marks.other_programs
+@marks.root
 def test_every_address_with_a_recent_libcurl():
     every_address(**recent_libcurl())
 
@@ -222,5 +226,6 @@ def test_only_what_was_never_sent_is_sent_elsewhere():
     sent_once()
 
 
+@marks.other_programs
 def test_only_what_was_never_sent_with_a_recent_libcurl():
     sent_once(**recent_libcurl())

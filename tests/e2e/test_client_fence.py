@@ -99,6 +99,7 @@ def test_closed_descriptors():
     equal(leader.status(schedule).json["last_run"]["outcome"], "abandoned", "the lock whose token nobody got")
 
 
+@marks.root
 def test_fence_check_on_a_full_disk():
     directory, client = mount_tmpfs("64k"), Client()
     path = os.path.join(directory, "fence")

@@ -133,8 +133,8 @@ def test_a_bad_file_names_its_line_and_spares_what_does_not_need_it() -> None:
         check("world-writable" in home.client.refused("list", code=USAGE), "its mode")
 
 
+@marks.root
 def test_the_system_file_and_other_users() -> None:
-    marks.require_root()
     with served() as (_, _, home):
         home.path.chmod(0o755)
         program = shutil.copy(harness.BATON, home.path)

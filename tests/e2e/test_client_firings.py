@@ -160,7 +160,7 @@ def test_sigterm_ends_a_wait_as_pid_1():
 
 
 @marks.unsanitized
-@marks.takes(30)
+@marks.old_release
 def test_with_a_server_without_timetables():
     with Cluster(1) as cluster:
         old = cluster.nodes[0]

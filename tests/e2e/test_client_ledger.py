@@ -222,7 +222,7 @@ def watch_firings(leader):
 
 
 @marks.unsanitized
-@marks.takes(100)
+@marks.old_release
 def test_a_server_without_timetables():
     node = new_node("n1")
     node.binary = released("0.3.0")

@@ -54,6 +54,7 @@ def test_the_format_decides_the_body() -> None:
     check(text[0].startswith("text/plain") and text[1].startswith(b"[baton] Test message\n"), f"the plain text: {text}")
 
 
+@marks.other_programs
 def test_the_guides_command_sends_through_apprise() -> None:
     if shutil.which("apprise") is None:
         raise marks.Skip("needs apprise")
@@ -100,6 +101,7 @@ def test_wrong_arguments() -> None:
 
 
 @marks.takes(10)
+@marks.other_programs
 def test_mail_arrives_once_while_the_webhook_is_rate_limited() -> None:
     nodes, prefix = shared_cluster().nodes, unique("team") + "."
     run(nodes[0], prefix + "backup", message=OUTPUT)
@@ -154,6 +156,7 @@ def test_a_team_with_its_token_is_told_of_an_expiring_certificate() -> None:
 
 
 @marks.unsanitized
+@marks.old_release
 def test_it_waits_for_the_upgrade_of_an_old_cluster() -> None:
     with Cluster(1) as cluster, Webhook() as webhook:
         (node,) = cluster.nodes

@@ -142,6 +142,7 @@ def test_bad_options_are_named_and_change_nothing() -> None:
 
 
 @marks.unsanitized
+@marks.old_release
 def test_an_old_service_starts_no_restricted_job() -> None:
     for version in ("0.3.0", "0.4.0"):
         old = new_node("n1")
@@ -160,6 +161,7 @@ def test_an_old_service_starts_no_restricted_job() -> None:
 
 
 @marks.unsanitized
+@marks.old_release
 def test_a_cluster_with_a_node_of_the_last_release_starts_no_job_with_the_keys_of_version_6() -> None:
     with harness.Cluster() as cluster:
         new, _, old = cluster.nodes

@@ -122,7 +122,7 @@ def test_next_merges_firings_and_marks_meetings() -> None:
 
 
 @marks.unsanitized
-@marks.takes(60)
+@marks.old_release
 def test_an_older_cluster_is_named() -> None:
     with server(released("0.4.0")) as endpoint:
         Client(BATON_ENDPOINT=endpoint).done("pause", "x", "--for", "1h")

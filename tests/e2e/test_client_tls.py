@@ -38,6 +38,7 @@ def https_node(pair, *flags):
 
 
 @marks.takes(15)
+@marks.root
 def test_a_ca_file_replaces_the_systems_cas():
     public, ours = Issuer("public CA"), Issuer("cluster CA")
     system = with_system_ca(public.certificate)
@@ -58,6 +59,7 @@ def test_a_ca_file_replaces_the_systems_cas():
     impostor.kill()
 
 
+@marks.root
 def test_batond_health_does_not_load_the_systems_cas():
     """It verifies nothing, and parsing them would be most of its CPU time. The one here is a FIFO, so opening it blocks."""
     store = pathlib.Path(ROOT, unique("certs"))
@@ -99,6 +101,7 @@ def test_errors_name_their_cause():
     errors_name_their_cause()
 
 
+@marks.other_programs
 def test_errors_name_their_cause_with_a_recent_libcurl():
     errors_name_their_cause(**recent_libcurl())
 
@@ -137,5 +140,6 @@ def test_running_clients_follow_replaced_files():
 
 
 @marks.takes(10)
+@marks.other_programs
 def test_running_clients_follow_replaced_files_with_a_recent_libcurl():
     replaced_files_are_followed(**recent_libcurl())

@@ -243,7 +243,7 @@ def test_etc_environment_does_not_override_the_path():
 
 
 @marks.unsanitized
-@marks.takes(100)
+@marks.old_release
 def test_a_line_runs_in_the_repeated_hour_before_and_after_the_service_is_upgraded():
     path = write_crontab("CRON_TZ=Europe/Berlin\n# baton: listen=off schedule=often attempts=2 cron='*/2 * 0-6 * * *'\n* * * * * true\n")
     with Cluster(size=1) as cluster:

@@ -227,8 +227,8 @@ def test_all_that_a_users_crontab_starts_runs_as_that_user() -> None:
             site.wait_status("/nobody:5: another file")
 
 
+@marks.root
 def test_spool_files_and_lines_start_when_their_user_appears() -> None:
-    marks.require_root()
     site = Site()
     with open_directory() as out:
         passwd = write(site.root / "passwd", "root:x:0:0::/:/bin/sh\n")

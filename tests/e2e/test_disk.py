@@ -3,6 +3,7 @@
 import errno
 import os
 
+import marks
 from harness import Cluster, Node, check, check_held, equal, free_port, mount_tmpfs, unique, unmount, wait_for
 
 
@@ -56,6 +57,7 @@ class LedFromSmallDisk(Cluster):
         wait_for(lambda: ("disk_reserve" not in str(self[name].health())) == has_it, f"{name} has looked at its disk")
 
 
+@marks.root
 def test_a_leader_without_reserve_refuses_what_grows_and_keeps_what_it_has():
     mount = mount_tmpfs("160m")
     http_port, raft_port = free_port(), free_port()
@@ -86,6 +88,7 @@ def test_a_leader_without_reserve_refuses_what_grows_and_keeps_what_it_has():
         unmount(mount)
 
 
+@marks.root
 def test_a_full_disk_of_one_follower_does_not_stop_the_others():
     mount = mount_tmpfs("160m")
     try:
@@ -112,6 +115,7 @@ def test_a_full_disk_of_one_follower_does_not_stop_the_others():
         unmount(mount)
 
 
+@marks.root
 def test_a_start_on_a_full_disk_says_so():
     mount = mount_tmpfs("4m")
     http_port, raft_port = free_port(), free_port()

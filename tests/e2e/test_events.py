@@ -285,6 +285,7 @@ def test_what_a_node_keeps_is_bounded():
         return str(flat)
 
 
+@marks.takes(10)
 def test_a_reader_that_does_not_read_is_closed_and_the_others_go_on():
     with Cluster() as cluster:
         cluster.start()

@@ -18,7 +18,7 @@ from openapi import CONTRACT
 from test_tls import Authority
 from test_tokens import Guarded, TokenFile
 
-MARKS = (marks.unsanitized, marks.together, marks.takes(20))
+MARKS = (marks.unsanitized, marks.together, marks.takes(20), marks.other_programs)
 HERE = os.path.abspath(os.path.join(os.path.dirname(__file__), "../../openapi/examples"))
 SKIPPED, LOST, UNAVAILABLE = 75, 76, 125
 TTL_MS = 20000  # the least that README.md allows

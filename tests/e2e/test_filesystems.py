@@ -37,16 +37,19 @@ def check_survives_a_full_disk(disk, node):
     equal(node.stop(), 0, "exit code")
 
 
+@marks.root
 def test_a_full_btrfs_keeps_renewing():
     with LoopDisk("btrfs", 256 * MIB) as disk:
         check_survives_a_full_disk(disk, on_disk(disk))
 
 
+@marks.root
 def test_a_full_xfs_keeps_renewing():
     with LoopDisk("xfs", 300 * MIB) as disk:
         check_survives_a_full_disk(disk, on_disk(disk))
 
 
+@marks.root
 def test_copy_on_write_files_are_reported_and_the_documented_copy_converts_them():
     with LoopDisk("btrfs", 320 * MIB) as disk:
         node = on_disk(disk).start()

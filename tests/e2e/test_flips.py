@@ -10,7 +10,7 @@ import marks
 from disks import specimen_node
 from harness import check, equal, wait_for
 
-MARKS = (marks.together, marks.takes(4))
+MARKS = (marks.together, marks.takes(10))
 BLOCK = 4096
 COPIED = ("vote", "log/highest", "snapshot/newest")
 

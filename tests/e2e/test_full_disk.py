@@ -9,6 +9,7 @@ from test_bounds import LIMIT, resident, snapshots_taken
 from test_disk import LedFromSmallDisk
 
 
+@marks.root
 def test_a_full_leader_hands_over_and_is_not_elected_again():
     with LedFromSmallDisk(small=["n1"]) as cluster:
         full = cluster.start()["n1"]

@@ -272,6 +272,7 @@ PLANTED = (
 
 
 @marks.unsanitized
+@marks.takes(10)
 def test_planted_differences_are_found():
     right, kept = openapi.CONTRACT, []
     with Cluster() as cluster:

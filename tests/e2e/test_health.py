@@ -125,6 +125,7 @@ def test_catching_up():
         wait_gone(away, "catching_up")
 
 
+@marks.root
 def test_disk_reserve():
     mount = mount_tmpfs("160m")
     http_port, raft_port = free_port(), free_port()
@@ -141,6 +142,7 @@ def test_disk_reserve():
         unmount(mount)
 
 
+@marks.root
 def test_leader_disk():
     """Whoever is asked, nobody gets a lock: so every node says it."""
     with LedFromSmallDisk() as cluster:

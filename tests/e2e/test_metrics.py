@@ -111,6 +111,7 @@ def test_alerts_dashboard_and_manual_use_only_metrics_that_exist() -> None:
     check_metrics_used(Scrape(leader))
 
 
+@marks.other_programs
 def test_every_family_is_there_and_promtool_finds_nothing():
     promtool = tool("promtool")
     for node in leader_and_follower():
@@ -336,6 +337,7 @@ def test_a_scrape_costs_the_same_with_many_locks():
         return note
 
 
+@marks.other_programs
 def test_prometheus_scrapes_three_nodes():
     with Cluster() as cluster:
         cluster.start()

@@ -112,6 +112,7 @@ def check_board(prometheus):
             wait_for(lambda query=query, panel=panel: prometheus.query(query) or panel["title"] in quiet, f"{panel['title']} finds {query}")
 
 
+@marks.other_programs
 def test_alerts_come_and_go_with_their_causes():
     with Watched() as cluster, cluster.start().watch() as prometheus:
         wait_for(lambda: prometheus.query('sum(up{job="baton", cluster="baton"})') == [({}, 3)], "all three are scraped")

@@ -11,6 +11,7 @@ import subprocess
 
 import jsonschema
 
+import marks
 import openapi
 from harness import (
     Answer, Cluster, Node, check, equal, free_port, leader_and_follower, mount_tmpfs, shared_cluster, unique, unmount, wait_for,
@@ -271,6 +272,7 @@ def test_a_write_that_cannot_be_decided_is_said_to_be_in_doubt():
             cluster.wait_ready()
 
 
+@marks.root
 def test_without_disk_reserve_nothing_grows():
     mount = mount_tmpfs("160m")
     ports = free_port(), free_port()

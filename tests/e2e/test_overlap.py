@@ -68,6 +68,7 @@ def test_overlap_is_bounded_and_survives_a_snapshot() -> None:
 
 
 @marks.unsanitized
+@marks.old_release
 def test_before_the_upgrade_the_job_runs_and_warns_once() -> None:
     with harness.Cluster() as cluster:
         new, _, old = cluster.nodes

@@ -182,6 +182,7 @@ def cut_all(leader, others):
     return []
 
 
+@marks.root
 def test_what_is_cut_off_grants_nothing_and_the_others_go_on():
     cuts = [cut_leader_off, cut_follower_off, deafen_leader, silence_leader, cut_leader_from_one, cut_all]
     with Switched() as cluster:

@@ -14,6 +14,7 @@ MARKS = (marks.unsanitized,)
 ROUNDS = int(os.environ.get("BATON_POWER_ROUNDS", "3"))
 
 
+@marks.root
 def test_power_fails_under_load():
     """All three nodes lose it at once, so nobody can help another one."""
     with Ext4(600 * MIB) as disk:
@@ -52,6 +53,7 @@ def on_disk(disk, *flags):
     return node
 
 
+@marks.root
 def test_a_disk_turns_read_only():
     """As the kernel does it after an error. The process may not even notice as long as it writes where it wrote before; what
     it acknowledges must be there."""
@@ -84,6 +86,7 @@ def test_a_disk_turns_read_only():
             equal(node.stop(), 0, "exit")
 
 
+@marks.root
 def test_a_full_disk_is_announced_and_then_loses_nothing():
     with Ext4(300 * MIB) as disk:
         node = on_disk(disk).start()

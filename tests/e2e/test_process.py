@@ -62,6 +62,7 @@ def test_mistakes_are_told_in_one_line_that_says_what_to_do():
     check(code == 64 and one_line(err) and "n1" in err and "--cluster" in err, err)
 
 
+@marks.root
 def test_a_data_directory_that_cannot_be_used_is_told_with_what_to_do():
     file = os.path.join(ROOT, unique("file"))
     with open(file, "w", encoding="utf-8") as written:

@@ -15,7 +15,7 @@ from test_backup import new_node
 from test_rolling_upgrade import released
 from test_upgrade import FIXTURES
 
-MARKS = (marks.unsanitized, marks.takes(60))
+MARKS = (marks.unsanitized, marks.old_release)
 FIRING = "2026-03-01T03:00:00Z"
 
 

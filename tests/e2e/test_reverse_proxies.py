@@ -57,6 +57,7 @@ def test_node_fetch_works_under_any_host_name():
         equal(answer.status, 403, f"a browser with {sign}")
 
 
+@marks.other_programs
 def test_proxies_deliver_events_at_once():
     node = leader()
     for kind in (Nginx, Haproxy):
@@ -68,6 +69,7 @@ def test_proxies_deliver_events_at_once():
             equal(stream.readline(), b"event: granted\n", kind.__name__)
 
 
+@marks.other_programs
 def test_proxies_pass_backups_whole():
     node = leader()
     equal(node.request("GET", "/cluster/backup").headers["x-accel-buffering"], "no", "nginx is told not to spool it")
@@ -80,6 +82,7 @@ def test_proxies_pass_backups_whole():
             equal(done.returncode, 0, done.stdout + done.stderr)
 
 
+@marks.other_programs
 def test_a_revocation_reaches_a_run_behind_a_proxy():
     node = leader()
     for start in (Nginx, Haproxy, lambda node: Nginx(node, BUFFERING)):
@@ -91,6 +94,7 @@ def test_a_revocation_reaches_a_run_behind_a_proxy():
             equal(run.wait(), LOST, run.err)
 
 
+@marks.other_programs
 def test_a_run_keeps_polling_while_its_stream_stalls():
     node, schedule = leader(), unique("stalled")
     with Nginx(node, STALLING) as proxy:
@@ -103,6 +107,7 @@ def test_a_run_keeps_polling_while_its_stream_stalls():
 
 @marks.long
 @marks.takes(75)
+@marks.other_programs
 def test_a_quiet_stream_is_kept_and_a_silent_one_is_not():
     with Cluster(1).start() as cluster, Nginx(cluster["n1"]) as proxy, Reader(cluster["n1"]) as reader:
 
@@ -123,6 +128,7 @@ def test_a_quiet_stream_is_kept_and_a_silent_one_is_not():
             check("connection lost" in errors.read(), "what baton watch says")
 
 
+@marks.other_programs
 def test_watch_says_that_a_proxy_buffers():
     with Nginx(leader(), BUFFERING) as proxy:
         code, out, error = Client(proxy).run("watch", "--schedule", unique("quiet"), "--timeout", "2s")
@@ -130,6 +136,7 @@ def test_watch_says_that_a_proxy_buffers():
         check("proxy_buffering off" in error, error)
 
 
+@marks.other_programs
 def test_a_wait_outlasts_the_timeout_of_nginx():
     node, schedule = leader(), unique("proxied")
     token = node.acquire(schedule).json["token"]
@@ -140,6 +147,7 @@ def test_a_wait_outlasts_the_timeout_of_nginx():
         equal(run.wait(), 0, run.err)
 
 
+@marks.other_programs
 def test_options_on_health_has_the_status_of_get():
     def statuses(node):
         return [int(raw_exchange(node.http_port, f"OPTIONS {path} HTTP/1.0\r\n\r\n".encode()).split()[1]) for path in HEALTH]
@@ -155,6 +163,7 @@ def test_options_on_health_has_the_status_of_get():
             wait_for(lambda: "code: 503" in proxy.log and "is DOWN" in proxy.log, "haproxy marks it down")
 
 
+@marks.other_programs
 def test_browser_requests_behind_a_bare_nginx():
     with Nginx(leader()) as proxy:
         own, path = f"http://127.0.0.1:{proxy.http_port}", f"/locks/{unique('browser')}"
@@ -179,6 +188,7 @@ def follow(proxy, path):
     return path, answer
 
 
+@marks.other_programs
 def test_pages_and_clients_work_under_a_sub_path():
     node = leader()
     for kind, rules in ((Nginx, NGINX_SUB_PATH), (Haproxy, HAPROXY_SUB_PATH)):

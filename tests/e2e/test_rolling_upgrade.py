@@ -22,7 +22,7 @@ from test_upgrade import FIXTURES
 from upgrade_jobs import HOSTS, SHORT, SPANNING, Jobs, host_states, upgrade_agent
 from upgrade_round import Round
 
-MARKS = (marks.unsanitized, marks.takes(100))
+MARKS = (marks.unsanitized, marks.takes(30), marks.old_release)
 
 
 def released(version):

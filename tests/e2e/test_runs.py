@@ -175,6 +175,7 @@ def test_overdue_and_durations_outlive_a_restart_and_a_change_of_the_leader():
 # ---- metrics ----
 
 
+@marks.other_programs
 def test_metrics_tell_of_each_schedule_with_a_policy():
     promtool = tool("promtool")
     with Cluster() as cluster:

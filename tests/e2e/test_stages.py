@@ -87,6 +87,7 @@ IS_LEADER = "etcdctl endpoint status | cut -d, -f5 | tr -d ' '"
 
 @marks.takes(15)
 @marks.unsanitized
+@marks.other_programs
 def test_etcd_is_defragmented_with_the_leader_last() -> None:
     name, home = unique("defrag"), new_directory()
     starts, gate = home / "starts", home / "gate"

@@ -279,6 +279,7 @@ def test_a_pending_handshake_costs_no_cpu_and_does_not_delay_a_stop():
             equal(node.stop(), 0, "the exit code")
 
 
+@marks.takes(10)
 def test_pending_handshakes_outlast_a_crowd_and_a_new_certificate():
     authority = Authority()
     authority.make("n1,127.0.0.1", "next,n1,127.0.0.1")
@@ -304,6 +305,7 @@ def test_pending_handshakes_outlast_a_crowd_and_a_new_certificate():
 
 
 @marks.unsanitized
+@marks.takes(10)
 def test_hundreds_of_handshakes_at_once_dont_cost_leadership():
     authority, longest = Authority(), []
     for mode in ([], ["--http-compat"]):

@@ -627,6 +627,7 @@ def traffic(node, locks, rounds):
 
 
 @marks.unsanitized
+@marks.takes(10)
 def test_two_thousand_that_wait_cost_nothing():
     size, rounds = 1000, 20
     allow_files(4 * size)
@@ -671,6 +672,7 @@ def test_two_thousand_that_wait_cost_nothing():
 
 
 @marks.unsanitized
+@marks.takes(10)
 def test_ten_thousand_that_wait_cost_no_cpu():
     """Two nodes get the same traffic in turns, so that whatever else the machine does adds to both. The least of each counts."""
     size, rounds = 10000, 8
