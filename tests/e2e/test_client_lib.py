@@ -173,6 +173,7 @@ def test_a_holder_that_slept_too_long():
         equal(hold.release(), ["2", "lock_lost"], "released")
 
 
+@marks.takes(10)
 def test_kept_while_nodes_die():
     with Cluster(default_timing=True) as cluster:
         cluster.start()

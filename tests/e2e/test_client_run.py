@@ -231,6 +231,7 @@ def test_killed_processes():
     equal(codes, [-9, 137, 137, 137], "exit codes when baton run, the outer guard, the inner guard, the command is killed")
 
 
+@marks.takes(10)
 def test_a_partition_ends_the_job_in_time():
     gate = Gate(node())
     relay, _ = Relay.running(gate.port)
@@ -240,6 +241,7 @@ def test_a_partition_ends_the_job_in_time():
     gate.close()
 
 
+@marks.takes(10)
 def test_frozen_processes_do_not_let_the_job_go_on():
     """`baton run` and its guards are stopped in turns, one or two of the three, until the next holder has run. Where
     `baton run` isn't, it would go on renewing, so it is cut off."""

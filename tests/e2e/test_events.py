@@ -375,6 +375,7 @@ def test_after_a_restart_there_is_a_reset_or_no_gap():
                 equal(event.data["schedule_id"], "e.end.0", "the next one, without a reset")
 
 
+@marks.takes(15)
 def test_what_a_snapshot_skips_is_told_by_a_reset():
     with Cluster() as cluster:
         cluster.start()

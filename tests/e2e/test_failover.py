@@ -129,6 +129,7 @@ def test_a_dead_leader_is_replaced_at_once():
 
 
 @marks.unsanitized
+@marks.takes(10)
 def test_there_is_soon_another_leader():
     with Cluster(default_timing=True) as cluster:
         cluster.start()

@@ -2,6 +2,7 @@
 
 import time
 
+import marks
 from compaction import push_out_of_the_log
 from harness import Cluster, blast, check, equal, post_bytes, unique, wait_for
 from test_contract import INSTANT, both, problem
@@ -181,6 +182,7 @@ def test_freezes_are_listed():
             thaw(other, scope)
 
 
+@marks.takes(10)
 def test_there_are_at_most_a_thousand():
     """Of groups ten thousand."""
     body = {"reason": "r", "actor": "a", "ttl_ms": 3600000}
@@ -242,6 +244,7 @@ def check_in_force(cluster, filled):
         equal(problem(node.acquire(f"{filled['prefix']}one"), 409, "frozen")["scope"], f"{filled['prefix']}one", "frozen")
 
 
+@marks.takes(25)
 def test_groups_and_freezes_are_there_after_a_restart_of_all_and_after_a_snapshot():
     with Cluster(flags=["--state-hash-every", "100"]) as cluster:
         cluster.start()

@@ -110,6 +110,7 @@ def test_one_node_grows_to_five_and_a_leader_dies_on_the_way():
         equal(n1.request("GET", "/locks", headers=browser).status, 200, "a browser may use the name of who came later")
 
 
+@marks.takes(15)
 def test_a_founder_that_lost_its_data_does_not_found_again():
     """It began alone, so that its flags name nobody else."""
     with Growing(1) as cluster:
@@ -131,6 +132,7 @@ def test_a_founder_that_lost_its_data_does_not_found_again():
         equal(n1.status("kept").json["holders"][0]["token"], token, "the lock")
 
 
+@marks.takes(30)
 def test_founders_that_always_have_rejoin_come_back_by_themselves():
     """The same flags found the cluster, start a node again, and bring it back when its disk is lost: what a StatefulSet needs."""
     with Growing(3, key=True) as cluster:
@@ -187,6 +189,7 @@ def test_who_is_removed_ends_and_says_so_at_each_start():
         equal(others[1].status("kept").json["holders"][0]["token"], token, "the lock")
 
 
+@marks.takes(10)
 def test_a_wiped_node_is_replaced_under_load():
     with Growing(3) as cluster:
         cluster.start()

@@ -296,6 +296,7 @@ def test_it_is_answered_without_a_quorum():
         equal(Scrape(node).get("baton_lock_acquire_total", result="unavailable"), before + 1, "unavailable")
 
 
+@marks.takes(10)
 def test_clients_cannot_make_series():
     for node in leader_and_follower():
         before = set(Scrape(node).values)
@@ -312,6 +313,7 @@ def test_clients_cannot_make_series():
 
 
 @marks.unsanitized
+@marks.takes(10)
 def test_a_scrape_costs_the_same_with_many_locks():
     with Cluster(size=1) as cluster:
         node = cluster.start().nodes[0]

@@ -257,6 +257,7 @@ def test_without_a_leader_nothing_is_done_for_anybody():
             problem(answer, 503, "no_leader")
 
 
+@marks.takes(10)
 def test_a_write_that_cannot_be_decided_is_said_to_be_in_doubt():
     """The followers stand still for each: what waits behind it would be known not to have been proposed."""
     with Cluster(flags=["--commit-timeout", "300"]) as cluster:

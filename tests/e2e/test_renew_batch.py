@@ -3,6 +3,7 @@
 import json
 import time
 
+import marks
 from clients import Reader
 from crowd import Crowd
 from harness import check, equal, leader_and_follower, post_bytes, unique, wait_for
@@ -25,6 +26,7 @@ def commit_index(node):
     return node.health()["commit_index"]
 
 
+@marks.takes(10)
 def test_a_thousand_are_renewed_by_one_entry():
     leader, follower = leader_and_follower()
     prefix = unique("many").ljust(200, "m") + "."
@@ -114,6 +116,7 @@ def test_what_a_batch_may_be():
         equal((before["token"], before["ttl_ms"]), (token, 600000), "nothing was changed")
 
 
+@marks.takes(10)
 def test_a_long_body_is_taken_here():
     most = LIMIT["BATCH_BODY_BYTES"]
     for node in both():

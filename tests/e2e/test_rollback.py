@@ -4,6 +4,7 @@ import os
 import shutil
 import subprocess
 
+import marks
 from harness import Cluster, check, equal, unique, wait_for
 from test_health import wait_gone, wait_reason
 
@@ -12,6 +13,7 @@ def rolled_back(node):
     return [member["name"] for member in node.request("GET", "/cluster").json["nodes"] if member.get("rolled_back")]
 
 
+@marks.takes(10)
 def test_an_old_copy_is_refused_named_and_replaced():
     with Cluster().start() as cluster:
         node = cluster.followers()[0]

@@ -235,6 +235,7 @@ def test_two_thousand_policies_are_scraped_without_a_stall():
         return note
 
 
+@marks.takes(10)
 def test_more_than_ten_thousand_policies_are_left_out_and_counted():
     with Cluster(size=1) as cluster:
         node = cluster.start().nodes[0]

@@ -3,6 +3,7 @@ cluster lives through."""
 
 import time
 
+import marks
 from compaction import push_out_of_the_log
 from crowd import Crowd
 from harness import (
@@ -403,6 +404,7 @@ def seen(node, prefix, query=""):
     }
 
 
+@marks.takes(15)
 def test_everything_is_there_after_a_restart_of_all_and_after_a_snapshot():
     with Cluster() as cluster:
         cluster.start()

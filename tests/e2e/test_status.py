@@ -216,6 +216,7 @@ def test_health_has_the_certificates_expiry_also_without_a_leader() -> None:
         equal((health["http_status"], days), (503, 364), "status, and whole days left")
 
 
+@marks.takes(10)
 def test_a_page_of_jobs_is_bounded() -> None:
     with Cluster(size=1) as cluster:
         node = cluster.start().nodes[0]

@@ -361,6 +361,7 @@ def test_a_node_joins_and_another_leaves_behind_tls_with_tokens():
             check(n4.secret not in node.log, "the secret isn't logged")
 
 
+@marks.takes(10)
 def test_who_shows_no_right_certificate_stays_outside():
     authority, foreign = Authority(), Authority()
     foreign.make("n3,127.0.0.1")

@@ -7,6 +7,7 @@ import shutil
 import subprocess
 import time
 
+import marks
 import upgrade
 import upgrade_fleet
 import upgrade_stages
@@ -101,6 +102,7 @@ def check_release(version):
     shutil.rmtree(node.directory)
 
 
+@marks.takes(20)
 def test_what_each_release_wrote_opens():
     versions = releases()
     for version in versions:

@@ -417,6 +417,7 @@ def granted(node, schedule, holder):
     return answer.json if answer.status == 201 else None
 
 
+@marks.takes(10)
 def test_a_grant_to_who_went_is_given_back_and_with_a_key_kept():
     """Entries take their time on the way, so that the client hangs up when its grant is proposed and not committed yet."""
     slow = threading.Event()
@@ -529,6 +530,7 @@ def test_a_leader_that_stands_still_leaves_none_of_its_waiters_in_the_dark():
             leader.signal(signal.SIGCONT)
 
 
+@marks.takes(10)
 def test_a_follower_that_stands_still_loses_its_places():
     with Cluster() as cluster:
         cluster.start()
@@ -594,6 +596,7 @@ def test_a_follower_that_dies_takes_its_waiters_along():
         equal(waiting(gone, schedule), 0, "nor does anybody wait")
 
 
+@marks.takes(10)
 def test_a_follower_that_was_cut_off_for_a_while():
     """SIGSTOP until the leader has given it up: its waiters are told, and granted nothing behind their backs."""
     with Cluster() as cluster:
