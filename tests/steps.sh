@@ -138,15 +138,25 @@ excerpt() {
     grep -vE '^\[[0-9]+/[0-9]+\] |^ok  |^note: |[0-9]+ Test +#.* Passed |^ +Start +[0-9]+: ' "$1" | tail -n 200 | sed 's/^/        | /'
 }
 
+# cpu_seconds FILE: the children's user and system time in the output of `times`.
+cpu_seconds() {
+    awk -F '[ms ]+' 'NR == 2 { printf "%.0f", 60 * ($1 + $3) + $2 + $4 }' "$1"
+}
+
 # execute NAME COMMAND...
 execute() {
     name=$1
     shift
     log=$logs/$name.log
     began=$(date +%s)
-    ("$@") >"$log" 2>&1 </dev/null 9>&-
+    (
+        ("$@") >"$log" 2>&1 </dev/null 9>&-
+        status=$?
+        times >"$results/.$name.times"
+        exit "$status"
+    )
     status=$?
-    took=$(($(date +%s) - began))
+    took="$(($(date +%s) - began)) s, $(cpu_seconds "$results/.$name.times") s CPU"
     if [ "$status" -eq 77 ]; then
         echo 0 0 1 >"$results/$name"
         printf 'skip    %s: %s\n' "$name" "$(tail -n 1 "$log")"
@@ -155,10 +165,10 @@ execute() {
     result=$(counts "$log" "$status")
     echo "$result" >"$results/$name"
     if has_passed "$name"; then
-        printf 'ok      %s (%d s)\n' "$name" "$took"
+        printf 'ok      %s (%s)\n' "$name" "$took"
         grep '^skip' "$log" | sed 's/^/        | /'
     else
-        printf 'FAILED  %s (%d s), %s:\n%s\n' "$name" "$took" "$log" "$(excerpt "$log")"
+        printf 'FAILED  %s (%s), %s:\n%s\n' "$name" "$took" "$log" "$(excerpt "$log")"
     fi
     sed -n 's/^note: /        | /p' "$log"
 }
