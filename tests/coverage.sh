@@ -16,7 +16,7 @@ cmake --preset coverage >/dev/null
 cmake --build --preset coverage -j "$jobs" >/dev/null
 tests/coverage.py "$build" clear
 # The simulator runs below, with longer seeds than ctest's.
-ctest --test-dir "$build" --no-tests=error --output-on-failure -j "$jobs" -E '^sim_instrumented$' || status=1
+ctest --test-dir "$build" --no-tests=error --output-on-failure -j "$jobs" -E '^sim_short$' || status=1
 "$build/tests/sim/sim" --seeds 60 --from 1 --jobs "$jobs" || status=1
 # Without what measures time, or calls of the system, of which writing the counts makes some.
 BATON_E2E_POLITE=1 tests/e2e/run.sh "$build/bin/batond" test_client test_process test_tls test_tokens test_backup test_wrong_input \

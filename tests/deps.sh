@@ -6,7 +6,7 @@
 # Steps install their npm packages themselves, below build/. Packages for tests that need root are installed only for root.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-ALL='unit e2e languages compat web node analysis lint fuzz install client-only bench monitoring packages image containers release kubernetes docs'
+ALL='unit ordinary e2e languages compat web node analysis lint fuzz install client-only bench monitoring packages image containers release kubernetes docs'
 
 for_root() {
     [ "$(id -u)" -ne 0 ] || echo "$@"
@@ -20,9 +20,10 @@ packages() {
     node) { command -v node && command -v npm; } >/dev/null || echo nodejs npm ;;
     harness) echo python3-jsonschema openssl ca-certificates ;;
     releases) echo git libcyaml-dev ;; # tests/upgrade/build.sh builds earlier releases, which need them
+    ordinary) echo strace faketime "$(packages harness)" ;;
     e2e) # prometheus: promtool. Java: openapi/examples.
-        echo strace faketime prometheus golang-go nginx haproxy exim4-daemon-light bsd-mailx apprise etcd-server etcd-client \
-            "$(packages releases)" "$(packages harness)" "$(packages node)"
+        echo prometheus golang-go nginx haproxy exim4-daemon-light bsd-mailx apprise etcd-server etcd-client \
+            "$(packages ordinary)" "$(packages releases)" "$(packages node)"
         command -v javac >/dev/null || echo default-jdk-headless
         for_root mount e2fsprogs btrfs-progs xfsprogs iproute2 iptables cron
         ;;

@@ -1,9 +1,9 @@
 #!/bin/sh
 # Runs the tests. CONTRIBUTING.md describes the tiers.
 #
-#   tests/run.sh          install packages, build, and test every behaviour of server and clients
+#   tests/run.sh          install packages, build, and test every module and command; needs root only to install
 #   tests/run.sh quick    the fast tests only: needs no root, and installs nothing
-#   tests/run.sh extra    what .ci/run adds: the fleet simulator, sanitizers, analysis, packages, docs
+#   tests/run.sh extra    what .ci/run adds: slow tests, root, old releases, other languages, the browser, sanitizers, analysis, packages, docs
 #   tests/run.sh slow     what tests/full.sh adds from here: fuzzing, other builds, containers, Kubernetes
 #   tests/run.sh STEP...  only these steps, after installing and building what they need
 #   tests/run.sh --list   list the steps
@@ -20,6 +20,7 @@ export BATON_CLUSTER_SEED="${BATON_CLUSTER_SEED:-1}" BATON_FLIPS_SEED="${BATON_F
 
 batond=build/release/bin/batond
 baton=build/release/bin/baton
+unseen=$logs/e2e-unseen.json
 
 steps() {
     #    name packages after description command
@@ -27,17 +28,22 @@ steps() {
     step includes - - 'third-party headers stay in their modules' tests/checks/includes.py
     step modules - build 'includes and calls follow the module table' tests/checks/modules.py build/release
     step limits - - 'each limit is documented and tested' tests/checks/limits.py
-    step unit-quick unit build 'the ctest tests without the label slow' run_ctest release -LE slow
-    step e2e-quick e2e build 'end-to-end smoke tests' tests/e2e/run.sh "$batond" --quick
+    step unit-quick unit build 'the ctest tests without the label slow' run_ctest release -LE '^(slow|long)$'
+    step e2e-quick ordinary build 'end-to-end smoke tests' tests/e2e/run.sh "$batond" --quick
 
     step unit unit build 'unit tests' run_ctest release -LE '^(contract|sim)$'
-    step model unit build 'the lock table against a reference model' run_ctest release -L '^contract$'
-    step sim unit build 'simulated clusters under faults, from fixed seeds' run_ctest release -L '^sim$'
-    step e2e e2e build 'end-to-end tests of real processes' tests/e2e/run.sh "$batond"
+    step model unit build 'the lock table against a reference model, briefly' run_ctest release -L '^contract$' -LE '^long$'
+    step sim unit build 'simulated clusters under faults, briefly' run_ctest release -L '^sim$' -LE '^long$'
+    step e2e ordinary build 'the ordinary end-to-end tests of real processes' tests/e2e/run.sh "$batond" --ordinary --unseen "$unseen"
+
+    step model-long unit build 'the reference model, also with the rules of each release' run_ctest release -L '^contract$' -L '^long$'
+    step sim-long unit build 'the simulator, from all fixed seeds' run_ctest release -L '^sim$' -L '^long$'
+    step releases releases - 'builds the released versions that tests run' build_releases
+    step e2e-extra compat e2e 'the other end-to-end tests, clusters under faults, libbaton, ThemisDB, Python, Node and Go' \
+        tests/e2e/run.sh "$batond" --extra --unseen "$unseen"
     step languages languages build 'libbaton, ThemisDB and the Python, Node and Go packages' tests/conformance/run.sh "$batond"
     step cluster e2e build 'real clusters under faults, with checked histories (root)' tests/cluster/run.sh "$batond"
     step web web build 'the dashboard in Chromium' tests/web/run.sh "$batond"
-
     step fleet-sim unit build 'a simulated fleet keeps the six promises, from 6 fixed seeds' \
         env BATON_FLEET_SEEDS=6 tests/fleet/run.sh build/release/tests/fleet/fleet_sim
     step fleet-sim-all unit build 'the same from all 16 fixed seeds' tests/fleet/run.sh build/release/tests/fleet/fleet_sim
@@ -77,6 +83,12 @@ steps() {
     step docs docs build 'the commands in the documentation (root)' tests/docs/run.sh
 }
 
+# Each test would build the release that it needs, but then the compiler would starve the tests beside it. Only long tests run
+# 0.1.0 and 0.2.0.
+build_releases() {
+    awk '/^[0-9]/ && $1 !~ /^0\.[12]\./ { print $1 }' tests/upgrade/releases | xargs -n 1 tests/upgrade/build.sh
+}
+
 # The commit's hash chooses the third, because a shallow clone cannot count commits.
 sanitized_third() {
     commit=$(git rev-parse --short=7 HEAD) || commit=0
@@ -85,15 +97,17 @@ sanitized_third() {
     tests/e2e/run.sh build/asan/bin/batond --sanitized --part "$third/3"
 }
 
-# In a tier, the steps that only compute run at a lower priority beside those that mostly wait. The README's tier keeps the
-# priority near normal, so that it also finishes on a busy machine.
+# A tier is one to three lists of steps that run side by side. Steps that only compute run in the background, at a lower priority
+# than those that mostly wait. The README's tier keeps that priority near normal, so that it also finishes on a busy machine.
 QUICK='build includes modules limits unit-quick e2e-quick'
-DEFAULT='build web languages cluster e2e' # those that leave CPU time to the background come first
+DEFAULT='build e2e'
 DEFAULT_BACKGROUND='unit model sim'
-EXTRA_ALONE='cost' # a busy CPU would change its counts
-EXTRA='format shell spelling includes modules limits runner other-systems lint lint-self-test openapi openapi-types licenses alerts chart monitoring
-    workflow release-scripts compat packages docs asan-unit asan-e2e'
-EXTRA_BACKGROUND='asan-build fleet-sim asan-sim asan-fleet-sim tidy cppcheck'
+EXTRA_ALONE='cost releases' # a busy CPU would change the counts of cost
+EXTRA='e2e-extra compat asan-unit asan-e2e'
+EXTRA_BESIDE='format shell spelling includes modules limits runner other-systems lint lint-self-test openapi openapi-types licenses alerts chart
+    workflow release-scripts web monitoring packages docs'
+EXTRA_BACKGROUND='asan-build model-long sim-long fleet-sim asan-sim asan-fleet-sim tidy cppcheck'
+PARTS='languages cluster'
 SLOW='containers kubernetes'
 SLOW_BACKGROUND='fleet-sim-all fuzz install client-only 32-bit'
 
@@ -101,13 +115,15 @@ SLOW_BACKGROUND='fleet-sim-all fuzz install client-only 32-bit'
 list() {
     echo 'tests/run.sh quick' && list_steps $QUICK
     echo 'tests/run.sh' && list_steps $DEFAULT $DEFAULT_BACKGROUND
-    echo 'tests/run.sh extra' && list_steps $EXTRA_ALONE $EXTRA $EXTRA_BACKGROUND
+    echo 'tests/run.sh extra' && list_steps $EXTRA_ALONE $EXTRA $EXTRA_BESIDE $EXTRA_BACKGROUND
     echo 'tests/run.sh slow' && list_steps $SLOW $SLOW_BACKGROUND
+    echo 'parts of e2e-extra, to run by name' && list_steps $PARTS
 }
 
 installs=true
 [ "${1:-}" != --no-install ] || { installs=false && shift; }
 alone=
+beside=
 meanwhile=
 niceness=0
 case $* in
@@ -116,7 +132,7 @@ case $* in
 --background*) results=$BATON_TEST_RESULTS; shift; run_background "$@"; exit ;;
 quick) chosen=$QUICK installs=false ;;
 '') alone=build chosen=$DEFAULT meanwhile=$DEFAULT_BACKGROUND niceness=5 ;;
-extra) alone=$EXTRA_ALONE chosen=$EXTRA meanwhile=$EXTRA_BACKGROUND niceness=19 ;;
+extra) alone=$EXTRA_ALONE chosen=$EXTRA beside=$EXTRA_BESIDE meanwhile=$EXTRA_BACKGROUND niceness=19 ;;
 slow) alone=build chosen=$SLOW meanwhile=$SLOW_BACKGROUND niceness=19 ;;
 *) require_steps "$@" && chosen=$* ;;
 esac
@@ -132,8 +148,9 @@ trap 'exit 1' HUP INT TERM
 
 # shellcheck disable=SC2086 # lists of words
 {
-    ! "$installs" || install_packages $alone $chosen $meanwhile
+    ! "$installs" || install_packages $alone $chosen $beside $meanwhile
     run $alone
+    start_background 0 $beside
     start_background "$niceness" $meanwhile
     run $chosen
     finish_background

@@ -25,15 +25,14 @@ if(BATON_SIM_COVERED)
 endif()
 
 # Fixed seeds only, so that the same code always gives the same result. tests/full.sh runs thousands of fresh ones.
-if(BATON_SANITIZE OR CMAKE_C_FLAGS MATCHES "--coverage")
-    baton_add_test(sim_instrumented COMMAND sim --seeds 24 --from 2000001 --steps 10000 --jobs 2)
-    set_tests_properties(sim_instrumented PROPERTIES PROCESSORS 2)
-    baton_add_test(sim_rolling_instrumented COMMAND sim --rolling --seeds 4 --from 2000001 --steps 10000)
-else()
+baton_add_test(sim_short COMMAND sim --seeds 24 --from 2000001 --steps 10000 --jobs 2)
+set_tests_properties(sim_short PROPERTIES PROCESSORS 2)
+baton_add_test(sim_rolling_short COMMAND sim --rolling --seeds 4 --from 2000001 --steps 10000)
+if(NOT BATON_SANITIZE AND NOT CMAKE_C_FLAGS MATCHES "--coverage")
     # The long runs are enough for the least counts of counts.h to apply. Most bugs show early, so there are more short runs.
-    baton_add_test(sim_fixed COMMAND sim --seeds 80 --from 1 --jobs 2)
-    baton_add_test(sim_fixed_short COMMAND sim --seeds 100 --from 1000001 --steps 25000 --jobs 2)
-    baton_add_test(sim_rolling COMMAND sim --rolling --seeds 24 --from 1 --steps 50000 --jobs 2)
+    baton_add_test(sim_fixed COMMAND sim --seeds 80 --from 1 --jobs 2 LABELS long)
+    baton_add_test(sim_fixed_short COMMAND sim --seeds 100 --from 1000001 --steps 25000 --jobs 2 LABELS long)
+    baton_add_test(sim_rolling COMMAND sim --rolling --seeds 24 --from 1 --steps 50000 --jobs 2 LABELS long)
     set_tests_properties(sim_fixed sim_fixed_short sim_rolling PROPERTIES TIMEOUT 1800 PROCESSORS 2)
 
     # Seeds that found a bug, as SEED:STEPS. What they do changes with the code, so each bug also has a test of its own.
@@ -42,7 +41,7 @@ else()
         string(REPLACE ":" ";" found ${found})
         list(GET found 0 seed)
         list(GET found 1 steps)
-        baton_add_test(sim_seed_${seed} COMMAND sim --seeds 1 --from ${seed} --steps ${steps})
+        baton_add_test(sim_seed_${seed} COMMAND sim --seeds 1 --from ${seed} --steps ${steps} LABELS long)
     endforeach()
 endif()
 
