@@ -8,6 +8,7 @@ import time
 from collections.abc import Iterator
 
 import harness
+import marks
 from fleet import skewed_clock
 from harness import equal, shared_cluster, unique, wait_for
 from runs import environment
@@ -37,7 +38,8 @@ def create_host(files: dict[str, str]) -> Path:
 
 
 def inside(host: Path, *command: str | Path) -> list[str | Path]:
-    return ["unshare", "--mount", "sh", "-c", ENTER, host, *command]
+    as_root = [] if marks.has_root() else ["--map-root-user"]
+    return ["unshare", "--mount", *as_root, "sh", "-c", ENTER, host, *command]
 
 
 @contextlib.contextmanager

@@ -10,7 +10,7 @@ import subprocess
 
 import harness
 import marks
-from adopt_host import adopt, adopting, agent_files, agent_on, create_host, endpoint, places, rows
+from adopt_host import adopt, adopting, agent_files, agent_on, create_host, endpoint, inside, places, rows
 from harness import check, equal, readable, shared_cluster, wait_for
 from runs import environment
 from test_tokens import Guarded, TokenFile
@@ -46,6 +46,20 @@ def make_host(more: dict[str, str] | None = None) -> pathlib.Path:
 
 def moved(output: str) -> list[str]:
     return places(output, "moved")
+
+
+def test_a_line_is_listed_moved_and_returned() -> None:
+    """In a user namespace, for a run without root. It has only one user, so the other tests need the real root."""
+    line = "0 3 * * * root report\n"
+    host = create_host({"sbin/crond": "cronie 1.7.2\n", "etc/cron.d/shop": line})
+    if subprocess.run(inside(host, "true"), capture_output=True, check=False).returncode != 0:
+        raise marks.Skip("needs root or user namespaces")
+    equal(places(adopt(host), "share"), ["/etc/cron.d/shop:1"], "the lines to share")
+    with agent_on(host):
+        equal(moved(adopt(host, "--apply", "--no-unit", "/etc/cron.d/shop")), ["/etc/cron.d/shop:1"], "the moved lines")
+        equal((host / "etc/cron.d/shop").read_text(), f"#moved-to-baton# {line}", "cron's file")
+        adopt(host, "--undo")
+    equal(((host / "etc/cron.d/shop").read_text(), agent_files(host)), (line, []), "both sides after --undo")
 
 
 @marks.root
