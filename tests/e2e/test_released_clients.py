@@ -109,7 +109,8 @@ def check_shared_file(endpoint):
 
     def wait_for_more(what):
         before = len(journal.read_text().splitlines())
-        wait_for(lambda: len(journal.read_text().splitlines()) >= before + 2, what, 60)
+        # The old agent may leave a lock behind when it stops, and the file's TTL is a minute.
+        wait_for(lambda: len(journal.read_text().splitlines()) >= before + 2, what, 120)
 
     with contextlib.ExitStack() as new:
         with agent(old("baton"), "old", endpoint, journal):
