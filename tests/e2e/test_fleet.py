@@ -88,11 +88,13 @@ def drive(plan, offsets):
 
 
 @marks.takes(45)
+@marks.long
 def test_faults_with_equal_clocks():
     return drive(SHORT, EQUAL)
 
 
 @marks.takes(55)
+@marks.long
 def test_faults_with_clocks_10_s_ahead_and_behind():
     return drive(SHORT, SKEWED)
 

@@ -73,6 +73,7 @@ def drive(least_rounds: int) -> str:
 
 
 @marks.takes(75)
+@marks.long
 def test_each_kind_of_fault() -> str:
     return drive(30)
 
