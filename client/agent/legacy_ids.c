@@ -1,4 +1,4 @@
-/* A crontab line with a legacy id (crontab/crontab.h) uses it exactly while the cluster has a timetable of that id, since an older
+/* A crontab line with a legacy id (agent/crontab/crontab.h) uses it exactly while the cluster has a timetable of that id, since an older
  * agent may run the line. The sync thread looks for those timetables before it declares anything, when one of them changes, and for
  * each firing, which is held meanwhile. If the answer differs from the ids in use, the texts in force are loaded again. */
 #include <stdio.h>

@@ -1,5 +1,5 @@
 /* pending: a firing that this agent has not finished with, and what its present step needs: a check, a request or a process.
- * firing/firing.h has the states. */
+ * run/firing/firing.h has the states. */
 #ifndef BATON_AGENT_PENDING_H
 #define BATON_AGENT_PENDING_H
 

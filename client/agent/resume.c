@@ -1,4 +1,4 @@
-/* A turn that an earlier process has stored for a reboot (command/run/reboot.c) goes on in a new `baton run`. It has the keys that its
+/* A turn that an earlier process has stored for a reboot (run/reboot.c) goes on in a new `baton run`. It has the keys that its
  * job has now, and fails if that no longer has reboot_if. */
 #include <stdio.h>
 #include <string.h>

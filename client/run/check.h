@@ -1,6 +1,6 @@
 /* check: runs a job's `skip_if`, `only_if` and stage command in that order, without blocking. `baton run` and `baton agent` share it.
  *
- * Each command is a job of job/job.h, so nothing that it starts outlives its time limit or the caller. Its input is /dev/null, and
+ * Each command is a job of run/job/job.h, so nothing that it starts outlives its time limit or the caller. Its input is /dev/null, and
  * the end of its output is kept for the local log. The stage command also runs after a decline, though not after a skip. */
 #ifndef BATON_RUN_CHECK_H
 #define BATON_RUN_CHECK_H

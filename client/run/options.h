@@ -1,5 +1,5 @@
 /* options: what `baton run` was told, and the rules between its options. Those that are job keys are in
- * spec/keys.c, and the others in cmd/run.c. */
+ * run/spec/keys.c, and the others in cli/cmd/run.c. */
 #ifndef BATON_RUN_OPTIONS_H
 #define BATON_RUN_OPTIONS_H
 

@@ -1,6 +1,6 @@
 /* run: the state of one `baton run`, shared by the files of its steps. docs/reference/run.md describes the behavior.
  *
- * One process serves one firing: loop.c carries out the decisions of firing/firing.h. A process of `baton agent` begins with a
+ * One process serves one firing: loop.c carries out the decisions of run/firing/firing.h. A process of `baton agent` begins with a
  * grant (handover.h), and exits where any other would ask again. */
 #ifndef BATON_RUN_RUN_H
 #define BATON_RUN_RUN_H

@@ -10,8 +10,8 @@
 #include "base/slice.h"
 
 struct cron_cache;
-struct cron; /* time/cron.h */
-struct zone; /* time/zone.h */
+struct cron; /* shared/time/cron.h */
+struct zone; /* shared/time/zone.h */
 
 struct cron_cache *cron_cache_open(void);        /* never NULL */
 void cron_cache_close(struct cron_cache *cache); /* NULL is allowed */

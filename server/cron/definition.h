@@ -14,7 +14,7 @@
 #define CRON_ZONE_BYTES 63u
 #define CRON_WHY_BYTES  300u
 
-struct timetable; /* time/timetable.h */
+struct timetable; /* shared/time/timetable.h */
 
 struct cron_definition {
     struct slice cron;     /* absent: by `every_ms` */
@@ -44,7 +44,7 @@ struct cron_problem {
 bool cron_definition_normalize(struct cron_cache *cache, const struct cron_definition *given, int64_t now_ms,
                                struct cron_normal *normal, struct cron_problem *problem) MUST_CHECK;
 
-/* Makes a normalized definition usable with time/timetable.h, until the next call with this cache. False, with `problem`:
+/* Makes a normalized definition usable with shared/time/timetable.h, until the next call with this cache. False, with `problem`:
  * this node lacks the zone, or this build doesn't know the syntax. */
 bool cron_definition_load(struct cron_cache *cache, const struct cron_definition *definition, int64_t now_ms,
                           struct timetable *timetable, struct cron_problem *problem) MUST_CHECK;

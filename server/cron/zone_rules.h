@@ -4,8 +4,8 @@
 
 #include <stdint.h>
 
-struct timetable; /* time/timetable.h */
-struct zone;      /* time/zone.h */
+struct timetable; /* shared/time/timetable.h */
+struct zone;      /* shared/time/zone.h */
 
 /* Of the offsets in the 367 days from `from_s`. 0 only for NULL, a zone that this node lacks. */
 uint64_t zone_rules_digest(const struct zone *zone, int64_t from_s);

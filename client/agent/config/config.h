@@ -1,4 +1,4 @@
-/* config: the YAML file or the crontabs of `baton agent`. spec/keys.c has the keys of a job, and
+/* config: the YAML file or the crontabs of `baton agent`. run/spec/keys.c has the keys of a job, and
  * keys.c those of the agent. A configuration owns everything that it and its jobs point to. */
 #ifndef BATON_AGENT_CONFIG_H
 #define BATON_AGENT_CONFIG_H

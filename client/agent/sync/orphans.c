@@ -1,6 +1,6 @@
 /* Locks that have no process any more: an earlier agent started their jobs, or their `baton run` was killed or has given up.
  *
- * Once such a job is provably gone (command/record/record.h), its lock is released, with the reason that its expiry would give. A
+ * Once such a job is provably gone (run/record/record.h), its lock is released, with the reason that its expiry would give. A
  * success is reported instead, however late, and a stored turn goes to the loop. */
 #include <dirent.h>
 #include <inttypes.h>

@@ -65,7 +65,7 @@ void sync_find_orphans(struct sync *sync);
 /* After a `baton run` has ended without having reported its success. */
 void sync_report_success(struct sync *sync, const char *schedule, const char *holder, uint64_t token, int exit_code);
 
-/* The directory for command/record/record.h; NULL: there is none. */
+/* The directory for run/record/record.h; NULL: there is none. */
 const char *sync_records(const struct sync *sync);
 
 /* Sends `heartbeat`, which is in the full form. Then declares `timetables`, an object by schedule id, and withdraws what was

@@ -1,4 +1,4 @@
-/* baton run: its options and help, and the order of its steps. command/run has the steps. */
+/* baton run: its options and help, and the order of its steps. client/run has the steps. */
 #include "run/run.h"
 
 #include <signal.h>

@@ -8,7 +8,7 @@
  * agent that the command has ended, and what is left to do:
  *
  *     succeeded_with   an exit code: the success is to be reported
- *     turn             the handover's message: the turn is to be resumed. command/run/reboot.c has further keys for itself
+ *     turn             the handover's message: the turn is to be resumed. run/reboot.c has further keys for itself
  *
  * A reboot may bring a newer release, so the keys keep their meaning. */
 #ifndef BATON_RUN_RECORD_RECORD_H

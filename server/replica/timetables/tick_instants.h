@@ -4,7 +4,7 @@
 
 #include "core/model/command.h"
 
-struct timetable; /* time/timetable.h */
+struct timetable; /* shared/time/timetable.h */
 
 /* What a tick points to. */
 struct tick_instants {

@@ -1,4 +1,4 @@
-/* job/job.h without processes: a thread plays the guards, and the scenario says how long the command takes and how it ends.
+/* run/job/job.h without processes: a thread plays the guards, and the scenario says how long the command takes and how it ends.
  * A command dies at once with the process that started it. */
 #include <errno.h>
 #include <stdlib.h>
@@ -187,7 +187,7 @@ void jobs_kill(struct os_process *process)
     }
 }
 
-/* ---- output/relay.h: the relay stays closed, and every command has printed one line ---- */
+/* ---- run/output/relay.h: the relay stays closed, and every command has printed one line ---- */
 
 bool os_relay_open(struct relay *relay, const struct relay_options *options)
 {

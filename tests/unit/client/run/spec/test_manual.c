@@ -1,4 +1,4 @@
-/* The manual's table of job keys says what spec/keys.c says. It may add links and backticks.
+/* The manual's table of job keys says what run/spec/keys.c says. It may add links and backticks.
  * A failure prints the row to paste. */
 #include <ctype.h>
 #include <setjmp.h>
