@@ -20,7 +20,7 @@ packages() {
     node) { command -v node && command -v npm; } >/dev/null || echo nodejs npm ;;
     harness) echo python3-jsonschema openssl ca-certificates ;;
     releases) echo git libcyaml-dev ;; # tests/upgrade/build.sh builds earlier releases, which need them
-    ordinary) echo strace faketime "$(packages harness)" ;;
+    ordinary) echo strace faketime xz-utils "$(packages harness)" ;;
     e2e) # prometheus: promtool. Java: openapi/examples.
         echo prometheus golang-go nginx haproxy exim4-daemon-light bsd-mailx apprise etcd-server etcd-client \
             "$(packages ordinary)" "$(packages releases)" "$(packages node)"

@@ -7,10 +7,12 @@ import subprocess
 import urllib.parse
 import urllib.request
 
+import marks
 from harness import PROCESSES, ROOT, check, free_port, unique
 
 
 def tool(name):
+    marks.refuse_if_ordinary("other_programs")
     path = shutil.which(name)
     check(path, f"{name} is needed: tests/deps.sh installs it")
     return path

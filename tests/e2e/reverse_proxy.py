@@ -8,6 +8,7 @@ import socket
 import subprocess
 
 import harness
+import marks
 from harness import Answer, check, unique, wait_for
 
 BARE = "location / { proxy_pass UPSTREAM; }"
@@ -26,6 +27,7 @@ class ReverseProxy:
         self.process = None
 
     def _start(self, program, arguments, configuration):
+        marks.refuse_if_ordinary("other_programs")
         path = shutil.which(program, path=f"{os.environ['PATH']}:/usr/sbin")
         check(path, f"{program} is not installed: run tests/deps.sh")
         with open(f"{self.home}/config", "w", encoding="utf-8") as file:

@@ -48,6 +48,7 @@ def long_run(proxy, schedule):
     return Run(proxy, schedule, "sh", "-c", "echo up; exec sleep 1000", options=["--ttl", "1h"]).wait_out("up")
 
 
+@marks.other_programs
 def test_node_fetch_works_under_any_host_name():
     url = f"http://locks.test:{leader().http_port}/locks/{unique('fetch')}"
     done = subprocess.run(["node", "--input-type=module", "-e", FETCH_BY_NAME, url], capture_output=True, text=True, timeout=60)
