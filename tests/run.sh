@@ -20,9 +20,9 @@ export BATON_CLUSTER_SEED="${BATON_CLUSTER_SEED:-1}" BATON_FLIPS_SEED="${BATON_F
 
 batond=build/release/bin/batond
 baton=build/release/bin/baton
-unseen=$logs/e2e-unseen.json
 
 steps() {
+    unseen=${results:-}/.unseen.json
     #    name packages after description command
     step build unit - 'the release preset: programs and tests' build release
     step includes - - 'third-party headers stay in their modules' tests/checks/includes.py
@@ -38,8 +38,8 @@ steps() {
 
     step model-long unit build 'the reference model, also with the rules of each release' run_ctest release -L '^contract$' -L '^long$'
     step sim-long unit build 'the simulator, from all fixed seeds' run_ctest release -L '^sim$' -L '^long$'
-    step releases releases - 'builds the released versions that tests run' build_releases
-    step e2e-extra compat e2e 'the other end-to-end tests, clusters under faults, libbaton, ThemisDB, Python, Node and Go' \
+    step releases releases build 'builds the released versions that tests run' build_releases
+    step e2e-extra compat releases 'the other end-to-end tests, clusters under faults, libbaton, ThemisDB, Python, Node and Go' \
         tests/e2e/run.sh "$batond" --extra --unseen "$unseen"
     step languages languages build 'libbaton, ThemisDB and the Python, Node and Go packages' tests/conformance/run.sh "$batond"
     step cluster e2e build 'real clusters under faults, with checked histories (root)' tests/cluster/run.sh "$batond"

@@ -75,6 +75,7 @@ class Run:
         self.summaries: list[Summary | None] = []
         self.counts: collections.Counter[Verdict] = collections.Counter()
         self.cpu_seconds = 0.0
+        self.has_e2e_gaps = False  # a test of tests/e2e was skipped or has failed
 
     def report(self, verdict: Verdict, text: str) -> None:
         self.counts[verdict] += 1
@@ -103,6 +104,7 @@ class Run:
     def collect(self, worker: Worker, queue: collections.deque[list[Test]]) -> None:
         test, result = worker.tests.pop(0), worker.result()
         self.cpu_seconds += result.cpu_seconds
+        self.has_e2e_gaps |= test.is_e2e and result.verdict is not Verdict.PASSED
         times = "" if result.verdict is Verdict.SKIPPED else f" ({result.seconds:.1f} s, {result.cpu_seconds:.1f} s CPU)"
         note = f": {result.note}" if result.note else ""
         output = "".join(f"\n    | {line}" for line in worker.take_output().splitlines())
@@ -144,10 +146,20 @@ class Run:
 
     def check_openapi(self, unseen: list[str]) -> None:
         claim = "everything that openapi/baton.yaml describes was seen"
-        if unseen and (self.counts[Verdict.SKIPPED] or self.counts[Verdict.FAILED]):
+        if unseen and self.has_e2e_gaps:
             self.report(Verdict.SKIPPED, f"end: {claim}: {len(unseen)} items may depend on skipped or failed tests")
         else:
             self.check(claim, unseen)
+
+    def save_unseen(self, file: pathlib.Path) -> None:
+        file.write_text(json.dumps({"unseen": self.unseen(), "has_gaps": self.has_e2e_gaps}))
+
+    def check_openapi_after(self, file: pathlib.Path) -> None:
+        """For this run together with the one that saved `file`. If there was none, its tests count as skipped."""
+        unseen = self.unseen()
+        earlier = json.loads(file.read_text()) if file.exists() else {"unseen": unseen, "has_gaps": True}
+        self.has_e2e_gaps |= earlier["has_gaps"]
+        self.check_openapi([item for item in unseen if item in earlier["unseen"]])
 
 
 def part_of(text: str) -> tuple[int, int]:
@@ -204,9 +216,9 @@ def main(directories: list[pathlib.Path], jobs_per_cpu: int, covers_openapi: boo
         run.abort()
     run.check_processes()
     if options.unseen and options.subset == "ordinary":
-        options.unseen.write_text(json.dumps(run.unseen()))
+        run.save_unseen(options.unseen)
     elif options.unseen:
-        run.check_openapi([item for item in json.loads(options.unseen.read_text()) if item in run.unseen()])
+        run.check_openapi_after(options.unseen)
     elif covers_openapi and not names and options.subset is None and parts == 1:
         run.check_openapi(run.unseen())
     passed, failed, skipped = (run.counts[verdict] for verdict in Verdict)

@@ -16,7 +16,11 @@ class Test:
     module: str
     function: str
     marks: marks.Marks
-    is_ordinary: bool  # only tests of this directory can be
+    is_e2e: bool  # of this directory, not of another suite
+
+    @property
+    def is_ordinary(self) -> bool:
+        return self.is_e2e and self.marks.is_ordinary
 
     @property
     def name(self) -> str:
@@ -36,8 +40,7 @@ def discover(directory: pathlib.Path) -> list[Test]:
             if name.startswith("test_") and function.__module__ == path.stem:
                 for mark in getattr(module, "MARKS", ()):
                     mark(function)
-                own = marks.of(function)
-                test = Test(path.stem, name, own, is_ordinary=directory == E2E and own.is_ordinary)
+                test = Test(path.stem, name, marks.of(function), is_e2e=directory == E2E)
                 tests.append((path.stem, function.__code__.co_firstlineno, test))
     return [test for _, _, test in sorted(tests, key=lambda found: found[:2])]
 
