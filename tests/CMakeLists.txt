@@ -4,8 +4,7 @@ pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka>=1.1)
 set(SLOW_TESTS contract_fixed contract_rules_3 replica_snapshot sim_fixed sim_fixed_short test_time_cron test_base_time test_client_install
                test_codec_frame test_core_capacity test_storage_crash test_storage_damage)
 
-# baton_add_test(NAME COMMAND … [LABELS …]): one ctest test. The label `long` moves a run of the model or the simulator from
-# `tests/run.sh` to `tests/run.sh extra`.
+# baton_add_test(NAME COMMAND … [LABELS …]): one ctest test. The label `long` moves it from `tests/run.sh` to `tests/run.sh extra`.
 function(baton_add_test name)
     cmake_parse_arguments(TEST "" "" "COMMAND;LABELS" ${ARGN})
     add_test(NAME ${name} COMMAND ${TEST_COMMAND})

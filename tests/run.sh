@@ -31,13 +31,12 @@ steps() {
     step unit-quick unit build 'the ctest tests without the label slow' run_ctest release -LE '^(slow|long)$'
     step e2e-quick ordinary build 'end-to-end smoke tests' tests/e2e/run.sh "$batond" --quick
 
-    step unit unit build 'unit tests' run_ctest release -LE '^(contract|sim)$'
+    step unit unit build 'unit tests' run_ctest release -LE '^(contract|sim|long)$'
     step model unit build 'the lock table against a reference model, briefly' run_ctest release -L '^contract$' -LE '^long$'
     step sim unit build 'simulated clusters under faults, briefly' run_ctest release -L '^sim$' -LE '^long$'
     step e2e ordinary build 'the ordinary end-to-end tests of real processes' tests/e2e/run.sh "$batond" --ordinary --unseen "$unseen"
 
-    step model-long unit build 'the reference model, also with the rules of each release' run_ctest release -L '^contract$' -L '^long$'
-    step sim-long unit build 'the simulator, from all fixed seeds' run_ctest release -L '^sim$' -L '^long$'
+    step unit-long unit build 'the long runs of model and simulator, and the installed libbaton' run_ctest release -L '^long$'
     step releases releases build 'builds the released versions that tests run' build_releases
     step e2e-extra compat releases 'the other end-to-end tests, clusters under faults, libbaton, ThemisDB, Python, Node and Go' \
         tests/e2e/run.sh "$batond" --extra --unseen "$unseen"
@@ -100,13 +99,13 @@ sanitized_third() {
 # A tier is one to three lists of steps that run side by side. Steps that only compute run in the background, at a lower priority
 # than those that mostly wait. The README's tier keeps that priority near normal, so that it also finishes on a busy machine.
 QUICK='build includes modules limits unit-quick e2e-quick'
-DEFAULT='build e2e'
-DEFAULT_BACKGROUND='unit model sim'
+DEFAULT='build e2e model sim' # the last unit tests mostly wait, which leaves CPU time for these two
+DEFAULT_BACKGROUND='unit'
 EXTRA_ALONE='cost releases' # a busy CPU would change the counts of cost
 EXTRA='e2e-extra compat asan-unit asan-e2e'
 EXTRA_BESIDE='format shell spelling includes modules limits runner other-systems lint lint-self-test openapi openapi-types licenses alerts chart
     workflow release-scripts web monitoring packages docs'
-EXTRA_BACKGROUND='asan-build model-long sim-long fleet-sim asan-sim asan-fleet-sim tidy cppcheck'
+EXTRA_BACKGROUND='asan-build unit-long fleet-sim asan-sim asan-fleet-sim tidy cppcheck'
 PARTS='languages cluster'
 SLOW='containers kubernetes'
 SLOW_BACKGROUND='fleet-sim-all fuzz install client-only 32-bit'

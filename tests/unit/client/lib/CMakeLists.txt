@@ -9,5 +9,5 @@ baton_test(test_command_event_stream SOURCES test_event_stream.c LINK baton_lib 
 
 # Against an installed copy. Its user has no sanitizer, so neither may it.
 if(CMAKE_BUILD_TYPE STREQUAL "Release" OR CMAKE_BUILD_TYPE STREQUAL "RelWithDebInfo")
-    baton_add_test(test_client_install COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/install.sh ${PROJECT_BINARY_DIR})
+    baton_add_test(test_client_install COMMAND ${CMAKE_CURRENT_SOURCE_DIR}/install.sh ${PROJECT_BINARY_DIR} LABELS long)
 endif()
