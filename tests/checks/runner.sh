@@ -128,7 +128,7 @@ full_scales_loops() {
 
 full_reports_each_step_once() {
     repository/tests/full.sh --list | awk '{ print $1 } END { print "dependencies" }' | sort >listed
-    planted_rounds 2 6 >out && sed -nE 's/^(ok|FAILED) +([a-z0-9-]+).*/\2/p' out | sort | diff - listed
+    planted_rounds 2 6 >out && sed -nE 's/^(ok|FAILED) +([a-z0-9.-]+).*/\2/p' out | sort | diff - listed
 }
 
 # full_stops_its_background SIGNAL
