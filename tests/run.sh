@@ -96,16 +96,16 @@ sanitized_third() {
     tests/e2e/run.sh build/asan/bin/batond --sanitized --part "$third/3"
 }
 
-# A tier is one to three lists of steps that run side by side. Steps that only compute run in the background, at a lower priority
-# than those that mostly wait. The README's tier keeps that priority near normal, so that it also finishes on a busy machine.
+# A tier is one to three lists of steps that run side by side. The background list only computes, and runs at a lower priority,
+# so that it uses the time in which the others wait. The README's tier keeps that priority near normal, to finish on a busy machine too.
 QUICK='build includes modules limits unit-quick e2e-quick'
 DEFAULT='build e2e model sim' # the last unit tests mostly wait, which leaves CPU time for these two
 DEFAULT_BACKGROUND='unit'
 EXTRA_ALONE='cost releases' # a busy CPU would change the counts of cost
-EXTRA='e2e-extra compat asan-unit asan-e2e'
+EXTRA='e2e-extra compat asan-unit asan-e2e asan-sim asan-fleet-sim fleet-sim unit-long'
 EXTRA_BESIDE='format shell spelling includes modules limits runner other-systems lint lint-self-test openapi openapi-types licenses alerts chart
     workflow release-scripts web monitoring packages docs'
-EXTRA_BACKGROUND='asan-build unit-long fleet-sim asan-sim asan-fleet-sim tidy cppcheck'
+EXTRA_BACKGROUND='asan-build cppcheck tidy' # many small jobs, which also fill the CPU that a simulator's last seed leaves idle
 PARTS='languages cluster'
 SLOW='containers kubernetes'
 SLOW_BACKGROUND='fleet-sim-all fuzz install client-only 32-bit'
