@@ -218,6 +218,7 @@ start_background() {
 }
 
 run_background() {
+    unset BATON_TEST_RESULTS # a step that runs tests/run.sh itself must not write into this run's results
     echo "$1" 2>/dev/null >/proc/self/autogroup # Linux shares the CPUs among sessions first
     shift
     trap 'trap - TERM; kill -s TERM 0' TERM

@@ -17,6 +17,7 @@ steps() {
     step ctest - base '' sh -c 'echo "80% tests passed, 1 tests failed out of 5"; echo more; exit 8'
     step skipped - - '' sh -c 'echo needs root; exit 77'
     step late - - 'fails after its tests' sh -c 'echo "1 passed, 0 failed"; exit 1'
+    step isolated - - '' sh -c '! printenv BATON_TEST_RESULTS'
     step mended - - '' test -e mend
     step dependent - mended '' true
 }
@@ -149,6 +150,7 @@ check 'the failed steps are listed at the end' test "$(grep '^failed: ' out)" = 
 check 'a skipped step says why' fresh ends 0 '1 passed, 0 failed, 1 skipped' base skipped
 check 'its reason is shown' grep -x 'skip    skipped: needs root' out
 check 'so is a note' grep -x '        | of the base' out
+check 'a background step does not inherit the results folder' fresh ends 0 '2 passed, 0 failed' isolated base
 check 'a bad exit code counts as a failure' fresh ends 1 '2 passed, 1 failed' base late
 check 'a step fails if the one it needs has failed' fresh ends 1 '1 passed, 2 failed' base mended dependent
 check 'a resumed run repeats only what has not passed' resumes
