@@ -63,7 +63,7 @@ steps() {
     step install install - "builds and installs without presets, with a packager's flags" tests/checks/install.sh
     step client-only client-only build 'the client builds alone, with libcurl 7.76 and with musl' tests/checks/client-only.sh "$batond"
     step 32-bit install build 'the programs compile for a 32-bit target' tests/checks/32-bit.py
-    step asan-build unit - 'the asan preset: AddressSanitizer and UBSan' build asan
+    step asan-build unit - 'the asan preset: AddressSanitizer and UBSan' build_sanitized
     step asan-unit unit asan-build 'fast unit tests of what the simulators do not cover, sanitized' \
         run_ctest asan -LE '^(sim|slow|contract|core|replica|fleet)$'
     step asan-sim unit asan-build 'the simulator, sanitized' run_ctest asan -L '^sim$'
@@ -86,6 +86,14 @@ steps() {
 # 0.1.0 and 0.2.0.
 build_releases() {
     awk '/^[0-9]/ && $1 !~ /^0\.[12]\./ { print $1 }' tests/upgrade/releases | xargs -n 1 tests/upgrade/build.sh
+}
+
+# Only what CI runs with sanitizers. tests/full.sh builds and runs the rest.
+build_sanitized() {
+    folders=$(find tests/unit tests/e2e tests/faults tests/fuzz tests/openapi tests/rules tests/sim -name CMakeLists.txt |
+        grep -vE '/(core|replica|installed)/' | sed 's/CMakeLists.txt$/all/')
+    # shellcheck disable=SC2086 # a list of words
+    build asan batond client/all fleet_sim $folders
 }
 
 # The commit's hash chooses the third, because a shallow clone cannot count commits.

@@ -18,9 +18,11 @@ mkdir -p "$logs" || exit 1
 
 # ---- commands for steps ----
 
-# build PRESET
+# build PRESET [TARGET...]
 build() {
-    cmake --preset "$1" && cmake --build --preset "$1" -j "$jobs" -- -k 0
+    preset=$1
+    shift
+    cmake --preset "$preset" && cmake --build --preset "$preset" -j "$jobs" -- -k 0 "$@"
 }
 
 # run_ctest PRESET OPTION...: one job more than there are CPUs, because some tests mostly wait.
