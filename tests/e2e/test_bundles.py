@@ -6,6 +6,7 @@ import pathlib
 import re
 import socket
 import ssl
+import subprocess
 import time
 
 import harness
@@ -51,6 +52,20 @@ def test_init_keeps_secrets_apart_and_never_overwrites() -> None:
     baton("bundle", "list", ca, code=1, says="damaged")
     (ca / "state.json").unlink()
     baton("init", ca, *nodes, code=1, says="already has a CA")
+
+
+def test_init_warns_if_nobody_will_be_notified() -> None:
+    def run(*options: str) -> tuple[str, str]:
+        directory = str(pathlib.Path(harness.ROOT, unique("cluster")))
+        done = subprocess.run([harness.BATON, "init", directory, "n1=a", *options], capture_output=True, text=True, timeout=60, check=True)
+        return re.sub(r"expire at \S+", "expire", done.stdout.replace(directory, "DIR")), done.stderr.replace(directory, "DIR")
+
+    webhook = pathlib.Path(harness.ROOT, unique("webhook"))
+    webhook.write_text("https://hooks.example/1\n")
+    out, warning = run()
+    check("nobody will be notified" in warning and "baton bundle set-receiver DIR --webhook-file FILE" in warning, warning)
+    equal(run("--notify-command", "logger"), (out, ""), "with a command")
+    equal(run("--webhook-file", str(webhook)), (out, ""), "with a webhook")
 
 
 def test_bad_arguments_leave_nothing() -> None:

@@ -181,6 +181,11 @@ bool authority_init(struct authority *authority)
         return false;
     }
     even_count_warn(authority);
+    if (!has_receiver) {
+        command_complain("warning: the bundles name no receiver, so nobody will be notified when a job fails. To add "
+                         "one, run: baton bundle set-receiver %s --webhook-file FILE (or --notify-command CMD)",
+                         request->directory);
+    }
     authority->advice = authority_format(authority,
                                          "Bundles hold secrets: delete each copy after its setup.\nKeep %s private and "
                                          "backed up: it has the CA's key, which is in no bundle.\n%s",

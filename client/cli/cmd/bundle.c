@@ -105,8 +105,9 @@ int command_init(int argc, char **argv)
         "init",
         "DIR NAME=HOST...",
         "Creates a cluster's CA in DIR, with a bundle for each node, one for job hosts and one for the admin.\n"
-        "HOST may end in :HTTP_PORT[:RAFT_PORT]. An existing CA is never overwritten.",
-        "baton init cluster n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3",
+        "HOST may end in :HTTP_PORT[:RAFT_PORT]. An existing CA is never overwritten.\n"
+        "Without --webhook-file or --notify-command, nobody is notified of problems.",
+        "baton init cluster n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3 --webhook-file slack.url",
         authority_init,
         WITH_RECEIVER | WITH_CERTIFICATE};
     return verb_run(&verb, argc, argv);
