@@ -6214,7 +6214,7 @@ components:
               type: [string, "null"]
               maxLength: 256
             text:
-              description: One sentence for people, without job output.
+              description: An explanation for people, without job output.
               type: string
               maxLength: 1024
             agent: &job_agent

@@ -1,6 +1,7 @@
 """Problems and notes: the lists of GET /status, and certificates. tests/fleet/scenarios/problems.c has the rules that involve time."""
 
 import json
+import re
 
 import ledger
 from harness import Node, check, equal, leader_and_follower, unique, wait_for
@@ -32,6 +33,29 @@ def test_pages_have_each_problem_once() -> None:
     equal([(note["code"], note["hosts"]) for note in first["notes"]], [("timetables_differ", ["db-3"])], "the notes")
     job = node.request("GET", f"/status/{prefix}b").json
     equal((job["problems"], job["notes"], job["next_commands"]), (problems[1:], first["notes"], problems[1]["next"]), "one job")
+
+
+def test_an_expired_lock_names_the_request_that_releases_it() -> None:
+    node, _ = leader_and_follower()
+    plain, planned, rolling, of_agent = (unique(name) for name in ("plain", "planned", "rolling", "of-agent"))
+    for job, lock, fields in (
+        (plain, plain, {}),
+        (planned, planned, {"occurrence": ledger.declare_daily(node, planned)}),
+        (rolling, f"{rolling}@db-1", {"constraints": {"job": rolling}}),
+        (of_agent, of_agent, {"occurrence": ledger.declare_daily(node, of_agent, source="agent.yaml:3")}),
+    ):
+        equal(node.request("PUT", f"/schedules/{job}", {"safety_margin_ms": 0}).status // 100, 2, "a policy for short TTLs")
+        ledger.granted(node.acquire(lock, holder="db-1", ttl_ms=1000, **fields))
+
+    def cause(job: str) -> str:
+        return wait_for(lambda: node.request("GET", f"/status/{job}").json["cause"], f"{job} fails", nodes=[node])["text"]
+
+    for job in (plain, planned, rolling):
+        advised = re.search(r"DELETE (/locks/\S+)", cause(job))
+        check(advised, cause(job))
+        equal(node.request("DELETE", advised[1]).json["code"], "lock_lost", "the late release")
+        equal(node.request("GET", f"/status/{job}").json["state"], "ok", f"{job} after the late release")
+    equal(cause(of_agent), "The last firing lost its lock without a result on db-1.", "an agent releases its locks itself")
 
 
 def test_a_certificate_is_a_note_and_then_a_problem() -> None:

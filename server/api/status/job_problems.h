@@ -15,7 +15,7 @@ struct advice job_advice(const struct job_status *job);
 
 /* ---- jobs.c ---- */
 
-const char *job_describe_cause(const struct job_status *job, struct buffer *text); /* a sentence; returns the code */
+const char *job_describe_cause(const struct job_status *job, struct buffer *text); /* sentences; returns the code */
 void append_duration(struct buffer *text, uint64_t ms);                /* in its two largest units, as in "1h30m" */
 void append_certificate_lapse(struct buffer *text, int64_t expired_s); /* a further sentence; nothing for 0 */
 

@@ -69,6 +69,18 @@ static struct slice halting_host(const struct job_status *job)
     return text_is_visible(host, LIMIT_NAME_BYTES) ? host : job->halt.host;
 }
 
+/* For a client that relies on the TTL alone. A late release still records the outcome. */
+static void describe_release(const struct job_status *job, struct buffer *text)
+{
+    const struct firing_image *record = &job->history.problem.view.record;
+    buffer_printf(text, " An expired lock counts as a failure. When the job has ended, release its lock with");
+    buffer_printf(text, " DELETE /locks/%.*s", SLICE_PRINT(job->id));
+    if (slice_is_present(job->constraints.job)) {
+        buffer_printf(text, "@%.*s", SLICE_PRINT(record->holder));
+    }
+    buffer_printf(text, "?token=%" PRIu64 "&outcome=succeeded (or failed).", record->token);
+}
+
 static void describe_problem(const struct job_status *job, struct buffer *text)
 {
     const struct job_firing *problem = &job->history.problem;
@@ -104,6 +116,9 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
         buffer_printf(text, " (%.*s)", SLICE_PRINT(problem->view.message));
     }
     buffer_printf(text, ".");
+    if (record->reason == FIRING_REASON_HOLDER_LOST && !job->has_agent) {
+        describe_release(job, text);
+    }
 }
 
 /* The placeholder of an invalid crontab has the same in its description. */
