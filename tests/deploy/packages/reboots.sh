@@ -189,7 +189,7 @@ job_is_added() {
     begin_round 2 || return 1
     cron=$(date -u -d '+80 seconds' '+%-M %-H * * *')
     for host in $hosts; do
-        recipe patch.yaml '0 1 * * sun' "$cron" pg_isready shop-ready 'verify_timeout: 20m' 'verify_timeout: 2m' \
+        recipe patch.yaml '0 1 * * sun' "$cron" pg_isready shop-ready 'verify_timeout: 20m' 'verify_timeout: 2m' 'ttl: 30m' 'ttl: 1m' \
             >>"$scratch/$host/etc/baton/agent.yaml" || return 1
         on "$host" 'baton agent --config /etc/baton/agent.yaml --check' || return 1
     done
