@@ -220,6 +220,10 @@ say "   $result"
 
 start_node "$first"
 wait_healthy "$first"
+# The race's jobs would crowd out the agents' five in the dashboard and in baton status.
+while read -r schedule _; do
+    client schedule rm "$schedule" --purge >/dev/null || fail "$schedule could not be deleted"
+done <"$home/ran"
 say "6. $first has restarted and is healthy. Each job ran exactly once. The cluster stays up; try it:"
 cat <<END
    curl -s $n1/health; echo
