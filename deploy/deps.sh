@@ -94,10 +94,13 @@ add_backports() {
 
 release=$([ ! -r /etc/os-release ] || { . /etc/os-release && printf '%s %s' "${ID:-}" "${VERSION_CODENAME:-${VERSION_ID:-}}"; })
 unsupported() {
+    mount="-v '$(cd "$(dirname "$0")/.." && pwd):/baton:z' -w /baton"
     fail "this script installs packages only on Debian 12 and 13, and this system is '${release:-unknown}'. Nothing was changed.
-To run baton here, use the release archive baton-VERSION-linux-ARCH.tar.gz, which needs no build: see docs/operations/install.md.
+To run baton here, use the release archive baton-VERSION-linux-ARCH.tar.gz: see docs/operations/install.md.
+Docker or Podman builds it into build/archive:
+  docker run --rm $mount debian:13 deploy/archive.sh
 To run the quickstart or the tests, use a Debian container, and repeat the command in it:
-  docker run --rm -it -v '$(cd "$(dirname "$0")/.." && pwd):/baton' -w /baton debian:13
+  docker run --rm -it $mount debian:13
 To build here, install libraft $raft_version and the equivalents of these packages, and follow \"Build from source\" on that page:
   $(printf '%s' "$*" | tr -s ' \n' ' ')"
 }

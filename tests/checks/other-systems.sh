@@ -1,6 +1,6 @@
 #!/bin/sh
-# On other systems than Debian 12 and 13, the quickstart and the test command say what to do instead, and change nothing. A mount
-# namespace gives each system its /etc/os-release, and its package tools are mocks. Ends with a line `N passed, N failed`.
+# On other systems than Debian 12 and 13, the quickstart, archive.sh and the test command say what to do instead, and change nothing. A
+# mount namespace gives each system its /etc/os-release, and its package tools are mocks. Ends with a line `N passed, N failed`.
 # shellcheck disable=SC2016 # expanded by other shells
 set -u
 root=$(cd "$(dirname "$0")/../.." && pwd)
@@ -21,12 +21,12 @@ advises() {
     printf 'ID=%s\nVERSION_ID=%s\n' "$1" "$2" >"$mine/os-release"
     ! unshare -rm sh -c 'mount --bind "$0/os-release" /etc/os-release && PATH=$0/bin exec "$1"' "$mine" "$3" >"$mine/output" 2>&1 &&
         cat "$mine/output" && [ ! -e "$mine/calls" ] || return 1
-    for text in "'$1 $2'" 'linux-ARCH.tar.gz' 'docker run' libjansson-dev; do
+    for text in "'$1 $2'" 'linux-ARCH.tar.gz' 'debian:13 deploy/archive.sh' 'docker run --rm -it' libjansson-dev; do
         grep -qF "$text" "$mine/output" || return 1
     done
 }
 
-for command in deploy/quickstart.sh tests/run.sh; do
+for command in deploy/quickstart.sh deploy/archive.sh tests/run.sh; do
     rm -f "$mine/bin/dpkg-query"
     check "$command on RHEL" advises rhel 9.4 "$command"
     ln -s /bin/false "$mine/bin/dpkg-query"
