@@ -47,6 +47,7 @@ steps() {
     step ldap packages build "the archive's programs with slapd, and with the CAs and time zones of other distributions" tests/e2e/ldap.sh
     step mail packages build 'mail through Exim and Postfix, sudo and a backup, as jobs of the sandboxed agent' tests/deploy/packages/mail.sh
     step archive packages build 'the archive in an empty root, and its RPMs in Debian 11' tests/deploy/archive/run.sh
+    step archive-container containers - 'the archive, built in a Debian container' tests/deploy/containers/run.sh --archive
     step archive-setup packages - 'setup from the archive, and its upgrade, on Debian 11 under systemd' tests/deploy/packages/setup.sh
     step arm64 release release "a cluster of that release's amd64 and arm64 archives, the foreign one under qemu" tests/deploy/arm64/run.sh
     step reboots packages build 'three hosts under systemd are patched and rebooted in turn, with failures' tests/deploy/packages/reboots.sh

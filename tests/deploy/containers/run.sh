@@ -1,9 +1,10 @@
 #!/bin/sh
-# Builds the image of deploy/Dockerfile and runs deploy/compose.yaml with it: real containers, a race, a killed node, one that is
+# Builds the image of deploy/Dockerfile, and runs the recipe for three hosts and deploy/compose.yaml with it: a race, a killed node, one that is
 # cut off, restarts. Ends with a line `N passed, N failed`, and with 0 when none failed.
 #
 #   tests/deploy/containers/run.sh [SCRIPT]    SCRIPT: another test for the image, in place of cluster.sh; called as that one is
 #   tests/deploy/containers/run.sh --build     only builds
+#   tests/deploy/containers/run.sh --archive   builds the release archive in a container, in place of the image: archive.sh
 #
 # For other tests and deploy/release.sh, it leaves in build/containers: image.tar, labelled with $REVISION; the image's static baton
 # and NOTICES; and image-sources.txt, which names the source of each Debian package in the image.
@@ -20,10 +21,11 @@ root=$(cd "$here/../../.." && pwd)
 . "$root/deploy/target.sh"
 work=$root/build/containers
 image=localhost/baton
+from=docker.io/library/$(sed -n 's/^FROM \(.*\) AS runtime$/\1/p' "$root/deploy/Dockerfile")
 runtime=localhost/baton-runtime$cross
 transient=/run/baton-containers # short, because sockets are in it
 KEPT_MIB=4096       # older layers of the build's cache are dropped beyond this
-DEADLINE_SECONDS=${DEADLINE_SECONDS:-540} # the build included
+DEADLINE_SECONDS=${DEADLINE_SECONDS:-900} # the build included
 
 fail() {
     printf 'FAILED %s\n0 passed, 1 failed\n' "$*"
@@ -36,8 +38,11 @@ fail() {
 }
 
 if [ "${1:-}" != --inside ]; then
-    script=--build
-    [ "${1:-}" = --build ] || script=$(realpath "${1:-$here/cluster.sh}")
+    case ${1:-} in
+    --build) script=$1 ;;
+    --archive) script=$1 DEADLINE_SECONDS=$((DEADLINE_SECONDS * 2)) ;;
+    *) script=$(realpath "${1:-$here/cluster.sh}") ;;
+    esac
     [ -z "$cross" ] || [ "$script" = --build ] || fail "an image for $arch can only be built here: use --build"
     mkdir -p "$transient"
     exec timeout -k 5 "$DEADLINE_SECONDS" \
@@ -121,7 +126,6 @@ docker() {
 build() {
     # What another run left that was killed.
     podman pod rm --all --force --time 0 && podman rm --all --force --time 0 && podman volume prune --force && buildah rm --all || return 1
-    from=docker.io/library/$(sed -n 's/^FROM \(.*\) AS runtime$/\1/p' "$root/deploy/Dockerfile")
     podman image exists "$from" || base "$from" || return 1
     [ "$script" = --build ] || monitor || return 1
     [ -z "$cross" ] || foreign_runtime "$runtime" || return 1
@@ -142,6 +146,10 @@ export_image() {
 
 if [ -d "$work/storage" ] && [ "$(du -sm "$work/storage" 2>/dev/null | cut -f 1)" -gt "$KEPT_MIB" ]; then
     rm -rf "$work/storage"
+fi
+if [ "$script" = --archive ]; then
+    podman image exists "$from" || base "$from" >"$work/build.log" 2>&1 || fail "Debian's image is made ($work/build.log)"
+    exec "$here/archive.sh" "$from" "$transient/test"
 fi
 build >"$work/build.log" 2>&1 </dev/null || {
     tail -n 40 "$work/build.log"
