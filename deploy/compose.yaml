@@ -7,8 +7,8 @@
 #
 # The key is what the nodes know each other by. It belongs to user 7420, whom they run as, is open to nobody else, and stays
 # out of the repository and the image; CLUSTER_KEY_FILE in the environment names another place for it. `down` keeps the
-# nodes' data, which are in the volumes n1, n2 and n3; `down -v` deletes them. Over three hosts, run one node on each:
-# `batond --help` shows its flags. compose.notify.yaml adds a service that runs `baton notify`.
+# nodes' data, which are in the volumes n1, n2 and n3; `down -v` deletes them. For three hosts, see that page.
+# compose.notify.yaml adds a service that runs `baton notify`.
 
 name: baton
 

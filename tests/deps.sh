@@ -49,7 +49,7 @@ packages() {
             patchelf openssl "$(packages harness)"
         ;;
     image) for_root buildah podman runc netavark iptables mmdebstrap ca-certificates ;;
-    containers) for_root "$(packages image)" catatonit podman-compose aardvark-dns iproute2 prometheus "$(packages harness)" ;;
+    containers) for_root "$(packages image)" catatonit podman-compose aardvark-dns iproute2 procps prometheus "$(packages harness)" ;;
     release) echo git python3-venv qemu-user-static "$(packages packages)" "$(packages image)" "$(packages node)" ;;
     kubernetes) for_root runc iptables iproute2 openssl curl git procps python3 ;; # the rest: tests/deploy/kubernetes/tools.sh
     docs) for_root sqlite3 systemd procps "$(packages python)" "$(packages e2e)" ;;

@@ -1,5 +1,6 @@
 #!/bin/sh
-# The part of run.sh that happens in a network of its own: the image's properties, its static baton, then the cluster of compose.yaml.
+# The part of run.sh that happens in a network of its own: the image's properties, its static baton, the recipe for three hosts,
+# then the cluster of compose.yaml.
 #
 #   cluster.sh IMAGE FOLDER    FOLDER: for what the test itself writes, on the tmpfs of run.sh
 set -u
@@ -327,6 +328,7 @@ check 'one node runs read-only without capabilities' one_node_runs_read_only
 check 'a port that is a flag is healthy' port_may_be_a_flag
 check 'it serves nobody unasked' refuses_to_serve_everybody_unasked
 . "$root/tests/deploy/containers/static.sh"
+. "$root/tests/deploy/containers/production.sh"
 check 'compose brings three healthy nodes up' cluster_comes_up
 for node in $nodes; do
     check "$node runs confined" is_confined "$node"
