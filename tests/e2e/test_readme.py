@@ -1,15 +1,17 @@
 """The README's shell function `once`, when something goes wrong. tests/docs runs the README's own example of it."""
 
 import http.server
+import os
 import pathlib
 import re
+import signal
 import socket
 import subprocess
 import threading
 import time
 
 import marks
-from harness import check, equal, leader_and_follower, unique, wait_for
+from harness import Cluster, check, equal, leader_and_follower, unique, wait_for
 from ledger import DAY_S
 from runs import environment
 
@@ -22,8 +24,8 @@ def start(port: int, job: str, script: str, shell: str = "sh", limit: str = "55m
     """The shell prints the function's exit code, which also shows that the function has not ended the shell."""
     function = re.findall(r"^once\(\) \($.*?^\)$", README.read_text(), re.MULTILINE | re.DOTALL)[0]
     function = function.replace(":7420/", f":{port}/").replace(" 55m ", f" {limit} ")
-    command = [shell, "-c", f'{function}\nonce "$@"; echo "exit $?"', shell, job, "sh", "-c", script]
-    return subprocess.Popen(command, env=environment(variables), stdout=subprocess.PIPE, stderr=subprocess.DEVNULL, text=True)
+    command = [shell, "-c", f'{function}\ntrap : INT TERM HUP; once "$@"; echo "exit $?"', shell, job, "sh", "-c", script]
+    return subprocess.Popen(command, env=environment(variables), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, start_new_session=True)
 
 
 def output(process: subprocess.Popen[str]) -> str:
@@ -47,6 +49,30 @@ def test_a_job_that_fails_or_overruns_is_released_as_failed() -> None:
         equal(output(start(node.http_port, job, script, limit=limit)), "exit 1\n", script)
         status = node.request("GET", f"/status/{job}").json
         equal((status["state"], status["running"]), ("failing", False), script)
+
+
+def test_a_signal_stops_the_job_and_releases_the_lock() -> None:
+    _, node = leader_and_follower()
+    for shell, number in (("sh", signal.SIGINT), ("bash", signal.SIGINT), ("sh", signal.SIGTERM), ("bash", signal.SIGHUP)):
+        job = unique("report")
+        process = start(node.http_port, job, "echo started; sleep 600; echo survived", shell)
+        equal(process.stdout.readline(), "started\n", "the job's first line")
+        os.killpg(process.pid, number)
+        equal(output(process), "exit 1\n", f"{shell} after {number.name}")
+        status = node.request("GET", f"/status/{job}").json
+        equal((status["state"], status["running"]), ("failing", False), f"{shell} after {number.name}")
+
+
+def test_a_release_that_fails_can_be_repeated() -> None:
+    with Cluster(1).start() as cluster:
+        node = cluster.nodes[0]
+        printed, errors = start(node.http_port, "report", f"kill -KILL {node.process.pid}").communicate(timeout=120)
+        equal(printed, "exit 0\n", errors)
+        node.kill()
+        node.start().wait_ready()
+        (path,) = re.findall(r"^repeat: DELETE http://[^/]*(.*)$", errors, re.MULTILINE)
+        equal(node.request("DELETE", path).status, 200, "the repeated release")
+        equal(node.request("GET", "/status/report").json["state"], "ok", "the state")
 
 
 def test_nothing_runs_without_a_grant() -> None:
