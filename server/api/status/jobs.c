@@ -79,6 +79,7 @@ static void describe_release(const struct job_status *job, struct buffer *text)
         buffer_printf(text, "@%.*s", SLICE_PRINT(record->holder));
     }
     buffer_printf(text, "?token=%" PRIu64 "&outcome=succeeded (or failed).", record->token);
+    buffer_printf(text, " A late release gets lock_lost, but its outcome is recorded.");
 }
 
 static void describe_problem(const struct job_status *job, struct buffer *text)
