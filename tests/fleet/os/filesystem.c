@@ -27,6 +27,13 @@ static bool is_program_path(const char *path)
     return strncmp(path, OS_PROGRAMS, strlen(OS_PROGRAMS)) == 0;
 }
 
+/* Simulated processes run as root, so the files belong to root, whoever runs the tests. */
+static int give_to_root(int result, struct stat *status)
+{
+    status->st_uid = 0;
+    return result;
+}
+
 int os_stat(const char *path, struct stat *status)
 {
     const struct os_process *process;
@@ -39,7 +46,7 @@ int os_stat(const char *path, struct stat *status)
         *status = (struct stat){.st_mode = S_IFDIR | 0555};
         return process != NULL && rest[0] == 0 ? 0 : fail_as_missing();
     }
-    return stat(path, status);
+    return give_to_root(stat(path, status), status);
 }
 
 int os_access(const char *path, int mode)
@@ -51,7 +58,7 @@ int os_access(const char *path, int mode)
 int os_fstat(int fd, struct stat *status)
 {
     *status = (struct stat){.st_mode = fd <= STDERR_FILENO ? S_IFREG : S_IFSOCK};
-    return fd < SIMULATED_FDS ? 0 : fstat(fd, status);
+    return fd < SIMULATED_FDS ? 0 : give_to_root(fstat(fd, status), status);
 }
 
 FILE *os_fopen(const char *path, const char *mode)
