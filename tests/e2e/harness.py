@@ -6,6 +6,7 @@ known here and is gone when the run ends, however it ends.
 
 import atexit
 import concurrent.futures
+import contextlib
 import http.client
 import json
 import os
@@ -701,10 +702,11 @@ def kill_everything():
             except ProcessLookupError:
                 pass
             process.wait(10)
-        # A killed process that used libfaketime leaves these behind.
+        # A killed process that used libfaketime leaves these behind. So may another user's that had the same number.
         for name in (f"faketime_shm_{process.pid}", f"sem.faketime_sem_{process.pid}"):
             if not os.path.exists(f"/proc/{process.pid}") and os.path.exists(f"/dev/shm/{name}"):
-                os.unlink(f"/dev/shm/{name}")
+                with contextlib.suppress(PermissionError):
+                    os.unlink(f"/dev/shm/{name}")
 
 
 def left_behind():
