@@ -1,6 +1,6 @@
 pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka>=1.1)
 
-# Tests that need more than about 5 s of CPU. They get the label `slow`, start first, and are left out of `tests/run.sh quick`.
+# Tests that need more than about 5 s of CPU. They get the label `slow`, start first, and run in `tests/run.sh extra`.
 set(SLOW_TESTS contract_fixed contract_rules_3 replica_snapshot sim_fixed sim_fixed_short test_time_cron test_base_time test_client_install
                test_codec_frame test_core_capacity test_storage_crash test_storage_damage)
 

@@ -31,12 +31,12 @@ steps() {
     step unit-quick unit build 'the ctest tests without the label slow' run_ctest release -LE '^(slow|long)$'
     step e2e-quick ordinary build 'end-to-end smoke tests' tests/e2e/run.sh "$batond" --quick
 
-    step unit unit build 'unit tests' run_ctest release -LE '^(contract|sim|long)$'
+    step unit unit build 'unit tests and scenarios' run_ctest release -LE '^(contract|sim|slow|long)$'
     step model unit build 'the lock table against a reference model, briefly' run_ctest release -L '^contract$' -LE '^long$'
     step sim unit build 'simulated clusters under faults, briefly' run_ctest release -L '^sim$' -LE '^long$'
     step e2e ordinary build 'the ordinary end-to-end tests of real processes' tests/e2e/run.sh "$batond" --ordinary --unseen "$unseen"
 
-    step unit-long unit build 'the long runs of model and simulator, and the installed libbaton' run_ctest release -L '^long$'
+    step unit-long unit build 'the slow unit tests, and the long runs of model and simulator' run_ctest release -L '^(slow|long)$'
     step releases releases build 'builds the released versions that tests run' build_releases
     step e2e-extra compat releases 'the other end-to-end tests, clusters under faults, libbaton, ThemisDB, Python, Node and Go' \
         tests/e2e/run.sh "$batond" --extra --unseen "$unseen"
