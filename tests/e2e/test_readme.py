@@ -1,6 +1,7 @@
 """The README's shell function `once`, when something goes wrong. tests/docs runs the README's own example of it."""
 
 import http.server
+import itertools
 import os
 import pathlib
 import re
@@ -18,13 +19,15 @@ from runs import environment
 MARKS = (marks.unsanitized, marks.together)
 README = pathlib.Path(__file__).resolve().parents[2] / "README.md"
 SKIPPED, UNAVAILABLE = 75, 125
+# Each parent pauses after a fork, so the job prints its first line before the shell or `timeout` has run another instruction.
+SLOW_FORKS = ("strace", "-DD", "-f", "-o", os.devnull, "-e", "trace=clone", "-e", "inject=clone:delay_exit=100ms")
 
 
-def start(port: int, job: str, script: str, shell: str = "sh", limit: str = "55m", **variables: str) -> subprocess.Popen[str]:
+def start(port: int, job: str, script: str, shell: str = "sh", limit: str = "55m", wrapper: tuple[str, ...] = (), **variables: str) -> subprocess.Popen[str]:
     """The shell prints the function's exit code, which also shows that the function has not ended the shell."""
     function = re.findall(r"^once\(\) \($.*?^\)$", README.read_text(), re.MULTILINE | re.DOTALL)[0]
     function = function.replace(":7420/", f":{port}/").replace(" 55m ", f" {limit} ")
-    command = [shell, "-c", f'{function}\ntrap : INT TERM HUP; once "$@"; echo "exit $?"', shell, job, "sh", "-c", script]
+    command = [*wrapper, shell, "-c", f'{function}\ntrap : INT TERM HUP; once "$@"; echo "exit $?"', shell, job, "sh", "-c", script]
     return subprocess.Popen(command, env=environment(variables), stdout=subprocess.PIPE, stderr=subprocess.PIPE, text=True, start_new_session=True)
 
 
@@ -53,9 +56,10 @@ def test_a_job_that_fails_or_overruns_is_released_as_failed() -> None:
 
 def test_a_signal_stops_the_job_and_releases_the_lock() -> None:
     _, node = leader_and_follower()
-    for shell, number in (("sh", signal.SIGINT), ("bash", signal.SIGINT), ("sh", signal.SIGTERM), ("bash", signal.SIGHUP)):
+    signals = (("sh", signal.SIGINT), ("bash", signal.SIGINT), ("sh", signal.SIGTERM), ("bash", signal.SIGHUP))
+    for (shell, number), wrapper in itertools.product(signals, ((), SLOW_FORKS)):
         job = unique("report")
-        process = start(node.http_port, job, "echo started; sleep 600; echo survived", shell)
+        process = start(node.http_port, job, "echo started; sleep 600; echo survived", shell, wrapper=wrapper)
         equal(process.stdout.readline(), "started\n", "the job's first line")
         os.killpg(process.pid, number)
         equal(output(process), "exit 1\n", f"{shell} after {number.name}")
