@@ -15,6 +15,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -199,15 +200,18 @@ public final class Guard {
     static int run(List<String> command, Held held) throws IOException, InterruptedException {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put("BATON_TOKEN", "" + held.token); // let what it writes to refuse a smaller one
-        Process process = builder.start();
+        // The hook comes before the start, so that no signal leaves the command unguarded.
+        CompletableFuture<Process> started = new CompletableFuture<>();
         Runtime.getRuntime().addShutdownHook(new Thread(() -> { // SIGHUP, SIGINT and SIGTERM
-            end(process, false);
+            started.thenAccept(running -> end(running, false));
             try {
                 new CountDownLatch(1).await(PATIENCE_MS + GRACE_MS, TimeUnit.MILLISECONDS); // main() halts before
             } catch (InterruptedException over) {
                 // then it is
             }
         }));
+        Process process = builder.start();
+        started.complete(process);
         while (!process.waitFor(100, TimeUnit.MILLISECONDS)) {
             if (nowMs() >= held.stopAt) {
                 end(process, false);

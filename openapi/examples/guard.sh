@@ -86,6 +86,9 @@ renew() {
 watch() {
     code=
     while kill -0 "$job" 2>/dev/null; do
+        if [ -n "$signalled" ] && kill -s TERM -- "-$job" 2>/dev/null; then
+            signalled=
+        fi
         now=$(now_ms)
         if [ "$now" -ge "$stop_at" ]; then
             code=76
@@ -132,9 +135,10 @@ token=$(number token)
 count
 
 export BATON_TOKEN="$token" # let what the command writes to refuse a smaller one
+signalled=
+trap signalled=yes HUP INT TERM # before the start, so that no signal leaves the command unguarded
 setsid "$@" &
 job=$!
-trap 'kill -s TERM -- "-$job"' HUP INT TERM
 watch
 
 case $code in
