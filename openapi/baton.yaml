@@ -3456,6 +3456,11 @@ components:
                 version: 0.6.0
                 uptime_ms: 86400000
                 reasons: ["member_unreachable: n3 can't be reached from this node: check that it is running."]
+                details:
+                  - code: member_unreachable
+                    text: "n3 can't be reached from this node: check that it is running."
+                    name: n3
+                    note: false
     HealthUnavailable:
       description: >-
         The node can't serve (`application/json`), or is too overloaded to report its health (`application/problem+json`).
@@ -3481,6 +3486,11 @@ components:
                 version: 0.6.0
                 uptime_ms: 86400000
                 reasons: ["no_leader: No leader is known. Start the other nodes, or look why they can't be reached."]
+                details:
+                  - code: no_leader
+                    text: No leader is known. Start the other nodes, or look why they can't be reached.
+                    name: null
+                    note: false
         application/problem+json:
           schema: {$ref: "#/components/schemas/Overloaded"}
           examples:
@@ -7744,6 +7754,29 @@ components:
           type: array
           maxItems: 128
           items: {type: string, maxLength: 4096}
+        details:
+          description: Each of `reasons` and then each of `notes`, as fields. Only nodes before 0.7.0 leave it out.
+          type: array
+          maxItems: 256
+          items:
+            type: object
+            additionalProperties: false
+            required: [code, text, name, note]
+            properties:
+              code:
+                description: One of the codes that `reasons` lists.
+                type: string
+                maxLength: 64
+              text:
+                description: The sentence, for people. Its wording may change.
+                type: string
+                maxLength: 4096
+              name:
+                description: The node that it is about; null for the whole cluster.
+                $ref: "#/components/schemas/HealthServing/properties/leader"
+              note:
+                description: Whether it is one of `notes`, which do not degrade the node.
+                type: boolean
     HealthUnavailable:
       description: The health of a node that can't serve.
       type: object
@@ -7766,6 +7799,7 @@ components:
         uptime_ms: {$ref: "#/components/schemas/HealthServing/properties/uptime_ms"}
         certificate_expires_at: {$ref: "#/components/schemas/HealthServing/properties/certificate_expires_at"}
         reasons: {$ref: "#/components/schemas/HealthServing/properties/reasons"}
+        details: {$ref: "#/components/schemas/HealthServing/properties/details"}
     Live:
       type: object
       additionalProperties: false

@@ -314,7 +314,8 @@ void api_render_unknown(const struct api_request *request, struct slice idempote
 struct api_reason {
     const char *code; /* "no_leader", "catching_up", … */
     const char *text; /* a sentence for people, with what to do where there is something to do */
-};                    /* rendered as one string, "CODE: TEXT" */
+    const char *node; /* that it is about; NULL: the whole cluster */
+};
 
 struct api_health {
     bool serving;       /* 200, else 503 */

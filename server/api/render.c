@@ -326,6 +326,18 @@ static void put_reasons(struct json_writer *json, const char *key, const struct 
     buffer_close(&text);
 }
 
+static void put_details(struct json_writer *json, const struct api_reason *reasons, size_t n, bool is_note)
+{
+    for (size_t i = 0; i < n; i++) {
+        json_begin(json, NULL, '{');
+        json_put_word(json, "code", reasons[i].code);
+        json_put_text(json, "text", slice_of(reasons[i].text));
+        json_put_text_or_null(json, "name", slice_of(reasons[i].node));
+        json_put_flag(json, "note", is_note);
+        json_end(json, '}');
+    }
+}
+
 void api_render_health(const struct api_health *health, struct api_answer *answer)
 {
     struct json_writer json = answer_begin(answer, health->serving ? 200 : 503);
@@ -346,9 +358,14 @@ void api_render_health(const struct api_health *health, struct api_answer *answe
     json_put_instant_or_null(&json, "certificate_expires_at", health->certificate_expiry_s > 0,
                              health->certificate_expiry_s * 1000);
     put_reasons(&json, "reasons", health->reasons, health->n_reasons);
-    if (health->serving && health->n_notes > 0) {
-        put_reasons(&json, "notes", health->notes, health->n_notes);
+    size_t n_notes = health->serving ? health->n_notes : 0;
+    if (n_notes > 0) {
+        put_reasons(&json, "notes", health->notes, n_notes);
     }
+    json_begin(&json, "details", '[');
+    put_details(&json, health->reasons, health->n_reasons, false);
+    put_details(&json, health->notes, n_notes, true);
+    json_end(&json, ']');
     answer_end(&json);
     answer->retry_after_s = health->serving ? 0 : 1;
 }

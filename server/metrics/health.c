@@ -188,7 +188,7 @@ void health_render(const struct health_facts *facts, struct api_answer *answer)
     size_t n_notes = 0;
     for (const struct health_reason *reason = reasons.list; reason < reasons.list + reasons.n; reason++) {
         *(reason->is_note ? &notes[n_notes++] : &shown[n_shown++]) =
-            (struct api_reason){.code = reason->code, .text = reason->text};
+            (struct api_reason){.code = reason->code, .text = reason->text, .node = reason->node};
     }
     const char *members[LIMIT_MEMBERS];
     CHECK(status->n_members <= LIMIT_MEMBERS);

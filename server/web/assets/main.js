@@ -96,10 +96,8 @@ async function loadProblems() {
 async function loadCluster() {
     const { health, cluster: { nodes } } = await cluster.load();
     setText(place("node"), `${health.node} · ${health.version}`);
-    const reasons = health.reasons.map((reason) => {
-        const [code] = reason.split(": ", 1);
-        return { code, text: reason.slice(code.length + 2) };
-    });
+    // Behind a load balancer, a node before 0.7.0 may respond.
+    const reasons = health.details?.filter(({ note }) => !note) ?? health.reasons.map((text) => ({ text }));
     attention.know({ reasons, others: linked(nodes, health.node) });
 }
 

@@ -321,8 +321,9 @@ static void health_is_200_or_503(void **state)
 {
     (void)state;
     static const char *const members[] = {"n1", "n2", "n3"};
-    static const struct api_reason reasons[] = {{"no_leader", "No leader is known: look at \"raft\"."},
-                                                {"disk_reserve", "Free some space."}};
+    static const struct api_reason reasons[] = {{"no_leader", "No leader is known: look at \"raft\".", NULL},
+                                                {"disk_reserve", "Free some space.", "n1"}};
+    static const struct api_reason note = {"certificate_expiring", "Soon.", "n1"};
     struct api_health health = {.serving = true,
                                 .status = "ok",
                                 .node = "n1",
@@ -334,7 +335,9 @@ static void health_is_200_or_503(void **state)
                                 .members = members,
                                 .n_members = 3,
                                 .version = "0.1.0",
-                                .uptime_ms = 1234};
+                                .uptime_ms = 1234,
+                                .notes = &note,
+                                .n_notes = 1};
     struct api_answer answer;
     api_answer_init(&answer);
     api_render_health(&health, &answer);
@@ -342,7 +345,8 @@ static void health_is_200_or_503(void **state)
         &answer, 200, "application/json",
         "{\"status\":\"ok\",\"node\":\"n1\",\"role\":\"leader\",\"leader\":\"n1\",\"term\":4,\"commit_index\":10,"
         "\"applied_index\":9,\"members\":[\"n1\",\"n2\",\"n3\"],\"version\":\"0.1.0\",\"uptime_ms\":1234,"
-        "\"certificate_expires_at\":null,\"reasons\":[]}");
+        "\"certificate_expires_at\":null,\"reasons\":[],\"notes\":[\"certificate_expiring: Soon.\"],"
+        "\"details\":[{\"code\":\"certificate_expiring\",\"text\":\"Soon.\",\"name\":\"n1\",\"note\":true}]}");
     assert_int_equal(answer.retry_after_s, 0);
     health.certificate_expiry_s = 1800000000;
     health.serving = false;
@@ -357,7 +361,9 @@ static void health_is_200_or_503(void **state)
         "{\"status\":\"unavailable\",\"node\":\"n1\",\"role\":\"leader\",\"leader\":null,\"term\":4,"
         "\"commit_index\":10,\"applied_index\":9,\"members\":[],\"version\":\"0.1.0\",\"uptime_ms\":1234,"
         "\"certificate_expires_at\":\"2027-01-15T08:00:00.000Z\","
-        "\"reasons\":[\"no_leader: No leader is known: look at \\\"raft\\\".\",\"disk_reserve: Free some space.\"]}");
+        "\"reasons\":[\"no_leader: No leader is known: look at \\\"raft\\\".\",\"disk_reserve: Free some space.\"],"
+        "\"details\":[{\"code\":\"no_leader\",\"text\":\"No leader is known: look at \\\"raft\\\".\",\"name\":null,"
+        "\"note\":false},{\"code\":\"disk_reserve\",\"text\":\"Free some space.\",\"name\":\"n1\",\"note\":false}]}");
     assert_int_equal(answer.retry_after_s, 1);
     api_render_live(&answer);
     assert_slice(buffer_slice(&answer.body), "{\"status\":\"ok\"}");

@@ -1,0 +1,29 @@
+#include "lib/legacy_text.h"
+
+#include <stdbool.h>
+#include <string.h>
+
+/* Each line is "CODE: TEXT". */
+static void details_append(json_t *details, const json_t *lines, bool is_note)
+{
+    for (size_t i = 0; i < json_array_size(lines); i++) {
+        const char *line = json_string_value(json_array_get(lines, i));
+        const char *colon = line != NULL ? strstr(line, ": ") : NULL;
+        if (colon != NULL) {
+            (void)json_array_append_new(details, json_pack("{s:s%, s:s, s:b}", "code", line, (size_t)(colon - line),
+                                                           "text", colon + 2, "note", is_note));
+        }
+    }
+}
+
+json_t *legacy_health_details(const json_t *health)
+{
+    json_t *details = json_object_get(health, "details");
+    if (json_is_array(details)) {
+        return json_incref(details);
+    }
+    details = json_array();
+    details_append(details, json_object_get(health, "reasons"), false);
+    details_append(details, json_object_get(health, "notes"), true);
+    return details;
+}

@@ -1,0 +1,39 @@
+/* A field is taken where there is one, and the sentence of an older node where there is none. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "lib/legacy_text.h"
+
+/* Takes both references. */
+static void assert_details(json_t *health, json_t *expected)
+{
+    json_t *details = legacy_health_details(health);
+    json_decref(health);
+    assert_true(json_equal(details, expected));
+    json_decref(details);
+    json_decref(expected);
+}
+
+static void test_health_details(void **state)
+{
+    (void)state;
+    json_t *details = json_pack("[{s:s, s:s, s:n, s:b}]", "code", "no_leader", "text", "None.", "name", "note", 0);
+    assert_details(json_pack("{s:[s], s:O}", "reasons", "other: words", "details", details), details);
+    assert_details(json_pack("{s:[s, s, i], s:[s]}", "reasons", "disk_low: Low: free some.", "no code", 7, "notes",
+                             "certificate_expiring: Soon."),
+                   json_pack("[{s:s, s:s, s:b}, {s:s, s:s, s:b}]", "code", "disk_low", "text", "Low: free some.",
+                             "note", 0, "code", "certificate_expiring", "text", "Soon.", "note", 1));
+    assert_details(NULL, json_array());
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_health_details),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
