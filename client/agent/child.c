@@ -84,10 +84,11 @@ static void handle_exit(struct agent *agent, struct pending *pending, const json
     pending->has_yielded = json_is_true(json_object_get(event, "has_yielded"));
     pending->child.is_unreported = json_is_true(json_object_get(event, "is_unreported"));
     if (handover_read_decline(event, &pending->child.decline)) {
-        pending->child.farewell = FIRING_DECLINED;
+        pending->child.last_event = FIRING_DECLINED;
         return;
     }
-    pending->child.farewell = json_is_true(json_object_get(event, "hands_back")) ? FIRING_HANDED_BACK : FIRING_FINISHED;
+    pending->child.last_event =
+        json_is_true(json_object_get(event, "hands_back")) ? FIRING_HANDED_BACK : FIRING_FINISHED;
     /* The agent knows better why a firing was drained or came too late. */
     if (skip->skip != SKIP_OTHER && skip->skip != SKIP_WINDOW_OVER) {
         firing_record_refusal(agent, pending, skip);
@@ -214,7 +215,7 @@ enum firing_event child_end(struct agent *agent, struct pending *pending, int wa
         return FIRING_FINISHED;
     }
     enum firing_event event =
-        child->farewell != FIRING_NOTHING ? child->farewell : handle_crash(agent, pending, wait_status);
+        child->last_event != FIRING_NOTHING ? child->last_event : handle_crash(agent, pending, wait_status);
     bool is_unstarted = child->attempt.has_run ? child->attempt.run == RUN_ABANDONED : pending->job_state->cannot_start;
     if (event == FIRING_FINISHED && is_unstarted) {
         pending->could_not_start = true;

@@ -19,17 +19,17 @@ enum child_stop { CHILD_LEFT_ALONE, CHILD_AWAITED /* beyond the bound, which was
 
 /* One `baton run` process. */
 struct child {
-    pid_t pid;                  /* 0: there is none */
-    int channel;                /* -1: closed */
-    struct pending *next;       /* of all that have a process */
-    uint64_t launched_ms;       /* CLOCK_BOOTTIME */
-    bool is_confirming;         /* its grant */
-    bool is_resumed;            /* it was started for a stored turn */
-    bool has_stored_turn;       /* which outlives it, until the attempt ends */
-    bool is_unreported;         /* its success, as far as the agent knows */
-    struct outcome attempt;     /* since its start; `has_run` once it has ended */
-    enum firing_event farewell; /* what its last event says; FIRING_NOTHING: that has not come */
-    struct decline decline;     /* with FIRING_DECLINED: of the check under the grant */
+    pid_t pid;                    /* 0: there is none */
+    int channel;                  /* -1: closed */
+    struct pending *next;         /* of all that have a process */
+    uint64_t launched_ms;         /* CLOCK_BOOTTIME */
+    bool is_confirming;           /* its grant */
+    bool is_resumed;              /* it was started for a stored turn */
+    bool has_stored_turn;         /* which outlives it, until the attempt ends */
+    bool is_unreported;           /* its success, as far as the agent knows */
+    struct outcome attempt;       /* since its start; `has_run` once it has ended */
+    enum firing_event last_event; /* what it reported before its exit; FIRING_NOTHING: that has not come */
+    struct decline decline;       /* with FIRING_DECLINED: of the check under the grant */
     enum child_stop stop;
 };
 

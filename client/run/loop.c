@@ -13,7 +13,7 @@ enum { CONFIRM_PATIENCE_MS = 1000 };
 struct loop {
     struct run *run;
     struct ask ask;
-    struct baton_result setback; /* the last refusal or outage since the last grant; BATON_OK: none */
+    struct baton_result last_refusal; /* or outage, since the last grant; BATON_OK: none */
     bool has_waited;
 };
 
@@ -29,11 +29,11 @@ static void announce(struct loop *loop, const struct baton_result *result, bool 
 {
     struct run *run = loop->run;
     bool is_outage = result->status == BATON_UNAVAILABLE;
-    bool is_new = result->status != loop->setback.status ||
-                  (!is_outage && (strcmp(result->code, loop->setback.code) != 0 ||
-                                  strcmp(result->blocked_by, loop->setback.blocked_by) != 0 ||
-                                  strcmp(result->holder, loop->setback.holder) != 0));
-    loop->setback = *result;
+    bool is_new = result->status != loop->last_refusal.status ||
+                  (!is_outage && (strcmp(result->code, loop->last_refusal.code) != 0 ||
+                                  strcmp(result->blocked_by, loop->last_refusal.blocked_by) != 0 ||
+                                  strcmp(result->holder, loop->last_refusal.holder) != 0));
+    loop->last_refusal = *result;
     if (is_new || !goes_on) {
         run_progress_refused(run, result, goes_on);
     }
@@ -48,10 +48,10 @@ static void announce(struct loop *loop, const struct baton_result *result, bool 
     }
 }
 
-static void report_setback(struct loop *loop, const struct firing_response *response)
+static void report_refusal(struct loop *loop, const struct firing_response *response)
 {
     struct run *run = loop->run;
-    bool is_first = loop->setback.status == BATON_OK && !run->has_attempted;
+    bool is_first = loop->last_refusal.status == BATON_OK && !run->has_attempted;
     announce(loop, response->result, !run->firing.is_settled);
     if (response->result->status != BATON_UNAVAILABLE) {
         loop->has_waited = loop->has_waited || !run->firing.is_settled;
@@ -81,7 +81,7 @@ static struct firing_response respond_to_request(struct loop *loop, enum baton_s
     if (status != BATON_OK) {
         return respond_refused(loop);
     }
-    loop->setback = (struct baton_result){0};
+    loop->last_refusal = (struct baton_result){0};
     const char *granted = baton_lock_occurrence(run->grant.lock);
     bool is_named_by_service = run->options.occurrence == NULL || strcmp(run->options.occurrence, BATON_FIRING) == 0;
     if (granted != NULL && is_named_by_service && (!firing->rules.has_timetable || run->naming.awaits_trigger)) {
@@ -175,8 +175,8 @@ static void conclude_stopped(struct loop *loop)
     struct run *run = loop->run;
     struct run_report *report = &run->report;
     int number = run->control.stop_signal;
-    if (loop->setback.status != BATON_OK) {
-        run_refuse(run, &loop->setback);
+    if (loop->last_refusal.status != BATON_OK) {
+        run_refuse(run, &loop->last_refusal);
     } else if (number != 0) {
         report->outcome = "abandoned";
         (void)snprintf(report->text, sizeof report->text, "signal %d arrived before it was started", number);
@@ -195,7 +195,7 @@ static void conclude_stopped(struct loop *loop)
 static void conclude_refused(struct loop *loop)
 {
     struct run *run = loop->run;
-    const struct baton_result *result = &loop->setback;
+    const struct baton_result *result = &loop->last_refusal;
     if (!run->firing.is_settled) { /* the window ended during a pause */
         announce(loop, result, false);
     }
@@ -229,9 +229,9 @@ static void conclude(struct loop *loop)
     }
     if (!run->firing.is_settled && control_is_stopping(&run->control)) {
         conclude_stopped(loop);
-    } else if (run->decline.reason != DECLINE_NONE && !refusal_is_rejection(&loop->setback)) {
+    } else if (run->decline.reason != DECLINE_NONE && !refusal_is_rejection(&loop->last_refusal)) {
         run_decline(run);
-    } else if (loop->setback.status == BATON_OK) {
+    } else if (loop->last_refusal.status == BATON_OK) {
         run_miss_window(run);
     } else {
         conclude_refused(loop);
@@ -291,7 +291,7 @@ void run_loop(struct run *run)
             ask_drop_key(&loop.ask);
         }
         if (response.result != NULL && !decision.is_silent) {
-            report_setback(&loop, &response);
+            report_refusal(&loop, &response);
         }
         if (run->firing.state == FIRING_DONE || run->firing.state == FIRING_RETURNING) {
             break;

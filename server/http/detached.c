@@ -95,7 +95,7 @@ bool connection_leave_idle(struct connection *connection)
     }
     if (watch_silent(connection)) {
         connection_move(connection, CONNECTION_IDLE);
-    } else { /* it ends, as one between requests always may; MHD's farewell frees it */
+    } else { /* it ends, as one between requests always may; it is freed when MHD reports it closed */
         (void)close(connection->fd);
         connection->hands = CONNECTION_WITH_MHD;
         connection_move(connection, CONNECTION_BUSY);

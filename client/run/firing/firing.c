@@ -12,7 +12,7 @@
 #define FOREVER UINT64_MAX
 
 enum {
-    PAUSE_FIRST_MS = 250, /* doubled with each setback */
+    PAUSE_FIRST_MS = 250, /* doubled with each backoff */
     PAUSE_DOUBLINGS = 5,
     UNUSED_GRANTS_MAX = 3, /* in a row, unless it stands by */
     POLLING_MS = 10000,    /* most jobs end sooner, and their standbys then need no connection of their own */
@@ -273,7 +273,7 @@ static void handle_refusal(const struct step *step, const struct firing_response
     } else if (is_frozen && (step->rules->is_member || turn_until_ms(step, response) != 0)) {
         plan_obstacle_poll(step);
     } else if (is_frozen || firing->queues) {
-        back_off(step, firing->setbacks++, firing->standby_until_ms);
+        back_off(step, firing->backoffs++, firing->standby_until_ms);
     }
     firing->queues = !polls && !is_frozen;
 }
@@ -376,7 +376,7 @@ static bool retry_grant(struct step *step)
         if (!is_persistent(step->rules)) {
             return false;
         }
-        back_off(step, firing->setbacks++, FOREVER);
+        back_off(step, firing->backoffs++, FOREVER);
     }
     step->decision.is_silent = true;
     return true;
@@ -415,7 +415,7 @@ static void handle_response(struct step *step, const struct firing_response *res
     } else if (is_key_spent(step->rules, response) && retry_grant(step)) {
         step->decision.needs_new_key = true;
     } else if (step->rules->asks_in_batches && refusal_kind_of(result) == REFUSAL_UNAVAILABLE) {
-        back_off(step, step->firing->setbacks++, FOREVER);
+        back_off(step, step->firing->backoffs++, FOREVER);
     } else {
         handle_refusal(step, response);
     }
@@ -429,7 +429,7 @@ static void handle_failure(const struct step *step, const struct firing_response
     struct firing *firing = step->firing;
     const struct firing_rules *rules = step->rules;
     reset_standby(firing);
-    firing->setbacks = firing->unused_grants = 0;
+    firing->backoffs = firing->unused_grants = 0;
     firing->is_settled = response->attempts_left == 0 || !rules->stands_by;
     if (rules->is_member) { /* the service enforces the retry delay */
         return;
@@ -608,7 +608,7 @@ static void record_result(struct step *step, const struct firing_response *respo
         return;
     case FIRING_ERROR:
         reset_standby(firing);
-        back_off(step, firing->setbacks++, FOREVER);
+        back_off(step, firing->backoffs++, FOREVER);
         return;
     case FIRING_CANNOT_START:
         reset_standby(firing);
