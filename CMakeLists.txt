@@ -166,7 +166,7 @@ if(BATON_CLIENT_ONLY)
     return()
 endif()
 
-foreach(room base core codec cron storage peer replica http api web sys auth config events metrics service tools batond)
+foreach(room base core codec cron storage peer replica problems http api web sys auth config events metrics service tools batond)
     add_subdirectory(server/${room})
 endforeach()
 

@@ -25,14 +25,11 @@ baton_room(api
         renewals.c
         route.c
         status/actions.c
-        status/advice.c
-        status/commands.c
-        status/job_problems.c
         status/jobs.c
-        status/problem_list.c
+        status/problems.c
         status/rounds.c
         text/names.c
         text/suggest.c
         text/whole_numbers.c
         value.c
-    LINK baton_base baton_core PkgConfig::JANSSON)
+    LINK baton_problems baton_base baton_core PkgConfig::JANSSON)

@@ -34,3 +34,16 @@ bool host_is_ip(const char *host)
     uint8_t address[16];
     return inet_pton(AF_INET, host, address) == 1 || inet_pton(AF_INET6, host, address) == 1;
 }
+
+bool text_is_visible(struct slice text, size_t max)
+{
+    if (text.len == 0 || text.len > max) {
+        return false;
+    }
+    for (size_t i = 0; i < text.len; i++) {
+        if (text.base[i] <= ' ' || text.base[i] >= 0x7f) {
+            return false;
+        }
+    }
+    return true;
+}

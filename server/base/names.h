@@ -18,4 +18,7 @@ bool node_name_is_valid(struct slice name);
 /* True for an IPv4 or IPv6 address without brackets. */
 bool host_is_ip(const char *host);
 
+/* 1 to `max` bytes of printable ASCII without spaces. */
+bool text_is_visible(struct slice text, size_t max);
+
 #endif

@@ -8,7 +8,7 @@
 #include <strings.h>
 #include <time.h>
 
-#include "metrics/health.h"
+#include "problems/node.h"
 
 enum { NAME_BYTES = 256 };
 

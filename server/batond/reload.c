@@ -8,7 +8,7 @@
 #include "base/file.h"
 #include "batond/certificate_check.h"
 #include "batond/daemon.h"
-#include "metrics/health.h"
+#include "problems/node.h"
 
 enum {
     POLL_MS = 1000,

@@ -2,7 +2,6 @@ baton_room(metrics
     SOURCES
         fleet_metrics.c
         fleetlock_stats.c
-        health.c
         metrics.c
         prometheus_text.c
         schedule_metrics.c

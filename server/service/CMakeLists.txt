@@ -12,7 +12,7 @@ baton_room(service
         hosts.c
         orphan_release.c
         portion.c
-        problems.c
+        problem_search.c
         read.c
         renew_batch.c
         request.c

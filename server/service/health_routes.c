@@ -1,6 +1,6 @@
 /* What this node answers by itself, also while it starts or stops: how it is. */
 #include "base/check.h"
-#include "metrics/health.h"
+#include "problems/node.h"
 #include "service/response.h"
 #include "service/routes.h"
 #include "service/service_private.h"
@@ -39,6 +39,51 @@ int64_t service_certificate_lapse_s(const struct service *service, int64_t wall_
         }
     }
     return service->lapse.from_s < wall_s && wall_s <= service->lapse.until_s ? service->lapse.from_s : 0;
+}
+
+/* 200 if this node can serve, else 503. */
+static void health_render(const struct health_facts *facts, struct api_answer *answer)
+{
+    static const struct replica_status closed = {.role = REPLICA_STARTING};
+    const struct replica_status *status = facts->status == NULL ? &closed : facts->status;
+    struct health_reasons reasons = {0};
+    health_collect(facts, &reasons);
+    bool serving = !reasons.is_blocked && status->ready;
+    struct api_reason shown[HEALTH_REASONS];
+    struct api_reason notes[HEALTH_REASONS];
+    size_t n_shown = 0;
+    size_t n_notes = 0;
+    for (const struct health_reason *reason = reasons.list; reason < reasons.list + reasons.n; reason++) {
+        *(reason->is_note ? &notes[n_notes++] : &shown[n_shown++]) =
+            (struct api_reason){.code = reason->code, .text = reason->text, .node = reason->node};
+    }
+    const char *members[LIMIT_MEMBERS];
+    CHECK(status->n_members <= LIMIT_MEMBERS);
+    for (size_t i = 0; i < status->n_members; i++) {
+        members[i] = status->members[i].name;
+    }
+    struct api_health health = {
+        .serving = serving,
+        .status = !serving      ? "unavailable"
+                  : n_shown > 0 ? "degraded"
+                                : "ok",
+        .node = facts->node,
+        .role = replica_role_name(status->role),
+        .leader = status->leader,
+        .term = status->term,
+        .commit_index = status->commit_index,
+        .applied_index = status->applied_index,
+        .members = members,
+        .n_members = status->n_members,
+        .version = BATON_VERSION,
+        .uptime_ms = facts->uptime_ms,
+        .certificate_expiry_s = facts->certificate_expiry_s,
+        .reasons = shown,
+        .n_reasons = n_shown,
+        .notes = notes,
+        .n_notes = n_notes,
+    };
+    api_render_health(&health, answer);
 }
 
 static void show_health(const struct request *request, struct api_answer *answer)

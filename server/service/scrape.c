@@ -9,7 +9,7 @@
 #include "base/check.h"
 #include "core/model/feature_version.h"
 #include "metrics/schedule_metrics.h"
-#include "service/problems.h"
+#include "service/problem_search.h"
 #include "service/response.h"
 #include "service/routes.h"
 #include "service/service_private.h"

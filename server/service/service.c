@@ -12,7 +12,7 @@
 #include "auth/csrf.h"
 #include "base/check.h"
 #include "core/model/feature_version.h"
-#include "metrics/health.h"
+#include "problems/node.h"
 #include "service/acquire_batch.h"
 #include "service/authorize.h"
 #include "service/orphan_release.h"

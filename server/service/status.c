@@ -4,10 +4,10 @@
 
 #include <stdlib.h>
 
-#include "api/status/job_problems.h"
 #include "api/status/rounds.h"
 #include "cron/definition.h"
-#include "service/problems.h"
+#include "problems/job.h"
+#include "service/problem_search.h"
 #include "service/response.h"
 #include "service/routes.h"
 #include "service/service_private.h"

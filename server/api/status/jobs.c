@@ -1,238 +1,12 @@
 #include "api/status/jobs.h"
-#include "api/status/actions.h"
-
-#include <inttypes.h>
 
 #include "api/render.h"
-#include "api/status/job_problems.h"
+#include "api/status/actions.h"
+#include "api/status/problems.h"
 #include "api/status/rounds.h"
-#include "api/text/names.h"
-#include "core/model/instant.h"
+#include "problems/job.h"
 
-/* ---- causes ---- */
-
-static const char *problem_code(const struct job_firing *problem)
-{
-    return problem->has_expired ? "expired" : firing_reason_name(problem->view.record.reason);
-}
-
-static const char *const reason_phrases[FIRING_REASONS] = {
-    [FIRING_REASON_NONE] = "was missed, and is being run late",
-    [FIRING_REASON_EXIT_CODE] = "failed",
-    [FIRING_REASON_HOLDER_LOST] = "lost its lock without a result",
-    [FIRING_REASON_REVOKED] = "was revoked",
-    [FIRING_REASON_INTERRUPTED] = "was interrupted",
-    [FIRING_REASON_MAX_RUNTIME] = "was stopped at its maximum runtime",
-    [FIRING_REASON_NOBODY_ASKED] = "was missed because no host asked for it",
-    [FIRING_REASON_PREVIOUS_RUNNING] = "was missed because the previous run had not ended",
-    [FIRING_REASON_FROZEN] = "was missed because the job was paused",
-    [FIRING_REASON_GROUP_FULL] = "was missed because its group had no free slot",
-    [FIRING_REASON_COOLING_DOWN] = "was missed because the job was cooling down",
-    [FIRING_REASON_COULD_NOT_START] = "could not start",
-    [FIRING_REASON_SERVICE_DOWN] = "was missed because the service was down",
-    [FIRING_REASON_DRAINED] = "was missed because only drained hosts asked for it",
-    [FIRING_REASON_HALTED] = "was missed because the job was halted",
-    [FIRING_REASON_DECLINED] = "was missed because its condition was not met",
-    [FIRING_REASON_SKIPPED] = "was skipped",
-    [FIRING_REASON_HOSTS_BUSY] = "was missed because its hosts were at their limit of jobs",
-    [FIRING_REASON_DEPENDENCY] = "was missed because a job that it runs after had not succeeded",
-    [FIRING_REASON_CANCELLED] = "was stopped by an admin before it started",
-    [FIRING_REASON_STOPPED] = "was stopped by an admin",
-    [FIRING_REASON_UNVERIFIED] = "was not verified",
-    [FIRING_REASON_STAGE] = "was missed because an earlier stage had not finished",
-    [FIRING_REASON_REBOOTING] = "was missed because its host was rebooting",
-};
-
-/* Where a host of a rolling job needs other words. */
-static const char *const member_phrases[FIRING_REASONS] = {
-    [FIRING_REASON_NOBODY_ASKED] = "was missed because that host did not ask for it",
-    [FIRING_REASON_GROUP_FULL] = "was missed because the window closed before its turn",
-    [FIRING_REASON_HOSTS_BUSY] = "was missed because that host was at its limit of jobs",
-    [FIRING_REASON_REBOOTING] = "was missed because that host was rebooting",
-};
-
-/* The host whose halt made the job miss its last firing; absent: none, or unknown. Once the halt has ended, only the message of
- * the refusal names it. */
-static struct slice halting_host(const struct job_status *job)
-{
-    const struct firing_view *problem = &job->history.problem.view;
-    const struct slice words = slice_of("halted by ");
-    if (!job_missed_for(job, FIRING_REASON_HALTED)) {
-        return slice_of(NULL);
-    }
-    if (!slice_begins(problem->message, words)) {
-        return job->halt.host;
-    }
-    struct slice host = {.base = problem->message.base + words.len, .len = problem->message.len - words.len};
-    const uint8_t *comma = memchr(host.base, ',', host.len);
-    host.len = comma != NULL ? (size_t)(comma - host.base) : host.len;
-    return text_is_visible(host, LIMIT_NAME_BYTES) ? host : job->halt.host;
-}
-
-/* For a client that relies on the TTL alone. A late release still records the outcome. */
-static void describe_release(const struct job_status *job, struct buffer *text)
-{
-    const struct firing_image *record = &job->history.problem.view.record;
-    buffer_printf(text, " An expired lock counts as a failure. When the job has ended, release its lock with");
-    buffer_printf(text, " DELETE /locks/%.*s", SLICE_PRINT(job->id));
-    if (slice_is_present(job->constraints.job)) {
-        buffer_printf(text, "@%.*s", SLICE_PRINT(record->holder));
-    }
-    buffer_printf(text, "?token=%" PRIu64 "&outcome=succeeded (or failed).", record->token);
-    buffer_printf(text, " A late release gets lock_lost, but its outcome is recorded.");
-}
-
-static void describe_problem(const struct job_status *job, struct buffer *text)
-{
-    const struct job_firing *problem = &job->history.problem;
-    const struct firing_image *record = &problem->view.record;
-    const struct slice culprit = halting_host(job);
-    const char *lead = job->cause.kind == CAUSE_HALT && job->is_halted ? "The job is halted because " : "";
-    if (problem->is_unreturned) {
-        buffer_printf(text, "%s%.*s did not return from its reboot in time.", lead, SLICE_PRINT(record->holder));
-        return;
-    }
-    const char *subject = lead[0] != 0                    ? "a run"
-                          : job->cause.kind == CAUSE_HALT ? "A run"
-                          : problem->is_run               ? "The last run"
-                                                          : "The last firing";
-    buffer_printf(text, "%s", lead);
-    bool lacks_stage = firing_lacks_stage(&problem->view);
-    const char *phrase = !lacks_stage                   ? reason_phrases[record->reason]
-                         : record->state == FIRING_OPEN ? "cannot start because its stage command fails"
-                                                        : "was missed because its stage command failed";
-    if (slice_is_present(job->constraints.job) && !firing_reason_is_failure(record->reason)) {
-        phrase = member_phrases[record->reason] != NULL ? member_phrases[record->reason] : phrase;
-        buffer_printf(text, "%s on %.*s %s", subject, SLICE_PRINT(record->holder), phrase);
-    } else if (slice_is_present(record->holder) && record->reason != FIRING_REASON_NONE) {
-        buffer_printf(text, "%s %s on %.*s", subject, phrase, SLICE_PRINT(record->holder));
-    } else {
-        buffer_printf(text, "%s %s", subject, phrase);
-    }
-    if (record->has_exit_code && record->reason == FIRING_REASON_EXIT_CODE) {
-        buffer_printf(text, " with exit code %d", (int)record->exit_code);
-    } else if (slice_is_present(culprit)) {
-        buffer_printf(text, " by %.*s", SLICE_PRINT(culprit));
-    } else if (record->reason == FIRING_REASON_DEPENDENCY && slice_is_present(problem->view.message)) {
-        buffer_printf(text, " (%.*s)", SLICE_PRINT(problem->view.message));
-    }
-    buffer_printf(text, ".");
-    if (record->reason == FIRING_REASON_HOLDER_LOST && !job->has_agent) {
-        describe_release(job, text);
-    }
-}
-
-/* The placeholder of an invalid crontab has the same in its description. */
-static void describe_obstacle(const struct job_status *job, struct buffer *text)
-{
-    const struct slice message = job->cause.message;
-    const struct slice known = job->info.description;
-    bool is_known = known.len > 0 && known.len <= message.len &&
-                    memcmp(message.base + message.len - known.len, known.base, known.len) == 0;
-    if (message.len > 0 && !is_known) {
-        buffer_printf(text, " On %.*s: %.*s.", SLICE_PRINT(job->cause.holder), SLICE_PRINT(message));
-    }
-}
-
-void append_duration(struct buffer *text, uint64_t ms)
-{
-    static const struct {
-        uint64_t ms;
-        const char *name;
-    } units[] = {{86400000, "d"}, {3600000, "h"}, {60000, "m"}, {1000, "s"}, {1, "ms"}};
-    size_t i = 0;
-    while (units[i].ms > 1 && ms < units[i].ms) {
-        i++;
-    }
-    buffer_printf(text, "%" PRIu64 "%s", ms / units[i].ms, units[i].name);
-    if (units[i].ms > 1000 && ms % units[i].ms >= units[i + 1].ms) {
-        buffer_printf(text, "%" PRIu64 "%s", ms % units[i].ms / units[i + 1].ms, units[i + 1].name);
-    }
-}
-
-static void describe_overdue(const struct job_status *job, struct buffer *text)
-{
-    const struct job_cause *cause = &job->cause;
-    buffer_printf(text, "No run has succeeded ");
-    if (slice_is_present(cause->holder)) {
-        buffer_printf(text, "on %.*s ", SLICE_PRINT(cause->holder));
-    }
-    if (cause->n_others > 0) {
-        buffer_printf(text, "and %zu more ", cause->n_others);
-    }
-    buffer_printf(text, "within ");
-    append_duration(text, cause->expected_ms);
-    buffer_printf(text, slice_is_present(job->freeze.scope) ? ". It is paused." : ".");
-}
-
-static const char *describe_cause(const struct job_status *job, struct buffer *text)
-{
-    const struct job_cause *cause = &job->cause;
-    switch (cause->kind) {
-    case CAUSE_FROZEN:
-        buffer_printf(text, "Paused by %.*s, with a freeze of %.*s.", SLICE_PRINT(job->freeze.actor),
-                      SLICE_PRINT(job->freeze.scope));
-        return "frozen";
-    case CAUSE_NO_HOST:
-        buffer_printf(text, "No host that has this job is up and undrained.");
-        return "no_host";
-    case CAUSE_HOST_DOWN:
-        buffer_printf(text, "It holds its lock on %.*s, whose agent is down.", SLICE_PRINT(cause->holder));
-        return "host_down";
-    case CAUSE_MEMBER_DOWN:
-        buffer_printf(text, "Its agent on %.*s %s%s.", SLICE_PRINT(cause->holder),
-                      cause->agent == AGENT_STOPPED ? "has stopped" : "is down",
-                      job->constraints.halts && job->is_halted ? ", so the other hosts are halted" : "");
-        return "host_down";
-    case CAUSE_OVERRUN:
-        buffer_printf(text, "It is still running on %.*s, far beyond its %s of ", SLICE_PRINT(cause->holder),
-                      cause->is_estimate ? "estimate" : "longest recent success");
-        append_duration(text, cause->expected_ms);
-        buffer_printf(text, ".");
-        return "overrun";
-    case CAUSE_OVERDUE:
-        if (cause->expected_ms == 0) {
-            buffer_printf(text, "Its only firing was missed because the job was paused.");
-            return firing_reason_name(FIRING_REASON_FROZEN);
-        }
-        describe_overdue(job, text);
-        return "overdue";
-    case CAUSE_CANNOT_START:
-        if (slice_is_present(job->constraints.job)) {
-            buffer_printf(text, "%.*s cannot start it, and will miss its next firing.", SLICE_PRINT(cause->holder));
-        } else {
-            buffer_printf(text, "No available host can start it%s.",
-                          job->next_s != 0 ? ", so its next firing will be missed" : "");
-        }
-        describe_obstacle(job, text);
-        return firing_reason_name(FIRING_REASON_COULD_NOT_START);
-    case CAUSE_HALT:
-    case CAUSE_LAST_PROBLEM:
-    case CAUSE_NONE:
-        break;
-    }
-    describe_problem(job, text);
-    return problem_code(&job->history.problem);
-}
-
-void append_certificate_lapse(struct buffer *text, int64_t expired_s)
-{
-    char instant[INSTANT_TEXT_BYTES];
-    if (expired_s != 0) {
-        instant_render(expired_s, instant);
-        buffer_printf(text, " A certificate of the service expired at %s, so hosts could not connect.", instant);
-    }
-}
-
-const char *job_describe_cause(const struct job_status *job, struct buffer *text)
-{
-    const char *code = describe_cause(job, text);
-    if (job->cause.is_revoked) {
-        buffer_printf(text, " The lock is revoked, and ends when that host releases it or at its deadline.");
-    }
-    append_certificate_lapse(text, job->cause.certificate_expired_s);
-    return code;
-}
+/* ---- a job ---- */
 
 static void put_agent_unless_up(struct json_writer *json, enum agent_state state)
 {
@@ -250,8 +24,7 @@ static void put_cause(struct json_writer *json, const struct job_status *job)
     struct buffer text = {0};
     json_begin(json, "cause", '{');
     json_put_word(json, "code", job_describe_cause(job, &text));
-    json_put_text_or_null(json, "holder",
-                          job_missed_for(job, FIRING_REASON_HALTED) ? halting_host(job) : job->cause.holder);
+    json_put_text_or_null(json, "holder", job_cause_host(job));
     json_put_text(json, "text", buffer_slice(&text));
     put_agent_unless_up(json, job_missed_for(job, FIRING_REASON_HALTED) ? AGENT_UP : job->cause.agent);
     if (job->cause.ancestors.count > 0) {
@@ -263,8 +36,6 @@ static void put_cause(struct json_writer *json, const struct job_status *job)
     json_end(json, '}');
     buffer_close(&text);
 }
-
-/* ---- a job ---- */
 
 static void put_exit_code(struct json_writer *json, const struct firing_image *record)
 {
@@ -288,7 +59,7 @@ static void put_last_problem(struct json_writer *json, const struct job_status *
     json_begin(json, "last_problem", '{');
     json_put_instant(json, "at", history->problem_wall_ms);
     json_put_word(json, "state", firing_state_name(record->state));
-    json_put_word(json, "reason", problem_code(problem));
+    json_put_word(json, "reason", job_firing_code(problem));
     json_put_text_or_null(json, "occurrence", problem->is_run ? problem->occurrence : firing_name(record, name));
     json_put_instant_or_null(json, "planned_at", !problem->is_run, record->planned_s * 1000);
     json_put_text_or_null(json, "holder", record->holder);

@@ -3,8 +3,8 @@
 #define BATON_API_STATUS_JOBS_H
 
 #include "api/api.h"
-#include "api/status/problem_list.h"
 #include "core/status.h"
+#include "problems/problem.h"
 
 struct api_job_detail {
     struct job_firing recent[STATUS_RECENT];

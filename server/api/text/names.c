@@ -23,19 +23,6 @@ bool scope_is_valid(struct slice scope)
     return scope.len == 0 || schedule_id_is_valid(scope);
 }
 
-bool text_is_visible(struct slice text, size_t max)
-{
-    if (text.len == 0 || text.len > max) {
-        return false;
-    }
-    for (size_t i = 0; i < text.len; i++) {
-        if (text.base[i] <= ' ' || text.base[i] >= 0x7f) {
-            return false;
-        }
-    }
-    return true;
-}
-
 bool host_is_valid(struct slice name)
 {
     return text_is_visible(name, LIMIT_NAME_BYTES);

@@ -3,6 +3,7 @@
 #define BATON_API_TEXT_NAMES_H
 
 #include "base/limits.h"
+#include "base/names.h"
 #include "base/slice.h"
 
 #define NAME_FORM "1 to 256 bytes of A-Z a-z 0-9 . _ : @ ~ -, and begins with a letter or a digit."
@@ -14,8 +15,6 @@ bool schedule_id_is_valid(struct slice name);
 bool scope_is_valid(struct slice scope);
 /* As the beginning of one: 0 to LIMIT_NAME_BYTES of its alphabet. */
 bool prefix_is_valid(struct slice prefix);
-/* 1 to `max` bytes of printable ASCII without spaces. */
-bool text_is_visible(struct slice text, size_t max);
 /* As a holder. */
 bool host_is_valid(struct slice name);
 /* Decimal digits without a sign or leading zeros, 1 to `max`. */

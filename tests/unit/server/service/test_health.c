@@ -9,7 +9,7 @@
 #include <cmocka.h>
 
 #include "base/limits.h"
-#include "metrics/health.h"
+#include "problems/node.h"
 #include "service_rig.h"
 
 struct wanted {

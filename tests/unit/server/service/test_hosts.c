@@ -10,7 +10,7 @@
 
 #include "base/limits.h"
 #include "core/model/feature_version.h"
-#include "metrics/health.h"
+#include "problems/node.h"
 #include "service_rig.h"
 
 static struct rig rig;

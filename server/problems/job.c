@@ -1,6 +1,7 @@
-#include "api/status/job_problems.h"
+#include "problems/job.h"
 
 #include "core/model/instant.h"
+#include "problems/text.h"
 
 static void problem_set_root(struct problem *problem, enum problem_kind kind, struct slice name)
 {
@@ -39,15 +40,21 @@ void job_add_problem(const struct job_status *job, struct problem_list *list)
     if ((JOB_STATE_BIT(job->state) & JOB_STATES_PROBLEM) == 0) {
         return;
     }
-    struct problem *problem = problem_list_add(list, PROBLEM_OF_JOB, job->id, "");
-    problem->code = job_describe_cause(job, &problem->text);
+    struct buffer text = {0};
+    struct problem *problem = problem_list_add(list, PROBLEM_OF_JOB, job->id, job_describe_cause(job, &text));
+    problem->text = text;
     problem->since_wall_ms = job->since_wall_ms;
     problem->is_acknowledged = job->ack != NULL;
     if (job->ack != NULL) {
         buffer_append_slice(&problem->ack_causes, job->ack->causes);
     }
     problem->advice = job_advice(job);
-    lines_add(&problem->hosts, job->cause.kind == CAUSE_NO_HOST ? job->absent_host.name : job->cause.holder);
+    if (job->cause.kind == CAUSE_NO_HOST) {
+        problem_set_host(problem, job->absent_host.name);
+    } else { /* the two differ if another host has halted this one */
+        buffer_append_slice(&problem->host, job_cause_host(job));
+        problem_add_affected_host(problem, job->cause.holder);
+    }
     if (job_missed_for(job, FIRING_REASON_SERVICE_DOWN)) {
         problem_set_root(problem, PROBLEM_OF_JOB, find_outage(list));
     } else {
@@ -66,7 +73,7 @@ static void note_conflicts(const struct job_status *job, struct problem_list *li
                   job->n_conflicts > 0 ? "The timetable or a constraint" : "The job's definition");
     for (; n_named < STATUS_NAMED && slice_is_present(job->notes.differing[n_named]); n_named++) {
         buffer_printf(&note->text, "%s%.*s", n_named > 0 ? ", " : "", SLICE_PRINT(job->notes.differing[n_named]));
-        lines_add(&note->hosts, job->notes.differing[n_named]);
+        problem_add_affected_host(note, job->notes.differing[n_named]);
     }
     if (job->notes.n_differing > n_named) {
         buffer_printf(&note->text, "%s%zu more", n_named > 0 ? " and " : "", job->notes.n_differing - n_named);
@@ -92,7 +99,7 @@ static void note_slow_run(const struct job_status *job, struct problem_list *lis
     buffer_printf(&note->text, " instead of the usual ");
     append_duration(&note->text, run->usual_ms);
     buffer_printf(&note->text, ".");
-    lines_add(&note->hosts, name_copy_get(&run->holder));
+    problem_set_host(note, name_copy_get(&run->holder));
     advice_add(&note->advice, "history", job->id);
 }
 

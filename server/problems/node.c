@@ -1,4 +1,4 @@
-#include "metrics/health.h"
+#include "problems/node.h"
 
 #include <inttypes.h>
 #include <stdarg.h>
@@ -173,48 +173,4 @@ void health_collect(const struct health_facts *facts, struct health_reasons *rea
     }
     reasons_collect_files(facts, reasons);
     reasons_collect_certificates(facts, reasons);
-}
-
-void health_render(const struct health_facts *facts, struct api_answer *answer)
-{
-    static const struct replica_status closed = {.role = REPLICA_STARTING};
-    const struct replica_status *status = facts->status == NULL ? &closed : facts->status;
-    struct health_reasons reasons = {0};
-    health_collect(facts, &reasons);
-    bool serving = !reasons.is_blocked && status->ready;
-    struct api_reason shown[HEALTH_REASONS];
-    struct api_reason notes[HEALTH_REASONS];
-    size_t n_shown = 0;
-    size_t n_notes = 0;
-    for (const struct health_reason *reason = reasons.list; reason < reasons.list + reasons.n; reason++) {
-        *(reason->is_note ? &notes[n_notes++] : &shown[n_shown++]) =
-            (struct api_reason){.code = reason->code, .text = reason->text, .node = reason->node};
-    }
-    const char *members[LIMIT_MEMBERS];
-    CHECK(status->n_members <= LIMIT_MEMBERS);
-    for (size_t i = 0; i < status->n_members; i++) {
-        members[i] = status->members[i].name;
-    }
-    struct api_health health = {
-        .serving = serving,
-        .status = !serving      ? "unavailable"
-                  : n_shown > 0 ? "degraded"
-                                : "ok",
-        .node = facts->node,
-        .role = replica_role_name(status->role),
-        .leader = status->leader,
-        .term = status->term,
-        .commit_index = status->commit_index,
-        .applied_index = status->applied_index,
-        .members = members,
-        .n_members = status->n_members,
-        .version = BATON_VERSION,
-        .uptime_ms = facts->uptime_ms,
-        .certificate_expiry_s = facts->certificate_expiry_s,
-        .reasons = shown,
-        .n_reasons = n_shown,
-        .notes = notes,
-        .n_notes = n_notes,
-    };
-    api_render_health(&health, answer);
 }

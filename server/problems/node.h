@@ -1,11 +1,10 @@
-/* health: what GET /health says, from the replica's status and the loop's pace. */
-#ifndef BATON_METRICS_HEALTH_H
-#define BATON_METRICS_HEALTH_H
+/* node: the problems and notes that only a node itself can know: its health. */
+#ifndef BATON_PROBLEMS_NODE_H
+#define BATON_PROBLEMS_NODE_H
 
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "api/api.h"
 #include "base/slice.h"
 #include "replica/replica.h"
 
@@ -53,8 +52,5 @@ struct health_reasons {
     bool is_blocked; /* the node can't serve */
 };
 void health_collect(const struct health_facts *facts, struct health_reasons *reasons); /* into an empty list */
-
-/* 200 when this node can serve, else 503, with every reason why not, and what else isn't as it should be. */
-void health_render(const struct health_facts *facts, struct api_answer *answer);
 
 #endif

@@ -1,10 +1,10 @@
-/* problems: the problems and notes that are not those of one job: of the cluster, of hosts and of pauses. */
-#ifndef BATON_SERVICE_PROBLEMS_H
-#define BATON_SERVICE_PROBLEMS_H
+/* problem_search: walks through the hosts, nodes, notifiers and pauses that a client may see, and has server/problems check each. */
+#ifndef BATON_SERVICE_PROBLEM_SEARCH_H
+#define BATON_SERVICE_PROBLEM_SEARCH_H
 
-#include "api/status/problem_list.h"
 #include "auth/scoped_jobs.h"
 #include "core/rounds.h"
+#include "problems/problem.h"
 
 struct service;
 

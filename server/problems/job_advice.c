@@ -3,8 +3,8 @@
 #include <inttypes.h>
 #include <stdio.h>
 
-#include "api/status/job_problems.h"
 #include "core/model/instant.h"
+#include "problems/job.h"
 
 #define NONE slice_of(NULL)
 

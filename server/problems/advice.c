@@ -1,9 +1,8 @@
-#include "api/status/commands.h"
+#include "problems/advice.h"
 
-#include "api/json.h"
 #include "core/model/fleet.h"
 
-void lines_add(struct buffer *lines, struct slice line)
+static void lines_add(struct buffer *lines, struct slice line)
 {
     struct slice rest = buffer_slice(lines);
     for (struct slice other; lines_next(&rest, &other);) {
@@ -14,16 +13,6 @@ void lines_add(struct buffer *lines, struct slice line)
     if (line.len > 0) {
         buffer_printf(lines, "%.*s\n", SLICE_PRINT(line));
     }
-}
-
-void render_lines(struct json_writer *json, const char *key, const struct buffer *lines)
-{
-    struct slice rest = buffer_slice(lines);
-    json_begin(json, key, '[');
-    for (struct slice line; lines_next(&rest, &line);) {
-        json_put_text(json, NULL, line);
-    }
-    json_end(json, ']');
 }
 
 /* ---- commands ---- */
@@ -138,12 +127,4 @@ void advice_close(struct advice *advice)
 {
     buffer_close(&advice->commands);
     buffer_close(&advice->alternative);
-}
-
-void render_advice(struct json_writer *json, const char *key, const struct advice *advice)
-{
-    render_lines(json, key, &advice->commands);
-    if (advice->alternative.len > 0) {
-        json_put_text(json, "alternative", buffer_slice(&advice->alternative));
-    }
 }

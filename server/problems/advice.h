@@ -1,8 +1,8 @@
 /* commands: the command lines that status prints after "Next:". advice.c chooses those of a job. */
-#ifndef BATON_API_STATUS_COMMANDS_H
-#define BATON_API_STATUS_COMMANDS_H
+#ifndef BATON_PROBLEMS_ADVICE_H
+#define BATON_PROBLEMS_ADVICE_H
 
-#include "api/api.h"
+#include "core/rounds.h"
 
 /* Commands that end a problem, the safest first. */
 struct advice {
@@ -20,12 +20,5 @@ void advice_set_alternative(struct advice *advice, const char *purpose, struct a
 /* Appends the commands of a problem that this one has caused. */
 void advice_merge(struct advice *advice, const struct advice *effect);
 void advice_close(struct advice *advice);
-
-/* Appends a line, unless `lines` has it already or it is absent. */
-void lines_add(struct buffer *lines, struct slice line);
-
-struct json_writer;
-void render_lines(struct json_writer *json, const char *key, const struct buffer *lines);   /* as an array */
-void render_advice(struct json_writer *json, const char *key, const struct advice *advice); /* and `alternative` */
 
 #endif

@@ -1,0 +1,13 @@
+baton_room(problems
+    SOURCES
+        advice.c
+        cluster.c
+        host.c
+        job.c
+        job_advice.c
+        job_cause.c
+        merge.c
+        node.c
+        problem.c
+        text.c
+    LINK baton_core baton_base)

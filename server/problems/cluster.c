@@ -1,0 +1,68 @@
+#include "problems/cluster.h"
+
+#define OLD_FREEZE_MS (7 * 86400000LL)
+
+void cluster_add_problems(const struct lock_table *table, struct problem_list *list)
+{
+    if (status_is_restored(table)) {
+        struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(NULL), "restored");
+        problem->alert_after_ms = 0;
+        buffer_printf(&problem->text, "No job starts, because the cluster was restored from a backup. End the freeze "
+                                      "once no job of the old cluster is running.");
+        advice_add(&problem->advice, "unfreeze", slice_of("*"));
+    }
+}
+
+void cluster_add_notifier_problem(const struct notifier_fault *fault, struct problem_list *list)
+{
+    struct problem *problem =
+        problem_list_add(list, PROBLEM_OF_CLUSTER, fault->id, fault->is_silent ? "notifier_down" : "undelivered");
+    problem->since_wall_ms = fault->since_wall_ms;
+    buffer_printf(&problem->text, "Alerts can't be delivered: the notifier %.*s ", SLICE_PRINT(fault->id));
+    if (!fault->is_silent) {
+        buffer_printf(&problem->text, "has failed to send a message for 5 minutes (%.*s). Repair its receiver.",
+                      SLICE_PRINT(fault->error));
+    } else if (fault->is_held) {
+        buffer_printf(&problem->text,
+                      "no longer works, although %.*s holds its lock. Stop that holder, and start baton notify.",
+                      SLICE_PRINT(fault->holder));
+    } else {
+        buffer_printf(&problem->text, "no longer works. Start baton notify again.");
+    }
+    advice_add(&problem->advice, "show", fault->id);
+    problem->advice.only_reads = true;
+    struct advice purge = {0};
+    advice_add(&purge, "schedule rm", fault->id);
+    advice_add_option(&purge, "--purge", slice_of(NULL));
+    advice_set_alternative(&problem->advice, "To retire the notifier once it is stopped", &purge);
+}
+
+/* No later page has the rest, and all that is listed may be acknowledged. */
+void cluster_add_truncation(struct problem_list *list)
+{
+    list->is_truncated = true;
+    struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(NULL), "list_truncated");
+    buffer_printf(&problem->text, "Not all hosts or notifiers were checked, because there are too many to list.");
+    advice_add(&problem->advice, "hosts", slice_of(NULL));
+    problem->advice.only_reads = true;
+}
+
+bool freeze_is_old(const struct freeze_view *freeze, int64_t wall_ms)
+{
+    return wall_ms - freeze->created_wall_ms > OLD_FREEZE_MS;
+}
+
+void cluster_note_old_freeze(struct slice name, const struct freeze_view *freeze, struct problem_list *list)
+{
+    struct problem *note;
+    if (freeze->is_drain) {
+        note = problem_list_add_note(list, PROBLEM_OF_HOST, name, "old_drain");
+        advice_add(&note->advice, "undrain", name);
+    } else {
+        note = problem_list_add_note(list, PROBLEM_OF_JOB, name, "old_pause");
+        advice_add(&note->advice, memchr(name.base, '*', name.len) != NULL ? "unfreeze" : "resume", name);
+    }
+    note->since_wall_ms = freeze->created_wall_ms;
+    buffer_printf(&note->text, "It has been %s for more than a week, by %.*s: %.*s",
+                  freeze->is_drain ? "drained" : "paused", SLICE_PRINT(freeze->actor), SLICE_PRINT(freeze->reason));
+}

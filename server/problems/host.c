@@ -1,0 +1,108 @@
+#include "problems/host.h"
+
+#include "core/model/instant.h"
+#include "core/status.h"
+#include "problems/text.h"
+
+static void add_down_host(struct problem_list *list, const struct host_facts *host)
+{
+    const struct agent_image *deciding = NULL;
+    const struct agent_facts *down = NULL;
+    for (const struct agent_facts *agent = host->agents; agent < host->agents + host->n_agents; agent++) {
+        deciding = agent_deciding(deciding, agent->image);
+        if (agent->image->state == AGENT_DOWN &&
+            (down == NULL || agent_deciding(down->image, agent->image) == agent->image)) {
+            down = agent;
+        }
+    }
+    if (down == NULL) {
+        return;
+    }
+    bool is_down = deciding->state == AGENT_DOWN;
+    struct problem *problem = problem_list_add(list, PROBLEM_OF_HOST, host->name, is_down ? "down" : "agent_down");
+    for (const struct agent_facts *agent = host->agents; !is_down && agent < host->agents + host->n_agents; agent++) {
+        if (agent->image->state == AGENT_DOWN) {
+            buffer_printf(&problem->text, "Agent %.*s is down. ", SLICE_PRINT(agent->image->name));
+        }
+    }
+    char seen[INSTANT_TEXT_BYTES];
+    instant_render(down->seen_wall_ms / 1000, seen);
+    buffer_printf(&problem->text, "No heartbeat since %s.", seen);
+    append_certificate_lapse(&problem->text, down->certificate_expired_s);
+    problem->since_wall_ms = down->image->since_wall_ms;
+    problem->is_absence = true;
+    advice_add(&problem->advice, "hosts", host->name);
+    problem->advice.only_reads = true;
+    if (is_down) {
+        struct advice drain = {0};
+        advice_add(&drain, "drain", host->name);
+        advice_set_alternative(&problem->advice, "If it stays away", &drain);
+    }
+}
+
+#define ADOPT_COMMAND "`baton adopt"
+
+/* Only a repair on the host ends it, so the text has the steps. A report about moved lines of cron brings its own. */
+static void add_rejection(struct problem_list *list, const struct agent_facts *facts)
+{
+    const struct agent_image *agent = facts->image;
+    const struct slice text = facts->rejection;
+    bool is_about_cron = memmem(text.base, text.len, ADOPT_COMMAND, strlen(ADOPT_COMMAND)) != NULL;
+    if (is_about_cron && agent->state != AGENT_UP) { /* the old lines don't run */
+        return;
+    }
+    struct problem *problem = problem_list_add(list, PROBLEM_OF_HOST, agent->host, "file_rejected");
+    problem->since_wall_ms = agent->rejected_wall_ms;
+    if (is_about_cron) {
+        buffer_printf(&problem->text, "%.*s", SLICE_PRINT(text));
+        return;
+    }
+    buffer_printf(&problem->text, "Agent %.*s has rejected its file, and %s. %.*s", SLICE_PRINT(agent->name),
+                  agent->state == AGENT_UP ? "keeps its previous jobs" : "is not running", SLICE_PRINT(text));
+    bool is_sentence = text.len > 0 && strchr(".?", text.base[text.len - 1]) != NULL;
+    buffer_printf(&problem->text, "%s Fix the file, check it with `baton agent --check`, and %s the agent.",
+                  is_sentence ? "" : ".", agent->state == AGENT_UP ? "reload" : "start");
+    if (agent->state != AGENT_UP) {
+        struct advice forget = {0};
+        advice_add(&forget, "host rm", agent->host);
+        advice_set_alternative(&problem->advice, "If that agent is not to run again", &forget);
+    }
+}
+
+static void add_over_limit(struct problem_list *list, const struct agent_facts *facts)
+{
+    const struct agent_image *agent = facts->image;
+    struct problem *problem = problem_list_add(list, PROBLEM_OF_HOST, agent->host, "over_limit");
+    problem->since_wall_ms = agent->rejected_wall_ms;
+    buffer_printf(&problem->text,
+                  "Agent %.*s is over a limit: its jobs run, but the cluster lacks their full list. %.*s",
+                  SLICE_PRINT(agent->name), SLICE_PRINT(facts->rejection));
+}
+
+static void add_clone(struct problem_list *list, const struct agent_image *agent)
+{
+    struct problem *problem = problem_list_add(list, PROBLEM_OF_HOST, agent->host, "cloned");
+    advice_add(&problem->advice, "hosts", agent->host);
+    problem->advice.only_reads = true;
+    problem->since_wall_ms = agent->cloned_wall_ms;
+    buffer_printf(
+        &problem->text,
+        "Two live agents share this holder and the name %.*s, as on cloned machines, so they count as one host. "
+        "Give each machine its own host name or holder.",
+        SLICE_PRINT(agent->name));
+}
+
+void host_add_problems(const struct host_facts *host, struct problem_list *list)
+{
+    add_down_host(list, host);
+    for (const struct agent_facts *agent = host->agents; agent < host->agents + host->n_agents; agent++) {
+        if (agent->is_over_limit && agent->image->state == AGENT_UP) {
+            add_over_limit(list, agent);
+        } else if (!agent->is_over_limit && slice_is_present(agent->image->rejection)) {
+            add_rejection(list, agent);
+        }
+        if (agent->image->state == AGENT_UP && agent_has_clone(agent->image, host->wall_ms)) {
+            add_clone(list, agent->image);
+        }
+    }
+}

@@ -1,0 +1,72 @@
+/* One cause is shown once: a host that is down has one entry, which names the jobs that it has stopped. */
+#include "core/model/fleet.h"
+#include "core/status.h"
+#include "problems/problem.h"
+
+#define ROOTS_MAX 8 /* in a chain; parents may form a cycle */
+
+/* NULL: the list has none. An acknowledgement covers only what was shown, so it ends a chain. */
+static struct problem *find_cause(const struct problem_list *list, const struct problem *effect)
+{
+    for (size_t i = 0; effect->root_name.len > 0 && !effect->is_acknowledged && i < problem_list_size(list); i++) {
+        struct problem *cause = problem_list_at(list, i);
+        if (cause != effect && cause->kind == effect->root_kind && !cause->is_note && !cause->is_acknowledged &&
+            slice_equal(buffer_slice(&cause->name), buffer_slice(&effect->root_name))) {
+            return cause;
+        }
+    }
+    return NULL;
+}
+
+static void problem_merge(struct problem *root, struct problem *effect)
+{
+    effect->is_merged = true;
+    buffer_append_slice(&root->jobs, buffer_slice(&effect->jobs));
+    struct slice hosts = buffer_slice(&effect->hosts);
+    for (struct slice host; lines_next(&hosts, &host);) {
+        problem_add_affected_host(root, host);
+    }
+    advice_merge(&root->advice, &effect->advice);
+}
+
+/* A host's problem is shown as the cause of its jobs' problems, so it is acknowledged once all of those are. A job has one
+ * root, but its acknowledgement may cover more hosts. */
+static bool host_is_acknowledged(const struct problem_list *list, const struct problem *host)
+{
+    bool has_effect = false;
+    for (size_t i = 0; i < problem_list_size(list); i++) {
+        const struct problem *effect = problem_list_at(list, i);
+        if (effect->root_kind == PROBLEM_OF_HOST &&
+            slice_equal(buffer_slice(&effect->root_name), buffer_slice(&host->name))) {
+            if (!effect->is_acknowledged) {
+                return false;
+            }
+            has_effect = true;
+        }
+        has_effect = has_effect || (effect->is_acknowledged &&
+                                    causes_cover_absence(buffer_slice(&effect->ack_causes), buffer_slice(&host->name)));
+    }
+    return has_effect;
+}
+
+void problem_list_merge(struct problem_list *list)
+{
+    for (size_t i = 0; i < problem_list_size(list); i++) {
+        struct problem *host = problem_list_at(list, i);
+        if (host->is_absence) {
+            host->is_acknowledged = host_is_acknowledged(list, host);
+        }
+    }
+    for (size_t i = 0; i < problem_list_size(list); i++) {
+        struct problem *effect = problem_list_at(list, i);
+        struct problem *root = effect;
+        struct problem *cause = find_cause(list, root);
+        for (int n = 0; cause != NULL && n < ROOTS_MAX; n++) {
+            root = cause;
+            cause = find_cause(list, root);
+        }
+        if (cause == NULL && root != effect) {
+            problem_merge(root, effect);
+        }
+    }
+}

@@ -1,0 +1,65 @@
+/* problem: the one record of what is wrong. GET /status, GET /health and the metrics render it, and the commands, the dashboard and
+ * the notifier show whatever it holds, without knowing its codes. This module knows neither JSON nor HTTP.
+ *
+ * A new kind of problem or note is one call of problem_list_add or problem_list_add_note, with its text and advice, in the file of
+ * its subject: job.c, host.c, node.c or cluster.c. docs/reference/status.md lists the codes. */
+#ifndef BATON_PROBLEMS_PROBLEM_H
+#define BATON_PROBLEMS_PROBLEM_H
+
+#include "problems/advice.h"
+
+#define PROBLEM_CODE_BYTES 64u
+
+/* The kind of its subject. Nodes and notifiers belong to the cluster. */
+enum problem_kind { PROBLEM_OF_JOB, PROBLEM_OF_HOST, PROBLEM_OF_CLUSTER };
+#define PROBLEM_KINDS (PROBLEM_OF_CLUSTER + 1)
+extern const char *const problem_kind_names[PROBLEM_KINDS]; /* "job", … */
+
+/* A problem or a note. It owns its texts, because the table changes while a list is made. */
+struct problem {
+    char code[PROBLEM_CODE_BYTES + 1];
+    enum problem_kind kind;
+    struct buffer name;    /* of the job, host, node or notifier; empty: the whole cluster */
+    struct buffer host;    /* where the fault is; empty: on no particular host */
+    struct buffer text;    /* the cause, in sentences */
+    int64_t since_wall_ms; /* 0: unknown */
+    struct buffer jobs;    /* lines: the jobs and hosts that it affects */
+    struct buffer hosts;
+    struct advice advice;
+    uint32_t alert_after_ms; /* a notifier reports it once it has lasted so long */
+    bool is_note;
+    bool is_acknowledged;
+    bool is_local; /* a node's view of its own connections, which it does not tell the other members */
+
+    /* For problem_list_merge. */
+    bool is_absence;          /* of a host, or of one of its agents */
+    struct buffer ack_causes; /* the hashes of a job's acknowledgement */
+    enum problem_kind root_kind;
+    struct buffer root_name; /* the subject that has caused it; empty: none */
+    bool is_merged;          /* into the problem of that subject */
+};
+
+struct problem_list { /* zero is an empty one */
+    struct buffer entries;
+    bool is_truncated;
+};
+
+/* Both return the new entry, which is valid until the next one is added. Its subject is among those that it affects. */
+struct problem *problem_list_add(struct problem_list *list, enum problem_kind kind, struct slice name,
+                                 const char *code);
+struct problem *problem_list_add_note(struct problem_list *list, enum problem_kind kind, struct slice name,
+                                      const char *code);
+size_t problem_list_size(const struct problem_list *list);
+struct problem *problem_list_at(const struct problem_list *list, size_t position);
+void problem_list_close(struct problem_list *list);
+
+struct slice problem_name(const struct problem *problem); /* absent: the whole cluster */
+
+/* Both ignore an absent host. The host with the fault is also affected. */
+void problem_set_host(struct problem *problem, struct slice host);
+void problem_add_affected_host(struct problem *problem, struct slice host);
+
+/* Makes each problem a part of the one that has caused it, so that one cause is shown once. Call it once, on the complete list. */
+void problem_list_merge(struct problem_list *list);
+
+#endif

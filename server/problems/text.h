@@ -1,0 +1,10 @@
+/* text: the phrases that the texts of several problems share. */
+#ifndef BATON_PROBLEMS_TEXT_H
+#define BATON_PROBLEMS_TEXT_H
+
+#include "base/slice.h"
+
+void append_duration(struct buffer *text, uint64_t ms);                /* in its two largest units, as in "1h30m" */
+void append_certificate_lapse(struct buffer *text, int64_t expired_s); /* a further sentence; nothing for 0 */
+
+#endif

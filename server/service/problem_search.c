@@ -1,0 +1,174 @@
+#include "service/problem_search.h"
+
+#include "api/hosts.h"
+#include "auth/scoped_list.h"
+#include "core/status.h"
+#include "metrics/prometheus_text.h"
+#include "problems/cluster.h"
+#include "problems/host.h"
+#include "problems/node.h"
+#include "service/routes.h"
+#include "service/service_private.h"
+
+#define STEP_HOSTS 128u
+
+/* ---- drains and pauses ---- */
+
+static void search_freeze(struct problem_search *search, struct slice name, const struct freeze_view *freeze)
+{
+    if (!freeze_is_old(freeze, search->wall_ms)) {
+        return;
+    }
+    if (search->n_notes == LIMIT_LIST) {
+        search->list->is_truncated = true;
+        return;
+    }
+    search->n_notes++;
+    cluster_note_old_freeze(name, freeze, search->list);
+}
+
+static void search_pauses(struct problem_search *search, struct lock_table *table)
+{
+    struct freeze_view *freezes = search->service->page.freezes;
+    bool has_more;
+    size_t n =
+        scoped_list_freezes(table, search->permit, &(struct list_query){.limit = LIMIT_FREEZES}, freezes, &has_more);
+    for (const struct freeze_view *freeze = freezes; freeze < freezes + n; freeze++) {
+        bool is_wide = freeze->scope.base[freeze->scope.len - 1] == '*';
+        const struct slice stem = {.base = freeze->scope.base, .len = freeze->scope.len - (is_wide ? 1 : 0)};
+        bool is_in_scope = job_scope_covers(&search->scope, stem);
+        for (size_t i = 0; is_wide && i < search->scope.n; i++) {
+            is_in_scope |= slice_begins(search->scope.prefixes[i], stem);
+        }
+        if (is_in_scope) {
+            search_freeze(search, freeze->scope, freeze);
+        }
+    }
+}
+
+/* ---- hosts ---- */
+
+/* `host` has only the agents within the search's scope. */
+static void search_host(const struct problem_search *search, const struct host_view *host)
+{
+    struct host_facts facts = {.name = host->name, .n_agents = host->n_agents, .wall_ms = search->wall_ms};
+    for (size_t i = 0; i < host->n_agents; i++) {
+        const struct agent_image *image = host->agents[i].image;
+        struct agent_facts *agent = &facts.agents[i];
+        agent->image = image;
+        agent->rejection = api_rejection_text(permit_view_rejection(search->permit, &host->agents[i]));
+        agent->is_over_limit = api_rejection_is_limit(image->rejection);
+        if (image->state == AGENT_DOWN) {
+            agent->seen_wall_ms = replica_agent_seen_wall_ms(search->service->replica, image);
+            agent->certificate_expired_s = service_certificate_lapse_s(search->service, image->since_wall_ms);
+        }
+    }
+    host_add_problems(&facts, search->list);
+}
+
+static bool visit_host(void *arg, const struct host_view *whole)
+{
+    struct problem_search *search = arg;
+    bool sees_all = job_scope_is_whole(&search->scope);
+    struct host_view host = *whole;
+    host.n_agents = 0;
+    for (const struct agent_view *agent = whole->agents; agent < whole->agents + whole->n_agents; agent++) {
+        if (sees_all || job_scope_seek(&search->scope, agent->jobs, 0) < job_list_size(agent->jobs)) {
+            host.agents[host.n_agents++] = *agent;
+        }
+    }
+    if (host.is_drained && (sees_all || host.n_agents > 0)) {
+        search_freeze(search, host.name, &host.drain);
+    } else if (!host.is_drained && host.phase == PHASE_NONE) {
+        search_host(search, &host);
+    }
+    name_copy_set(&search->last_host, host.name);
+    return ++search->n_visited < STEP_HOSTS;
+}
+
+/* ---- the cluster ---- */
+
+static bool node_is_rebooting(const struct lock_table *table, const char *node)
+{
+    struct host_view host;
+    return table != NULL && node != NULL && lock_table_host(table, slice_of(node), &host) && host.phase != PHASE_NONE;
+}
+
+void problems_add_health(const struct service *service, const struct lock_table *table, struct problem_list *list)
+{
+    struct replica_status status;
+    const struct health_facts facts = service_health_facts(service, &status);
+    struct health_reasons reasons = {0};
+    health_collect(&facts, &reasons);
+    for (const struct health_reason *reason = reasons.list; reason < reasons.list + reasons.n; reason++) {
+        if (!node_is_rebooting(table, reason->node)) {
+            struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(reason->node), reason->code);
+            problem->is_note = reason->is_note;
+            buffer_printf(&problem->text, "%s", reason->text);
+            advice_add(&problem->advice, "cluster", slice_of(NULL));
+        }
+    }
+}
+
+/* ---- notifiers ---- */
+
+static void visit_notifier(void *list, const struct notifier_fault *fault)
+{
+    cluster_add_notifier_problem(fault, list);
+}
+
+/* False: there are more. */
+static bool search_notifiers(struct problem_search *search, struct lock_table *table)
+{
+    const struct status_time now = service_status_time(search->service);
+    bool is_complete = true;
+    for (size_t i = 0; i < search->scope.n; i++) {
+        is_complete &= status_visit_notifiers(table, search->scope.prefixes[i], now, visit_notifier, search->list);
+    }
+    return is_complete;
+}
+
+void problem_search_step(struct problem_search *search, struct lock_table *table)
+{
+    search->n_visited = 0;
+    lock_table_visit_hosts(table, name_copy_get(&search->last_host), visit_host, search);
+    bool has_more = search->n_visited == STEP_HOSTS;
+    search->is_done = !has_more || problem_list_size(search->list) - search->n_notes > LIMIT_LIST;
+    if (search->is_done) {
+        cluster_add_problems(table, search->list);
+        problems_add_health(search->service, table, search->list);
+        if (!search_notifiers(search, table) || has_more) {
+            cluster_add_truncation(search->list);
+        }
+        search_pauses(search, table);
+    }
+}
+
+/* ---- metrics ---- */
+
+/* Two entries may differ only in their text, and a series must not be repeated. */
+static bool repeats_series(const struct problem *problem, const struct problem *before)
+{
+    return before != NULL && before->kind == problem->kind && strcmp(before->code, problem->code) == 0 &&
+           slice_equal(buffer_slice(&before->name), buffer_slice(&problem->name));
+}
+
+void problems_render_metrics(const struct problem_list *list, struct buffer *text)
+{
+    static const char family[] = "baton_problem";
+    exposition_family(text, family, "gauge", "1 for each problem of a host or the cluster, acknowledged or not.");
+    const struct problem *before = NULL;
+    for (size_t i = 0; i < problem_list_size(list); i++) {
+        const struct problem *problem = problem_list_at(list, i);
+        if (problem->is_note || repeats_series(problem, before)) {
+            continue;
+        }
+        struct labels labels;
+        labels_clear(&labels);
+        labels_add(&labels, "code", problem->code);
+        labels_add(&labels, "kind", problem_kind_names[problem->kind]);
+        labels_add_slice(&labels, "name", buffer_slice(&problem->name));
+        exposition_number(text, family, &labels, 1);
+        before = problem;
+    }
+}
