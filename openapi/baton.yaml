@@ -2410,6 +2410,8 @@ paths:
                         hosts: [db-1]
                         next: ["baton trigger nightly-backup --firing 2026-03-01T02:00:00Z"]
                         acknowledged: false
+                        host: db-1
+                        actions: [{verb: trigger, job: nightly-backup, options: {firing: "2026-03-01T02:00:00Z"}}]
                     notes: []
                     restored: false
                     now: "2026-03-01T07:30:00.000Z"
@@ -6702,6 +6704,49 @@ components:
         acknowledged:
           description: Whether an admin has acknowledged it. It then raises no alert.
           type: boolean
+        host:
+          description: The host that has the fault; null if no particular one has. Nodes up to 0.6.0 lack this member and the following ones.
+          type: [string, "null"]
+          maxLength: 256
+        actions:
+          description: The commands of `next` as data, in the same order.
+          type: array
+          maxItems: 8192
+          items: {$ref: "#/components/schemas/AdvisedAction"}
+        alternative_action:
+          description: Only with `alternative`. Its command as data.
+          $ref: "#/components/schemas/AdvisedAction"
+    AdvisedAction:
+      description: >-
+        A subcommand of `baton` with its arguments and options. Only the members that apply are present. Later versions may add
+        verbs and options, so take no action that has one which you don't know.
+      type: object
+      additionalProperties: false
+      required: [verb, options]
+      properties:
+        verb:
+          description: The subcommand, such as `trigger`, `resume` or `host rm`.
+          type: string
+          maxLength: 256
+        job:
+          description: The job that it acts on, or the scope of a freeze.
+          type: string
+          maxLength: 256
+        host:
+          description: The host that it acts on. With `job`, that host's part of the rolling job, `JOB@HOST`.
+          type: string
+          maxLength: 256
+        options:
+          description: >-
+            The rest, by name. `remaining`, `halt`, `force`, `timetable`, `purge` and `wait` are true; `without`, `prefix`, `reason`
+            and `firing` are strings. `token` is the fencing token for `revoke`, and `group` the group for `group get`.
+          type: object
+          maxProperties: 32
+          additionalProperties: {type: [string, boolean, integer], maxLength: 256}
+        purpose:
+          description: Only in `alternative_action`. When to prefer it, in words.
+          type: string
+          maxLength: 256
     JobList:
       description: A page of jobs.
       type: object

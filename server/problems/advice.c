@@ -1,21 +1,84 @@
 #include "problems/advice.h"
 
-#include "core/model/fleet.h"
+#include <inttypes.h>
 
-static void lines_add(struct buffer *lines, struct slice line)
+#include "core/model/instant.h"
+
+static const struct {
+    const char *name;
+    bool only_reads;
+} verbs[] = {
+    [ADVISE_TRIGGER] = {.name = "trigger"},
+    [ADVISE_RESUME] = {.name = "resume"},
+    [ADVISE_UNFREEZE] = {.name = "unfreeze"},
+    [ADVISE_REVOKE] = {.name = "revoke"},
+    [ADVISE_DRAIN] = {.name = "drain"},
+    [ADVISE_UNDRAIN] = {.name = "undrain"},
+    [ADVISE_HOST_RM] = {.name = "host rm"},
+    [ADVISE_SCHEDULE_RM] = {.name = "schedule rm"},
+    [ADVISE_CLUSTER] = {.name = "cluster", .only_reads = true},
+    [ADVISE_FIRINGS] = {.name = "firings", .only_reads = true},
+    [ADVISE_GROUP_GET] = {.name = "group get", .only_reads = true},
+    [ADVISE_HISTORY] = {.name = "history", .only_reads = true},
+    [ADVISE_HOSTS] = {.name = "hosts", .only_reads = true},
+    [ADVISE_RUNS] = {.name = "runs", .only_reads = true},
+    [ADVISE_SCHEDULE_GET] = {.name = "schedule get", .only_reads = true},
+    [ADVISE_SHOW] = {.name = "show", .only_reads = true},
+};
+
+const char *advice_verb_name(enum advice_verb verb)
 {
-    struct slice rest = buffer_slice(lines);
-    for (struct slice other; lines_next(&rest, &other);) {
-        if (slice_equal(other, line)) {
-            return;
-        }
+    return verbs[verb].name;
+}
+
+/* ---- one action ---- */
+
+struct advised_action advised_end_of_freeze(struct slice scope)
+{
+    bool is_prefix = memchr(scope.base, '*', scope.len) != NULL;
+    return (struct advised_action){is_prefix ? ADVISE_UNFREEZE : ADVISE_RESUME, .job = scope};
+}
+
+void advised_action_visit_options(const struct advised_action *action,
+                                  void (*visit)(void *arg, const char *name, struct slice value), void *arg)
+{
+    char firing[INSTANT_TEXT_BYTES] = "";
+    if (action->firing_s != 0) {
+        instant_render(action->firing_s, firing);
     }
-    if (line.len > 0) {
-        buffer_printf(lines, "%.*s\n", SLICE_PRINT(line));
+    const struct {
+        const char *name;
+        bool is_set;
+        struct slice value;
+    } options[] = {
+        {"without", slice_is_present(action->without), action->without},
+        {"prefix", slice_is_present(action->prefix), action->prefix},
+        {"reason", slice_is_present(action->reason), action->reason},
+        {"firing", action->firing_s != 0, slice_of(firing)},
+        {"remaining", action->remaining, {0}},
+        {"halt", action->halt, {0}},
+        {"force", action->force, {0}},
+        {"timetable", action->timetable, {0}},
+        {"purge", action->purge, {0}},
+        {"wait", action->wait, {0}},
+    };
+    for (size_t i = 0; i < sizeof options / sizeof options[0]; i++) {
+        if (options[i].is_set) {
+            visit(arg, options[i].name, options[i].value);
+        }
     }
 }
 
-/* ---- commands ---- */
+static bool actions_equal(const struct advised_action *a, const struct advised_action *b)
+{
+    return a->verb == b->verb && slice_equal(a->job, b->job) && slice_equal(a->host, b->host) &&
+           slice_equal(a->group, b->group) && a->token == b->token && slice_equal(a->without, b->without) &&
+           slice_equal(a->prefix, b->prefix) && slice_equal(a->reason, b->reason) && a->firing_s == b->firing_s &&
+           a->remaining == b->remaining && a->halt == b->halt && a->force == b->force && a->timetable == b->timetable &&
+           a->purge == b->purge && a->wait == b->wait;
+}
+
+/* ---- its command line ---- */
 
 static void append_quoted(struct buffer *text, struct slice word)
 {
@@ -32,99 +95,126 @@ static void append_quoted(struct buffer *text, struct slice word)
     buffer_append(text, "'", needs_quotes ? 1 : 0);
 }
 
-void advice_add(struct advice *advice, const char *verb, struct slice argument)
+static bool looks_like_option(struct slice word)
 {
-    buffer_printf(&advice->commands, "baton %s", verb);
-    if (slice_is_present(argument)) {
-        buffer_printf(&advice->commands, slice_begins(argument, slice_of("-")) ? " -- " : " ");
-        append_quoted(&advice->commands, argument);
-    }
-    buffer_printf(&advice->commands, "\n");
+    return slice_begins(word, slice_of("-"));
 }
 
-void advice_add_option(struct advice *advice, const char *option, struct slice value)
+static void append_option(void *line, const char *name, struct slice value)
 {
-    CHECK(advice->commands.len > 0);
-    advice->commands.len--;
-    buffer_printf(&advice->commands, " %s", option);
+    buffer_printf(line, " --%s", name);
     if (slice_is_present(value)) {
-        buffer_printf(&advice->commands, slice_begins(value, slice_of("-")) ? "=" : " ");
-        append_quoted(&advice->commands, value);
+        buffer_printf(line, looks_like_option(value) ? "=" : " ");
+        append_quoted(line, value);
     }
-    buffer_printf(&advice->commands, "\n");
 }
 
-void advice_set_alternative(struct advice *advice, const char *purpose, struct advice *other)
+/* JOB, JOB@HOST, HOST, GROUP or nothing. */
+static void append_argument(struct buffer *line, const struct advised_action *action)
 {
-    buffer_printf(&advice->alternative, "%s: %.*s", purpose, (int)other->commands.len - 1, other->commands.base);
-    advice_close(other);
+    struct buffer word = {0};
+    buffer_append_slice(&word, action->job);
+    if (slice_is_present(action->job) && slice_is_present(action->host)) {
+        buffer_append(&word, "@", 1);
+    }
+    buffer_append_slice(&word, action->host);
+    buffer_append_slice(&word, action->group);
+    if (word.len > 0) {
+        buffer_printf(line, looks_like_option(buffer_slice(&word)) ? " -- " : " ");
+        append_quoted(line, buffer_slice(&word));
+    }
+    buffer_close(&word);
 }
 
-/* ---- the commands of several jobs in one list ---- */
-
-#define TRIGGER "baton trigger "
-#define WAIT    " --wait"
-
-/* A trigger's line up to the end of its job's id. Absent for any other command. */
-static struct slice trigger_stem(struct slice line)
+void advised_action_render(const struct advised_action *action, struct buffer *line)
 {
-    size_t len = strlen(TRIGGER);
-    if (!slice_begins(line, slice_of(TRIGGER))) {
-        return slice_of(NULL);
+    buffer_printf(line, "baton %s", verbs[action->verb].name);
+    append_argument(line, action);
+    if (action->token != 0) {
+        buffer_printf(line, " %" PRIu64, action->token);
     }
-    while (len < line.len && line.base[len] != ' ' && line.base[len] != '@') {
-        len++;
-    }
-    return (struct slice){line.base, len};
+    advised_action_visit_options(action, append_option, line);
 }
 
-static bool line_waits(struct slice line)
+/* ---- the actions of one problem ---- */
+
+static struct advised_action advice_copy_action(struct advice *advice, struct advised_action action)
 {
-    return line.len >= strlen(WAIT) && memcmp(line.base + line.len - strlen(WAIT), WAIT, strlen(WAIT)) == 0;
+    struct slice *texts[] = {&action.job, &action.host, &action.group, &action.without, &action.prefix, &action.reason};
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        *texts[i] = arena_copy(&advice->texts, *texts[i]);
+    }
+    return action;
 }
 
-/* A child's commands have a trigger with --wait for each ancestor. If that has a trigger of its own, the list keeps only this one,
- * which then waits, in the earlier of both places. */
-static void advice_merge_line(struct advice *advice, struct slice line)
+void advice_add(struct advice *advice, struct advised_action action)
 {
-    const struct slice stem = trigger_stem(line);
-    struct slice rest = buffer_slice(&advice->commands);
-    for (struct slice other; slice_is_present(stem) && lines_next(&rest, &other);) {
-        if (slice_equal(stem, trigger_stem(other)) && (line_waits(line) || line_waits(other))) {
-            const struct slice own = line_waits(line) ? other : line;
-            struct buffer commands = {0};
-            buffer_append(&commands, advice->commands.base, (size_t)(other.base - advice->commands.base));
-            buffer_printf(&commands, "%.*s%s\n", SLICE_PRINT(own), line_waits(own) ? "" : WAIT);
-            buffer_append_slice(&commands, rest);
-            buffer_close(&advice->commands);
-            advice->commands = commands;
-            return;
-        }
-    }
-    lines_add(&advice->commands, line);
+    const struct advised_action copy = advice_copy_action(advice, action);
+    buffer_append(&advice->actions, &copy, sizeof copy);
 }
 
-void advice_merge(struct advice *advice, const struct advice *effect)
+void advice_set_alternative(struct advice *advice, const char *purpose, struct advised_action action)
 {
-    if (effect->only_reads || advice->awaits_start) {
-        return;
-    }
-    if (advice->only_reads) {
-        buffer_clear(&advice->commands);
-        advice->only_reads = false;
-    }
-    struct slice commands = buffer_slice(&effect->commands);
-    struct slice line;
-    if (effect->begins_with_root) {
-        (void)lines_next(&commands, &line);
-    }
-    while (lines_next(&commands, &line)) {
-        advice_merge_line(advice, line);
-    }
+    advice->purpose = purpose;
+    advice->alternative = advice_copy_action(advice, action);
+}
+
+size_t advice_size(const struct advice *advice)
+{
+    return advice->actions.len / sizeof(struct advised_action);
+}
+
+struct advised_action *advice_at(const struct advice *advice, size_t position)
+{
+    return (struct advised_action *)(void *)advice->actions.base + position;
 }
 
 void advice_close(struct advice *advice)
 {
-    buffer_close(&advice->commands);
-    buffer_close(&advice->alternative);
+    buffer_close(&advice->actions);
+    arena_close(&advice->texts);
+}
+
+/* ---- the actions of several problems in one list ---- */
+
+/* No action can end the problem, so the advice ends by showing where to look. */
+static bool advice_only_reads(const struct advice *advice)
+{
+    size_t size = advice_size(advice);
+    return size > 0 && verbs[advice_at(advice, size - 1)->verb].only_reads;
+}
+
+/* A child's advice triggers each ancestor and waits for it. If the ancestor has a trigger of its own, the list keeps only that one,
+ * which then waits, in the earlier of both places. */
+static void advice_merge_action(struct advice *advice, const struct advised_action *action)
+{
+    for (size_t i = 0; i < advice_size(advice); i++) {
+        struct advised_action *listed = advice_at(advice, i);
+        bool triggers_same_job =
+            action->verb == ADVISE_TRIGGER && listed->verb == ADVISE_TRIGGER && slice_equal(action->job, listed->job);
+        if (triggers_same_job && (action->wait || listed->wait)) {
+            if (!action->wait) {
+                *listed = advice_copy_action(advice, *action);
+            }
+            listed->wait = true;
+            return;
+        }
+        if (actions_equal(action, listed)) {
+            return;
+        }
+    }
+    advice_add(advice, *action);
+}
+
+void advice_merge(struct advice *advice, const struct advice *effect)
+{
+    if (advice_only_reads(effect) || advice->awaits_start) {
+        return;
+    }
+    if (advice_only_reads(advice)) {
+        buffer_clear(&advice->actions);
+    }
+    for (size_t i = effect->begins_with_root ? 1 : 0; i < advice_size(effect); i++) {
+        advice_merge_action(advice, advice_at(effect, i));
+    }
 }

@@ -1,23 +1,71 @@
-/* commands: the command lines that status prints after "Next:". advice.c chooses those of a job. */
+/* advice: the actions that end a problem, as data. Status prints each as a command line after "Next:". */
 #ifndef BATON_PROBLEMS_ADVICE_H
 #define BATON_PROBLEMS_ADVICE_H
 
-#include "core/rounds.h"
+#include "base/slice.h"
 
-/* Commands that end a problem, the safest first. */
-struct advice {
-    struct buffer commands;    /* lines */
-    struct buffer alternative; /* a further command, with its purpose */
-    bool only_reads;           /* no command can repair it, so these show where to look */
-    bool awaits_start;         /* the job starts by itself, so the commands of its effects must not trigger it */
-    bool begins_with_root;     /* the first command is about another job, which has its own if it has a problem */
+/* Subcommands of `baton`. */
+enum advice_verb {
+    ADVISE_TRIGGER,
+    ADVISE_RESUME,
+    ADVISE_UNFREEZE,
+    ADVISE_REVOKE,
+    ADVISE_DRAIN,
+    ADVISE_UNDRAIN,
+    ADVISE_HOST_RM,
+    ADVISE_SCHEDULE_RM,
+    ADVISE_CLUSTER,
+    ADVISE_FIRINGS,
+    ADVISE_GROUP_GET,
+    ADVISE_HISTORY,
+    ADVISE_HOSTS,
+    ADVISE_RUNS,
+    ADVISE_SCHEDULE_GET,
+    ADVISE_SHOW,
 };
-/* Appends the line "baton VERB ARGUMENT", quoted for a shell; advice_add_option extends that line. `value` may be absent. */
-void advice_add(struct advice *advice, const char *verb, struct slice argument);
-void advice_add_option(struct advice *advice, const char *option, struct slice value);
-/* Makes the only command of `other` the alternative, after `purpose`. Closes `other`. */
-void advice_set_alternative(struct advice *advice, const char *purpose, struct advice *other);
-/* Appends the commands of a problem that this one has caused. */
+const char *advice_verb_name(enum advice_verb verb); /* "trigger", "host rm", … */
+
+/* Unused members are absent or 0. */
+struct advised_action {
+    enum advice_verb verb;
+    /* What it acts on. With both a job and a host, that host's part of a rolling job. */
+    struct slice job; /* or the scope of a freeze */
+    struct slice host;
+    struct slice group;
+    uint64_t token;
+    /* The subcommand's options of the same names. */
+    struct slice without;
+    struct slice prefix;
+    struct slice reason;
+    int64_t firing_s;
+    bool remaining, halt, force, timetable, purge, wait;
+};
+
+/* The action that ends the freeze of this scope. */
+struct advised_action advised_end_of_freeze(struct slice scope);
+
+/* Calls `visit` for each option that is set, in the order of the command line. A flag has an absent value. */
+void advised_action_visit_options(const struct advised_action *action,
+                                  void (*visit)(void *arg, const char *name, struct slice value), void *arg);
+
+/* Appends "baton VERB …", quoted for a shell. */
+void advised_action_render(const struct advised_action *action, struct buffer *line);
+
+/* Zero is an empty one. It owns copies of its actions' texts. */
+struct advice {
+    struct buffer actions; /* to be taken in this order */
+    struct advised_action alternative;
+    const char *purpose;   /* of the alternative, a literal; NULL: there is none */
+    bool awaits_start;     /* the job starts by itself, so the actions of its effects must not trigger it */
+    bool begins_with_root; /* the first action is about another job, which has its own if it has a problem */
+    struct arena texts;
+};
+void advice_add(struct advice *advice, struct advised_action action);
+void advice_set_alternative(struct advice *advice, const char *purpose, struct advised_action action);
+size_t advice_size(const struct advice *advice);
+struct advised_action *advice_at(const struct advice *advice, size_t position);
+
+/* Appends the actions of a problem that this one has caused. */
 void advice_merge(struct advice *advice, const struct advice *effect);
 void advice_close(struct advice *advice);
 

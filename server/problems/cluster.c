@@ -9,7 +9,7 @@ void cluster_add_problems(const struct lock_table *table, struct problem_list *l
         problem->alert_after_ms = 0;
         buffer_printf(&problem->text, "No job starts, because the cluster was restored from a backup. End the freeze "
                                       "once no job of the old cluster is running.");
-        advice_add(&problem->advice, "unfreeze", slice_of("*"));
+        advice_add(&problem->advice, advised_end_of_freeze(slice_of("*")));
     }
 }
 
@@ -29,12 +29,9 @@ void cluster_add_notifier_problem(const struct notifier_fault *fault, struct pro
     } else {
         buffer_printf(&problem->text, "no longer works. Start baton notify again.");
     }
-    advice_add(&problem->advice, "show", fault->id);
-    problem->advice.only_reads = true;
-    struct advice purge = {0};
-    advice_add(&purge, "schedule rm", fault->id);
-    advice_add_option(&purge, "--purge", slice_of(NULL));
-    advice_set_alternative(&problem->advice, "To retire the notifier once it is stopped", &purge);
+    advice_add(&problem->advice, (struct advised_action){ADVISE_SHOW, .job = fault->id});
+    advice_set_alternative(&problem->advice, "To retire the notifier once it is stopped",
+                           (struct advised_action){ADVISE_SCHEDULE_RM, .job = fault->id, .purge = true});
 }
 
 /* No later page has the rest, and all that is listed may be acknowledged. */
@@ -43,8 +40,7 @@ void cluster_add_truncation(struct problem_list *list)
     list->is_truncated = true;
     struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(NULL), "list_truncated");
     buffer_printf(&problem->text, "Not all hosts or notifiers were checked, because there are too many to list.");
-    advice_add(&problem->advice, "hosts", slice_of(NULL));
-    problem->advice.only_reads = true;
+    advice_add(&problem->advice, (struct advised_action){.verb = ADVISE_HOSTS});
 }
 
 bool freeze_is_old(const struct freeze_view *freeze, int64_t wall_ms)
@@ -57,10 +53,10 @@ void cluster_note_old_freeze(struct slice name, const struct freeze_view *freeze
     struct problem *note;
     if (freeze->is_drain) {
         note = problem_list_add_note(list, PROBLEM_OF_HOST, name, "old_drain");
-        advice_add(&note->advice, "undrain", name);
+        advice_add(&note->advice, (struct advised_action){ADVISE_UNDRAIN, .host = name});
     } else {
         note = problem_list_add_note(list, PROBLEM_OF_JOB, name, "old_pause");
-        advice_add(&note->advice, memchr(name.base, '*', name.len) != NULL ? "unfreeze" : "resume", name);
+        advice_add(&note->advice, advised_end_of_freeze(name));
     }
     note->since_wall_ms = freeze->created_wall_ms;
     buffer_printf(&note->text, "It has been %s for more than a week, by %.*s: %.*s",

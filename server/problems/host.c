@@ -31,12 +31,10 @@ static void add_down_host(struct problem_list *list, const struct host_facts *ho
     append_certificate_lapse(&problem->text, down->certificate_expired_s);
     problem->since_wall_ms = down->image->since_wall_ms;
     problem->is_absence = true;
-    advice_add(&problem->advice, "hosts", host->name);
-    problem->advice.only_reads = true;
+    advice_add(&problem->advice, (struct advised_action){ADVISE_HOSTS, .host = host->name});
     if (is_down) {
-        struct advice drain = {0};
-        advice_add(&drain, "drain", host->name);
-        advice_set_alternative(&problem->advice, "If it stays away", &drain);
+        advice_set_alternative(&problem->advice, "If it stays away",
+                               (struct advised_action){ADVISE_DRAIN, .host = host->name});
     }
 }
 
@@ -63,9 +61,8 @@ static void add_rejection(struct problem_list *list, const struct agent_facts *f
     buffer_printf(&problem->text, "%s Fix the file, check it with `baton agent --check`, and %s the agent.",
                   is_sentence ? "" : ".", agent->state == AGENT_UP ? "reload" : "start");
     if (agent->state != AGENT_UP) {
-        struct advice forget = {0};
-        advice_add(&forget, "host rm", agent->host);
-        advice_set_alternative(&problem->advice, "If that agent is not to run again", &forget);
+        advice_set_alternative(&problem->advice, "If that agent is not to run again",
+                               (struct advised_action){ADVISE_HOST_RM, .host = agent->host});
     }
 }
 
@@ -82,8 +79,7 @@ static void add_over_limit(struct problem_list *list, const struct agent_facts *
 static void add_clone(struct problem_list *list, const struct agent_image *agent)
 {
     struct problem *problem = problem_list_add(list, PROBLEM_OF_HOST, agent->host, "cloned");
-    advice_add(&problem->advice, "hosts", agent->host);
-    problem->advice.only_reads = true;
+    advice_add(&problem->advice, (struct advised_action){ADVISE_HOSTS, .host = agent->host});
     problem->since_wall_ms = agent->cloned_wall_ms;
     buffer_printf(
         &problem->text,

@@ -80,7 +80,7 @@ static void note_conflicts(const struct job_status *job, struct problem_list *li
     }
     if (job->n_conflicts > 0) {
         buffer_printf(&note->text, " differs from the one in force.");
-        advice_add(&note->advice, "schedule get", job->id);
+        advice_add(&note->advice, (struct advised_action){ADVISE_SCHEDULE_GET, .job = job->id});
     } else {
         const struct slice other =
             slice_is_present(job->notes.reference) ? job->notes.reference : slice_of("another host");
@@ -100,7 +100,7 @@ static void note_slow_run(const struct job_status *job, struct problem_list *lis
     append_duration(&note->text, run->usual_ms);
     buffer_printf(&note->text, ".");
     problem_set_host(note, name_copy_get(&run->holder));
-    advice_add(&note->advice, "history", job->id);
+    advice_add(&note->advice, (struct advised_action){ADVISE_HISTORY, .job = job->id});
 }
 
 static void note_closed_firing(const struct job_status *job, struct problem_list *list)
@@ -112,7 +112,7 @@ static void note_closed_firing(const struct job_status *job, struct problem_list
                   "The coming firing %s is already closed, because a host asked for it early, so it will not run. "
                   "Check the hosts' clocks, and trigger the job at that time.",
                   instant);
-    advice_add(&note->advice, "firings", job->id);
+    advice_add(&note->advice, (struct advised_action){ADVISE_FIRINGS, .job = job->id});
 }
 
 void job_add_notes(const struct job_status *job, struct problem_list *list)

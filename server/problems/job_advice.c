@@ -1,46 +1,35 @@
-/* The safest command that ends a job's problem once its fault is repaired. A command only reads where the repair alone ends the
+/* The safest action that ends a job's problem once its fault is repaired. An action only reads where the repair alone ends the
  * problem, or where no agent could run a trigger. */
-#include <inttypes.h>
-#include <stdio.h>
-
-#include "core/model/instant.h"
 #include "problems/job.h"
-
-#define NONE slice_of(NULL)
 
 static bool job_has_members(const struct job_status *job)
 {
     return slice_is_present(job->constraints.job) && !job->is_member;
 }
 
-static void advise_reading(struct advice *advice, const char *verb, struct slice argument)
+static struct advised_action action_on_job(enum advice_verb verb, const struct job_status *job)
 {
-    advice_add(advice, verb, argument);
-    advice->only_reads = true;
+    return (struct advised_action){verb, .job = job->id};
 }
 
-static void advise_for_member(struct advice *advice, const char *verb, struct slice job, struct slice host)
+/* On the job, or in a rolling job on the host that caused its state. */
+static struct advised_action action_on_culprit(enum advice_verb verb, const struct job_status *job)
 {
-    struct buffer id = {0};
-    buffer_printf(&id, "%.*s@%.*s", SLICE_PRINT(job), SLICE_PRINT(host));
-    advice_add(advice, verb, buffer_slice(&id));
-    buffer_close(&id);
-}
-
-/* For the job, or in a rolling job for the host that caused its state. */
-static void advise_for_culprit(struct advice *advice, const char *verb, const struct job_status *job)
-{
-    if (job_has_members(job) && slice_is_present(job->cause.holder) && !job->is_caused_by_plain) {
-        advise_for_member(advice, verb, job->id, job->cause.holder);
-    } else {
-        advice_add(advice, verb, job->id);
+    struct advised_action action = action_on_job(verb, job);
+    if (job_has_members(job) && !job->is_caused_by_plain) {
+        action.host = job->cause.holder;
     }
+    return action;
 }
 
-static void advise_going_without(struct advice *advice, struct slice job, struct slice host)
+static struct advised_action action_on_host(enum advice_verb verb, const struct job_status *job)
 {
-    advice_add(advice, "resume", job);
-    advice_add_option(advice, "--without", host);
+    return (struct advised_action){verb, .host = job->cause.holder};
+}
+
+static struct advised_action trigger_of_remaining(const struct job_status *job)
+{
+    return (struct advised_action){ADVISE_TRIGGER, .job = job->id, .remaining = true};
 }
 
 static bool job_runs_on(const struct job_status *job, struct slice host)
@@ -68,54 +57,53 @@ static struct halt_status halt_to_end(const struct job_status *job)
     return halt;
 }
 
-/* A resume goes on without the failed host. A success there is the safer way to end the halt. */
-static void advise_for_halt(struct advice *advice, const struct job_status *job, const struct halt_status *halt)
+/* Lets the other hosts go on without a success of the one that halts them. */
+static struct advised_action waiver_of_halt(const struct halt_status *halt)
 {
-    const size_t *counts = job->round->counts;
-    bool is_own = slice_equal(halt->job, job->id);
-    struct advice other = {0};
-    struct advice *waiver = halt->can_retry ? &other : advice;
     if (halt->agent != AGENT_UP) {
-        advise_going_without(waiver, halt->job, halt->host);
-    } else if (halt->reason == FIRING_REASON_NONE) { /* of another team's job */
-        advice_add(waiver, "drain", halt->host);
-    } else {
-        advice_add(waiver, "resume", halt->job);
-        advice_add_option(waiver, "--halt", NONE);
+        return (struct advised_action){ADVISE_RESUME, .job = halt->job, .without = halt->host};
     }
-    if (halt->can_retry) {
-        bool has_closed_round = counts[ROUND_MISSED] > 0 && counts[ROUND_WAITING] + counts[ROUND_RUNNING] == 0;
-        if (is_own && (has_closed_round || job_runs_on(job, halt->host))) {
-            advice_add(advice, "trigger", job->id);
-            advice_add_option(advice, "--remaining", NONE);
-        } else {
-            advise_for_member(advice, "trigger", halt->job, halt->host);
-        }
-        advice_set_alternative(advice,
-                               is_own && has_closed_round ? "To let later rounds go on without a success there"
-                                                          : "To go on without a success there",
-                               &other);
-    } else if (is_own && halt->reason != FIRING_REASON_NONE) {
-        advise_for_member(&other, "trigger", halt->job, halt->host);
-        advice_set_alternative(advice, halt->agent != AGENT_UP ? "To retry it once it is back" : "To retry it first",
-                               &other);
+    if (halt->reason == FIRING_REASON_NONE) { /* of another team's job */
+        return (struct advised_action){ADVISE_DRAIN, .host = halt->host};
     }
+    return (struct advised_action){ADVISE_RESUME, .job = halt->job, .halt = true};
 }
 
-/* The token keeps the command from revoking a later run. Only --force ends a revoked lock sooner, which is not safe. */
+/* A success on the failed host is the safer way to end the halt, so it comes first if that host can retry. */
+static void advise_for_halt(struct advice *advice, const struct job_status *job, const struct halt_status *halt)
+{
+    const struct advised_action retry = {ADVISE_TRIGGER, .job = halt->job, .host = halt->host};
+    bool is_own = slice_equal(halt->job, job->id);
+    if (!halt->can_retry) {
+        advice_add(advice, waiver_of_halt(halt));
+        if (is_own && halt->reason != FIRING_REASON_NONE) {
+            advice_set_alternative(
+                advice, halt->agent != AGENT_UP ? "To retry it once it is back" : "To retry it first", retry);
+        }
+        return;
+    }
+    const size_t *counts = job->round->counts;
+    bool has_closed_round = is_own && counts[ROUND_MISSED] > 0 && counts[ROUND_WAITING] + counts[ROUND_RUNNING] == 0;
+    bool is_retrying = is_own && job_runs_on(job, halt->host);
+    advice_add(advice, has_closed_round || is_retrying ? trigger_of_remaining(job) : retry);
+    advice_set_alternative(advice,
+                           has_closed_round ? "To let later rounds go on without a success there"
+                                            : "To go on without a success there",
+                           waiver_of_halt(halt));
+}
+
+/* The token keeps the action from revoking a later run. Only --force ends a revoked lock sooner, which is not safe. */
 static void advise_for_stuck(struct advice *advice, const struct job_status *job)
 {
-    char token[24];
-    (void)snprintf(token, sizeof token, "%" PRIu64, job->cause.token);
-    struct advice forced = {0};
-    struct advice *revoke = job->cause.is_revoked ? &forced : advice;
-    advise_for_culprit(revoke, "revoke", job);
-    advice_add_option(revoke, token, NONE);
-    advice_add_option(revoke, "--reason", slice_of("stuck"));
+    struct advised_action revoke = action_on_culprit(ADVISE_REVOKE, job);
+    revoke.token = job->cause.token;
+    revoke.reason = slice_of("stuck");
     if (job->cause.is_revoked) {
-        advice_add_option(&forced, "--force", NONE);
-        advise_reading(advice, "hosts", job->cause.holder);
-        advice_set_alternative(advice, "If the job is certainly dead", &forced);
+        revoke.force = true;
+        advice_add(advice, action_on_host(ADVISE_HOSTS, job));
+        advice_set_alternative(advice, "If the job is certainly dead", revoke);
+    } else {
+        advice_add(advice, revoke);
     }
 }
 
@@ -158,18 +146,15 @@ static void advise_rerun(struct advice *advice, const struct job_status *job)
     const struct job_firing *problem = &job->history.problem;
     const struct firing_image *record = &problem->view.record;
     bool is_rolling = slice_is_present(job->constraints.job);
-    int64_t instant_s = record->trigger != 0 || is_rolling ? record->rerun_of_s : record->planned_s;
     if (round_is_unfinished(job)) {
-        advice_add(advice, "trigger", job->id);
-        advice_add_option(advice, "--remaining", NONE);
+        advice_add(advice, trigger_of_remaining(job));
         return;
     }
-    advise_for_culprit(advice, "trigger", job);
-    if (job->cause.kind == CAUSE_LAST_PROBLEM && instant_s != 0 && !problem->is_run && !problem->is_open) {
-        char instant[INSTANT_TEXT_BYTES];
-        instant_render(instant_s, instant);
-        advice_add_option(advice, "--firing", slice_of(instant));
+    struct advised_action rerun = action_on_culprit(ADVISE_TRIGGER, job);
+    if (job->cause.kind == CAUSE_LAST_PROBLEM && !problem->is_run && !problem->is_open) {
+        rerun.firing_s = record->trigger != 0 || is_rolling ? record->rerun_of_s : record->planned_s;
     }
+    advice_add(advice, rerun);
 }
 
 /* The parents' success lets the child start. Its trigger is opened only then, since its window may be shorter than their runs. A
@@ -178,48 +163,37 @@ static void advise_for_child(struct advice *advice, const struct job_status *job
 {
     for (size_t i = 0; i < job->cause.ancestors.count; i++) {
         const struct ancestor *ancestor = &job->cause.ancestors.list[i];
-        advice_add(advice, "trigger", ancestor->id);
-        if (ancestor->has_round) {
-            advice_add_option(advice, "--remaining", NONE);
-        }
-        advice_add_option(advice, "--wait", NONE);
+        advice_add(advice, (struct advised_action){ADVISE_TRIGGER, .job = ancestor->id,
+                                                   .remaining = ancestor->has_round, .wait = true});
     }
-    if (round_is_unfinished(job)) {
-        advice_add(advice, "trigger", job->id);
-        advice_add_option(advice, "--remaining", NONE);
-    } else {
-        advise_for_culprit(advice, "trigger", job);
-    }
+    advice_add(advice, round_is_unfinished(job) ? trigger_of_remaining(job) : action_on_culprit(ADVISE_TRIGGER, job));
 }
 
 static void advise_for_overdue(struct advice *advice, const struct job_status *job)
 {
     if (job->cause.n_others > 0) {
-        advice_add(advice, "trigger", job->id);
+        advice_add(advice, action_on_job(ADVISE_TRIGGER, job));
     } else {
-        advise_for_culprit(advice, "trigger", job);
+        advice_add(advice, action_on_culprit(ADVISE_TRIGGER, job));
     }
 }
 
 /* No agent of that host would run a trigger. It has the job under `baton run`, or has lost it without a withdrawal. */
 static void advise_for_unlisted(struct advice *advice, const struct job_status *job)
 {
-    struct advice removal = {0};
-    advise_for_culprit(&removal, "schedule rm", job);
-    advice_add_option(&removal, "--timetable", NONE);
-    advise_for_culprit(advice, "firings", job);
-    advice->only_reads = true;
-    advice_set_alternative(advice, "If that host no longer has the job", &removal);
+    struct advised_action removal = action_on_culprit(ADVISE_SCHEDULE_RM, job);
+    removal.timetable = true;
+    advice_add(advice, action_on_culprit(ADVISE_FIRINGS, job));
+    advice_set_alternative(advice, "If that host no longer has the job", removal);
 }
 
 /* A trigger would run the job a second time. */
 static void advise_awaiting_start(struct advice *advice, const struct job_status *job)
 {
-    struct advice trigger = {0};
-    advice_add(&trigger, "trigger", job->id);
-    advise_reading(advice, "history", job->id);
+    advice_add(advice, action_on_job(ADVISE_HISTORY, job));
     advice->awaits_start = true;
-    advice_set_alternative(advice, "If it has not started a minute after the repair", &trigger);
+    advice_set_alternative(advice, "If it has not started a minute after the repair",
+                           action_on_job(ADVISE_TRIGGER, job));
 }
 
 static void advise_for_failure(struct advice *advice, const struct job_status *job)
@@ -228,10 +202,10 @@ static void advise_for_failure(struct advice *advice, const struct job_status *j
         advise_for_overdue(advice, job);
     } else if (job->cause.kind == CAUSE_HALT && !job->cause.can_retry && (job->has_agent || !job->has_timetable)) {
         /* The failure is within max_failures, or no host has the job any more. */
-        advice_add(advice, "resume", job->is_member ? job->constraints.job : job->id);
-        advice_add_option(advice, "--halt", NONE);
+        const struct slice whole_job = job->is_member ? job->constraints.job : job->id;
+        advice_add(advice, (struct advised_action){ADVISE_RESUME, .job = whole_job, .halt = true});
     } else if (job->cause.kind == CAUSE_MEMBER_DOWN) {
-        advice_add(advice, "drain", job->cause.holder);
+        advice_add(advice, action_on_host(ADVISE_DRAIN, job));
     } else if (job->cause.kind == CAUSE_LAST_PROBLEM && job->cause.is_unlisted && job->has_agent &&
                !job->is_caused_by_plain) {
         advise_for_unlisted(advice, job);
@@ -239,19 +213,18 @@ static void advise_for_failure(struct advice *advice, const struct job_status *j
         advise_for_child(advice, job);
     } else if (job_missed_for(job, FIRING_REASON_DECLINED) && job->history.problem.view.record.state == FIRING_OPEN) {
         /* The host tries its stage command again, and a trigger would ignore the stages. */
-        advise_for_culprit(advice, "firings", job);
-        advice->only_reads = true;
+        advice_add(advice, action_on_culprit(ADVISE_FIRINGS, job));
     } else if (job->cause.kind == CAUSE_LAST_PROBLEM && job->history.problem.is_awaited && job->has_agent &&
                !slice_is_present(job->constraints.job)) {
         advise_awaiting_start(advice, job);
     } else if (job->has_timetable && (job->has_agent || job_missed_for(job, FIRING_REASON_SERVICE_DOWN))) {
         advise_rerun(advice, job);
     } else if (job_missed_for(job, FIRING_REASON_GROUP_FULL) && slice_is_present(job->group)) {
-        advise_reading(advice, "group get", job->group);
+        advice_add(advice, (struct advised_action){ADVISE_GROUP_GET, .group = job->group});
     } else if (job_missed_for(job, FIRING_REASON_PREVIOUS_RUNNING) && job->n_holders > 0) {
-        advise_reading(advice, "show", job->id);
+        advice_add(advice, action_on_job(ADVISE_SHOW, job));
     } else {
-        advise_reading(advice, job->has_timetable ? "firings" : "runs", job->id);
+        advice_add(advice, action_on_job(job->has_timetable ? ADVISE_FIRINGS : ADVISE_RUNS, job));
     }
 }
 
@@ -259,14 +232,12 @@ static void advise_for_failure(struct advice *advice, const struct job_status *j
 static void advise_for_drained(struct advice *advice, const struct job_status *job)
 {
     if (job->cause.agent == AGENT_UP) {
-        advice_add(advice, "undrain", job->cause.holder);
+        advice_add(advice, action_on_host(ADVISE_UNDRAIN, job));
         advise_for_failure(advice, job);
         return;
     }
-    struct advice forget = {0};
-    advice_add(&forget, "host rm", job->cause.holder);
-    advise_reading(advice, "hosts", job->cause.holder);
-    advice_set_alternative(advice, "If it stays away", &forget);
+    advice_add(advice, action_on_host(ADVISE_HOSTS, job));
+    advice_set_alternative(advice, "If it stays away", action_on_host(ADVISE_HOST_RM, job));
 }
 
 struct advice job_advice(const struct job_status *job)
@@ -274,15 +245,14 @@ struct advice job_advice(const struct job_status *job)
     struct advice advice = {0};
     bool has_halt = slice_is_present(job->halt.host);
     if (slice_is_present(job->freeze.scope)) {
-        bool is_wide = memchr(job->freeze.scope.base, '*', job->freeze.scope.len) != NULL;
-        advice_add(&advice, is_wide ? "unfreeze" : "resume", job->freeze.scope);
+        advice_add(&advice, advised_end_of_freeze(job->freeze.scope));
         if (job->cause.kind == CAUSE_OVERDUE && job->has_agent) {
             advise_for_overdue(&advice, job);
         }
     } else if (job->state == JOB_NO_HOST && job->absent_host.is_drained) {
-        advice_add(&advice, "undrain", job->absent_host.name);
+        advice_add(&advice, (struct advised_action){ADVISE_UNDRAIN, .host = job->absent_host.name});
     } else if (job_has_lost_host(job) && !(job->state == JOB_FAILING && has_halt)) {
-        advise_going_without(&advice, job->id, job->cause.holder);
+        advice_add(&advice, (struct advised_action){ADVISE_RESUME, .job = job->id, .without = job->cause.holder});
     } else if (job->state == JOB_STUCK) {
         advise_for_stuck(&advice, job);
     } else if (has_halt && job->state != JOB_NO_HOST) {
@@ -293,7 +263,7 @@ struct advice job_advice(const struct job_status *job)
             advise_rerun(&advice, job);
         }
     } else if (job->state == JOB_NO_HOST || job->cause.kind == CAUSE_CANNOT_START) {
-        advise_reading(&advice, "hosts --prefix", job->id);
+        advice_add(&advice, (struct advised_action){ADVISE_HOSTS, .prefix = job->id});
     } else if (job->state == JOB_FAILING && job->cause.kind == CAUSE_LAST_PROBLEM && job->cause.is_drained) {
         advise_for_drained(&advice, job);
     } else if (job->state == JOB_FAILING) {

@@ -105,7 +105,7 @@ void problems_add_health(const struct service *service, const struct lock_table 
             struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(reason->node), reason->code);
             problem->is_note = reason->is_note;
             buffer_printf(&problem->text, "%s", reason->text);
-            advice_add(&problem->advice, "cluster", slice_of(NULL));
+            advice_add(&problem->advice, (struct advised_action){.verb = ADVISE_CLUSTER});
         }
     }
 }

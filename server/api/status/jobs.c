@@ -242,7 +242,7 @@ static void put_job_members(struct json_writer *json, const struct job_status *j
     put_halt(json, &job->halt);
     render_round(json, "round", job->whole_round);
     struct advice advice = job_advice(job);
-    if (advice.commands.len > 0) {
+    if (advice_size(&advice) > 0) {
         render_advice(json, "next_commands", &advice);
     }
     advice_close(&advice);

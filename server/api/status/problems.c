@@ -14,10 +14,83 @@ static void render_lines(struct json_writer *json, const char *key, const struct
 
 void render_advice(struct json_writer *json, const char *key, const struct advice *advice)
 {
-    render_lines(json, key, &advice->commands);
-    if (advice->alternative.len > 0) {
-        json_put_text(json, "alternative", buffer_slice(&advice->alternative));
+    struct buffer line = {0};
+    json_begin(json, key, '[');
+    for (size_t i = 0; i < advice_size(advice); i++) {
+        advised_action_render(advice_at(advice, i), &line);
+        json_put_text(json, NULL, buffer_slice(&line));
+        buffer_clear(&line);
     }
+    json_end(json, ']');
+    if (advice->purpose != NULL) {
+        buffer_printf(&line, "%s: ", advice->purpose);
+        advised_action_render(&advice->alternative, &line);
+        json_put_text(json, "alternative", buffer_slice(&line));
+    }
+    buffer_close(&line);
+}
+
+static void put_text_if_present(struct json_writer *json, const char *key, struct slice text)
+{
+    if (slice_is_present(text)) {
+        json_put_text(json, key, text);
+    }
+}
+
+static void put_option(void *json, const char *name, struct slice value)
+{
+    if (slice_is_present(value)) {
+        json_put_text(json, name, value);
+    } else {
+        json_put_flag(json, name, true);
+    }
+}
+
+static void put_action(struct json_writer *json, const char *key, const struct advised_action *action,
+                       const char *purpose)
+{
+    json_begin(json, key, '{');
+    json_put_word(json, "verb", advice_verb_name(action->verb));
+    put_text_if_present(json, "job", action->job);
+    put_text_if_present(json, "host", action->host);
+    json_begin(json, "options", '{');
+    put_text_if_present(json, "group", action->group);
+    if (action->token != 0) {
+        json_put_number(json, "token", action->token);
+    }
+    advised_action_visit_options(action, put_option, json);
+    json_end(json, '}');
+    put_text_if_present(json, "purpose", slice_of(purpose));
+    json_end(json, '}');
+}
+
+static void put_actions(struct json_writer *json, const struct advice *advice)
+{
+    json_begin(json, "actions", '[');
+    for (size_t i = 0; i < advice_size(advice); i++) {
+        put_action(json, NULL, advice_at(advice, i), NULL);
+    }
+    json_end(json, ']');
+    if (advice->purpose != NULL) {
+        put_action(json, "alternative_action", &advice->alternative, advice->purpose);
+    }
+}
+
+static void put_entry(struct json_writer *json, const struct problem *problem)
+{
+    json_begin(json, NULL, '{');
+    json_put_word(json, "kind", problem_kind_names[problem->kind]);
+    json_put_text_or_null(json, "name", problem_name(problem));
+    json_put_word(json, "code", problem->code);
+    json_put_text(json, "text", buffer_slice(&problem->text));
+    json_put_instant_or_null(json, "since", problem->since_wall_ms != 0, problem->since_wall_ms);
+    render_lines(json, "jobs", &problem->jobs);
+    render_lines(json, "hosts", &problem->hosts);
+    render_advice(json, "next", &problem->advice);
+    json_put_flag(json, "acknowledged", problem->is_acknowledged);
+    json_put_text_or_null(json, "host", problem->host.len > 0 ? buffer_slice(&problem->host) : slice_of(NULL));
+    put_actions(json, &problem->advice);
+    json_end(json, '}');
 }
 
 static void put_entries(struct json_writer *json, const char *key, const struct problem_list *list, bool is_note)
@@ -25,20 +98,9 @@ static void put_entries(struct json_writer *json, const char *key, const struct 
     json_begin(json, key, '[');
     for (size_t i = 0; i < problem_list_size(list); i++) {
         const struct problem *problem = problem_list_at(list, i);
-        if (problem->is_note != is_note || problem->is_merged) {
-            continue;
+        if (problem->is_note == is_note && !problem->is_merged) {
+            put_entry(json, problem);
         }
-        json_begin(json, NULL, '{');
-        json_put_word(json, "kind", problem_kind_names[problem->kind]);
-        json_put_text_or_null(json, "name", problem_name(problem));
-        json_put_word(json, "code", problem->code);
-        json_put_text(json, "text", buffer_slice(&problem->text));
-        json_put_instant_or_null(json, "since", problem->since_wall_ms != 0, problem->since_wall_ms);
-        render_lines(json, "jobs", &problem->jobs);
-        render_lines(json, "hosts", &problem->hosts);
-        render_advice(json, "next", &problem->advice);
-        json_put_flag(json, "acknowledged", problem->is_acknowledged);
-        json_end(json, '}');
     }
     json_end(json, ']');
 }
