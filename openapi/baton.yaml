@@ -2411,8 +2411,10 @@ paths:
                         next: ["baton trigger nightly-backup --firing 2026-03-01T02:00:00Z"]
                         acknowledged: false
                         host: db-1
+                        alert_after_ms: 0
                         actions: [{verb: trigger, job: nightly-backup, options: {firing: "2026-03-01T02:00:00Z"}}]
                     notes: []
+                    member_health: {listed: [n1, n2, n3], missing: []}
                     restored: false
                     now: "2026-03-01T07:30:00.000Z"
         "400": {$ref: "#/components/responses/BadQuery"}
@@ -6708,6 +6710,10 @@ components:
           description: The host that has the fault; null if no particular one has. Nodes up to 0.6.0 lack this member and the following ones.
           type: [string, "null"]
           maxLength: 256
+        alert_after_ms:
+          description: How long the problem must last before a notifier reports it.
+          type: integer
+          minimum: 0
         actions:
           description: The commands of `next` as data, in the same order.
           type: array
@@ -6807,6 +6813,26 @@ components:
         truncated:
           description: Only if true. There may be more problems or notes than are listed.
           type: boolean
+        member_health:
+          description: >-
+            Only on the first page. The members whose health is among `problems` and `notes`, where a change can take a second to
+            appear. A node up to 0.6.0 lacks this member, and lists only its own health.
+          type: object
+          additionalProperties: false
+          required: [listed, missing]
+          properties:
+            listed:
+              description: Their names.
+              type: array
+              maxItems: 31
+              items: {type: string, maxLength: 256}
+            missing:
+              description: >-
+                The other members, which are not connected to this node, have been silent for 5 s, reboot for a job, or run a release
+                up to 0.6.0. Read `/health` of each.
+              type: array
+              maxItems: 31
+              items: {type: string, maxLength: 256}
         restored:
           description: Whether the freeze after a restore is in force.
           type: boolean

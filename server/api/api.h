@@ -312,9 +312,9 @@ void api_render_unknown(const struct api_request *request, struct slice idempote
 
 /* Why a node can't serve, or isn't as it should be. */
 struct api_reason {
-    const char *code; /* "no_leader", "catching_up", … */
-    const char *text; /* a sentence for people, with what to do where there is something to do */
-    const char *node; /* that it is about; NULL: the whole cluster */
+    const char *code;  /* "no_leader", "catching_up", … */
+    struct slice text; /* a sentence for people, with what to do where there is something to do */
+    struct slice node; /* that it is about; absent: the whole cluster */
 };
 
 struct api_health {

@@ -319,7 +319,7 @@ static void put_reasons(struct json_writer *json, const char *key, const struct 
     json_begin(json, key, '[');
     for (size_t i = 0; i < n; i++) {
         buffer_clear(&text);
-        buffer_printf(&text, "%s: %s", reasons[i].code, reasons[i].text);
+        buffer_printf(&text, "%s: %.*s", reasons[i].code, SLICE_PRINT(reasons[i].text));
         json_put_text(json, NULL, buffer_slice(&text));
     }
     json_end(json, ']');
@@ -331,8 +331,8 @@ static void put_details(struct json_writer *json, const struct api_reason *reaso
     for (size_t i = 0; i < n; i++) {
         json_begin(json, NULL, '{');
         json_put_word(json, "code", reasons[i].code);
-        json_put_text(json, "text", slice_of(reasons[i].text));
-        json_put_text_or_null(json, "name", slice_of(reasons[i].node));
+        json_put_text(json, "text", reasons[i].text);
+        json_put_text_or_null(json, "name", reasons[i].node);
         json_put_flag(json, "note", is_note);
         json_end(json, '}');
     }

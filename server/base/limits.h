@@ -360,6 +360,14 @@
 #define LIMIT_FRAME_ZONES_BYTES           (LIMIT_FRAME_SMALL_BYTES + LIMIT_COMPARED_ZONES * 16u)
 /* Bytes of a frame with the agents that the leader has heard. Past it: the connection is closed before anything is allocated. */
 #define LIMIT_FRAME_SEEN_BYTES            (LIMIT_FRAME_SMALL_BYTES + LIMIT_AGENTS * 8u)
+/* Bytes of the code of a problem. Past it: a member's connection is closed. */
+#define LIMIT_PROBLEM_CODE_BYTES          64u
+/* Reasons in a node's health, which has at most four for each member. Past it: a member's connection is closed. */
+#define LIMIT_HEALTH_REASONS              (4u * LIMIT_MEMBERS + 32u)
+/* Bytes of the text of one of them. Past it: the text is cut; a member's connection that sends more is closed. */
+#define LIMIT_HEALTH_TEXT_BYTES           (LIMIT_NAME_BYTES + 383u)
+/* Bytes of a frame with a member's health. Past it: the connection is closed before anything is allocated. */
+#define LIMIT_FRAME_HEALTH_BYTES          (LIMIT_HEALTH_REASONS * 1024u)
 /* Bytes of a frame with a chunk of a snapshot. Past it: the connection is closed before anything is allocated. */
 #define LIMIT_FRAME_CHUNK_BYTES           (LIMIT_SNAPSHOT_CHUNK_BYTES + 1024u)
 /* Bytes of memory that one frame may take once it is decoded; nor more than 64 times its own, of outcomes 256 times. Past it:

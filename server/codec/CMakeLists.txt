@@ -16,7 +16,7 @@ add_custom_command(
     VERBATIM)
 
 baton_room(codec
-    SOURCES backup.c command_layouts.c copy.c entry.c field_rules.c frame.c frame_operations.c frame_raft.c
+    SOURCES backup.c command_layouts.c copy.c entry.c field_rules.c frame.c frame_health.c frame_operations.c frame_raft.c
             layout_decode.c layout_encode.c outcome_layouts.c outcome_rules.c part_layouts.c snapshot_decoder.c
             snapshot_encoder.c snapshot_layouts.c wire.c ${WIRE_SOURCES} ${WIRE_HEADERS}
     LINK baton_core baton_base PkgConfig::PROTOBUF_C)

@@ -375,6 +375,7 @@ static const struct frame_rules frame_rules[FRAME_KINDS] = {
     KIND(FRAME_CONFIRM, confirm, LIMIT_FRAME_SMALL_BYTES),
     KIND(FRAME_ZONES, zones, LIMIT_FRAME_ZONES_BYTES),
     KIND(FRAME_SEEN, seen, LIMIT_FRAME_SEEN_BYTES),
+    KIND(FRAME_HEALTH, health, LIMIT_FRAME_HEALTH_BYTES),
 #undef KIND
 };
 

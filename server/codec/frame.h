@@ -41,6 +41,7 @@ enum frame_kind {
     FRAME_CONFIRM,   /* likewise */
     FRAME_ZONES,     /* only to builds that know rules 5 */
     FRAME_SEEN,      /* only under rules 5 */
+    FRAME_HEALTH,    /* only to builds that know rules 7 */
     FRAME_KINDS,     /* one past the last */
 };
 
@@ -197,6 +198,21 @@ struct frame_zones {
     size_t n_zones;          /* 1 … LIMIT_COMPARED_ZONES */
 };
 
+/* A problem or note of the sender's health. The receiver need not know its code. */
+struct frame_health_reason {
+    struct slice code;
+    struct slice node; /* that it is about; absent: the whole cluster */
+    struct slice text;
+    uint32_t alert_after_ms;
+    bool is_note;
+};
+
+/* The sender's whole health (replica/state/health.h). */
+struct frame_health {
+    const struct frame_health_reason *reasons;
+    size_t n_reasons; /* 0 … LIMIT_HEALTH_REASONS */
+};
+
 /* A leader asks whether it still leads, or a member confirms it (replica/requests/confirm.h). */
 struct frame_confirm {
     uint64_t term; /* the leader's */
@@ -298,6 +314,7 @@ struct frame {
         struct frame_clock clock;
         struct frame_zones zones;
         struct frame_seen seen;
+        struct frame_health health;
         struct frame_confirm confirm;
         struct frame_operations operations;
         struct frame_outcomes outcomes;

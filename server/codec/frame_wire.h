@@ -1,4 +1,4 @@
-/* frame_wire: the kinds of frames, shared out over three files. An encoder appends the body; a decoder fills the frame's
+/* frame_wire: the kinds of frames, shared out over four files. An encoder appends the body; a decoder fills the frame's
  * union, whose `kind` is set. Decoders return false for anything that isn't exactly one well-formed body. Private to
  * codec. */
 #ifndef BATON_CODEC_FRAME_WIRE_H
@@ -29,6 +29,10 @@ bool frame_decode_watermark(struct slice body, struct arena *arena, struct frame
 bool frame_decode_confirm(struct slice body, struct arena *arena, struct frame *frame);
 bool frame_decode_snapshot_chunk(struct slice body, struct arena *arena, struct frame *frame);
 bool frame_decode_snapshot_ack(struct slice body, struct arena *arena, struct frame *frame);
+
+/* frame_health.c */
+void frame_encode_health(const struct frame *frame, struct buffer *body);
+bool frame_decode_health(struct slice body, struct arena *arena, struct frame *frame);
 
 /* frame_operations.c */
 void frame_encode_operations(const struct frame *frame, struct buffer *body);

@@ -41,6 +41,7 @@ enum queue_class queue_class_of(enum frame_kind kind)
     case FRAME_CONFIRM:
     case FRAME_ZONES:
     case FRAME_SEEN:
+    case FRAME_HEALTH:
         return QUEUE_RAFT;
     case FRAME_OPERATIONS:
     case FRAME_OUTCOMES:

@@ -6,6 +6,7 @@ baton_room(problems
         job.c
         job_advice.c
         job_cause.c
+        members.c
         merge.c
         node.c
         problem.c

@@ -5,7 +5,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
-#include "base/slice.h"
+#include "problems/problem.h"
 #include "replica/replica.h"
 
 #define HEALTH_STALL_MS      1000u  /* a turn of the loop longer than this … */
@@ -37,20 +37,10 @@ struct health_facts {
     const char *tls_refusal;
 };
 
-enum { HEALTH_REASONS = 4 * LIMIT_MEMBERS + 18 };
+/* Into an empty list, at most LIMIT_HEALTH_REASONS. False: one of them keeps the node from serving. */
+bool node_add_problems(const struct health_facts *facts, struct problem_list *list);
 
-struct health_reason {
-    const char *code;
-    const char *node; /* that it is about; NULL: the whole cluster. It points into the facts */
-    bool is_note;     /* it does not degrade the node */
-    char text[LIMIT_NAME_BYTES + 384];
-};
-
-struct health_reasons {
-    struct health_reason list[HEALTH_REASONS];
-    size_t n;
-    bool is_blocked; /* the node can't serve */
-};
-void health_collect(const struct health_facts *facts, struct health_reasons *reasons); /* into an empty list */
+/* One that this node or another has found. An absent `node` is the whole cluster. */
+struct problem *node_add_problem(struct problem_list *list, struct slice node, const char *code, struct slice text);
 
 #endif

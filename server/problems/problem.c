@@ -83,4 +83,6 @@ void problem_list_close(struct problem_list *list)
         advice_close(&problem->advice);
     }
     buffer_close(&list->entries);
+    buffer_close(&list->listed_members);
+    buffer_close(&list->missing_members);
 }

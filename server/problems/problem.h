@@ -6,9 +6,8 @@
 #ifndef BATON_PROBLEMS_PROBLEM_H
 #define BATON_PROBLEMS_PROBLEM_H
 
+#include "base/limits.h"
 #include "problems/advice.h"
-
-#define PROBLEM_CODE_BYTES 64u
 
 /* The kind of its subject. Nodes and notifiers belong to the cluster. */
 enum problem_kind { PROBLEM_OF_JOB, PROBLEM_OF_HOST, PROBLEM_OF_CLUSTER };
@@ -17,7 +16,7 @@ extern const char *const problem_kind_names[PROBLEM_KINDS]; /* "job", … */
 
 /* A problem or a note. It owns its texts, because the table changes while a list is made. */
 struct problem {
-    char code[PROBLEM_CODE_BYTES + 1];
+    char code[LIMIT_PROBLEM_CODE_BYTES + 1];
     enum problem_kind kind;
     struct buffer name;    /* of the job, host, node or notifier; empty: the whole cluster */
     struct buffer host;    /* where the fault is; empty: on no particular host */
@@ -42,6 +41,8 @@ struct problem {
 struct problem_list { /* zero is an empty one */
     struct buffer entries;
     bool is_truncated;
+    struct buffer listed_members;  /* lines: the nodes whose health it has */
+    struct buffer missing_members; /* lines: the other nodes */
 };
 
 /* Both return the new entry, which is valid until the next one is added. Its subject is among those that it affects. */

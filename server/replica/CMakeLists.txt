@@ -39,6 +39,7 @@ baton_room(replica
         state/address.c
         state/cluster_time.c
         state/feature_version.c
+        state/health.c
         state/member.c
         state/state.c
         state/wall_clock.c

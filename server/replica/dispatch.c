@@ -19,6 +19,7 @@
 #include "replica/snapshot/install.h"
 #include "replica/startup.h"
 #include "replica/state/address.h"
+#include "replica/state/health.h"
 #include "replica/state/state.h"
 #include "replica/timetables/zones.h"
 
@@ -36,30 +37,36 @@ static bool is_for_members(const struct frame *frame)
     return frame->kind == FRAME_OPERATIONS || frame->kind == FRAME_CANCEL || frame->kind == FRAME_READ_INDEX;
 }
 
+/* Handles the frames that don't show that their sender takes part in Raft, and so are no contact. False: it is another one. */
+static bool on_report(struct replica *replica, struct member *member, const struct frame *frame)
+{
+    switch (frame->kind) {
+    case FRAME_CLOCK:
+        wall_clock_take(replica, member, &frame->clock);
+        return true;
+    case FRAME_ZONES:
+        zones_take(replica, member, &frame->zones);
+        return true;
+    case FRAME_SEEN:
+        seen_take(replica, &frame->seen);
+        return true;
+    case FRAME_HEALTH:
+        member_health_store(replica, member, &frame->health);
+        return true;
+    default:
+        return false;
+    }
+}
+
 static void on_frame(void *arg, struct peer *peer, const struct frame *frame)
 {
     struct replica *replica = arg;
     struct member *member = peer_data(peer);
-    if (frame->kind == FRAME_CLOCK) { /* no sign that the member takes part in Raft, so it is no contact */
-        if (!replica->dead) {
-            wall_clock_take(replica, member, &frame->clock);
-        }
-        return;
-    }
-    if (frame->kind == FRAME_ZONES) { /* likewise */
-        if (!replica->dead) {
-            zones_take(replica, member, &frame->zones);
-        }
-        return;
-    }
-    if (frame->kind == FRAME_SEEN) { /* likewise */
-        if (!replica->dead) {
-            seen_take(replica, &frame->seen);
-        }
+    if (replica->dead || on_report(replica, member, frame)) {
         return;
     }
     note_contact(replica, member);
-    if (frame->kind == FRAME_WATERMARK && !replica->dead) { /* also while the snapshot is being loaded */
+    if (frame->kind == FRAME_WATERMARK) { /* also while the snapshot is being loaded */
         rollback_take_watermark(replica, member, &frame->watermark);
         return;
     }
@@ -163,6 +170,7 @@ static void on_inbound_down(void *arg, struct peer *peer, enum peer_end end)
     }
     stream_lost(replica, member);
     install_stream_lost(replica, member);
+    member_health_forget(member);
     if (replica_running(replica)) {
         (void)guards_stream_ended(&replica->guards, member->id);
         if (end != PEER_END_REPLACED) {

@@ -166,6 +166,13 @@ struct replica_wall_time {
 /* The wall clock on which a majority of the voters agree, whatever this node's own shows. It may go back. */
 struct replica_wall_time replica_wall_time(struct replica *replica);
 
+/* ---- health ---- */
+
+#define REPLICA_HEALTH_EVERY_MS 1000u
+
+/* Tells the members that are connected now. They forget a report unless it is repeated at least that often. */
+void replica_send_health(struct replica *replica, const struct frame_health *report);
+
 /* ---- linearizable reads ---- */
 
 struct replica_read {
@@ -228,6 +235,7 @@ struct replica_member_status {
     int64_t clock_offset_ms;  /* how far its wall clock is ahead of the agreed time; 0: not known */
     const char
         *differing_zone; /* a time zone in use for which it has other rules than this node; NULL: none is known */
+    const struct frame_health *health; /* NULL: it has sent none lately, or it is this node */
 };
 
 struct replica_status {

@@ -9,6 +9,7 @@
 #include "replica/requests/wait_ops.h"
 #include "replica/snapshot/snapshot.h"
 #include "replica/state/feature_version.h"
+#include "replica/state/health.h"
 #include "replica/state/member.h"
 #include "replica/state/state.h"
 #include "replica/timetables/timetables.h"
@@ -108,6 +109,7 @@ static void fill_members(struct replica *replica, struct replica_status *status)
             .clock_offset_ms = wall_clock_offset_ms(replica, member),
             .differing_zone =
                 member->differing_zone[0] != 0 && member_reachable(member) ? member->differing_zone : NULL,
+            .health = member_health_get(replica, member),
             .version = member->is_self           ? replica->options.version
                        : member->version[0] != 0 ? member->version
                                                  : NULL,

@@ -8,7 +8,7 @@ baton_room(service
         declare.c
         events.c
         firing_log.c
-        health_routes.c
+        health.c
         hosts.c
         orphan_release.c
         portion.c

@@ -10,7 +10,7 @@
 
 enum { DETAIL_BYTES = CRON_WHY_BYTES + 128 };
 
-struct problem {
+struct invalid_field {
     const char *field;
     char detail[DETAIL_BYTES];
 };
@@ -22,7 +22,7 @@ static struct slice request_copy(struct request *request, struct slice text)
 }
 
 static bool definition_normalize(struct request *request, struct timetable_definition *definition,
-                                 struct problem *problem)
+                                 struct invalid_field *problem)
 {
     struct service *service = request->service;
     struct cron_definition given = {
@@ -128,7 +128,7 @@ static void prepare_withdrawal(struct request *request)
 
 static bool prepare_put(struct request *request)
 {
-    struct problem problem;
+    struct invalid_field problem;
     struct put_timetable_command *put = &request->parsed.command.put_timetable;
     prepare_constraints(request, &put->constraints, &put->has_constraints);
     prepare_info(request, &put->declaration);
@@ -146,7 +146,7 @@ static bool prepare_put(struct request *request)
 static void prepare_inline(struct request *request)
 {
     struct api_inline_timetable *timetable = &request->parsed.timetable;
-    struct problem problem;
+    struct invalid_field problem;
     prepare_info(request, &timetable->declaration);
     if (definition_normalize(request, &timetable->declaration.definition, &problem)) {
         request->parsed.command.acquire.declaration = &timetable->declaration;

@@ -6,7 +6,7 @@
 #include "metrics/prometheus_text.h"
 #include "problems/cluster.h"
 #include "problems/host.h"
-#include "problems/node.h"
+#include "problems/members.h"
 #include "service/routes.h"
 #include "service/service_private.h"
 
@@ -88,29 +88,16 @@ static bool visit_host(void *arg, const struct host_view *whole)
 
 /* ---- the cluster ---- */
 
-static bool node_is_rebooting(const struct lock_table *table, const char *node)
-{
-    struct host_view host;
-    return table != NULL && node != NULL && lock_table_host(table, slice_of(node), &host) && host.phase != PHASE_NONE;
-}
-
-void problems_add_health(const struct service *service, const struct lock_table *table, struct problem_list *list)
+static void search_members(const struct problem_search *search, const struct lock_table *table)
 {
     struct replica_status status;
-    const struct health_facts facts = service_health_facts(service, &status);
-    struct health_reasons reasons = {0};
-    health_collect(&facts, &reasons);
-    for (const struct health_reason *reason = reasons.list; reason < reasons.list + reasons.n; reason++) {
-        if (!node_is_rebooting(table, reason->node)) {
-            struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(reason->node), reason->code);
-            problem->is_note = reason->is_note;
-            buffer_printf(&problem->text, "%s", reason->text);
-            advice_add(&problem->advice, (struct advised_action){.verb = ADVISE_CLUSTER});
-        }
+    const struct health_facts facts = service_health_facts(search->service, &status);
+    if (search->wants_all_members) {
+        members_add_all_health(&facts, table, search->list);
+    } else {
+        members_add_own_health(&facts, table, search->list);
     }
 }
-
-/* ---- notifiers ---- */
 
 static void visit_notifier(void *list, const struct notifier_fault *fault)
 {
@@ -136,7 +123,7 @@ void problem_search_step(struct problem_search *search, struct lock_table *table
     search->is_done = !has_more || problem_list_size(search->list) - search->n_notes > LIMIT_LIST;
     if (search->is_done) {
         cluster_add_problems(table, search->list);
-        problems_add_health(search->service, table, search->list);
+        search_members(search, table);
         if (!search_notifiers(search, table) || has_more) {
             cluster_add_truncation(search->list);
         }

@@ -8,22 +8,20 @@
 
 struct service;
 
-/* The table may change between two steps. Set the first five members, and zero the rest. */
+/* The table may change between two steps. Set the first six members, and zero the rest. */
 struct problem_search {
     struct service *service;
     struct problem_list *list;
     const struct permit *permit;
     struct job_scope scope;
     int64_t wall_ms;
+    bool wants_all_members; /* else only this node's health, since each node has its own metrics */
     struct name_copy last_host;
     size_t n_visited; /* in this step */
     size_t n_notes;
     bool is_done;
 };
 void problem_search_step(struct problem_search *search, struct lock_table *table);
-
-/* The part of a search that differs between nodes: the reasons of this node's health. `table` may be NULL. */
-void problems_add_health(const struct service *service, const struct lock_table *table, struct problem_list *list);
 
 void problems_render_metrics(const struct problem_list *list, struct buffer *text);
 

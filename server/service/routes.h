@@ -5,7 +5,7 @@
 #include "core/status.h"
 #include "service/request.h"
 
-void request_answer_locally(struct request *request); /* health_routes.c */
+void request_answer_locally(struct request *request); /* health.c */
 void request_hand_out(struct request *request);       /* static_files.c */
 void request_scrape(struct request *request);         /* scrape.c */
 void request_read(struct request *request);           /* read.c */

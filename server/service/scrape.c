@@ -9,6 +9,7 @@
 #include "base/check.h"
 #include "core/model/feature_version.h"
 #include "metrics/schedule_metrics.h"
+#include "problems/members.h"
 #include "service/problem_search.h"
 #include "service/response.h"
 #include "service/routes.h"
@@ -55,7 +56,9 @@ static void scrape_put_problems(const struct service *service, const struct prob
 {
     struct problem_list own = {0};
     if (search == NULL || !search->is_done || table_to_tell(service) == NULL) {
-        problems_add_health(service, service_table(service), &own);
+        struct replica_status status;
+        const struct health_facts facts = service_health_facts(service, &status);
+        members_add_own_health(&facts, service_table(service), &own);
         search = NULL;
     }
     problems_render_metrics(search != NULL ? search->list : &own, text);

@@ -224,6 +224,7 @@ struct service *service_open(const struct service_options *options)
     service->opened_ms = loop_mono_ms(options->loop);
     service->leader_is_stale = true;
     service->orphan_release_timer = loop_timer_open(options->loop, orphan_release_timer_fired, service);
+    service->health_timer = loop_timer_open(options->loop, service_health_timer_fired, service);
     service->metrics = metrics_open();
     service->cron_cache = cron_cache_open();
     struct subscribers_options subscribers = {
@@ -258,6 +259,7 @@ void service_note_reload(struct service *service, const struct error_text *token
 {
     service->tokens_refusal = *tokens;
     service->tls_refusal = *tls;
+    service_announce_health(service);
 }
 
 void service_note_certificates(struct service *service, const struct certificate_period *periods)
@@ -268,12 +270,14 @@ void service_note_certificates(struct service *service, const struct certificate
         service->lapse = (struct certificate_period){.from_s = expired_s, .until_s = wall_ms / 1000};
     }
     memcpy(service->certificates, periods, sizeof service->certificates);
+    service_announce_health(service);
 }
 
 void service_look_again(struct service *service)
 {
     service->leader_is_stale = true;
     service_look_who_leads(service);
+    service_announce_health(service);
 }
 
 void service_note_turn(struct service *service, uint64_t wall_ns)
@@ -286,6 +290,7 @@ void service_note_turn(struct service *service, uint64_t wall_ns)
     if (wall_ns > HEALTH_STALL_MS * UINT64_C(1000000)) {
         service->stall_ns = wall_ns;
         service->stall_seen_ms = now_ms;
+        service_announce_health(service);
     }
 }
 
@@ -316,6 +321,7 @@ void service_close(struct service *service)
 {
     CHECK(service->in_use == 0);
     loop_timer_close(service->options.loop, service->orphan_release_timer);
+    loop_timer_close(service->options.loop, service->health_timer);
     request_pool_close(service);
     subscribers_close(service->subscribers);
     scrapes_close(service);

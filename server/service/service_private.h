@@ -63,6 +63,7 @@ struct service {
     bool leader_is_stale;
     uint64_t stall_ns; /* the last turn of the loop that was long enough for health to tell of; 0: none */
     uint64_t stall_seen_ms;
+    struct timer *health_timer;
     struct loop_pauses pauses;
     struct metrics *metrics;
     struct subscribers *subscribers;
@@ -84,6 +85,9 @@ struct service {
 
 /* The result points into `status`, which this fills. */
 struct health_facts service_health_facts(const struct service *service, struct replica_status *status);
+/* Tells the other members in the next iteration of the loop, and then regularly. Call it when the health may have changed. */
+void service_announce_health(struct service *service);
+void service_health_timer_fired(void *arg); /* `arg` is the service */
 /* When a certificate of this node had expired, if one was expired at `wall_ms`; else 0. A restart forgets renewed ones. */
 int64_t service_certificate_lapse_s(const struct service *service, int64_t wall_ms);
 

@@ -205,6 +205,7 @@ static void page_begin(struct job_page *page, const struct request *request, int
                                            .list = &page->problems,
                                            .permit = page->scan.permit,
                                            .wall_ms = wall_ms,
+                                           .wants_all_members = true,
                                            .is_done = !is_first};
     job_scope_init(&page->search.scope, page->scan.permit, parsed->list.prefix);
     page->wall_ms = wall_ms;
@@ -283,6 +284,7 @@ static bool page_step(struct job_page *page, const struct request *request, stru
                                                  .next = page->has_more ? name_copy_get(&page->last) : slice_of(NULL),
                                                  .wall_ms = page->wall_ms,
                                                  .is_restored = status_is_restored(table),
+                                                 .is_first = request->parsed.list.after_id.len == 0,
                                                  .problems = &page->problems};
         api_render_jobs_end(&summary, &page->answer);
         problem_list_close(&page->problems);

@@ -286,6 +286,9 @@ void api_render_jobs_end(const struct api_jobs_summary *summary, struct api_answ
     }
     json_end(&json, '}');
     render_problem_list(&json, summary->problems);
+    if (summary->is_first) {
+        render_member_health(&json, summary->problems);
+    }
     json_put_flag(&json, "restored", summary->is_restored);
     json_put_instant(&json, "now", summary->wall_ms);
     answer_end(&json);

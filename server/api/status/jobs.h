@@ -26,6 +26,7 @@ struct api_jobs_summary {
     struct slice next;      /* absent: there are no more */
     int64_t wall_ms;
     bool is_restored;
+    bool is_first; /* only that page has the hosts and the cluster */
     struct problem_list *problems;
 };
 void api_render_jobs_end(const struct api_jobs_summary *summary, struct api_answer *answer);

@@ -89,6 +89,7 @@ static void put_entry(struct json_writer *json, const struct problem *problem)
     render_advice(json, "next", &problem->advice);
     json_put_flag(json, "acknowledged", problem->is_acknowledged);
     json_put_text_or_null(json, "host", problem->host.len > 0 ? buffer_slice(&problem->host) : slice_of(NULL));
+    json_put_number(json, "alert_after_ms", problem->alert_after_ms);
     put_actions(json, &problem->advice);
     json_end(json, '}');
 }
@@ -111,4 +112,12 @@ void render_problem_list(struct json_writer *json, struct problem_list *list)
     put_entries(json, "problems", list, false);
     put_entries(json, "notes", list, true);
     json_put_flag_if_set(json, "truncated", list->is_truncated);
+}
+
+void render_member_health(struct json_writer *json, const struct problem_list *list)
+{
+    json_begin(json, "member_health", '{');
+    render_lines(json, "listed", &list->listed_members);
+    render_lines(json, "missing", &list->missing_members);
+    json_end(json, '}');
 }

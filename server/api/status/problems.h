@@ -8,6 +8,9 @@
 /* The members `problems` and `notes`. Merges the list first. */
 void render_problem_list(struct json_writer *json, struct problem_list *list);
 
+/* The member `member_health`. */
+void render_member_health(struct json_writer *json, const struct problem_list *list);
+
 /* The command lines as the array `key`, and the member `alternative`. */
 void render_advice(struct json_writer *json, const char *key, const struct advice *advice);
 

@@ -11,6 +11,7 @@
 
 #include "replica/cluster/outbox.h"
 #include "replica/state/address.h"
+#include "replica/state/health.h"
 #include "replica/state/member.h"
 #include "replica/state/state.h"
 
@@ -79,6 +80,7 @@ static void member_free(struct replica *replica, struct member *member, bool cra
         member_part(replica, member);
     }
     outbox_free(member->outbox);
+    member_health_forget(member);
     free(member);
 }
 

@@ -33,6 +33,13 @@ struct member_clock {
     uint64_t expires_ns;     /* 0: there is no sample */
 };
 
+/* The newest report of a member's health (state/health.c). */
+struct member_health {
+    struct frame_health report; /* points into `arena` */
+    struct arena arena;
+    uint64_t expires_ns; /* 0: there is none */
+};
+
 /* How a follower keeps up with this leader (cluster/quorum_first.c). */
 struct member_pace {
     uint64_t sent_ns;         /* of the newest AppendEntries with new entries */
@@ -68,6 +75,7 @@ struct member {
     uint64_t confirmed_round; /* the newest that it has responded to: requests/confirm.h */
     struct member_watermark watermark;
     struct member_clock clock;
+    struct member_health health;
     char differing_zone[LIMIT_TIMEZONE_BYTES +
                         1]; /* one for which it has other rules (timetables/zones.c); empty: none */
     struct member_pace pace;

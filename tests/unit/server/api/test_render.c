@@ -321,9 +321,10 @@ static void health_is_200_or_503(void **state)
 {
     (void)state;
     static const char *const members[] = {"n1", "n2", "n3"};
-    static const struct api_reason reasons[] = {{"no_leader", "No leader is known: look at \"raft\".", NULL},
-                                                {"disk_reserve", "Free some space.", "n1"}};
-    static const struct api_reason note = {"certificate_expiring", "Soon.", "n1"};
+    const struct api_reason reasons[] = {
+        {"no_leader", slice_of("No leader is known: look at \"raft\"."), slice_of(NULL)},
+        {"disk_reserve", slice_of("Free some space."), slice_of("n1")}};
+    const struct api_reason note = {"certificate_expiring", slice_of("Soon."), slice_of("n1")};
     struct api_health health = {.serving = true,
                                 .status = "ok",
                                 .node = "n1",

@@ -115,6 +115,18 @@ static void assert_outcomes_equal(const struct frame_outcomes *a, const struct f
     }
 }
 
+static void assert_health_equal(const struct frame_health *a, const struct frame_health *b)
+{
+    assert_int_equal(a->n_reasons, b->n_reasons);
+    for (size_t i = 0; i < a->n_reasons; i++) {
+        assert_true(slice_equal(a->reasons[i].code, b->reasons[i].code));
+        assert_true(slice_equal(a->reasons[i].node, b->reasons[i].node));
+        assert_true(slice_equal(a->reasons[i].text, b->reasons[i].text));
+        assert_int_equal(a->reasons[i].alert_after_ms, b->reasons[i].alert_after_ms);
+        assert_int_equal(a->reasons[i].is_note, b->reasons[i].is_note);
+    }
+}
+
 static void assert_cancel_equal(const struct frame_cancel *a, const struct frame_cancel *b)
 {
     assert_memory_equal(a->run_id, b->run_id, sizeof a->run_id);
@@ -242,6 +254,9 @@ void assert_frame_equal(const struct frame *a, const struct frame *b)
     case FRAME_SEEN:
         assert_int_equal(a->seen.n_keys, b->seen.n_keys);
         assert_memory_equal(a->seen.keys, b->seen.keys, a->seen.n_keys * sizeof(uint64_t));
+        break;
+    case FRAME_HEALTH:
+        assert_health_equal(&a->health, &b->health);
         break;
     case FRAME_CONFIRM:
         assert_int_equal(a->confirm.term, b->confirm.term);

@@ -7,6 +7,7 @@
 #include <cmocka.h>
 #include <stdio.h>
 
+#include "codec/frame_wire.h"
 #include "codec/snapshot.h"
 #include "core/model/feature_version.h"
 #include "fixture.h"
@@ -134,6 +135,40 @@ static void a_frame_has_a_bounded_number_of_agents(void **state)
     assert_false(fixture_decode(f, FRAME_SEEN, buffer_slice(&f->body)));
 }
 
+/* Whether a report with `count` equal reasons of these lengths is accepted. */
+static bool health_is_accepted(struct fixture *f, uint32_t count, size_t code_len, size_t text_len)
+{
+    uint8_t letters[LIMIT_HEALTH_TEXT_BYTES + 1];
+    memset(letters, 'a', sizeof letters);
+    Wire__HealthReason reason = WIRE__HEALTH_REASON__INIT;
+    reason.code = wire_fixed(letters, code_len);
+    reason.has_node = true;
+    reason.node = wire_fixed(letters, LIMIT_NAME_BYTES);
+    reason.text = wire_fixed(letters, text_len);
+    reason.alert_after_ms = UINT32_MAX;
+    Wire__HealthReason *reasons[LIMIT_HEALTH_REASONS + 1];
+    for (size_t i = 0; i < count; i++) {
+        reasons[i] = &reason;
+    }
+    Wire__Health health = WIRE__HEALTH__INIT;
+    health.n_reasons = health.count = count;
+    health.reasons = reasons;
+    buffer_clear(&f->body);
+    wire_append(&health.base, &f->body);
+    assert_in_range(f->body.len, 1, LIMIT_FRAME_HEALTH_BYTES);
+    return fixture_decode(f, FRAME_HEALTH, buffer_slice(&f->body));
+}
+
+static void a_health_report_is_bounded(void **state)
+{
+    struct fixture *f = *state;
+    assert_true(health_is_accepted(f, 0, 1, 1));
+    assert_true(health_is_accepted(f, LIMIT_HEALTH_REASONS, LIMIT_PROBLEM_CODE_BYTES, LIMIT_HEALTH_TEXT_BYTES));
+    assert_false(health_is_accepted(f, LIMIT_HEALTH_REASONS + 1, 1, 1));
+    assert_false(health_is_accepted(f, 1, LIMIT_PROBLEM_CODE_BYTES + 1, 1));
+    assert_false(health_is_accepted(f, 1, 1, LIMIT_HEALTH_TEXT_BYTES + 1));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -143,6 +178,7 @@ int main(void)
                                         fixture_teardown),
         cmocka_unit_test_setup_teardown(a_snapshot_keeps_all_of_it, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(a_frame_has_a_bounded_number_of_agents, fixture_setup, fixture_teardown),
+        cmocka_unit_test_setup_teardown(a_health_report_is_bounded, fixture_setup, fixture_teardown),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -251,6 +251,11 @@ int64_t replica_agent_seen_wall_ms(struct replica *replica, const struct agent_i
     return agent->seen_wall_ms;
 }
 
+void replica_send_health(struct replica *replica, const struct frame_health *report)
+{
+    replica->n_sent_reasons = report->n_reasons;
+}
+
 uint64_t replica_waiting(struct replica *replica, struct slice schedule_id)
 {
     CHECK(slice_is_present(schedule_id));

@@ -70,6 +70,7 @@ struct replica {
     struct replica_status status;
     struct operation *cancelled; /* the last one */
     size_t cancels;
+    size_t n_sent_reasons;       /* in the last report of health */
     uint64_t waiting;            /* what replica_waiting says */
     uint64_t now_ms;             /* what replica_now_estimate_ms says */
     int64_t wall_ms;             /* what replica_wall_time says */

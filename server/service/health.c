@@ -1,6 +1,6 @@
-/* What this node answers by itself, also while it starts or stops: how it is. */
+/* This node's health: what it tells the other members, and the routes that it answers also while it starts or stops. */
 #include "base/check.h"
-#include "problems/node.h"
+#include "problems/members.h"
 #include "service/response.h"
 #include "service/routes.h"
 #include "service/service_private.h"
@@ -41,21 +41,45 @@ int64_t service_certificate_lapse_s(const struct service *service, int64_t wall_
     return service->lapse.from_s < wall_s && wall_s <= service->lapse.until_s ? service->lapse.from_s : 0;
 }
 
+void service_announce_health(struct service *service)
+{
+    loop_timer_start(service->options.loop, service->health_timer, 0);
+}
+
+void service_health_timer_fired(void *arg)
+{
+    struct service *service = arg;
+    if (service->replica == NULL) {
+        return;
+    }
+    struct replica_status status;
+    const struct health_facts facts = service_health_facts(service, &status);
+    struct own_health own;
+    own_health_collect(&facts, FOR_OTHER_NODES, &own);
+    replica_send_health(service->replica, &own.report);
+    problem_list_close(&own.problems);
+    loop_timer_start(service->options.loop, service->health_timer, REPLICA_HEALTH_EVERY_MS);
+}
+
 /* 200 if this node can serve, else 503. */
 static void health_render(const struct health_facts *facts, struct api_answer *answer)
 {
     static const struct replica_status closed = {.role = REPLICA_STARTING};
     const struct replica_status *status = facts->status == NULL ? &closed : facts->status;
-    struct health_reasons reasons = {0};
-    health_collect(facts, &reasons);
-    bool serving = !reasons.is_blocked && status->ready;
-    struct api_reason shown[HEALTH_REASONS];
-    struct api_reason notes[HEALTH_REASONS];
+    struct problem_list list = {0};
+    bool serving = node_add_problems(facts, &list) && status->ready;
+    struct api_reason shown[LIMIT_HEALTH_REASONS];
+    struct api_reason notes[LIMIT_HEALTH_REASONS];
     size_t n_shown = 0;
     size_t n_notes = 0;
-    for (const struct health_reason *reason = reasons.list; reason < reasons.list + reasons.n; reason++) {
-        *(reason->is_note ? &notes[n_notes++] : &shown[n_shown++]) =
-            (struct api_reason){.code = reason->code, .text = reason->text, .node = reason->node};
+    for (size_t i = 0; i < problem_list_size(&list); i++) {
+        const struct problem *problem = problem_list_at(&list, i);
+        const struct api_reason reason = {problem->code, buffer_slice(&problem->text), problem_name(problem)};
+        if (problem->is_note) {
+            notes[n_notes++] = reason;
+        } else {
+            shown[n_shown++] = reason;
+        }
     }
     const char *members[LIMIT_MEMBERS];
     CHECK(status->n_members <= LIMIT_MEMBERS);
@@ -84,6 +108,7 @@ static void health_render(const struct health_facts *facts, struct api_answer *a
         .n_notes = n_notes,
     };
     api_render_health(&health, answer);
+    problem_list_close(&list);
 }
 
 static void show_health(const struct request *request, struct api_answer *answer)

@@ -1,0 +1,25 @@
+/* members: the report in which a node tells the other members what node.c has found, and one list from the reports of all. */
+#ifndef BATON_PROBLEMS_MEMBERS_H
+#define BATON_PROBLEMS_MEMBERS_H
+
+#include "problems/node.h"
+
+/* This node's health, in the form in which it knows that of the others. */
+struct own_health {
+    struct frame_health report; /* points into the other two */
+    struct frame_health_reason reasons[LIMIT_HEALTH_REASONS];
+    struct problem_list problems;
+};
+
+enum health_audience { FOR_THIS_NODE, FOR_OTHER_NODES };
+
+/* The caller closes `problems`. */
+void own_health_collect(const struct health_facts *facts, enum health_audience audience, struct own_health *own);
+
+/* Both leave out a node whose host reboots for a job. For the first, `table` and the facts' status may be NULL. */
+void members_add_own_health(const struct health_facts *facts, const struct lock_table *table,
+                            struct problem_list *list);
+void members_add_all_health(const struct health_facts *facts, const struct lock_table *table,
+                            struct problem_list *list);
+
+#endif

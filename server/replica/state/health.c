@@ -1,0 +1,44 @@
+#include "replica/state/health.h"
+
+#define HEALTH_VERSION 7u /* a build that knows this feature version accepts the frame, whichever is in force */
+#define REPORT_LIFE_NS (NS_PER_MS * 5 * REPLICA_HEALTH_EVERY_MS)
+
+void replica_send_health(struct replica *replica, const struct frame_health *report)
+{
+    if (!replica_running(replica)) {
+        return;
+    }
+    const struct frame frame = {.kind = FRAME_HEALTH, .health = *report};
+    for (size_t i = 0; i < replica->members.n; i++) {
+        const struct member *member = replica->members.list[i];
+        if (member->peer != NULL && member->rules_newest >= HEALTH_VERSION && !peer_send(member->peer, &frame)) {
+            continue; /* the next report replaces it */
+        }
+    }
+}
+
+void member_health_store(const struct replica *replica, struct member *member, const struct frame_health *report)
+{
+    struct member_health *health = &member->health;
+    arena_clear(&health->arena);
+    struct frame_health_reason *reasons = arena_alloc(&health->arena, report->n_reasons * sizeof *reasons);
+    for (size_t i = 0; i < report->n_reasons; i++) {
+        reasons[i] = report->reasons[i];
+        reasons[i].code = arena_copy(&health->arena, reasons[i].code);
+        reasons[i].node = arena_copy(&health->arena, reasons[i].node);
+        reasons[i].text = arena_copy(&health->arena, reasons[i].text);
+    }
+    health->report = (struct frame_health){.reasons = reasons, .n_reasons = report->n_reasons};
+    health->expires_ns = replica_now_ns(replica) + REPORT_LIFE_NS;
+}
+
+void member_health_forget(struct member *member)
+{
+    arena_close(&member->health.arena);
+    member->health = (struct member_health){0};
+}
+
+const struct frame_health *member_health_get(const struct replica *replica, const struct member *member)
+{
+    return replica_now_ns(replica) < member->health.expires_ns ? &member->health.report : NULL;
+}
