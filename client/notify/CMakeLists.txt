@@ -2,18 +2,19 @@
 add_library(baton_notify STATIC
     body.c
     command.c
+    episode.c
     lapses.c
     message.c
     notifier.c
     observation.c
     outage.c
     problems.c
+    reader.c
     receiver.c
     record.c
     record_text.c
     report.c
     shell.c
-    survey.c
     term.c
     webhook_curl.c)
 target_link_libraries(baton_notify PUBLIC baton_common baton_job baton_output PkgConfig::JANSSON)

@@ -126,11 +126,11 @@ void lapses_drain(struct lapses *lapses, struct observation *observation)
     (void)pthread_mutex_lock(&lapses->mutex);
     for (size_t i = 0; i < json_array_size(lapses->events); i++) {
         const json_t *event = json_array_get(lapses->events, i);
-        struct sighting sighting = {.phase = PHASE_GONE,
-                                    .problem =
-                                        json_is_true(json_object_get(event, "unused")) ? PROBLEM_UNUSED : PROBLEM_DOWN,
-                                    .since_ms = instant_of(event, "at")};
-        observation_add(observation, SUBJECT_JOB, result_string(event, "schedule_id"), sighting, NULL);
+        struct subject subject = {.state = STATE_GONE,
+                                  .problem =
+                                      json_is_true(json_object_get(event, "unused")) ? PROBLEM_UNUSED : PROBLEM_DOWN,
+                                  .since_ms = instant_of(event, "at")};
+        observation_add(observation, SUBJECT_JOB, result_string(event, "schedule_id"), subject, NULL);
     }
     json_array_clear(lapses->events);
     (void)pthread_mutex_unlock(&lapses->mutex);

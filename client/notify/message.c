@@ -166,11 +166,11 @@ static void write_subject(FILE *out, const struct digest *digest)
                                            {"deleted", "deleted"},
                                            {"no longer broken", "no longer broken"},
                                            {"still broken", "still broken"}};
-    static const size_t word_of_kind[CHANGE_KINDS] = {[CHANGE_PASSED] = 1,
-                                                      [CHANGE_RECOVERED] = 1,
-                                                      [CHANGE_DELETED] = 2,
-                                                      [CHANGE_CONTINUED] = 3,
-                                                      [CHANGE_REMINDER] = 4};
+    static const size_t word_of_kind[CHANGE_NONE] = {[CHANGE_PASSED] = 1,
+                                                     [CHANGE_RECOVERED] = 1,
+                                                     [CHANGE_DELETED] = 2,
+                                                     [CHANGE_CONTINUED] = 3,
+                                                     [CHANGE_REMINDER] = 4};
     size_t counts[] = {0, digest->unnamed, 0, 0, 0};
     for (size_t i = 0; i < digest->count; i++) {
         counts[word_of_kind[digest->changes[i].kind]] += 1;
@@ -190,11 +190,11 @@ static void write_subject(FILE *out, const struct digest *digest)
 static json_t *details_of(const struct message_format *format, const struct change *change,
                           const struct observation *observation)
 {
-    const struct sighting *sighting = observation_find(observation, change->key);
-    bool applies = sighting != NULL && sighting->details != NULL &&
-                   (sighting->is_left_out ? change->kind == CHANGE_CONTINUED
-                                          : sighting->problem == change->problem && change->kind != CHANGE_RECOVERED);
-    json_t *details = allocated(applies ? json_loads(sighting->details, 0, NULL) : json_object());
+    const struct subject *subject = observation_find(observation, change->key);
+    bool applies = subject != NULL && subject->details != NULL &&
+                   (subject->is_left_out ? change->kind == CHANGE_CONTINUED
+                                         : subject->problem == change->problem && change->kind != CHANGE_RECOVERED);
+    json_t *details = allocated(applies ? json_loads(subject->details, 0, NULL) : json_object());
     if (change->key[0] == SUBJECT_JOB && change->kind != CHANGE_DELETED) {
         char *id = allocated(baton_call_escape(change->key + 1));
         json_object_set_new(details, "url", json_sprintf("%s/#/jobs/%s", format->dashboard, id));
@@ -445,9 +445,8 @@ static struct digest digest_of_causes(const struct digest *digest, const struct 
         }
     }
     for (const struct change *change = digest->changes; change < digest->changes + digest->count; change++) {
-        const struct sighting *sighting = observation_find(observation, change->key);
-        const json_t *root =
-            sighting != NULL && sighting->root != NULL ? json_object_get(broken, sighting->root) : NULL;
+        const struct subject *subject = observation_find(observation, change->key);
+        const json_t *root = subject != NULL && subject->root != NULL ? json_object_get(broken, subject->root) : NULL;
         if (root == NULL || json_integer_value(root) != change->kind) {
             causes.changes[causes.count++] = *change;
         }
@@ -499,7 +498,7 @@ struct message message_of_notice(const struct message_format *format, const stru
 struct message message_sample(const struct message_format *format)
 {
     struct observation observation = {0};
-    observation_add(&observation, SUBJECT_JOB, "example", (struct sighting){.problem = PROBLEM_FAILING},
+    observation_add(&observation, SUBJECT_JOB, "example", (struct subject){.problem = PROBLEM_FAILING},
                     json_pack("{s:s, s:s, s:s, s:s, s:i, s:s}", "reason", "exit_code", "text",
                               "This is a sample from baton notify --test.", "firing", "2027-01-01T02:00:00Z", "host",
                               "host-a", "exit_code", 1, "output", "The last lines of the job's output appear here."));

@@ -15,7 +15,7 @@
 #include "lib/result.h"
 #include "notify/lapses.h"
 #include "notify/outage.h"
-#include "notify/survey.h"
+#include "notify/reader.h"
 #include "notify/term.h"
 #include "shared/system/errors.h"
 
@@ -171,7 +171,7 @@ static void notifier_collect(struct notifier *notifier, bool waits)
         if (is_accepted && delivery->news != OUTAGE_NO_NEWS) {
             outage_acknowledge(&notifier->outage, r, delivery->news);
         } else if (is_accepted) {
-            record_acknowledge(&notifier->term.record, r, &delivery->digest);
+            record_mark_delivered(&notifier->term.record, r, &delivery->digest);
             notifier_store(notifier);
         }
         notifier_log_attempt(notifier, receiver);
@@ -286,9 +286,9 @@ static uint64_t notifier_observe(struct notifier *notifier)
     struct notifier_setup *setup = notifier->setup;
     struct record *record = &notifier->term.record;
     struct observation observation = {.follows_gap = notifier->follows_gap};
-    /* A message about the cluster needs the details, whenever it is due. Such entries come first. */
-    bool is_degraded = record->count > 0 && record->entries[0].key[0] == SUBJECT_CLUSTER;
-    struct survey survey = {
+    /* A message about the cluster needs the details, whenever it is due. Such episodes come first. */
+    bool is_degraded = record->count > 0 && record->episodes[0].key[0] == SUBJECT_CLUSTER;
+    struct reader reader = {
         .client = setup->client,
         .name = setup->name,
         .prefix = setup->prefix,
@@ -297,13 +297,13 @@ static uint64_t notifier_observe(struct notifier *notifier)
         .record = record,
         .observation = &observation,
     };
-    if (survey_run(&survey)) {
+    if (reader_run(&reader)) {
         notifier_succeed(notifier, "active");
         notifier->follows_gap = false;
         notifier->worked_ms = clock_boot_ms();
         notifier->report.at_ms = observation.now_ms;
         notifier->report.feature_version = observation.has_problems ? 6 : 5;
-        notifier->cluster_ms = survey.checks_cluster ? clock_boot_ms() + CLUSTER_POLL_MS : notifier->cluster_ms;
+        notifier->cluster_ms = reader.checks_cluster ? clock_boot_ms() + CLUSTER_POLL_MS : notifier->cluster_ms;
         if (notifier->lapses == NULL) {
             int64_t since_ms = record->unused_ms != 0 ? record->unused_ms : observation.now_ms;
             notifier->lapses = lapses_open(setup->client, setup->prefix, since_ms);
@@ -314,10 +314,10 @@ static uint64_t notifier_observe(struct notifier *notifier)
         notifier_store(notifier);
         notifier_send_digests(notifier, &observation);
     } else {
-        notifier_fail(notifier, &survey.result);
+        notifier_fail(notifier, &reader.result);
     }
     observation_close(&observation);
-    return POLL_MS + survey.rows / POLL_ROWS_PER_MS;
+    return POLL_MS + reader.rows / POLL_ROWS_PER_MS;
 }
 
 static uint64_t notifier_stand_by(struct notifier *notifier)

@@ -48,23 +48,23 @@ int64_t instant_of(const json_t *object, const char *key)
     return at_ms;
 }
 
-void observation_add(struct observation *observation, enum subject subject, const char *name, struct sighting sighting,
+void observation_add(struct observation *observation, enum subject_kind kind, const char *name, struct subject subject,
                      json_t *details)
 {
     if (observation->count == observation->capacity) {
         observation->capacity = 2 * observation->capacity + 64;
-        observation->list = allocated(reallocarray(observation->list, observation->capacity, sizeof sighting));
+        observation->list = allocated(reallocarray(observation->list, observation->capacity, sizeof subject));
     }
-    if (asprintf(&sighting.key, "%c%s", (char)subject, name) < 0) {
+    if (asprintf(&subject.key, "%c%s", (char)kind, name) < 0) {
         abort();
     }
     if (details != NULL && observation->details_bytes < DETAILS_BYTES_MAX) {
-        sighting.details = allocated(json_dumps(details, JSON_COMPACT));
-        observation->details_bytes += strlen(sighting.details);
+        subject.details = allocated(json_dumps(details, JSON_COMPACT));
+        observation->details_bytes += strlen(subject.details);
     }
     json_decref(details);
-    sighting.order = observation->added++;
-    observation->list[observation->count++] = sighting;
+    subject.order = observation->added++;
+    observation->list[observation->count++] = subject;
 }
 
 static const char *text_of(const json_t *object, const char *key)
@@ -116,15 +116,15 @@ static bool cause_is_last_problem(const json_t *cause)
     return !result_has_string(cause, "code", "overdue") && !result_has_string(cause, "code", "host_down");
 }
 
-static json_t *job_details(const json_t *job, const struct sighting *sighting)
+static json_t *job_details(const json_t *job, const struct subject *subject)
 {
-    const json_t *cause = sighting->phase == PHASE_BROKEN ? json_object_get(job, "cause") : NULL;
+    const json_t *cause = subject->state == STATE_BROKEN ? json_object_get(job, "cause") : NULL;
     const json_t *run = NULL;
     const char *round = NULL;
-    if (sighting->problem == PROBLEM_STUCK) {
+    if (subject->problem == PROBLEM_STUCK) {
         run = lock_of(json_object_get(job, "holders"), result_string(cause, "holder"));
         round = text_of(json_object_get(job, "round"), "text");
-    } else if (sighting->problem == PROBLEM_FAILING && cause_is_last_problem(cause)) {
+    } else if (subject->problem == PROBLEM_FAILING && cause_is_last_problem(cause)) {
         run = json_object_get(job, "last_problem");
         round = text_of(run, "round");
     }
@@ -156,8 +156,8 @@ static char *observation_note_culprit(struct observation *observation, const jso
 void observation_add_job(struct observation *observation, const json_t *job)
 {
     const char *state = result_string(job, "state");
-    struct sighting sighting = {
-        .phase = PHASE_BROKEN,
+    struct subject subject = {
+        .state = STATE_BROKEN,
         .problem = PROBLEM_FAILING,
         .since_ms = instant_of(job, "since"),
         .problem_ms = instant_of(json_object_get(job, "last_problem"), "at"),
@@ -167,47 +167,47 @@ void observation_add_job(struct observation *observation, const json_t *job)
     };
     bool is_rolling = result_has_string(json_object_get(job, "constraints"), "hosts", "each");
     if (strcmp(state, "stuck") == 0) {
-        sighting.problem = PROBLEM_STUCK;
+        subject.problem = PROBLEM_STUCK;
     } else if (strcmp(state, "no_host") == 0) {
-        sighting.problem = PROBLEM_NO_HOST;
+        subject.problem = PROBLEM_NO_HOST;
     } else if (strcmp(state, "failing") == 0) {
         if (cause_is_last_problem(json_object_get(job, "cause"))) {
-            (void)result_number(job, "consecutive_problems", &sighting.in_a_row);
+            (void)result_number(job, "consecutive_problems", &subject.in_a_row);
         }
     } else if (strcmp(state, "new") == 0 || strcmp(state, "ok") == 0) {
         /* A rolling job also becomes ok when its failing host is paused, drained or skipped. */
         bool may_lack_success =
             strcmp(state, "new") == 0 || is_rolling || json_is_true(json_object_get(job, "running"));
-        sighting.lacks_success = (may_lack_success && sighting.problem_ms > sighting.success_ms) ||
-                                 (is_rolling && json_integer_value(json_object_get(job, "consecutive_problems")) > 0);
-        sighting.phase = PHASE_CLEAR;
-        sighting.in_a_row = last_series(job);
+        subject.lacks_success = (may_lack_success && subject.problem_ms > subject.success_ms) ||
+                                (is_rolling && json_integer_value(json_object_get(job, "consecutive_problems")) > 0);
+        subject.state = STATE_CLEAR;
+        subject.in_a_row = last_series(job);
     } else {
-        sighting.phase = PHASE_SILENT;
+        subject.state = STATE_SILENT;
     }
-    if (sighting.phase == PHASE_BROKEN && is_rolling) {
-        sighting.culprit = observation_note_culprit(observation, job);
+    if (subject.state == STATE_BROKEN && is_rolling) {
+        subject.culprit = observation_note_culprit(observation, job);
     }
-    observation_add(observation, SUBJECT_JOB, result_string(job, "id"), sighting, job_details(job, &sighting));
+    observation_add(observation, SUBJECT_JOB, result_string(job, "id"), subject, job_details(job, &subject));
 }
 
 void observation_leave_out(struct observation *observation, const char *key, const char *host, bool is_drained)
 {
-    struct sighting *sighting = observation_find(observation, key);
+    struct subject *subject = observation_find(observation, key);
     json_t *details = json_pack("{s:s, s:s}", "without", host, "text",
                                 is_drained ? "That host is drained." : "That host was forgotten.");
-    free(sighting->details);
-    sighting->details = json_dumps(details, JSON_COMPACT);
-    sighting->is_left_out = sighting->lacks_success = true;
+    free(subject->details);
+    subject->details = json_dumps(details, JSON_COMPACT);
+    subject->is_left_out = subject->lacks_success = true;
     json_decref(details);
 }
 
 /* ---- hosts ---- */
 
-static struct sighting presence_of(const json_t *object)
+static struct subject presence_of(const json_t *object)
 {
-    return (struct sighting){
-        .phase = result_has_string(object, "state", "down") ? PHASE_BROKEN : PHASE_CLEAR,
+    return (struct subject){
+        .state = result_has_string(object, "state", "down") ? STATE_BROKEN : STATE_CLEAR,
         .problem = PROBLEM_DOWN,
         .since_ms = instant_of(object, "since"),
         .problem_ms = instant_of(object, "last_down_at"),
@@ -215,11 +215,11 @@ static struct sighting presence_of(const json_t *object)
     };
 }
 
-static json_t *presence_details(const json_t *object, const char *host, enum phase phase)
+static json_t *presence_details(const json_t *object, const char *host, enum subject_state state)
 {
     char text[128];
     (void)snprintf(text, sizeof text, "No heartbeat since %.19sZ", result_string(object, "last_seen_at"));
-    bool has_text = phase == PHASE_BROKEN && text_of(object, "last_seen_at") != NULL;
+    bool has_text = state == STATE_BROKEN && text_of(object, "last_seen_at") != NULL;
     return json_pack("{s:s, s:s*}", "host", host, "text", has_text ? text : NULL);
 }
 
@@ -228,8 +228,8 @@ void observation_add_host(struct observation *observation, const json_t *host)
     const char *name = result_string(host, "name");
     const json_t *agents = json_object_get(host, "agents");
     bool is_rebooting = text_of(host, "phase") != NULL;
-    struct sighting whole = presence_of(host);
-    whole.phase = is_rebooting ? PHASE_SILENT : whole.phase;
+    struct subject whole = presence_of(host);
+    whole.state = is_rebooting ? STATE_SILENT : whole.state;
     bool went_down_whole = true;
     for (size_t i = 0; i < json_array_size(agents); i++) {
         const json_t *agent = json_array_get(agents, i);
@@ -237,15 +237,15 @@ void observation_add_host(struct observation *observation, const json_t *host)
     }
     for (size_t i = 0; i < json_array_size(agents); i++) {
         const json_t *agent = json_array_get(agents, i);
-        struct sighting part = presence_of(agent);
+        struct subject part = presence_of(agent);
         char key[NAME_BYTES];
         (void)snprintf(key, sizeof key, "%s/%s", name, result_string(agent, "name"));
-        part.phase = whole.phase != PHASE_CLEAR ? PHASE_SILENT : part.phase;
+        part.state = whole.state != STATE_CLEAR ? STATE_SILENT : part.state;
         part.problem_ms = went_down_whole ? 0 : part.problem_ms;
-        observation_add(observation, SUBJECT_AGENT, key, part, presence_details(agent, name, part.phase));
+        observation_add(observation, SUBJECT_AGENT, key, part, presence_details(agent, name, part.state));
     }
-    whole.problem_ms = went_down_whole || whole.phase == PHASE_BROKEN ? whole.problem_ms : 0;
-    observation_add(observation, SUBJECT_HOST, name, whole, presence_details(host, name, whole.phase));
+    whole.problem_ms = went_down_whole || whole.state == STATE_BROKEN ? whole.problem_ms : 0;
+    observation_add(observation, SUBJECT_HOST, name, whole, presence_details(host, name, whole.state));
 }
 
 /* ---- the cluster ---- */
@@ -272,11 +272,11 @@ void observation_add_cluster_problem(struct observation *observation, const char
     node = is_shared ? NULL : node;
     char name[NAME_BYTES];
     (void)snprintf(name, sizeof name, "%s%s%s", node != NULL ? node : "", node != NULL ? "/" : "", code);
-    struct sighting sighting = {.phase = PHASE_BROKEN,
-                                .problem = PROBLEM_DOWN,
-                                .grace_ms = cluster_grace_ms(observation, node, code),
-                                .in_a_row = UINT64_MAX};
-    observation_add(observation, SUBJECT_CLUSTER, name, sighting,
+    struct subject subject = {.state = STATE_BROKEN,
+                              .problem = PROBLEM_DOWN,
+                              .grace_ms = cluster_grace_ms(observation, node, code),
+                              .in_a_row = UINT64_MAX};
+    observation_add(observation, SUBJECT_CLUSTER, name, subject,
                     json_pack("{s:s, s:s*, s:s*}", "reason", code, "text", text, "host", node));
 }
 
@@ -319,32 +319,32 @@ void observation_add_health(struct observation *observation, const json_t *healt
 
 /* ---- the list ---- */
 
-static void sighting_close(struct sighting *sighting)
+static void subject_close(struct subject *subject)
 {
-    free(sighting->key);
-    free(sighting->culprit);
-    free(sighting->root);
-    free(sighting->details);
+    free(subject->key);
+    free(subject->culprit);
+    free(subject->root);
+    free(subject->details);
 }
 
-static int sighting_compare(const void *left, const void *right)
+static int subject_compare(const void *left, const void *right)
 {
-    const struct sighting *a = left;
-    const struct sighting *b = right;
+    const struct subject *a = left;
+    const struct subject *b = right;
     int order = strcmp(a->key, b->key);
     return order != 0 ? order : a->order < b->order ? -1 : 1;
 }
 
 void observation_sort(struct observation *observation)
 {
-    struct sighting *list = observation->list;
+    struct subject *list = observation->list;
     if (observation->count > 0) {
-        qsort(list, observation->count, sizeof *list, sighting_compare);
+        qsort(list, observation->count, sizeof *list, subject_compare);
     }
     size_t kept = 0;
     for (size_t i = 0; i < observation->count; i++) {
         if (i + 1 < observation->count && strcmp(list[i].key, list[i + 1].key) == 0) {
-            sighting_close(&list[i]);
+            subject_close(&list[i]);
         } else {
             list[kept++] = list[i];
         }
@@ -352,22 +352,22 @@ void observation_sort(struct observation *observation)
     observation->count = observation->sorted = kept;
 }
 
-static int sighting_compare_key(const void *key, const void *sighting)
+static int subject_compare_key(const void *key, const void *subject)
 {
-    return strcmp(key, ((const struct sighting *)sighting)->key);
+    return strcmp(key, ((const struct subject *)subject)->key);
 }
 
-struct sighting *observation_find(const struct observation *observation, const char *key)
+struct subject *observation_find(const struct observation *observation, const char *key)
 {
     return observation->sorted == 0
                ? NULL
-               : bsearch(key, observation->list, observation->sorted, sizeof *observation->list, sighting_compare_key);
+               : bsearch(key, observation->list, observation->sorted, sizeof *observation->list, subject_compare_key);
 }
 
 void observation_close(struct observation *observation)
 {
     for (size_t i = 0; i < observation->count; i++) {
-        sighting_close(&observation->list[i]);
+        subject_close(&observation->list[i]);
     }
     json_decref(observation->unreturned);
     free(observation->list);

@@ -9,7 +9,7 @@
 #include <stdint.h>
 
 /* A subject's key is one of these characters and its name, so sorted keys are in the order of a message. */
-enum subject {
+enum subject_kind {
     SUBJECT_CLUSTER = 'c',
     SUBJECT_HOST_FAULT = 'g', /* HOST/CODE: any problem of a host but its absence */
     SUBJECT_HOST = 'h',
@@ -17,53 +17,61 @@ enum subject {
     SUBJECT_JOB = 'j',
 };
 
-/* Such a subject is a problem, so it is over when it has no sighting. */
+/* Such a subject is a problem, so it is over when it has no subject. */
 static inline bool key_is_fault(const char *key)
 {
     return key[0] == SUBJECT_CLUSTER || key[0] == SUBJECT_HOST_FAULT;
 }
 
-/* Bits. All subjects but jobs have only PROBLEM_DOWN. Of a job it means that it was removed together with others. */
-enum problem { PROBLEM_FAILING = 1, PROBLEM_STUCK = 2, PROBLEM_NO_HOST = 4, PROBLEM_DOWN = 8, PROBLEM_UNUSED = 16 };
+/* What a message calls the subject. The stored record relies on this order. */
+enum problem {
+    PROBLEM_NONE,
+    PROBLEM_FAILING,
+    PROBLEM_STUCK,
+    PROBLEM_NO_HOST,
+    PROBLEM_DOWN, /* the only one of a subject that is no job. Of a job: it was removed together with others */
+    PROBLEM_UNUSED,
+    PROBLEMS,
+};
 
-enum phase {
-    PHASE_BROKEN,
-    PHASE_CLEAR,
-    PHASE_SILENT, /* paused, acknowledged or undecided: neither a problem nor a recovery */
-    PHASE_GONE,
+enum subject_state {
+    STATE_BROKEN,
+    STATE_CLEAR,
+    STATE_SILENT, /* paused, acknowledged or undecided: neither a problem nor a recovery */
+    STATE_GONE,
 };
 
 enum { CLUSTER_GRACE_MS = 30000, CLUSTER_LOAD_GRACE_MS = 300000, CERTIFICATE_WARNING_MS = 14 * 86400000 };
 
-struct sighting {
+struct subject {
     char *key;
-    enum phase phase;
-    unsigned problem;   /* the present one; when PHASE_CLEAR, that of `problem_ms` */
-    int64_t since_ms;   /* of the state */
-    int64_t problem_ms; /* the last failure, miss or loss of heartbeats */
-    int64_t success_ms; /* a job's last one */
-    int64_t grace_ms;   /* the problem counts once it has lasted so long */
-    uint64_t in_a_row;  /* failures and misses up to `problem_ms`; UINT64_MAX: this problem is not counted */
-    char *culprit;      /* the host that a rolling job's problem is about, or NULL */
-    char *root;         /* the key of the subject whose problem has caused this one, or NULL */
-    bool is_listed;     /* among the service's problems */
+    enum subject_state state;
+    enum problem problem; /* the present one; when STATE_CLEAR, that of `problem_ms` */
+    int64_t since_ms;     /* of the state */
+    int64_t problem_ms;   /* the last failure, miss or loss of heartbeats */
+    int64_t success_ms;   /* a job's last one */
+    int64_t grace_ms;     /* the problem counts once it has lasted so long */
+    uint64_t in_a_row;    /* failures and misses up to `problem_ms`; UINT64_MAX: this problem is not counted */
+    char *culprit;        /* the host that a rolling job's problem is about, or NULL */
+    char *root;           /* the key of the subject whose problem has caused this one, or NULL */
+    bool is_listed;       /* among the service's problems */
     bool is_acknowledged;
     bool has_timetable;
-    bool lacks_success; /* PHASE_CLEAR, but not by a success */
+    bool lacks_success; /* STATE_CLEAR, but not by a success */
     bool is_left_out;   /* the job goes on without the culprit of its entry */
     char *details;      /* a JSON object of facts such as reason, text, host and source, or NULL */
-    size_t order;       /* of two sightings of one subject, the later one counts */
+    size_t order;       /* of two subjects of one subject, the later one counts */
 };
 
-/* Starts as all zeros. A job, host or agent of the record that has no sighting was deleted. */
+/* Starts as all zeros. A job, host or agent of the record that has no subject was deleted. */
 struct observation {
     int64_t now_ms;      /* before the first list was read */
-    bool has_cluster;    /* the cluster was checked, so its problems without a sighting are over */
+    bool has_cluster;    /* the cluster was checked, so its problems without a subject are over */
     bool has_problems;   /* the service lists them, as it does since version 6 */
     bool lacks_problems; /* that list was truncated */
     bool follows_gap;    /* the service did not respond, or this notifier was not active, before this one */
     json_t *unreturned;  /* an object whose keys are the hosts that did not return from a reboot, or NULL */
-    struct sighting *list;
+    struct subject *list;
     size_t count;
     size_t sorted; /* how many are in order of key, without duplicates */
     size_t capacity;
@@ -72,14 +80,14 @@ struct observation {
 };
 
 /* Copies `name`, and consumes `details`, which may be NULL. */
-void observation_add(struct observation *observation, enum subject subject, const char *name, struct sighting sighting,
+void observation_add(struct observation *observation, enum subject_kind kind, const char *name, struct subject subject,
                      json_t *details);
 
 /* An item of GET /status, and one of GET /hosts with its agents, which are named HOST/AGENT. */
 void observation_add_job(struct observation *observation, const json_t *job);
 void observation_add_host(struct observation *observation, const json_t *host);
 
-/* problems.c. After the sort: makes the sightings agree with `problems`, the entries of that member of GET /status, and sorts again.
+/* problems.c. After the sort: makes the subjects agree with `problems`, the entries of that member of GET /status, and sorts again.
  * `is_complete`: no problem is missing. That the notifier `own_name` is down is left out. */
 void observation_apply_problems(struct observation *observation, const json_t *problems, bool is_complete,
                                 const char *own_name);
@@ -96,7 +104,7 @@ void observation_add_cluster_problem(struct observation *observation, const char
 void observation_sort(struct observation *observation);
 
 /* Among those that were added before the last sort. NULL: none. */
-struct sighting *observation_find(const struct observation *observation, const char *key);
+struct subject *observation_find(const struct observation *observation, const char *key);
 
 void observation_close(struct observation *observation);
 

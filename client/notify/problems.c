@@ -34,7 +34,7 @@ static void problem_key(const json_t *problem, char key[KEY_BYTES])
     }
 }
 
-/* Adds a sighting for a problem that has none yet. A job can have a problem in any state. */
+/* Adds a subject for a problem that has none yet. A job can have a problem in any state. */
 static void problem_add(struct observation *observation, const json_t *problem, const char *own_name)
 {
     const char *name = result_nonempty(result_string(problem, "name"));
@@ -50,32 +50,32 @@ static void problem_add(struct observation *observation, const json_t *problem, 
     }
     char key[KEY_BYTES];
     problem_key(problem, key);
-    const struct sighting *seen = observation_find(observation, key);
-    if (key[0] != SUBJECT_HOST && (seen == NULL || seen->phase != PHASE_BROKEN)) {
-        struct sighting sighting = {.phase = PHASE_BROKEN,
-                                    .problem = is_job ? PROBLEM_FAILING : PROBLEM_DOWN,
-                                    .since_ms = instant_of(problem, "since"),
-                                    .in_a_row = UINT64_MAX};
-        observation_add(observation, (enum subject)key[0], key + 1, sighting,
+    const struct subject *seen = observation_find(observation, key);
+    if (key[0] != SUBJECT_HOST && (seen == NULL || seen->state != STATE_BROKEN)) {
+        struct subject subject = {.state = STATE_BROKEN,
+                                  .problem = is_job ? PROBLEM_FAILING : PROBLEM_DOWN,
+                                  .since_ms = instant_of(problem, "since"),
+                                  .in_a_row = UINT64_MAX};
+        observation_add(observation, (enum subject_kind)key[0], key + 1, subject,
                         json_pack("{s:s, s:s, s:s*}", "reason", code, "text", text, "host", is_job ? NULL : name));
     }
 }
 
-static void sighting_list(struct sighting *sighting, const json_t *problem)
+static void subject_list(struct subject *subject, const json_t *problem)
 {
     bool is_acknowledged = json_is_true(json_object_get(problem, "acknowledged"));
-    sighting->is_acknowledged = is_acknowledged && (sighting->is_acknowledged || !sighting->is_listed);
-    sighting->is_listed = true;
+    subject->is_acknowledged = is_acknowledged && (subject->is_acknowledged || !subject->is_listed);
+    subject->is_listed = true;
 }
 
-static void sighting_add_advice(struct sighting *sighting, const json_t *problem, json_t *affected)
+static void subject_add_advice(struct subject *subject, const json_t *problem, json_t *affected)
 {
-    json_t *details = sighting->details != NULL ? json_loads(sighting->details, 0, NULL) : NULL;
+    json_t *details = subject->details != NULL ? json_loads(subject->details, 0, NULL) : NULL;
     if (details != NULL) {
         json_object_set(details, "next", json_object_get(problem, "next"));
         json_object_set(details, "affects", json_array_size(affected) > 0 ? affected : NULL);
-        free(sighting->details);
-        sighting->details = allocated(json_dumps(details, JSON_COMPACT));
+        free(subject->details);
+        subject->details = allocated(json_dumps(details, JSON_COMPACT));
     }
     json_decref(details);
 }
@@ -85,14 +85,14 @@ static void agents_list(struct observation *observation, const json_t *problem)
     const char *host = result_string(problem, "name");
     size_t len = strlen(host);
     for (size_t i = 0; i < observation->count && observation->list[i].key[0] <= SUBJECT_AGENT; i++) {
-        struct sighting *agent = &observation->list[i];
+        struct subject *agent = &observation->list[i];
         if (agent->key[0] == SUBJECT_AGENT && strncmp(agent->key + 1, host, len) == 0 && agent->key[len + 1] == '/') {
-            sighting_list(agent, problem);
+            subject_list(agent, problem);
         }
     }
 }
 
-/* Marks the sightings that the problem covers. */
+/* Marks the subjects that the problem covers. */
 static void problem_mark(struct observation *observation, const json_t *problem)
 {
     char root[KEY_BYTES];
@@ -102,9 +102,9 @@ static void problem_mark(struct observation *observation, const json_t *problem)
     for (size_t i = 0; i < json_array_size(jobs); i++) {
         char key[KEY_BYTES];
         (void)snprintf(key, sizeof key, "%c%s", SUBJECT_JOB, item_at(jobs, i));
-        struct sighting *job = strcmp(key, root) != 0 ? observation_find(observation, key) : NULL;
-        if (job != NULL && job->phase == PHASE_BROKEN) {
-            sighting_list(job, problem);
+        struct subject *job = strcmp(key, root) != 0 ? observation_find(observation, key) : NULL;
+        if (job != NULL && job->state == STATE_BROKEN) {
+            subject_list(job, problem);
             job->root = job->root != NULL ? job->root : allocated(strdup(root));
             json_array_append(affected, json_array_get(jobs, i));
         }
@@ -112,10 +112,10 @@ static void problem_mark(struct observation *observation, const json_t *problem)
     if (result_has_string(problem, "code", "agent_down")) {
         agents_list(observation, problem);
     }
-    struct sighting *subject = observation_find(observation, root);
-    if (subject != NULL && subject->phase == PHASE_BROKEN) {
-        sighting_list(subject, problem);
-        sighting_add_advice(subject, problem, affected);
+    struct subject *subject = observation_find(observation, root);
+    if (subject != NULL && subject->state == STATE_BROKEN) {
+        subject_list(subject, problem);
+        subject_add_advice(subject, problem, affected);
     }
     json_decref(affected);
 }
@@ -132,10 +132,10 @@ void observation_apply_problems(struct observation *observation, const json_t *p
         problem_mark(observation, json_array_get(problems, i));
     }
     for (size_t i = 0; i < observation->count; i++) {
-        struct sighting *sighting = &observation->list[i];
-        bool is_unlisted = is_complete && !sighting->is_listed && sighting->key[0] != SUBJECT_CLUSTER;
-        if (sighting->phase == PHASE_BROKEN && (sighting->is_acknowledged || is_unlisted)) {
-            sighting->phase = PHASE_SILENT;
+        struct subject *subject = &observation->list[i];
+        bool is_unlisted = is_complete && !subject->is_listed && subject->key[0] != SUBJECT_CLUSTER;
+        if (subject->state == STATE_BROKEN && (subject->is_acknowledged || is_unlisted)) {
+            subject->state = STATE_SILENT;
         }
     }
 }

@@ -4,163 +4,21 @@
 #include <string.h>
 #include <sys/param.h>
 
-enum {
-    CLOCK_STEP_MS = 60000, /* a watermark that is further ahead comes from a clock that has been set back */
-    /* A miss is recorded a little after its instant, so the watermark of jobs trails the present. No job settles sooner, which
-     * keeps its entry until the watermark has passed its problem. */
-    LATE_RECORD_MS = 5000,
-};
+enum { CLOCK_STEP_MS = 60000 }; /* a watermark that is further ahead comes from a clock that has been set back */
 
 /* ---- updating ---- */
 
-struct update {
-    const struct record *before;
-    const struct rules *rules;
-    const struct observation *observation;
-    int64_t jobs_ms; /* the new watermarks */
-    int64_t hosts_ms;
-    int64_t unused_ms;
-    size_t inferred;
-};
-
-static bool entry_is_known(const struct entry *entry)
+static const char *culprit_text(const struct episode *episode)
 {
-    unsigned problems = 0;
-    for (int r = 0; r < RECEIVERS; r++) {
-        problems |= entry->told[r] | entry->untold[r];
-    }
-    return problems != 0;
+    return episode->culprit != NULL ? episode->culprit : "";
 }
 
-static void entry_raise(struct entry *entry, const struct rules *rules, unsigned problem)
+/* In a way that a successor must know. */
+static bool episode_differs(const struct episode *a, const struct episode *b)
 {
-    entry->problem = problem;
-    for (int r = 0; r < RECEIVERS; r++) {
-        entry->untold[r] |= rules->has_receiver[r] ? problem & ~entry->told[r] : 0;
-    }
-}
-
-/* Restores an entry that the stored record had no room for. */
-static void entry_infer(struct entry *entry, struct update *update, const struct sighting *sighting)
-{
-    const struct record *record = update->before;
-    if (record->omitted == 0 ||
-        (record->count > 0 && strcmp(entry->key, record->entries[record->count - 1].key) <= 0)) {
-        return;
-    }
-    int64_t due_ms = sighting->in_a_row == update->rules->after ? sighting->problem_ms : sighting->since_ms;
-    for (int r = 0; r < RECEIVERS; r++) {
-        if (update->rules->has_receiver[r] && due_ms <= record->audiences[r].sent_ms) {
-            entry->told[r] = sighting->problem;
-        }
-    }
-    update->inferred += entry_is_known(entry) ? 1 : 0;
-}
-
-/* Whether the sighting's last problem is newer than the watermark, which it moves. */
-static bool update_watermark(struct update *update, const struct sighting *sighting)
-{
-    bool is_job = sighting->key[0] == SUBJECT_JOB;
-    int64_t *mark_ms = is_job ? &update->jobs_ms : &update->hosts_ms;
-    int64_t now_ms = update->observation->now_ms;
-    *mark_ms = MAX(*mark_ms, MIN(sighting->problem_ms, is_job ? now_ms - LATE_RECORD_MS : now_ms));
-    return sighting->problem_ms > (is_job ? update->before->jobs_ms : update->before->hosts_ms);
-}
-
-static void entry_observe(struct entry *entry, struct update *update, const struct sighting *sighting)
-{
-    int64_t now_ms = update->observation->now_ms;
-    bool counts = MAX(sighting->in_a_row, 1) >= update->rules->after;
-    if (sighting->phase == PHASE_GONE) {
-        update->unused_ms = MAX(update->unused_ms, sighting->since_ms);
-        entry_raise(entry, update->rules, sighting->problem);
-    }
-    bool is_fresh = update_watermark(update, sighting);
-    entry->lacks_success =
-        sighting->lacks_success || (entry->problem == PROBLEM_STUCK && sighting->success_ms < entry->stuck_ms);
-    entry->phase = sighting->phase;
-    for (int r = 0; r < RECEIVERS && sighting->is_acknowledged; r++) {
-        entry->untold[r] = entry->told[r]; /* what outlasts the acknowledgement is a new problem */
-    }
-    if (entry->phase == PHASE_BROKEN) {
-        entry->culprit = sighting->culprit;
-        entry->stuck_ms = sighting->problem == PROBLEM_STUCK ? sighting->since_ms : entry->stuck_ms;
-        if (entry->broken_ms == 0 || update->observation->follows_gap ||
-            (entry->problem != 0 && entry->problem != sighting->problem)) {
-            entry->broken_ms = now_ms;
-        }
-        entry->clear_ms = 0;
-        if (counts && (sighting->grace_ms == 0 || now_ms - entry->broken_ms >= sighting->grace_ms)) {
-            entry_infer(entry, update, sighting);
-            entry_raise(entry, update->rules, sighting->problem);
-        }
-    } else if (entry->phase == PHASE_CLEAR) {
-        if (is_fresh && counts && !sighting->lacks_success) {
-            entry_raise(entry, update->rules, sighting->problem);
-        }
-        if (is_fresh || entry->clear_ms == 0) {
-            /* `since` dates only the end of a failure: a job that was stuck, overdue or without a host may have been ok before. */
-            bool is_dated = entry->problem == sighting->problem && sighting->problem_ms != 0 &&
-                            sighting->since_ms >= MAX(sighting->problem_ms, entry->broken_ms);
-            entry->clear_ms = MAX(is_dated ? MIN(sighting->since_ms, now_ms) : now_ms, sighting->problem_ms);
-        }
-    }
-}
-
-static bool entry_is_removal(const struct entry *entry)
-{
-    return entry->problem == PROBLEM_UNUSED || (entry->problem == PROBLEM_DOWN && entry->key[0] == SUBJECT_JOB);
-}
-
-/* The episode goes on with a problem that it had before, if there was one. */
-static void entry_cancel_removal(struct entry *entry)
-{
-    unsigned others = 0;
-    for (int r = 0; r < RECEIVERS; r++) {
-        entry->untold[r] &= ~(unsigned)(PROBLEM_UNUSED | PROBLEM_DOWN);
-        others |= entry->told[r] | entry->untold[r];
-    }
-    entry->problem = others & -others; /* the lowest bit */
-}
-
-static void entry_update(struct entry *entry, struct update *update, const struct sighting *sighting)
-{
-    const struct observation *observation = update->observation;
-    if (sighting != NULL && sighting->has_timetable && entry_is_removal(entry)) {
-        entry_cancel_removal(entry);
-    }
-    if (sighting != NULL) {
-        entry_observe(entry, update, sighting);
-    } else if (!key_is_fault(entry->key)) {
-        entry->phase = PHASE_GONE;
-    } else if (entry->key[0] == SUBJECT_CLUSTER ? observation->has_cluster
-                                                : observation->has_problems && !observation->lacks_problems) {
-        entry->phase = PHASE_CLEAR;
-        entry->clear_ms = entry->clear_ms != 0 ? entry->clear_ms : observation->now_ms;
-    }
-    if (entry_is_removal(entry)) {
-        /* The event of a removal may be out of date, so the next observation, which looks the job up, decides. */
-        entry->phase = sighting != NULL && sighting->phase == PHASE_GONE ? PHASE_SILENT : PHASE_GONE;
-    }
-    entry->broken_ms = entry->phase == PHASE_BROKEN ? entry->broken_ms : 0;
-    for (int r = 0; r < RECEIVERS; r++) {
-        if (!update->rules->has_receiver[r]) {
-            entry->told[r] = entry->untold[r] = 0;
-        }
-    }
-}
-
-static const char *culprit_text(const struct entry *entry)
-{
-    return entry->culprit != NULL ? entry->culprit : "";
-}
-
-static bool entry_differs(const struct entry *a, const struct entry *b)
-{
-    return (entry_is_known(a) || entry_is_known(b)) &&
+    return (episode_has_begun(a) || episode_has_begun(b)) &&
            (a->problem != b->problem || a->clear_ms != b->clear_ms || a->stuck_ms != b->stuck_ms ||
-            strcmp(culprit_text(a), culprit_text(b)) != 0 || memcmp(a->told, b->told, sizeof a->told) != 0 ||
-            memcmp(a->untold, b->untold, sizeof a->untold) != 0);
+            strcmp(culprit_text(a), culprit_text(b)) != 0 || memcmp(a->news, b->news, sizeof a->news) != 0);
 }
 
 static void record_start_watermarks(struct record *record, int64_t now_ms)
@@ -174,81 +32,113 @@ static void record_start_watermarks(struct record *record, int64_t now_ms)
     }
 }
 
+static void record_move_watermarks(struct record *record, const struct observation *observation)
+{
+    int64_t now_ms = observation->now_ms;
+    for (size_t i = 0; i < observation->count; i++) {
+        const struct subject *subject = &observation->list[i];
+        if (subject->state == STATE_GONE) {
+            record->unused_ms = MAX(record->unused_ms, subject->since_ms);
+        } else if (subject->key[0] == SUBJECT_JOB) {
+            record->jobs_ms = MAX(record->jobs_ms, MIN(subject->problem_ms, now_ms - LATE_RECORD_MS));
+        } else {
+            record->hosts_ms = MAX(record->hosts_ms, MIN(subject->problem_ms, now_ms));
+        }
+    }
+}
+
+/* An update builds the next record beside the previous one. */
+struct update {
+    const struct rules *rules;
+    const struct observation *observation;
+    const struct record *previous;
+    struct record next;
+};
+
+/* Whether the stored record had no room for such a key. */
+static bool record_may_omit(const struct record *record, const char *key)
+{
+    return record->omitted > 0 && (record->count == 0 || strcmp(key, record->episodes[record->count - 1].key) > 0);
+}
+
+/* What has been broken since before a receiver's last message was in that message. */
+static void update_restore_omitted(struct update *update, struct episode *episode, const struct subject *subject)
+{
+    int64_t due_ms = subject->in_a_row == update->rules->after ? subject->problem_ms : subject->since_ms;
+    bool is_restored = false;
+    for (int r = 0; r < RECEIVERS; r++) {
+        if (episode->news[r][subject->problem] == NEWS_OWED && due_ms <= update->previous->audiences[r].sent_ms) {
+            episode->news[r][subject->problem] = NEWS_TOLD;
+            is_restored = true;
+        }
+    }
+    if (is_restored && update->next.omitted > 0) {
+        update->next.omitted--;
+    }
+}
+
+/* `subject` may be NULL. */
+static void update_episode(struct update *update, const struct episode *before, const struct subject *subject)
+{
+    const struct record *previous = update->previous;
+    int64_t watermark_ms = before->key[0] == SUBJECT_JOB ? previous->jobs_ms : previous->hosts_ms;
+    const struct episode_input input = {.observation = update->observation,
+                                        .subject = subject,
+                                        .has_new_problem = subject != NULL && subject->problem_ms > watermark_ms};
+    struct episode episode = *before;
+    episode_update(&episode, update->rules, &input);
+    bool is_broken = subject != NULL && subject->state == STATE_BROKEN;
+    if (is_broken && record_may_omit(previous, episode.key)) {
+        update_restore_omitted(update, &episode, subject);
+    }
+    update->next.is_changed |= episode_differs(before, &episode);
+    bool is_in_grace = episode.key[0] == SUBJECT_CLUSTER && episode.state == STATE_BROKEN;
+    if (episode_has_begun(&episode) || is_in_grace) {
+        episode.key = allocated(strdup(episode.key));
+        episode.culprit = episode.culprit != NULL ? allocated(strdup(episode.culprit)) : NULL;
+        update->next.episodes[update->next.count++] = episode;
+    }
+}
+
+/* Walks through the episodes and the subjects, which are both in order of key. */
+static void update_all(struct update *update)
+{
+    const struct record *previous = update->previous;
+    size_t old = 0;
+    for (size_t i = 0; i < update->observation->count; i++) {
+        const struct subject *subject = &update->observation->list[i];
+        while (old < previous->count && strcmp(previous->episodes[old].key, subject->key) < 0) {
+            update_episode(update, &previous->episodes[old++], NULL);
+        }
+        if (old < previous->count && strcmp(previous->episodes[old].key, subject->key) == 0) {
+            update_episode(update, &previous->episodes[old++], subject);
+        } else {
+            update_episode(update, &(struct episode){.key = subject->key}, subject);
+        }
+    }
+    while (old < previous->count) {
+        update_episode(update, &previous->episodes[old++], NULL);
+    }
+}
+
 void record_update(struct record *record, const struct rules *rules, const struct observation *observation)
 {
     record_start_watermarks(record, observation->now_ms);
-    struct update update = {record, rules, observation, record->jobs_ms, record->hosts_ms, record->unused_ms, 0};
-    struct entry *merged = allocated(calloc(record->count + observation->count + 1, sizeof *merged));
-    size_t count = 0;
-    for (size_t old = 0, seen = 0; old < record->count || seen < observation->count;) {
-        int order = old == record->count         ? 1
-                    : seen == observation->count ? -1
-                                                 : strcmp(record->entries[old].key, observation->list[seen].key);
-        struct entry before = order <= 0 ? record->entries[old++] : (struct entry){.key = observation->list[seen].key};
-        struct entry entry = before;
-        entry_update(&entry, &update, order >= 0 ? &observation->list[seen++] : NULL);
-        record->is_changed = record->is_changed || entry_differs(&before, &entry);
-        if (entry_is_known(&entry) || (entry.key[0] == SUBJECT_CLUSTER && entry.phase == PHASE_BROKEN)) {
-            entry.key = allocated(strdup(entry.key));
-            entry.culprit = entry.culprit != NULL ? allocated(strdup(entry.culprit)) : NULL;
-            merged[count++] = entry;
-        }
-    }
-    struct record next = *record;
-    for (int r = 0; r < RECEIVERS && record->omitted > update.inferred; r++) {
-        next.audiences[r].unnamed += rules->has_receiver[r] ? record->omitted - update.inferred : 0;
-    }
-    next.is_changed = next.is_changed || next.omitted > 0;
-    next.omitted = 0;
-    next.jobs_ms = update.jobs_ms;
-    next.hosts_ms = update.hosts_ms;
-    next.unused_ms = update.unused_ms;
-    next.entries = merged;
-    next.count = count;
+    record->is_changed |= record->omitted > 0;
+    struct update update = {.rules = rules, .observation = observation, .previous = record, .next = *record};
+    update.next.episodes = allocated(calloc(record->count + observation->count + 1, sizeof *record->episodes));
+    update.next.count = 0;
+    update_all(&update);
     record_clear(record);
-    *record = next;
+    *record = update.next;
+    record_move_watermarks(record, observation);
+    for (int r = 0; r < RECEIVERS; r++) { /* the omitted episodes that were not restored are over */
+        record->audiences[r].unnamed += rules->has_receiver[r] ? record->omitted : 0;
+    }
+    record->omitted = 0;
 }
 
 /* ---- digests ---- */
-
-static bool entry_has_settled(const struct entry *entry, const struct rules *rules, int64_t now_ms)
-{
-    int64_t settle_ms = entry->key[0] == SUBJECT_JOB ? MAX(rules->settle_ms, LATE_RECORD_MS)
-                        : key_is_fault(entry->key)   ? MIN(rules->settle_ms, CLUSTER_GRACE_MS)
-                                                     : 0;
-    return entry->phase == PHASE_CLEAR && now_ms - entry->clear_ms >= settle_ms;
-}
-
-/* Whether the receiver knows the present problem from earlier in this episode, but was told something else since. A job that
- * alternates between two problems must settle on one first. */
-static bool entry_needs_repeat(const struct entry *entry, const struct rules *rules, int receiver, int64_t now_ms)
-{
-    bool knows_another = (entry->told[receiver] & ~entry->untold[receiver]) != 0;
-    return (entry->untold[receiver] & entry->problem) != 0 &&
-           (!knows_another || now_ms - entry->broken_ms >= rules->settle_ms);
-}
-
-/* CHANGE_KINDS: the receiver has nothing to learn. */
-static enum change_kind entry_change(const struct entry *entry, const struct rules *rules, int receiver, int64_t now_ms)
-{
-    bool has_news = (entry->untold[receiver] & ~entry->told[receiver]) != 0;
-    if ((!has_news && entry->told[receiver] == 0) || entry->phase == PHASE_SILENT) {
-        return CHANGE_KINDS;
-    }
-    if (entry->phase == PHASE_GONE) {
-        return CHANGE_DELETED;
-    }
-    if (entry->phase == PHASE_BROKEN) {
-        return has_news || entry_needs_repeat(entry, rules, receiver, now_ms) ? CHANGE_BROKEN : CHANGE_REMINDER;
-    }
-    if (entry->lacks_success && entry_has_settled(entry, rules, now_ms)) {
-        return CHANGE_CONTINUED;
-    }
-    if (entry_has_settled(entry, rules, now_ms)) {
-        return has_news ? CHANGE_PASSED : CHANGE_RECOVERED;
-    }
-    return has_news ? CHANGE_WAS_BROKEN : CHANGE_KINDS;
-}
 
 /* Also after the clock was set back. */
 static bool has_passed(int64_t since_ms, int64_t period_ms, int64_t now_ms)
@@ -260,11 +150,11 @@ bool record_digest(const struct record *record, const struct rules *rules, int r
                    struct digest *digest)
 {
     const struct audience *audience = &record->audiences[receiver];
-    size_t counts[CHANGE_KINDS + 1] = {0};
+    size_t counts[CHANGE_NONE + 1] = {0};
     for (size_t i = 0; i < record->count; i++) {
-        counts[entry_change(&record->entries[i], rules, receiver, now_ms)] += 1;
+        counts[episode_change(&record->episodes[i], rules, receiver, now_ms)] += 1;
     }
-    bool has_news = audience->unnamed > 0 || counts[CHANGE_REMINDER] + counts[CHANGE_KINDS] < record->count;
+    bool has_news = audience->unnamed > 0 || counts[CHANGE_REMINDER] + counts[CHANGE_NONE] < record->count;
     bool is_reminder = rules->remind_ms > 0 && counts[CHANGE_REMINDER] > 0 &&
                        has_passed(audience->reminded_ms, rules->remind_ms, now_ms);
     *digest = (struct digest){0};
@@ -278,18 +168,22 @@ bool record_digest(const struct record *record, const struct rules *rules, int r
         .unnamed = audience->unnamed,
         .changes = allocated(calloc(record->count + 1, sizeof *digest->changes)),
     };
-    for (enum change_kind kind = 0; kind < (is_reminder ? CHANGE_KINDS : CHANGE_REMINDER); kind++) {
-        for (const struct entry *entry = record->entries; entry < record->entries + record->count; entry++) {
-            if (entry_change(entry, rules, receiver, now_ms) == kind) {
-                digest->changes[digest->count++] = (struct change){allocated(strdup(entry->key)), kind, entry->problem,
-                                                                   entry->untold[receiver], entry->clear_ms};
+    for (enum change_kind kind = 0; kind < (is_reminder ? CHANGE_NONE : CHANGE_REMINDER); kind++) {
+        for (const struct episode *episode = record->episodes; episode < record->episodes + record->count; episode++) {
+            if (episode_change(episode, rules, receiver, now_ms) == kind) {
+                struct change *change = &digest->changes[digest->count++];
+                *change = (struct change){.key = allocated(strdup(episode->key)),
+                                          .kind = kind,
+                                          .problem = episode->problem,
+                                          .clear_ms = episode->clear_ms};
+                memcpy(change->news, episode->news[receiver], sizeof change->news);
             }
         }
     }
     return true;
 }
 
-void record_acknowledge(struct record *record, int receiver, const struct digest *digest)
+void record_mark_delivered(struct record *record, int receiver, const struct digest *digest)
 {
     struct audience *audience = &record->audiences[receiver];
     audience->sent_ms = digest->has_news ? digest->at_ms : audience->sent_ms;
@@ -297,45 +191,32 @@ void record_acknowledge(struct record *record, int receiver, const struct digest
     audience->unnamed -= MIN(audience->unnamed, digest->unnamed);
     record->is_changed = true;
     for (const struct change *change = digest->changes; change < digest->changes + digest->count; change++) {
-        struct entry *entry = record_find(record, change->key);
-        if (entry == NULL) {
-            continue;
-        }
-        entry->told[receiver] |= change->tells;
-        entry->untold[receiver] &= ~change->tells;
-        if (change->kind == CHANGE_WAS_BROKEN) {
-            entry->untold[receiver] |= entry->told[receiver];
-        } else if (change->kind == CHANGE_BROKEN || change->kind == CHANGE_REMINDER) {
-            entry->untold[receiver] |= entry->told[receiver] & ~change->problem;
-        } else {
-            entry->untold[receiver] &= ~entry->told[receiver];
-            entry->told[receiver] = 0;
-            if (entry->clear_ms != change->clear_ms) { /* it broke again while the message was being sent */
-                entry->untold[receiver] |= entry->problem;
-            }
+        struct episode *episode = record_find(record, change->key);
+        if (episode != NULL) {
+            episode_mark_delivered(episode, receiver, change);
         }
     }
 }
 
-static int entry_compare_key(const void *key, const void *entry)
+static int episode_compare_key(const void *key, const void *episode)
 {
-    return strcmp(key, ((const struct entry *)entry)->key);
+    return strcmp(key, ((const struct episode *)episode)->key);
 }
 
-struct entry *record_find(const struct record *record, const char *key)
+struct episode *record_find(const struct record *record, const char *key)
 {
     return record->count == 0
                ? NULL
-               : bsearch(key, record->entries, record->count, sizeof *record->entries, entry_compare_key);
+               : bsearch(key, record->episodes, record->count, sizeof *record->episodes, episode_compare_key);
 }
 
 void record_clear(struct record *record)
 {
     for (size_t i = 0; i < record->count; i++) {
-        free(record->entries[i].key);
-        free(record->entries[i].culprit);
+        free(record->episodes[i].key);
+        free(record->episodes[i].culprit);
     }
-    free(record->entries);
+    free(record->episodes);
     *record = (struct record){0};
 }
 

@@ -2,7 +2,7 @@
  *
  *     FORMAT  (SHARED KEY PROBLEMS CLEAR [STUCK])…  .  OMITTED JOBS HOSTS UNUSED (SENT REMINDED UNNAMED)…  (KEY CULPRIT)…
  *
- * A key leaves out the SHARED bytes that it has in common with the previous one. PROBLEMS packs an entry's five sets. Culprits get
+ * A key leaves out the SHARED bytes that it has in common with the previous one. Culprits get
  * the room that is left, and 0.5.0 ignores them, like the report that follows on a line of its own. */
 #include <inttypes.h>
 #include <stdio.h>
@@ -12,33 +12,52 @@
 
 #include "notify/record.h"
 
-enum { FORMAT = 1, KEY_BYTES = 600, RESERVE_BYTES = KEY_BYTES + 256, SET_BITS = 5, SET_MASK = (1 << SET_BITS) - 1 };
+enum { FORMAT = 1, KEY_BYTES = 600, RESERVE_BYTES = KEY_BYTES + 256 };
 
 static void number_write(FILE *out, uint64_t number)
 {
     (void)fprintf(out, "%" PRIx64 " ", number);
 }
 
-static uint64_t problems_pack(const struct entry *entry)
+/* PROBLEMS is five sets, each with one bit for each problem. From the lowest bits on: the latest problem, what the webhook and the
+ * command were told, and what is open for the command and the webhook. */
+enum { SET_BITS = 5, LATEST_SET = 0 };
+_Static_assert(PROBLEMS - 1 == SET_BITS, "a further problem needs a new format");
+static const unsigned told_sets[RECEIVERS] = {[RECEIVER_WEBHOOK] = 1, [RECEIVER_COMMAND] = 2};
+static const unsigned open_sets[RECEIVERS] = {[RECEIVER_COMMAND] = 3, [RECEIVER_WEBHOOK] = 4};
+
+static uint64_t bit_of(unsigned set, enum problem problem)
 {
-    uint64_t sets = 0;
-    for (int r = 0; r < RECEIVERS; r++) {
-        sets = sets << SET_BITS | entry->untold[r];
-    }
-    for (int r = RECEIVERS - 1; r >= 0; r--) {
-        sets = sets << SET_BITS | entry->told[r];
-    }
-    return sets == 0 ? 0 : sets << SET_BITS | entry->problem;
+    return UINT64_C(1) << (set * SET_BITS + problem - PROBLEM_FAILING);
 }
 
-static void problems_unpack(struct entry *entry, uint64_t sets)
+static uint64_t problems_pack(const struct episode *episode)
 {
-    entry->problem = sets & SET_MASK;
-    for (int r = 0; r < RECEIVERS; r++) {
-        entry->told[r] = (sets >>= SET_BITS) & SET_MASK;
+    uint64_t sets = 0;
+    for (enum problem problem = PROBLEM_FAILING; problem < PROBLEMS; problem++) {
+        sets |= problem == episode->problem ? bit_of(LATEST_SET, problem) : 0;
+        for (int r = 0; r < RECEIVERS; r++) {
+            sets |= news_was_told(episode->news[r][problem]) ? bit_of(told_sets[r], problem) : 0;
+            sets |= news_is_open(episode->news[r][problem]) ? bit_of(open_sets[r], problem) : 0;
+        }
     }
-    for (int r = RECEIVERS - 1; r >= 0; r--) {
-        entry->untold[r] = (sets >>= SET_BITS) & SET_MASK;
+    return sets;
+}
+
+static void problems_unpack(struct episode *episode, uint64_t sets)
+{
+    for (enum problem problem = PROBLEM_FAILING; problem < PROBLEMS; problem++) {
+        if ((sets & bit_of(LATEST_SET, problem)) != 0) {
+            episode->problem = problem;
+        }
+        for (int r = 0; r < RECEIVERS; r++) {
+            bool is_open = (sets & bit_of(open_sets[r], problem)) != 0;
+            if ((sets & bit_of(told_sets[r], problem)) != 0) {
+                episode->news[r][problem] = is_open ? NEWS_OUTDATED : NEWS_TOLD;
+            } else {
+                episode->news[r][problem] = is_open ? NEWS_OWED : NEWS_NONE;
+            }
+        }
     }
 }
 
@@ -51,25 +70,27 @@ char *record_encode(const struct record *record)
     const char *previous = "";
     size_t omitted = record->omitted;
     int64_t rewind_ms = INT64_MAX; /* a successor must find the omitted news again */
-    for (const struct entry *entry = record->entries; entry < record->entries + record->count; entry++) {
+    for (const struct episode *episode = record->episodes; episode < record->episodes + record->count; episode++) {
         if (ftell(out) > RECORD_BYTES_MAX - RESERVE_BYTES) {
-            omitted += (entry->told[RECEIVER_WEBHOOK] | entry->told[RECEIVER_COMMAND]) != 0 ? 1 : 0;
+            omitted +=
+                episode_was_told(episode, RECEIVER_WEBHOOK) || episode_was_told(episode, RECEIVER_COMMAND) ? 1 : 0;
             for (int r = 0; r < RECEIVERS; r++) {
                 int64_t known_ms = MAX(record->audiences[r].sent_ms, record->audiences[r].reminded_ms);
-                rewind_ms = entry->untold[r] != 0 && known_ms != 0 ? MIN(rewind_ms, known_ms) : rewind_ms;
+                bool is_open = episode_has(episode, r, NEWS_OWED) || episode_has(episode, r, NEWS_OUTDATED);
+                rewind_ms = is_open && known_ms != 0 ? MIN(rewind_ms, known_ms) : rewind_ms;
             }
-        } else if (problems_pack(entry) != 0) {
+        } else if (episode_has_begun(episode)) {
             size_t shared = 0;
-            while (previous[shared] == entry->key[shared]) {
+            while (previous[shared] == episode->key[shared]) {
                 shared++;
             }
-            (void)fprintf(out, "%zx %s ", shared, entry->key + shared);
-            number_write(out, problems_pack(entry));
-            number_write(out, (uint64_t)entry->clear_ms);
-            if (entry->problem == PROBLEM_STUCK) {
-                number_write(out, (uint64_t)entry->stuck_ms);
+            (void)fprintf(out, "%zx %s ", shared, episode->key + shared);
+            number_write(out, problems_pack(episode));
+            number_write(out, (uint64_t)episode->clear_ms);
+            if (episode->problem == PROBLEM_STUCK) {
+                number_write(out, (uint64_t)episode->stuck_ms);
             }
-            previous = entry->key;
+            previous = episode->key;
         }
     }
     (void)fputs(". ", out);
@@ -82,49 +103,49 @@ char *record_encode(const struct record *record)
         number_write(out, (uint64_t)record->audiences[r].reminded_ms);
         number_write(out, record->audiences[r].unnamed);
     }
-    for (const struct entry *entry = record->entries; entry < record->entries + record->count; entry++) {
-        if (entry->culprit != NULL && ftell(out) < RECORD_BYTES_MAX - RESERVE_BYTES) {
-            (void)fprintf(out, "%s %s ", entry->key, entry->culprit);
+    for (const struct episode *episode = record->episodes; episode < record->episodes + record->count; episode++) {
+        if (episode->culprit != NULL && ftell(out) < RECORD_BYTES_MAX - RESERVE_BYTES) {
+            (void)fprintf(out, "%s %s ", episode->key, episode->culprit);
         }
     }
     return allocated(fclose(out) == 0 ? text : NULL);
 }
 
-struct reader {
+struct parser {
     const char *at;
     bool is_bad;
 };
 
-static int64_t number_read(struct reader *reader)
+static int64_t number_read(struct parser *parser)
 {
-    size_t len = strspn(reader->at, "0123456789abcdef");
-    if (len == 0 || len > 12 || reader->at[len] != ' ') {
-        reader->is_bad = true;
+    size_t len = strspn(parser->at, "0123456789abcdef");
+    if (len == 0 || len > 12 || parser->at[len] != ' ') {
+        parser->is_bad = true;
         return 0;
     }
-    int64_t number = strtoll(reader->at, NULL, 16);
-    reader->at += len + 1;
+    int64_t number = strtoll(parser->at, NULL, 16);
+    parser->at += len + 1;
     return number;
 }
 
-static void entry_read(struct reader *reader, struct record *record)
+static void episode_read(struct parser *parser, struct record *record)
 {
-    const char *previous = record->count > 0 ? record->entries[record->count - 1].key : "";
-    size_t shared = (size_t)number_read(reader);
-    size_t len = strcspn(reader->at, " ");
-    if (shared > strlen(previous) || shared + len >= KEY_BYTES || reader->at[len] != ' ') {
-        reader->is_bad = true;
+    const char *previous = record->count > 0 ? record->episodes[record->count - 1].key : "";
+    size_t shared = (size_t)number_read(parser);
+    size_t len = strcspn(parser->at, " ");
+    if (shared > strlen(previous) || shared + len >= KEY_BYTES || parser->at[len] != ' ') {
+        parser->is_bad = true;
         return;
     }
     char key[KEY_BYTES];
-    (void)snprintf(key, sizeof key, "%.*s%.*s", (int)shared, previous, (int)len, reader->at);
-    reader->at += len + 1;
-    reader->is_bad = reader->is_bad || strcmp(key, previous) <= 0 || strchr("cghij", key[0]) == NULL;
-    struct entry *entry = &record->entries[record->count++];
-    *entry = (struct entry){.key = allocated(strdup(key)), .phase = PHASE_SILENT};
-    problems_unpack(entry, (uint64_t)number_read(reader));
-    entry->clear_ms = number_read(reader);
-    entry->stuck_ms = entry->problem == PROBLEM_STUCK ? number_read(reader) : 0;
+    (void)snprintf(key, sizeof key, "%.*s%.*s", (int)shared, previous, (int)len, parser->at);
+    parser->at += len + 1;
+    parser->is_bad = parser->is_bad || strcmp(key, previous) <= 0 || strchr("cghij", key[0]) == NULL;
+    struct episode *episode = &record->episodes[record->count++];
+    *episode = (struct episode){.key = allocated(strdup(key)), .state = STATE_SILENT};
+    problems_unpack(episode, (uint64_t)number_read(parser));
+    episode->clear_ms = number_read(parser);
+    episode->stuck_ms = episode->problem == PROBLEM_STUCK ? number_read(parser) : 0;
 }
 
 static void culprits_read(struct record *record, const char *text)
@@ -133,9 +154,9 @@ static void culprits_read(struct record *record, const char *text)
     char *rest = NULL;
     for (char *key = strtok_r(words, " ", &rest); key != NULL; key = strtok_r(NULL, " ", &rest)) {
         const char *culprit = strtok_r(NULL, " ", &rest);
-        struct entry *entry = record_find(record, key);
-        if (culprit != NULL && entry != NULL && entry->culprit == NULL) {
-            entry->culprit = allocated(strdup(culprit));
+        struct episode *episode = record_find(record, key);
+        if (culprit != NULL && episode != NULL && episode->culprit == NULL) {
+            episode->culprit = allocated(strdup(culprit));
         }
     }
     free(words);
@@ -143,27 +164,27 @@ static void culprits_read(struct record *record, const char *text)
 
 bool record_decode(struct record *record, const char *text)
 {
-    enum { SHORTEST_ENTRY = 7 };
-    struct reader reader = {.at = text};
-    reader.is_bad = number_read(&reader) != FORMAT;
-    record->entries = allocated(calloc(strlen(text) / SHORTEST_ENTRY + 1, sizeof *record->entries));
-    while (!reader.is_bad && strncmp(reader.at, ". ", 2) != 0) {
-        entry_read(&reader, record);
+    enum { SHORTEST_EPISODE = 7 };
+    struct parser parser = {.at = text};
+    parser.is_bad = number_read(&parser) != FORMAT;
+    record->episodes = allocated(calloc(strlen(text) / SHORTEST_EPISODE + 1, sizeof *record->episodes));
+    while (!parser.is_bad && strncmp(parser.at, ". ", 2) != 0) {
+        episode_read(&parser, record);
     }
-    reader.at += reader.is_bad ? 0 : 2;
-    record->omitted = (size_t)number_read(&reader);
-    record->jobs_ms = number_read(&reader);
-    record->hosts_ms = number_read(&reader);
-    record->unused_ms = number_read(&reader);
+    parser.at += parser.is_bad ? 0 : 2;
+    record->omitted = (size_t)number_read(&parser);
+    record->jobs_ms = number_read(&parser);
+    record->hosts_ms = number_read(&parser);
+    record->unused_ms = number_read(&parser);
     for (int r = 0; r < RECEIVERS; r++) {
-        record->audiences[r].sent_ms = number_read(&reader);
-        record->audiences[r].reminded_ms = number_read(&reader);
-        record->audiences[r].unnamed = (size_t)number_read(&reader);
+        record->audiences[r].sent_ms = number_read(&parser);
+        record->audiences[r].reminded_ms = number_read(&parser);
+        record->audiences[r].unnamed = (size_t)number_read(&parser);
     }
-    if (reader.is_bad) {
+    if (parser.is_bad) {
         record_clear(record);
     } else {
-        culprits_read(record, reader.at);
+        culprits_read(record, parser.at);
     }
-    return !reader.is_bad;
+    return !parser.is_bad;
 }

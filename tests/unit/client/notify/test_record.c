@@ -94,7 +94,7 @@ static const char *deliver(struct world *world, int receiver)
         if (digest.count > 5 || digest.unnamed > 0) {
             (void)sprintf(at, "%zu changes, %zu unnamed", digest.count, digest.unnamed);
         }
-        record_acknowledge(&world->record, receiver, &digest);
+        record_mark_delivered(&world->record, receiver, &digest);
         digest_close(&digest);
     }
     return world->summary;
@@ -362,7 +362,7 @@ static void test_a_problem_during_the_delivery_of_a_recovery_is_reported(void **
     assert_true(record_digest(&world->record, &world->rules, RECEIVER_WEBHOOK, world->now_ms, &digest));
     JOB("a", .state = "ok", .problem_s = 401, .success_s = 402);
     observe(world, 410);
-    record_acknowledge(&world->record, RECEIVER_WEBHOOK, &digest);
+    record_mark_delivered(&world->record, RECEIVER_WEBHOOK, &digest);
     digest_close(&digest);
     JOB("a", .state = "ok", .problem_s = 401, .success_s = 402);
     EXPECT(430, "was:a");
@@ -373,7 +373,7 @@ static void test_deleted_jobs_are_reported_once(void **state)
     struct world *world = *state;
     JOB("a", .state = "failing", .problem_s = 1);
     EXPECT(10, "broken:a");
-    struct sighting lapse = {.phase = PHASE_GONE, .problem = PROBLEM_UNUSED, .since_ms = START + 11000};
+    struct subject lapse = {.state = STATE_GONE, .problem = PROBLEM_UNUSED, .since_ms = START + 11000};
     observation_add(&world->next, SUBJECT_JOB, "b", lapse, NULL);
     EXPECT(12, "");
     take_over(world);
@@ -385,7 +385,7 @@ static void test_deleted_jobs_are_reported_once(void **state)
 static void test_a_job_that_is_declared_again_is_not_reported_as_removed(void **state)
 {
     struct world *world = *state;
-    struct sighting removal = {.phase = PHASE_GONE, .problem = PROBLEM_DOWN, .since_ms = START + 9000};
+    struct subject removal = {.state = STATE_GONE, .problem = PROBLEM_DOWN, .since_ms = START + 9000};
     observation_add(&world->next, SUBJECT_JOB, "back", removal, NULL);
     observation_add(&world->next, SUBJECT_JOB, "locked", removal, NULL);
     EXPECT(10, "");
@@ -478,8 +478,8 @@ static void test_more_broken_jobs_than_the_record_holds(void **state)
         for (int i = 0; i < (round < 3 ? 20000 : 19000); i++) {
             char id[32];
             (void)sprintf(id, "job-%05d-nightly", i);
-            struct sighting sighting = {.problem = PROBLEM_FAILING, .since_ms = START, .problem_ms = START};
-            observation_add(&world->next, SUBJECT_JOB, id, sighting, NULL);
+            struct subject subject = {.problem = PROBLEM_FAILING, .since_ms = START, .problem_ms = START};
+            observation_add(&world->next, SUBJECT_JOB, id, subject, NULL);
         }
         if (round >= 2) {
             JOB("zz", .state = "failing", .problem_s = 250);

@@ -1,4 +1,4 @@
-#include "notify/survey.h"
+#include "notify/reader.h"
 
 #include <stdio.h>
 #include <stdlib.h>
@@ -23,7 +23,7 @@ struct collection {
     const char *member; /* of a page */
     const char *name;   /* of an item */
     const char *broken; /* states */
-    enum subject subject;
+    enum subject_kind kind;
     void (*add)(struct observation *observation, const json_t *item);
 };
 
@@ -33,11 +33,11 @@ static const struct collection hosts = {"/hosts",          "hosts",      "name",
                                         "down,agent_down", SUBJECT_HOST, observation_add_host};
 
 /* NULL: it failed. Frees `path`. */
-static json_t *survey_get(struct survey *survey, char *path)
+static json_t *reader_get(struct reader *reader, char *path)
 {
     json_t *response = NULL;
     struct baton_call call = {.method = "GET", .path = path, .may_repeat = true};
-    if (baton_call(survey->client, &call, &response, &survey->result) != BATON_OK) {
+    if (baton_call(reader->client, &call, &response, &reader->result) != BATON_OK) {
         json_decref(response);
         response = NULL;
     }
@@ -45,36 +45,36 @@ static json_t *survey_get(struct survey *survey, char *path)
     return response;
 }
 
-static bool survey_is_recorded(const struct survey *survey, const struct collection *collection, const json_t *item)
+static bool reader_is_recorded(const struct reader *reader, const struct collection *collection, const json_t *item)
 {
     char key[BATON_NAME_MAX + 2];
-    (void)snprintf(key, sizeof key, "%c%s", (char)collection->subject, result_string(item, collection->name));
-    return collection != &jobs || record_find(survey->record, key) != NULL;
+    (void)snprintf(key, sizeof key, "%c%s", (char)collection->kind, result_string(item, collection->name));
+    return collection != &jobs || record_find(reader->record, key) != NULL;
 }
 
 enum selection { SELECT_BROKEN, SELECT_CHANGED, SELECT_RECORDED };
 
 /* Reads all pages, and returns the first one, or NULL. Frees `query`. */
-static json_t *survey_list(struct survey *survey, const struct collection *collection, char *query,
+static json_t *reader_list(struct reader *reader, const struct collection *collection, char *query,
                            enum selection selection)
 {
-    query = request_query(query, "prefix", survey->prefix);
-    json_t *first = survey_get(survey, allocated(strdup(query)));
+    query = request_query(query, "prefix", reader->prefix);
+    json_t *first = reader_get(reader, allocated(strdup(query)));
     for (json_t *page = json_incref(first); page != NULL;) {
         const json_t *items = json_object_get(page, collection->member);
         for (size_t i = 0; i < json_array_size(items); i++) {
-            if (selection != SELECT_RECORDED || survey_is_recorded(survey, collection, json_array_get(items, i))) {
-                collection->add(survey->observation, json_array_get(items, i));
+            if (selection != SELECT_RECORDED || reader_is_recorded(reader, collection, json_array_get(items, i))) {
+                collection->add(reader->observation, json_array_get(items, i));
             }
         }
-        survey->rows += json_array_size(items);
+        reader->rows += json_array_size(items);
         const char *after = json_string_value(json_object_get(page, "next"));
         if (selection == SELECT_BROKEN && collection == &jobs) {
-            json_array_extend(survey->problems, json_object_get(page, "problems"));
-            survey->lacks_problems |= json_is_true(json_object_get(page, "truncated"));
+            json_array_extend(reader->problems, json_object_get(page, "problems"));
+            reader->lacks_problems |= json_is_true(json_object_get(page, "truncated"));
         }
         json_t *next =
-            after != NULL ? survey_get(survey, request_query(allocated(strdup(query)), "after", after)) : NULL;
+            after != NULL ? reader_get(reader, request_query(allocated(strdup(query)), "after", after)) : NULL;
         if (after != NULL && next == NULL) {
             json_decref(first);
             first = NULL;
@@ -91,42 +91,43 @@ static char *list_path(const struct collection *collection, const char *limit)
     return request_query(allocated(strdup(collection->path)), "limit", limit);
 }
 
-/* Whether the entry belongs to the collection, and the lists did not show it. */
-static bool survey_misses(const struct survey *survey, const struct collection *collection, const struct entry *entry)
+/* Whether the episode belongs to the collection, and the lists did not show it. */
+static bool reader_misses(const struct reader *reader, const struct collection *collection,
+                          const struct episode *episode)
 {
     bool belongs =
-        entry->key[0] == (char)collection->subject || (collection == &hosts && entry->key[0] == SUBJECT_AGENT);
-    return belongs && observation_find(survey->observation, entry->key) == NULL;
+        episode->key[0] == (char)collection->kind || (collection == &hosts && episode->key[0] == SUBJECT_AGENT);
+    return belongs && observation_find(reader->observation, episode->key) == NULL;
 }
 
-static bool survey_look_up(struct survey *survey, const struct collection *collection, const struct entry *entry)
+static bool reader_look_up(struct reader *reader, const struct collection *collection, const struct episode *episode)
 {
-    char *name = allocated(strdup(entry->key + 1));
-    char *agent = entry->key[0] == SUBJECT_AGENT ? strrchr(name, '/') : NULL;
+    char *name = allocated(strdup(episode->key + 1));
+    char *agent = episode->key[0] == SUBJECT_AGENT ? strrchr(name, '/') : NULL;
     if (agent != NULL) {
         *agent = 0;
     }
     char *path = collection == &jobs ? request_path("/status/", name, "")
-                                     : request_query(request_path("/hosts/", name, ""), "prefix", survey->prefix);
-    json_t *item = survey_get(survey, path);
+                                     : request_query(request_path("/hosts/", name, ""), "prefix", reader->prefix);
+    json_t *item = reader_get(reader, path);
     bool is_found = item != NULL;
     if (is_found) {
-        collection->add(survey->observation, item);
+        collection->add(reader->observation, item);
     }
-    survey->rows += ROWS_PER_REQUEST;
+    reader->rows += ROWS_PER_REQUEST;
     json_decref(item);
     free(name);
-    return is_found || request_is_not_found(&survey->result);
+    return is_found || request_is_not_found(&reader->result);
 }
 
-/* What became of the entries that are no longer broken: one by one, or from the whole list if that is cheaper. */
-static bool survey_follow_up(struct survey *survey, const struct collection *collection, const json_t *counts)
+/* What became of the episodes that are no longer broken: one by one, or from the whole list if that is cheaper. */
+static bool reader_follow_up(struct reader *reader, const struct collection *collection, const json_t *counts)
 {
-    const struct record *record = survey->record;
+    const struct record *record = reader->record;
     size_t missing = 0;
     size_t total = 0;
     for (size_t i = 0; i < record->count; i++) {
-        missing += survey_misses(survey, collection, &record->entries[i]) ? 1 : 0;
+        missing += reader_misses(reader, collection, &record->episodes[i]) ? 1 : 0;
     }
     const char *state;
     json_t *count;
@@ -134,16 +135,16 @@ static bool survey_follow_up(struct survey *survey, const struct collection *col
     {
         total += (size_t)json_integer_value(count);
     }
-    survey->rows += total / SCANNED_PER_ROW;
+    reader->rows += total / SCANNED_PER_ROW;
     if (missing * ROWS_PER_REQUEST > total) {
-        json_t *page = survey_list(survey, collection, list_path(collection, "1000"), SELECT_RECORDED);
+        json_t *page = reader_list(reader, collection, list_path(collection, "1000"), SELECT_RECORDED);
         bool is_read = page != NULL;
         json_decref(page);
         return is_read;
     }
     for (size_t i = 0; i < record->count; i++) {
-        if (survey_misses(survey, collection, &record->entries[i]) &&
-            !survey_look_up(survey, collection, &record->entries[i])) {
+        if (reader_misses(reader, collection, &record->episodes[i]) &&
+            !reader_look_up(reader, collection, &record->episodes[i])) {
             return false;
         }
     }
@@ -151,56 +152,57 @@ static bool survey_follow_up(struct survey *survey, const struct collection *col
 }
 
 /* Broken items come first: one that recovers between the two lists is then in at least one of them. */
-static bool survey_collection(struct survey *survey, const struct collection *collection, int64_t watermark_ms)
+static bool reader_collection(struct reader *reader, const struct collection *collection, int64_t watermark_ms)
 {
-    json_t *broken = survey_list(
-        survey, collection, request_query(list_path(collection, "1000"), "state", collection->broken), SELECT_BROKEN);
+    json_t *broken = reader_list(
+        reader, collection, request_query(list_path(collection, "1000"), "state", collection->broken), SELECT_BROKEN);
     bool is_read = broken != NULL;
     if (is_read && collection == &jobs) {
-        survey->observation->now_ms = instant_of(broken, "now");
-        survey->observation->has_problems = json_object_get(broken, "problems") != NULL;
+        reader->observation->now_ms = instant_of(broken, "now");
+        reader->observation->has_problems = json_object_get(broken, "problems") != NULL;
         if (json_is_true(json_object_get(broken, "restored"))) {
-            observation_add_cluster_problem(survey->observation, NULL, "restored",
+            observation_add_cluster_problem(reader->observation, NULL, "restored",
                                             "The cluster was restored from a backup and is frozen, so no job starts.");
         }
     }
     if (is_read && watermark_ms != 0) {
         char since[CLOCK_TEXT_BYTES];
         clock_format((uint64_t)watermark_ms, since);
-        bool has_detail = collection == &jobs && survey->needs_series;
+        bool has_detail = collection == &jobs && reader->needs_series;
         char *query = request_query(list_path(collection, has_detail ? "100" : "1000"), "changed_since", since);
         json_t *changed =
-            survey_list(survey, collection, request_query(query, "detail", has_detail ? "true" : NULL), SELECT_CHANGED);
+            reader_list(reader, collection, request_query(query, "detail", has_detail ? "true" : NULL), SELECT_CHANGED);
         is_read = changed != NULL;
         json_decref(changed);
     }
-    observation_sort(survey->observation);
-    is_read = is_read && survey_follow_up(survey, collection, json_object_get(broken, "counts"));
+    observation_sort(reader->observation);
+    is_read = is_read && reader_follow_up(reader, collection, json_object_get(broken, "counts"));
     json_decref(broken);
     return is_read;
 }
 
 /* A rolling job's problem also ends when its host is drained or forgotten. Many jobs may have the same culprit. */
-static bool survey_culprits(struct survey *survey)
+static bool reader_culprits(struct reader *reader)
 {
     json_t *known = allocated(json_object());
     bool is_read = true;
-    observation_sort(survey->observation);
-    for (size_t i = 0; is_read && i < survey->record->count; i++) {
-        const struct entry *entry = &survey->record->entries[i];
-        const struct sighting *job = entry->culprit != NULL ? observation_find(survey->observation, entry->key) : NULL;
-        if (job == NULL || job->phase != PHASE_CLEAR) {
+    observation_sort(reader->observation);
+    for (size_t i = 0; is_read && i < reader->record->count; i++) {
+        const struct episode *episode = &reader->record->episodes[i];
+        const struct subject *job =
+            episode->culprit != NULL ? observation_find(reader->observation, episode->key) : NULL;
+        if (job == NULL || job->state != STATE_CLEAR) {
             continue;
         }
-        if (json_object_get(known, entry->culprit) == NULL) {
-            json_t *found = survey_get(survey, request_path("/hosts/", entry->culprit, ""));
-            is_read = found != NULL || request_is_not_found(&survey->result);
-            json_object_set_new_nocheck(known, entry->culprit, found != NULL ? found : json_null());
-            survey->rows += ROWS_PER_REQUEST;
+        if (json_object_get(known, episode->culprit) == NULL) {
+            json_t *found = reader_get(reader, request_path("/hosts/", episode->culprit, ""));
+            is_read = found != NULL || request_is_not_found(&reader->result);
+            json_object_set_new_nocheck(known, episode->culprit, found != NULL ? found : json_null());
+            reader->rows += ROWS_PER_REQUEST;
         }
-        const json_t *host = json_object_get(known, entry->culprit);
+        const json_t *host = json_object_get(known, episode->culprit);
         if (json_is_null(host) || json_is_true(json_object_get(host, "drained"))) {
-            observation_leave_out(survey->observation, entry->key, entry->culprit, !json_is_null(host));
+            observation_leave_out(reader->observation, episode->key, episode->culprit, !json_is_null(host));
         }
     }
     json_decref(known);
@@ -208,24 +210,24 @@ static bool survey_culprits(struct survey *survey)
 }
 
 /* The service lists no other problem of a host that is away or drained, so those are neither confirmed nor over. */
-static bool survey_host_faults(struct survey *survey)
+static bool reader_host_faults(struct reader *reader)
 {
     bool is_read = true;
-    for (size_t i = 0; is_read && i < survey->record->count; i++) {
-        const char *key = survey->record->entries[i].key;
+    for (size_t i = 0; is_read && i < reader->record->count; i++) {
+        const char *key = reader->record->episodes[i].key;
         if (key[0] != SUBJECT_HOST_FAULT || strchr(key, '/') == NULL ||
-            observation_find(survey->observation, key) != NULL) {
+            observation_find(reader->observation, key) != NULL) {
             continue;
         }
         char *name = allocated(strndup(key + 1, (size_t)(strrchr(key, '/') - key - 1)));
-        json_t *host = survey_get(survey, request_path("/hosts/", name, ""));
-        is_read = host != NULL || request_is_not_found(&survey->result);
+        json_t *host = reader_get(reader, request_path("/hosts/", name, ""));
+        is_read = host != NULL || request_is_not_found(&reader->result);
         if (host != NULL && (!result_has_string(host, "state", "up") || result_string(host, "phase")[0] != 0 ||
                              json_is_true(json_object_get(host, "drained")))) {
-            observation_add(survey->observation, SUBJECT_HOST_FAULT, key + 1, (struct sighting){.phase = PHASE_SILENT},
+            observation_add(reader->observation, SUBJECT_HOST_FAULT, key + 1, (struct subject){.state = STATE_SILENT},
                             NULL);
         }
-        survey->rows += ROWS_PER_REQUEST;
+        reader->rows += ROWS_PER_REQUEST;
         json_decref(host);
         free(name);
     }
@@ -249,17 +251,17 @@ static json_t *health_get(struct baton *client)
 }
 
 /* Without the token: the address comes from the cluster, not from the operator. */
-static json_t *health_get_member(const struct survey *survey, const json_t *member)
+static json_t *health_get_member(const struct reader *reader, const json_t *member)
 {
     char url[CLIENT_URL_MAX];
-    bool has_tls = strncmp(survey->client->endpoints[0].url, "https:", 6) == 0;
+    bool has_tls = strncmp(reader->client->endpoints[0].url, "https:", 6) == 0;
     (void)snprintf(url, sizeof url, "%s://%s", has_tls ? "https" : "http", result_string(member, "http"));
     struct client_file file;
     struct baton_options scoped = {.endpoints = url};
-    if (survey->client->is_ca_scoped) {
+    if (reader->client->is_ca_scoped) {
         (void)client_file_apply(&file, &scoped);
     }
-    const char *ca_file = survey->client->is_ca_scoped ? scoped.ca_file : survey->client->ca_file;
+    const char *ca_file = reader->client->is_ca_scoped ? scoped.ca_file : reader->client->ca_file;
     struct baton *client = NULL;
     json_t *health = NULL;
     if (json_is_true(json_object_get(member, "reachable")) &&
@@ -271,15 +273,15 @@ static json_t *health_get_member(const struct survey *survey, const json_t *memb
 }
 
 /* The recorded problems of a member that doesn't respond are neither confirmed nor over. */
-static void survey_hold_problems(struct survey *survey, const json_t *member)
+static void reader_hold_problems(struct reader *reader, const json_t *member)
 {
     const char *node = result_string(member, "name");
     size_t len = strlen(node);
-    for (size_t i = 0; i < survey->record->count; i++) {
-        const char *key = survey->record->entries[i].key;
+    for (size_t i = 0; i < reader->record->count; i++) {
+        const char *key = reader->record->episodes[i].key;
         if (key[0] == SUBJECT_CLUSTER && strncmp(key + 1, node, len) == 0 && key[len + 1] == '/' &&
             strcmp(key + len + 2, "member_unreachable") != 0) {
-            observation_add(survey->observation, SUBJECT_CLUSTER, key + 1, (struct sighting){.phase = PHASE_SILENT},
+            observation_add(reader->observation, SUBJECT_CLUSTER, key + 1, (struct subject){.state = STATE_SILENT},
                             NULL);
         }
     }
@@ -304,47 +306,47 @@ static void health_drop_listed(json_t *health, const json_t *problems)
 
 /* The list of problems has the health of one node, so the others are asked too. Behind a load balancer, the members' own
  * addresses may be out of reach. The endpoint then speaks for one of them. */
-static bool survey_cluster(struct survey *survey)
+static bool reader_cluster(struct reader *reader)
 {
-    json_t *cluster = survey_get(survey, allocated(strdup("/cluster")));
+    json_t *cluster = reader_get(reader, allocated(strdup("/cluster")));
     if (cluster == NULL) {
         return false;
     }
-    if (!survey->observation->has_problems) {
-        observation_add_members(survey->observation, cluster);
+    if (!reader->observation->has_problems) {
+        observation_add_members(reader->observation, cluster);
     }
-    json_t *nearest = health_get(survey->client);
+    json_t *nearest = health_get(reader->client);
     const json_t *members = json_object_get(cluster, "nodes");
     for (size_t i = 0; i < json_array_size(members); i++) {
         const json_t *member = json_array_get(members, i);
         const char *name = result_string(member, "name");
         json_t *health =
-            result_has_string(nearest, "node", name) ? json_incref(nearest) : health_get_member(survey, member);
+            result_has_string(nearest, "node", name) ? json_incref(nearest) : health_get_member(reader, member);
         if (result_has_string(health, "node", name)) {
-            health_drop_listed(health, survey->problems);
-            observation_add_health(survey->observation, health);
+            health_drop_listed(health, reader->problems);
+            observation_add_health(reader->observation, health);
         } else {
-            survey_hold_problems(survey, member);
+            reader_hold_problems(reader, member);
         }
         json_decref(health);
     }
     json_decref(nearest);
     json_decref(cluster);
-    survey->observation->has_cluster = true;
+    reader->observation->has_cluster = true;
     return true;
 }
 
-bool survey_run(struct survey *survey)
+bool reader_run(struct reader *reader)
 {
-    survey->problems = allocated(json_array());
-    bool is_read = survey_collection(survey, &jobs, survey->record->jobs_ms) &&
-                   survey_collection(survey, &hosts, survey->record->hosts_ms) && survey_culprits(survey) &&
-                   ((!survey->checks_cluster && survey->observation->unreturned == NULL) || survey_cluster(survey));
-    if (is_read && survey->observation->has_problems) {
-        observation_sort(survey->observation);
-        observation_apply_problems(survey->observation, survey->problems, !survey->lacks_problems, survey->name);
-        is_read = survey_host_faults(survey);
+    reader->problems = allocated(json_array());
+    bool is_read = reader_collection(reader, &jobs, reader->record->jobs_ms) &&
+                   reader_collection(reader, &hosts, reader->record->hosts_ms) && reader_culprits(reader) &&
+                   ((!reader->checks_cluster && reader->observation->unreturned == NULL) || reader_cluster(reader));
+    if (is_read && reader->observation->has_problems) {
+        observation_sort(reader->observation);
+        observation_apply_problems(reader->observation, reader->problems, !reader->lacks_problems, reader->name);
+        is_read = reader_host_faults(reader);
     }
-    json_decref(survey->problems);
+    json_decref(reader->problems);
     return is_read;
 }

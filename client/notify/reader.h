@@ -1,11 +1,11 @@
-/* survey: reads an observation from the service. */
-#ifndef BATON_NOTIFY_SURVEY_H
-#define BATON_NOTIFY_SURVEY_H
+/* reader: reads an observation from the service. */
+#ifndef BATON_NOTIFY_READER_H
+#define BATON_NOTIFY_READER_H
 
 #include "baton.h"
 #include "notify/record.h"
 
-struct survey {
+struct reader {
     struct baton *client;
     const char *name;    /* of the notifier */
     const char *prefix;  /* NULL: all jobs */
@@ -13,7 +13,7 @@ struct survey {
     bool checks_cluster; /* which costs a connection to each member */
     const struct record *record;
     struct observation *observation;
-    json_t *problems;           /* of all pages, during the survey */
+    json_t *problems;           /* of all pages, during the reader */
     bool lacks_problems;        /* some were on no page */
     size_t rows;                /* out: its cost, in objects read */
     struct baton_result result; /* out: why it failed */
@@ -21,6 +21,6 @@ struct survey {
 
 /* Adds everything that is broken, that had a problem after the record's watermarks, or that the record has. False: the
  * observation is incomplete and must not be used. */
-bool survey_run(struct survey *survey);
+bool reader_run(struct reader *reader);
 
 #endif
