@@ -9,6 +9,7 @@ add_library(baton_common STATIC
     options_nearest.c
     request_path.c
     sandbox.c
+    status_entries.c
     words.c
     format/explain.c
     format/output.c

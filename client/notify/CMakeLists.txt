@@ -2,8 +2,11 @@
 add_library(baton_notify STATIC
     body.c
     command.c
+    details.c
     episode.c
     lapses.c
+    legacy.c
+    member_health.c
     message.c
     notifier.c
     observation.c

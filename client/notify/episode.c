@@ -157,8 +157,7 @@ static void episode_observe_absence(struct episode *episode, const struct observ
 {
     if (!key_is_fault(episode->key)) {
         episode->state = STATE_GONE;
-    } else if (episode->key[0] == SUBJECT_CLUSTER ? observation->has_cluster
-                                                  : observation->has_problems && !observation->lacks_problems) {
+    } else if (episode->key[0] == SUBJECT_CLUSTER || observation->has_whole_list) {
         episode->state = STATE_CLEAR;
         episode->clear_ms = episode->clear_ms != 0 ? episode->clear_ms : observation->now_ms;
     }

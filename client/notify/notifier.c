@@ -22,7 +22,6 @@
 enum {
     POLL_MS = 2000,
     POLL_ROWS_PER_MS = 10, /* long lists are read less often */
-    CLUSTER_POLL_MS = 5000,
     STANDBY_PAUSE_MS = 100,
     HEARTBEAT_MS = 60000,
 };
@@ -55,7 +54,6 @@ struct notifier {
     bool follows_gap;
     bool is_stopping;
     int code;
-    uint64_t cluster_ms; /* when to check the cluster next */
     uint64_t heartbeat_ms;
     int signal_fd;
     int done_fd;
@@ -286,14 +284,11 @@ static uint64_t notifier_observe(struct notifier *notifier)
     struct notifier_setup *setup = notifier->setup;
     struct record *record = &notifier->term.record;
     struct observation observation = {.follows_gap = notifier->follows_gap};
-    /* A message about the cluster needs the details, whenever it is due. Such episodes come first. */
-    bool is_degraded = record->count > 0 && record->episodes[0].key[0] == SUBJECT_CLUSTER;
     struct reader reader = {
         .client = setup->client,
         .name = setup->name,
         .prefix = setup->prefix,
         .needs_series = setup->rules.after > 1,
-        .checks_cluster = is_degraded || notifier->follows_gap || clock_boot_ms() >= notifier->cluster_ms,
         .record = record,
         .observation = &observation,
     };
@@ -302,8 +297,7 @@ static uint64_t notifier_observe(struct notifier *notifier)
         notifier->follows_gap = false;
         notifier->worked_ms = clock_boot_ms();
         notifier->report.at_ms = observation.now_ms;
-        notifier->report.feature_version = observation.has_problems ? 6 : 5;
-        notifier->cluster_ms = reader.checks_cluster ? clock_boot_ms() + CLUSTER_POLL_MS : notifier->cluster_ms;
+        notifier->report.feature_version = observation.has_list ? 6 : 5;
         if (notifier->lapses == NULL) {
             int64_t since_ms = record->unused_ms != 0 ? record->unused_ms : observation.now_ms;
             notifier->lapses = lapses_open(setup->client, setup->prefix, since_ms);

@@ -1,4 +1,7 @@
-/* observation: the state of jobs, hosts and the cluster at one moment, built from the API's objects. Pure.
+/* observation: the state of each subject at one moment. Pure.
+ *
+ * The service's list of problems decides what is broken (problems.c). Its jobs and hosts add the details for a message, and what has
+ * happened since the last observation (details.c).
  *
  * Times are Unix milliseconds by the service's clock; 0 is none. Running out of memory aborts, here and in the whole module. */
 #ifndef BATON_NOTIFY_OBSERVATION_H
@@ -8,20 +11,26 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "baton.h"
+
 /* A subject's key is one of these characters and its name, so sorted keys are in the order of a message. */
 enum subject_kind {
-    SUBJECT_CLUSTER = 'c',
+    SUBJECT_CLUSTER = 'c',    /* CODE or NODE/CODE */
     SUBJECT_HOST_FAULT = 'g', /* HOST/CODE: any problem of a host but its absence */
     SUBJECT_HOST = 'h',
-    SUBJECT_AGENT = 'i',
+    SUBJECT_AGENT = 'i', /* HOST/AGENT */
     SUBJECT_JOB = 'j',
 };
+enum { SUBJECT_KEY_BYTES = 2 * BATON_NAME_MAX + 3 };
 
-/* Such a subject is a problem, so it is over when it has no subject. */
+/* Such a subject is itself a problem, so it is over when an observation lacks it. */
 static inline bool key_is_fault(const char *key)
 {
     return key[0] == SUBJECT_CLUSTER || key[0] == SUBJECT_HOST_FAULT;
 }
+
+/* What follows "OWNER/" in a key of this kind. NULL: the key is another one. */
+const char *key_part_of(const char *key, enum subject_kind kind, const char *owner);
 
 /* What a message calls the subject. The stored record relies on this order. */
 enum problem {
@@ -37,11 +46,11 @@ enum problem {
 enum subject_state {
     STATE_BROKEN,
     STATE_CLEAR,
-    STATE_SILENT, /* paused, acknowledged or undecided: neither a problem nor a recovery */
+    STATE_SILENT, /* paused, drained, acknowledged or undecided: neither a problem nor a recovery */
     STATE_GONE,
 };
 
-enum { CLUSTER_GRACE_MS = 30000, CLUSTER_LOAD_GRACE_MS = 300000, CERTIFICATE_WARNING_MS = 14 * 86400000 };
+#define NOT_COUNTED UINT64_MAX /* as `in_a_row`: --after does not apply */
 
 struct subject {
     char *key;
@@ -51,26 +60,26 @@ struct subject {
     int64_t problem_ms;   /* the last failure, miss or loss of heartbeats */
     int64_t success_ms;   /* a job's last one */
     int64_t grace_ms;     /* the problem counts once it has lasted so long */
-    uint64_t in_a_row;    /* failures and misses up to `problem_ms`; UINT64_MAX: this problem is not counted */
+    uint64_t in_a_row;    /* failures and misses up to `problem_ms` */
     char *culprit;        /* the host that a rolling job's problem is about, or NULL */
     char *root;           /* the key of the subject whose problem has caused this one, or NULL */
-    bool is_listed;       /* among the service's problems */
+    bool shows_problem;   /* its details are those of a present problem. It is silent until the list confirms that */
     bool is_acknowledged;
     bool has_timetable;
     bool lacks_success; /* STATE_CLEAR, but not by a success */
-    bool is_left_out;   /* the job goes on without the culprit of its entry */
+    bool is_left_out;   /* the job goes on without the culprit of its episode */
     char *details;      /* a JSON object of facts such as reason, text, host and source, or NULL */
-    size_t order;       /* of two subjects of one subject, the later one counts */
+    size_t order;       /* of two with the same key, the later one counts */
 };
 
-/* Starts as all zeros. A job, host or agent of the record that has no subject was deleted. */
+/* Starts as all zeros. A job, host or agent of the record that it lacks was deleted. */
 struct observation {
-    int64_t now_ms;      /* before the first list was read */
-    bool has_cluster;    /* the cluster was checked, so its problems without a subject are over */
-    bool has_problems;   /* the service lists them, as it does since version 6 */
-    bool lacks_problems; /* that list was truncated */
-    bool follows_gap;    /* the service did not respond, or this notifier was not active, before this one */
-    json_t *unreturned;  /* an object whose keys are the hosts that did not return from a reboot, or NULL */
+    int64_t now_ms;         /* before the first list was read */
+    int64_t quiet_since_ms; /* no subject has a later `problem_ms`; 0: none has one, or the node is old */
+    bool has_list;          /* of problems, which a node of 0.5.0 lacks */
+    bool has_whole_list;    /* it was not truncated */
+    bool follows_gap;       /* the service did not respond, or this notifier was not active, before this one */
+    json_t *unreturned;     /* an object whose keys are the hosts that did not return from a reboot, or NULL */
     struct subject *list;
     size_t count;
     size_t sorted; /* how many are in order of key, without duplicates */
@@ -83,23 +92,8 @@ struct observation {
 void observation_add(struct observation *observation, enum subject_kind kind, const char *name, struct subject subject,
                      json_t *details);
 
-/* An item of GET /status, and one of GET /hosts with its agents, which are named HOST/AGENT. */
-void observation_add_job(struct observation *observation, const json_t *job);
-void observation_add_host(struct observation *observation, const json_t *host);
-
-/* problems.c. After the sort: makes the subjects agree with `problems`, the entries of that member of GET /status, and sorts again.
- * `is_complete`: no problem is missing. That the notifier `own_name` is down is left out. */
-void observation_apply_problems(struct observation *observation, const json_t *problems, bool is_complete,
-                                const char *own_name);
-
-/* After the sort: the job that `key` names is no longer broken, and `host` is drained or was forgotten. */
-void observation_leave_out(struct observation *observation, const char *key, const char *host, bool is_drained);
-
-/* The responses to GET /cluster and to a node's GET /health. Problems of one node are named NODE/CODE. */
-void observation_add_members(struct observation *observation, const json_t *cluster);
-void observation_add_health(struct observation *observation, const json_t *health);
-void observation_add_cluster_problem(struct observation *observation, const char *node, const char *code,
-                                     const char *text);
+/* For a recorded fault that can't be checked now, and so is neither confirmed nor over. */
+void observation_add_undecided(struct observation *observation, const char *key);
 
 void observation_sort(struct observation *observation);
 
@@ -113,5 +107,19 @@ int64_t instant_of(const json_t *object, const char *key);
 
 /* Returns `memory`, unless it is NULL. */
 void *allocated(void *memory) __attribute__((returns_nonnull));
+
+/* ---- details.c ---- */
+
+/* An item of GET /status, and one of GET /hosts with its agents. */
+void observation_add_job(struct observation *observation, const json_t *job);
+void observation_add_host(struct observation *observation, const json_t *host);
+
+/* The job is no longer broken, and `host` is drained or was forgotten. */
+void subject_leave_out(struct subject *job, const char *host, bool is_drained);
+
+/* ---- problems.c ---- */
+
+/* After the jobs and hosts. `problems` has entries as in GET /status. That the notifier `own_name` is down is left out. Sorts. */
+void observation_apply_problems(struct observation *observation, const json_t *problems, const char *own_name);
 
 #endif

@@ -1,71 +1,84 @@
-/* The service's list of problems decides what is broken. The lists of jobs and hosts only add details, and what has happened
- * between two observations. A code that this file doesn't name is reported all the same. */
+/* Marks what the service's list of problems calls broken. A code that this file doesn't name is reported all the same. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
-#include "baton.h"
 #include "lib/result.h"
+#include "notify/legacy.h"
 #include "notify/observation.h"
 
-enum { KEY_BYTES = 2 * BATON_NAME_MAX + 3 };
+/* ---- the cluster ---- */
 
-static const char *item_at(const json_t *list, size_t position)
+static void cluster_problem_add(struct observation *observation, const json_t *problem, const char *own_name)
 {
-    const char *item = json_string_value(json_array_get(list, position));
-    return item != NULL ? item : "";
-}
-
-static bool is_absence(const json_t *problem)
-{
-    return result_has_string(problem, "code", "down") || result_has_string(problem, "code", "agent_down");
-}
-
-/* Of a problem of a job or a host. */
-static void problem_key(const json_t *problem, char key[KEY_BYTES])
-{
-    const char *name = result_string(problem, "name");
-    if (result_has_string(problem, "kind", "job")) {
-        (void)snprintf(key, KEY_BYTES, "%c%s", SUBJECT_JOB, name);
-    } else if (is_absence(problem)) {
-        (void)snprintf(key, KEY_BYTES, "%c%s", SUBJECT_HOST, name);
-    } else {
-        (void)snprintf(key, KEY_BYTES, "%c%s/%s", SUBJECT_HOST_FAULT, name, result_string(problem, "code"));
-    }
-}
-
-/* Adds a subject for a problem that has none yet. A job can have a problem in any state. */
-static void problem_add(struct observation *observation, const json_t *problem, const char *own_name)
-{
-    const char *name = result_nonempty(result_string(problem, "name"));
     const char *code = result_string(problem, "code");
-    const char *text = result_string(problem, "text");
-    bool is_job = result_has_string(problem, "kind", "job");
-    if (!is_job && !result_has_string(problem, "kind", "host")) {
-        bool is_own_silence = name != NULL && strcmp(name, own_name) == 0 && strcmp(code, "notifier_down") == 0;
-        if (!is_own_silence && !json_is_true(json_object_get(problem, "acknowledged"))) {
-            observation_add_cluster_problem(observation, name, code, text);
-        }
+    bool is_own_silence = result_has_string(problem, "name", own_name) && strcmp(code, "notifier_down") == 0;
+    if (is_own_silence || json_is_true(json_object_get(problem, "acknowledged"))) {
         return;
     }
-    char key[KEY_BYTES];
-    problem_key(problem, key);
-    const struct subject *seen = observation_find(observation, key);
-    if (key[0] != SUBJECT_HOST && (seen == NULL || seen->state != STATE_BROKEN)) {
-        struct subject subject = {.state = STATE_BROKEN,
-                                  .problem = is_job ? PROBLEM_FAILING : PROBLEM_DOWN,
-                                  .since_ms = instant_of(problem, "since"),
-                                  .in_a_row = UINT64_MAX};
-        observation_add(observation, (enum subject_kind)key[0], key + 1, subject,
-                        json_pack("{s:s, s:s, s:s*}", "reason", code, "text", text, "host", is_job ? NULL : name));
+    const char *node = legacy_key_lacks_node(code) ? NULL : result_nonempty(result_string(problem, "name"));
+    char name[SUBJECT_KEY_BYTES];
+    (void)snprintf(name, sizeof name, "%s%s%s", node != NULL ? node : "", node != NULL ? "/" : "", code);
+    struct subject subject = {.state = STATE_BROKEN,
+                              .problem = PROBLEM_DOWN,
+                              .grace_ms = legacy_alert_after_ms(problem),
+                              .in_a_row = NOT_COUNTED};
+    if (node != NULL && json_object_get(observation->unreturned, node) != NULL &&
+        strcmp(code, "member_unreachable") == 0) {
+        subject.grace_ms = 0; /* so that one message has both the failed reboot and its node */
     }
+    observation_add(
+        observation, SUBJECT_CLUSTER, name, subject,
+        json_pack("{s:s, s:s, s:s*}", "reason", code, "text", result_string(problem, "text"), "host", node));
 }
 
-static void subject_list(struct subject *subject, const json_t *problem)
+/* ---- jobs and hosts ---- */
+
+/* False: it is about the cluster, or about a kind of subject that a later release has added. */
+static bool problem_key(const json_t *problem, char key[SUBJECT_KEY_BYTES])
 {
-    bool is_acknowledged = json_is_true(json_object_get(problem, "acknowledged"));
-    subject->is_acknowledged = is_acknowledged && (subject->is_acknowledged || !subject->is_listed);
-    subject->is_listed = true;
+    const char *name = result_string(problem, "name");
+    const char *code = result_string(problem, "code");
+    if (result_has_string(problem, "kind", "job")) {
+        (void)snprintf(key, SUBJECT_KEY_BYTES, "%c%s", SUBJECT_JOB, name);
+    } else if (!result_has_string(problem, "kind", "host")) {
+        return false;
+    } else if (strcmp(code, "down") == 0 || strcmp(code, "agent_down") == 0) {
+        (void)snprintf(key, SUBJECT_KEY_BYTES, "%c%s", SUBJECT_HOST, name);
+    } else {
+        (void)snprintf(key, SUBJECT_KEY_BYTES, "%c%s/%s", SUBJECT_HOST_FAULT, name, code);
+    }
+    return true;
+}
+
+static struct subject *find_with_problem(const struct observation *observation, const char *key)
+{
+    struct subject *subject = observation_find(observation, key);
+    return subject != NULL && subject->shows_problem ? subject : NULL;
+}
+
+/* For a problem whose subject has brought no details. */
+static void problem_add_subject(struct observation *observation, const json_t *problem, const char *key)
+{
+    bool is_job = key[0] == SUBJECT_JOB;
+    struct subject subject = {.state = STATE_SILENT,
+                              .problem = is_job ? PROBLEM_FAILING : PROBLEM_DOWN,
+                              .since_ms = instant_of(problem, "since"),
+                              .in_a_row = NOT_COUNTED,
+                              .shows_problem = true};
+    observation_add(observation, (enum subject_kind)key[0], key + 1, subject,
+                    json_pack("{s:s, s:s, s:s*}", "reason", result_string(problem, "code"), "text",
+                              result_string(problem, "text"), "host", is_job ? NULL : result_string(problem, "name")));
+}
+
+/* A subject with several problems is acknowledged only if all of them are. */
+static void subject_confirm(struct subject *subject, const json_t *problem)
+{
+    if (!json_is_true(json_object_get(problem, "acknowledged"))) {
+        subject->state = STATE_BROKEN;
+        subject->grace_ms = json_integer_value(json_object_get(problem, "alert_after_ms"));
+    }
+    subject->is_acknowledged = subject->state != STATE_BROKEN;
 }
 
 static void subject_add_advice(struct subject *subject, const json_t *problem, json_t *affected)
@@ -80,62 +93,74 @@ static void subject_add_advice(struct subject *subject, const json_t *problem, j
     json_decref(details);
 }
 
-static void agents_list(struct observation *observation, const json_t *problem)
+static void problem_confirm_agents(struct observation *observation, const json_t *problem)
 {
     const char *host = result_string(problem, "name");
-    size_t len = strlen(host);
     for (size_t i = 0; i < observation->count && observation->list[i].key[0] <= SUBJECT_AGENT; i++) {
         struct subject *agent = &observation->list[i];
-        if (agent->key[0] == SUBJECT_AGENT && strncmp(agent->key + 1, host, len) == 0 && agent->key[len + 1] == '/') {
-            subject_list(agent, problem);
+        if (agent->shows_problem && key_part_of(agent->key, SUBJECT_AGENT, host) != NULL) {
+            subject_confirm(agent, problem);
         }
     }
 }
 
-/* Marks the subjects that the problem covers. */
-static void problem_mark(struct observation *observation, const json_t *problem)
+/* Confirms the problem's subject, `root`, and those that it affects. */
+static void problem_confirm(struct observation *observation, const json_t *problem, const char *root)
 {
-    char root[KEY_BYTES];
-    problem_key(problem, root);
     const json_t *jobs = json_object_get(problem, "jobs");
     json_t *affected = allocated(json_array());
     for (size_t i = 0; i < json_array_size(jobs); i++) {
-        char key[KEY_BYTES];
-        (void)snprintf(key, sizeof key, "%c%s", SUBJECT_JOB, item_at(jobs, i));
-        struct subject *job = strcmp(key, root) != 0 ? observation_find(observation, key) : NULL;
-        if (job != NULL && job->state == STATE_BROKEN) {
-            subject_list(job, problem);
+        const char *id = json_string_value(json_array_get(jobs, i));
+        char key[SUBJECT_KEY_BYTES];
+        (void)snprintf(key, sizeof key, "%c%s", SUBJECT_JOB, id != NULL ? id : "");
+        struct subject *job = find_with_problem(observation, key);
+        if (job != NULL && strcmp(key, root) != 0) {
+            subject_confirm(job, problem);
             job->root = job->root != NULL ? job->root : allocated(strdup(root));
             json_array_append(affected, json_array_get(jobs, i));
         }
     }
     if (result_has_string(problem, "code", "agent_down")) {
-        agents_list(observation, problem);
+        problem_confirm_agents(observation, problem);
     }
-    struct subject *subject = observation_find(observation, root);
-    if (subject != NULL && subject->state == STATE_BROKEN) {
-        subject_list(subject, problem);
+    struct subject *subject = find_with_problem(observation, root);
+    if (subject != NULL) {
+        subject_confirm(subject, problem);
         subject_add_advice(subject, problem, affected);
     }
     json_decref(affected);
 }
 
-void observation_apply_problems(struct observation *observation, const json_t *problems, bool is_complete,
-                                const char *own_name)
+/* A list that is truncated or missing must not hide a problem. */
+static void observation_confirm_unlisted(struct observation *observation)
 {
-    observation->lacks_problems = !is_complete;
+    for (size_t i = 0; i < observation->count; i++) {
+        struct subject *subject = &observation->list[i];
+        if (subject->shows_problem && !subject->is_acknowledged) {
+            subject->state = STATE_BROKEN;
+        }
+    }
+}
+
+void observation_apply_problems(struct observation *observation, const json_t *problems, const char *own_name)
+{
+    char key[SUBJECT_KEY_BYTES];
+    observation_sort(observation);
     for (size_t i = 0; i < json_array_size(problems); i++) {
-        problem_add(observation, json_array_get(problems, i), own_name);
+        const json_t *problem = json_array_get(problems, i);
+        if (!problem_key(problem, key)) {
+            cluster_problem_add(observation, problem, own_name);
+        } else if (key[0] != SUBJECT_HOST && find_with_problem(observation, key) == NULL) {
+            problem_add_subject(observation, problem, key);
+        }
     }
     observation_sort(observation);
     for (size_t i = 0; i < json_array_size(problems); i++) {
-        problem_mark(observation, json_array_get(problems, i));
-    }
-    for (size_t i = 0; i < observation->count; i++) {
-        struct subject *subject = &observation->list[i];
-        bool is_unlisted = is_complete && !subject->is_listed && subject->key[0] != SUBJECT_CLUSTER;
-        if (subject->state == STATE_BROKEN && (subject->is_acknowledged || is_unlisted)) {
-            subject->state = STATE_SILENT;
+        if (problem_key(json_array_get(problems, i), key)) {
+            problem_confirm(observation, json_array_get(problems, i), key);
         }
+    }
+    if (!observation->has_whole_list) {
+        observation_confirm_unlisted(observation);
     }
 }

@@ -4,17 +4,17 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "base/client_file.h"
 #include "base/clock.h"
 #include "base/request_path.h"
+#include "base/status_entries.h"
 #include "lib/call.h"
-#include "lib/client.h"
 #include "lib/result.h"
+#include "notify/legacy.h"
+#include "notify/member_health.h"
 
 enum {
     ROWS_PER_REQUEST = 20, /* cost about the same as one more request */
     SCANNED_PER_ROW = 4,   /* for a filtered list, the service still scans everything */
-    HEALTH_TIMEOUT_MS = 1000,
 };
 
 /* Jobs or hosts. */
@@ -71,7 +71,7 @@ static json_t *reader_list(struct reader *reader, const struct collection *colle
         const char *after = json_string_value(json_object_get(page, "next"));
         if (selection == SELECT_BROKEN && collection == &jobs) {
             json_array_extend(reader->problems, json_object_get(page, "problems"));
-            reader->lacks_problems |= json_is_true(json_object_get(page, "truncated"));
+            reader->is_truncated |= json_is_true(json_object_get(page, "truncated"));
         }
         json_t *next =
             after != NULL ? reader_get(reader, request_query(allocated(strdup(query)), "after", after)) : NULL;
@@ -100,6 +100,15 @@ static bool reader_misses(const struct reader *reader, const struct collection *
     return belongs && observation_find(reader->observation, episode->key) == NULL;
 }
 
+static size_t reader_count_missed(const struct reader *reader, const struct collection *collection)
+{
+    size_t count = 0;
+    for (size_t i = 0; i < reader->record->count; i++) {
+        count += reader_misses(reader, collection, &reader->record->episodes[i]) ? 1 : 0;
+    }
+    return count;
+}
+
 static bool reader_look_up(struct reader *reader, const struct collection *collection, const struct episode *episode)
 {
     char *name = allocated(strdup(episode->key + 1));
@@ -124,11 +133,7 @@ static bool reader_look_up(struct reader *reader, const struct collection *colle
 static bool reader_follow_up(struct reader *reader, const struct collection *collection, const json_t *counts)
 {
     const struct record *record = reader->record;
-    size_t missing = 0;
     size_t total = 0;
-    for (size_t i = 0; i < record->count; i++) {
-        missing += reader_misses(reader, collection, &record->episodes[i]) ? 1 : 0;
-    }
     const char *state;
     json_t *count;
     json_object_foreach((json_t *)counts, state, count)
@@ -136,7 +141,7 @@ static bool reader_follow_up(struct reader *reader, const struct collection *col
         total += (size_t)json_integer_value(count);
     }
     reader->rows += total / SCANNED_PER_ROW;
-    if (missing * ROWS_PER_REQUEST > total) {
+    if (reader_count_missed(reader, collection) * ROWS_PER_REQUEST > total) {
         json_t *page = reader_list(reader, collection, list_path(collection, "1000"), SELECT_RECORDED);
         bool is_read = page != NULL;
         json_decref(page);
@@ -151,32 +156,58 @@ static bool reader_follow_up(struct reader *reader, const struct collection *col
     return true;
 }
 
-/* Broken items come first: one that recovers between the two lists is then in at least one of them. */
-static bool reader_collection(struct reader *reader, const struct collection *collection, int64_t watermark_ms)
+static json_t *reader_list_broken(struct reader *reader, const struct collection *collection)
 {
-    json_t *broken = reader_list(
-        reader, collection, request_query(list_path(collection, "1000"), "state", collection->broken), SELECT_BROKEN);
-    bool is_read = broken != NULL;
-    if (is_read && collection == &jobs) {
-        reader->observation->now_ms = instant_of(broken, "now");
-        reader->observation->has_problems = json_object_get(broken, "problems") != NULL;
-        if (json_is_true(json_object_get(broken, "restored"))) {
-            observation_add_cluster_problem(reader->observation, NULL, "restored",
-                                            "The cluster was restored from a backup and is frozen, so no job starts.");
-        }
-    }
-    if (is_read && watermark_ms != 0) {
+    char *query = request_query(list_path(collection, "1000"), "state", collection->broken);
+    return reader_list(reader, collection, query, SELECT_BROKEN);
+}
+
+/* A record without a watermark is new, and reports no history. */
+static bool reader_may_find_later_problem(const struct reader *reader, int64_t watermark_ms)
+{
+    return watermark_ms != 0 && (!reader->knows_quiet || reader->observation->quiet_since_ms > watermark_ms);
+}
+
+/* Reads the items that had a problem after the watermark, and those of the record. `broken` is the first page of the broken ones,
+ * which come first: an item that recovers between the two lists is then in at least one of them. */
+static bool reader_history(struct reader *reader, const struct collection *collection, const json_t *broken,
+                           int64_t watermark_ms)
+{
+    if (reader_may_find_later_problem(reader, watermark_ms)) {
         char since[CLOCK_TEXT_BYTES];
         clock_format((uint64_t)watermark_ms, since);
         bool has_detail = collection == &jobs && reader->needs_series;
         char *query = request_query(list_path(collection, has_detail ? "100" : "1000"), "changed_since", since);
         json_t *changed =
             reader_list(reader, collection, request_query(query, "detail", has_detail ? "true" : NULL), SELECT_CHANGED);
-        is_read = changed != NULL;
+        if (changed == NULL) {
+            return false;
+        }
         json_decref(changed);
     }
     observation_sort(reader->observation);
-    is_read = is_read && reader_follow_up(reader, collection, json_object_get(broken, "counts"));
+    return reader_follow_up(reader, collection, json_object_get(broken, "counts"));
+}
+
+/* Whether a host may be down, or was in a way that the receivers have yet to learn or to see end. */
+static bool reader_needs_hosts(const struct reader *reader)
+{
+    for (size_t i = 0; i < json_array_size(reader->problems); i++) {
+        if (result_has_string(json_array_get(reader->problems, i), "kind", "host")) {
+            return true;
+        }
+    }
+    return !reader->observation->has_whole_list || reader_count_missed(reader, &hosts) > 0 ||
+           reader_may_find_later_problem(reader, reader->record->hosts_ms);
+}
+
+static bool reader_hosts(struct reader *reader)
+{
+    if (!reader_needs_hosts(reader)) {
+        return true;
+    }
+    json_t *broken = reader_list_broken(reader, &hosts);
+    bool is_read = broken != NULL && reader_history(reader, &hosts, broken, reader->record->hosts_ms);
     json_decref(broken);
     return is_read;
 }
@@ -189,8 +220,7 @@ static bool reader_culprits(struct reader *reader)
     observation_sort(reader->observation);
     for (size_t i = 0; is_read && i < reader->record->count; i++) {
         const struct episode *episode = &reader->record->episodes[i];
-        const struct subject *job =
-            episode->culprit != NULL ? observation_find(reader->observation, episode->key) : NULL;
+        struct subject *job = episode->culprit != NULL ? observation_find(reader->observation, episode->key) : NULL;
         if (job == NULL || job->state != STATE_CLEAR) {
             continue;
         }
@@ -202,7 +232,7 @@ static bool reader_culprits(struct reader *reader)
         }
         const json_t *host = json_object_get(known, episode->culprit);
         if (json_is_null(host) || json_is_true(json_object_get(host, "drained"))) {
-            observation_leave_out(reader->observation, episode->key, episode->culprit, !json_is_null(host));
+            subject_leave_out(job, episode->culprit, !json_is_null(host));
         }
     }
     json_decref(known);
@@ -224,8 +254,7 @@ static bool reader_host_faults(struct reader *reader)
         is_read = host != NULL || request_is_not_found(&reader->result);
         if (host != NULL && (!result_has_string(host, "state", "up") || result_string(host, "phase")[0] != 0 ||
                              json_is_true(json_object_get(host, "drained")))) {
-            observation_add(reader->observation, SUBJECT_HOST_FAULT, key + 1, (struct subject){.state = STATE_SILENT},
-                            NULL);
+            observation_add_undecided(reader->observation, key);
         }
         reader->rows += ROWS_PER_REQUEST;
         json_decref(host);
@@ -234,119 +263,47 @@ static bool reader_host_faults(struct reader *reader)
     return is_read;
 }
 
-/* ---- the cluster ---- */
-
-/* A node that can't serve responds with 503, and yet in full. NULL: it didn't respond. */
-static json_t *health_get(struct baton *client)
+static bool reader_missing_health(struct reader *reader, const json_t *page)
 {
-    json_t *health = NULL;
-    struct baton_call call = {
-        .method = "GET", .path = "/health", .timeout_ms = HEALTH_TIMEOUT_MS, .is_one_round = true};
-    (void)baton_call(client, &call, &health, NULL);
-    if (!json_is_string(json_object_get(health, "node"))) {
-        json_decref(health);
-        return NULL;
+    if (status_page_lists_all_health(page)) {
+        return true;
     }
-    return health;
-}
-
-/* Without the token: the address comes from the cluster, not from the operator. */
-static json_t *health_get_member(const struct reader *reader, const json_t *member)
-{
-    char url[CLIENT_URL_MAX];
-    bool has_tls = strncmp(reader->client->endpoints[0].url, "https:", 6) == 0;
-    (void)snprintf(url, sizeof url, "%s://%s", has_tls ? "https" : "http", result_string(member, "http"));
-    struct client_file file;
-    struct baton_options scoped = {.endpoints = url};
-    if (reader->client->is_ca_scoped) {
-        (void)client_file_apply(&file, &scoped);
-    }
-    const char *ca_file = reader->client->is_ca_scoped ? scoped.ca_file : reader->client->ca_file;
-    struct baton *client = NULL;
-    json_t *health = NULL;
-    if (json_is_true(json_object_get(member, "reachable")) &&
-        baton_open(&(struct baton_options){.endpoints = url, .ca_file = ca_file}, &client, NULL) == BATON_OK) {
-        health = health_get(client);
-    }
-    baton_close(client);
-    return health;
-}
-
-/* The recorded problems of a member that doesn't respond are neither confirmed nor over. */
-static void reader_hold_problems(struct reader *reader, const json_t *member)
-{
-    const char *node = result_string(member, "name");
-    size_t len = strlen(node);
-    for (size_t i = 0; i < reader->record->count; i++) {
-        const char *key = reader->record->episodes[i].key;
-        if (key[0] == SUBJECT_CLUSTER && strncmp(key + 1, node, len) == 0 && key[len + 1] == '/' &&
-            strcmp(key + len + 2, "member_unreachable") != 0) {
-            observation_add(reader->observation, SUBJECT_CLUSTER, key + 1, (struct subject){.state = STATE_SILENT},
-                            NULL);
-        }
-    }
-}
-
-/* What concerns the whole cluster, such as the CA's certificate, is among the reasons of every node. */
-static void health_drop_listed(json_t *health, const json_t *problems)
-{
-    json_t *reasons = json_object_get(health, "reasons");
-    for (size_t i = json_array_size(reasons); i-- > 0;) {
-        const char *reason = json_string_value(json_array_get(reasons, i)); /* "CODE: TEXT" */
-        const char *text = reason != NULL ? strstr(reason, ": ") : NULL;
-        for (size_t k = 0; text != NULL && k < json_array_size(problems); k++) {
-            const json_t *problem = json_array_get(problems, k);
-            if (json_is_null(json_object_get(problem, "name")) && result_has_string(problem, "text", text + 2)) {
-                json_array_remove(reasons, i);
-                break;
-            }
-        }
-    }
-}
-
-/* The list of problems has the health of one node, so the others are asked too. Behind a load balancer, the members' own
- * addresses may be out of reach. The endpoint then speaks for one of them. */
-static bool reader_cluster(struct reader *reader)
-{
     json_t *cluster = reader_get(reader, allocated(strdup("/cluster")));
     if (cluster == NULL) {
         return false;
     }
-    if (!reader->observation->has_problems) {
-        observation_add_members(reader->observation, cluster);
-    }
-    json_t *nearest = health_get(reader->client);
-    const json_t *members = json_object_get(cluster, "nodes");
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        const json_t *member = json_array_get(members, i);
-        const char *name = result_string(member, "name");
-        json_t *health =
-            result_has_string(nearest, "node", name) ? json_incref(nearest) : health_get_member(reader, member);
-        if (result_has_string(health, "node", name)) {
-            health_drop_listed(health, reader->problems);
-            observation_add_health(reader->observation, health);
-        } else {
-            reader_hold_problems(reader, member);
-        }
-        json_decref(health);
-    }
-    json_decref(nearest);
+    member_health_read(reader, page, cluster);
     json_decref(cluster);
-    reader->observation->has_cluster = true;
     return true;
+}
+
+/* Reads the problems and their jobs. Returns the first page, or NULL. */
+static json_t *reader_problems(struct reader *reader)
+{
+    struct observation *observation = reader->observation;
+    json_t *page = reader_list_broken(reader, &jobs);
+    observation->now_ms = instant_of(page, "now");
+    observation->quiet_since_ms = instant_of(page, "quiet_since");
+    observation->has_list = json_object_get(page, "problems") != NULL;
+    observation->has_whole_list = observation->has_list && !reader->is_truncated;
+    reader->knows_quiet = json_object_get(page, "quiet_since") != NULL;
+    if (!observation->has_list) {
+        legacy_add_restore(reader->problems, page);
+    }
+    return page;
 }
 
 bool reader_run(struct reader *reader)
 {
     reader->problems = allocated(json_array());
-    bool is_read = reader_collection(reader, &jobs, reader->record->jobs_ms) &&
-                   reader_collection(reader, &hosts, reader->record->hosts_ms) && reader_culprits(reader) &&
-                   ((!reader->checks_cluster && reader->observation->unreturned == NULL) || reader_cluster(reader));
-    if (is_read && reader->observation->has_problems) {
-        observation_sort(reader->observation);
-        observation_apply_problems(reader->observation, reader->problems, !reader->lacks_problems, reader->name);
+    json_t *page = reader_problems(reader);
+    bool is_read = page != NULL && reader_history(reader, &jobs, page, reader->record->jobs_ms) &&
+                   reader_hosts(reader) && reader_culprits(reader) && reader_missing_health(reader, page);
+    if (is_read) {
+        observation_apply_problems(reader->observation, reader->problems, reader->name);
         is_read = reader_host_faults(reader);
     }
+    json_decref(page);
     json_decref(reader->problems);
     return is_read;
 }

@@ -1,4 +1,4 @@
-/* reader: reads an observation from the service. */
+/* reader: reads an observation from the service. While all is well, that takes one request. */
 #ifndef BATON_NOTIFY_READER_H
 #define BATON_NOTIFY_READER_H
 
@@ -7,14 +7,14 @@
 
 struct reader {
     struct baton *client;
-    const char *name;    /* of the notifier */
-    const char *prefix;  /* NULL: all jobs */
-    bool needs_series;   /* --after must know how often a job failed before it recovered */
-    bool checks_cluster; /* which costs a connection to each member */
+    const char *name;   /* of the notifier */
+    const char *prefix; /* NULL: all jobs */
+    bool needs_series;  /* --after must know how often a job failed before it recovered */
     const struct record *record;
     struct observation *observation;
-    json_t *problems;           /* of all pages, during the reader */
-    bool lacks_problems;        /* some were on no page */
+    json_t *problems;           /* of all pages, during reader_run */
+    bool is_truncated;          /* some were on no page */
+    bool knows_quiet;           /* the node has said since when no problem has begun */
     size_t rows;                /* out: its cost, in objects read */
     struct baton_result result; /* out: why it failed */
 };

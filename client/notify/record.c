@@ -35,6 +35,9 @@ static void record_start_watermarks(struct record *record, int64_t now_ms)
 static void record_move_watermarks(struct record *record, const struct observation *observation)
 {
     int64_t now_ms = observation->now_ms;
+    int64_t seen_ms = MIN(observation->quiet_since_ms, now_ms - LATE_RECORD_MS);
+    record->jobs_ms = MAX(record->jobs_ms, seen_ms);
+    record->hosts_ms = MAX(record->hosts_ms, seen_ms);
     for (size_t i = 0; i < observation->count; i++) {
         const struct subject *subject = &observation->list[i];
         if (subject->state == STATE_GONE) {
@@ -92,7 +95,7 @@ static void update_episode(struct update *update, const struct episode *before, 
         update_restore_omitted(update, &episode, subject);
     }
     update->next.is_changed |= episode_differs(before, &episode);
-    bool is_in_grace = episode.key[0] == SUBJECT_CLUSTER && episode.state == STATE_BROKEN;
+    bool is_in_grace = is_broken && subject->grace_ms > 0;
     if (episode_has_begun(&episode) || is_in_grace) {
         episode.key = allocated(strdup(episode.key));
         episode.culprit = episode.culprit != NULL ? allocated(strdup(episode.culprit)) : NULL;

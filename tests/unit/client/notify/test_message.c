@@ -16,14 +16,14 @@ static struct message failures(size_t count, const char *output, struct message_
 {
     struct observation observation = {.now_ms = 1800000000000};
     for (size_t i = 0; i < count; i++) {
-        json_t *job =
-            json_pack("{s:o, s:s, s:{s:s, s:s}, s:{s:s, s:s, s:i, s:s?}}", "id", json_sprintf("db:%05zu", i), "state",
-                      "failing", "cause", "code", "exit_code", "text", "It failed.", "last_problem", "occurrence",
-                      "2027-01-01T02:00:00Z", "holder", "web-1", "exit_code", 3, "message", output);
+        json_t *job = json_pack("{s:o, s:s, s:{s:s, s:s}, s:{s:s, s:s, s:s, s:i, s:s?}}", "id",
+                                json_sprintf("db:%05zu", i), "state", "failing", "cause", "code", "exit_code", "text",
+                                "It failed.", "last_problem", "reason", "exit_code", "occurrence",
+                                "2027-01-01T02:00:00Z", "holder", "web-1", "exit_code", 3, "message", output);
         observation_add_job(&observation, job);
         json_decref(job);
     }
-    observation_sort(&observation);
+    observation_apply_problems(&observation, NULL, "baton.notify");
     const struct rules rules = {.after = 1, .has_receiver = {true}};
     struct record record = {0};
     struct digest digest;

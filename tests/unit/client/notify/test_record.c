@@ -8,6 +8,8 @@
 #include <cmocka.h>
 
 #include "base/clock.h"
+#include "base/status_entries.h"
+#include "notify/legacy.h"
 #include "notify/outage.h"
 #include "notify/receiver.h"
 
@@ -17,6 +19,7 @@ struct world {
     struct rules rules;
     struct record record;
     struct observation next;
+    json_t *problems; /* for `next` */
     int64_t now_ms;
     char summary[256];
 };
@@ -25,6 +28,7 @@ static int world_open(void **state)
 {
     struct world *world = *state = calloc(1, sizeof *world);
     world->rules = (struct rules){.after = 1, .settle_ms = 300000, .has_receiver = {true, false}};
+    world->problems = json_array();
     return 0;
 }
 
@@ -32,6 +36,7 @@ static int world_close(void **state)
 {
     struct world *world = *state;
     record_clear(&world->record);
+    json_decref(world->problems);
     free(world);
     return 0;
 }
@@ -74,8 +79,8 @@ static void add(struct world *world, void (*adder)(struct observation *, const j
 static void observe(struct world *world, int at_s)
 {
     world->next.now_ms = world->now_ms = START + at_s * 1000ll;
-    world->next.has_cluster = true;
-    observation_sort(&world->next);
+    observation_apply_problems(&world->next, world->problems, "baton.notify");
+    json_array_clear(world->problems);
     record_update(&world->record, &world->rules, &world->next);
     observation_close(&world->next);
 }
@@ -214,9 +219,8 @@ static void apply_problems(struct world *world, const char *text)
 {
     json_t *problems = json_loads(text, 0, NULL);
     assert_non_null(problems);
-    world->next.has_problems = true;
-    observation_sort(&world->next);
-    observation_apply_problems(&world->next, problems, true, "baton.notify");
+    world->next.has_whole_list = true;
+    json_array_extend(world->problems, problems);
     json_decref(problems);
 }
 
@@ -402,8 +406,7 @@ static void test_a_truncated_list_ends_no_problem_of_a_host(void **state)
     apply_problems(world, "[{\"kind\": \"host\", \"name\": \"h\", \"code\": \"cloned\"}]");
     EXPECT(10, "broken:h/cloned");
     for (int at_s = 100; at_s <= 400; at_s += 100) {
-        world->next.has_problems = true;
-        observation_apply_problems(&world->next, NULL, at_s > 200, "baton.notify");
+        world->next.has_whole_list = at_s > 200;
         EXPECT(at_s, at_s == 400 ? "recovered:h/cloned" : "");
     }
 }
@@ -443,14 +446,34 @@ static void test_hosts_and_agents(void **state)
     EXPECT(600, "passed:h");
 }
 
+/* A member of 0.5.0. Consumes `health`. */
+static void old_member(struct world *world, bool is_reachable, json_t *health)
+{
+    json_t *member = json_pack("{s:O, s:b}", "name", json_object_get(health, "node"), "reachable", is_reachable);
+    status_entries_add_health(world->problems, health, HEALTH_PROBLEMS);
+    legacy_add_member(world->problems, member, health, START);
+    json_decref(member);
+    json_decref(health);
+}
+
+static void test_the_service_says_how_long_a_problem_must_last(void **state)
+{
+    struct world *world = *state;
+    for (int at_s = 100; at_s <= 400; at_s += 100) {
+        apply_problems(world,
+                       "[{\"kind\": \"cluster\", \"name\": \"n1\", \"code\": \"novel\", \"alert_after_ms\": 0},"
+                       " {\"kind\": \"host\", \"name\": \"h\", \"code\": \"novel\", \"alert_after_ms\": 200000}]");
+        EXPECT(at_s, at_s == 100 ? "broken:n1/novel" : at_s == 300 ? "broken:h/novel" : "");
+    }
+}
+
 static void test_a_member_must_be_unreachable_for_30_seconds_without_a_gap(void **state)
 {
     struct world *world = *state;
     for (int at_s = 10; at_s <= 200; at_s += 10) {
         bool is_reachable = at_s == 40 || at_s >= 150;
-        add(world, observation_add_members,
-            json_pack("{s:[{s:s, s:b}]}", "nodes", "name", "n1", "reachable", is_reachable));
-        add(world, observation_add_health, json_pack("{s:s, s:[s]}", "node", "n2", "reasons", "stalled_loop: once"));
+        old_member(world, is_reachable, json_pack("{s:s}", "node", "n1"));
+        old_member(world, true, json_pack("{s:s, s:[s]}", "node", "n2", "reasons", "stalled_loop: once"));
         world->next.follows_gap = at_s == 80;
         EXPECT(at_s, at_s == 110   ? "broken:n1/member_unreachable"
                      : at_s == 180 ? "recovered:n1/member_unreachable"
@@ -461,12 +484,9 @@ static void test_a_member_must_be_unreachable_for_30_seconds_without_a_gap(void 
 static void test_certificates_and_a_restore_have_no_grace(void **state)
 {
     struct world *world = *state;
-    world->next.now_ms = START;
-    add(world, observation_add_health,
-        json_pack("{s:s, s:o}", "node", "n1", "certificate_expires_at", instant(13 * 86400)));
-    add(world, observation_add_health,
-        json_pack("{s:s, s:o}", "node", "n2", "certificate_expires_at", instant(15 * 86400)));
-    observation_add_cluster_problem(&world->next, NULL, "restored", "It is frozen.");
+    old_member(world, true, json_pack("{s:s, s:o}", "node", "n1", "certificate_expires_at", instant(13 * 86400)));
+    old_member(world, true, json_pack("{s:s, s:o}", "node", "n2", "certificate_expires_at", instant(15 * 86400)));
+    status_entries_add_cluster(world->problems, "", "restored", "It is frozen.");
     EXPECT(1, "broken:n1/certificate_expiring broken:restored");
 }
 
@@ -556,6 +576,7 @@ int main(void)
         TEST(test_a_problem_during_the_delivery_of_a_recovery_is_reported),
         TEST(test_deleted_jobs_are_reported_once),
         TEST(test_hosts_and_agents),
+        TEST(test_the_service_says_how_long_a_problem_must_last),
         TEST(test_a_member_must_be_unreachable_for_30_seconds_without_a_gap),
         TEST(test_certificates_and_a_restore_have_no_grace),
         TEST(test_more_broken_jobs_than_the_record_holds),

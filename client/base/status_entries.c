@@ -1,0 +1,83 @@
+#include "base/status_entries.h"
+
+#include <string.h>
+
+#include "lib/legacy_text.h"
+#include "lib/result.h"
+
+json_t *status_entries_add(json_t *entries, struct status_entry entry)
+{
+    json_t *object = json_pack("{s:s, s:s?, s:s, s:o, s:n, s:[], s:[], s:[s], s:b}", "kind", entry.kind, "name",
+                               result_nonempty(entry.name), "code", entry.code, "text", json_string_nocheck(entry.text),
+                               "since", "jobs", "hosts", "next", entry.command, "acknowledged", false);
+    return json_array_append_new(entries, object) == 0 ? object : NULL;
+}
+
+void status_entries_add_cluster(json_t *entries, const char *node, const char *code, const char *text)
+{
+    (void)status_entries_add(entries, (struct status_entry){"cluster", node, code, text, "baton cluster"});
+}
+
+bool status_page_lists_health(const json_t *page, const char *node)
+{
+    const json_t *listed = json_object_get(json_object_get(page, "member_health"), "listed");
+    for (size_t i = 0; i < json_array_size(listed); i++) {
+        const char *name = json_string_value(json_array_get(listed, i));
+        if (name != NULL && strcmp(name, node) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool status_page_lists_all_health(const json_t *page)
+{
+    const json_t *missing = json_object_get(json_object_get(page, "member_health"), "missing");
+    return missing != NULL && json_array_size(missing) == 0;
+}
+
+/* Several nodes may give the same reason about the cluster or a third node. An old node does not say whom a reason is about, so
+ * those are the same if their texts are. */
+static bool reason_is_listed(const json_t *entries, const char *node, const char *code, const char *text)
+{
+    bool is_about_member = strncmp(code, "member_", strlen("member_")) == 0;
+    for (size_t i = 0; i < json_array_size(entries); i++) {
+        const json_t *entry = json_array_get(entries, i);
+        bool is_shared = is_about_member || result_string(entry, "name")[0] == 0;
+        if (result_has_string(entry, "code", code) && result_has_string(entry, "kind", "cluster") &&
+            (is_shared ? result_has_string(entry, "text", text) : result_has_string(entry, "name", node))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool reason_is_in_part(const json_t *reason, enum health_part part)
+{
+    if (json_is_true(json_object_get(reason, "note"))) {
+        return part == HEALTH_NOTES;
+    }
+    return part == HEALTH_ALL_PROBLEMS ||
+           (part == HEALTH_PROBLEMS && !result_has_string(reason, "code", "member_unreachable"));
+}
+
+void status_entries_add_health(json_t *entries, const json_t *health, enum health_part part)
+{
+    const char *node = result_string(health, "node");
+    json_t *reasons = legacy_health_details(health);
+    for (size_t i = 0; i < json_array_size(reasons); i++) {
+        const json_t *reason = json_array_get(reasons, i);
+        const char *code = result_string(reason, "code");
+        const char *text = result_string(reason, "text");
+        if (reason_is_in_part(reason, part) && !reason_is_listed(entries, node, code, text)) {
+            status_entries_add_cluster(entries, node, code, text);
+        }
+    }
+    json_decref(reasons);
+}
+
+bool status_cause_is_last_problem(const json_t *job)
+{
+    return strcmp(result_string(json_object_get(job, "cause"), "code"),
+                  result_string(json_object_get(job, "last_problem"), "reason")) == 0;
+}

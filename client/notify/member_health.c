@@ -1,0 +1,88 @@
+#include "notify/member_health.h"
+
+#include <stdio.h>
+#include <string.h>
+
+#include "base/client_file.h"
+#include "base/status_entries.h"
+#include "lib/call.h"
+#include "lib/client.h"
+#include "lib/result.h"
+#include "notify/legacy.h"
+
+enum { HEALTH_TIMEOUT_MS = 1000 };
+
+/* A node that can't serve responds with 503, and yet in full. NULL: it didn't respond. */
+static json_t *health_get(struct baton *client)
+{
+    json_t *health = NULL;
+    struct baton_call call = {
+        .method = "GET", .path = "/health", .timeout_ms = HEALTH_TIMEOUT_MS, .is_one_round = true};
+    (void)baton_call(client, &call, &health, NULL);
+    if (!json_is_string(json_object_get(health, "node"))) {
+        json_decref(health);
+        return NULL;
+    }
+    return health;
+}
+
+/* Without the token: the address comes from the cluster, not from the operator. */
+static json_t *health_get_member(const struct reader *reader, const json_t *member)
+{
+    char url[CLIENT_URL_MAX];
+    bool has_tls = strncmp(reader->client->endpoints[0].url, "https:", 6) == 0;
+    (void)snprintf(url, sizeof url, "%s://%s", has_tls ? "https" : "http", result_string(member, "http"));
+    struct client_file file;
+    struct baton_options scoped = {.endpoints = url};
+    if (reader->client->is_ca_scoped) {
+        (void)client_file_apply(&file, &scoped);
+    }
+    const char *ca_file = reader->client->is_ca_scoped ? scoped.ca_file : reader->client->ca_file;
+    struct baton *client = NULL;
+    json_t *health = NULL;
+    if (json_is_true(json_object_get(member, "reachable")) &&
+        baton_open(&(struct baton_options){.endpoints = url, .ca_file = ca_file}, &client, NULL) == BATON_OK) {
+        health = health_get(client);
+    }
+    baton_close(client);
+    return health;
+}
+
+/* Only the member itself could confirm or end these. */
+static void member_keep_problems(struct reader *reader, const char *node)
+{
+    for (size_t i = 0; i < reader->record->count; i++) {
+        const char *key = reader->record->episodes[i].key;
+        const char *code = key_part_of(key, SUBJECT_CLUSTER, node);
+        if (code != NULL && strcmp(code, "member_unreachable") != 0) {
+            observation_add_undecided(reader->observation, key);
+        }
+    }
+}
+
+/* Behind a load balancer, the members' own addresses may be out of reach. The endpoint then speaks for one of them. */
+void member_health_read(struct reader *reader, const json_t *page, const json_t *cluster)
+{
+    json_t *nearest = health_get(reader->client);
+    const json_t *members = json_object_get(cluster, "nodes");
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        const json_t *member = json_array_get(members, i);
+        const char *name = result_string(member, "name");
+        if (status_page_lists_health(page, name)) {
+            continue;
+        }
+        json_t *response =
+            result_has_string(nearest, "node", name) ? json_incref(nearest) : health_get_member(reader, member);
+        const json_t *health = result_has_string(response, "node", name) ? response : NULL;
+        if (health != NULL) {
+            status_entries_add_health(reader->problems, health, HEALTH_PROBLEMS);
+        } else {
+            member_keep_problems(reader, name);
+        }
+        if (!reader->observation->has_list) {
+            legacy_add_member(reader->problems, member, health, reader->observation->now_ms);
+        }
+        json_decref(response);
+    }
+    json_decref(nearest);
+}
