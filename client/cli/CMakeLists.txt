@@ -45,6 +45,7 @@ add_library(baton_command STATIC
     fleet/history_rows.c
     fleet/hosts.c
     fleet/job.c
+    fleet/legacy_status.c
     fleet/lookup.c
     fleet/next.c
     fleet/pause.c

@@ -2,7 +2,6 @@
 
 #include <string.h>
 
-#include "cli/fleet/lookup.h"
 #include "lib/result.h"
 
 enum { WORD_BYTES = 800 };
@@ -43,38 +42,5 @@ void advice_waive_halt(struct finding *finding, const json_t *halt)
         advice_set(finding, "drain", result_string(halt, "host"), "");
     } else {
         advice_set(finding, "resume", result_string(halt, "job"), " --halt");
-    }
-}
-
-void advice_for_old_job(struct finding *finding, const json_t *job)
-{
-    const json_t *cause = json_object_get(job, "cause");
-    const json_t *halt = json_object_get(job, "halt");
-    const json_t *holders = json_object_get(job, "holders");
-    const char *host = result_string(cause, "holder");
-    bool is_rolling = json_is_object(json_object_get(job, "round")) && host[0] != 0;
-    bool is_failing = result_has_string(job, "state", "failing");
-    bool has_timetable = result_string(job, "cron")[0] != 0 || field_number(job, "every_ms") > 0;
-    char culprit[1024];
-    (void)snprintf(culprit, sizeof culprit, "%s%s%s", finding->name, is_rolling ? "@" : "", is_rolling ? host : "");
-    if (result_has_string(job, "state", "paused")) {
-        const char *scope = result_string(json_object_get(job, "freeze"), "scope");
-        advice_set(finding, strchr(scope, '*') == NULL ? "resume" : "unfreeze", scope, "");
-    } else if (result_has_string(job, "state", "stuck")) {
-        char options[64];
-        (void)snprintf(options, sizeof options, " %lld --reason stuck",
-                       (long long)field_number(json_array_get(holders, 0), "token"));
-        advice_set(finding, json_array_size(holders) == 1 ? "revoke" : "show", culprit,
-                   json_array_size(holders) == 1 ? options : "");
-    } else if (result_has_string(job, "state", "no_host") || (!is_failing && json_is_object(cause))) {
-        advice_set(finding, "hosts --prefix", finding->name, "");
-    } else if (json_is_object(halt)) {
-        advice_waive_halt(finding, halt);
-    } else if (is_failing && result_has_string(cause, "code", "host_down")) {
-        advice_set(finding, "drain", host, "");
-    } else if (is_failing && result_string(job, "source")[0] != 0) { /* only agents declare one, and run triggers */
-        advice_set(finding, "trigger", culprit, "");
-    } else if (is_failing) {
-        advice_set(finding, has_timetable ? "firings" : "runs", finding->name, "");
     }
 }

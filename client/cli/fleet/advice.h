@@ -1,4 +1,4 @@
-/* advice: commands for the user to type. The service names those that end a problem; a node of 0.5.0 does not. */
+/* advice: commands for the user to type. Those that end a problem come from the service instead. */
 #ifndef BATON_CLI_FLEET_ADVICE_H
 #define BATON_CLI_FLEET_ADVICE_H
 
@@ -9,8 +9,5 @@
 void advice_set(struct finding *finding, const char *verb, const char *argument, const char *options);
 void advice_resume_without(struct finding *finding, const char *job, const char *host);
 void advice_waive_halt(struct finding *finding, const json_t *halt);
-
-/* For a job from a node of 0.5.0. The finding has the job's name. */
-void advice_for_old_job(struct finding *finding, const json_t *job);
 
 #endif

@@ -5,7 +5,9 @@
 
 #include "base/format/phrase.h"
 #include "base/run_defaults.h"
+#include "base/status_entries.h"
 #include "cli/fleet/advice.h"
+#include "cli/fleet/legacy_status.h"
 #include "cli/fleet/lookup.h"
 #include "lib/result.h"
 #include "shared/system/errors.h"
@@ -158,7 +160,7 @@ void finding_of_job(struct finding *finding, const struct output *output, const 
     (void)show_value(output, &since_field, job, finding->since, sizeof finding->since);
     finding_set_commands(finding, job, "next_commands");
     if (json_object_get(job, "next_commands") == NULL) {
-        advice_for_old_job(finding, job);
+        legacy_status_advise(finding, job);
     }
     source_describe(finding, job);
     hosts_describe(finding, job);
@@ -171,9 +173,8 @@ void finding_of_job(struct finding *finding, const struct output *output, const 
     if (strstr(finding->cause, round) == NULL) {
         (void)snprintf(finding->round, sizeof finding->round, "Round: %s", round);
     }
-    if (!result_has_string(job, "state", "failing") || result_has_string(cause, "code", "overdue") ||
-        result_has_string(cause, "code", "host_down")) {
-        return; /* the last problem is not the cause */
+    if (!result_has_string(job, "state", "failing") || !status_cause_is_last_problem(job)) {
+        return;
     }
     finding->output = result_string(problem, "message");
     if (result_has_string(problem, "state", "failed") && result_string(problem, "holder")[0] != 0 &&

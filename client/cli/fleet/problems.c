@@ -2,8 +2,9 @@
 
 #include <string.h>
 
+#include "base/status_entries.h"
 #include "cli/api/health.h"
-#include "cli/fleet/advice.h"
+#include "cli/fleet/legacy_status.h"
 #include "cli/fleet/lookup.h"
 #include "lib/result.h"
 
@@ -16,122 +17,58 @@ void problems_close(struct problems *list)
 {
     json_decref(list->problems);
     json_decref(list->notes);
-}
-
-static json_t *entry_add(json_t *entries, const char *kind, const char *name, const char *code, const char *text,
-                         const char *command)
-{
-    json_t *entry = json_pack("{s:s, s:s?, s:s, s:o, s:n, s:[], s:[], s:[s], s:b}", "kind", kind, "name",
-                              result_nonempty(name), "code", code, "text", json_string_nocheck(text), "since", "jobs",
-                              "hosts", "next", command, "acknowledged", false);
-    return json_array_append_new(entries, entry) == 0 ? entry : NULL;
-}
-
-/* ---- a node of 0.5.0 ---- */
-
-static void add_old_page(struct problems *list, const json_t *page)
-{
-    const json_t *jobs = json_object_get(page, "jobs");
-    for (size_t i = 0; i < json_array_size(jobs); i++) {
-        json_t *job = json_array_get(jobs, i);
-        const json_t *cause = json_object_get(job, "cause");
-        struct finding finding = {.name = result_string(job, "id")};
-        if (finding_is_problem(job)) {
-            advice_for_old_job(&finding, job);
-            json_t *entry = entry_add(list->problems, "job", finding.name, result_string(cause, "code"),
-                                      result_string(cause, "text"), finding.command);
-            (void)json_object_set(entry, "since", json_object_get(job, "since"));
-            (void)json_array_append(json_object_get(entry, "jobs"), json_object_get(job, "id"));
-            (void)json_object_set(entry, "job", job);
-        }
-    }
-    if (field_flag(page, "restored") && problems_count(list, "cluster") == 0) {
-        (void)entry_add(list->problems, "cluster", "", "restored",
-                        "No job starts, because the cluster was restored from a backup. End the freeze once no job of "
-                        "the old cluster is running.",
-                        "baton unfreeze '*'");
-    }
-}
-
-static void add_old_host(struct problems *list, const json_t *host)
-{
-    bool is_down = result_has_string(host, "state", "down");
-    const json_t *subject = host;
-    const json_t *agents = json_object_get(host, "agents");
-    char text[2048];
-    size_t len = 0;
-    for (size_t i = 0; !is_down && i < json_array_size(agents) && len < sizeof text / 2; i++) {
-        if (result_has_string(json_array_get(agents, i), "state", "down")) {
-            subject = json_array_get(agents, i);
-            len += (size_t)snprintf(text + len, sizeof text - len, "Agent %.256s is down. ",
-                                    result_string(subject, "name"));
-        }
-    }
-    (void)snprintf(text + len, sizeof text - len, "No heartbeat since %.19sZ.", result_string(subject, "last_seen_at"));
-    struct finding finding = {0};
-    advice_set(&finding, "hosts", result_string(host, "name"), "");
-    json_t *entry = entry_add(list->problems, "host", result_string(host, "name"), is_down ? "down" : "agent_down",
-                              text, finding.command);
-    (void)json_object_set(entry, "since", json_object_get(subject, "since"));
+    json_decref(list->first_page);
 }
 
 /* ---- collecting ---- */
 
-void problems_add_page(struct problems *list, const json_t *page)
+static bool page_is_old(const json_t *page)
 {
-    const json_t *problems = json_object_get(page, "problems");
-    const json_t *jobs = json_object_get(page, "jobs");
-    list->is_old = problems == NULL;
-    if (list->is_old) {
-        add_old_page(list, page);
-    }
+    return json_object_get(page, "problems") == NULL;
+}
+
+/* Gives each entry from `first` on the job whose cause it is. */
+static void entries_attach_jobs(json_t *entries, size_t first, const json_t *jobs)
+{
     json_t *by_id = json_object();
     for (size_t i = 0; i < json_array_size(jobs); i++) {
         (void)json_object_set(by_id, result_string(json_array_get(jobs, i), "id"), json_array_get(jobs, i));
     }
-    for (size_t i = 0; i < json_array_size(problems); i++) {
-        json_t *entry = json_array_get(problems, i);
-        if (result_has_string(entry, "kind", "job")) {
-            (void)json_object_set(entry, "job", json_object_get(by_id, result_string(entry, "name")));
+    for (size_t i = first; i < json_array_size(entries); i++) {
+        json_t *entry = json_array_get(entries, i);
+        json_t *job = json_object_get(by_id, result_string(entry, "name"));
+        if (result_has_string(entry, "kind", "job") &&
+            result_has_string(entry, "code", result_string(json_object_get(job, "cause"), "code"))) {
+            (void)json_object_set(entry, "job", job);
         }
-        (void)json_array_append(list->problems, entry);
     }
-    (void)json_array_extend(list->notes, json_object_get(page, "notes"));
     json_decref(by_id);
 }
 
-/* Several nodes may give the same reason about the cluster or a third node, and the node that made the list has given its own. */
-static bool reason_is_listed(const json_t *entries, const char *node, const char *code, const char *text)
+void problems_add_page(struct problems *list, json_t *page)
 {
-    bool is_shared = strncmp(code, "member_", strlen("member_")) == 0;
-    for (size_t i = 0; i < json_array_size(entries); i++) {
-        const json_t *entry = json_array_get(entries, i);
-        bool is_of_all = is_shared || result_string(entry, "name")[0] == 0;
-        if (result_has_string(entry, "code", code) && result_has_string(entry, "kind", "cluster") &&
-            (is_of_all ? result_has_string(entry, "text", text) : result_has_string(entry, "name", node))) {
-            return true;
-        }
+    size_t first = json_array_size(list->problems);
+    if (list->first_page == NULL) {
+        list->first_page = json_incref(page);
     }
-    return false;
+    if (page_is_old(page)) {
+        legacy_status_add_jobs(list->problems, page);
+    }
+    (void)json_array_extend(list->problems, json_object_get(page, "problems"));
+    (void)json_array_extend(list->notes, json_object_get(page, "notes"));
+    entries_attach_jobs(list->problems, first, json_object_get(page, "jobs"));
 }
 
-/* Each reason is "CODE: TEXT". */
-static void add_reasons(json_t *entries, const json_t *health, const char *key, bool skips_unreachable)
+static void problems_add_health(struct problems *list, struct baton *client, const json_t *health)
 {
-    const json_t *reasons = json_object_get(health, key);
     const char *node = result_string(health, "node");
-    for (size_t i = 0; i < json_array_size(reasons); i++) {
-        const char *reason = json_string_value(json_array_get(reasons, i));
-        const char *text = reason != NULL ? strstr(reason, ": ") : NULL;
-        char code[64];
-        if (text == NULL) {
-            continue;
-        }
-        (void)snprintf(code, sizeof code, "%.*s", (int)(text - reason), reason);
-        if (!(skips_unreachable && strcmp(code, "member_unreachable") == 0) &&
-            !reason_is_listed(entries, node, code, text + 2)) {
-            (void)entry_add(entries, "cluster", node, code, text + 2, "baton cluster");
-        }
+    if (status_page_lists_health(list->first_page, node)) {
+        return;
+    }
+    status_entries_add_health(list->notes, health, HEALTH_NOTES);
+    if (json_array_size(json_object_get(health, "reasons")) > 0 && !health_node_is_rebooting(client, node)) {
+        status_entries_add_health(list->problems, health,
+                                  page_is_old(list->first_page) ? HEALTH_ALL_PROBLEMS : HEALTH_PROBLEMS);
     }
 }
 
@@ -140,8 +77,11 @@ static void add_reasons(json_t *entries, const json_t *health, const char *key, 
 void problems_add_nodes(struct problems *list, const struct request *request, const json_t *hosts,
                         const json_t *cluster)
 {
-    for (size_t i = 0; list->is_old && i < json_array_size(hosts); i++) {
-        add_old_host(list, json_array_get(hosts, i));
+    if (page_is_old(list->first_page)) {
+        legacy_status_add_restore(list->problems, list->first_page);
+        for (size_t i = 0; i < json_array_size(hosts); i++) {
+            legacy_status_add_host(list->problems, json_array_get(hosts, i));
+        }
     }
     const json_t *nodes = json_object_get(cluster, "nodes");
     bool has_response = false;
@@ -149,19 +89,16 @@ void problems_add_nodes(struct problems *list, const struct request *request, co
         const json_t *node = json_array_get(nodes, i);
         const json_t *health = json_object_get(node, "health");
         if (result_has_string(node, "endpoint_error", "certificate")) {
-            (void)entry_add(list->problems, "cluster", result_string(node, "endpoint"), "certificate_rejected",
-                            result_string(node, "error"), "baton cluster");
+            status_entries_add_cluster(list->problems, result_string(node, "endpoint"), "certificate_rejected",
+                                       result_string(node, "error"));
         }
-        has_response |= json_is_object(health);
-        add_reasons(list->notes, health, "notes", false);
-        if (json_array_size(json_object_get(health, "reasons")) > 0 &&
-            !health_node_is_rebooting(request->client, result_string(health, "node"))) {
-            add_reasons(list->problems, health, "reasons", !list->is_old);
+        if (json_is_object(health)) {
+            has_response = true;
+            problems_add_health(list, request->client, health);
         }
     }
     if (!has_response) {
-        (void)entry_add(list->problems, "cluster", "", "unreachable", "No node responded to the health check.",
-                        "baton cluster");
+        status_entries_add_cluster(list->problems, "", "unreachable", "No node responded to the health check.");
     }
 }
 

@@ -1,5 +1,5 @@
-/* problems: collects and prints the problems and notes of `baton status`. The service derives them; this adds only what one node
- * cannot know, the health of the others, and what a node of 0.5.0 does not list. */
+/* problems: collects and prints the problems and notes of `baton status`. The service derives them; this adds only the
+ * endpoints that fail, and the health of the nodes that the list lacks. */
 #ifndef BATON_CLI_FLEET_PROBLEMS_H
 #define BATON_CLI_FLEET_PROBLEMS_H
 
@@ -9,13 +9,13 @@
 struct problems {
     json_t *problems;
     json_t *notes;
-    bool is_old; /* the node is of 0.5.0 */
+    json_t *first_page;
 };
 
 void problems_open(struct problems *list);
 void problems_close(struct problems *list);
 
-void problems_add_page(struct problems *list, const json_t *page);
+void problems_add_page(struct problems *list, json_t *page);
 /* After the pages. `hosts` are those that are down, and `cluster` is from health_of_cluster. */
 void problems_add_nodes(struct problems *list, const struct request *request, const json_t *hosts,
                         const json_t *cluster);

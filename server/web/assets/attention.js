@@ -31,6 +31,7 @@ export class Attention {
         const isKnown = status !== undefined && this.facts.reasons !== null && this.facts.freezes !== null;
         const [reasons, freezes] = [this.facts.reasons ?? [], this.facts.freezes ?? []];
         const isUrgent = ({ code }) => NO_LOCKS.includes(code);
+        const isShownAbove = (entry) => isUrgent(entry) && entry.name === null; // another node's reason has that node's name
         const all = freezes.find((freeze) => freeze.scope === "*");
         const items = [
             link !== null && ["bad", link, ...others.flatMap((node) => [" ", pageOf(node)])],
@@ -39,7 +40,7 @@ export class Attention {
             ...reasons.filter((reason) => isUrgent(reason) || !status)
                 .map((reason) => [isUrgent(reason) ? "bad" : "warn", reason.text, reason.code === "no_leader" && LAST_KNOWN]),
             all !== undefined && !status?.restored && ["warn", `All jobs are paused: ${all.reason} (${all.actor}).`],
-            ...(status ? problemItems(status, (entry) => !isUrgent(entry) && (job === null || entry.kind === "cluster")) : []),
+            ...(status ? problemItems(status, (entry) => !isShownAbove(entry) && (job === null || entry.kind === "cluster")) : []),
             !hasStatus && ["warn", NO_STATUS],
         ].filter(Boolean);
         const isBad = items.some(([kind]) => kind === "bad");

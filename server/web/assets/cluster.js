@@ -37,7 +37,7 @@ function unknown(cluster, own) {
     const page = leader === undefined ? [] : [": ", pageOf(leader)];
     return [
         ...(own === cluster.leader ? [] : ["Only the leader reports replication lag", ...page, ". "]),
-        "Each node reports only its own disk: ", el("code", {}, "baton cluster"), " queries all nodes.",
+        el("code", {}, "baton cluster"), " queries all nodes.",
     ];
 }
 

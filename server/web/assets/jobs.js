@@ -21,7 +21,7 @@ const LEGEND_HOSTS = 12;
  */
 function causeLine(job) {
     const { state, cause, round, last_problem: problem } = job;
-    const error = state === "failing" && cause?.code !== "host_down" && errorOf(problem)?.trimEnd().split("\n").at(-1);
+    const error = state === "failing" && cause?.code === problem?.reason && errorOf(problem)?.trimEnd().split("\n").at(-1);
     const source = cause && job.source && el("span", {}, `Defined in ${job.source}${job.description ? `: ${job.description}` : ""}`);
     return (cause || round) && el("p", { class: "cause" }, round && progress(round), cause && causeText(job), error && el("code", {}, error), source);
 }

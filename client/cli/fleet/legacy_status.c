@@ -1,0 +1,95 @@
+#include "cli/fleet/legacy_status.h"
+
+#include <string.h>
+
+#include "base/status_entries.h"
+#include "cli/fleet/advice.h"
+#include "cli/fleet/lookup.h"
+#include "lib/result.h"
+
+void legacy_status_advise(struct finding *finding, const json_t *job)
+{
+    const json_t *cause = json_object_get(job, "cause");
+    const json_t *halt = json_object_get(job, "halt");
+    const json_t *holders = json_object_get(job, "holders");
+    const char *host = result_string(cause, "holder");
+    bool is_rolling = json_is_object(json_object_get(job, "round")) && host[0] != 0;
+    bool is_failing = result_has_string(job, "state", "failing");
+    bool has_timetable = result_string(job, "cron")[0] != 0 || field_number(job, "every_ms") > 0;
+    char culprit[1024];
+    (void)snprintf(culprit, sizeof culprit, "%s%s%s", finding->name, is_rolling ? "@" : "", is_rolling ? host : "");
+    if (result_has_string(job, "state", "paused")) {
+        const char *scope = result_string(json_object_get(job, "freeze"), "scope");
+        advice_set(finding, strchr(scope, '*') == NULL ? "resume" : "unfreeze", scope, "");
+    } else if (result_has_string(job, "state", "stuck")) {
+        char options[64];
+        (void)snprintf(options, sizeof options, " %lld --reason stuck",
+                       (long long)field_number(json_array_get(holders, 0), "token"));
+        advice_set(finding, json_array_size(holders) == 1 ? "revoke" : "show", culprit,
+                   json_array_size(holders) == 1 ? options : "");
+    } else if (result_has_string(job, "state", "no_host") || (!is_failing && json_is_object(cause))) {
+        advice_set(finding, "hosts --prefix", finding->name, "");
+    } else if (json_is_object(halt)) {
+        advice_waive_halt(finding, halt);
+    } else if (is_failing && result_has_string(cause, "code", "host_down")) {
+        advice_set(finding, "drain", host, "");
+    } else if (is_failing && result_string(job, "source")[0] != 0) { /* only agents declare one, and run triggers */
+        advice_set(finding, "trigger", culprit, "");
+    } else if (is_failing) {
+        advice_set(finding, has_timetable ? "firings" : "runs", finding->name, "");
+    }
+}
+
+void legacy_status_add_jobs(json_t *problems, const json_t *page)
+{
+    const json_t *jobs = json_object_get(page, "jobs");
+    for (size_t i = 0; i < json_array_size(jobs); i++) {
+        json_t *job = json_array_get(jobs, i);
+        const json_t *cause = json_object_get(job, "cause");
+        struct finding finding = {.name = result_string(job, "id")};
+        if (finding_is_problem(job)) {
+            legacy_status_advise(&finding, job);
+            json_t *entry =
+                status_entries_add(problems, (struct status_entry){"job", finding.name, result_string(cause, "code"),
+                                                                   result_string(cause, "text"), finding.command});
+            (void)json_object_set(entry, "since", json_object_get(job, "since"));
+            (void)json_array_append(json_object_get(entry, "jobs"), json_object_get(job, "id"));
+        }
+    }
+}
+
+void legacy_status_add_restore(json_t *problems, const json_t *page)
+{
+    if (field_flag(page, "restored")) {
+        (void)status_entries_add(
+            problems,
+            (struct status_entry){
+                "cluster", "", "restored",
+                "No job starts, because the cluster was restored from a backup. End the freeze once no job of "
+                "the old cluster is running.",
+                "baton unfreeze '*'"});
+    }
+}
+
+void legacy_status_add_host(json_t *problems, const json_t *host)
+{
+    bool is_down = result_has_string(host, "state", "down");
+    const json_t *subject = host;
+    const json_t *agents = json_object_get(host, "agents");
+    char text[2048];
+    size_t len = 0;
+    for (size_t i = 0; !is_down && i < json_array_size(agents) && len < sizeof text / 2; i++) {
+        if (result_has_string(json_array_get(agents, i), "state", "down")) {
+            subject = json_array_get(agents, i);
+            len += (size_t)snprintf(text + len, sizeof text - len, "Agent %.256s is down. ",
+                                    result_string(subject, "name"));
+        }
+    }
+    (void)snprintf(text + len, sizeof text - len, "No heartbeat since %.19sZ.", result_string(subject, "last_seen_at"));
+    struct finding finding = {0};
+    advice_set(&finding, "hosts", result_string(host, "name"), "");
+    json_t *entry =
+        status_entries_add(problems, (struct status_entry){"host", result_string(host, "name"),
+                                                           is_down ? "down" : "agent_down", text, finding.command});
+    (void)json_object_set(entry, "since", json_object_get(subject, "since"));
+}
