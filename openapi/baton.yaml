@@ -2415,6 +2415,7 @@ paths:
                         actions: [{verb: trigger, job: nightly-backup, options: {firing: "2026-03-01T02:00:00Z"}}]
                     notes: []
                     member_health: {listed: [n1, n2, n3], missing: []}
+                    quiet_since: "2026-03-01T02:04:11.000Z"
                     restored: false
                     now: "2026-03-01T07:30:00.000Z"
         "400": {$ref: "#/components/responses/BadQuery"}
@@ -6833,6 +6834,11 @@ components:
               type: array
               maxItems: 31
               items: {type: string, maxLength: 256}
+        quiet_since:
+          description: >-
+            Only on the first page, and not from a node up to 0.6.0. No counted job has a later `last_problem.at`, and no host a later
+            `last_down_at`; null if none has one. So `changed_since` from then on would select nothing. It may be rounded up.
+          $ref: "#/components/schemas/Job/properties/since"
         restored:
           description: Whether the freeze after a restore is in force.
           type: boolean

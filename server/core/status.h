@@ -362,6 +362,7 @@ struct status_scan {
     struct slice search; /* part of the id, in any letter case */
     struct status_filter filter;
     uint64_t counts[JOB_STATES];
+    int64_t quiet_since_wall_ms; /* no job that was counted has a later last problem; 0: none has one */
     bool is_done;
     uint32_t slot; /* of status_count_step */
     size_t range;  /* among the permit's prefixes */

@@ -1,5 +1,7 @@
 #include "service/problem_search.h"
 
+#include <sys/param.h>
+
 #include "api/hosts.h"
 #include "auth/scoped_list.h"
 #include "core/status.h"
@@ -75,6 +77,7 @@ static bool visit_host(void *arg, const struct host_view *whole)
     for (const struct agent_view *agent = whole->agents; agent < whole->agents + whole->n_agents; agent++) {
         if (sees_all || job_scope_seek(&search->scope, agent->jobs, 0) < job_list_size(agent->jobs)) {
             host.agents[host.n_agents++] = *agent;
+            search->quiet_since_wall_ms = MAX(search->quiet_since_wall_ms, agent->image->last_down_wall_ms);
         }
     }
     if (host.is_drained && (sees_all || host.n_agents > 0)) {
@@ -126,6 +129,7 @@ void problem_search_step(struct problem_search *search, struct lock_table *table
         search_members(search, table);
         if (!search_notifiers(search, table) || has_more) {
             cluster_add_truncation(search->list);
+            search->quiet_since_wall_ms = search->wall_ms; /* for the hosts that were not visited */
         }
         search_pauses(search, table);
     }

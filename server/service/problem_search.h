@@ -19,6 +19,7 @@ struct problem_search {
     struct name_copy last_host;
     size_t n_visited; /* in this step */
     size_t n_notes;
+    int64_t quiet_since_wall_ms; /* no agent went down later; 0: none ever did */
     bool is_done;
 };
 void problem_search_step(struct problem_search *search, struct lock_table *table);

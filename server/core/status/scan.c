@@ -131,6 +131,15 @@ static bool problem_is_later(struct lock_table *table, uint32_t slot, struct sta
                                               : entry->problem_s > wall_ms / 1000;
 }
 
+/* Rounds up, since an entry has whole seconds. */
+static void scan_note_problem(struct status_scan *scan, int64_t problem_s)
+{
+    int64_t end_ms = (problem_s + 1) * 1000;
+    if (problem_s > 0 && end_ms > scan->quiet_since_wall_ms) {
+        scan->quiet_since_wall_ms = end_ms;
+    }
+}
+
 /* `match` has its id and state, and says whether the job is selected and may have notes. */
 static bool match_complete(struct status_match *match, const struct status_filter *filter)
 {
@@ -156,6 +165,7 @@ static bool scan_count(struct lock_table *table, struct status_scan *scan, uint3
     enum job_state state = state_if_overdue(is_paused ? JOB_PAUSED : (enum job_state)entry->state, entry->marks);
     const struct status_filter *filter = &scan->filter;
     scan->counts[state]++;
+    scan_note_problem(scan, entry->problem_s);
     bool is_selected = (filter->states & JOB_STATE_BIT(state)) != 0 && (!filter->only_declared || entry->is_declared) &&
                        (filter->problem_wall_ms == 0 || problem_is_later(table, slot, now, filter->problem_wall_ms));
     if (!is_selected && !entry->may_have_notes && (JOB_STATE_BIT(state) & JOB_STATES_PROBLEM) == 0) {
@@ -185,6 +195,7 @@ static void rolling_add_plain(struct status_scan *scan, struct derivation *deriv
         (void)tally_add(&scan->rolling.tally, table, &(struct part){image->id, part_host(table), status.state, marks});
         scan->rolling.has_later_problem |= status.history.problem_wall_ms > scan->filter.problem_wall_ms;
         scan->rolling.may_have_notes = true;
+        scan_note_problem(scan, status.history.problem_wall_ms / 1000);
     }
     (void)tally_add_policy(&scan->rolling.tally, derivation, &status);
 }
@@ -208,6 +219,7 @@ static void rolling_visit(void *arg, struct derivation *derivation, uint32_t slo
     scan->rolling.fingerprint = scan->rolling.fingerprint != 0 ? scan->rolling.fingerprint : entry->fingerprint;
     scan->rolling.may_have_notes |=
         entry->may_have_notes || (entry->fingerprint != 0 && entry->fingerprint != scan->rolling.fingerprint);
+    scan_note_problem(scan, entry->problem_s);
     if (scan->filter.problem_wall_ms != 0 && !scan->rolling.has_later_problem) {
         scan->rolling.has_later_problem = problem_is_later(table, slot, derivation->now, scan->filter.problem_wall_ms);
     }
