@@ -2412,7 +2412,7 @@ paths:
                         acknowledged: false
                         host: db-1
                         alert_after_ms: 0
-                        actions: [{verb: trigger, job: nightly-backup, options: {firing: "2026-03-01T02:00:00Z"}}]
+                        actions: [{verb: trigger, job: nightly-backup, options: [{name: firing, value: "2026-03-01T02:00:00Z"}]}]
                     notes: []
                     member_health: {listed: [n1, n2, n3], missing: []}
                     quiet_since: "2026-03-01T02:04:11.000Z"
@@ -6745,11 +6745,23 @@ components:
           maxLength: 256
         options:
           description: >-
-            The rest, by name. `remaining`, `halt`, `force`, `timetable`, `purge` and `wait` are true; `without`, `prefix`, `reason`
-            and `firing` are strings. `token` is the fencing token for `revoke`, and `group` the group for `group get`.
-          type: object
-          maxProperties: 32
-          additionalProperties: {type: [string, boolean, integer], maxLength: 256}
+            The subcommand's options, such as `remaining` or `firing`, and its other arguments: `token` of `revoke`, and `group` of
+            `group get`.
+          type: array
+          maxItems: 32
+          items:
+            type: object
+            additionalProperties: false
+            required: [name, value]
+            properties:
+              name:
+                description: Without dashes.
+                type: string
+                maxLength: 64
+              value:
+                description: Null for a flag.
+                type: [string, "null"]
+                maxLength: 256
         purpose:
           description: Only in `alternative_action`. When to prefer it, in words.
           type: string

@@ -30,8 +30,8 @@ def test_pages_have_each_problem_once() -> None:
     equal([(problem["jobs"], problem["hosts"]) for problem in problems], [([prefix + name], ["db-1"]) for name in "ab"], "the problems")
     equal((first["truncated"], "truncated" in second), (True, False), "truncated")
     equal((problems[0]["next"], problems[0]["alternative"].split(": ")[1]), ([f"baton resume {prefix}a --halt"], f"baton trigger {prefix}a@db-1"), "next")
-    equal((problems[0]["host"], problems[0]["actions"]), ("db-1", [{"verb": "resume", "job": prefix + "a", "options": {"halt": True}}]), "as data")
-    equal(problems[0]["alternative_action"], {"verb": "trigger", "job": prefix + "a", "host": "db-1", "options": {}, "purpose": "To retry it first"}, "as data")
+    equal((problems[0]["host"], problems[0]["actions"]), ("db-1", [{"verb": "resume", "job": prefix + "a", "options": [{"name": "halt", "value": None}]}]), "as data")
+    equal(problems[0]["alternative_action"], {"verb": "trigger", "job": prefix + "a", "host": "db-1", "options": [], "purpose": "To retry it first"}, "as data")
     equal([(note["code"], note["hosts"]) for note in first["notes"]], [("timetables_differ", ["db-3"])], "the notes")
     job = node.request("GET", f"/status/{prefix}b").json
     equal((job["problems"], job["notes"], job["next_commands"]), (problems[1:], first["notes"], problems[1]["next"]), "one job")

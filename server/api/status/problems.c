@@ -1,5 +1,8 @@
 #include "api/status/problems.h"
 
+#include <inttypes.h>
+#include <stdio.h>
+
 #include "core/model/fleet.h"
 
 static void render_lines(struct json_writer *json, const char *key, const struct buffer *lines)
@@ -39,11 +42,25 @@ static void put_text_if_present(struct json_writer *json, const char *key, struc
 
 static void put_option(void *json, const char *name, struct slice value)
 {
-    if (slice_is_present(value)) {
-        json_put_text(json, name, value);
-    } else {
-        json_put_flag(json, name, true);
+    json_begin(json, NULL, '{');
+    json_put_word(json, "name", name);
+    json_put_text_or_null(json, "value", value);
+    json_end(json, '}');
+}
+
+static void put_options(struct json_writer *json, const struct advised_action *action)
+{
+    json_begin(json, "options", '[');
+    if (slice_is_present(action->group)) {
+        put_option(json, "group", action->group);
     }
+    if (action->token != 0) {
+        char token[24];
+        (void)snprintf(token, sizeof token, "%" PRIu64, action->token);
+        put_option(json, "token", slice_of(token));
+    }
+    advised_action_visit_options(action, put_option, json);
+    json_end(json, ']');
 }
 
 static void put_action(struct json_writer *json, const char *key, const struct advised_action *action,
@@ -53,13 +70,7 @@ static void put_action(struct json_writer *json, const char *key, const struct a
     json_put_word(json, "verb", advice_verb_name(action->verb));
     put_text_if_present(json, "job", action->job);
     put_text_if_present(json, "host", action->host);
-    json_begin(json, "options", '{');
-    put_text_if_present(json, "group", action->group);
-    if (action->token != 0) {
-        json_put_number(json, "token", action->token);
-    }
-    advised_action_visit_options(action, put_option, json);
-    json_end(json, '}');
+    put_options(json, action);
     put_text_if_present(json, "purpose", slice_of(purpose));
     json_end(json, '}');
 }
