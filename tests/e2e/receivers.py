@@ -206,11 +206,11 @@ class Mail:
 class Notifier:
     """One `baton notify`. Leaving the block kills it."""
 
-    def __init__(self, nodes: Sequence[Node], *arguments: object, **variables: str) -> None:
+    def __init__(self, nodes: Sequence[Node], *arguments: object, executable: str | None = None, **variables: str) -> None:
         self._log = pathlib.Path(harness.ROOT, unique("notifier"))
         with self._log.open("wb") as log:
             client = Client(*nodes, no_proxy="127.0.0.1", **variables)
-            self.process: subprocess.Popen[bytes] = client.start("notify", *arguments, stdout=log, stderr=log)
+            self.process: subprocess.Popen[bytes] = client.start("notify", *arguments, stdout=log, stderr=log, executable=executable)
 
     def __enter__(self) -> "Notifier":
         return self
