@@ -62,7 +62,7 @@ enum baton_status {
     BATON_INVALID = 4,     /* the call is wrong, whatever the server; no lock was granted */
 };
 
-/* Bits of baton_result.facts: what the response to an acquire said beyond its code. */
+/* Bits of baton_result.facts: what the response to an acquire said beyond its code. Ignore any others. */
 enum baton_fact {
     BATON_SAME_OCCURRENCE = 1 << 0, /* BATON_HELD: the holder runs the occurrence that was asked for */
     BATON_RETRY_DELAY = 1 << 1,     /* "cooling_down": the next attempt is due in `remaining_ms` */

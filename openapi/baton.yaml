@@ -6635,6 +6635,9 @@ components:
           description: Hosts that failed and will not try again.
           type: integer
           minimum: 0
+        paused:
+          description: Only if true. A host that `text` names is waiting because a pause refused its last request.
+          type: boolean
         text:
           description: A summary for people, which names up to 3 hosts.
           type: string
@@ -8499,6 +8502,12 @@ components:
         status: {const: 503}
         code: {const: not_ready}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
+        feature_version:
+          description: >-
+            Only if the request needs this cluster feature version, 5 or later, and a member does not support it yet. No node accepts the
+            request until that member is upgraded. Nodes before 0.7.0 leave it out.
+          type: integer
+          minimum: 5
     Overloaded:
       description: >-
         Too many requests are pending on this node, so nothing was changed. Retry after `Retry-After`, or on another node.

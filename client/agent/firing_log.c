@@ -11,6 +11,7 @@ static void log_skip(struct agent *agent, enum log_level level, const char *sche
                      enum outcome_skip reason, const char *text)
 {
     static const char *const sentences[SKIP_KINDS] = {
+        [SKIP_LOCK_HELD] = "another run still holds the lock",
         [SKIP_UNAVAILABLE] = "lock service unavailable: ",
         [SKIP_MISSED] = "this node missed it",
         [SKIP_WINDOW_OVER] = "the job no longer fits into its window",
@@ -18,7 +19,7 @@ static void log_skip(struct agent *agent, enum log_level level, const char *sche
     };
     const char *sentence = sentences[reason];
     char message[BATON_NAME_MAX + 640];
-    if (strncmp(text, "schedule ", 9) == 0 && strstr(text, " skipped ") != NULL) { /* the service's own sentence */
+    if (reason == SKIP_LOCK_HELD && text[0] != 0) { /* the contract makes this detail a whole log line */
         (void)snprintf(message, sizeof message, "%s", text);
     } else {
         (void)snprintf(message, sizeof message, "schedule %s skipped — %s%s", schedule,
@@ -42,8 +43,7 @@ void firing_log_drop(struct agent *agent, const struct job_state *job_state, con
              is_error             ? LOG_ERROR
              : is_decline(reason) ? LOG_DEBUG
                                   : LOG_WARNING,
-             job_state->schedule, occurrence, reason,
-             reason == SKIP_LOCK_HELD ? "another run still holds the lock" : text);
+             job_state->schedule, occurrence, reason, reason == SKIP_LOCK_HELD ? "" : text);
 }
 
 /* Also makes the job's health degraded. */

@@ -9,6 +9,7 @@
 #include "lib/acquire_body.h"
 #include "lib/call.h"
 #include "lib/client.h"
+#include "lib/legacy_text.h"
 #include "lib/lock.h"
 #include "lib/random.h"
 #include "lib/result.h"
@@ -33,17 +34,15 @@ static bool has_unknown_field(const struct baton_result *result)
     return result->status == BATON_REFUSED && strcmp(result->code, "unknown_field") == 0;
 }
 
-/* A node of 0.5.0 knows `parallel`, but not as a percentage. */
 static bool is_node_too_old(const json_t *body, const struct baton_result *result)
 {
     return (has_unknown_field(result) && acquire_body_is_restricted(body)) ||
-           (acquire_body_needs_rounds(body) && strstr(result->text, "parallel must be") != NULL &&
-            strstr(result->text, "percentage") == NULL);
+           (acquire_body_needs_rounds(body) && legacy_lacks_percentages(result->text));
 }
 
 bool acquire_awaits_upgrade(const json_t *body, const struct baton_result *result)
 {
-    return strstr(result->text, "cluster feature version") != NULL || is_node_too_old(body, result);
+    return (result->facts & RESULT_AWAITS_UPGRADE) != 0 || is_node_too_old(body, result);
 }
 
 void acquire_accept_unrecorded_decline(const json_t *body, struct baton_result *result)
@@ -71,6 +70,7 @@ static enum baton_status send_restricted(struct baton *client, struct baton_call
                        needs_rounds ? "stage, max_failures, reboots and percentages"
                                     : "each-host, group, after, reruns, @manual and @at",
                        needs_rounds ? 6 : 5);
+        result_add_fact(result, RESULT_AWAITS_UPGRADE);
     }
     return result->status;
 }

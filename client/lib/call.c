@@ -38,6 +38,11 @@ static enum baton_status unavailable(struct retry_plan *plan, const json_t *answ
     const char *cause = result != NULL ? retry_endpoint_error(plan) : "";
     retry_explain(plan, why, sizeof why);
     (void)result_set(result, BATON_UNAVAILABLE, "%s", why);
+    for (size_t i = 0; i < plan->client->n_endpoints; i++) {
+        if (plan->findings[i].awaits_upgrade) {
+            result_add_fact(result, RESULT_AWAITS_UPGRADE);
+        }
+    }
     if (result != NULL) {
         const char *code = result_code(answer);
         result->http_status = plan->http_status;

@@ -38,37 +38,49 @@ static enum baton_status set_holder(struct baton *client, const char *holder, st
         holder = host;
     }
     if (!name_is_printable(holder, BATON_NAME_MAX)) {
-        return result_set(result, BATON_INVALID,
-                          "holder \"%.300s\": 1 to %d characters of printable ASCII without spaces", holder,
-                          BATON_NAME_MAX);
+        (void)result_set(result, BATON_INVALID,
+                         "holder \"%.300s\": 1 to %d characters of printable ASCII without spaces", holder,
+                         BATON_NAME_MAX);
+        result_add_fact(result, RESULT_BAD_HOLDER);
+        return BATON_INVALID;
     }
     memcpy(client->holder, holder, strlen(holder) + 1);
     return BATON_OK;
 }
 
-static enum baton_status check_path(const char *what, const char *path, struct baton_result *result)
+struct file_option {
+    const char *name;
+    uint64_t fact;
+};
+static const struct file_option token_option = {"token file", RESULT_BAD_TOKEN_FILE};
+static const struct file_option ca_option = {"CA file", RESULT_BAD_CA_FILE};
+
+static enum baton_status check_path(const struct file_option *option, const char *path, struct baton_result *result)
 {
     if (path != NULL && name_has_control(path)) {
-        return result_set(result, BATON_INVALID, "%s: the path \"%.500s\" has a control character, such as a line end",
-                          what, path);
+        (void)result_set(result, BATON_INVALID, "%s: the path \"%.500s\" has a control character, such as a line end",
+                         option->name, path);
+        result_add_fact(result, option->fact);
+        return BATON_INVALID;
     }
     return BATON_OK;
 }
 
-static enum secret_status check_file(const char *what, const char *path, struct baton_result *result)
+static enum secret_status check_file(const struct file_option *option, const char *path, struct baton_result *result)
 {
     if (path == NULL || access(path, R_OK) == 0) {
         return SECRET_OK;
     }
     int error = errno;
-    (void)result_set(result, BATON_INVALID, "%s: can't read %.500s: %s", what, path, strerror(error));
+    (void)result_set(result, BATON_INVALID, "%s: can't read %.500s: %s", option->name, path, strerror(error));
+    result_add_fact(result, option->fact);
     return error == ENOENT ? SECRET_EMPTY : SECRET_INVALID;
 }
 
 enum secret_status client_check_files(const struct baton_options *options, struct baton_result *result)
 {
-    enum secret_status status = check_file("token file", options->token_file, result);
-    status = status == SECRET_OK ? check_file("CA file", options->ca_file, result) : status;
+    enum secret_status status = check_file(&token_option, options->token_file, result);
+    status = status == SECRET_OK ? check_file(&ca_option, options->ca_file, result) : status;
     return status == SECRET_OK ? secret_check(options->token_file, NULL, result) : status;
 }
 
@@ -84,8 +96,8 @@ static enum baton_status client_fill(struct baton *client, const struct baton_op
         return result_set(result, BATON_INVALID, "timeout_ms: at most %d", INT32_MAX);
     }
     if (!endpoints_parse(client, endpoints, result) || set_holder(client, options->holder, result) != BATON_OK ||
-        check_path("token file", options->token_file, result) != BATON_OK ||
-        check_path("CA file", options->ca_file, result) != BATON_OK) {
+        check_path(&token_option, options->token_file, result) != BATON_OK ||
+        check_path(&ca_option, options->ca_file, result) != BATON_OK) {
         return BATON_INVALID;
     }
     client->multi = curl_multi_init();
@@ -136,8 +148,8 @@ enum baton_status baton_open(const struct baton_options *options, struct baton *
     }
     (*client)->is_patient = false;
     /* A path that can't be read is better told now than by the first job. An empty token file may still be filled. */
-    if (check_file("token file", (*client)->token_file, result) != SECRET_OK ||
-        check_file("CA file", (*client)->ca_file, result) != SECRET_OK ||
+    if (check_file(&token_option, (*client)->token_file, result) != SECRET_OK ||
+        check_file(&ca_option, (*client)->ca_file, result) != SECRET_OK ||
         secret_check((*client)->token_file, NULL, result) == SECRET_INVALID) {
         client_free(*client);
         *client = NULL;

@@ -60,6 +60,7 @@ struct exchange {
     char *bytes; /* the body, with a zero behind it, or NULL */
     size_t len;
     char why[EXCHANGE_WHY_BYTES]; /* what is wrong, when `end` isn't CURLE_OK */
+    bool awaits_upgrade;          /* `why` is that the cluster lacks a feature version */
     /* private */
     CURL *easy;
     struct curl_slist *list;

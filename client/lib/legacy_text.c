@@ -1,6 +1,5 @@
 #include "lib/legacy_text.h"
 
-#include <stdbool.h>
 #include <string.h>
 
 /* Each line is "CODE: TEXT". */
@@ -26,4 +25,26 @@ json_t *legacy_health_details(const json_t *health)
     details_append(details, json_object_get(health, "reasons"), false);
     details_append(details, json_object_get(health, "notes"), true);
     return details;
+}
+
+static bool member_contains(const json_t *object, const char *key, const char *words)
+{
+    const char *text = json_string_value(json_object_get(object, key));
+    return text != NULL && strstr(text, words) != NULL;
+}
+
+bool legacy_awaits_upgrade(const json_t *problem)
+{
+    return json_object_get(problem, "feature_version") != NULL ||
+           member_contains(problem, "detail", "cluster feature version");
+}
+
+bool legacy_lacks_percentages(const char *detail)
+{
+    return strstr(detail, "parallel must be") != NULL && strstr(detail, "percentage") == NULL;
+}
+
+bool legacy_round_is_paused(const json_t *round)
+{
+    return json_is_true(json_object_get(round, "paused")) || member_contains(round, "text", "waiting: paused");
 }

@@ -5,6 +5,8 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lib/legacy_text.h"
+
 enum baton_status result_set(struct baton_result *result, enum baton_status status, const char *format, ...)
 {
     if (result == NULL) {
@@ -18,6 +20,13 @@ enum baton_status result_set(struct baton_result *result, enum baton_status stat
     *result = (struct baton_result){.status = status};
     result_clean(result->text, sizeof result->text, text);
     return status;
+}
+
+void result_add_fact(struct baton_result *result, uint64_t fact)
+{
+    if (result != NULL) {
+        result->facts |= fact;
+    }
 }
 
 const char *result_code(const json_t *answer)
@@ -105,6 +114,12 @@ enum baton_status result_set_problem(struct baton_result *result, int http_statu
         (void)result_number(problem, "minimum_ms", &result->minimum_ms);
         (void)result_number(problem, "maximum_ms", &result->maximum_ms);
         (void)result_number(problem, "remaining_ms", &result->remaining_ms);
+    }
+    if (result_has_string(problem, "code", "invalid_field") && result_has_string(problem, "field", "ttl_ms")) {
+        result_add_fact(result, RESULT_BAD_TTL);
+    }
+    if (legacy_awaits_upgrade(problem)) {
+        result_add_fact(result, RESULT_AWAITS_UPGRADE);
     }
     return status;
 }

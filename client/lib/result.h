@@ -7,9 +7,20 @@
 
 #include "baton.h"
 
+/* Bits of baton_result.facts that baton.h does not declare. */
+#define RESULT_AWAITS_UPGRADE (1ull << 63) /* the request needs a feature version that the cluster lacks */
+/* Which field of a request, or which option of a client, is missing or invalid. */
+#define RESULT_BAD_TTL        (1ull << 62)
+#define RESULT_BAD_HOLDER     (1ull << 61)
+#define RESULT_BAD_TOKEN_FILE (1ull << 60)
+#define RESULT_BAD_CA_FILE    (1ull << 59)
+
 /* Sets status and text, and empties the rest. `result` may be NULL. Returns `status`. */
 enum baton_status result_set(struct baton_result *result, enum baton_status status, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
+
+/* After result_set. `result` may be NULL. */
+void result_add_fact(struct baton_result *result, uint64_t fact);
 
 /* From a problem of the contract: BATON_HELD or BATON_REFUSED. */
 enum baton_status result_set_problem(struct baton_result *result, int http_status, const json_t *problem);

@@ -136,6 +136,7 @@ static void blame(struct retry_plan *plan, size_t at, const struct exchange *exc
     if (plan->findings[at].fault != exchange->fault) {
         plan->findings[at] = (struct finding){.fault = exchange->fault};
     }
+    plan->findings[at].awaits_upgrade = exchange->awaits_upgrade;
     plan->findings[at].count++;
 }
 

@@ -12,6 +12,7 @@ struct finding {
     enum fault fault;
     unsigned count;      /* in a row, since a probe last ran out of time */
     enum probe is_wrong; /* for the faults that take a probe to tell */
+    bool awaits_upgrade; /* as in the latest exchange */
 };
 
 struct retry_plan {

@@ -140,6 +140,7 @@ enum secret_status secret_check(const char *path, struct secret_pipe *kept, stru
         return SECRET_OK;
     }
     (void)result_set(result, BATON_INVALID, "%s", why);
+    result_add_fact(result, RESULT_BAD_TOKEN_FILE);
     return status;
 }
 

@@ -162,6 +162,12 @@ static enum cause cause_of(const struct trust_failure *failure)
     return cause != CAUSE_UNKNOWN ? cause : cause_of_text(failure->detail);
 }
 
+bool trust_lacks_issuer(const struct trust_failure *failure)
+{
+    enum cause cause = failure->code == CURLE_PEER_FAILED_VERIFICATION ? cause_of(failure) : CAUSE_UNKNOWN;
+    return cause == CAUSE_CA || cause == CAUSE_ISSUER || trust_lacks_cas(failure);
+}
+
 /* A field of the last certificate that the server sent, such as "Issuer:"; NULL: not available. */
 static const char *last_certificate_field(CURL *easy, const char *name)
 {

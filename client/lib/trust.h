@@ -26,6 +26,9 @@ struct trust_failure {
 /* Whether the transfer failed because this system has no CAs at all. */
 bool trust_lacks_cas(const struct trust_failure *failure);
 
+/* Whether it failed because no trusted CA has issued the server's certificate. */
+bool trust_lacks_issuer(const struct trust_failure *failure);
+
 /* Says whether CA, chain, name or validity period is wrong, and what to do. False: it is no TLS error; `text` is untouched. */
 bool trust_explain(const struct trust_failure *failure, char *text, size_t size);
 

@@ -24,6 +24,17 @@ static struct firing_response respond(enum firing_event event)
 
 /* ---- no lock ---- */
 
+/* The service's text for a held lock says "skipped", which a run that waits is not. */
+static void tell_terminal(const struct loop *loop, const char *state, const char *code, const char *why)
+{
+    char held[sizeof "lock held by peer " + BATON_NAME_MAX];
+    if (strcmp(code, "lock_held") == 0 && loop->last_refusal.status == BATON_HELD) {
+        (void)snprintf(held, sizeof held, "lock held by peer %s", loop->last_refusal.holder);
+        why = held;
+    }
+    run_tell_terminal(loop->run, state, why);
+}
+
 /* Announces a refusal or an outage, unless it repeats the last one. */
 static void announce(struct loop *loop, const struct baton_result *result, bool goes_on)
 {
@@ -38,7 +49,7 @@ static void announce(struct loop *loop, const struct baton_result *result, bool 
         run_progress_refused(run, result, goes_on);
     }
     if (is_new && goes_on && !is_outage) {
-        run_tell_terminal(run, "waiting", result->text);
+        tell_terminal(loop, "waiting", result->code, result->text);
     }
     if (is_outage ? !goes_on : is_new) {
         acquire_log(run->client, &loop->ask.request, result);
@@ -240,7 +251,7 @@ static void conclude(struct loop *loop)
         run_repeat_failure(run);
     }
     if (text_is_same(run->report.outcome, "skipped") && !run->has_explained_skip) {
-        run_tell_terminal(run, "skipped", run->report.text);
+        tell_terminal(loop, "skipped", run->report.code, run->report.text);
     }
 }
 

@@ -93,10 +93,7 @@ void run_tell_terminal(const struct run *run, const char *state, const char *why
 {
     bool is_logged = run->common.log_level == BATON_DEBUG;
     if (!is_logged && run->common.log_level <= BATON_WARNING && isatty(STDERR_FILENO)) {
-        static const char lead_end[] = " skipped — "; /* the service's text for a held lock has its own lead */
-        const char *found = strstr(why, lead_end);
-        const char *cause = found != NULL ? found + strlen(lead_end) : why;
-        command_complain("schedule %s %s — %s", run->options.schedule, state, cause);
+        command_complain("schedule %s %s — %s", run->options.schedule, state, why);
     }
 }
 

@@ -12,8 +12,8 @@
 /* The service speaks of its fields where these are options here. */
 void run_describe_refusal(const struct run_options *options, const struct baton_result *result, char *text, size_t size)
 {
-    bool lacks_length = options->spec.ttl_ms == 0 && options->spec.estimate_ms == 0 &&
-                        strcmp(result->code, "invalid_field") == 0 && strstr(result->text, "ttl_ms") != NULL;
+    bool lacks_length =
+        options->spec.ttl_ms == 0 && options->spec.estimate_ms == 0 && (result->facts & RESULT_BAD_TTL) != 0;
     if (strcmp(result->code, "no_timetable") == 0 && result->http_status == 422) {
         (void)snprintf(text, size, "@firing needs a timetable, and the schedule has none: give --cron or --every");
         return;

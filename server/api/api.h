@@ -307,6 +307,8 @@ void api_render_runs(const struct run_view *runs, size_t n, struct api_answer *a
 
 /* `field` (may be NULL) names the place, `detail` says what to do; both end up in the body. */
 void api_render_problem(enum api_code code, const char *field, const char *detail, struct api_answer *answer);
+/* 503 for a request that needs the cluster feature version `needed`. `awaited` says which member lacks it. */
+void api_render_too_new(uint32_t needed, const char *awaited, struct api_answer *answer);
 /* 504, with the key that makes a repeat safe (absent: none), or with what to do without one. */
 void api_render_unknown(const struct api_request *request, struct slice idempotency_key, struct api_answer *answer);
 

@@ -5,6 +5,7 @@
 
 #include "api/fleetlock.h"
 #include "api/json.h"
+#include "core/model/feature_version.h"
 
 #define FIELD_SHOWN_BYTES 64u   /* of a name that the client made up */
 #define DETAIL_BYTES      1024u /* room for the longest name, twice */
@@ -118,6 +119,22 @@ bool refuse(struct api_answer *answer, enum api_code code, struct slice field, c
 void api_render_problem(enum api_code code, const char *field, const char *detail, struct api_answer *answer)
 {
     (void)refuse(answer, code, slice_of(field), "%s", detail);
+}
+
+void api_render_too_new(uint32_t needed, const char *awaited, struct api_answer *answer)
+{
+    const char *features = "Constraints, declines, forced triggers, reruns, @manual and @at";
+    if (needed >= RULES_VERSION_ROUNDS) {
+        features = "Stages, reboots, phases, max_failures, percentages, triggers for the remaining hosts and "
+                   "resumes of one host";
+    }
+    char detail[LIMIT_NAME_BYTES + 512];
+    (void)snprintf(detail, sizeof detail, "%s require cluster feature version %u: %s.", features, needed, awaited);
+    struct json_writer json = problem_begin(answer, code_row(API_NOT_READY), detail);
+    if (!answer->is_fleetlock) {
+        json_put_number(&json, "feature_version", needed);
+    }
+    answer_end(&json);
 }
 
 static const char *unknown_detail(const struct api_request *request, bool has_key)

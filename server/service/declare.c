@@ -81,42 +81,27 @@ static void prepare_constraints(const struct request *request, const struct cons
     }
 }
 
-static bool refuse_too_new(struct request *request, const char *detail)
-{
-    request_count_unproposed(request, OPERATION_NOT_READY);
-    request_refuse(request, API_NOT_READY, detail);
-    return false;
-}
-
 /* Refused by the replica instead, the command would fail the rest of its batch too. */
 static bool check_feature_version(struct request *request)
 {
-    char detail[LIMIT_NAME_BYTES + 512];
     uint32_t needed = rules_version_needed(&request->parsed.command);
     const char *awaited =
         needed < RULES_VERSION_ROLLING ? NULL : replica_rules_wait_for(request->service->replica, needed);
     if (awaited == NULL) {
         return true;
     }
-    if (needed >= RULES_VERSION_ROUNDS) {
-        (void)snprintf(detail, sizeof detail,
-                       "Stages, reboots, phases, max_failures, percentages, triggers for the remaining hosts and "
-                       "resumes of one host require cluster feature version %u: %s.",
-                       needed, awaited);
-        return refuse_too_new(request, detail);
-    }
-    if (request->parsed.command.kind == COMMAND_ACQUIRE && request->parsed.command.acquire.may_overlap) {
-        struct api_answer answer; /* as from an older node, so that the client asks again without the field */
-        api_answer_init(&answer);
+    const struct command *command = &request->parsed.command;
+    struct api_answer answer;
+    api_answer_init_for(&answer, exchange_path(request->exchange));
+    if (needed < RULES_VERSION_ROUNDS && command->kind == COMMAND_ACQUIRE && command->acquire.may_overlap) {
+        /* As from an older node, so that the client asks again without the field. */
         api_render_problem(API_UNKNOWN_FIELD, "overlap", "Upgrade all nodes to use overlap, or leave it out.", &answer);
-        request_answer(request, &answer);
-        return false;
+    } else {
+        request_count_unproposed(request, OPERATION_NOT_READY);
+        api_render_too_new(needed, awaited, &answer);
     }
-    (void)snprintf(
-        detail, sizeof detail,
-        "Constraints, declines, forced triggers, reruns, @manual and @at require cluster feature version %u: %s.",
-        needed, awaited);
-    return refuse_too_new(request, detail);
+    request_answer(request, &answer);
+    return false;
 }
 
 /* The agent's name lies in the query, which http forgets while the request waits. */

@@ -8,6 +8,7 @@
 #include "agent/monitor/web.h"
 #include "base/options.h"
 #include "lib/client.h"
+#include "lib/result.h"
 
 enum { TEXT_BYTES_MAX = 4096, ENDPOINTS_MAX = 32 };
 
@@ -229,7 +230,18 @@ static bool apply_client_file(struct loader *loader, struct baton_options *optio
     return true;
 }
 
-/* libbaton validates its options without a connection. Its message begins with the name of the wrong one. */
+static const char *invalid_key(const struct baton_result *result)
+{
+    if ((result->facts & RESULT_BAD_HOLDER) != 0) {
+        return "holder";
+    }
+    if ((result->facts & RESULT_BAD_TOKEN_FILE) != 0) {
+        return "token_file";
+    }
+    return (result->facts & RESULT_BAD_CA_FILE) != 0 ? "ca_file" : "endpoints";
+}
+
+/* libbaton validates its options without a connection. */
 static bool read_client(struct loader *loader, const struct value *mapping)
 {
     struct config *config = loader->config;
@@ -249,11 +261,7 @@ static bool read_client(struct loader *loader, const struct value *mapping)
     if (status == SECRET_OK) {
         return config->holder != NULL;
     }
-    const char *key = strstr(result.text, "holder") == result.text       ? "holder"
-                      : strstr(result.text, "token file") == result.text ? "token_file"
-                      : strstr(result.text, "CA file") == result.text    ? "ca_file"
-                                                                         : "endpoints";
-    const struct value *value = value_get(mapping, key); /* NULL: it came from the environment */
+    const struct value *value = value_get(mapping, invalid_key(&result)); /* NULL: it came from the environment */
     (void)loader_fail(loader, value != NULL ? value->place : loader->file, "%s", result.text);
     config->awaited = status == SECRET_EMPTY ? client_arena_copy(&config->arena, loader->why) : NULL;
     return config->awaited != NULL && config->holder != NULL;

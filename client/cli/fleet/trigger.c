@@ -8,6 +8,7 @@
 #include "cli/fleet/finding.h"
 #include "cli/fleet/fleet.h"
 #include "cli/fleet/lookup.h"
+#include "lib/legacy_text.h"
 #include "lib/random.h"
 #include "lib/result.h"
 #include "shared/system/errors.h"
@@ -90,7 +91,7 @@ static void none_remaining_report(struct request *request, const struct trigger 
     if (is_open) {
         command_complain("nothing was triggered, because the hosts that remain still have their turn: %s",
                          result_string(round, "text"));
-        if (strstr(result_string(round, "text"), "waiting: paused") != NULL) {
+        if (legacy_round_is_paused(round)) {
             command_complain(
                 "a host without a window has skipped a firing that came due during a pause: to run it, trigger "
                 "the job without --remaining");

@@ -117,7 +117,7 @@ static const char *failure_cause(struct setup *setup, const struct trust_failure
     char text[512];
     long os_error = 0;
     if (trust_explain(failure, text, sizeof text)) {
-        bool lags = setup->bundle.first_ca != NULL && strstr(text, "unknown CA") != NULL;
+        bool lags = setup->bundle.first_ca != NULL && trust_lacks_issuer(failure);
         return lags ? "it does not use the bundle's CA yet" : setup_format(setup, "%s", text);
     }
     (void)curl_easy_getinfo(failure->easy, CURLINFO_OS_ERRNO, &os_error);

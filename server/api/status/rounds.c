@@ -84,6 +84,17 @@ void render_round_text(struct json_writer *json, const char *key, const struct r
     buffer_close(&text);
 }
 
+static bool names_paused_host(const struct round *round)
+{
+    for (size_t i = 0; i < round->n_notable && i < ROUND_NOTES; i++) {
+        const struct round_note *note = &round->notes[i];
+        if (note->result == ROUND_WAITING && note->reason == FIRING_REASON_FROZEN && note->step == TURN_PLAIN) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void put_round_members(struct json_writer *json, const struct round *round)
 {
     const struct firing_image record = {.planned_s = round->key.planned_s, .trigger = round->key.trigger};
@@ -99,6 +110,7 @@ static void put_round_members(struct json_writer *json, const struct round *roun
     if (round->n_retried > 0) {
         json_put_number(json, "retried", round->n_retried);
     }
+    json_put_flag_if_set(json, "paused", names_paused_host(round));
     render_round_text(json, "text", round);
 }
 

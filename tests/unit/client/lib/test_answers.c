@@ -16,6 +16,7 @@
 
 #include "baton.h"
 #include "lib/deadline.h"
+#include "lib/result.h"
 #include "server.h"
 
 #define LOCK "{\"schedule_id\":\"s\",\"holder\":\"a\",\"token\":7,\"ttl_ms\":60000,\"remaining_ms\":60000}"
@@ -127,6 +128,27 @@ static void test_what_is_no_answer_of_the_service(void **state)
         assert_null(scene.lock);
         assert_int_equal(scene.result.http_status, wrong[i].status);
         assert_non_null(strstr(scene.result.text, server_url(scene.server)));
+        scene_close(&scene);
+    }
+}
+
+static void test_facts_come_from_fields(void **state)
+{
+    (void)state;
+    static const struct {
+        int status;
+        const char *body;
+        uint64_t facts;
+    } rows[] = {
+        {503, "{\"code\":\"not_ready\",\"feature_version\":7}", RESULT_AWAITS_UPGRADE},
+        {400, "{\"code\":\"invalid_field\",\"field\":\"ttl_ms\"}", RESULT_BAD_TTL},
+        {400, "{\"code\":\"invalid_field\",\"field\":\"holder\",\"detail\":\"ttl_ms\"}", 0},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct scene scene = {.status = rows[i].status, .body = rows[i].body};
+        scene_open(&scene, answer_scene, 1000);
+        assert_int_not_equal(scene_acquire(&scene), BATON_OK);
+        assert_int_equal(scene.result.facts, rows[i].facts);
         scene_close(&scene);
     }
 }
@@ -287,9 +309,13 @@ static void test_lists_are_checked(void **state)
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(test_only_this_lock_is_a_grant), cmocka_unit_test(test_what_is_no_answer_of_the_service),
-        cmocka_unit_test(test_refusals_are_told_apart),   cmocka_unit_test(test_bounds_hold),
-        cmocka_unit_test(test_lists_are_checked),         cmocka_unit_test(test_a_silent_name_server_is_not_waited_for),
+        cmocka_unit_test(test_only_this_lock_is_a_grant),
+        cmocka_unit_test(test_what_is_no_answer_of_the_service),
+        cmocka_unit_test(test_facts_come_from_fields),
+        cmocka_unit_test(test_refusals_are_told_apart),
+        cmocka_unit_test(test_bounds_hold),
+        cmocka_unit_test(test_lists_are_checked),
+        cmocka_unit_test(test_a_silent_name_server_is_not_waited_for),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -30,10 +30,38 @@ static void test_health_details(void **state)
     assert_details(NULL, json_array());
 }
 
+static bool holds(bool (*predicate)(const json_t *), json_t *object)
+{
+    bool result = predicate(object);
+    json_decref(object);
+    return result;
+}
+
+static void test_upgrade(void **state)
+{
+    (void)state;
+    assert_true(holds(legacy_awaits_upgrade, json_pack("{s:i}", "feature_version", 7)));
+    assert_true(
+        holds(legacy_awaits_upgrade, json_pack("{s:s}", "detail", "@at require cluster feature version 5: n3")));
+    assert_false(holds(legacy_awaits_upgrade, json_pack("{s:s}", "detail", "This node can't serve yet")));
+    assert_true(legacy_lacks_percentages("parallel must be an integer"));
+    assert_false(legacy_lacks_percentages("parallel must be an integer, or a percentage"));
+}
+
+static void test_paused_round(void **state)
+{
+    (void)state;
+    assert_true(holds(legacy_round_is_paused, json_pack("{s:b}", "paused", 1)));
+    assert_true(holds(legacy_round_is_paused, json_pack("{s:s}", "text", "1 of 2; b waiting: paused")));
+    assert_false(holds(legacy_round_is_paused, json_pack("{s:s}", "text", "1 of 2; b paused")));
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_health_details),
+        cmocka_unit_test(test_upgrade),
+        cmocka_unit_test(test_paused_round),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
