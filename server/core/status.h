@@ -207,22 +207,38 @@ struct job_status {
     struct job_holder holders[LIMIT_SLOTS];
 };
 
-/* The parts of a rolling job are its members, and plain JOB while a host uses that. Those of the highest standing give it its state. */
-enum standing { STANDING_ASIDE /* drained or skipped */, STANDING_PAUSED, STANDING_COUNTED };
+/* The parts of a rolling job are its members, and plain JOB while a host uses that. The job has the worst state among the parts of
+ * the highest precedence, so hosts that are paused or left out decide only if there are no others. */
+enum precedence { PRECEDENCE_LEFT_OUT /* drained or skipped */, PRECEDENCE_PAUSED, PRECEDENCE_COUNTED };
 
 struct part_tally {
-    unsigned marks; /* of all parts; 0: there is none */
-    enum standing standing;
-    enum job_state state;
+    unsigned flags;             /* PART_* of all parts; 0: there is none */
+    enum precedence precedence; /* the highest */
+    enum job_state state;       /* the worst of that precedence */
 };
 
-struct part_rank {
-    int64_t keys[6];
+/* How far a problem is the host's own, and not the result of another's. The host that needs repair is shown first. */
+enum blame {
+    BLAME_OTHERS,  /* a halt, an earlier stage or an admin kept it from starting */
+    BLAME_NO_TURN, /* the window closed before its turn */
+    BLAME_MISSED,  /* for any other reason */
+    BLAME_FAILED,
+};
+#define BLAMES (BLAME_FAILED + 1u)
+
+/* Decides which part's problem a rolling job shows: see rank_is_higher. */
+struct problem_rank {
+    unsigned severity;
+    bool has_halt;
+    bool is_down;
+    int64_t planned_s;
+    enum blame blame;
+    int64_t problem_wall_ms;
 };
 
 /* The last problem of the part with the highest rank so far, with a copy of its texts. */
 struct part_problem {
-    struct part_rank rank;
+    struct problem_rank rank;
     struct job_history history;
     uint8_t holder[LIMIT_NAME_BYTES];
     uint8_t message[LIMIT_REASON_BYTES];
@@ -258,7 +274,7 @@ struct job_summary {
     struct overdue_hosts overdue;
     struct overdue_hosts overdue_skipping;
     /* Of all parts. */
-    uint64_t n_problems[STANDING_COUNTED + 1];
+    uint64_t n_problems[PRECEDENCE_COUNTED + 1];
     struct job_causes causes;
     uint64_t success_ms;
     int64_t success_wall_ms;

@@ -11,11 +11,6 @@
 #include "core/store/draft.h"
 #include "core/store/fleet.h"
 
-static bool state_is_problem(enum job_state state)
-{
-    return (JOB_STATE_BIT(state) & JOB_STATES_PROBLEM) != 0;
-}
-
 /* Stored hashes are made of these names, so they must not change. The end of a halt leaves its cause the same. */
 static const char *cause_name(const struct job_status *status)
 {
@@ -147,10 +142,10 @@ static bool problem_is_cause(const struct derivation *derivation, enum firing_re
     if (is_absent) {
         return firing_reason_is_failure(reason) && reason != FIRING_REASON_HOLDER_LOST;
     }
-    return !derivation->is_part || reason_blame(reason) > 0;
+    return !derivation->is_part || reason_blame(reason) != BLAME_OTHERS;
 }
 
-/* `own` is from job_derive_own_state, and `state` is that of the job. */
+/* `own` is from job_derive_own_state, and `state` is that of the job. Unless the schedule `counts`, only its absent hosts are causes. */
 static void causes_add_schedule(struct job_causes *causes, struct derivation *derivation, const struct job_status *own,
                                 enum job_state state, bool counts)
 {
@@ -196,20 +191,21 @@ void summary_add_causes(struct job_summary *summary, struct derivation *derivati
     const struct lock_table *table = derivation->table;
     const struct schedule_image *image = &table->draft.image;
     struct job_status own;
-    unsigned marks = part_derive(derivation, &own);
-    if (!schedule_has_job(image) && (summary->tally.marks & PART_PLANNED) == 0 && own.is_policy_overdue) {
+    unsigned flags = part_derive(derivation, &own);
+    if (!schedule_has_job(image) && (summary->tally.flags & PART_PLANNED) == 0 && own.is_policy_overdue) {
         causes_add(&summary->causes, "overdue", slice_of(NULL), summary->success_ms);
     }
-    if (marks == 0) {
+    if (flags == 0) {
         return;
     }
-    const struct part part = {image->id, part_host(table), own.state, marks};
+    const struct part part = {image->id, part_host(table), own.state, flags};
     struct part_tally alone = {0};
-    enum standing standing = tally_add(&alone, table, &part);
+    enum precedence precedence = tally_add(&alone, table, &part);
     enum job_state state = tally_state(&summary->tally);
-    bool gives_state = standing == summary->tally.standing && state != JOB_PAUSED && state != JOB_NO_HOST;
-    causes_add_schedule(&summary->causes, derivation, &own, state, standing == STANDING_COUNTED || gives_state);
-    if (marks_are_overdue(alone.marks | (summary->tally.marks & PART_ON_TIME))) {
+    bool gives_state = precedence == summary->tally.precedence && state != JOB_PAUSED && state != JOB_NO_HOST;
+    causes_add_schedule(&summary->causes, derivation, &own, state, precedence == PRECEDENCE_COUNTED || gives_state);
+    /* As for the whole job: a host that skips is not overdue while another is on time. */
+    if (flags_are_overdue(alone.flags | (summary->tally.flags & PART_ON_TIME))) {
         causes_add(&summary->causes, "overdue", part.host, image->has_success ? image->last_success_ms : 0);
     }
 }
@@ -254,7 +250,8 @@ const struct action_image *job_find_ack(const struct derivation *derivation, con
     const struct action_image *ack = &stored->image;
     struct job_causes causes;
     status_job_causes(derivation->table, summary, derivation->now, status, &causes);
-    bool holds = !causes.has_more && !causes.has_new_failure && (ack->ttl_ms != 0 || causes.success_ms <= ack->at_ms);
+    bool is_ended_by_success = ack->ttl_ms == 0 && causes.success_ms > ack->at_ms;
+    bool holds = !causes.has_more && !causes.has_new_failure && !is_ended_by_success;
     for (size_t i = 0; holds && i < causes.n; i++) {
         holds = hashes_contain(ack->causes, causes.hashes[i]);
     }

@@ -27,6 +27,11 @@ static inline bool derivation_has_reached(struct derivation *derivation, uint64_
 /* Whether the time for an agent or a notifier to return is over. An outage of the service extends it. */
 bool return_is_overdue(struct derivation *derivation, int64_t due_wall_ms);
 
+static inline bool state_is_problem(enum job_state state)
+{
+    return (JOB_STATE_BIT(state) & JOB_STATES_PROBLEM) != 0;
+}
+
 /* It is or was a member. */
 static inline bool schedule_has_job(const struct schedule_image *image)
 {
@@ -67,9 +72,7 @@ const struct run_image *job_started_run(const struct schedule_image *image, cons
 /* ---- history.c ---- */
 
 bool reason_is_excused(enum firing_reason reason, bool is_member); /* such a miss is no problem */
-/* How far a problem is the host's own, and not the result of another's. Below BLAMES. */
-#define BLAMES 4u
-unsigned reason_blame(enum firing_reason reason);
+enum blame reason_blame(enum firing_reason reason);
 size_t job_recent_firings(struct schedule_draft *draft, size_t most, struct job_firing *firings);
 struct job_history job_derive_history(struct derivation *derivation);
 /* If the job has a problem, visits its failures since the last success, some of them twice. `run` is NULL if it is no longer kept. */
@@ -149,16 +152,17 @@ static inline void member_walk_rewind(struct member_walk *walk)
 
 /* ---- rolling_state.c ---- */
 
+/* What a part contributes to its job beside its state. The cache keeps these flags in one byte. */
 #define PART_HOSTED           1u
-#define PART_HOSTLESS         2u
-#define PART_SKIPPED          4u
+#define PART_HOSTLESS         2u  /* by the rule of the state no_host */
+#define PART_SKIPPED          4u  /* its host skipped the last firing */
 #define PART_PLANNED          8u  /* it has a timetable */
 #define PART_BLOCKS           16u /* it has a halt or is down, which nothing hides */
 #define PART_OVERDUE          32u /* by its timetable's expected_every_ms, like the next two */
 #define PART_OVERDUE_SKIPPING 64u /* that counts only if no part is on time */
 #define PART_ON_TIME          128u
 #define PART_ANY_OVERDUE      (PART_OVERDUE | PART_OVERDUE_SKIPPING)
-/* job_derive_own_state, which returns the marks. 0: it is no part. */
+/* job_derive_own_state, which returns the flags. 0: it is no part. */
 unsigned part_derive(struct derivation *derivation, struct job_status *status);
 struct slice part_host(const struct lock_table *table); /* of plain JOB, the first one */
 
@@ -166,19 +170,26 @@ struct part {
     struct slice id;
     struct slice host;
     enum job_state state;
-    unsigned marks;
+    unsigned flags;
 };
-enum standing tally_add(struct part_tally *tally, const struct lock_table *table, const struct part *part);
+
+/* Orders parts by precedence, and then by how bad their state is. Above 0. */
+static inline unsigned part_severity(enum precedence precedence, enum job_state state)
+{
+    return precedence * JOB_STATES + (JOB_STATES - state);
+}
+
+enum precedence tally_add(struct part_tally *tally, const struct lock_table *table, const struct part *part);
 /* After all parts, with plain JOB in the draft. True: the job is overdue and has no other problem; `status` has cause and time. */
 bool tally_add_policy(struct part_tally *tally, struct derivation *derivation, struct job_status *status);
 enum job_state tally_state(const struct part_tally *tally); /* as if no freeze covered the whole job */
 
 /* ---- overdue.c ---- */
 
-/* Returns one of the three marks, also for a job that is not rolling, or 0. Fills `overdue` if it is. */
+/* Returns PART_OVERDUE, PART_OVERDUE_SKIPPING, PART_ON_TIME or 0, also for a job that is not rolling. The first two fill `overdue`. */
 unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue);
-bool marks_are_overdue(unsigned marks); /* of a schedule, or of all undrained parts of a job */
-enum job_state state_if_overdue(enum job_state state, unsigned marks);
+bool flags_are_overdue(unsigned flags); /* of a schedule, or of all undrained parts of a job */
+enum job_state state_if_overdue(enum job_state state, unsigned flags);
 
 /* ---- acknowledgement.c ---- */
 

@@ -68,10 +68,12 @@ static struct job_history history_of_runs(const struct schedule_image *image)
     }
     const struct run_image *problem = last[VERDICT_PROBLEM];
     bool is_failing = problem != NULL && run_ended_after(problem, last[VERDICT_SUCCESS]);
+    /* The state began with the first run of the current verdict after the last one of the opposite. */
+    enum verdict current = is_failing ? VERDICT_PROBLEM : VERDICT_SUCCESS;
+    const struct run_image *opposite = is_failing ? last[VERDICT_SUCCESS] : problem;
     const struct run_image *first = NULL;
     for (const struct run_image *run = image->runs; run < end; run++) {
-        if (run_verdict(run) == (is_failing ? VERDICT_PROBLEM : VERDICT_SUCCESS) &&
-            run_ended_after(run, is_failing ? last[VERDICT_SUCCESS] : problem)) {
+        if (run_verdict(run) == current && run_ended_after(run, opposite)) {
             history.n_problems += is_failing ? 1 : 0;
             first = first == NULL || run_ended_after(first, run) ? run : first;
         }
@@ -167,11 +169,11 @@ static bool stage_command_fails(const struct schedule_draft *draft, const struct
 /* ---- the ledger ---- */
 
 /* What one record means for its job. */
-struct finding {
+struct judged_firing {
     enum verdict verdict;
-    int64_t
-        first_wall_ms; /* when the job got this verdict; the same while the record is open, closed, or part of a range */
-    int64_t wall_ms;   /* when the record got it */
+    /* When the job got this verdict. It is the same while the record is open, closed, or part of a range. */
+    int64_t first_wall_ms;
+    int64_t wall_ms; /* when the record got it */
     struct firing_view view;
     bool is_open;
     bool is_awaited;
@@ -183,14 +185,18 @@ bool reason_is_excused(enum firing_reason reason, bool is_member)
            (is_member && reason == FIRING_REASON_DRAINED);
 }
 
-unsigned reason_blame(enum firing_reason reason)
+enum blame reason_blame(enum firing_reason reason)
 {
     if (reason == FIRING_REASON_HALTED || reason == FIRING_REASON_CANCELLED || reason == FIRING_REASON_STAGE) {
-        return 0;
+        return BLAME_OTHERS;
     }
-    return firing_reason_is_failure(reason) ? 3 : reason == FIRING_REASON_GROUP_FULL ? 1 : 2;
+    if (firing_reason_is_failure(reason)) {
+        return BLAME_FAILED;
+    }
+    return reason == FIRING_REASON_GROUP_FULL ? BLAME_NO_TURN : BLAME_MISSED;
 }
 
+/* A record does not store when it was closed: with its last attempt if no other could follow, or else when its window ended. */
 static int64_t closed_wall_ms(const struct lock_table *table, const struct firing_image *record)
 {
     bool ended_last = record->attempts >= job_max_attempts(table) || record->ended_wall_ms >= record->window_end_ms;
@@ -202,42 +208,49 @@ static int64_t closed_wall_ms(const struct lock_table *table, const struct firin
     return was_closed_early ? record->planned_s * 1000 : record->window_end_ms + FIRING_GRACE_MS;
 }
 
-/* A firing that was a problem stays one while it runs. */
-static struct finding finding_of(struct derivation *derivation, const struct firing_image *record, bool is_superseded)
+/* A start has failed, or nobody has asked yet, and the agents may report that they cannot start the job. */
+static bool firing_may_be_unstartable(const struct firing_image *record)
 {
-    struct finding finding = {.view.record = *record, .is_open = !firing_is_closed(record)};
+    return record->reason == FIRING_REASON_COULD_NOT_START ||
+           (record->reason == FIRING_REASON_NOBODY_ASKED && firing_is_waiting(record));
+}
+
+/* A firing that was a problem stays one while it runs. An open one that `is_superseded` by a newer success is none. */
+static struct judged_firing firing_judge(struct derivation *derivation, const struct firing_image *record,
+                                         bool is_superseded)
+{
+    struct judged_firing judged = {.view.record = *record, .is_open = !firing_is_closed(record)};
     if (record->is_ahead || reason_is_excused(record->reason, schedule_has_job(&derivation->table->draft.image))) {
-        return finding;
+        return judged;
     }
     if (record->state == FIRING_SUCCEEDED) {
-        finding.verdict = VERDICT_SUCCESS;
-        finding.first_wall_ms = finding.wall_ms = record->ended_wall_ms;
-        return finding;
+        judged.verdict = VERDICT_SUCCESS;
+        judged.first_wall_ms = judged.wall_ms = record->ended_wall_ms;
+        return judged;
     }
     if (firing_is_closed(record) || record->was_missed) {
-        finding.wall_ms = closed_wall_ms(derivation->table, record);
-        finding.view.record.state = record->state == FIRING_FAILED ? FIRING_FAILED : FIRING_MISSED;
-    } else if (!is_superseded && (record->reason == FIRING_REASON_COULD_NOT_START ||
-                                  (record->reason == FIRING_REASON_NOBODY_ASKED && firing_is_waiting(record)))) {
-        finding.wall_ms = unstartable_wall_ms(derivation, record, &finding.view);
-        finding.view.record.state = FIRING_OPEN;
-        finding.view.record.reason = FIRING_REASON_COULD_NOT_START;
-        finding.is_awaited = finding.wall_ms != 0 && firing_start_is_retried(derivation, record);
+        judged.wall_ms = closed_wall_ms(derivation->table, record);
+        judged.view.record.state = record->state == FIRING_FAILED ? FIRING_FAILED : FIRING_MISSED;
+    } else if (!is_superseded && firing_may_be_unstartable(record)) {
+        judged.wall_ms = unstartable_wall_ms(derivation, record, &judged.view);
+        judged.view.record.state = FIRING_OPEN;
+        judged.view.record.reason = FIRING_REASON_COULD_NOT_START;
+        judged.is_awaited = judged.wall_ms != 0 && firing_start_is_retried(derivation, record);
     } else if (!is_superseded && stage_command_fails(&derivation->table->draft, record) &&
                firing_lost_wall_ms(derivation, record) == 0) {
-        finding.wall_ms = record->planned_s * 1000;
-        finding.view = firing_view_of(&derivation->table->draft, record);
+        judged.wall_ms = record->planned_s * 1000;
+        judged.view = firing_view_of(&derivation->table->draft, record);
     }
-    if (finding.wall_ms == 0 && !is_superseded) {
-        finding.wall_ms = firing_lost_wall_ms(derivation, record);
-        finding.view = (struct firing_view){.record = *record};
-        finding.view.record.state = record->attempts > 0 ? FIRING_FAILED : FIRING_MISSED;
+    if (judged.wall_ms == 0 && !is_superseded) {
+        judged.wall_ms = firing_lost_wall_ms(derivation, record);
+        judged.view = (struct firing_view){.record = *record};
+        judged.view.record.state = record->attempts > 0 ? FIRING_FAILED : FIRING_MISSED;
     }
-    finding.verdict = finding.wall_ms != 0 ? VERDICT_PROBLEM : VERDICT_NONE;
-    finding.first_wall_ms = finding.view.record.reason == FIRING_REASON_COULD_NOT_START
-                                ? record->first_s * 1000
-                                : finding.wall_ms - (record->planned_s - record->first_s) * 1000;
-    return finding;
+    judged.verdict = judged.wall_ms != 0 ? VERDICT_PROBLEM : VERDICT_NONE;
+    judged.first_wall_ms = judged.view.record.reason == FIRING_REASON_COULD_NOT_START
+                               ? record->first_s * 1000
+                               : judged.wall_ms - (record->planned_s - record->first_s) * 1000;
+    return judged;
 }
 
 /* The ledger keeps no run for a firing that could not start. */
@@ -269,14 +282,14 @@ static bool ledger_has_open_rerun(const struct schedule_draft *draft, size_t pos
 }
 
 static void history_set_problem(struct job_history *history, const struct derivation *derivation,
-                                const struct finding *finding, size_t position)
+                                const struct judged_firing *judged, size_t position)
 {
     const struct schedule_draft *draft = &derivation->table->draft;
-    const struct firing_image *record = &finding->view.record;
-    history->problem_wall_ms = finding->wall_ms;
-    history->problem.is_open = finding->is_open || ledger_has_open_rerun(draft, position);
-    history->problem.is_awaited = finding->is_awaited;
-    history->problem.view = record->state == FIRING_OPEN ? finding->view : firing_view_of(draft, record);
+    const struct firing_image *record = &judged->view.record;
+    history->problem_wall_ms = judged->wall_ms;
+    history->problem.is_open = judged->is_open || ledger_has_open_rerun(draft, position);
+    history->problem.is_awaited = judged->is_awaited;
+    history->problem.view = record->state == FIRING_OPEN ? judged->view : firing_view_of(draft, record);
     if (!derivation->is_brief && record->state == FIRING_MISSED && record->reason == FIRING_REASON_COULD_NOT_START) {
         show_failed_start(&draft->image, &history->problem.view);
     }
@@ -303,6 +316,14 @@ static void history_add_success(struct job_history *history, const struct firing
     history->has_finished = true;
 }
 
+/* Whether the problem found so far is the rerun of a firing that is older than `record`, or than its original. */
+static bool is_hidden_by_rerun(const struct job_history *history, const struct firing_image *record)
+{
+    int64_t rerun_of_s = history->problem.view.record.rerun_of_s;
+    int64_t original_s = record->rerun_of_s != 0 ? record->rerun_of_s : record->planned_s;
+    return !history->has_finished && rerun_of_s != 0 && original_s > rerun_of_s;
+}
+
 /* Reads back to the first record that has another verdict than the newest. A rerun counts at the place of its original, so
  * its success makes up for nothing later, and its failure hides no later one. */
 static struct job_history history_of_ledger(struct derivation *derivation)
@@ -311,33 +332,35 @@ static struct job_history history_of_ledger(struct derivation *derivation)
     struct job_history history = {0};
     struct firing_image rerun = {0}; /* the successful one with the latest original, until that place */
     for (size_t i = 0; !(history.has_finished && history.problem_wall_ms != 0); i++) {
+        /* A scan does not unpack the older records if they hold no problem. */
         bool is_enough =
             derivation->is_brief && history.has_finished && i >= draft->image.n_firings && draft->cold.n_problems == 0;
         if (is_enough || !ledger_reach(draft, i)) {
             break;
         }
         const struct firing_image *record = &draft->firings[i];
-        if (rerun.rerun_of_s != 0 && record->rerun_of_s == 0 && record->planned_s <= rerun.rerun_of_s) {
+        bool has_reached_original =
+            rerun.rerun_of_s != 0 && record->rerun_of_s == 0 && record->planned_s <= rerun.rerun_of_s;
+        if (has_reached_original) {
             history_add_success(&history, &rerun);
             rerun.rerun_of_s = 0;
         }
-        const struct finding finding = finding_of(derivation, record, history.has_finished);
-        if (record->rerun_of_s != 0 && record->rerun_of_s <= rerun.rerun_of_s) {
+        const struct judged_firing judged = firing_judge(derivation, record, history.has_finished);
+        bool is_outdated_rerun = record->rerun_of_s != 0 && record->rerun_of_s <= rerun.rerun_of_s;
+        if (is_outdated_rerun) {
             continue;
         }
-        if (finding.verdict == VERDICT_SUCCESS && record->rerun_of_s != 0) {
+        if (judged.verdict == VERDICT_SUCCESS && record->rerun_of_s != 0) {
             rerun = *record;
-        } else if (finding.verdict == VERDICT_SUCCESS) {
+        } else if (judged.verdict == VERDICT_SUCCESS) {
             history_add_success(&history, record);
-        } else if (finding.verdict == VERDICT_PROBLEM) {
-            int64_t shown_s = history.has_finished ? 0 : history.problem.view.record.rerun_of_s;
-            int64_t original_s = record->rerun_of_s != 0 ? record->rerun_of_s : record->planned_s;
-            if (history.problem_wall_ms == 0 || (shown_s != 0 && original_s > shown_s)) {
-                history_set_problem(&history, derivation, &finding, i);
+        } else if (judged.verdict == VERDICT_PROBLEM) {
+            if (history.problem_wall_ms == 0 || is_hidden_by_rerun(&history, record)) {
+                history_set_problem(&history, derivation, &judged, i);
             }
             if (!history.has_finished) {
-                history.n_problems += finding.view.record.count;
-                history.since_wall_ms = finding.first_wall_ms;
+                history.n_problems += judged.view.record.count;
+                history.since_wall_ms = judged.first_wall_ms;
             }
         }
     }

@@ -120,7 +120,7 @@ static bool describe_rolling(struct derivation *derivation, const struct job_sum
     status->n_conflicts = summary->n_conflicts;
     status->notes = summary->notes;
     status->overdue =
-        marks_are_overdue(summary->tally.marks) ? overdue_hosts_of(summary)->longest : (struct overdue){0};
+        flags_are_overdue(summary->tally.flags) ? overdue_hosts_of(summary)->longest : (struct overdue){0};
     return true;
 }
 
@@ -148,10 +148,12 @@ static void describe_halt(const struct lock_table *table, const struct permit *p
         return;
     }
     const struct halt_image *stored = &halt.entry->rolling.halt;
-    status->halt =
-        (struct halt_status){halt.host,      halt.entry->job,       stored->group,
-                             stored->reason, stored->since_wall_ms, agent_state_of(table, halt.entry->id, halt.host),
-                             false};
+    status->halt = (struct halt_status){.host = halt.host,
+                                        .job = halt.entry->job,
+                                        .group = stored->group,
+                                        .reason = stored->reason,
+                                        .since_wall_ms = stored->since_wall_ms,
+                                        .agent = agent_state_of(table, halt.entry->id, halt.host)};
     if (halt.obstacle == OBSTACLE_HOST_DOWN) {
         status->halt.group = halt.entry->rolling.constraints.group;
         status->halt.reason = FIRING_REASON_NONE;
@@ -166,7 +168,7 @@ static void describe_halt(const struct lock_table *table, const struct permit *p
     }
 }
 
-/* Adds what decides the way out. */
+/* Adds the facts that decide which command is advised. */
 static void describe_cause(struct lock_table *table, const struct job_summary *summary, struct job_status *status)
 {
     struct job_cause *cause = &status->cause;
@@ -225,7 +227,8 @@ static void describe_overdue(const struct lock_table *table, const struct job_su
 }
 
 /* Why the host of the cause cannot start the job, or its member of a rolling one. */
-static struct slice find_obstacle(const struct lock_table *table, const struct job_status *status, bool is_rolling)
+static struct slice find_cannot_start_message(const struct lock_table *table, const struct job_status *status,
+                                              bool is_rolling)
 {
     const struct slice host = status->cause.holder;
     uint8_t member[2 * LIMIT_NAME_BYTES + 1];
@@ -276,9 +279,9 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
         status->cause.kind = slice_is_present(status->cause.holder) ? CAUSE_CANNOT_START : CAUSE_NONE;
     }
     if (status->cause.kind == CAUSE_CANNOT_START) {
-        status->cause.message = find_obstacle(table, status, summary->is_rolling);
+        status->cause.message = find_cannot_start_message(table, status, summary->is_rolling);
     }
-    if (status->overdue.since_wall_ms != 0 && state_if_overdue(status->state, PART_OVERDUE) != status->state) {
+    if (status->overdue.since_wall_ms != 0 && !state_is_problem(status->state)) {
         describe_overdue(table, summary, status);
     }
     status->absent_host = status->state == JOB_NO_HOST ? find_absent_host(table, summary) : (struct job_host){0};

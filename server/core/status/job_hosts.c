@@ -42,14 +42,19 @@ static struct job_host job_host_of(const struct lock_table *table, const struct 
 
 const struct agent_image *agent_deciding(const struct agent_image *a, const struct agent_image *b)
 {
-    if (a == NULL || (a->state == AGENT_UP) != (b->state == AGENT_UP)) {
-        return a == NULL || b->state == AGENT_UP ? b : a;
+    if (a == NULL) {
+        return b;
+    }
+    if ((a->state == AGENT_UP) != (b->state == AGENT_UP)) {
+        return b->state == AGENT_UP ? b : a;
     }
     if (a->state == AGENT_UP) {
         return b->since_wall_ms < a->since_wall_ms ? b : a;
     }
-    bool is_later = b->since_wall_ms == a->since_wall_ms ? b->state == AGENT_DOWN : b->since_wall_ms > a->since_wall_ms;
-    return is_later ? b : a;
+    if (a->since_wall_ms == b->since_wall_ms) { /* a clean stop must not hide an agent that is down */
+        return b->state == AGENT_DOWN ? b : a;
+    }
+    return b->since_wall_ms > a->since_wall_ms ? b : a;
 }
 
 const struct agent_image *job_deciding_agent(const struct lock_table *table, struct slice host, struct slice id)

@@ -23,14 +23,21 @@ static bool hosts_persist(const struct schedule_image *image, const struct firin
     }
 }
 
-/* 0: until the window ends. */
-static int64_t last_request_wall_ms(const struct schedule_image *image, const struct firing_image *record)
+/* For how long hosts ask for the firing; 0: until the window ends. */
+static uint64_t request_within_ms(const struct schedule_image *image, const struct firing_image *record)
 {
     const struct job_info *info = &image->timetable.info;
     bool is_unasked = record->reason == FIRING_REASON_NOBODY_ASKED || record->reason == FIRING_REASON_SERVICE_DOWN;
-    uint64_t within_ms = is_unasked                     ? (record->trigger == 0 ? info->first_request_within_ms : 0)
-                         : hosts_persist(image, record) ? 0
-                                                        : info->last_request_within_ms;
+    if (is_unasked) {
+        return record->trigger == 0 ? info->first_request_within_ms : 0;
+    }
+    return hosts_persist(image, record) ? 0 : info->last_request_within_ms;
+}
+
+/* 0: until the window ends. */
+static int64_t last_request_wall_ms(const struct schedule_image *image, const struct firing_image *record)
+{
+    uint64_t within_ms = request_within_ms(image, record);
     if (within_ms == 0) {
         return 0;
     }
@@ -48,7 +55,7 @@ int64_t firing_lost_wall_ms(struct derivation *derivation, const struct firing_i
         return 0;
     }
     int64_t last_wall_ms = record->window_end_ms;
-    if (image->timetable.definition.window_ms != 0) {
+    if (image->timetable.definition.window_ms != 0) { /* a run must fit into an explicit window */
         last_wall_ms -= (int64_t)image->timetable.info.estimate_ms;
     }
     int64_t request_wall_ms = last_request_wall_ms(image, record);

@@ -16,8 +16,8 @@ struct report {
     struct slice error;
 };
 
-/* Takes a number of up to 15 digits and the blank after it. -1: there is none. */
-static int64_t take_number(struct slice *rest)
+/* Consumes a number of up to 15 digits and the blank after it. -1: there is none. */
+static int64_t parse_number(struct slice *rest)
 {
     int64_t number = 0;
     size_t len = 0;
@@ -43,9 +43,9 @@ static bool report_parse(struct slice state, struct report *report)
         return false;
     }
     report->error = (struct slice){.base = state.base + state.len - len + mark.len, .len = len - mark.len};
-    int64_t version = take_number(&report->error);
-    report->wall_ms = take_number(&report->error);
-    report->undelivered_ms = take_number(&report->error);
+    int64_t version = parse_number(&report->error);
+    report->wall_ms = parse_number(&report->error);
+    report->undelivered_ms = parse_number(&report->error);
     return version >= RULES_VERSION_NOTIFIER_WORK && report->undelivered_ms >= 0;
 }
 
@@ -64,8 +64,9 @@ static bool notifier_find_fault(struct derivation *derivation, struct notifier_f
             return false;
         }
     }
-    fault->is_silent = return_is_overdue(derivation, report.wall_ms + STATUS_NO_REPORT_MS) ||
-                       report.wall_ms > derivation->now.wall_ms + STATUS_NO_REPORT_MS;
+    /* A report from a clock that was far ahead would otherwise hide a dead notifier until that time. */
+    bool is_from_future = report.wall_ms > derivation->now.wall_ms + STATUS_NO_REPORT_MS;
+    fault->is_silent = return_is_overdue(derivation, report.wall_ms + STATUS_NO_REPORT_MS) || is_from_future;
     fault->since_wall_ms = report.wall_ms - (fault->is_silent ? 0 : report.undelivered_ms);
     if (fault->since_wall_ms < 0 || fault->since_wall_ms > derivation->now.wall_ms) {
         fault->since_wall_ms = 0;

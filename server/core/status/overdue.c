@@ -60,12 +60,14 @@ unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue)
     return schedule_has_job(image) && member_is_skipping(draft) ? PART_OVERDUE_SKIPPING : PART_OVERDUE;
 }
 
-bool marks_are_overdue(unsigned marks)
+/* A host may skip for good, as a replica skips the job of its primary, as long as some other host succeeds. */
+bool flags_are_overdue(unsigned flags)
 {
-    return (marks & PART_OVERDUE) != 0 || (marks & (PART_OVERDUE_SKIPPING | PART_ON_TIME)) == PART_OVERDUE_SKIPPING;
+    bool skips_uncovered = (flags & PART_OVERDUE_SKIPPING) != 0 && (flags & PART_ON_TIME) == 0;
+    return (flags & PART_OVERDUE) != 0 || skips_uncovered;
 }
 
-enum job_state state_if_overdue(enum job_state state, unsigned marks)
+enum job_state state_if_overdue(enum job_state state, unsigned flags)
 {
-    return marks_are_overdue(marks) && (JOB_STATE_BIT(state) & JOB_STATES_PROBLEM) == 0 ? JOB_FAILING : state;
+    return flags_are_overdue(flags) && !state_is_problem(state) ? JOB_FAILING : state;
 }

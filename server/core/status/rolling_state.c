@@ -74,50 +74,57 @@ unsigned part_derive(struct derivation *derivation, struct job_status *status)
         derivation->until_ms = 0; /* the estimate may be that of plain JOB's policy, which the cache does not follow */
     }
     bool is_blocking = image->rolling.halt.token != 0 || status->cause.kind == CAUSE_MEMBER_DOWN;
-    unsigned marks = is_blocking ? PART_BLOCKS : 0;
+    unsigned flags = is_blocking ? PART_BLOCKS : 0;
     bool has_skipped = part_has_skipped(&derivation->table->draft);
     if (part_has_host(derivation->table, has_skipped)) {
-        marks |= is_hostless ? PART_HOSTLESS : PART_HOSTED;
-        marks |= image->has_timetable ? PART_PLANNED : 0;
-        marks |= has_skipped ? PART_SKIPPED : 0;
-        marks |= overdue_derive(derivation, &status->overdue);
+        flags |= is_hostless ? PART_HOSTLESS : PART_HOSTED;
+        flags |= image->has_timetable ? PART_PLANNED : 0;
+        flags |= has_skipped ? PART_SKIPPED : 0;
+        flags |= overdue_derive(derivation, &status->overdue);
     }
-    return marks;
+    return flags;
 }
 
 /* ---- the job ---- */
 
-enum standing tally_add(struct part_tally *tally, const struct lock_table *table, const struct part *part)
+/* A host that holds the others back counts even if it is paused or drained. */
+static enum precedence part_precedence(const struct lock_table *table, const struct part *part)
 {
-    enum standing standing = STANDING_COUNTED;
-    if ((part->marks & PART_BLOCKS) == 0) {
-        if (table->freezes.by_scope.count > 0 && freezes_find_over(table, part->id) != NULL) {
-            standing = STANDING_PAUSED;
-        } else if ((part->marks & PART_SKIPPED) != 0 || drains_find(table, part->host) != NULL) {
-            standing = STANDING_ASIDE;
-        }
+    if ((part->flags & PART_BLOCKS) != 0) {
+        return PRECEDENCE_COUNTED;
     }
-    enum job_state state = standing == STANDING_PAUSED ? JOB_PAUSED : part->state;
-    if (tally->marks == 0 || standing > tally->standing || (standing == tally->standing && state < tally->state)) {
-        tally->standing = standing;
+    if (table->freezes.by_scope.count > 0 && freezes_find_over(table, part->id) != NULL) {
+        return PRECEDENCE_PAUSED;
+    }
+    bool is_left_out = (part->flags & PART_SKIPPED) != 0 || drains_find(table, part->host) != NULL;
+    return is_left_out ? PRECEDENCE_LEFT_OUT : PRECEDENCE_COUNTED;
+}
+
+enum precedence tally_add(struct part_tally *tally, const struct lock_table *table, const struct part *part)
+{
+    enum precedence precedence = part_precedence(table, part);
+    enum job_state state = precedence == PRECEDENCE_PAUSED ? JOB_PAUSED : part->state;
+    bool is_first = tally->flags == 0;
+    if (is_first || part_severity(precedence, state) > part_severity(tally->precedence, tally->state)) {
+        tally->precedence = precedence;
         tally->state = state;
     }
-    bool is_excused = (part->marks & PART_ANY_OVERDUE) != 0 && drains_find(table, part->host) != NULL;
-    tally->marks |= is_excused ? part->marks & ~PART_ANY_OVERDUE : part->marks;
-    return standing;
+    bool is_excused = (part->flags & PART_ANY_OVERDUE) != 0 && drains_find(table, part->host) != NULL;
+    tally->flags |= is_excused ? part->flags & ~PART_ANY_OVERDUE : part->flags;
+    return precedence;
 }
 
 bool tally_add_policy(struct part_tally *tally, struct derivation *derivation, struct job_status *status)
 {
     status->cause = (struct job_cause){.kind = CAUSE_NONE};
-    bool is_overdue =
-        (tally->marks & PART_PLANNED) == 0 && tally->state > JOB_FAILING && job_check_overdue(derivation, status);
+    bool is_healthy = tally->state == JOB_NEW || tally->state == JOB_OK;
+    bool is_overdue = (tally->flags & PART_PLANNED) == 0 && is_healthy && job_check_overdue(derivation, status);
     tally->state = is_overdue ? JOB_FAILING : tally->state;
     return is_overdue;
 }
 
 enum job_state tally_state(const struct part_tally *tally)
 {
-    bool has_no_host = (tally->marks & (PART_HOSTED | PART_HOSTLESS)) == PART_HOSTLESS;
+    bool has_no_host = (tally->flags & PART_HOSTLESS) != 0 && (tally->flags & PART_HOSTED) == 0;
     return has_no_host && tally->state != JOB_PAUSED ? JOB_NO_HOST : tally->state;
 }

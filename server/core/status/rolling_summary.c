@@ -24,24 +24,39 @@ static void summary_add_differing(struct job_summary *summary, const struct lock
 
 /* ---- the first walk ---- */
 
-static int compare_ranks(const struct part_rank *a, const struct part_rank *b)
+/* Among parts of one severity, a host that holds the others back comes first, since their problems follow from its own. Then comes
+ * the newest round, and in it the host that is most to blame. */
+static bool rank_is_higher(const struct problem_rank *a, const struct problem_rank *b)
 {
-    for (size_t i = 0; i < sizeof a->keys / sizeof a->keys[0]; i++) {
-        if (a->keys[i] != b->keys[i]) {
-            return a->keys[i] > b->keys[i] ? 1 : -1;
-        }
+    if (a->severity != b->severity) {
+        return a->severity > b->severity;
     }
-    return 0;
+    if (a->has_halt != b->has_halt) {
+        return a->has_halt;
+    }
+    if (a->is_down != b->is_down) {
+        return a->is_down;
+    }
+    if (a->planned_s != b->planned_s) {
+        return a->planned_s > b->planned_s;
+    }
+    if (a->blame != b->blame) {
+        return a->blame > b->blame;
+    }
+    return a->problem_wall_ms > b->problem_wall_ms;
 }
 
-/* Among parts of one severity: a host that halts the others, then the newest round, and in it a culprit before its victims.
- * False: `kept` ranks no lower, and stays. */
-static bool problem_replace(struct part_problem *kept, const struct job_status *part, int64_t severity)
+/* False: `kept` ranks no lower, and stays. */
+static bool problem_replace(struct part_problem *kept, const struct job_status *part, unsigned severity)
 {
     const struct firing_image *record = &part->history.problem.view.record;
-    const struct part_rank rank = {{severity, part->cause.kind == CAUSE_HALT, part->cause.kind == CAUSE_MEMBER_DOWN,
-                                    record->planned_s, reason_blame(record->reason), part->history.problem_wall_ms}};
-    if (compare_ranks(&rank, &kept->rank) <= 0) {
+    const struct problem_rank rank = {.severity = severity,
+                                      .has_halt = part->cause.kind == CAUSE_HALT,
+                                      .is_down = part->cause.kind == CAUSE_MEMBER_DOWN,
+                                      .planned_s = record->planned_s,
+                                      .blame = reason_blame(record->reason),
+                                      .problem_wall_ms = part->history.problem_wall_ms};
+    if (!rank_is_higher(&rank, &kept->rank)) {
         return false;
     }
     struct job_firing *problem = &kept->history.problem;
@@ -54,14 +69,15 @@ static bool problem_replace(struct part_problem *kept, const struct job_status *
     return true;
 }
 
-static void summary_add_cause(struct job_summary *summary, const struct job_status *part, int64_t severity,
+static void summary_add_cause(struct job_summary *summary, const struct job_status *part, unsigned severity,
                               const struct schedule_image *image)
 {
-    if (severity > summary->worst_problem.rank.keys[0]) {
+    if (severity > summary->worst_problem.rank.severity) {
         summary->since_wall_ms = part->since_wall_ms;
-    } else if (severity == summary->worst_problem.rank.keys[0]) {
-        summary->since_wall_ms = part->state <= JOB_FAILING ? MIN(summary->since_wall_ms, part->since_wall_ms)
-                                                            : MAX(summary->since_wall_ms, part->since_wall_ms);
+    } else if (severity == summary->worst_problem.rank.severity) {
+        /* A problem begins with the first host that has it, and ends with the last one that recovers. */
+        summary->since_wall_ms = state_is_problem(part->state) ? MIN(summary->since_wall_ms, part->since_wall_ms)
+                                                               : MAX(summary->since_wall_ms, part->since_wall_ms);
     }
     if (problem_replace(&summary->worst_problem, part, severity)) {
         summary->worst_state = part->state;
@@ -70,6 +86,15 @@ static void summary_add_cause(struct job_summary *summary, const struct job_stat
         summary->worst_success_ms = image->has_success ? image->last_success_ms : 0;
         name_copy_set(&summary->worst, image->id);
     }
+}
+
+/* Hosts that hold the others back matter most, then those with a problem by their blame, and healthy ones least. */
+static unsigned part_weight(const struct job_status *status, unsigned flags)
+{
+    if ((flags & PART_BLOCKS) != 0 || status->state == JOB_STUCK) {
+        return 1 + BLAMES;
+    }
+    return state_is_problem(status->state) ? 1 + reason_blame(status->history.problem.view.record.reason) : 0;
 }
 
 /* The first parts by id are shown, but a worse one takes the place of the last among the least bad. */
@@ -129,31 +154,31 @@ static void overdue_hosts_add(struct overdue_hosts *hosts, const struct part *pa
 }
 
 static void summary_add_part(struct job_summary *summary, const struct lock_table *table,
-                             const struct job_status *status, unsigned marks)
+                             const struct job_status *status, unsigned flags)
 {
     const struct schedule_image *image = &table->draft.image;
-    const struct part part = {image->id, part_host(table), status->state, marks};
-    enum standing standing = tally_add(&summary->tally, table, &part);
-    summary_add_cause(summary, status, ((int64_t)standing + 1) * JOB_STATES - status->state, image);
-    if ((marks & PART_ANY_OVERDUE) != 0 && drains_find(table, part.host) == NULL) {
-        overdue_hosts_add((marks & PART_OVERDUE) != 0 ? &summary->overdue : &summary->overdue_skipping, &part,
+    const struct part part = {image->id, part_host(table), status->state, flags};
+    enum precedence precedence = tally_add(&summary->tally, table, &part);
+    summary_add_cause(summary, status, part_severity(precedence, status->state), image);
+    if ((flags & PART_ANY_OVERDUE) != 0 && drains_find(table, part.host) == NULL) {
+        overdue_hosts_add((flags & PART_OVERDUE) != 0 ? &summary->overdue : &summary->overdue_skipping, &part,
                           &status->overdue);
     }
     (void)problem_replace(&summary->newest_problem, status, status->history.problem_wall_ms != 0 ? 1 : 0);
-    summary->n_problems[standing] = MAX(summary->n_problems[standing], status->history.n_problems);
-    unsigned weight = status->state <= JOB_FAILING ? 1 + reason_blame(status->history.problem.view.record.reason) : 0;
-    summary_add_shown(summary, image->id,
-                      (marks & PART_BLOCKS) != 0 || status->state == JOB_STUCK ? BLAMES + 1 : weight);
+    summary->n_problems[precedence] = MAX(summary->n_problems[precedence], status->history.n_problems);
+    summary_add_shown(summary, image->id, part_weight(status, flags));
     summary->hostless_wall_ms = MAX(summary->hostless_wall_ms, status->hostless_wall_ms);
     int64_t usual_ms = job_usual_ms(image, &status->history);
     summary->usual_ms = MAX(summary->usual_ms, usual_ms);
-    if (standing == STANDING_COUNTED && summary->unable.len == 0) {
+    if (precedence == PRECEDENCE_COUNTED && summary->unable.len == 0) {
         name_copy_set(&summary->unable, job_unable_host(table, image->id));
     }
     if (!schedule_has_job(image) && summary->typical.len > 0) {
+        /* Each host that uses plain JOB disagrees with the members. */
         struct job_host hosts[STATUS_DETAILS];
         size_t n_listing = job_list_hosts(table, image->id, hosts);
-        size_t n_conflicts = marks == PART_BLOCKS ? 0 : MAX(n_listing, 1);
+        bool has_only_halt = flags == PART_BLOCKS;
+        size_t n_conflicts = has_only_halt ? 0 : MAX(n_listing, 1);
         summary->n_conflicts += n_conflicts;
         summary_add_differing(summary, table, n_conflicts);
     } else if (image->has_timetable) {
@@ -172,9 +197,9 @@ static void summary_visit_first(void *arg, struct derivation *derivation, uint32
     if (!member_walk_open(&summary->walk, derivation->table, slot)) {
         return;
     }
-    unsigned marks = part_derive(derivation, &status);
-    if (marks != 0) {
-        summary_add_part(summary, derivation->table, &status, marks);
+    unsigned flags = part_derive(derivation, &status);
+    if (flags != 0) {
+        summary_add_part(summary, derivation->table, &status, flags);
         job_find_notes(derivation, &status.history, &summary->notes);
     }
     if (draft->image.has_success) {
@@ -199,7 +224,7 @@ static void summary_begin_counting(struct job_summary *summary)
     struct job_history *history = &summary->history;
     *history = summary->worst_problem.history.n_problems > 0 ? summary->worst_problem.history
                                                              : summary->newest_problem.history;
-    history->n_problems = MAX(summary->n_problems[summary->tally.standing], summary->n_problems[STANDING_PAUSED]);
+    history->n_problems = MAX(summary->n_problems[summary->tally.precedence], summary->n_problems[PRECEDENCE_PAUSED]);
     if (!history->problem.is_run) {
         summary->problem_round.key = round_key_of(&history->problem.view.record);
     }
@@ -251,8 +276,10 @@ static void summary_visit_second(void *arg, struct derivation *derivation, uint3
         summary->notes.reference = name_copy_get(&summary->reference);
     }
     summary->n_conflicts += conflicts;
-    summary_add_differing(summary, table,
-                          conflicts || (definition != 0 && definition != summary->typical_definition) ? 1 : 0);
+    bool has_other_definition = definition != 0 && definition != summary->typical_definition;
+    if (conflicts || has_other_definition) {
+        summary_add_differing(summary, table, 1);
+    }
 }
 
 void job_summary_begin(struct job_summary *summary, const struct lock_table *table, const struct permit *permit,

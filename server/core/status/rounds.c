@@ -106,12 +106,15 @@ static struct slice find_awaited_reboot(const struct lock_table *table, struct s
     const struct schedule_image *image = &table->draft.image;
     const struct pool reboots = pool_of(POOL_REBOOTING, schedule_job(image));
     const struct pool_mark *first = pool_first(table, reboots, 1);
-    if (first == NULL || host_is_rebooting(table, host)) {
-        return first == NULL ? slice_of(NULL) : host;
+    if (first == NULL) {
+        return slice_of(NULL);
+    }
+    if (host_is_rebooting(table, host)) {
+        return host;
     }
     const struct constraints in_force = job_constraints(table, reboots.name, &image->rolling.constraints);
-    return in_force.halts || pool_count(table, reboots, 1) >= job_parallel(table, &in_force) ? first->entry->host
-                                                                                             : slice_of(NULL);
+    bool is_full = pool_count(table, reboots, 1) >= job_parallel(table, &in_force);
+    return in_force.halts || is_full ? first->entry->host : slice_of(NULL);
 }
 
 static void note_add_hold(struct round_note *note, const struct lock_table *table, const struct firing_image *record)
@@ -151,11 +154,11 @@ static struct round_note note_of(const struct lock_table *table, struct slice ho
     note.has_stage = note.stage != STAGE_LAST;
     name_copy_set(&note.host, host);
     bool is_unstarted = firing_is_waiting(record) && record->attempts == 0;
+    bool is_excused = record->state == FIRING_MISSED && reason_is_excused(record->reason, true);
     if (is_unstarted && drains_find(table, host) != NULL) {
         note.result = ROUND_SKIPPED;
         note.reason = FIRING_REASON_DRAINED;
-    } else if (is_unstarted ? !firing_is_to_come(record)
-                            : record->state == FIRING_MISSED && reason_is_excused(record->reason, true)) {
+    } else if (is_excused || (is_unstarted && !firing_is_to_come(record))) {
         note.result = ROUND_SKIPPED;
     }
     bool may_await_reboot = is_unstarted && (note_awaits_turn(&note) || note.reason == FIRING_REASON_REBOOTING);
@@ -171,14 +174,19 @@ static struct round_note note_of(const struct lock_table *table, struct slice ho
     return note;
 }
 
-/* 0: it is not notable. */
+/* Orders hosts by their result, and within a result mostly by blame. 0: it is not notable. */
 static unsigned note_rank(const struct round_note *note)
 {
-    if (note_awaits_turn(note)) {
-        return note->step == TURN_PLAIN ? 0 : ROUND_WAITING * BLAMES + (note->step == TURN_OWES_REPORT ? 1 : 0);
+    if (note->result == ROUND_SUCCEEDED || (note_awaits_turn(note) && note->step == TURN_PLAIN)) {
+        return 0;
     }
-    unsigned blame = note->step != TURN_PLAIN ? BLAMES - 1 : reason_blame(note->reason);
-    return note->result == ROUND_SUCCEEDED ? 0 : note->result * BLAMES + blame;
+    unsigned urgency = reason_blame(note->reason);
+    if (note_awaits_turn(note)) { /* a host that owes its report comes before those that wait for it */
+        urgency = note->step == TURN_OWES_REPORT ? 1 : 0;
+    } else if (note->step != TURN_PLAIN) { /* a reboot or a check explains the round best */
+        urgency = BLAMES - 1;
+    }
+    return note->result * BLAMES + urgency;
 }
 
 static void round_add_note(struct round *round, const struct round_note *note)
@@ -202,6 +210,7 @@ struct slice round_add_host(struct round *round, struct lock_table *table, struc
     if (round->key.planned_s == 0 || !round_find_turn(round, &table->draft, view)) {
         return slice_of(NULL);
     }
+    /* Plain JOB may have firings although no host uses it. */
     bool is_unused = !schedule_has_job(image) &&
                      (record->reason == FIRING_REASON_SKIPPED ||
                       (record->reason == FIRING_REASON_NOBODY_ASKED && !job_is_listed(table, image->id)));

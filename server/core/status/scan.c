@@ -48,6 +48,7 @@ static uint32_t capped(uint64_t value, uint32_t max)
     return value < max ? (uint32_t)value : max;
 }
 
+/* A hash of what the members of a job should agree on, so that a scan sees a difference without unpacking them. 0: it is no member. */
 static uint32_t member_fingerprint(const struct lock_table *table)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -59,9 +60,9 @@ static uint32_t member_fingerprint(const struct lock_table *table)
     shared.staging = STAGING_NONE;
     shared.stage = 0;
     uint64_t timetable = image->has_timetable ? timetable_definition_hash(&image->timetable.definition) : 0;
-    return (constraints_hash(&shared) ^ (uint32_t)(timetable ^ timetable >> 32) ^
-            job_definition_on(table, image->id, part_host(table)) << 1) |
-           1;
+    uint32_t definition = job_definition_on(table, image->id, part_host(table));
+    uint32_t hash = constraints_hash(&shared) ^ (uint32_t)(timetable ^ timetable >> 32) ^ definition << 1;
+    return hash | 1; /* never 0; the shift keeps the definition clear of this bit */
 }
 
 /* Returns the time of the last problem, which the entry has only in whole seconds. */
@@ -71,13 +72,13 @@ static int64_t entry_derive(struct lock_table *table, uint32_t slot, struct stat
     struct derivation derivation = {.table = table, .now = now, .is_brief = true, .until_ms = UINT64_MAX};
     struct job_status status;
     schedule_unpack(table_schedule_at(table, slot), &table->draft);
-    unsigned marks = schedule_has_job(image) ? part_derive(&derivation, &status) : 0;
-    bool is_job = marks != 0;
+    unsigned flags = schedule_has_job(image) ? part_derive(&derivation, &status) : 0;
+    bool is_job = flags != 0;
     if (!schedule_has_job(image) && job_is_rolling(table, image->id)) {
-        derivation.until_ms = 0;
+        derivation.until_ms = 0; /* plain JOB becomes a job again, without a change, when the last member goes */
     } else if (!schedule_has_job(image)) {
         is_job = job_derive_state(&derivation, &status);
-        marks = overdue_derive(&derivation, &status.overdue);
+        flags = overdue_derive(&derivation, &status.overdue);
     }
     int64_t problem_wall_ms = is_job && status.history.problem_wall_ms > 0 ? status.history.problem_wall_ms : 0;
     bool may_have_notes = is_job && job_may_have_notes(&derivation, &status.history);
@@ -88,7 +89,7 @@ static int64_t entry_derive(struct lock_table *table, uint32_t slot, struct stat
                                    .is_declared = image->has_policy || image->has_timetable,
                                    .problem_s = capped((uint64_t)problem_wall_ms / 1000, UINT32_MAX),
                                    .job_len = (uint8_t)image->rolling.constraints.job.len,
-                                   .marks = (uint8_t)marks,
+                                   .flags = (uint8_t)flags,
                                    .may_have_notes = may_have_notes,
                                    .fingerprint = member_fingerprint(table)};
     return problem_wall_ms;
@@ -124,6 +125,7 @@ static bool id_contains(struct slice id, struct slice part)
     return false;
 }
 
+/* The entry has whole seconds, so a problem within the same second is derived again. */
 static bool problem_is_later(struct lock_table *table, uint32_t slot, struct status_time now, int64_t wall_ms)
 {
     struct status_entry *entry = cache_entry(&table->status, slot);
@@ -143,7 +145,7 @@ static void scan_note_problem(struct status_scan *scan, int64_t problem_s)
 /* `match` has its id and state, and says whether the job is selected and may have notes. */
 static bool match_complete(struct status_match *match, const struct status_filter *filter)
 {
-    match->has_problem = filter->wants_problems && (JOB_STATE_BIT(match->state) & JOB_STATES_PROBLEM) != 0;
+    match->has_problem = filter->wants_problems && state_is_problem(match->state);
     match->may_have_notes = match->may_have_notes && filter->wants_notes;
     return (match->is_selected || match->has_problem || match->may_have_notes) &&
            slice_compare(match->id, filter->after_id) > 0;
@@ -162,13 +164,13 @@ static bool scan_count(struct lock_table *table, struct status_scan *scan, uint3
         return false;
     }
     bool is_paused = table->freezes.by_scope.count > 0 && freezes_find_over(table, schedule_id(schedule)) != NULL;
-    enum job_state state = state_if_overdue(is_paused ? JOB_PAUSED : (enum job_state)entry->state, entry->marks);
+    enum job_state state = state_if_overdue(is_paused ? JOB_PAUSED : (enum job_state)entry->state, entry->flags);
     const struct status_filter *filter = &scan->filter;
     scan->counts[state]++;
     scan_note_problem(scan, entry->problem_s);
     bool is_selected = (filter->states & JOB_STATE_BIT(state)) != 0 && (!filter->only_declared || entry->is_declared) &&
                        (filter->problem_wall_ms == 0 || problem_is_later(table, slot, now, filter->problem_wall_ms));
-    if (!is_selected && !entry->may_have_notes && (JOB_STATE_BIT(state) & JOB_STATES_PROBLEM) == 0) {
+    if (!is_selected && !entry->may_have_notes && !state_is_problem(state)) {
         return false;
     }
     *match = (struct status_match){.id = schedule_id(schedule),
@@ -190,9 +192,9 @@ static void rolling_add_plain(struct status_scan *scan, struct derivation *deriv
     if (!member_walk_open(&scan->rolling.walk, table, slot)) {
         return;
     }
-    unsigned marks = part_derive(derivation, &status);
-    if (marks != 0) {
-        (void)tally_add(&scan->rolling.tally, table, &(struct part){image->id, part_host(table), status.state, marks});
+    unsigned flags = part_derive(derivation, &status);
+    if (flags != 0) {
+        (void)tally_add(&scan->rolling.tally, table, &(struct part){image->id, part_host(table), status.state, flags});
         scan->rolling.has_later_problem |= status.history.problem_wall_ms > scan->filter.problem_wall_ms;
         scan->rolling.may_have_notes = true;
         scan_note_problem(scan, status.history.problem_wall_ms / 1000);
@@ -211,11 +213,11 @@ static void rolling_visit(void *arg, struct derivation *derivation, uint32_t slo
         return;
     }
     const struct status_entry *entry = entry_of(table, slot, derivation->now);
-    if (entry->job_len != job.len || entry->marks == 0) {
+    if (entry->job_len != job.len || entry->flags == 0) {
         return;
     }
     (void)tally_add(&scan->rolling.tally, table,
-                    &(struct part){id, member_host(id, job), (enum job_state)entry->state, entry->marks});
+                    &(struct part){id, member_host(id, job), (enum job_state)entry->state, entry->flags});
     scan->rolling.fingerprint = scan->rolling.fingerprint != 0 ? scan->rolling.fingerprint : entry->fingerprint;
     scan->rolling.may_have_notes |=
         entry->may_have_notes || (entry->fingerprint != 0 && entry->fingerprint != scan->rolling.fingerprint);
@@ -244,12 +246,12 @@ static bool rolling_step(struct lock_table *table, struct status_scan *scan, str
         return false;
     }
     scan->rolling.walk.job.len = 0;
-    if (scan->rolling.tally.marks == 0) {
+    if (scan->rolling.tally.flags == 0) {
         return false;
     }
     match->id = name_copy_get(&scan->last);
     match->state = freezes_find_over(table, match->id) != NULL ? JOB_PAUSED : tally_state(&scan->rolling.tally);
-    match->state = state_if_overdue(match->state, scan->rolling.tally.marks);
+    match->state = state_if_overdue(match->state, scan->rolling.tally.flags);
     scan->counts[match->state]++;
     match->is_selected = (filter->states & JOB_STATE_BIT(match->state)) != 0 &&
                          (filter->problem_wall_ms == 0 || scan->rolling.has_later_problem);

@@ -162,8 +162,9 @@ void job_visit_stuck(struct derivation *derivation, const struct job_history *hi
         overrun.expected_ms = overrun.is_estimate ? overrun.expected_ms : successes[n_successes - 1];
         uint64_t limit_ms = (overrun.is_estimate ? 2 : 3) * overrun.expected_ms + STATUS_OVERRUN_MS;
         int64_t since_wall_ms = run->acquired_wall_ms + (int64_t)limit_ms;
+        bool was_down_first = down_wall_ms != 0 && down_wall_ms <= since_wall_ms; /* which explains the overrun */
         if (derivation_has_reached(derivation, table->numbers.now_ms, grant->granted_ms + limit_ms + 1) &&
-            (down_wall_ms == 0 || since_wall_ms < down_wall_ms)) {
+            !was_down_first) {
             visit(arg, since_wall_ms, overrun);
         }
     }
@@ -233,6 +234,7 @@ static bool check_failing(struct derivation *derivation, struct job_status *stat
         cause = (struct job_cause){.kind = CAUSE_LAST_PROBLEM, .holder = history->problem.view.record.holder};
         status_add_cause(status, history->since_wall_ms, cause);
     }
+    /* That the host did not return from its reboot says more than that it is down. */
     bool is_explained = history->n_problems > 0 && history->problem.is_unreturned;
     int64_t absent_wall_ms = is_explained ? 0 : member_absence_wall_ms(derivation);
     if (absent_wall_ms != 0) {

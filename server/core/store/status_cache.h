@@ -14,7 +14,7 @@ struct __attribute__((packed)) status_entry {
     uint32_t is_declared : 1;
     uint32_t problem_s; /* Unix time of the last problem; 0: none */
     uint8_t job_len;    /* of the rolling job that the schedule names; 0: none */
-    uint8_t marks;      /* then also as a part of that */
+    uint8_t flags;      /* PART_* of status/derive.h */
     bool may_have_notes;
     uint32_t fingerprint; /* of what the members of a job should agree on; 0: it is no member that counts */
 };
