@@ -31,7 +31,7 @@ export class Attention {
         const isKnown = status !== undefined && this.facts.reasons !== null && this.facts.freezes !== null;
         const [reasons, freezes] = [this.facts.reasons ?? [], this.facts.freezes ?? []];
         const isUrgent = ({ code }) => NO_LOCKS.includes(code);
-        const isShownAbove = (entry) => isUrgent(entry) && entry.name === null; // another node's reason has that node's name
+        const isShownAbove = (entry) => isUrgent(entry) && reasons.some(({ code }) => code === entry.code);
         const all = freezes.find((freeze) => freeze.scope === "*");
         const items = [
             link !== null && ["bad", link, ...others.flatMap((node) => [" ", pageOf(node)])],
