@@ -60,9 +60,19 @@ static void member_keep_problems(struct reader *reader, const char *node)
     }
 }
 
+/* The entries from `first` on, in their order. */
+static void move_to_front(json_t *entries, size_t first)
+{
+    for (size_t i = first; i < json_array_size(entries); i++) {
+        (void)json_array_insert(entries, i - first, json_array_get(entries, i));
+        (void)json_array_remove(entries, i + 1);
+    }
+}
+
 /* Behind a load balancer, the members' own addresses may be out of reach. The endpoint then speaks for one of them. */
 void member_health_read(struct reader *reader, const json_t *page, const json_t *cluster)
 {
+    size_t n_listed = json_array_size(reader->problems);
     json_t *nearest = health_get(reader->client);
     const json_t *members = json_object_get(cluster, "nodes");
     for (size_t i = 0; i < json_array_size(members); i++) {
@@ -85,4 +95,5 @@ void member_health_read(struct reader *reader, const json_t *page, const json_t 
         json_decref(response);
     }
     json_decref(nearest);
+    move_to_front(reader->problems, n_listed); /* of two with the same key, a message has the later one */
 }

@@ -8,7 +8,7 @@ void own_health_collect(const struct health_facts *facts, enum health_audience a
 {
     own->problems = (struct problem_list){0};
     own->report = (struct frame_health){.reasons = own->reasons};
-    (void)node_add_problems(facts, &own->problems);
+    (void)node_check_health(facts, &own->problems);
     for (size_t i = 0; i < problem_list_size(&own->problems); i++) {
         const struct problem *problem = problem_list_at(&own->problems, i);
         if (audience == FOR_THIS_NODE || !problem->is_local) {
@@ -55,21 +55,33 @@ void members_add_own_health(const struct health_facts *facts, const struct lock_
     problem_list_close(&own.problems);
 }
 
+/* This node's comes first. */
 struct listed_reports {
     const struct frame_health *reports[LIMIT_MEMBERS + 1]; /* this node may not be a member yet */
     size_t n;
 };
 
-/* Several nodes may see the same fault of the cluster or of one member, each in its own words. */
+/* Nodes describe one fault of a member each with their own measurement. Without a member, other words mean another fault, such as
+ * another CA. */
+static bool report_has_reason(const struct frame_health *report, const struct frame_health_reason *reason)
+{
+    for (size_t i = 0; i < report->n_reasons; i++) {
+        const struct frame_health_reason *other = &report->reasons[i];
+        if (slice_equal(other->code, reason->code) && slice_equal(other->node, reason->node) &&
+            (slice_is_present(reason->node) || slice_equal(other->text, reason->text))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A fault of the cluster that this node does not see is one of each node that does. */
 static bool reason_is_listed(const struct listed_reports *listed, const struct frame_health_reason *reason)
 {
-    for (size_t i = 0; i < listed->n; i++) {
-        for (size_t k = 0; k < listed->reports[i]->n_reasons; k++) {
-            const struct frame_health_reason *other = &listed->reports[i]->reasons[k];
-            if (slice_equal(other->code, reason->code) && slice_equal(other->node, reason->node) &&
-                other->is_note == reason->is_note) {
-                return true;
-            }
+    size_t n_compared = slice_is_present(reason->node) ? listed->n : 1;
+    for (size_t i = 0; i < n_compared; i++) {
+        if (report_has_reason(listed->reports[i], reason)) {
+            return true;
         }
     }
     return false;

@@ -175,15 +175,17 @@ static void reasons_collect_clocks(const struct replica_status *status, struct p
                        status->members[i].name, (llabs(offset_ms) + 500) / 1000, offset_ms > 0 ? "ahead of" : "behind");
         }
         if (status->members[i].differing_zone != NULL) {
-            reason_add(list, status->members[i].name, "member_timezone",
-                       "%s has other rules for the time zone %s than this node, or one of them lacks it, so the times "
-                       "of firings depend on which node leads: install the same tzdata on all nodes.",
-                       status->members[i].name, status->members[i].differing_zone);
+            struct problem *zone = reason_add(
+                list, status->members[i].name, "member_timezone",
+                "%s has other rules for the time zone %s than this node, or one of them lacks it, so the times "
+                "of firings depend on which node leads: install the same tzdata on all nodes.",
+                status->members[i].name, status->members[i].differing_zone);
+            zone->is_local = true;
         }
     }
 }
 
-bool node_add_problems(const struct health_facts *facts, struct problem_list *list)
+bool node_check_health(const struct health_facts *facts, struct problem_list *list)
 {
     reasons_collect_blocking(facts, list);
     bool can_serve = problem_list_size(list) == 0;

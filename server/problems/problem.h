@@ -2,7 +2,9 @@
  * the notifier show whatever it holds, without knowing its codes. This module knows neither JSON nor HTTP.
  *
  * A new kind of problem or note is one call of problem_list_add or problem_list_add_note, with its text and advice, in the file of
- * its subject: job.c, host.c, node.c or cluster.c. docs/reference/status.md lists the codes. */
+ * its subject: job.c, host.c, node.c or cluster.c. Only a job needs more, because the scan of all jobs skips those that core/status
+ * has cached as fine: its problem is a cause there, and its note a case of job_may_have_notes.
+ * docs/reference/status.md lists the codes. */
 #ifndef BATON_PROBLEMS_PROBLEM_H
 #define BATON_PROBLEMS_PROBLEM_H
 
@@ -28,7 +30,7 @@ struct problem {
     uint32_t alert_after_ms; /* a notifier reports it once it has lasted so long */
     bool is_note;
     bool is_acknowledged;
-    bool is_local; /* a node's view of its own connections, which it does not tell the other members */
+    bool is_local; /* it lies between this node and another, so the other members are not told */
 
     /* For problem_list_merge. */
     bool is_absence;          /* of a host, or of one of its agents */

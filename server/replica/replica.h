@@ -170,7 +170,7 @@ struct replica_wall_time replica_wall_time(struct replica *replica);
 
 #define REPLICA_HEALTH_EVERY_MS 1000u
 
-/* Tells the members that are connected now. They forget a report unless it is repeated at least that often. */
+/* Tells the members that are connected now. Call it that often: they forget a report after five such periods. */
 void replica_send_health(struct replica *replica, const struct frame_health *report);
 
 /* ---- linearizable reads ---- */

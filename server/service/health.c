@@ -57,23 +57,24 @@ void service_health_timer_fired(void *arg)
     struct own_health own;
     own_health_collect(&facts, FOR_OTHER_NODES, &own);
     replica_send_health(service->replica, &own.report);
+    service->n_announced_problems = problem_list_size(&own.problems);
     problem_list_close(&own.problems);
     loop_timer_start(service->options.loop, service->health_timer, REPLICA_HEALTH_EVERY_MS);
 }
 
 /* 200 if this node can serve, else 503. */
-static void health_render(const struct health_facts *facts, struct api_answer *answer)
+static void health_render(const struct health_facts *facts, const struct problem_list *list, bool can_serve,
+                          struct api_answer *answer)
 {
     static const struct replica_status closed = {.role = REPLICA_STARTING};
     const struct replica_status *status = facts->status == NULL ? &closed : facts->status;
-    struct problem_list list = {0};
-    bool serving = node_add_problems(facts, &list) && status->ready;
+    bool serving = can_serve && status->ready;
     struct api_reason shown[LIMIT_HEALTH_REASONS];
     struct api_reason notes[LIMIT_HEALTH_REASONS];
     size_t n_shown = 0;
     size_t n_notes = 0;
-    for (size_t i = 0; i < problem_list_size(&list); i++) {
-        const struct problem *problem = problem_list_at(&list, i);
+    for (size_t i = 0; i < problem_list_size(list); i++) {
+        const struct problem *problem = problem_list_at(list, i);
         const struct api_reason reason = {problem->code, buffer_slice(&problem->text), problem_name(problem)};
         if (problem->is_note) {
             notes[n_notes++] = reason;
@@ -108,14 +109,19 @@ static void health_render(const struct health_facts *facts, struct api_answer *a
         .n_notes = n_notes,
     };
     api_render_health(&health, answer);
-    problem_list_close(&list);
 }
 
 static void show_health(const struct request *request, struct api_answer *answer)
 {
     struct replica_status status;
     const struct health_facts facts = service_health_facts(request->service, &status);
-    health_render(&facts, answer);
+    struct problem_list list = {0};
+    bool can_serve = node_check_health(&facts, &list);
+    health_render(&facts, &list, can_serve, answer);
+    if (problem_list_size(&list) != request->service->n_announced_problems) {
+        service_announce_health(request->service); /* this client may ask another node for the status next */
+    }
+    problem_list_close(&list);
 }
 
 void request_answer_locally(struct request *request)

@@ -297,6 +297,7 @@ void service_note_turn(struct service *service, uint64_t wall_ns)
 void service_stop(struct service *service)
 {
     service->stopping = true;
+    service_announce_health(service);
     orphan_release_stop(service);
     subscribers_end(service->subscribers);
     backup_stop(service);

@@ -64,6 +64,7 @@ struct service {
     uint64_t stall_ns; /* the last turn of the loop that was long enough for health to tell of; 0: none */
     uint64_t stall_seen_ms;
     struct timer *health_timer;
+    size_t n_announced_problems; /* that this node had at its last report */
     struct loop_pauses pauses;
     struct metrics *metrics;
     struct subscribers *subscribers;

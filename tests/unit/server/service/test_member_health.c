@@ -61,28 +61,31 @@ static void a_report_is_listed_whatever_its_codes(void **state)
     assert_true(status_has("\"member_health\":{\"listed\":[\"n1\",\"n2\"],\"missing\":[\"n3\"]}"));
 }
 
-static void what_several_nodes_see_is_listed_once(void **state)
+static void a_fault_of_one_member_is_listed_once(void **state)
 {
     (void)state;
     const struct frame_health_reason of_n2[] = {reason("member_clock", "n3", "Repeated."),
-                                                reason("no_leader", NULL, "First."),
+                                                reason("no_leader", NULL, "Cut off."),
                                                 reason("disk_low", "n2", "Disk of n2.")};
     const struct frame_health_reason of_n3[] = {reason("member_clock", "n3", "Repeated."),
-                                                reason("no_leader", NULL, "Repeated."),
+                                                reason("no_leader", NULL, "Cut off."),
                                                 reason("disk_low", "n3", "Disk of n3.")};
     const struct frame_health reports[] = {{of_n2, 3}, {of_n3, 3}};
     members[1].health = &reports[0];
     members[2].health = &reports[1];
     members[2].clock_offset_ms = 60000;
-    assert_true(status_has("n3 has a clock") && status_has("First."));
+    assert_true(status_has("n3 has a clock"));
+    assert_true(status_has("\"name\":\"n2\",\"code\":\"no_leader\""));
+    assert_true(status_has("\"name\":\"n3\",\"code\":\"no_leader\""));
     assert_true(status_has("Disk of n2.") && status_has("Disk of n3."));
     assert_false(status_has("Repeated."));
 }
 
-static void a_node_reports_after_a_change_and_every_second_but_not_its_connections(void **state)
+static void a_node_reports_after_a_change_and_every_second_without_its_local_reasons(void **state)
 {
     (void)state;
     members[2].reachable = false;
+    members[1].differing_zone = "Europe/Berlin";
     rig.replica.status.ready = false;
     service_look_again(rig.service);
     fake_loop_pass(&rig.world, 0);
@@ -92,14 +95,28 @@ static void a_node_reports_after_a_change_and_every_second_but_not_its_connectio
     assert_int_equal(rig.replica.n_sent_reasons, 2);
 }
 
+static void a_change_that_a_client_has_seen_is_reported_at_once(void **state)
+{
+    (void)state;
+    service_look_again(rig.service);
+    fake_loop_pass(&rig.world, 0);
+    rig.replica.status.space_low = true;
+    struct exchange exchange;
+    rig_ask(&rig, &exchange, "GET", "/health", "");
+    exchange_close(&exchange);
+    fake_loop_pass(&rig.world, 0);
+    assert_int_equal(rig.replica.n_sent_reasons, 1);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, open_rig, close_rig)
 
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         TEST(a_report_is_listed_whatever_its_codes),
-        TEST(what_several_nodes_see_is_listed_once),
-        TEST(a_node_reports_after_a_change_and_every_second_but_not_its_connections),
+        TEST(a_fault_of_one_member_is_listed_once),
+        TEST(a_node_reports_after_a_change_and_every_second_without_its_local_reasons),
+        TEST(a_change_that_a_client_has_seen_is_reported_at_once),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
