@@ -2415,7 +2415,7 @@ paths:
                         actions: [{verb: trigger, job: nightly-backup, options: [{name: firing, value: "2026-03-01T02:00:00Z"}]}]
                     notes: []
                     member_health: {listed: [n1, n2, n3], missing: []}
-                    quiet_since: "2026-03-01T02:04:11.000Z"
+                    quiet_since: {jobs: "2026-03-01T02:04:11.000Z", hosts: null}
                     restored: false
                     now: "2026-03-01T07:30:00.000Z"
         "400": {$ref: "#/components/responses/BadQuery"}
@@ -6851,9 +6851,18 @@ components:
               items: {type: string, maxLength: 256}
         quiet_since:
           description: >-
-            Only on the first page, and not from a node up to 0.6.0. No counted job has a later `last_problem.at`, and no host a later
-            `last_down_at`; null if none has one. So `changed_since` from then on would select nothing. It may be rounded up.
-          $ref: "#/components/schemas/Job/properties/since"
+            Only on the first page, and not from a node up to 0.6.0. The instants from which on `changed_since` would select nothing.
+            They may be rounded up.
+          type: object
+          additionalProperties: false
+          required: [jobs, hosts]
+          properties:
+            jobs:
+              description: No counted job has a later `last_problem.at`; null if none has one.
+              $ref: "#/components/schemas/Job/properties/since"
+            hosts:
+              description: No host has a later `last_down_at`; null if none has one.
+              $ref: "#/components/schemas/Job/properties/since"
         restored:
           description: Whether the freeze after a restore is in force.
           type: boolean

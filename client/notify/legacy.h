@@ -1,4 +1,4 @@
-/* legacy: what the notifier needs only for the nodes and stored records of 0.5.0 and 0.6.0. No new kind of problem belongs here.
+/* legacy: what the notifier does to stay compatible with the nodes and stored records of 0.5.0 and 0.6.0. No new kind of problem belongs here.
  * Pure. `problems` has entries as in GET /status. */
 #ifndef BATON_NOTIFY_LEGACY_H
 #define BATON_NOTIFY_LEGACY_H

@@ -75,7 +75,8 @@ struct subject {
 /* Starts as all zeros. A job, host or agent of the record that it lacks was deleted. */
 struct observation {
     int64_t now_ms;         /* before the first list was read */
-    int64_t quiet_since_ms; /* no subject has a later `problem_ms`; 0: none has one, or the node is old */
+    int64_t jobs_quiet_ms;  /* no job has a later `problem_ms`; 0: none has one, or the node is old */
+    int64_t hosts_quiet_ms; /* the same of hosts */
     bool has_list;          /* of problems, which a node of 0.5.0 lacks */
     bool has_whole_list;    /* it was not truncated */
     bool follows_gap;       /* the service did not respond, or this notifier was not active, before this one */

@@ -162,20 +162,26 @@ static json_t *reader_list_broken(struct reader *reader, const struct collection
     return reader_list(reader, collection, query, SELECT_BROKEN);
 }
 
-/* A record without a watermark is new, and reports no history. */
-static bool reader_may_find_later_problem(const struct reader *reader, int64_t watermark_ms)
+static int64_t reader_watermark_ms(const struct reader *reader, const struct collection *collection)
 {
-    return watermark_ms != 0 && (!reader->knows_quiet || reader->observation->quiet_since_ms > watermark_ms);
+    return collection == &jobs ? reader->record->jobs_ms : reader->record->hosts_ms;
+}
+
+/* A record without a watermark is new, and reports no history. */
+static bool reader_may_find_later_problem(const struct reader *reader, const struct collection *collection)
+{
+    int64_t watermark_ms = reader_watermark_ms(reader, collection);
+    int64_t quiet_ms = collection == &jobs ? reader->observation->jobs_quiet_ms : reader->observation->hosts_quiet_ms;
+    return watermark_ms != 0 && (!reader->has_quiet_since || quiet_ms > watermark_ms);
 }
 
 /* Reads the items that had a problem after the watermark, and those of the record. `broken` is the first page of the broken ones,
  * which come first: an item that recovers between the two lists is then in at least one of them. */
-static bool reader_history(struct reader *reader, const struct collection *collection, const json_t *broken,
-                           int64_t watermark_ms)
+static bool read_history(struct reader *reader, const struct collection *collection, const json_t *broken)
 {
-    if (reader_may_find_later_problem(reader, watermark_ms)) {
+    if (reader_may_find_later_problem(reader, collection)) {
         char since[CLOCK_TEXT_BYTES];
-        clock_format((uint64_t)watermark_ms, since);
+        clock_format((uint64_t)reader_watermark_ms(reader, collection), since);
         bool has_detail = collection == &jobs && reader->needs_series;
         char *query = request_query(list_path(collection, has_detail ? "100" : "1000"), "changed_since", since);
         json_t *changed =
@@ -198,22 +204,22 @@ static bool reader_needs_hosts(const struct reader *reader)
         }
     }
     return !reader->observation->has_whole_list || reader_count_missed(reader, &hosts) > 0 ||
-           reader_may_find_later_problem(reader, reader->record->hosts_ms);
+           reader_may_find_later_problem(reader, &hosts);
 }
 
-static bool reader_hosts(struct reader *reader)
+static bool read_hosts(struct reader *reader)
 {
     if (!reader_needs_hosts(reader)) {
         return true;
     }
     json_t *broken = reader_list_broken(reader, &hosts);
-    bool is_read = broken != NULL && reader_history(reader, &hosts, broken, reader->record->hosts_ms);
+    bool is_read = broken != NULL && read_history(reader, &hosts, broken);
     json_decref(broken);
     return is_read;
 }
 
 /* A rolling job's problem also ends when its host is drained or forgotten. Many jobs may have the same culprit. */
-static bool reader_culprits(struct reader *reader)
+static bool read_culprits(struct reader *reader)
 {
     json_t *known = allocated(json_object());
     bool is_read = true;
@@ -240,7 +246,7 @@ static bool reader_culprits(struct reader *reader)
 }
 
 /* The service lists no other problem of a host that is away or drained, so those are neither confirmed nor over. */
-static bool reader_host_faults(struct reader *reader)
+static bool read_host_faults(struct reader *reader)
 {
     bool is_read = true;
     for (size_t i = 0; is_read && i < reader->record->count; i++) {
@@ -263,7 +269,7 @@ static bool reader_host_faults(struct reader *reader)
     return is_read;
 }
 
-static bool reader_missing_health(struct reader *reader, const json_t *page)
+static bool read_missing_health(struct reader *reader, const json_t *page)
 {
     if (status_page_lists_all_health(page)) {
         return true;
@@ -278,15 +284,17 @@ static bool reader_missing_health(struct reader *reader, const json_t *page)
 }
 
 /* Reads the problems and their jobs. Returns the first page, or NULL. */
-static json_t *reader_problems(struct reader *reader)
+static json_t *read_problems(struct reader *reader)
 {
     struct observation *observation = reader->observation;
     json_t *page = reader_list_broken(reader, &jobs);
     observation->now_ms = instant_of(page, "now");
-    observation->quiet_since_ms = instant_of(page, "quiet_since");
     observation->has_list = json_object_get(page, "problems") != NULL;
     observation->has_whole_list = observation->has_list && !reader->is_truncated;
-    reader->knows_quiet = json_object_get(page, "quiet_since") != NULL;
+    const json_t *quiet_since = json_object_get(page, "quiet_since");
+    reader->has_quiet_since = quiet_since != NULL;
+    observation->jobs_quiet_ms = instant_of(quiet_since, "jobs");
+    observation->hosts_quiet_ms = instant_of(quiet_since, "hosts");
     if (!observation->has_list) {
         legacy_add_restore(reader->problems, page);
     }
@@ -296,12 +304,12 @@ static json_t *reader_problems(struct reader *reader)
 bool reader_run(struct reader *reader)
 {
     reader->problems = allocated(json_array());
-    json_t *page = reader_problems(reader);
-    bool is_read = page != NULL && reader_history(reader, &jobs, page, reader->record->jobs_ms) &&
-                   reader_hosts(reader) && reader_culprits(reader) && reader_missing_health(reader, page);
+    json_t *page = read_problems(reader);
+    bool is_read = page != NULL && read_history(reader, &jobs, page) && read_hosts(reader) && read_culprits(reader) &&
+                   read_missing_health(reader, page);
     if (is_read) {
         observation_apply_problems(reader->observation, reader->problems, reader->name);
-        is_read = reader_host_faults(reader);
+        is_read = read_host_faults(reader);
     }
     json_decref(page);
     json_decref(reader->problems);

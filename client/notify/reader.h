@@ -14,7 +14,7 @@ struct reader {
     struct observation *observation;
     json_t *problems;           /* of all pages, during reader_run */
     bool is_truncated;          /* some were on no page */
-    bool knows_quiet;           /* the node has said since when no problem has begun */
+    bool has_quiet_since;       /* the first page has that member, which an old node lacks */
     size_t rows;                /* out: its cost, in objects read */
     struct baton_result result; /* out: why it failed */
 };

@@ -35,9 +35,8 @@ static void record_start_watermarks(struct record *record, int64_t now_ms)
 static void record_move_watermarks(struct record *record, const struct observation *observation)
 {
     int64_t now_ms = observation->now_ms;
-    int64_t seen_ms = MIN(observation->quiet_since_ms, now_ms - LATE_RECORD_MS);
-    record->jobs_ms = MAX(record->jobs_ms, seen_ms);
-    record->hosts_ms = MAX(record->hosts_ms, seen_ms);
+    record->jobs_ms = MAX(record->jobs_ms, MIN(observation->jobs_quiet_ms, now_ms - LATE_RECORD_MS));
+    record->hosts_ms = MAX(record->hosts_ms, MIN(observation->hosts_quiet_ms, now_ms - LATE_RECORD_MS));
     for (size_t i = 0; i < observation->count; i++) {
         const struct subject *subject = &observation->list[i];
         if (subject->state == STATE_GONE) {

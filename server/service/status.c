@@ -3,7 +3,6 @@
 #include "api/status/jobs.h"
 
 #include <stdlib.h>
-#include <sys/param.h>
 
 #include "api/status/rounds.h"
 #include "cron/definition.h"
@@ -281,14 +280,14 @@ static bool page_step(struct job_page *page, const struct request *request, stru
         page_add(page, request, now);
     }
     if (page->scan.is_done) {
-        const struct api_jobs_summary summary = {
-            .counts = page->scan.counts,
-            .next = page->has_more ? name_copy_get(&page->last) : slice_of(NULL),
-            .wall_ms = page->wall_ms,
-            .is_restored = status_is_restored(table),
-            .is_first = request->parsed.list.after_id.len == 0,
-            .quiet_since_wall_ms = MAX(page->scan.quiet_since_wall_ms, page->search.quiet_since_wall_ms),
-            .problems = &page->problems};
+        const struct api_jobs_summary summary = {.counts = page->scan.counts,
+                                                 .next = page->has_more ? name_copy_get(&page->last) : slice_of(NULL),
+                                                 .wall_ms = page->wall_ms,
+                                                 .is_restored = status_is_restored(table),
+                                                 .is_first = request->parsed.list.after_id.len == 0,
+                                                 .jobs_quiet_wall_ms = page->scan.quiet_since_wall_ms,
+                                                 .hosts_quiet_wall_ms = page->search.quiet_since_wall_ms,
+                                                 .problems = &page->problems};
         api_render_jobs_end(&summary, &page->answer);
         problem_list_close(&page->problems);
     }

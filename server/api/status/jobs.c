@@ -288,7 +288,10 @@ void api_render_jobs_end(const struct api_jobs_summary *summary, struct api_answ
     render_problem_list(&json, summary->problems);
     if (summary->is_first) {
         render_member_health(&json, summary->problems);
-        json_put_instant_or_null(&json, "quiet_since", summary->quiet_since_wall_ms != 0, summary->quiet_since_wall_ms);
+        json_begin(&json, "quiet_since", '{');
+        json_put_instant_or_null(&json, "jobs", summary->jobs_quiet_wall_ms != 0, summary->jobs_quiet_wall_ms);
+        json_put_instant_or_null(&json, "hosts", summary->hosts_quiet_wall_ms != 0, summary->hosts_quiet_wall_ms);
+        json_end(&json, '}');
     }
     json_put_flag(&json, "restored", summary->is_restored);
     json_put_instant(&json, "now", summary->wall_ms);

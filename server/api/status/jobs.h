@@ -25,7 +25,8 @@ struct api_jobs_summary {
     const uint64_t *counts; /* by enum job_state */
     struct slice next;      /* absent: there are no more */
     int64_t wall_ms;
-    int64_t quiet_since_wall_ms; /* 0: there has been no problem */
+    int64_t jobs_quiet_wall_ms; /* since when none has had a new problem; 0: ever */
+    int64_t hosts_quiet_wall_ms;
     bool is_restored;
     bool is_first; /* only that page has the hosts and the cluster */
     struct problem_list *problems;
