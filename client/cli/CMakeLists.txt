@@ -37,7 +37,6 @@ add_library(baton_command STATIC
     fleet/ack.c
     fleet/advice.c
     fleet/drain.c
-    fleet/finding.c
     fleet/forecast.c
     fleet/halt.c
     fleet/history.c
@@ -52,6 +51,7 @@ add_library(baton_command STATIC
     fleet/period.c
     fleet/problems.c
     fleet/status.c
+    fleet/status_item.c
     fleet/trigger.c
     fleet/trigger_rerun.c
     fleet/trigger_wait.c

@@ -17,30 +17,30 @@ static void word_quote(const char *text, char word[WORD_BYTES])
     (void)snprintf(word + len, WORD_BYTES - len, "%s", quote);
 }
 
-void advice_set(struct finding *finding, const char *verb, const char *argument, const char *options)
+void advice_set(struct status_item *item, const char *verb, const char *argument, const char *options)
 {
     char word[WORD_BYTES];
     word_quote(argument, word);
-    (void)snprintf(finding->command, sizeof finding->command, "baton %s %s%s%s", verb, argument[0] == '-' ? "-- " : "",
-                   word, options);
+    (void)snprintf(item->command, sizeof item->command, "baton %s %s%s%s", verb, argument[0] == '-' ? "-- " : "", word,
+                   options);
 }
 
-void advice_resume_without(struct finding *finding, const char *job, const char *host)
+void advice_resume_without(struct status_item *item, const char *job, const char *host)
 {
     char word[WORD_BYTES];
     char options[WORD_BYTES + 16];
     word_quote(host, word);
     (void)snprintf(options, sizeof options, " --without%c%s", host[0] == '-' ? '=' : ' ', word);
-    advice_set(finding, "resume", job, options);
+    advice_set(item, "resume", job, options);
 }
 
-void advice_waive_halt(struct finding *finding, const json_t *halt)
+void advice_waive_halt(struct status_item *item, const json_t *halt)
 {
     if (result_string(halt, "agent")[0] != 0) { /* it has stopped or is down */
-        advice_resume_without(finding, result_string(halt, "job"), result_string(halt, "host"));
+        advice_resume_without(item, result_string(halt, "job"), result_string(halt, "host"));
     } else if (result_has_string(halt, "reason", "host_down")) { /* of another team's job, or from a 0.5.0 node */
-        advice_set(finding, "drain", result_string(halt, "host"), "");
+        advice_set(item, "drain", result_string(halt, "host"), "");
     } else {
-        advice_set(finding, "resume", result_string(halt, "job"), " --halt");
+        advice_set(item, "resume", result_string(halt, "job"), " --halt");
     }
 }

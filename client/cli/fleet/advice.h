@@ -2,12 +2,12 @@
 #ifndef BATON_CLI_FLEET_ADVICE_H
 #define BATON_CLI_FLEET_ADVICE_H
 
-#include "cli/fleet/finding.h"
+#include "cli/fleet/status_item.h"
 
-/* These set `command` of the finding. "baton VERB ARGUMENT" and then `options`, which begin with a blank. The argument is quoted for a
+/* These set `command` of the item. "baton VERB ARGUMENT" and then `options`, which begin with a blank. The argument is quoted for a
  * shell if it needs that. */
-void advice_set(struct finding *finding, const char *verb, const char *argument, const char *options);
-void advice_resume_without(struct finding *finding, const char *job, const char *host);
-void advice_waive_halt(struct finding *finding, const json_t *halt);
+void advice_set(struct status_item *item, const char *verb, const char *argument, const char *options);
+void advice_resume_without(struct status_item *item, const char *job, const char *host);
+void advice_waive_halt(struct status_item *item, const json_t *halt);
 
 #endif

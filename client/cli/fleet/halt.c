@@ -47,22 +47,22 @@ static void lock_describe(const struct request *request, const json_t *lock, cha
 static void lock_warn_of_halt(const struct request *request, const json_t *lock)
 {
     char text[1024];
-    struct finding finding = {0};
+    struct status_item item = {0};
     lock_describe(request, lock, text, sizeof text);
-    advice_resume_without(&finding, request->arguments.list[0], result_string(lock, "holder"));
-    command_complain("%s. If that host is dead, this will halt the job, except after %s", text, finding.command);
+    advice_resume_without(&item, request->arguments.list[0], result_string(lock, "holder"));
+    command_complain("%s. If that host is dead, this will halt the job, except after %s", text, item.command);
 }
 
 static void lock_warn_of_wait(const struct request *request, const json_t *lock)
 {
     char text[1024];
     char options[64];
-    struct finding finding = {0};
+    struct status_item item = {0};
     lock_describe(request, lock, text, sizeof text);
     (void)snprintf(options, sizeof options, " %lld --force --reason dead", (long long)field_number(lock, "token"));
-    advice_set(&finding, "revoke", result_string(lock, "schedule_id"), options);
+    advice_set(&item, "revoke", result_string(lock, "schedule_id"), options);
     command_complain("%s. It keeps its slot until then. If the job has surely stopped there, end the lock with %s",
-                     text, finding.command);
+                     text, item.command);
 }
 
 int64_t halt_end_all(struct request *request)

@@ -4,8 +4,8 @@
 #include <string.h>
 
 #include "cli/api/rolling.h"
-#include "cli/fleet/finding.h"
 #include "cli/fleet/lookup.h"
+#include "cli/fleet/status_item.h"
 #include "cli/format/timetable_summary.h"
 #include "lib/result.h"
 #include "shared/system/errors.h"
@@ -121,7 +121,7 @@ static void open_firings_add(struct table *table, const struct output *output, c
         json_t *record = json_copy(json_array_get(recent, i));
         if (result_has_string(record, "state", "open") && result_string(record, "host")[0] == 0) {
             json_object_set_new(record, "waits_for",
-                                json_string(finding_describe_wait(result_string(record, "pending_reason"))));
+                                json_string(status_item_describe_wait(result_string(record, "pending_reason"))));
             if (field_number(record, "attempts") > 0) {
                 (void)json_object_del(record, "message");
             }
@@ -144,19 +144,19 @@ static void round_expand(const struct request *request, json_t *job)
 
 static void job_print(const struct output *output, const json_t *job)
 {
-    struct finding finding;
-    finding_of_job(&finding, output, job);
+    struct status_item item;
+    status_item_of_job(&item, output, job);
     struct table *table = show_record_open(output);
-    lines_add(table, "job", finding.name);
+    lines_add(table, "job", item.name);
     table_cell(table, TABLE_FAINT, "state");
-    table_cell(table, finding_is_problem(job) ? TABLE_BAD : TABLE_PLAIN, finding.state);
-    lines_add(table, "since", finding.since);
-    lines_add(table, "cause", finding.cause);
-    lines_add(table, "also", finding.hosts);
-    lines_add(table, "ack", finding.ack);
+    table_cell(table, status_item_is_problem(job) ? TABLE_BAD : TABLE_PLAIN, item.state);
+    lines_add(table, "since", item.since);
+    lines_add(table, "cause", item.cause);
+    lines_add(table, "also", item.hosts);
+    lines_add(table, "ack", item.ack);
     phrases_add(table, output, "freeze", freeze, json_object_get(job, "freeze"));
     char halt[1024];
-    finding_describe_halt(job, halt, sizeof halt);
+    status_item_describe_halt(job, halt, sizeof halt);
     lines_add(table, "halt", halt);
     round_add(table, output, json_object_get(job, "round"));
     open_firings_add(table, output, json_object_get(job, "recent"));
@@ -179,9 +179,9 @@ static void job_print(const struct output *output, const json_t *job)
     }
     phrases_add(table, output, "last problem", problem, json_object_get(job, "last_problem"));
     lines_add(table, "output", result_string(json_object_get(job, "last_problem"), "message"));
-    lines_add(table, "output", finding.hint);
-    lines_add(table, "next command", finding.command);
-    lines_add(table, "alternative", finding.retry);
+    lines_add(table, "output", item.hint);
+    lines_add(table, "next command", item.command);
+    lines_add(table, "alternative", item.retry);
     table_close(table);
 }
 
@@ -195,7 +195,7 @@ void fleet_job_show(struct request *request, bool is_strict)
         job_print(&request->output, job);
     }
     const json_t *entry = json_array_get(json_object_get(job, "problems"), 0);
-    bool fails = (finding_is_problem(job) && !field_flag(entry, "acknowledged")) ||
+    bool fails = (status_item_is_problem(job) && !field_flag(entry, "acknowledged")) ||
                  (is_strict && json_array_size(json_object_get(job, "notes")) > 0);
     request_fail(request, fails ? EXIT_REFUSED : EXIT_DONE);
     json_decref(job);

@@ -7,7 +7,7 @@
 #include "cli/fleet/lookup.h"
 #include "lib/result.h"
 
-void legacy_status_advise(struct finding *finding, const json_t *job)
+void legacy_status_advise(struct status_item *item, const json_t *job)
 {
     const json_t *cause = json_object_get(job, "cause");
     const json_t *halt = json_object_get(job, "halt");
@@ -17,26 +17,26 @@ void legacy_status_advise(struct finding *finding, const json_t *job)
     bool is_failing = result_has_string(job, "state", "failing");
     bool has_timetable = result_string(job, "cron")[0] != 0 || field_number(job, "every_ms") > 0;
     char culprit[1024];
-    (void)snprintf(culprit, sizeof culprit, "%s%s%s", finding->name, is_rolling ? "@" : "", is_rolling ? host : "");
+    (void)snprintf(culprit, sizeof culprit, "%s%s%s", item->name, is_rolling ? "@" : "", is_rolling ? host : "");
     if (result_has_string(job, "state", "paused")) {
         const char *scope = result_string(json_object_get(job, "freeze"), "scope");
-        advice_set(finding, strchr(scope, '*') == NULL ? "resume" : "unfreeze", scope, "");
+        advice_set(item, strchr(scope, '*') == NULL ? "resume" : "unfreeze", scope, "");
     } else if (result_has_string(job, "state", "stuck")) {
         char options[64];
         (void)snprintf(options, sizeof options, " %lld --reason stuck",
                        (long long)field_number(json_array_get(holders, 0), "token"));
-        advice_set(finding, json_array_size(holders) == 1 ? "revoke" : "show", culprit,
+        advice_set(item, json_array_size(holders) == 1 ? "revoke" : "show", culprit,
                    json_array_size(holders) == 1 ? options : "");
     } else if (result_has_string(job, "state", "no_host") || (!is_failing && json_is_object(cause))) {
-        advice_set(finding, "hosts --prefix", finding->name, "");
+        advice_set(item, "hosts --prefix", item->name, "");
     } else if (json_is_object(halt)) {
-        advice_waive_halt(finding, halt);
+        advice_waive_halt(item, halt);
     } else if (is_failing && result_has_string(cause, "code", "host_down")) {
-        advice_set(finding, "drain", host, "");
+        advice_set(item, "drain", host, "");
     } else if (is_failing && result_string(job, "source")[0] != 0) { /* only agents declare one, and run triggers */
-        advice_set(finding, "trigger", culprit, "");
+        advice_set(item, "trigger", culprit, "");
     } else if (is_failing) {
-        advice_set(finding, has_timetable ? "firings" : "runs", finding->name, "");
+        advice_set(item, has_timetable ? "firings" : "runs", item->name, "");
     }
 }
 
@@ -46,12 +46,12 @@ void legacy_status_add_jobs(json_t *problems, const json_t *page)
     for (size_t i = 0; i < json_array_size(jobs); i++) {
         json_t *job = json_array_get(jobs, i);
         const json_t *cause = json_object_get(job, "cause");
-        struct finding finding = {.name = result_string(job, "id")};
-        if (finding_is_problem(job)) {
-            legacy_status_advise(&finding, job);
+        struct status_item item = {.name = result_string(job, "id")};
+        if (status_item_is_problem(job)) {
+            legacy_status_advise(&item, job);
             json_t *entry =
-                status_entries_add(problems, (struct status_entry){"job", finding.name, result_string(cause, "code"),
-                                                                   result_string(cause, "text"), finding.command});
+                status_entries_add(problems, (struct status_entry){"job", item.name, result_string(cause, "code"),
+                                                                   result_string(cause, "text"), item.command});
             (void)json_object_set(entry, "since", json_object_get(job, "since"));
             (void)json_array_append(json_object_get(entry, "jobs"), json_object_get(job, "id"));
         }
@@ -86,10 +86,10 @@ void legacy_status_add_host(json_t *problems, const json_t *host)
         }
     }
     (void)snprintf(text + len, sizeof text - len, "No heartbeat since %.19sZ.", result_string(subject, "last_seen_at"));
-    struct finding finding = {0};
-    advice_set(&finding, "hosts", result_string(host, "name"), "");
+    struct status_item item = {0};
+    advice_set(&item, "hosts", result_string(host, "name"), "");
     json_t *entry =
         status_entries_add(problems, (struct status_entry){"host", result_string(host, "name"),
-                                                           is_down ? "down" : "agent_down", text, finding.command});
+                                                           is_down ? "down" : "agent_down", text, item.command});
     (void)json_object_set(entry, "since", json_object_get(subject, "since"));
 }

@@ -4,11 +4,11 @@
 
 #include "cli/api/actor.h"
 #include "cli/api/rolling.h"
-#include "cli/fleet/finding.h"
 #include "cli/fleet/fleet.h"
 #include "cli/fleet/halt.h"
 #include "cli/fleet/lookup.h"
 #include "cli/fleet/period.h"
+#include "cli/fleet/status_item.h"
 #include "lib/result.h"
 #include "shared/system/errors.h"
 
@@ -164,8 +164,8 @@ static void job_resume(struct request *request, const char *id, bool is_halt, co
     char lead[512];
     (void)snprintf(lead, sizeof lead, "%.256s is still", id);
     json_t *job = lookup_peek_job(request, id);
-    bool is_paused = finding_warn_of_pause(&request->output, job, lead, "");
-    bool is_halted = finding_warn_of_halt(job, lead);
+    bool is_paused = status_item_warn_of_pause(&request->output, job, lead, "");
+    bool is_halted = status_item_warn_of_halt(job, lead);
     if (without != NULL && !is_halted && field_number(json_object_get(job, "round"), "missed") > 0) {
         command_complain("the round's window has closed: baton trigger %s --remaining runs the hosts that it left out",
                          id);

@@ -119,26 +119,25 @@ void problems_print_entry(const json_t *entry, bool is_note, const struct output
     static const struct show_field since = {"", "since", SHOW_INSTANT, false};
     const json_t *job = json_object_get(entry, "job");
     const char *code = result_string(entry, "code");
-    struct finding finding = {.kind = is_note ? "note" : result_string(entry, "kind"),
-                              .name = result_string(entry, "name"),
-                              .state = code,
-                              .cause = result_string(entry, "text"),
-                              .output = ""};
+    struct status_item item = {.kind = is_note ? "note" : result_string(entry, "kind"),
+                               .name = result_string(entry, "name"),
+                               .state = code,
+                               .cause = result_string(entry, "text"),
+                               .output = ""};
     char cause[2048];
     if (job != NULL && !output->is_terminal) {
         return;
     }
     if (job != NULL) {
-        finding_of_job(&finding, output, job);
-    } else if (strcmp(finding.kind, "cluster") == 0 && strcmp(code, "restored") != 0 &&
-               strcmp(code, "unreachable") != 0) {
-        (void)snprintf(cause, sizeof cause, "%s: %s", code, finding.cause);
-        finding.state = "degraded";
-        finding.cause = cause;
+        status_item_of_job(&item, output, job);
+    } else if (strcmp(item.kind, "cluster") == 0 && strcmp(code, "restored") != 0 && strcmp(code, "unreachable") != 0) {
+        (void)snprintf(cause, sizeof cause, "%s: %s", code, item.cause);
+        item.state = "degraded";
+        item.cause = cause;
     }
-    (void)show_value(output, &since, entry, finding.since, sizeof finding.since);
-    finding_set_commands(&finding, entry, "next");
-    finding.affected = is_note ? NULL : json_object_get(entry, "jobs");
-    finding.is_quiet = is_note || field_flag(entry, "acknowledged");
-    finding_print(&finding, output);
+    (void)show_value(output, &since, entry, item.since, sizeof item.since);
+    status_item_set_commands(&item, entry, "next");
+    item.affected = is_note ? NULL : json_object_get(entry, "jobs");
+    item.is_quiet = is_note || field_flag(entry, "acknowledged");
+    status_item_print(&item, output);
 }

@@ -4,11 +4,11 @@
 
 #include "base/format/phrase.h"
 #include "cli/api/health.h"
-#include "cli/fleet/finding.h"
 #include "cli/fleet/fleet.h"
 #include "cli/fleet/job.h"
 #include "cli/fleet/lookup.h"
 #include "cli/fleet/problems.h"
+#include "cli/fleet/status_item.h"
 #include "lib/result.h"
 #include "shared/system/errors.h"
 
@@ -135,7 +135,7 @@ static void summary_print(const struct overview *overview)
     bool is_ok = problems_count(&overview->list, "cluster") == 0;
     (void)fprintf(file, "; cluster %s", is_ok ? "ok" : overview->is_restored ? "restored" : "degraded");
     (void)fclose(file);
-    finding_print_line(&overview->request->output, "", line);
+    status_item_print_line(&overview->request->output, "", line);
 }
 
 /* A pipe gets the note on standard error, so that its lines stay of one kind. */
@@ -176,9 +176,9 @@ static void problems_print(const struct overview *overview)
 {
     const struct output *output = &overview->request->output;
     for (size_t i = 0; !output->is_terminal && i < json_array_size(overview->jobs); i++) {
-        struct finding finding;
-        finding_of_job(&finding, output, json_array_get(overview->jobs, i));
-        finding_print(&finding, output);
+        struct status_item item;
+        status_item_of_job(&item, output, json_array_get(overview->jobs, i));
+        status_item_print(&item, output);
     }
     int64_t unread = problem_count(overview->counts) - (int64_t)json_array_size(overview->jobs);
     int64_t left = problems_print_kind(overview, true, false);
@@ -213,9 +213,9 @@ static void other_add(struct table *table, const struct output *output, json_t *
     /* A job that is halted or that no host can start is about to fail. Its paragraph comes before the table, which is printed last. */
     if (!output->is_terminal || cannot_start(job) ||
         (json_is_object(json_object_get(job, "halt")) && !result_has_string(job, "state", "paused"))) {
-        struct finding finding;
-        finding_of_job(&finding, output, job);
-        finding_print(&finding, output);
+        struct status_item item;
+        status_item_of_job(&item, output, job);
+        status_item_print(&item, output);
         return;
     }
     char note[2048];

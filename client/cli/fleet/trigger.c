@@ -5,9 +5,9 @@
 #include <string.h>
 
 #include "cli/api/actor.h"
-#include "cli/fleet/finding.h"
 #include "cli/fleet/fleet.h"
 #include "cli/fleet/lookup.h"
+#include "cli/fleet/status_item.h"
 #include "lib/legacy_text.h"
 #include "lib/random.h"
 #include "lib/result.h"
@@ -43,7 +43,7 @@ static void obstacles_warn(const struct request *request, const json_t *job, con
     if (field_flag(overview, "restored")) {
         command_complain("the trigger waits for the end of the freeze after a restore: see baton status");
     } else if (!trigger->is_forced) {
-        (void)finding_warn_of_pause(&request->output, job, lead, "; a trigger with --force passes it");
+        (void)status_item_warn_of_pause(&request->output, job, lead, "; a trigger with --force passes it");
     }
     json_decref(overview);
     const json_t *halt = json_object_get(job, "halt");
@@ -51,7 +51,7 @@ static void obstacles_warn(const struct request *request, const json_t *job, con
                        ? result_has_string(halt, "job", id) && json_object_get(halt, "agent") == NULL
                        : result_has_string(halt, "host", strchr(id, '@') != NULL ? strchr(id, '@') + 1 : NULL);
     if (!retries) {
-        (void)finding_warn_of_halt(job, lead);
+        (void)status_item_warn_of_halt(job, lead);
     }
     const json_t *hosts = json_object_get(job, "hosts");
     bool has_host = json_array_size(hosts) == 0 && !result_has_string(job, "state", "no_host");
@@ -102,7 +102,7 @@ static void none_remaining_report(struct request *request, const struct trigger 
                              ? "all have succeeded in the newest round, or still have their turn in it"
                              : "the newest firing has succeeded or is still open");
     }
-    if (is_open && !halting_host_runs(job) && finding_warn_of_halt(job, "the round is")) {
+    if (is_open && !halting_host_runs(job) && status_item_warn_of_halt(job, "the round is")) {
         request_fail(request, EXIT_REFUSED);
     }
     if (is_open && trigger->waits && request->code == 0) {

@@ -4,8 +4,8 @@
 
 #include "base/format/phrase.h"
 #include "cli/api/rolling.h"
-#include "cli/fleet/finding.h"
 #include "cli/fleet/lookup.h"
+#include "cli/fleet/status_item.h"
 #include "cli/fleet/trigger.h"
 #include "lib/result.h"
 #include "shared/system/errors.h"
@@ -90,7 +90,7 @@ static bool round_is_decided(const struct request *request, const json_t *round)
     bool is_waiting = field_number(round, "waiting") > 0 || host_blocked(round) != NULL;
     json_t *job =
         is_waiting && field_number(round, "failed") > 0 ? lookup_peek_job(request, request->arguments.list[0]) : NULL;
-    bool is_halted = finding_warn_of_halt(job, "the round is");
+    bool is_halted = status_item_warn_of_halt(job, "the round is");
     json_decref(job);
     return !is_waiting || is_halted;
 }
@@ -125,8 +125,8 @@ static void progress_report(const struct output *output, const json_t *firing, c
     } else if (result_has_string(firing, "state", "open")) {
         const char *reason = result_string(firing, "pending_reason");
         const char *message = result_string(firing, "message");
-        (void)snprintf(text, sizeof text, "the trigger waits for %s (%s)%s%s", finding_describe_wait(reason), reason,
-                       message[0] != 0 ? ": " : "", message);
+        (void)snprintf(text, sizeof text, "the trigger waits for %s (%s)%s%s", status_item_describe_wait(reason),
+                       reason, message[0] != 0 ? ": " : "", message);
     } else if (output->is_terminal) {
         phrase(output, running, firing, text, sizeof text);
     }
@@ -182,7 +182,7 @@ static void error_report(struct request *request, const json_t *firing)
         char line[PROGRESS_BYTES];
         size_t len = strcspn(message, "\n");
         (void)snprintf(line, sizeof line, "%.*s", (int)len, message);
-        finding_print_line(&errors, "", line);
+        status_item_print_line(&errors, "", line);
         message += len + (message[len] != 0);
     }
     int64_t code = field_number(firing, "exit_code");

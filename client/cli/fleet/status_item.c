@@ -1,4 +1,4 @@
-#include "cli/fleet/finding.h"
+#include "cli/fleet/status_item.h"
 
 #include <stdlib.h>
 #include <string.h>
@@ -19,7 +19,7 @@ static const struct show_field since_field = {"", "since", SHOW_INSTANT, false};
 
 /* ---- pauses and halts ---- */
 
-void finding_describe_halt(const json_t *job, char *text, size_t size)
+void status_item_describe_halt(const json_t *job, char *text, size_t size)
 {
     const json_t *halt = json_object_get(job, "halt");
     const char *host = result_string(halt, "host");
@@ -35,38 +35,38 @@ void finding_describe_halt(const json_t *job, char *text, size_t size)
     }
 }
 
-bool finding_warn_of_halt(const json_t *job, const char *lead)
+bool status_item_warn_of_halt(const json_t *job, const char *lead)
 {
-    struct finding finding = {0};
+    struct status_item item = {0};
     char text[1024];
-    finding_describe_halt(job, text, sizeof text);
+    status_item_describe_halt(job, text, sizeof text);
     if (text[0] != 0) {
-        advice_waive_halt(&finding, json_object_get(job, "halt"));
+        advice_waive_halt(&item, json_object_get(job, "halt"));
         command_complain("%s %s: the other hosts start when that one has recovered, or after %s", lead, text,
-                         finding.command);
+                         item.command);
     }
     return text[0] != 0;
 }
 
-bool finding_warn_of_pause(const struct output *output, const json_t *job, const char *lead, const char *tail)
+bool status_item_warn_of_pause(const struct output *output, const json_t *job, const char *lead, const char *tail)
 {
     static const struct part parts[] = {{"paused by ", "actor", SHOW_TEXT, ""},
                                         {"until ", "expires_at", SHOW_INSTANT, ""},
                                         {NULL, NULL, SHOW_TEXT, NULL}};
     const json_t *freeze = json_object_get(job, "freeze");
-    struct finding finding = {0};
+    struct status_item item = {0};
     char text[1024];
     phrase(output, parts, freeze, text, sizeof text);
     if (text[0] != 0) {
-        advice_set(&finding, "resume", result_string(freeze, "scope"), "");
-        command_complain("%s %s: %s ends that%s", lead, text, finding.command, tail);
+        advice_set(&item, "resume", result_string(freeze, "scope"), "");
+        command_complain("%s %s: %s ends that%s", lead, text, item.command, tail);
     }
     return text[0] != 0;
 }
 
 /* ---- jobs ---- */
 
-const char *finding_describe_wait(const char *reason)
+const char *status_item_describe_wait(const char *reason)
 {
     static const char *const phrases[][2] = {
         {"nobody_asked", "a host to ask for it"},
@@ -93,14 +93,14 @@ const char *finding_describe_wait(const char *reason)
     return "another attempt";
 }
 
-bool finding_is_problem(const json_t *job)
+bool status_item_is_problem(const json_t *job)
 {
     return result_has_string(job, "state", "failing") || result_has_string(job, "state", "stuck") ||
            result_has_string(job, "state", "no_host");
 }
 
 /* If a job was stopped, got a signal or left processes behind, the first line of the message is baton's own. */
-static bool finding_has_output(const json_t *problem)
+static bool status_item_has_output(const json_t *problem)
 {
     const char *message = result_string(problem, "message");
     bool has_own_line = !result_has_string(problem, "reason", "exit_code") ||
@@ -109,77 +109,76 @@ static bool finding_has_output(const json_t *problem)
     return has_own_line ? strchr(message, '\n') != NULL : message[0] != 0;
 }
 
-static void source_describe(struct finding *finding, const json_t *job)
+static void source_describe(struct status_item *item, const json_t *job)
 {
     const char *source = result_string(job, "source");
     const char *description = result_string(job, "description");
-    if (source[0] != 0 && finding->cause[0] != 0) {
-        (void)snprintf(finding->source, sizeof finding->source, "Defined in %s%s%s", source,
-                       description[0] != 0 ? ": " : "", description);
+    if (source[0] != 0 && item->cause[0] != 0) {
+        (void)snprintf(item->source, sizeof item->source, "Defined in %s%s%s", source, description[0] != 0 ? ": " : "",
+                       description);
     }
 }
 
-static void hosts_describe(struct finding *finding, const json_t *job)
+static void hosts_describe(struct status_item *item, const json_t *job)
 {
     const json_t *hosts = json_object_get(job, "failed_hosts");
-    size_t count = finding_is_problem(job) ? json_array_size(hosts) : 0;
-    for (size_t i = 0, len = 0; count > 1 && i < count && len < sizeof finding->hosts; i++) {
+    size_t count = status_item_is_problem(job) ? json_array_size(hosts) : 0;
+    for (size_t i = 0, len = 0; count > 1 && i < count && len < sizeof item->hosts; i++) {
         const char *host = json_string_value(json_array_get(hosts, i));
-        len += (size_t)snprintf(finding->hosts + len, sizeof finding->hosts - len, "%s%s%s",
+        len += (size_t)snprintf(item->hosts + len, sizeof item->hosts - len, "%s%s%s",
                                 i == 0 ? "Failed for the same reason on " : ", ", host != NULL ? host : "",
                                 i + 1 == count ? "." : "");
     }
 }
 
-void finding_set_commands(struct finding *finding, const json_t *object, const char *key)
+void status_item_set_commands(struct status_item *item, const json_t *object, const char *key)
 {
     const json_t *commands = json_object_get(object, key);
     size_t length = 0;
-    finding->command[0] = 0;
+    item->command[0] = 0;
     for (size_t i = 0; i < json_array_size(commands); i++) {
         const char *command = json_string_value(json_array_get(commands, i));
         const char *separator = i > 0 ? " && " : "";
-        if (command == NULL || length + strlen(separator) + strlen(command) >= sizeof finding->command) {
+        if (command == NULL || length + strlen(separator) + strlen(command) >= sizeof item->command) {
             break; /* part of a command is another command */
         }
-        length +=
-            (size_t)snprintf(finding->command + length, sizeof finding->command - length, "%s%s", separator, command);
+        length += (size_t)snprintf(item->command + length, sizeof item->command - length, "%s%s", separator, command);
     }
-    (void)snprintf(finding->retry, sizeof finding->retry, "%s", result_string(object, "alternative"));
+    (void)snprintf(item->retry, sizeof item->retry, "%s", result_string(object, "alternative"));
 }
 
-void finding_of_job(struct finding *finding, const struct output *output, const json_t *job)
+void status_item_of_job(struct status_item *item, const struct output *output, const json_t *job)
 {
     const json_t *cause = json_object_get(job, "cause");
     const json_t *problem = json_object_get(job, "last_problem");
-    *finding = (struct finding){.kind = "job",
-                                .name = result_string(job, "id"),
-                                .state = result_string(job, "state"),
-                                .cause = result_string(cause, "text"),
-                                .output = ""};
-    (void)show_value(output, &since_field, job, finding->since, sizeof finding->since);
-    finding_set_commands(finding, job, "next_commands");
+    *item = (struct status_item){.kind = "job",
+                                 .name = result_string(job, "id"),
+                                 .state = result_string(job, "state"),
+                                 .cause = result_string(cause, "text"),
+                                 .output = ""};
+    (void)show_value(output, &since_field, job, item->since, sizeof item->since);
+    status_item_set_commands(item, job, "next_commands");
     if (json_object_get(job, "next_commands") == NULL) {
-        legacy_status_advise(finding, job);
+        legacy_status_advise(item, job);
     }
-    source_describe(finding, job);
-    hosts_describe(finding, job);
+    source_describe(item, job);
+    hosts_describe(item, job);
     static const struct part ack[] = {{"Acknowledged by ", "actor", SHOW_TEXT, ""},
                                       {"until ", "expires_at", SHOW_INSTANT, ""},
                                       {"reason: ", "reason", SHOW_TEXT, ""},
                                       {NULL, NULL, SHOW_TEXT, NULL}};
-    phrase(output, ack, json_object_get(job, "acknowledgement"), finding->ack, sizeof finding->ack);
+    phrase(output, ack, json_object_get(job, "acknowledgement"), item->ack, sizeof item->ack);
     const char *round = result_string(json_object_get(job, "round"), "text");
-    if (strstr(finding->cause, round) == NULL) {
-        (void)snprintf(finding->round, sizeof finding->round, "Round: %s", round);
+    if (strstr(item->cause, round) == NULL) {
+        (void)snprintf(item->round, sizeof item->round, "Round: %s", round);
     }
     if (!result_has_string(job, "state", "failing") || !status_cause_is_last_problem(job)) {
         return;
     }
-    finding->output = result_string(problem, "message");
+    item->output = result_string(problem, "message");
     if (result_has_string(problem, "state", "failed") && result_string(problem, "holder")[0] != 0 &&
-        !finding_has_output(problem)) {
-        (void)snprintf(finding->hint, sizeof finding->hint, "Any output is on %s.%s", result_string(problem, "holder"),
+        !status_item_has_output(problem)) {
+        (void)snprintf(item->hint, sizeof item->hint, "Any output is on %s.%s", result_string(problem, "holder"),
                        result_has_string(problem, "reason", "holder_lost") ||
                                result_has_string(problem, "reason", "stopped") ||
                                result_has_string(problem, "reason", "unverified")
@@ -190,7 +189,7 @@ void finding_of_job(struct finding *finding, const struct output *output, const 
 
 /* ---- printing ---- */
 
-void finding_print_line(const struct output *output, const char *indent, const char *text)
+void status_item_print_line(const struct output *output, const char *indent, const char *text)
 {
     char *escaped = text_escape(text);
     size_t room = output->is_terminal ? output->width - strlen(indent) : SIZE_MAX;
@@ -205,9 +204,9 @@ void finding_print_line(const struct output *output, const char *indent, const c
     free(escaped);
 }
 
-static void output_print(const struct finding *finding, const struct output *output)
+static void output_print(const struct status_item *item, const struct output *output)
 {
-    char *text = strdup(finding->output);
+    char *text = strdup(item->output);
     size_t count = 0;
     const char *lines[OUTPUT_LINES];
     char *rest = NULL;
@@ -218,27 +217,26 @@ static void output_print(const struct finding *finding, const struct output *out
     size_t first = count > OUTPUT_LINES ? count - OUTPUT_LINES : 0;
     if (first > 0) {
         char note[512];
-        (void)snprintf(note, sizeof note, "(baton status %s shows all %zu lines)", finding->name, count);
-        finding_print_line(output, "  ", note);
+        (void)snprintf(note, sizeof note, "(baton status %s shows all %zu lines)", item->name, count);
+        status_item_print_line(output, "  ", note);
     }
     for (size_t i = first; i < count; i++) {
-        finding_print_line(output, "  | ", lines[i % OUTPUT_LINES]);
+        status_item_print_line(output, "  | ", lines[i % OUTPUT_LINES]);
     }
     free(text);
 }
 
-static void row_print(const struct finding *finding, const struct output *output)
+static void row_print(const struct status_item *item, const struct output *output)
 {
     char text[4096];
-    (void)snprintf(text, sizeof text, "%s%s%s", finding->output,
-                   finding->output[0] != 0 && finding->hint[0] != 0 ? "\n" : "", finding->hint);
+    (void)snprintf(text, sizeof text, "%s%s%s", item->output, item->output[0] != 0 && item->hint[0] != 0 ? "\n" : "",
+                   item->hint);
     char cause[8192];
-    (void)snprintf(cause, sizeof cause, "%s%s%s%s%s%s%s%s", finding->ack, finding->ack[0] != 0 ? ". " : "",
-                   finding->cause, finding->cause[0] != 0 && finding->round[0] != 0 ? " " : "", finding->round,
-                   finding->round[0] != 0 && finding->source[0] != 0 ? "." : "", finding->source[0] != 0 ? " " : "",
-                   finding->source);
-    const char *const cells[] = {finding->kind, finding->name, finding->state,  finding->since,
-                                 cause,         text,          finding->command};
+    (void)snprintf(cause, sizeof cause, "%s%s%s%s%s%s%s%s", item->ack, item->ack[0] != 0 ? ". " : "", item->cause,
+                   item->cause[0] != 0 && item->round[0] != 0 ? " " : "", item->round,
+                   item->round[0] != 0 && item->source[0] != 0 ? "." : "", item->source[0] != 0 ? " " : "",
+                   item->source);
+    const char *const cells[] = {item->kind, item->name, item->state, item->since, cause, text, item->command};
     static const struct table_column columns[sizeof cells / sizeof cells[0]];
     struct table *table = table_open(output, columns, sizeof cells / sizeof cells[0]);
     for (size_t i = 0; i < sizeof cells / sizeof cells[0]; i++) {
@@ -247,21 +245,21 @@ static void row_print(const struct finding *finding, const struct output *output
     table_close(table);
 }
 
-static void affected_print(const struct finding *finding, const struct output *output)
+static void affected_print(const struct status_item *item, const struct output *output)
 {
-    size_t count = json_array_size(finding->affected);
-    size_t first = strcmp(finding->kind, "job") == 0 ? 1 : 0; /* the job itself */
+    size_t count = json_array_size(item->affected);
+    size_t first = strcmp(item->kind, "job") == 0 ? 1 : 0; /* the job itself */
     char text[AFFECTED_SHOWN * (BATON_NAME_MAX + 2) + 64] = "";
     size_t len = 0;
     for (size_t i = first; i < count && i < first + AFFECTED_SHOWN; i++) {
-        const char *id = json_string_value(json_array_get(finding->affected, i));
+        const char *id = json_string_value(json_array_get(item->affected, i));
         len += (size_t)snprintf(text + len, sizeof text - len, "%s%.*s", i == first ? "Affects " : ", ", BATON_NAME_MAX,
                                 id != NULL ? id : "");
     }
     if (count > first + AFFECTED_SHOWN) {
         (void)snprintf(text + len, sizeof text - len, " and %zu more", count - first - AFFECTED_SHOWN);
     }
-    finding_print_line(output, "  ", text);
+    status_item_print_line(output, "  ", text);
 }
 
 /* Not wrapped, so that it can be copied. */
@@ -274,29 +272,29 @@ static void command_print(const char *command, const struct output *output)
     free(escaped);
 }
 
-void finding_print(const struct finding *finding, const struct output *output)
+void status_item_print(const struct status_item *item, const struct output *output)
 {
     if (!output->is_terminal) {
-        row_print(finding, output);
+        row_print(item, output);
         return;
     }
     char title[1024];
-    bool is_job = strcmp(finding->kind, "job") == 0;
-    (void)snprintf(title, sizeof title, "%s%s%s: %s%s%s", is_job ? "" : finding->kind,
-                   is_job || finding->name[0] == 0 ? "" : " ", finding->name, finding->state,
-                   finding->since[0] != 0 ? " since " : "", finding->since);
+    bool is_job = strcmp(item->kind, "job") == 0;
+    (void)snprintf(title, sizeof title, "%s%s%s: %s%s%s", is_job ? "" : item->kind,
+                   is_job || item->name[0] == 0 ? "" : " ", item->name, item->state,
+                   item->since[0] != 0 ? " since " : "", item->since);
     (void)fprintf(output->file, "\n%s",
-                  output->has_colour ? table_colour_code(finding->is_quiet ? TABLE_PLAIN : TABLE_BAD) : "");
-    finding_print_line(output, "", title);
+                  output->has_colour ? table_colour_code(item->is_quiet ? TABLE_PLAIN : TABLE_BAD) : "");
+    status_item_print_line(output, "", title);
     (void)fputs(output->has_colour ? table_colour_code(TABLE_PLAIN) : "", output->file);
-    finding_print_line(output, "  ", finding->cause);
-    finding_print_line(output, "  ", finding->hosts);
-    finding_print_line(output, "  ", finding->ack);
-    output_print(finding, output);
-    finding_print_line(output, "  ", finding->hint);
-    finding_print_line(output, "  ", finding->round);
-    finding_print_line(output, "  ", finding->source);
-    affected_print(finding, output);
-    command_print(finding->command, output);
-    finding_print_line(output, "  ", finding->retry);
+    status_item_print_line(output, "  ", item->cause);
+    status_item_print_line(output, "  ", item->hosts);
+    status_item_print_line(output, "  ", item->ack);
+    output_print(item, output);
+    status_item_print_line(output, "  ", item->hint);
+    status_item_print_line(output, "  ", item->round);
+    status_item_print_line(output, "  ", item->source);
+    affected_print(item, output);
+    command_print(item->command, output);
+    status_item_print_line(output, "  ", item->retry);
 }

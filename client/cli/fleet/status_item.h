@@ -1,11 +1,11 @@
-/* finding: what `baton status` says about a job, a host or a node: its state, the cause, and what to do next. */
-#ifndef BATON_CLI_FLEET_FINDING_H
-#define BATON_CLI_FLEET_FINDING_H
+/* status_item: what `baton status` says about a job, a host or a node: its state, the cause, and what to do next. */
+#ifndef BATON_CLI_FLEET_STATUS_ITEM_H
+#define BATON_CLI_FLEET_STATUS_ITEM_H
 
 #include "base/format/show.h"
 
 /* The texts are borrowed from the response, are never NULL, and are not escaped. */
-struct finding {
+struct status_item {
     const char *kind; /* "job", "host", "cluster" or "note" */
     const char *name;
     const char *state;
@@ -23,26 +23,26 @@ struct finding {
     bool is_quiet;          /* a note, or acknowledged */
 };
 
-bool finding_is_problem(const json_t *job);
-void finding_of_job(struct finding *finding, const struct output *output, const json_t *job);
+bool status_item_is_problem(const json_t *job);
+void status_item_of_job(struct status_item *item, const struct output *output, const json_t *job);
 
 /* From the array `key` of a job or a problem, and its `alternative`. */
-void finding_set_commands(struct finding *finding, const json_t *object, const char *key);
+void status_item_set_commands(struct status_item *item, const json_t *object, const char *key);
 
 /* What a firing with this pending reason waits for: "a slot in its group". */
-const char *finding_describe_wait(const char *reason);
+const char *status_item_describe_wait(const char *reason);
 
 /* "halted by db-2, where compact failed (exit_code)", or "" if the job is not halted. */
-void finding_describe_halt(const json_t *job, char *text, size_t size);
+void status_item_describe_halt(const json_t *job, char *text, size_t size);
 
 /* If the job is paused, or halted, these say so on standard error after `lead`, with the command that ends it, and return true. */
-bool finding_warn_of_pause(const struct output *output, const json_t *job, const char *lead, const char *tail);
-bool finding_warn_of_halt(const json_t *job, const char *lead);
+bool status_item_warn_of_pause(const struct output *output, const json_t *job, const char *lead, const char *tail);
+bool status_item_warn_of_halt(const json_t *job, const char *lead);
 
 /* A paragraph on a terminal, with the last lines of the output. One line of seven columns in a pipe. */
-void finding_print(const struct finding *finding, const struct output *output);
+void status_item_print(const struct status_item *item, const struct output *output);
 
 /* One escaped line. On a terminal it is wrapped between words, and each part begins with `indent`. */
-void finding_print_line(const struct output *output, const char *indent, const char *text);
+void status_item_print_line(const struct output *output, const char *indent, const char *text);
 
 #endif
