@@ -6,6 +6,7 @@
 
 #include "api/render.h"
 #include "api/request.h"
+#include "core/model/released_outcome.h"
 
 /* ---- ids ---- */
 
@@ -203,10 +204,8 @@ void api_render_event_refused(const struct api_request *request, const struct ou
     json_put_text(&json, "schedule_id", acquire->schedule_id);
     json_put_text(&json, "holder", acquire->holder);
     json_put_text_or_null(&json, "occurrence", acquire->occurrence);
-    json_put_word(&json, "code", outcome_code_name(outcome->code));
-    if (outcome->notes.obstacle != OBSTACLE_NONE) {
-        json_put_word(&json, "blocked_by", obstacle_name(outcome->notes.obstacle));
-    }
+    json_put_word(&json, "code", released_code_name(outcome->code));
+    render_blocked_by(&json, outcome->code);
     json_put_text(&json, "detail", buffer_slice(&sentence));
     event_end(&json);
     buffer_close(&sentence);

@@ -228,9 +228,7 @@ void render_acquire_notes(struct json_writer *json, const struct api_request *re
         put_next_at(json, notes->next_s);
     }
     json_put_flag_if_set(json, "below_floor", notes->is_below_floor);
-    if (notes->obstacle != OBSTACLE_NONE) {
-        json_put_word(json, "blocked_by", obstacle_name(notes->obstacle));
-    }
+    render_blocked_by(json, outcome->code);
     if (outcome->code == OUTCOME_DONE && notes->planned_s != 0) {
         json_put_instant(json, "planned_at", notes->planned_s * 1000);
         if (notes->is_rerun) {

@@ -3,6 +3,7 @@
 
 #include "api/render.h"
 #include "base/limits.h"
+#include "core/model/released_outcome.h"
 
 /* The reason is for the log, the detail for the client: a sentence with what to do. */
 struct refusal_row {
@@ -120,9 +121,17 @@ static bool is_too_early(const struct outcome *outcome)
     return outcome->code == OUTCOME_OUTSIDE_WINDOW && outcome->notes.is_ahead;
 }
 
-static bool is_drained(const struct outcome *outcome)
+static bool has_obstacle(const struct outcome *outcome)
 {
-    return outcome->code == OUTCOME_FROZEN && outcome->has_freeze && outcome->freeze.is_drain;
+    return released_obstacle(outcome->code) != OBSTACLE_NONE;
+}
+
+void render_blocked_by(struct json_writer *json, enum outcome_code code)
+{
+    const char *name = released_blocked_by(code);
+    if (name != NULL) {
+        json_put_word(json, "blocked_by", name);
+    }
 }
 
 void api_render_skipped(struct slice schedule_id, const struct outcome *outcome, struct buffer *sentence)
@@ -130,15 +139,15 @@ void api_render_skipped(struct slice schedule_id, const struct outcome *outcome,
     buffer_printf(sentence, "schedule %.*s skipped — ", SLICE_PRINT(schedule_id));
     if (outcome->code == OUTCOME_LOCK_HELD && outcome->n_holders > 0) {
         buffer_printf(sentence, "lock held by peer %.*s", SLICE_PRINT(outcome->holders[0].holder));
-    } else if (outcome->notes.obstacle != OBSTACLE_NONE) {
-        buffer_printf(sentence, "%s", obstacles[outcome->notes.obstacle].reason);
+    } else if (has_obstacle(outcome)) {
+        buffer_printf(sentence, "%s", obstacles[released_obstacle(outcome->code)].reason);
     } else if (outcome->code == OUTCOME_GROUP_FULL && outcome->has_group) {
         buffer_printf(sentence, "its group %.*s is full", SLICE_PRINT(outcome->group.name));
     } else if (is_too_early(outcome)) {
         buffer_printf(sentence, "this occurrence is more than an hour ahead, and the timetable is enforced");
     } else if (outcome->notes.is_below_floor) {
         buffer_printf(sentence, "this occurrence is older than the retained history");
-    } else if (is_drained(outcome)) {
+    } else if (outcome->code == OUTCOME_DRAINED) {
         buffer_printf(sentence, "this host was drained by %.*s", SLICE_PRINT(outcome->freeze.actor));
     } else if (outcome->code == OUTCOME_FROZEN && outcome->has_freeze) {
         buffer_printf(sentence, "frozen by %.*s (scope %.*s)", SLICE_PRINT(outcome->freeze.actor),
@@ -367,16 +376,16 @@ static const char *fleet_detail(const struct api_request *request, enum outcome_
 
 static void write_obstacle(const struct api_request *request, const struct outcome *outcome, struct buffer *detail)
 {
-    enum obstacle obstacle = outcome->notes.obstacle;
-    const struct freeze_view *cause = &outcome->freeze;
+    enum obstacle obstacle = released_obstacle(outcome->code);
+    const struct blocker_view *blocker = &outcome->blocker;
     buffer_printf(detail, "The %s was not granted: %s", request->route == API_RENEW ? "reboot" : "lock",
                   obstacles[obstacle].reason);
-    if (slice_equal(cause->scope, slice_of("*"))) {
+    if (slice_equal(blocker->job, slice_of("*"))) {
         buffer_printf(detail, " (on a host of a job outside the token's prefixes)");
-    } else if (obstacle == OBSTACLE_HALT || obstacle == OBSTACLE_HOST_DOWN) {
-        buffer_printf(detail, " (host %.*s of job %.*s)", SLICE_PRINT(cause->actor), SLICE_PRINT(cause->scope));
-    } else if (obstacle >= OBSTACLE_DEPENDENCY && obstacle <= OBSTACLE_PARENT_FROZEN) {
-        buffer_printf(detail, " (%.*s)", SLICE_PRINT(cause->scope));
+    } else if (outcome_is_halt(outcome->code)) {
+        buffer_printf(detail, " (host %.*s of job %.*s)", SLICE_PRINT(blocker->host), SLICE_PRINT(blocker->job));
+    } else if (outcome_is_of_parent(outcome->code)) {
+        buffer_printf(detail, " (%.*s)", SLICE_PRINT(blocker->job));
     }
     buffer_printf(detail, ". %s", obstacles[obstacle].advice);
 }
@@ -388,9 +397,9 @@ static void write_detail(const struct api_request *request, const struct outcome
     special = special != NULL ? special : fleet_detail(request, outcome->code);
     if (special != NULL) {
         buffer_printf(detail, "%s", special);
-    } else if (outcome->notes.obstacle != OBSTACLE_NONE) {
+    } else if (has_obstacle(outcome)) {
         write_obstacle(request, outcome, detail);
-    } else if (is_drained(outcome)) {
+    } else if (outcome->code == OUTCOME_DRAINED) {
         struct slice host = request->command.acquire.holder;
         buffer_printf(
             detail,
@@ -460,23 +469,23 @@ static void put_group(struct json_writer *json, const struct outcome *outcome)
 
 static void put_freeze(struct json_writer *json, const struct outcome *outcome)
 {
-    static const struct freeze_view none;
-    const struct freeze_view *freeze = outcome->has_freeze ? &outcome->freeze : &none;
-    json_put_text_or_null(json, "scope", freeze->scope);
-    json_put_text_or_null(json, "reason", freeze->reason);
-    json_put_text_or_null(json, "actor", freeze->actor);
-    json_put_number(json, "remaining_ms", freeze->remaining_ms);
-    if (outcome->has_freeze && outcome->notes.obstacle == OBSTACLE_NONE) {
-        json_put_instant(json, "created_at", freeze->created_wall_ms);
+    struct freeze_view freeze;
+    (void)released_freeze(outcome, &freeze);
+    json_put_text_or_null(json, "scope", freeze.scope);
+    json_put_text_or_null(json, "reason", freeze.reason);
+    json_put_text_or_null(json, "actor", freeze.actor);
+    json_put_number(json, "remaining_ms", freeze.remaining_ms);
+    if (outcome->has_freeze) {
+        json_put_instant(json, "created_at", freeze.created_wall_ms);
     }
-    json_put_flag_if_set(json, "drained", freeze->is_drain);
+    json_put_flag_if_set(json, "drained", freeze.is_drain);
 }
 
 /* The members that the contract names for this code. */
 static void put_members(struct json_writer *json, const struct outcome *outcome)
 {
     const struct run_view *run = outcome->has_run ? &outcome->run : NULL;
-    switch (outcome->code) {
+    switch (released_code(outcome->code)) {
     case OUTCOME_INVALID_FIELD:
         json_put_text_or_null(json, "field", slice_of(outcome->field));
         break;
@@ -533,7 +542,7 @@ void render_refusal_members(struct json_writer *json, const struct api_request *
     struct buffer detail;
     buffer_init(&detail);
     write_detail(request, outcome, &detail);
-    problem_put_members(json, code_row_named(outcome_code_name(outcome->code)), (const char *)detail.base);
+    problem_put_members(json, code_row_named(released_code_name(outcome->code)), (const char *)detail.base);
     buffer_close(&detail);
     put_members(json, outcome);
 }
@@ -544,15 +553,15 @@ static void render_refusal_alone(const struct api_request *request, const struct
 {
     struct buffer detail;
     buffer_init(&detail);
-    if (outcome->code == OUTCOME_FROZEN || outcome->code == OUTCOME_COOLING_DOWN ||
-        outcome->code == OUTCOME_GROUP_FULL) {
+    enum outcome_code code = released_code(outcome->code);
+    if (code == OUTCOME_FROZEN || code == OUTCOME_COOLING_DOWN || code == OUTCOME_GROUP_FULL) {
         api_render_skipped(request->schedule_id, outcome, &detail); /* their details speak of fields */
         buffer_append(&detail, "", 1);
     } else {
         write_detail(request, outcome, &detail);
     }
     struct json_writer json =
-        problem_begin(answer, code_row_named(outcome_code_name(outcome->code)), (const char *)detail.base);
+        problem_begin(answer, code_row_named(released_code_name(outcome->code)), (const char *)detail.base);
     answer_end(&json);
     buffer_close(&detail);
 }
@@ -560,14 +569,14 @@ static void render_refusal_alone(const struct api_request *request, const struct
 static void render_refusal_whole(const struct api_request *request, const struct outcome *outcome,
                                  struct api_answer *answer)
 {
-    struct json_writer json = answer_begin(answer, code_row_named(outcome_code_name(outcome->code))->status);
+    struct json_writer json = answer_begin(answer, code_row_named(released_code_name(outcome->code))->status);
     answer->content_type = "application/problem+json";
     answer->retry_after_s = answer->status == 503 ? 1 : 0;
     render_refusal_members(&json, request, outcome);
     if (request->route == API_ACQUIRE && answer->status == 409) {
         render_acquire_notes(&json, request, outcome);
-    } else if (outcome->notes.obstacle != OBSTACLE_NONE) {
-        json_put_word(&json, "blocked_by", obstacle_name(outcome->notes.obstacle));
+    } else {
+        render_blocked_by(&json, outcome->code);
     }
     answer_end(&json);
 }
@@ -583,11 +592,11 @@ void render_refusal(const struct api_request *request, const struct outcome *out
     } else {
         render_refusal_whole(request, outcome, answer);
     }
-    if (outcome->code == OUTCOME_COOLING_DOWN) {
+    if (outcome_is_delay(outcome->code)) {
         answer->retry_after_s = seconds_rounded_up(outcome->remaining_ms);
-    } else if (outcome->code == OUTCOME_FROZEN && outcome->notes.obstacle != OBSTACLE_NONE) {
+    } else if (outcome_has_blocker(outcome->code)) {
         answer->retry_after_s = 1; /* it can end at any time */
-    } else if (outcome->code == OUTCOME_FROZEN) {
+    } else if (outcome->code == OUTCOME_FROZEN || outcome->code == OUTCOME_DRAINED) {
         answer->retry_after_s = seconds_rounded_up(outcome->has_freeze ? outcome->freeze.remaining_ms : 0);
     }
 }

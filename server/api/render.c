@@ -122,7 +122,7 @@ static void render_done(const struct api_request *request, const struct outcome 
     case COMMAND_DELETE_ACK:
         json_put_text(json, "schedule_id", request->schedule_id);
         json_put_flag(json, "acknowledged", request->command.kind == COMMAND_PUT_ACK);
-        json_put_instant_or_null(json, "expires_at", outcome->has_freeze, outcome->freeze.expires_wall_ms);
+        json_put_instant_or_null(json, "expires_at", outcome->has_ack, outcome->ack.expires_wall_ms);
         return;
     case COMMAND_PUT_NOTIFIER:
         json_put_text(json, "schedule_id", request->schedule_id);

@@ -19,6 +19,7 @@ void render_lock_members(struct json_writer *json, const struct grant_view *gran
 void render_run_members(struct json_writer *json, const struct run_view *run);
 void render_schedule_members(struct json_writer *json, const struct policy_view *view);
 void render_group_members(struct json_writer *json, const struct group_view *group);
+void render_blocked_by(struct json_writer *json, enum outcome_code code); /* nothing for a code without one */
 void render_freeze_members(struct json_writer *json, const struct freeze_view *freeze);
 /* Ends the answer that a list is, after its `next`. */
 void render_list_end(struct json_writer *json, const struct api_answer *answer);

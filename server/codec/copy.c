@@ -89,7 +89,14 @@ void copy_outcome(struct arena *arena, const struct outcome *from, const struct 
     if (shared != NULL) {
         to->holders = NULL;
     }
-    CHECK(copy_members(&(struct copier){.arena = arena}, &outcome_layout, to));
+    struct copier copier = {.arena = arena};
+    CHECK(copy_members(&copier, &outcome_layout, to));
+    /* These travel as a freeze, so the layout has no rows for them. */
+    struct slice *texts[] = {&to->blocker.job, &to->blocker.host, &to->blocker.message,
+                             &to->ack.job,     &to->ack.actor,    &to->ack.reason};
+    for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
+        CHECK(copy_text(&copier, texts[i]));
+    }
     if (shared != NULL) {
         to->holders = shared->holders;
     }

@@ -72,7 +72,7 @@ enum error outcome_from_wire(const Wire__Outcome *wire, const struct outcome *sh
 #define OUTCOME_FIELD_BYTES LIMIT_NAME_BYTES
 
 bool outcome_is_valid(const struct outcome *outcome, const struct outcome *shared);
-bool notes_are_empty(const struct acquire_notes *notes);
+bool notes_are_empty(const struct outcome *outcome); /* on the wire, where they include the obstacle */
 
 /* ---- snapshot_layouts.c ---- */
 

@@ -1,6 +1,7 @@
 /* The layouts of outcomes. Outcomes only pass between members and are never stored. But two versions meet during an upgrade, so codes
  * have their own numbers on the wire. */
 #include "codec/layouts.h"
+#include "core/model/released_outcome.h"
 
 SAME_NUMBER(OBSTACLE_NONE, WIRE__OBSTACLE__OBSTACLE_NONE);
 SAME_NUMBER(OBSTACLE_PARALLEL, WIRE__OBSTACLE__OBSTACLE_PARALLEL);
@@ -166,30 +167,29 @@ static const struct layout member_view_layout = {&wire__member_view__descriptor,
 /* ---- notes ---- */
 
 static const struct rule declaration_status_rule = {.most = DECLARATION_INVALID};
-static const struct rule obstacle_rule = {.most = OBSTACLES - 1};
 
-static bool acquire_notes_are_empty(const void *notes)
+static bool acquire_notes_are_empty(const void *outcome)
 {
-    return notes_are_empty(notes);
+    return notes_are_empty(outcome);
 }
 
 static const struct field acquire_notes_fields[] = {
-    {"attempts_left", .value = MEMBER(acquire_notes, attempts_left), .flag = MEMBER(acquire_notes, has_attempts_left)},
-    {"is_same_occurrence", .value = MEMBER(acquire_notes, is_same_occurrence)},
-    {"is_retry_delay", .value = MEMBER(acquire_notes, is_retry_delay)},
-    {"is_below_floor", .value = MEMBER(acquire_notes, is_below_floor)},
-    {"is_ahead", .value = MEMBER(acquire_notes, is_ahead)},
-    {"is_unplanned", .value = MEMBER(acquire_notes, is_unplanned)},
-    {"is_surplus_standby", .value = MEMBER(acquire_notes, is_surplus_standby)},
-    {"next_s", .value = MEMBER(acquire_notes, next_s), .rule = &seconds_rule},
-    {"declaration", .value = MEMBER(acquire_notes, declaration), .rule = &declaration_status_rule},
-    {"conflicts", .value = MEMBER(acquire_notes, conflicts), .is_pointer = true,
-     .count = MEMBER(acquire_notes, n_conflicts), .most_items = LIMIT_DECLARERS, .rule = &declarer_rule},
-    {"obstacle", .value = MEMBER(acquire_notes, obstacle), .rule = &obstacle_rule},
-    {"planned_s", .value = MEMBER(acquire_notes, planned_s), .rule = &seconds_rule},
-    {"is_rerun", .value = MEMBER(acquire_notes, is_rerun)},
+    {"attempts_left", .value = MEMBER(outcome, notes.attempts_left), .flag = MEMBER(outcome, notes.has_attempts_left)},
+    {"is_same_occurrence", .value = MEMBER(outcome, notes.is_same_occurrence)},
+    {"is_retry_delay", .value = MEMBER(outcome, notes.is_retry_delay)},
+    {"is_below_floor", .value = MEMBER(outcome, notes.is_below_floor)},
+    {"is_ahead", .value = MEMBER(outcome, notes.is_ahead)},
+    {"is_unplanned", .value = MEMBER(outcome, notes.is_unplanned)},
+    {"is_surplus_standby", .value = MEMBER(outcome, notes.is_surplus_standby)},
+    {"next_s", .value = MEMBER(outcome, notes.next_s), .rule = &seconds_rule},
+    {"declaration", .value = MEMBER(outcome, notes.declaration), .rule = &declaration_status_rule},
+    {"conflicts", .value = MEMBER(outcome, notes.conflicts), .is_pointer = true,
+     .count = MEMBER(outcome, notes.n_conflicts), .most_items = LIMIT_DECLARERS, .rule = &declarer_rule},
+    {"obstacle", .is_custom = true}, /* a part of the code */
+    {"planned_s", .value = MEMBER(outcome, notes.planned_s), .rule = &seconds_rule},
+    {"is_rerun", .value = MEMBER(outcome, notes.is_rerun)},
 };
-static const struct layout acquire_notes_layout = {&wire__acquire_notes__descriptor, sizeof(struct acquire_notes),
+static const struct layout acquire_notes_layout = {&wire__acquire_notes__descriptor, sizeof(struct outcome),
                                                    FIELDS(acquire_notes_fields), .is_empty = acquire_notes_are_empty};
 
 static bool fleet_notes_are_empty(const void *record)
@@ -258,14 +258,15 @@ static const struct layout timetable_view_layout = {&wire__timetable_view__descr
 
 static Wire__OutcomeCode code_to_wire(enum outcome_code code)
 {
-    switch (code) {
+    switch (released_code(code)) {
 #define X(name, text)                                                                                                  \
     case OUTCOME_##name:                                                                                               \
         return WIRE__OUTCOME_CODE__##name;
         OUTCOME_TABLE(X)
 #undef X
+    default:
+        check_failed("a known outcome", __FILE__, __LINE__);
     }
-    check_failed("a known outcome", __FILE__, __LINE__);
 }
 
 static enum outcome_code code_from_wire(struct wire_reader *reader, Wire__OutcomeCode wire)
@@ -335,6 +336,11 @@ static void head_to_wire(const void *record, void *message)
     const struct outcome *outcome = record;
     Wire__Outcome *wire = message;
     wire->code = code_to_wire(outcome->code);
+    enum obstacle obstacle = released_obstacle(outcome->code);
+    if (obstacle != OBSTACLE_NONE) {
+        wire->notes->has_obstacle = true;
+        wire->notes->obstacle = (Wire__Obstacle)obstacle;
+    }
     WIRE_SET_BYTES(wire, field, slice_of(outcome->field));
 }
 
@@ -343,6 +349,13 @@ static void head_from_wire(struct wire_reader *reader, const void *message, void
     const Wire__Outcome *wire = message;
     struct outcome *outcome = record;
     outcome->code = code_from_wire(reader, wire->code);
+    if (wire->notes != NULL && wire->notes->has_obstacle) {
+        reader_expect(reader, released_code_resolve(&outcome->code, (enum obstacle)wire->notes->obstacle),
+                      ERROR_INVALID);
+    }
+    if (outcome->code == OUTCOME_FROZEN && outcome->freeze.is_drain) {
+        outcome->code = OUTCOME_DRAINED;
+    }
     outcome->field = field_name_from_wire(reader, wire_optional(wire->has_field, wire->field));
 }
 
@@ -367,7 +380,7 @@ static const struct field outcome_fields[] = {
     {"results", .value = MEMBER(outcome, results), .is_pointer = true, .count = MEMBER(outcome, n_results),
      .most_items = LIMIT_RENEWALS, .layout = &result_layout},
     {"member", .value = MEMBER(outcome, member), .flag = MEMBER(outcome, has_member), .layout = &member_view_layout},
-    {"notes", .value = MEMBER(outcome, notes), .layout = &acquire_notes_layout},
+    {"notes", .layout = &acquire_notes_layout},
     {"timetable", .value = MEMBER(outcome, timetable), .is_pointer = true, .layout = &timetable_view_layout},
     {"is_timetable_gone", .value = MEMBER(outcome, is_timetable_gone)},
     {"firing", .value = MEMBER(outcome, firing), .is_pointer = true, .layout = &firing_view_layout},
@@ -380,12 +393,12 @@ const struct layout outcome_layout = {&wire__outcome__descriptor, sizeof(struct 
 Wire__Outcome *outcome_to_wire(const struct outcome *outcome, const struct outcome *shared, struct wire_writer *writer)
 {
     CHECK(writer->validates && outcome_is_valid(outcome, shared));
-    if (shared == NULL) {
-        return layout_encode(&outcome_layout, outcome, writer);
+    struct outcome sent = *outcome;
+    sent.has_freeze = released_freeze(outcome, &sent.freeze);
+    if (shared != NULL) {
+        sent.n_holders = 0;
     }
-    struct outcome without_holders = *outcome;
-    without_holders.n_holders = 0;
-    return layout_encode(&outcome_layout, &without_holders, writer);
+    return layout_encode(&outcome_layout, &sent, writer);
 }
 
 enum error outcome_from_wire(const Wire__Outcome *wire, const struct outcome *shared, struct arena *arena,
@@ -394,6 +407,9 @@ enum error outcome_from_wire(const Wire__Outcome *wire, const struct outcome *sh
     enum error error = layout_decode(&outcome_layout, wire, arena, outcome);
     if (error != ERROR_NONE) {
         return error;
+    }
+    if (outcome_has_blocker(outcome->code)) {
+        released_freeze_to_blocker(outcome);
     }
     if (shared != NULL && outcome->n_holders == 0) {
         outcome->holders = shared->holders;

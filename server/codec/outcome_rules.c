@@ -1,13 +1,15 @@
 /* Which outcomes may cross: those that an answer can be made of. Looked at on their way out, where a broken one is a bug, and
  * on their way in, so that nobody behind has to. */
 #include "codec/layouts.h"
+#include "core/model/released_outcome.h"
 
-bool notes_are_empty(const struct acquire_notes *notes)
+bool notes_are_empty(const struct outcome *outcome)
 {
+    const struct acquire_notes *notes = &outcome->notes;
     return !notes->has_attempts_left && !notes->is_same_occurrence && !notes->is_retry_delay &&
            !notes->is_below_floor && !notes->is_ahead && !notes->is_unplanned && !notes->is_surplus_standby &&
            notes->next_s == 0 && notes->declaration == DECLARATION_NONE && notes->n_conflicts == 0 &&
-           notes->obstacle == OBSTACLE_NONE && notes->planned_s == 0 && !notes->is_rerun;
+           released_obstacle(outcome->code) == OBSTACLE_NONE && notes->planned_s == 0 && !notes->is_rerun;
 }
 
 /* Holders stand in refusals, and have no metadata there. Shared ones were looked at where they are written. */
@@ -39,13 +41,23 @@ static bool runs_are_valid(const struct outcome *outcome)
     return outcome->n_runs == 0 || (outcome->code == OUTCOME_DONE && outcome->n_holders == 0);
 }
 
-/* What groups and freezes refuse is said with the group or the freeze. */
+/* A refusal shows the blocker, freeze or group that causes it. */
 static bool terms_are_valid(const struct outcome *outcome)
 {
-    bool needs_group = outcome->code == OUTCOME_GROUP_FULL || outcome->code == OUTCOME_UNKNOWN_GROUP ||
-                       outcome->code == OUTCOME_GROUP_IN_USE;
-    return (!needs_group || outcome->has_group) && (outcome->code != OUTCOME_FROZEN || outcome->has_freeze) &&
-           (outcome->code != OUTCOME_GROUP_FULL || outcome->n_holders <= LIMIT_GROUP_HOLDERS);
+    if (outcome_has_blocker(outcome->code)) {
+        return slice_is_present(outcome->blocker.job);
+    }
+    switch (released_code(outcome->code)) {
+    case OUTCOME_FROZEN:
+        return outcome->has_freeze;
+    case OUTCOME_GROUP_FULL:
+        return outcome->has_group && outcome->n_holders <= LIMIT_GROUP_HOLDERS;
+    case OUTCOME_UNKNOWN_GROUP:
+    case OUTCOME_GROUP_IN_USE:
+        return outcome->has_group;
+    default:
+        return true;
+    }
 }
 
 /* What an answer is made of must be there: a held lock has a holder, a wrong field a name. */
@@ -62,9 +74,9 @@ static bool head_is_valid(const struct outcome *outcome)
 static bool result_is_valid(const struct outcome *result)
 {
     if (result->repeated || result->has_policy || result->has_group || result->has_freeze || result->has_member ||
-        result->n_runs > 0 || result->n_holders > 1 || result->n_results > 0 || result->remaining_ms != 0 ||
-        !notes_are_empty(&result->notes) || result->timetable != NULL || result->is_timetable_gone ||
-        result->firing != NULL || result->n_affected != 0) {
+        result->has_ack || result->n_runs > 0 || result->n_holders > 1 || result->n_results > 0 ||
+        result->remaining_ms != 0 || !notes_are_empty(result) || result->timetable != NULL ||
+        result->is_timetable_gone || result->firing != NULL || result->n_affected != 0) {
         return false;
     }
     return head_is_valid(result) && terms_are_valid(result) && holders_are_valid(result, NULL) &&

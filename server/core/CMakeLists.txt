@@ -53,6 +53,7 @@ baton_room(core
         model/occurrence_memory.c
         model/outcome.c
         model/permit.c
+        model/released_outcome.c
         model/renew_batch.c
         model/schedule.c
         model/schedule_pack.c

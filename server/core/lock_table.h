@@ -132,13 +132,11 @@ const struct member_change *lock_table_member_change(const struct lock_table *ta
  * waits: a hint, the answer itself comes from apply, which may have no room where this says DONE. */
 struct probe {
     enum outcome_code code; /* DONE: granted, or the repeat of a key */
-    uint64_t remaining_ms;  /* COOLING_DOWN */
+    uint64_t remaining_ms;  /* with outcome_is_delay */
     uint64_t free_slots;    /* DONE: so many grants could follow one another now, by slots and group */
     bool is_repeat;         /* DONE: of a key whose grant lives; it takes no slot */
     bool is_full;           /* LOCK_HELD: every slot is taken, so that nobody else would be granted one either */
-    /* STAGE holds back a part of a round. Any other obstacle that can be waited out holds back the whole job, except a PAUSE with `is_own_pause`. GROUP_FULL without one, the whole group. */
-    enum obstacle obstacle;
-    bool is_own_pause;
+    bool is_own_pause;      /* TURN_PAUSE: it holds back only this member, and not the whole job */
     /* So many grants could follow one another in the whole job, by `parallel`, group and pauses. UINT64_MAX: it is not rolling. */
     uint64_t free_job_slots;
     struct slice group; /* in force; absent: none; valid until the table's next change */

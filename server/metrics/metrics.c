@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "core/model/released_outcome.h"
 #include "metrics/prometheus_text.h"
 
 /* Methods by name; every other is "other". */
@@ -16,7 +17,7 @@ static const char *const method_names[METHODS] = {"GET", "HEAD", "POST", "PUT", 
 #define OUTCOME_ONE(name, text) +1
 enum acquire_result {
     ACQUIRE_GRANTED = OUTCOME_DONE,
-    ACQUIRE_REPEATED = 0 OUTCOME_TABLE(OUTCOME_ONE), /* behind the last code */
+    ACQUIRE_REPEATED = 0 OUTCOME_TABLE(OUTCOME_ONE), /* behind the last released code */
     ACQUIRE_UNAVAILABLE,
     ACQUIRE_UNKNOWN,
     ACQUIRE_CANCELLED,
@@ -155,7 +156,8 @@ static enum acquire_result acquire_result(enum operation_status status, const st
     if (outcome->code == OUTCOME_NOT_READY) {
         return ACQUIRE_UNAVAILABLE;
     }
-    return outcome->code == OUTCOME_DONE && outcome->repeated ? ACQUIRE_REPEATED : (enum acquire_result)outcome->code;
+    return outcome->code == OUTCOME_DONE && outcome->repeated ? ACQUIRE_REPEATED
+                                                              : (enum acquire_result)released_code(outcome->code);
 }
 
 static uint64_t count_renewed(const struct outcome *batch)

@@ -282,11 +282,10 @@ static void holders_narrow(struct request *request, struct outcome *outcome)
 /* A halt can come from another team's job in the same group. */
 static void halt_narrow(const struct request *request, struct outcome *outcome)
 {
-    bool is_halt = outcome->notes.obstacle == OBSTACLE_HALT || outcome->notes.obstacle == OBSTACLE_HOST_DOWN;
-    if (is_halt && !permit_covers(token_permit(request->token), outcome->freeze.scope)) {
-        outcome->freeze.scope = slice_of("*");
-        outcome->freeze.actor = slice_of("another-host");
-        outcome->freeze.reason = slice_of("halted by another job");
+    if (outcome_is_halt(outcome->code) && !permit_covers(token_permit(request->token), outcome->blocker.job)) {
+        outcome->blocker.job = slice_of("*");
+        outcome->blocker.host = slice_of("another-host");
+        outcome->blocker.message = slice_of("halted by another job");
     }
 }
 
@@ -320,7 +319,8 @@ void request_render_outcome(struct request *request, const struct outcome *outco
     struct outcome shown = *outcome;
     struct outcome *widened = NULL;
     halt_narrow(request, &shown);
-    if (outcome->code == OUTCOME_GROUP_FULL && !permit_covers_all(token_permit(request->token))) {
+    bool shows_other_schedules = outcome->code == OUTCOME_GROUP_FULL || outcome_awaits_turn(outcome->code);
+    if (shows_other_schedules && !permit_covers_all(token_permit(request->token))) {
         holders_narrow(request, &shown);
     }
     if (request->batch != NULL && shown.n_holders > 1 && acquire_batch_is_large(request)) {

@@ -2,6 +2,7 @@
 #include "contract_core_private.h"
 #include "contract_show_fleet.h"
 #include "core/hosts.h"
+#include "core/model/released_outcome.h"
 
 #include <stdlib.h>
 
@@ -122,7 +123,7 @@ static void show_outcome_objects(const struct outcome *outcome, struct contract_
     for (size_t i = 0; i < outcome->n_runs; i++) {
         core_show_run(&outcome->runs[i], "  revoked", text);
     }
-    if (outcome->code == OUTCOME_GROUP_FULL) {
+    if (released_code(outcome->code) == OUTCOME_GROUP_FULL) {
         for (size_t i = 0; i < outcome->n_holders; i++) {
             core_show_grant(&outcome->holders[i], "  held by", text);
         }
@@ -132,9 +133,9 @@ static void show_outcome_objects(const struct outcome *outcome, struct contract_
     if (outcome->has_group && outcome->code != OUTCOME_UNKNOWN_GROUP) {
         core_show_group(&outcome->group, text);
     }
-    if (outcome->has_freeze && outcome->notes.obstacle != OBSTACLE_NONE) {
-        show_obstacle(text, &(struct contract_shown_freeze){.scope = core_piece(outcome->freeze.scope),
-                                                            .actor = core_piece(outcome->freeze.actor)});
+    if (outcome_has_blocker(outcome->code)) {
+        show_obstacle(text, &(struct contract_shown_freeze){.scope = core_piece(outcome->blocker.job),
+                                                            .actor = core_piece(outcome->blocker.host)});
     } else if (outcome->has_freeze) {
         core_show_freeze(&outcome->freeze, text);
     }
@@ -151,7 +152,7 @@ static void show_outcome_objects(const struct outcome *outcome, struct contract_
 
 static void show_one_outcome(const struct outcome *outcome, struct contract_text *text)
 {
-    text_add(text, outcome_code_name(outcome->code));
+    text_add(text, released_code_name(outcome->code));
     text_flag(text, "(a repeat)", outcome->repeated);
     if (outcome->code == OUTCOME_INVALID_FIELD) {
         text_piece(text, "field", piece_of(outcome->field));
@@ -161,7 +162,7 @@ static void show_one_outcome(const struct outcome *outcome, struct contract_text
         text_number(text, "safety_margin_ms", outcome->margin_ms);
     } else if (outcome->code == OUTCOME_TTL_TOO_LONG) {
         text_number(text, "maximum_ms", outcome->maximum_ms);
-    } else if (outcome->code == OUTCOME_COOLING_DOWN) {
+    } else if (outcome_is_delay(outcome->code)) {
         text_number(text, "remaining_ms", outcome->remaining_ms);
     } else if (outcome->code == OUTCOME_UNKNOWN_GROUP) {
         text_piece(text, "group", core_piece(outcome->group.name));
@@ -170,7 +171,7 @@ static void show_one_outcome(const struct outcome *outcome, struct contract_text
         text_number(text, "affected", outcome->n_affected);
     }
     text_flag(text, "awaits_locks", outcome->has_grant && outcome->grant.awaits_locks);
-    core_show_notes(&outcome->notes, text);
+    core_show_notes(outcome, text);
     const struct fleet_notes *fleet = &outcome->fleet;
     show_fleet_notes(text, &(struct contract_shown_fleet_notes){.revision = fleet->revision,
                                                                 .declare_epoch = fleet->declare_epoch,
@@ -316,9 +317,9 @@ void contract_core_probe(struct contract_core *core, const struct contract_comma
     struct probe probe;
     lock_table_probe(core->table, &made.acquire, &probe);
     text_add(answer, "probe ");
-    text_add(answer, outcome_code_name(probe.code));
+    text_add(answer, released_code_name(probe.code));
     text_piece(answer, "group", core_piece(probe.group));
-    if (probe.code == OUTCOME_COOLING_DOWN) {
+    if (outcome_is_delay(probe.code)) {
         text_number(answer, "remaining_ms", probe.remaining_ms);
     }
     if (probe.code == OUTCOME_DONE && !is_repeat) {

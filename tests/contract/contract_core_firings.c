@@ -1,5 +1,6 @@
 /* The lock table's timetables and firings, as the model's values and as text. */
 #include "contract_core_private.h"
+#include "core/model/released_outcome.h"
 
 #include <string.h>
 
@@ -98,8 +99,9 @@ void core_show_timetable(const struct timetable_view *view, struct contract_text
 }
 
 /* Whether a standby was surplus is the leader's addition, and is left out. */
-void core_show_notes(const struct acquire_notes *from, struct contract_text *text)
+void core_show_notes(const struct outcome *outcome, struct contract_text *text)
 {
+    const struct acquire_notes *from = &outcome->notes;
     char names[LIMIT_DECLARERS][CONTRACT_TEXT];
     struct contract_notes notes = {
         .has_attempts_left = from->has_attempts_left,
@@ -112,7 +114,7 @@ void core_show_notes(const struct acquire_notes *from, struct contract_text *tex
         .next_s = from->next_s,
         .declaration = from->declaration == DECLARATION_NONE ? NULL : declaration_status_name(from->declaration),
         .n_conflicts = from->n_conflicts,
-        .blocked_by = from->obstacle == OBSTACLE_NONE ? NULL : obstacle_name(from->obstacle),
+        .blocked_by = released_blocked_by(outcome->code),
         .planned_s = from->planned_s,
         .is_rerun = from->is_rerun,
     };

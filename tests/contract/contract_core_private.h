@@ -53,7 +53,7 @@ const char *core_reason_name(enum firing_reason reason); /* NULL: none */
 struct contract_firing_answer core_firing(const struct firing_view *view);
 void core_show_firing(const struct firing_view *view, const char *title, struct contract_text *text);
 void core_show_timetable(const struct timetable_view *view, struct contract_text *text);
-void core_show_notes(const struct acquire_notes *from, struct contract_text *text);
+void core_show_notes(const struct outcome *outcome, struct contract_text *text);
 void core_look_at_ledger(struct lock_table *table, const struct contract_command *look, struct contract_text *text);
 void core_list_timetables(struct lock_table *table, struct slice prefix, struct contract_text *text);
 struct contract_halt core_halt(const struct halt_image *image);

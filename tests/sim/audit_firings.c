@@ -123,7 +123,7 @@ static bool may_have_started_since(const struct audit *audit, const struct follo
 static void check_refusal(struct audit *audit, const struct followed_job *job, struct slice occurrence,
                           const struct outcome *outcome, uint64_t now_ms)
 {
-    bool is_held_back = outcome->code == OUTCOME_COOLING_DOWN && !outcome->notes.is_retry_delay;
+    bool is_held_back = outcome_is_delay(outcome->code) && !outcome->notes.is_retry_delay;
     if (is_held_back &&
         !may_have_started_since(audit, job, now_ms > job->job->min_hold_ms ? now_ms - job->job->min_hold_ms : 0)) {
         sim_fail(audit->world, "%s cools down after a grant that never started", job->job->name);

@@ -163,7 +163,7 @@ void audit_follow_hosts(struct audit *audit, const struct contract_command *comm
     if (outcome->code == OUTCOME_DONE) {
         follow_drains(audit, command, outcome);
     }
-    audit->counts->refused_drained += outcome->code == OUTCOME_FROZEN && outcome->freeze.is_drain;
+    audit->counts->refused_drained += outcome->code == OUTCOME_DRAINED;
     if (command->kind == CONTRACT_DELETE_TIMETABLE && command->body.holder[0] != '\0' &&
         outcome->code == OUTCOME_DONE) {
         check_withdrawal(audit, command, outcome->is_timetable_gone);

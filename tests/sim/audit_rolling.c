@@ -30,14 +30,14 @@ void audit_follow_rolling(struct audit *audit, const struct contract_command *co
     counts->turns_after_parent += is_grant && command->constraints.after[0] != '\0';
     counts->halts_resumed += command->kind == CONTRACT_RESUME ? outcome->n_affected : 0;
     counts->firings_stopped += command->kind == CONTRACT_STOP ? outcome->n_affected : 0;
-    counts->blocked_by_parallel += outcome->notes.obstacle == OBSTACLE_PARALLEL;
-    counts->blocked_by_pause += outcome->notes.obstacle == OBSTACLE_PAUSE;
-    counts->blocked_by_halt += outcome->notes.obstacle == OBSTACLE_HALT;
-    counts->blocked_by_host_down += outcome->notes.obstacle == OBSTACLE_HOST_DOWN;
-    counts->blocked_by_stage += outcome->notes.obstacle == OBSTACLE_STAGE;
-    counts->blocked_by_stage_report += outcome->notes.obstacle == OBSTACLE_STAGE_REPORT;
-    counts->blocked_by_order += outcome->notes.obstacle == OBSTACLE_ORDER;
-    counts->blocked_by_reboot += outcome->notes.obstacle == OBSTACLE_REBOOT;
+    counts->blocked_by_parallel += outcome->code == OUTCOME_JOB_FULL;
+    counts->blocked_by_pause += outcome->code == OUTCOME_TURN_PAUSE;
+    counts->blocked_by_halt += outcome->code == OUTCOME_HALTED;
+    counts->blocked_by_host_down += outcome->code == OUTCOME_HOST_DOWN;
+    counts->blocked_by_stage += outcome->code == OUTCOME_EARLIER_STAGE;
+    counts->blocked_by_stage_report += outcome->code == OUTCOME_STAGE_REPORT_DUE;
+    counts->blocked_by_order += outcome->code == OUTCOME_OUT_OF_ORDER;
+    counts->blocked_by_reboot += outcome->code == OUTCOME_MEMBER_REBOOTING || outcome->code == OUTCOME_HOST_REBOOTING;
     counts->reboots += command->kind == CONTRACT_RENEW && outcome->has_grant && outcome->grant.phase == PHASE_REBOOTING;
 }
 

@@ -5,6 +5,7 @@
 
 #include "audit_private.h"
 #include "base/checksum.h"
+#include "core/model/released_outcome.h"
 
 #define TERMS_STEP   64u
 #define CHECK_EVERY  32u /* applied entries between two looks at a table's inside */
@@ -326,7 +327,7 @@ void audit_unlogged(struct audit *audit, const struct lock_table *table, const s
                                                         .fingerprint = audit_fingerprint(audit, outcome),
                                                         .previous = ask->last_refusal};
     ask->last_refusal = number;
-    audit_count_refusal(audit->counts, outcome_code_name(outcome->code), outcome->notes.is_below_floor);
+    audit_count_refusal(audit->counts, released_code_name(outcome->code), outcome->notes.is_below_floor);
     if (counts.index == audit->index && number % MODEL_EVERY == 0) {
         judge_refusal(audit, context, ask, outcome);
     }

@@ -159,7 +159,7 @@ static void acquire_answered(struct client *client, const struct outcome *outcom
         hold(client);
     } else if (outcome->code == OUTCOME_LOCK_HELD && rng_chance(rng, 100)) {
         retry(client, 1000); /* with the key that it has: a refused request leaves none */
-    } else if (outcome->code == OUTCOME_COOLING_DOWN && rng_chance(rng, 500)) {
+    } else if (outcome_is_delay(outcome->code) && rng_chance(rng, 500)) {
         retry(client, outcome->remaining_ms);
     } else {
         rest(client);

@@ -3,6 +3,7 @@
 
 #include "cluster.h"
 #include "core/model/feature_version.h"
+#include "core/model/released_outcome.h"
 
 /* An operation is answered within two election time-outs and the commit time-out; a repeat is bounded. */
 #define FORGOTTEN_NS (20 * SIM_S)
@@ -64,9 +65,9 @@ static void count_wait(const struct request *request)
                        request->answered_ns - request->submitted_ns >= WAITED_NS;
     counts->waits_granted += was_awaited;
     counts->turns_awaited += was_awaited && request->sending->command.has_constraints;
-    counts->waits_ended += applied && may_be_waited_out(request->outcome.code);
+    counts->waits_ended += applied && may_be_waited_out(released_code(request->outcome.code));
     counts->waits_answered += applied && request->outcome.code != OUTCOME_DONE &&
-                              !may_be_waited_out(request->outcome.code) &&
+                              !may_be_waited_out(released_code(request->outcome.code)) &&
                               request->answered_ns - request->submitted_ns >= WAITED_NS;
     counts->waits_given_up += request->status == OPERATION_NO_LEADER;
     counts->waits_unknown += request->status == OPERATION_UNKNOWN;
@@ -74,7 +75,7 @@ static void count_wait(const struct request *request)
         sim_fail(&cluster->world, "%s cancelled a request that nobody took back", request->member->node->name);
     }
     uint64_t wait_ns = request->sending->wait_ms * SIM_MS;
-    if (applied && may_be_waited_out(request->outcome.code) && request->cancelled_ns == 0 &&
+    if (applied && may_be_waited_out(released_code(request->outcome.code)) && request->cancelled_ns == 0 &&
         !request->outcome.notes.is_surplus_standby &&
         !audit_window_may_be_over(cluster->audit, &request->sending->command) &&
         request->answered_ns + 2 * SIM_MS <

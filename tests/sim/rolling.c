@@ -8,6 +8,7 @@
 #include <string.h>
 
 #include "cluster.h"
+#include "core/model/released_outcome.h"
 
 #define PATIENCE_MS 4000u
 #define SENDS       10u /* of one request */
@@ -182,7 +183,7 @@ static void ask_answered(struct runner *runner, const struct outcome *outcome)
     runner->client.token = outcome->grant.token;
     if (outcome->code == OUTCOME_TTL_TOO_SHORT) {
         plan(runner, make_policy(runner), 0);
-    } else if (outcome->code == OUTCOME_FROZEN || outcome_may_be_waited_out(outcome->code)) {
+    } else if (released_code(outcome->code) == OUTCOME_FROZEN || outcome_may_be_waited_out(outcome->code)) {
         plan(runner, NULL, rng_between(&cluster->rng, 1, 700));
     } else if (outcome->code != OUTCOME_DONE || rng_chance(&cluster->rng, 30)) { /* or the response is lost */
         await_next_round(runner);
@@ -201,7 +202,7 @@ static void runner_answered(struct client *client, enum operation_status status,
         wake_in(runner, rng_between(rng_of(runner), 5, 400));
     } else if (kind == CONTRACT_ACQUIRE) {
         ask_answered(runner, outcome);
-    } else if (kind == CONTRACT_RENEW && (outcome->code == OUTCOME_DONE || outcome->code == OUTCOME_GROUP_FULL)) {
+    } else if (kind == CONTRACT_RENEW && (outcome->code == OUTCOME_DONE || outcome->code == OUTCOME_MEMBER_REBOOTING)) {
         run_job(runner);
     } else {
         plan(runner, NULL, rng_below(rng_of(runner), 2000));

@@ -27,26 +27,32 @@ static struct firing_request request_of(const struct acquisition *acquisition)
 
 static enum firing_reason reason_of_refusal(const struct acquisition *acquisition)
 {
-    static const enum firing_reason of_obstacle[OBSTACLES] = {
-        [OBSTACLE_PARALLEL] = FIRING_REASON_GROUP_FULL,   [OBSTACLE_PAUSE] = FIRING_REASON_GROUP_FULL,
-        [OBSTACLE_HALT] = FIRING_REASON_HALTED,           [OBSTACLE_HOST_DOWN] = FIRING_REASON_HALTED,
-        [OBSTACLE_DEPENDENCY] = FIRING_REASON_DEPENDENCY, [OBSTACLE_PARENT_SKIPPED] = FIRING_REASON_SKIPPED,
-        [OBSTACLE_PARENT_FROZEN] = FIRING_REASON_FROZEN,  [OBSTACLE_REBOOT] = FIRING_REASON_GROUP_FULL,
-        [OBSTACLE_STAGE] = FIRING_REASON_GROUP_FULL,      [OBSTACLE_ORDER] = FIRING_REASON_GROUP_FULL,
-    };
-    if (acquisition->hold.kind == HOLD_STAGE || acquisition->hold.kind == HOLD_FAULT) {
-        return FIRING_REASON_STAGE;
-    }
-    if (acquisition->obstacle == OBSTACLE_REBOOT && acquisition->code == OUTCOME_FROZEN) {
-        return FIRING_REASON_REBOOTING;
-    }
-    if (acquisition->obstacle != OBSTACLE_NONE) {
-        return acquisition->obstacle == OBSTACLE_DECLINED ? acquisition->command->decline
-                                                          : of_obstacle[acquisition->obstacle];
-    }
     switch (acquisition->code) {
     case OUTCOME_FROZEN:
-        return acquisition->freeze != NULL ? FIRING_REASON_FROZEN : FIRING_REASON_DRAINED;
+    case OUTCOME_PARENT_FROZEN:
+        return FIRING_REASON_FROZEN;
+    case OUTCOME_DRAINED:
+        return FIRING_REASON_DRAINED;
+    case OUTCOME_HALTED:
+    case OUTCOME_HOST_DOWN:
+        return FIRING_REASON_HALTED;
+    case OUTCOME_HOST_REBOOTING:
+        return FIRING_REASON_REBOOTING;
+    case OUTCOME_PARENT_PENDING:
+        return FIRING_REASON_DEPENDENCY;
+    case OUTCOME_PARENT_SKIPPED:
+        return FIRING_REASON_SKIPPED;
+    case OUTCOME_DECLINED:
+        return acquisition->command->decline;
+    case OUTCOME_EARLIER_STAGE:
+        if (acquisition->hold.kind == HOLD_STAGE || acquisition->hold.kind == HOLD_FAULT) {
+            return FIRING_REASON_STAGE;
+        }
+        return FIRING_REASON_GROUP_FULL;
+    case OUTCOME_TURN_PAUSE:
+    case OUTCOME_JOB_FULL:
+    case OUTCOME_MEMBER_REBOOTING:
+    case OUTCOME_OUT_OF_ORDER:
     case OUTCOME_INVALID_FIELD: /* after the occurrence was checked: two groups */
     case OUTCOME_GROUP_FULL:
         return FIRING_REASON_GROUP_FULL;
@@ -64,12 +70,14 @@ static struct slice message_of_refusal(const struct acquisition *acquisition)
     if (acquisition->code == OUTCOME_INVALID_FIELD && acquisition->has_two_groups) {
         return slice_of("the policy and the job name different groups");
     }
-    if (reason_of_refusal(acquisition) == FIRING_REASON_HALTED &&
-        !slice_equal(acquisition->obstacle_job, schedule_job(&acquisition->draft->image))) {
+    if (outcome_is_halt(acquisition->code) &&
+        !slice_equal(acquisition->blocking_job, schedule_job(&acquisition->draft->image))) {
         return slice_of("halted by another job of its group"); /* which may be another team's */
     }
-    return acquisition->obstacle == OBSTACLE_DECLINED ? acquisition->command->decline_message
-                                                      : acquire_obstacle_text(acquisition);
+    if (acquisition->code == OUTCOME_DECLINED) {
+        return acquisition->command->decline_message;
+    }
+    return outcome_has_blocker(acquisition->code) ? acquire_blocker_view(acquisition).message : slice_of(NULL);
 }
 
 struct traces acquire_leave_traces(const struct acquisition *acquisition)
@@ -78,7 +86,7 @@ struct traces acquire_leave_traces(const struct acquisition *acquisition)
     if (slice_is_present(acquisition->key.name) && acquisition->draft->image.has_timetable) {
         struct firing_request request = request_of(acquisition);
         request.message = message_of_refusal(acquisition);
-        request.is_of_parent = acquisition->obstacle == OBSTACLE_PARENT_SKIPPED;
+        request.is_of_parent = acquisition->code == OUTCOME_PARENT_SKIPPED;
         request.is_frozen_skip = acquisition->command->decline == FIRING_REASON_SKIPPED &&
                                  (acquisition->freeze != NULL || acquisition->drain != NULL);
         enum firing_reason reason = reason_of_refusal(acquisition);
@@ -102,8 +110,7 @@ struct acquire_notes acquire_notes_of(const struct acquisition *acquisition)
 {
     const struct table_image *numbers = &acquisition->table->numbers;
     enum outcome_code code = acquisition->code;
-    struct acquire_notes notes = {
-        .next_s = acquisition->next_s, .is_ahead = acquisition->is_too_early, .obstacle = acquisition->obstacle};
+    struct acquire_notes notes = {.next_s = acquisition->next_s, .is_ahead = acquisition->is_too_early};
     if (code == OUTCOME_DONE) {
         notes.planned_s = acquisition->trigger.planned_s;
         notes.is_rerun = acquisition->trigger.is_rerun;
@@ -118,7 +125,7 @@ struct acquire_notes acquire_notes_of(const struct acquisition *acquisition)
         return notes;
     }
     uint32_t allowed = acquisition->history.is_stopped ? 0 : job_max_attempts(acquisition->table);
-    notes.has_attempts_left = code == OUTCOME_DONE || code == OUTCOME_LOCK_HELD || code == OUTCOME_COOLING_DOWN;
+    notes.has_attempts_left = code == OUTCOME_DONE || code == OUTCOME_LOCK_HELD || outcome_is_delay(code);
     notes.attempts_left = notes.has_attempts_left && allowed > attempts ? allowed - attempts : 0;
     notes.is_same_occurrence = code == OUTCOME_LOCK_HELD && acquisition->history.is_running;
     notes.is_retry_delay = acquisition->is_retry_delay;
@@ -213,15 +220,6 @@ static void show_ttl(const struct acquisition *acquisition, struct outcome *outc
     outcome->margin_ms = acquisition->policy->margin_ms;
 }
 
-static struct freeze_view view_of_freeze(const struct acquisition *acquisition)
-{
-    if (acquisition->obstacle != OBSTACLE_NONE) {
-        return acquire_obstacle_view(acquisition);
-    }
-    return acquisition->freeze != NULL ? freeze_view_of(acquisition->table, acquisition->freeze)
-                                       : drain_view_of(acquisition->table, acquisition->drain);
-}
-
 void acquire_show(struct acquisition *acquisition, struct outcome *outcome)
 {
     struct lock_table *table = acquisition->table;
@@ -247,22 +245,28 @@ void acquire_show(struct acquisition *acquisition, struct outcome *outcome)
         break;
     case OUTCOME_FROZEN:
         outcome->has_freeze = true;
-        outcome->freeze = view_of_freeze(acquisition);
+        outcome->freeze = freeze_view_of(table, acquisition->freeze);
+        break;
+    case OUTCOME_DRAINED:
+        outcome->has_freeze = true;
+        outcome->freeze = drain_view_of(table, acquisition->drain);
         break;
     case OUTCOME_LOCK_HELD:
         outcome_set_holders(outcome, table, draft);
         break;
     case OUTCOME_COOLING_DOWN:
+    case OUTCOME_TURN_PAUSE:
         outcome->remaining_ms = acquisition->remaining_ms;
         break;
     case OUTCOME_GROUP_FULL:
-        if (acquisition->obstacle != OBSTACLE_NONE) {
-            acquire_show_full_job(acquisition, outcome);
-        } else {
-            outcome_set_group_holders(outcome, table, acquisition->group);
-        }
+        outcome_set_group_holders(outcome, table, acquisition->group);
         break;
-    default: /* a conflict or want of room has nothing to show */
+    default:
+        if (outcome_has_blocker(acquisition->code)) {
+            outcome->blocker = acquire_blocker_view(acquisition);
+        } else if (outcome_awaits_turn(acquisition->code)) {
+            acquire_show_full_job(acquisition, outcome);
+        }
         break;
     }
 }
@@ -344,7 +348,7 @@ void apply_acquire(struct lock_table *table, bool no_growth, const struct acquir
     if (traces.is_mismatch) {
         tell_unplanned(&acquisition);
     }
-    if (traces.is_refusal && acquisition.obstacle == OBSTACLE_DECLINED) {
+    if (traces.is_refusal && acquisition.code == OUTCOME_DECLINED) {
         firing_follow_decline(table, &acquisition.key);
     }
     if (acquisition.code == OUTCOME_DONE && !acquisition.repeated) {

@@ -27,15 +27,14 @@ struct acquisition {
     bool repeated;
     const char *field;           /* INVALID_FIELD */
     const struct run_image *run; /* what the answer shows: the key's, the occurrence's newest; NULL: none is kept */
-    const struct table_freeze *freeze; /* FROZEN: one of these two, or an obstacle */
-    const struct table_drain *drain;
-    enum obstacle obstacle;
-    struct slice obstacle_job; /* FROZEN by an obstacle: scope and actor of the freeze that stands for it */
-    struct slice obstacle_host;
+    const struct table_freeze *freeze; /* FROZEN */
+    const struct table_drain *drain;   /* DRAINED */
+    struct slice blocking_job;         /* both as in struct blocker_view */
+    struct slice blocking_host;
     bool is_own_pause;
     bool restates;         /* the previewed constraints are invalid, or would change something */
     uint64_t minimum_ms;   /* TTL_TOO_SHORT, TTL_TOO_LONG */
-    uint64_t remaining_ms; /* COOLING_DOWN */
+    uint64_t remaining_ms; /* with outcome_is_delay */
     bool is_retry_delay;   /* COOLING_DOWN */
     bool is_below_floor;   /* OCCURRENCE_DONE */
     bool is_too_early;     /* OUTSIDE_WINDOW: the client's instant is far ahead */
@@ -89,8 +88,8 @@ struct traces acquire_leave_traces(const struct acquisition *acquisition);
 
 /* ---- acquire_constraints.c: each check returns true if it has refused ---- */
 
-bool acquire_refuses_request(struct acquisition *acquisition, bool applies,
-                             enum obstacle obstacle); /* DECLINED, RERUN */
+/* For a refusal whose blocker is the holder itself. */
+bool acquire_refuses_request(struct acquisition *acquisition, bool applies, enum outcome_code code);
 bool acquire_refuses_halt(struct acquisition *acquisition);
 bool acquire_refuses_parents(struct acquisition *acquisition);
 bool acquire_refuses_shared_slots(struct acquisition *acquisition);
@@ -108,8 +107,7 @@ uint64_t acquire_rank(const struct acquisition *acquisition); /* as in struct pr
 
 bool acquire_find_parents(const struct acquisition *acquisition, struct parent_query *query); /* false: it has none */
 uint64_t acquire_count_shared_slots(const struct acquisition *acquisition); /* free ones; UINT64_MAX: no job or group */
-struct slice acquire_obstacle_text(const struct acquisition *acquisition);  /* absent unless it is FROZEN by one */
-struct freeze_view acquire_obstacle_view(const struct acquisition *acquisition);
+struct blocker_view acquire_blocker_view(const struct acquisition *acquisition); /* with outcome_has_blocker */
 void acquire_show_full_job(const struct acquisition *acquisition, struct outcome *outcome);
 
 #endif

@@ -105,7 +105,7 @@ static bool acquire_refuses_rerun(struct acquisition *acquisition)
     find_trigger(acquisition, acquisition->key.name);
     acquire_find_turn(acquisition);
     return acquire_refuses_request(acquisition, acquisition->trigger.is_rerun && !acquisition->command->knows_reruns,
-                                   OBSTACLE_RERUN);
+                                   OUTCOME_RERUN_UNSUPPORTED);
 }
 
 /* ---- the repeat of a key ---- */
@@ -191,7 +191,7 @@ static bool acquire_is_repeat(struct acquisition *acquisition)
     return true;
 }
 
-/* ---- frozen ---- */
+/* ---- frozen, drained ---- */
 
 /* A freeze over the schedule or its job refuses. A forced trigger passes all but the freeze of a restore. */
 static bool acquire_refuses_freeze(struct acquisition *acquisition)
@@ -211,7 +211,7 @@ static bool acquire_refuses_drain(struct acquisition *acquisition)
         return false;
     }
     acquisition->drain = drains_find(acquisition->table, acquisition->command->holder);
-    return refuse_if(acquisition->drain != NULL, acquisition, OUTCOME_FROZEN);
+    return refuse_if(acquisition->drain != NULL, acquisition, OUTCOME_DRAINED);
 }
 
 /* ---- the repeat without a key ---- */
@@ -609,10 +609,10 @@ void acquire_open(struct acquisition *acquisition)
 static bool acquire_refuses_conditions(struct acquisition *acquisition)
 {
     enum firing_reason decline = acquisition->command->decline;
-    return acquire_refuses_request(acquisition, decline == FIRING_REASON_SKIPPED, OBSTACLE_DECLINED) ||
+    return acquire_refuses_request(acquisition, decline == FIRING_REASON_SKIPPED, OUTCOME_DECLINED) ||
            acquire_refuses_stage_report(acquisition) || acquire_refuses_rebooting_host(acquisition) ||
            acquire_refuses_halt(acquisition) || acquire_refuses_parents(acquisition) ||
-           acquire_refuses_request(acquisition, decline != FIRING_REASON_NONE, OBSTACLE_DECLINED);
+           acquire_refuses_request(acquisition, decline != FIRING_REASON_NONE, OUTCOME_DECLINED);
 }
 
 void acquire_decide(struct acquisition *acquisition, bool no_growth)

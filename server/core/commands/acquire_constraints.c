@@ -13,28 +13,26 @@
 #include "core/store/view.h"
 
 /* The names are copied, since recording the refusal may replace what they point into. */
-static bool refuse_frozen(struct acquisition *acquisition, enum obstacle obstacle, struct slice scope,
-                          struct slice actor)
+static bool refuse_blocked(struct acquisition *acquisition, enum outcome_code code, struct slice job, struct slice host)
 {
     struct table_deleted *texts = &acquisition->table->deleted;
-    acquisition->code = OUTCOME_FROZEN;
-    acquisition->obstacle = obstacle;
-    acquisition->obstacle_job = text_keep(texts->id, scope);
-    acquisition->obstacle_host = text_keep(texts->name, actor);
+    acquisition->code = code;
+    acquisition->blocking_job = text_keep(texts->id, job);
+    acquisition->blocking_host = text_keep(texts->name, host);
     return true;
 }
 
-bool acquire_refuses_request(struct acquisition *acquisition, bool applies, enum obstacle obstacle)
+bool acquire_refuses_request(struct acquisition *acquisition, bool applies, enum outcome_code code)
 {
     return applies &&
-           refuse_frozen(acquisition, obstacle, schedule_job(&acquisition->draft->image), acquisition->command->holder);
+           refuse_blocked(acquisition, code, schedule_job(&acquisition->draft->image), acquisition->command->holder);
 }
 
 bool acquire_refuses_halt(struct acquisition *acquisition)
 {
     const struct job_halt halt = job_find_halt(acquisition->table, schedule_job(&acquisition->draft->image),
                                                &acquisition->in_force, acquisition->command->holder);
-    return halt.obstacle != OBSTACLE_NONE && refuse_frozen(acquisition, halt.obstacle, halt.entry->job, halt.host);
+    return halt.code != OUTCOME_DONE && refuse_blocked(acquisition, halt.code, halt.entry->job, halt.host);
 }
 
 /* ---- parents ---- */
@@ -75,8 +73,8 @@ bool acquire_refuses_parents(struct acquisition *acquisition)
     struct slice parent = {0};
     const struct child_firing child = {facts, acquisition->trigger.number, acquisition->trigger.is_rerun,
                                        is_recorded_as_paused(acquisition)};
-    enum obstacle obstacle = parents_judge(acquisition->table, &query, &child, &parent);
-    return obstacle != OBSTACLE_NONE && refuse_frozen(acquisition, obstacle, parent, acquisition->command->holder);
+    enum outcome_code code = parents_judge(acquisition->table, &query, &child, &parent);
+    return code != OUTCOME_DONE && refuse_blocked(acquisition, code, parent, acquisition->command->holder);
 }
 
 /* ---- slots ---- */
@@ -130,18 +128,16 @@ uint64_t acquire_count_shared_slots(const struct acquisition *acquisition)
 
 static bool refuse_pause(struct acquisition *acquisition, uint64_t end_ms)
 {
-    acquisition->code = OUTCOME_COOLING_DOWN;
-    acquisition->obstacle = OBSTACLE_PAUSE;
+    acquisition->code = OUTCOME_TURN_PAUSE;
     acquisition->remaining_ms = end_ms - acquisition->table->numbers.now_ms;
     return true;
 }
 
-static bool refuses_slots(struct acquisition *acquisition, struct slots slots, enum obstacle if_full)
+static bool refuses_slots(struct acquisition *acquisition, struct slots slots, enum outcome_code if_full)
 {
     const struct lock_table *table = acquisition->table;
     if (slots.held >= slots.limit) {
-        acquisition->code = OUTCOME_GROUP_FULL;
-        acquisition->obstacle = if_full;
+        acquisition->code = if_full;
         return true;
     }
     return count_free(table, slots) == 0 &&
@@ -158,7 +154,7 @@ bool acquire_refuses_shared_slots(struct acquisition *acquisition)
     }
     if (slice_is_present(in_force->job) &&
         refuses_slots(acquisition, slots_of_job(acquisition),
-                      count_reboots(acquisition) > 0 ? OBSTACLE_REBOOT : OBSTACLE_PARALLEL)) {
+                      count_reboots(acquisition) > 0 ? OUTCOME_MEMBER_REBOOTING : OUTCOME_JOB_FULL)) {
         return true;
     }
     if (acquisition->has_two_groups) { /* of the policy and of the constraints; a grant can take a slot of only one */
@@ -170,52 +166,43 @@ bool acquire_refuses_shared_slots(struct acquisition *acquisition)
         return false;
     }
     acquisition->group = groups_find(acquisition->table, in_force->group);
-    return refuses_slots(acquisition, slots_of_group(acquisition), OBSTACLE_NONE);
+    return refuses_slots(acquisition, slots_of_group(acquisition), OUTCOME_GROUP_FULL);
 }
 
 /* ---- what a refusal says ---- */
 
-struct slice acquire_obstacle_text(const struct acquisition *acquisition)
+/* The ledger stores these messages, so their wording can change only under a new feature version. */
+static struct slice blocker_message(const struct acquisition *acquisition)
 {
     static const struct {
         const char *before;
         const char *after;
-    } phrases[OBSTACLES] = {
-        [OBSTACLE_HALT] = {"halted by ", ""},
-        [OBSTACLE_HOST_DOWN] = {"halted by ", ", which is down"},
-        [OBSTACLE_DEPENDENCY] = {"waiting for ", ""},
-        [OBSTACLE_PARENT_SKIPPED] = {"", " was skipped"},
-        [OBSTACLE_PARENT_FROZEN] = {"", " was paused"},
-        [OBSTACLE_DECLINED] = {"declined by ", ""},
-        [OBSTACLE_RERUN] = {"the client on ", " does not know reruns"},
-        [OBSTACLE_STAGE_REPORT] = {"", " must report its stage again"},
-        [OBSTACLE_REBOOT] = {"", " is rebooting"},
+    } phrases[] = {
+        [OUTCOME_HALTED] = {"halted by ", ""},
+        [OUTCOME_HOST_DOWN] = {"halted by ", ", which is down"},
+        [OUTCOME_PARENT_PENDING] = {"waiting for ", ""},
+        [OUTCOME_PARENT_SKIPPED] = {"", " was skipped"},
+        [OUTCOME_PARENT_FROZEN] = {"", " was paused"},
+        [OUTCOME_DECLINED] = {"declined by ", ""},
+        [OUTCOME_RERUN_UNSUPPORTED] = {"the client on ", " does not know reruns"},
+        [OUTCOME_STAGE_REPORT_DUE] = {"", " must report its stage again"},
+        [OUTCOME_HOST_REBOOTING] = {"", " is rebooting"},
     };
-    enum obstacle obstacle = acquisition->obstacle;
-    if (acquisition->code != OUTCOME_FROZEN || phrases[obstacle].before == NULL) {
-        return (struct slice){0};
-    }
-    bool is_of_parent = obstacle >= OBSTACLE_DEPENDENCY && obstacle <= OBSTACLE_PARENT_FROZEN;
-    const struct slice subject = is_of_parent ? acquisition->obstacle_job : acquisition->obstacle_host;
+    enum outcome_code code = acquisition->code;
+    CHECK(outcome_has_blocker(code));
+    const struct slice subject = outcome_is_of_parent(code) ? acquisition->blocking_job : acquisition->blocking_host;
     char *text = (char *)acquisition->table->deleted.text;
-    (void)snprintf(text, sizeof acquisition->table->deleted.text, "%s%.*s%s", phrases[obstacle].before,
-                   SLICE_PRINT(subject), phrases[obstacle].after);
+    (void)snprintf(text, sizeof acquisition->table->deleted.text, "%s%.*s%s", phrases[code].before,
+                   SLICE_PRINT(subject), phrases[code].after);
     return slice_of(text);
 }
 
-/* Clients that know only freezes may wait this long before they ask again. */
-#define OBSTACLE_SHOWN_MS 5000
-
-struct freeze_view acquire_obstacle_view(const struct acquisition *acquisition)
+struct blocker_view acquire_blocker_view(const struct acquisition *acquisition)
 {
-    int64_t wall_ms = acquisition->table->numbers.wall_ms;
-    return (struct freeze_view){.scope = acquisition->obstacle_job,
-                                .actor = acquisition->obstacle_host,
-                                .reason = acquire_obstacle_text(acquisition),
-                                .ttl_ms = OBSTACLE_SHOWN_MS,
-                                .remaining_ms = OBSTACLE_SHOWN_MS,
-                                .created_wall_ms = wall_ms,
-                                .expires_wall_ms = wall_ms + OBSTACLE_SHOWN_MS};
+    return (struct blocker_view){.job = acquisition->blocking_job,
+                                 .host = acquisition->blocking_host,
+                                 .message = blocker_message(acquisition),
+                                 .wall_ms = acquisition->table->numbers.wall_ms};
 }
 
 /* The grants of plain JOB come first, then the oldest. */

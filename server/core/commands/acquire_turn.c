@@ -7,10 +7,9 @@
 #include "core/store/job.h"
 #include "core/store/job_halt.h"
 
-static bool refuse_turn(struct acquisition *acquisition, enum obstacle obstacle)
+static bool refuse_turn(struct acquisition *acquisition, enum outcome_code code)
 {
-    acquisition->code = OUTCOME_GROUP_FULL;
-    acquisition->obstacle = obstacle;
+    acquisition->code = code;
     return true;
 }
 
@@ -60,7 +59,7 @@ bool acquire_refuses_rebooting_host(struct acquisition *acquisition)
 {
     bool is_rebooting = host_is_rebooting(acquisition->table, acquisition->command->holder) &&
                         !schedule_is_notifier(acquisition->table, &acquisition->draft->image);
-    return acquire_refuses_request(acquisition, is_rebooting, OBSTACLE_REBOOT);
+    return acquire_refuses_request(acquisition, is_rebooting, OUTCOME_HOST_REBOOTING);
 }
 
 /* A decline never waits in the queue, so its report is as new as it can be. */
@@ -81,7 +80,7 @@ bool acquire_refuses_stage_report(struct acquisition *acquisition)
         acquisition->turn.stage = report.stage;
     }
     bool is_due = command->has_stage ? stored->until_s == 0 : follows_stages(acquisition);
-    return acquire_refuses_request(acquisition, is_due && !is_decline, OBSTACLE_STAGE_REPORT);
+    return acquire_refuses_request(acquisition, is_due && !is_decline, OUTCOME_STAGE_REPORT_DUE);
 }
 
 /* Without a round there are no stages, so a request that asks for one is refused. */
@@ -96,7 +95,7 @@ bool acquire_refuses_stage(struct acquisition *acquisition)
     if (follows_stages(acquisition)) {
         acquisition->hold = stages_find_hold(acquisition->table, &acquisition->turn);
     }
-    return acquisition->hold.kind != HOLD_NONE && refuse_turn(acquisition, OBSTACLE_STAGE);
+    return acquisition->hold.kind != HOLD_NONE && refuse_turn(acquisition, OUTCOME_EARLIER_STAGE);
 }
 
 bool acquire_refuses_order(struct acquisition *acquisition)
@@ -108,5 +107,5 @@ bool acquire_refuses_order(struct acquisition *acquisition)
         return false;
     }
     return stages_count_ahead(table, &acquisition->turn) >= acquire_count_shared_slots(acquisition) &&
-           refuse_turn(acquisition, OBSTACLE_ORDER);
+           refuse_turn(acquisition, OUTCOME_OUT_OF_ORDER);
 }

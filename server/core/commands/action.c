@@ -86,14 +86,13 @@ void apply_put_ack(struct lock_table *table, bool no_growth, const struct comman
     }
     const struct action_image *kept = &acks_find(table, ack.subject)->image;
     uint64_t ttl_ms = ack_deadline_ms(kept) - kept->at_ms;
-    outcome->has_freeze = true;
-    outcome->freeze = (struct freeze_view){.scope = kept->subject,
-                                           .actor = kept->origin.actor,
-                                           .reason = kept->origin.reason,
-                                           .ttl_ms = ttl_ms,
-                                           .remaining_ms = ttl_ms,
-                                           .created_wall_ms = kept->wall_ms,
-                                           .expires_wall_ms = kept->wall_ms + (int64_t)ttl_ms};
+    outcome->has_ack = true;
+    outcome->ack = (struct ack_view){.job = kept->subject,
+                                     .actor = kept->origin.actor,
+                                     .reason = kept->origin.reason,
+                                     .ttl_ms = ttl_ms,
+                                     .created_wall_ms = kept->wall_ms,
+                                     .expires_wall_ms = kept->wall_ms + (int64_t)ttl_ms};
 }
 
 void apply_delete_ack(struct lock_table *table, struct slice job, struct outcome *outcome)

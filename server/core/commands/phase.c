@@ -29,8 +29,7 @@ bool phase_is_refused(struct lock_table *table, enum grant_phase phase, struct o
     if (reboots.held < reboots.slots) {
         return false;
     }
-    *outcome = (struct outcome){
-        .code = OUTCOME_GROUP_FULL, .has_group = true, .group = reboots, .notes.obstacle = OBSTACLE_REBOOT};
+    *outcome = (struct outcome){.code = OUTCOME_MEMBER_REBOOTING, .has_group = true, .group = reboots};
     return true;
 }
 

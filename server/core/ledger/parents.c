@@ -100,10 +100,10 @@ static bool pause_excuses(const struct lock_table *table, const struct child_fir
            (freeze != NULL && freeze->created_wall_ms / 1000 <= child->facts->at_s);
 }
 
-enum obstacle parents_judge(struct lock_table *table, const struct parent_query *query,
-                            const struct child_firing *child, struct slice *parent)
+enum outcome_code parents_judge(struct lock_table *table, const struct parent_query *query,
+                                const struct child_firing *child, struct slice *parent)
 {
-    enum obstacle obstacle = OBSTACLE_NONE;
+    enum outcome_code code = OUTCOME_DONE;
     for (size_t i = 0; i < query->n_parents; i++) {
         const struct verdict_query asked = {
             .instant_s = child->facts->instants_s[i], .trigger = child->trigger, .is_rerun = child->is_rerun};
@@ -111,12 +111,12 @@ enum obstacle parents_judge(struct lock_table *table, const struct parent_query 
         if (found.verdict == PARENT_PENDING || found.verdict == PARENT_DRAINED ||
             (found.verdict == PARENT_FROZEN && !pause_excuses(table, child, asked.instant_s, found.schedule_id))) {
             *parent = query->plans[i].schedule_id;
-            return OBSTACLE_DEPENDENCY;
+            return OUTCOME_PARENT_PENDING;
         }
-        if (found.verdict != PARENT_SUCCEEDED && obstacle == OBSTACLE_NONE) {
+        if (found.verdict != PARENT_SUCCEEDED && code == OUTCOME_DONE) {
             *parent = query->plans[i].schedule_id;
-            obstacle = found.verdict == PARENT_SKIPPED ? OBSTACLE_PARENT_SKIPPED : OBSTACLE_PARENT_FROZEN;
+            code = found.verdict == PARENT_SKIPPED ? OUTCOME_PARENT_SKIPPED : OUTCOME_PARENT_FROZEN;
         }
     }
-    return obstacle;
+    return code;
 }

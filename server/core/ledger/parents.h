@@ -17,10 +17,10 @@ struct child_firing {
     bool is_rerun;
     bool is_paused; /* its record has the reason `frozen` */
 };
-/* NONE: all have succeeded. Otherwise `parent` names the first one that may still succeed (DEPENDENCY), or else the
+/* DONE: all have succeeded. Otherwise `parent` names the first one that may still succeed (PARENT_PENDING), or else the
  * first that was skipped or frozen. A parent without a timetable, or with only drained members, may still succeed.
  * From feature version 6 on, a pause excuses only a child that came due during it. Overwrites table->other. */
-enum obstacle parents_judge(struct lock_table *table, const struct parent_query *query,
-                            const struct child_firing *child, struct slice *parent);
+enum outcome_code parents_judge(struct lock_table *table, const struct parent_query *query,
+                                const struct child_firing *child, struct slice *parent);
 
 #endif

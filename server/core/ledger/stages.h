@@ -8,7 +8,7 @@
  *
  * Reports. A member with STAGING_REPORTED sends its stage with each acquire, and no member starts while one has yet to report. A report
  * that differs from the member's last one begins a new *epoch* of the job, which outdates the reports of all others. An acquire with an
- * outdated report is refused with OBSTACLE_STAGE_REPORT, and the member's next acquire counts as a new report. So a request that has
+ * outdated report is refused with OUTCOME_STAGE_REPORT_DUE, and the member's next acquire counts as a new report. So a request that has
  * waited in the queue never passes for a new one.
  *
  * Order. Within a stage, the member with the oldest last start goes first. The leader sorts its queue that way. The table only keeps a

@@ -4,15 +4,6 @@
 #include "base/checksum.h"
 #include "core/model/fleet.h"
 
-const char *obstacle_name(enum obstacle obstacle)
-{
-    static const char *const names[OBSTACLES] = {
-        "",         "parallel", "pause",        "halt",   "host_down", "dependency", "parent_skipped", "parent_frozen",
-        "declined", "rerun",    "stage_report", "reboot", "stage",     "order"};
-    CHECK((size_t)obstacle < OBSTACLES);
-    return names[obstacle];
-}
-
 struct slice member_host(struct slice schedule_id, struct slice job)
 {
     if (job.len == 0 || schedule_id.len < job.len + 2 || !slice_begins(schedule_id, job) ||

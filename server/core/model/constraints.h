@@ -59,29 +59,6 @@ uint32_t constraints_hash(const struct constraints *constraints);
 /* HOST of JOB@HOST; absent if the id has another form, or `job` is absent. */
 struct slice member_host(struct slice schedule_id, struct slice job);
 
-/* `blocked_by` of a refusal. */
-enum obstacle {
-    OBSTACLE_NONE,
-    OBSTACLE_PARALLEL, /* GROUP_FULL; the outcome's group stands for the job */
-    OBSTACLE_PAUSE,    /* COOLING_DOWN */
-    /* FROZEN, with a freeze that stands for the obstacle. Its scope is the halting job, the parent, or else the own job; its actor
-     * the halting host, or else the holder. */
-    OBSTACLE_HALT,
-    OBSTACLE_HOST_DOWN,
-    OBSTACLE_DEPENDENCY,
-    OBSTACLE_PARENT_SKIPPED,
-    OBSTACLE_PARENT_FROZEN,
-    OBSTACLE_DECLINED,
-    OBSTACLE_RERUN,
-    /* Since rules 6. */
-    OBSTACLE_STAGE_REPORT,
-    OBSTACLE_REBOOT, /* FROZEN for the host that reboots. For others GROUP_FULL, like the next two */
-    OBSTACLE_STAGE,
-    OBSTACLE_ORDER,
-};
-#define OBSTACLES (OBSTACLE_ORDER + 1)
-const char *obstacle_name(enum obstacle obstacle); /* "parallel", …; "" for NONE */
-
 /* What the leader resolved for an acquire with parents. It overwrites all of it; zero means nothing is known. */
 struct parent_facts {
     uint64_t hash; /* parent_query.hash */

@@ -4,7 +4,7 @@
  * keeps the time of the last heartbeat in memory (replica/presence). Presence never grants or ends a lock. "Wall" is
  * the wall clock of the entry.
  *
- * A drain refuses new grants to a holder as FROZEN. It needs no agent, and ends like a freeze, in the order of
+ * A drain refuses new grants to a holder. It needs no agent, and ends like a freeze, in the order of
  * deadline, then host. */
 #ifndef BATON_CORE_MODEL_FLEET_H
 #define BATON_CORE_MODEL_FLEET_H

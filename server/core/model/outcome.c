@@ -2,7 +2,7 @@
 
 static const char *const outcome_names[] = {
 #define X(name, text) text,
-    OUTCOME_TABLE(X)
+    OUTCOME_ALL(X)
 #undef X
 };
 
@@ -149,7 +149,7 @@ bool outcome_answers(const struct outcome *outcome, const struct command *comman
     case COMMAND_DELETE_DRAIN:
         return outcome->has_freeze && outcome->freeze.is_drain;
     case COMMAND_PUT_ACK:
-        return freeze_answers(outcome, command->put_ack.schedule_id);
+        return outcome->has_ack && slice_equal(outcome->ack.job, command->put_ack.schedule_id);
     case COMMAND_DELETE_ACK:
     case COMMAND_AGENT_TIMEOUT:
     case COMMAND_FORGET_HOST:
@@ -174,7 +174,36 @@ const char *grant_phase_name(enum grant_phase phase)
     return names[phase];
 }
 
+bool outcome_is_halt(enum outcome_code code)
+{
+    return code == OUTCOME_HALTED || code == OUTCOME_HOST_DOWN;
+}
+
+bool outcome_is_of_parent(enum outcome_code code)
+{
+    return code == OUTCOME_PARENT_PENDING || code == OUTCOME_PARENT_SKIPPED || code == OUTCOME_PARENT_FROZEN;
+}
+
+bool outcome_has_blocker(enum outcome_code code)
+{
+    bool is_of_holder = code == OUTCOME_HOST_REBOOTING || code == OUTCOME_DECLINED ||
+                        code == OUTCOME_RERUN_UNSUPPORTED || code == OUTCOME_STAGE_REPORT_DUE;
+    return is_of_holder || outcome_is_halt(code) || outcome_is_of_parent(code);
+}
+
+bool outcome_is_delay(enum outcome_code code)
+{
+    return code == OUTCOME_COOLING_DOWN || code == OUTCOME_TURN_PAUSE;
+}
+
+bool outcome_awaits_turn(enum outcome_code code)
+{
+    return code == OUTCOME_JOB_FULL || code == OUTCOME_MEMBER_REBOOTING || code == OUTCOME_EARLIER_STAGE ||
+           code == OUTCOME_OUT_OF_ORDER;
+}
+
 bool outcome_may_be_waited_out(enum outcome_code code)
 {
-    return code == OUTCOME_LOCK_HELD || code == OUTCOME_COOLING_DOWN || code == OUTCOME_GROUP_FULL;
+    return code == OUTCOME_LOCK_HELD || code == OUTCOME_GROUP_FULL || outcome_is_delay(code) ||
+           outcome_awaits_turn(code);
 }

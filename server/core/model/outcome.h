@@ -37,9 +37,29 @@
     X(FIRING_OPEN, "firing_open")                                                                                      \
     X(NONE_REMAINING, "none_remaining")
 
+/* Refusals that have no code of their own in the API or between members. released_outcome.h says how each appears there. */
+#define OUTCOME_CORE_TABLE(X)                                                                                          \
+    X(DRAINED, "drained")                                                                                              \
+    X(HALTED, "halted")                 /* by a failed run */                                                          \
+    X(HOST_DOWN, "host_down")           /* halted by an absent member */                                               \
+    X(HOST_REBOOTING, "host_rebooting") /* the holder's own host */                                                    \
+    X(PARENT_PENDING, "parent_pending")                                                                                \
+    X(PARENT_SKIPPED, "parent_skipped")                                                                                \
+    X(PARENT_FROZEN, "parent_frozen")                                                                                  \
+    X(DECLINED, "declined")                                                                                            \
+    X(RERUN_UNSUPPORTED, "rerun_unsupported") /* by the client */                                                      \
+    X(STAGE_REPORT_DUE, "stage_report_due")                                                                            \
+    X(TURN_PAUSE, "turn_pause")             /* the job's `pause` between turns */                                      \
+    X(JOB_FULL, "job_full")                 /* `parallel` members are running */                                       \
+    X(MEMBER_REBOOTING, "member_rebooting") /* another host of the job */                                              \
+    X(EARLIER_STAGE, "earlier_stage")                                                                                  \
+    X(OUT_OF_ORDER, "out_of_order") /* members with an older last start go first */
+
+#define OUTCOME_ALL(X) OUTCOME_TABLE(X) OUTCOME_CORE_TABLE(X)
+
 enum outcome_code {
 #define X(name, text) OUTCOME_##name,
-    OUTCOME_TABLE(X)
+    OUTCOME_ALL(X)
 #undef X
 };
 
@@ -122,6 +142,23 @@ struct freeze_view {
     bool is_endless;
 };
 
+/* The job and the host that keep a firing from starting. */
+struct blocker_view {
+    struct slice job;     /* the halting job, the parent, or else the schedule's own job */
+    struct slice host;    /* the halting host, or else the holder */
+    struct slice message; /* for people */
+    int64_t wall_ms;      /* of the refusal */
+};
+
+struct ack_view {
+    struct slice job;
+    struct slice actor;
+    struct slice reason;
+    uint64_t ttl_ms;
+    int64_t created_wall_ms;
+    int64_t expires_wall_ms;
+};
+
 /* What becomes of a member, as events tell it. */
 enum member_step {
     MEMBER_JOINING,
@@ -137,7 +174,7 @@ struct member_view {
 
 /* What the answer to an acquire says about its firing. All zero before rules 4. */
 struct acquire_notes {
-    /* DONE, LOCK_HELD and COOLING_DOWN with an occurrence: the allowed attempts less the counted ones, a running one included. */
+    /* DONE, LOCK_HELD and a delay, with an occurrence: the allowed attempts less the counted ones, a running one included. */
     bool has_attempts_left;
     uint32_t attempts_left;
     bool is_same_occurrence; /* LOCK_HELD: the one that was asked for is running */
@@ -151,7 +188,6 @@ struct acquire_notes {
     const struct slice *conflicts;       /* with a declaration: declarers, LIMIT_DECLARERS at most */
     size_t n_conflicts;
     /* Since rules 5. */
-    enum obstacle obstacle;
     int64_t planned_s; /* DONE of a trigger: its rerun_of_s, or else its instant; otherwise 0 */
     bool is_rerun;
 };
@@ -185,13 +221,19 @@ struct outcome {
     size_t n_holders;
 
     /* GROUP_FULL: the group and, in `holders`, at most LIMIT_GROUP_HOLDERS of its grants without their metadata, the oldest
-     * first. DONE of put and delete of a group; UNKNOWN_GROUP: only its name; GROUP_IN_USE. */
+     * first. DONE of put and delete of a group; UNKNOWN_GROUP: only its name; GROUP_IN_USE.
+     * With outcome_awaits_turn: the same for the slots of the rolling job. */
     bool has_group;
     struct group_view group;
 
-    /* FROZEN: the freeze in scope that ends last, or else the drain. DONE of put and delete of either. */
+    /* FROZEN: the freeze in scope that ends last. DRAINED: the drain. DONE of put and delete of either. */
     bool has_freeze;
     struct freeze_view freeze;
+
+    struct blocker_view blocker; /* with outcome_has_blocker */
+
+    bool has_ack; /* DONE of PUT_ACK */
+    struct ack_view ack;
 
     /* DONE of adding and of removing a member, and of a transfer (of which the id is 0 when nobody was named); and, when
      * another change is in progress, whom that is about. */
@@ -202,7 +244,7 @@ struct outcome {
     const struct outcome *results;
     size_t n_results;
 
-    uint64_t remaining_ms; /* COOLING_DOWN */
+    uint64_t remaining_ms; /* with outcome_is_delay */
     /* DONE: the firings that a stop has ended, the halts that RESUME has ended, the schedules of a rolling job's trigger. */
     uint32_t n_affected;
 
@@ -220,8 +262,13 @@ struct outcome {
     uint64_t margin_ms;
 };
 
+bool outcome_is_halt(enum outcome_code code);
+bool outcome_is_of_parent(enum outcome_code code);
+bool outcome_has_blocker(enum outcome_code code);
+bool outcome_is_delay(enum outcome_code code);          /* it ends at a known time */
+bool outcome_awaits_turn(enum outcome_code code);       /* other members of the rolling job go first */
 bool outcome_may_be_waited_out(enum outcome_code code); /* by an acquire with a wait */
-const char *outcome_code_name(enum outcome_code code);  /* as in the contract: "lock_held" */
+const char *outcome_code_name(enum outcome_code code);  /* "lock_held", "halted", … */
 const char *run_outcome_name(enum run_outcome outcome); /* "running", "succeeded", … */
 const char *member_step_name(enum member_step step);    /* "joining", … */
 bool run_outcome_parse(struct slice name, enum run_outcome *outcome);

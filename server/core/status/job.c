@@ -144,7 +144,7 @@ static void describe_halt(const struct lock_table *table, const struct permit *p
     const struct job_halt halt = job_find_halt(table, job, &in_force, slice_of(NULL));
     status->is_halted = job_is_halted(table, job);
     status->halt = (struct halt_status){0};
-    if (halt.obstacle == OBSTACLE_NONE) {
+    if (halt.code == OUTCOME_DONE) {
         return;
     }
     const struct halt_image *stored = &halt.entry->rolling.halt;
@@ -154,7 +154,7 @@ static void describe_halt(const struct lock_table *table, const struct permit *p
                                         .reason = stored->reason,
                                         .since_wall_ms = stored->since_wall_ms,
                                         .agent = agent_state_of(table, halt.entry->id, halt.host)};
-    if (halt.obstacle == OBSTACLE_HOST_DOWN) {
+    if (halt.code == OUTCOME_HOST_DOWN) {
         status->halt.group = halt.entry->rolling.constraints.group;
         status->halt.reason = FIRING_REASON_NONE;
         status->halt.since_wall_ms = member_absent_agent(table, halt.entry->id)->since_wall_ms;
@@ -163,7 +163,7 @@ static void describe_halt(const struct lock_table *table, const struct permit *p
         status->halt.host = slice_of("another-host"); /* as in a refusal */
         status->halt.job = slice_of("*");
         status->halt.agent = AGENT_UP;
-    } else if (halt.obstacle != OBSTACLE_HOST_DOWN) {
+    } else if (halt.code != OUTCOME_HOST_DOWN) {
         status->halt.can_retry = member_can_retry(table, halt.entry->id, halt.host);
     }
 }

@@ -20,8 +20,8 @@ static struct job_halt halt_by(const struct pool_mark *mark)
 {
     const struct pool_entry *entry = mark->entry;
     bool is_absence = mark->pool.kind == POOL_ABSENT || mark->pool.kind == POOL_GROUP_ABSENT;
-    return is_absence ? (struct job_halt){OBSTACLE_HOST_DOWN, entry->host, entry}
-                      : (struct job_halt){OBSTACLE_HALT, entry->rolling.halt.holder, entry};
+    return is_absence ? (struct job_halt){OUTCOME_HOST_DOWN, entry->host, entry}
+                      : (struct job_halt){OUTCOME_HALTED, entry->rolling.halt.holder, entry};
 }
 
 /* The first absent member on another host; NULL: none. */

@@ -8,7 +8,7 @@
 #include "core/store/pools.h"
 
 struct job_halt {
-    enum obstacle obstacle; /* NONE, HALT or HOST_DOWN */
+    enum outcome_code code; /* HALTED or HOST_DOWN; DONE: there is no halt */
     struct slice host;
     const struct pool_entry *entry; /* of the schedule that causes it */
 };

@@ -13,6 +13,7 @@
 #include <string.h>
 
 #include "codec/copy.h"
+#include "core/model/released_outcome.h"
 #include "replica/cluster/outbox.h"
 #include "replica/requests/operations.h"
 #include "replica/requests/wait_cancel.h"
@@ -152,14 +153,18 @@ static void take_result(struct replica *replica, const struct member *member,
         return;
     }
     bool applied = result->status == OPERATION_APPLIED;
-    if (applied && !outcome_answers(&result->outcome, &operation->command)) {
+    struct outcome outcome = result->outcome;
+    if (applied && operation->command.kind == COMMAND_PUT_ACK) {
+        released_freeze_to_ack(&outcome);
+    }
+    if (applied && !outcome_answers(&outcome, &operation->command)) {
         log_warning(replica->options.log, "a member sent an outcome that doesn't match the operation",
                     LOG_U64("operation", result->number));
         operation_answer(replica, operation, OPERATION_UNKNOWN, NULL);
     } else if (operation->waiter != NULL && !applied) {
         operation_answer(replica, operation, wait_ops_status(replica, operation->waiter, result->status), NULL);
     } else {
-        operation_answer(replica, operation, result->status, applied ? &result->outcome : NULL);
+        operation_answer(replica, operation, result->status, applied ? &outcome : NULL);
     }
 }
 

@@ -38,6 +38,11 @@ static struct slice name_of(const struct wait_group *group)
 
 /* ---- one look ---- */
 
+static bool is_refusal_by_constraints(enum outcome_code code)
+{
+    return code == OUTCOME_TURN_PAUSE || outcome_awaits_turn(code) || outcome_has_blocker(code);
+}
+
 static struct probe probe(struct replica *replica, struct waiter *waiter, unsigned *left)
 {
     struct probe probe;
@@ -47,12 +52,12 @@ static struct probe probe(struct replica *replica, struct waiter *waiter, unsign
     facts_refresh(replica, replica_wall_time(replica), &waiter->command);
     waiter->command.wait_age = waiter_age(waiter, replica_now_ns(replica));
     lock_table_probe(replica->table, &waiter->command, &probe);
-    bool awaits_stage = probe.obstacle == OBSTACLE_STAGE;
+    bool awaits_stage = probe.code == OUTCOME_EARLIER_STAGE;
     if (waiter->awaits_stage && !awaits_stage) { /* it was passed over, and a stage report has no event */
         wait_queue_recheck(replica->waiters, waiter->queue);
     }
     waiter->awaits_stage = awaits_stage;
-    if (probe.obstacle != OBSTACLE_NONE) {
+    if (is_refusal_by_constraints(probe.code)) {
         waiter_join_rotation(replica->waiters, waiter);
     }
     return probe;
@@ -138,7 +143,7 @@ static bool may_be_retry_delay(const struct replica *replica, const struct waite
 static enum verdict wait_until_cool(struct replica *replica, struct waiter *waiter, const struct probe *said)
 {
     struct wait_queue *queue = waiter->queue;
-    bool is_shared = said->obstacle == OBSTACLE_PAUSE && !said->is_own_pause;
+    bool is_shared = said->code == OUTCOME_TURN_PAUSE && !said->is_own_pause;
     queue->has_paused |= is_shared;
     if (queue->group != NULL) {
         queue->group->has_blocked |= is_shared;
@@ -183,18 +188,16 @@ static enum verdict wait_until_free(struct replica *replica, struct waiter *wait
     return ending == 0 ? schedule_blocked(waiter) : call_if_room(replica, waiter, ending, ending, ending);
 }
 
-static enum verdict wait_for_turn(struct replica *replica, struct waiter *waiter, enum obstacle obstacle)
+static enum verdict wait_for_turn(struct replica *replica, struct waiter *waiter, enum outcome_code code)
 {
-    if (obstacle == OBSTACLE_ORDER) {
+    if (code == OUTCOME_OUT_OF_ORDER) {
         look_again_at(replica, waiter->queue, waiter_hold_end_ns(waiter));
     }
-    if (obstacle == OBSTACLE_REBOOT && waiter->queue->group != NULL) {
+    if (code == OUTCOME_MEMBER_REBOOTING && waiter->queue->group != NULL) {
         waiter->queue->group->has_blocked = true;
     }
-    if (obstacle == OBSTACLE_STAGE) {
-        return PASSED_OVER;
-    }
-    return obstacle == OBSTACLE_NONE ? GROUP_BLOCKED : QUEUE_BLOCKED;
+    /* A stage holds back only a part of the round. */
+    return code == OUTCOME_EARLIER_STAGE ? PASSED_OVER : QUEUE_BLOCKED;
 }
 
 /* Members may name different groups, so a queue follows the waiter whose turn it is. One whose schedule has joined a job, or was
@@ -235,13 +238,17 @@ static enum verdict look_at(struct replica *replica, struct waiter *waiter, unsi
         waiter_change_turn(replica->waiters, waiter, &said);
         return MOVED;
     }
+    if (outcome_awaits_turn(said.code)) {
+        return wait_for_turn(replica, waiter, said.code);
+    }
     switch (said.code) {
     case OUTCOME_DONE:
         return call_if_room(replica, waiter, said.free_slots, said.free_job_slots, 0);
     case OUTCOME_COOLING_DOWN:
+    case OUTCOME_TURN_PAUSE:
         return wait_until_cool(replica, waiter, &said);
     case OUTCOME_GROUP_FULL:
-        return wait_for_turn(replica, waiter, said.obstacle);
+        return GROUP_BLOCKED;
     default:
         return said.is_full ? wait_until_free(replica, waiter) : PASSED_OVER;
     }
@@ -535,7 +542,7 @@ void wait_scheduler_turn(struct replica *replica)
 
 static bool has_missed_change(const struct wait_queue *queue, const struct probe *said)
 {
-    return said->code == OUTCOME_DONE || (said->obstacle == OBSTACLE_PAUSE && queue->cool.place == 0);
+    return said->code == OUTCOME_DONE || (said->code == OUTCOME_TURN_PAUSE && queue->cool.place == 0);
 }
 
 void wait_scheduler_tick(struct replica *replica)

@@ -211,7 +211,6 @@ static void assert_notes_equal(const struct acquire_notes *a, const struct acqui
     SAME(is_surplus_standby);
     SAME(next_s);
     SAME(declaration);
-    SAME(obstacle);
     SAME(planned_s);
     SAME(is_rerun);
     SAME(n_conflicts);

@@ -8,6 +8,7 @@
 
 #include "base/limits.h"
 #include "codec/frame.h"
+#include "core/model/released_outcome.h"
 #include "fixture.h"
 
 static struct slice text_of(struct fixture *f, size_t len)
@@ -321,6 +322,63 @@ static void hostile_outcomes_are_refused(void **state)
     assert_false(DECODE_OUTCOME(f, "\x08\x09\x7a\x10" FREEZE "\x20\1\x28\1\x30\2"));
 }
 
+#define OBSTACLE(number) "\x92\1\2\x58" number
+
+static void a_released_code_and_its_obstacle_decode_to_the_cores_code(void **state)
+{
+    struct fixture *f = *state;
+    assert_true(DECODE_OUTCOME(f, "\x08\x09\x7a\x12" FREEZE_VIEW OBSTACLE("\x0b")));
+    assert_int_equal(f->frame.outcomes.results[0].outcome.code, OUTCOME_HOST_REBOOTING);
+    assert_true(DECODE_OUTCOME(f, "\x08\x0c\x72\x0a" GROUP OBSTACLE("\x0b")));
+    assert_int_equal(f->frame.outcomes.results[0].outcome.code, OUTCOME_MEMBER_REBOOTING);
+    assert_false(DECODE_OUTCOME(f, "\x08\x09" OBSTACLE("\3")));               /* a halt without its freeze */
+    assert_false(DECODE_OUTCOME(f, "\x08\x0c\x72\x0a" GROUP OBSTACLE("\3"))); /* a halt as group_full */
+}
+
+static struct outcome round_trip(struct fixture *f, struct outcome outcome)
+{
+    struct frame_operation_result result = {.number = 1, .status = OPERATION_APPLIED, .outcome = outcome};
+    assert_true(fixture_round_trip(
+        f, &(struct frame){.kind = FRAME_OUTCOMES, .outcomes = {.results = &result, .n_results = 1}}));
+    return f->frame.outcomes.results[0].outcome;
+}
+
+static void each_of_the_cores_own_codes_reaches_another_member(void **state)
+{
+#define X(name, text) OUTCOME_##name,
+    static const enum outcome_code codes[] = {OUTCOME_CORE_TABLE(X)};
+#undef X
+    for (size_t i = 0; i < sizeof codes / sizeof codes[0]; i++) {
+        const struct outcome sent = {
+            .code = codes[i],
+            .has_group = outcome_awaits_turn(codes[i]),
+            .group = {.name = slice_of("job")},
+            .has_freeze = codes[i] == OUTCOME_DRAINED,
+            .freeze = {slice_of("*"), slice_of("ops"), slice_of("why"), .ttl_ms = 1, .is_drain = true},
+            .blocker = {slice_of("job"), slice_of("h1"), slice_of("why"), 1000}};
+        const struct outcome received = round_trip(*state, sent);
+        assert_int_equal(received.code, sent.code);
+        assert_int_equal(received.has_freeze, sent.has_freeze);
+        if (outcome_has_blocker(sent.code)) {
+            assert_slice_equal(received.blocker.job, sent.blocker.job);
+            assert_slice_equal(received.blocker.host, sent.blocker.host);
+            assert_slice_equal(received.blocker.message, sent.blocker.message);
+        }
+    }
+}
+
+static void an_acknowledgement_travels_as_a_freeze(void **state)
+{
+    const struct command command = {COMMAND_PUT_ACK, .put_ack = {slice_of("job")}};
+    const struct ack_view ack = {slice_of("job"), slice_of("ops"), slice_of("known"), 5000, 1000, 6000};
+    struct outcome received = round_trip(*state, (struct outcome){.has_ack = true, .ack = ack});
+    assert_int_equal(received.freeze.remaining_ms, 5000);
+    assert_false(outcome_answers(&received, &command));
+    released_freeze_to_ack(&received);
+    assert_true(outcome_answers(&received, &command));
+    assert_int_equal(received.ack.expires_wall_ms, 6000);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -336,6 +394,9 @@ int main(void)
         TEST(refusals_come_with_their_group_or_freeze),
         TEST(groups_and_freezes_in_outcomes_keep_to_the_rules),
         TEST(hostile_outcomes_are_refused),
+        TEST(a_released_code_and_its_obstacle_decode_to_the_cores_code),
+        TEST(each_of_the_cores_own_codes_reaches_another_member),
+        TEST(an_acknowledgement_travels_as_a_freeze),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

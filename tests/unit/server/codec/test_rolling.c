@@ -130,7 +130,7 @@ static void malformed_commands_are_not_sent(void **state)
 
 static void an_unknown_obstacle_is_refused(void **state)
 {
-    assert_true(fixture_decode_outcome(*state, "\x08\x0b\x92\x01\x02\x58\x0d", 7));
+    assert_true(fixture_decode_outcome(*state, "\x08\x0b\x92\x01\x02\x58\x02", 7));
     assert_false(fixture_decode_outcome(*state, "\x08\x0b\x92\x01\x02\x58\x0e", 7));
 }
 

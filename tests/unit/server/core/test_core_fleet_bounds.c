@@ -226,7 +226,7 @@ static void a_decline_without_room_keeps_its_reason_but_no_message(void **state)
     command = firings_acquire_command(&f, (struct firing_ask){0});
     command.acquire.decline = FIRING_REASON_DECLINED;
     command.acquire.decline_message = TEXT("why");
-    expect_code(apply_at_size(&f, LIMIT_STATE_BYTES), OUTCOME_FROZEN);
+    expect_code(apply_at_size(&f, LIMIT_STATE_BYTES), OUTCOME_DECLINED);
     expect_ledger(&f, "0 open declined");
     expect_text(firings_record(&f, 0).message, NULL);
     fixture_close(&f);
@@ -339,7 +339,7 @@ static void a_notifier_cannot_take_the_name_of_a_member_that_has_never_run(void 
     struct fixture f;
     firings_open(&f);
     member_acquire(&f)->decline = FIRING_REASON_DECLINED;
-    expect_code(fixture_apply(&f, &command), OUTCOME_FROZEN);
+    expect_code(fixture_apply(&f, &command), OUTCOME_DECLINED);
     notifier(0)->schedule_id = TEXT("job@h1");
     expect_code(fixture_apply(&f, &command), OUTCOME_NAME_IN_USE);
     notifier(0)->schedule_id = TEXT("job@h2");

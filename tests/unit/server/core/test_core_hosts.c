@@ -356,7 +356,7 @@ static void a_drain_ends_with_the_last_portion_and_feature_version_5_has_only_on
         if (version == RULES_VERSION_HOST_PORTIONS) {
             assert_true(fixture_apply(&f, &forget)->fleet.has_more);
         }
-        expect_code(fixture_acquire(&f, ask), OUTCOME_FROZEN);
+        expect_code(fixture_acquire(&f, ask), OUTCOME_DRAINED);
         assert_false(fixture_apply(&f, &forget)->fleet.has_more);
         expect_code(fixture_acquire(&f, ask), OUTCOME_DONE);
         fixture_close(&f);

@@ -42,13 +42,13 @@ static void the_hosts_of_a_job_are_bounded(void **state)
         (void)snprintf(host, sizeof host, "h%u", i);
         const struct command command = member_ask(host);
         lock_table_apply(f.table, &f.context, &command, &f.outcome);
-        expect_code(&f.outcome, i == 0 ? OUTCOME_DONE : OUTCOME_GROUP_FULL);
+        expect_code(&f.outcome, i == 0 ? OUTCOME_DONE : OUTCOME_JOB_FULL);
     }
     expect_code(apply(&f, member_ask("more")), OUTCOME_CAPACITY);
     assert_string_equal(f.outcome.field, "hosts");
     expect_code(apply(&f, (struct command){.kind = COMMAND_FORGET_HOST, .forget_host = {slice_of("h1")}}),
                 OUTCOME_DONE);
-    expect_code(apply(&f, member_ask("more")), OUTCOME_GROUP_FULL);
+    expect_code(apply(&f, member_ask("more")), OUTCOME_JOB_FULL);
     fixture_close(&f);
 }
 
@@ -79,8 +79,8 @@ static void a_halt_needs_no_room_and_is_never_forgotten(void **state)
     struct lock_table *loaded = table_copy(f.table);
     lock_table_close(f.table);
     f.table = loaded;
-    assert_int_equal(apply(&f, member_ask("h2"))->notes.obstacle, OBSTACLE_HALT);
-    expect_text(f.outcome.freeze.actor, "h1");
+    assert_int_equal(apply(&f, member_ask("h2"))->code, OUTCOME_HALTED);
+    expect_text(f.outcome.blocker.host, "h1");
     assert_int_equal(
         apply(&f, (struct command){.kind = COMMAND_RESUME, .resume.schedule_id = slice_of("compact")})->n_affected, 1);
     expect_code(apply(&f, member_ask("h2")), OUTCOME_DONE);
@@ -88,14 +88,14 @@ static void a_halt_needs_no_room_and_is_never_forgotten(void **state)
 }
 
 /* The child's reference is `at_s`, which is a firing of the parent "job". */
-static enum obstacle ask_as_child(struct fixture *f, int64_t at_s)
+static enum outcome_code ask_as_child(struct fixture *f, int64_t at_s)
 {
     struct command command = member_ask("h1");
     struct parent_query query;
     command.acquire.constraints.after = slice_of("job\n");
     assert_true(lock_table_parents(f->table, &command.acquire, &query));
     command.acquire.parents = (struct parent_facts){query.hash, T0_S + at_s, {T0_S + at_s}};
-    return apply(f, command)->notes.obstacle;
+    return apply(f, command)->code;
 }
 
 static void rerun(struct fixture *f, const char *key, int64_t at_s)
@@ -105,7 +105,7 @@ static void rerun(struct fixture *f, const char *key, int64_t at_s)
     expect_code(apply(f, (struct command){.kind = COMMAND_TRIGGER, .trigger = trigger}), OUTCOME_DONE);
     (void)firing_name(&f->outcome.firing->record, name);
     struct command command = firings_acquire_command(f, (struct firing_ask){.occurrence = name});
-    assert_int_equal(apply(f, command)->notes.obstacle, OBSTACLE_RERUN);
+    assert_int_equal(apply(f, command)->code, OUTCOME_RERUN_UNSUPPORTED);
     command.acquire.knows_reruns = true;
     assert_int_equal(apply(f, command)->notes.planned_s, T0_S + at_s);
     expect_code(fixture_release(f, "job", f->outcome.grant.token, RUN_SUCCEEDED), OUTCOME_DONE);
@@ -119,13 +119,13 @@ static void only_a_success_of_the_same_firing_releases_a_child(void **state)
     firings_tick_at(&f, 0);
     firings_run(&f, 0, RUN_SUCCEEDED);
     firings_at(&f, 60);
-    assert_int_equal(ask_as_child(&f, 60), OBSTACLE_DEPENDENCY);
+    assert_int_equal(ask_as_child(&f, 60), OUTCOME_PARENT_PENDING);
     firings_tick_at(&f, 61);
     firings_run(&f, 60, RUN_FAILED);
     rerun(&f, "older", 0);
-    assert_int_equal(ask_as_child(&f, 60), OBSTACLE_DEPENDENCY);
+    assert_int_equal(ask_as_child(&f, 60), OUTCOME_PARENT_PENDING);
     rerun(&f, "same", 60);
-    assert_int_equal(ask_as_child(&f, 60), OBSTACLE_NONE);
+    assert_int_equal(ask_as_child(&f, 60), OUTCOME_DONE);
     expect_code(&f.outcome, OUTCOME_DONE);
     fixture_close(&f);
 }
@@ -177,7 +177,7 @@ static void a_member_that_leaves_keeps_its_slot_until_its_run_ends(void **state)
     firings_open(&f);
     uint64_t token = apply(&f, member_ask("h1"))->grant.token;
     forget_host(&f, "h1");
-    expect_code(fixture_acquire(&f, plain), OUTCOME_GROUP_FULL);
+    expect_code(fixture_acquire(&f, plain), OUTCOME_JOB_FULL);
     expect_code(fixture_release(&f, "compact@h1", token, RUN_SUCCEEDED), OUTCOME_DONE);
     expect_code(fixture_acquire(&f, plain), OUTCOME_DONE);
     fixture_close(&f);
@@ -205,16 +205,16 @@ static void a_forgotten_member_blocks_no_child_of_a_job_that_now_runs_on_one_hos
     expect_code(apply(&f, put), OUTCOME_DONE);
     firings_tick_at(&f, 0);
     firings_run(&f, 0, RUN_SUCCEEDED);
-    assert_int_equal(ask_as_child(&f, 0), OBSTACLE_NONE);
+    assert_int_equal(ask_as_child(&f, 0), OUTCOME_DONE);
 
     const struct agent_report report = {
         .version = slice_of("1"), .forget_after_ms = HOUR_MS, .jobs = slice_of("job\n"), .cannot_start = slice_of("")};
     const struct heartbeat_command heartbeat = {.host = slice_of("h1"), .agent = slice_of("a"), .report = report};
     expect_code(apply(&f, (struct command){.kind = COMMAND_HEARTBEAT, .heartbeat = heartbeat}), OUTCOME_DONE);
     declare_member(&f);
-    assert_int_equal(ask_as_child(&f, 0), OBSTACLE_DEPENDENCY);
+    assert_int_equal(ask_as_child(&f, 0), OUTCOME_PARENT_PENDING);
     forget_host(&f, "h9");
-    assert_int_equal(ask_as_child(&f, 0), OBSTACLE_NONE);
+    assert_int_equal(ask_as_child(&f, 0), OUTCOME_LOCK_HELD); /* past the parents, by its first grant */
     fixture_close(&f);
 }
 
@@ -248,7 +248,7 @@ static void a_stop_prevents_the_running_firing_on_hosts_that_have_no_record_of_i
     struct fixture f;
     firings_open(&f);
     uint64_t token = ask_without_halts(&f, "h2", "monday")->grant.token;
-    expect_code(ask_without_halts(&f, "h1", "monday"), OUTCOME_GROUP_FULL);
+    expect_code(ask_without_halts(&f, "h1", "monday"), OUTCOME_JOB_FULL);
     expect_text(apply(&f, stop)->runs[0].holder, "h2");
     expect_code(fixture_release(&f, "compact@h2", token, RUN_FAILED), OUTCOME_DONE);
     expect_code(ask_without_halts(&f, "h1", "monday"), OUTCOME_ATTEMPTS_EXHAUSTED);
@@ -265,7 +265,7 @@ static void the_record_of_a_parent_overrides_a_range_that_ends_at_it(void **stat
     firings_at(&f, 120);
     struct command skip = firings_acquire_command(&f, (struct firing_ask){.at_s = 120});
     skip.acquire.decline = FIRING_REASON_SKIPPED;
-    expect_code(apply(&f, skip), OUTCOME_FROZEN);
+    expect_code(apply(&f, skip), OUTCOME_DECLINED);
     struct command gap = firings_tick_command(&f, instants_s);
     gap.tick.n_instants = 0;
     gap.tick.gap_count = 3;
@@ -273,7 +273,7 @@ static void the_record_of_a_parent_overrides_a_range_that_ends_at_it(void **stat
     gap.tick.gap_last_s = T0_S + 120;
     expect_code(apply(&f, gap), OUTCOME_DONE);
     expect_ledger(&f, "120 open skipped, 0..120 missed nobody_asked x2");
-    assert_int_equal(ask_as_child(&f, 120), OBSTACLE_PARENT_SKIPPED);
+    assert_int_equal(ask_as_child(&f, 120), OUTCOME_PARENT_SKIPPED);
     fixture_close(&f);
 }
 
@@ -318,7 +318,7 @@ static void a_halt_of_the_plain_job_keeps_its_first_holder(void **state)
     allow_plain_holders(&f, 2);
     expect_code(fixture_release(&f, "compact", token + 1, RUN_FAILED), OUTCOME_DONE);
     expect_code(fixture_release(&f, "compact", token + 2, RUN_FAILED), OUTCOME_DONE);
-    expect_text(apply(&f, wide_ask(2, PARALLEL_ALL))->freeze.actor, "p0");
+    expect_text(apply(&f, wide_ask(2, PARALLEL_ALL))->blocker.host, "p0");
     fixture_close(&f);
 }
 
@@ -337,7 +337,7 @@ static void a_halted_member_stays_although_nobody_asks_for_its_firings(void **st
         firings_at(&f, s);
         (void)apply(&f, firings_tick_command_of(&f, slice_of("compact@h1"), instants_s));
     }
-    assert_int_equal(apply(&f, member_ask("h2"))->notes.obstacle, OBSTACLE_HALT);
+    assert_int_equal(apply(&f, member_ask("h2"))->code, OUTCOME_HALTED);
     fixture_close(&f);
 }
 
@@ -363,8 +363,8 @@ static void no_parent_has_a_firing_outside_the_range_of_ledgers(void **state)
     struct fixture f;
     static const char *const instants[] = {"1969-01-01T00:00:00Z", "9999-12-31T23:59:59-23:00"};
     firings_open_with(&f, MINUTELY);
-    assert_int_equal(ask_as_child(&f, -T0_S - 1), OBSTACLE_DEPENDENCY);
-    assert_int_equal(ask_as_child(&f, FIRING_NEVER_S), OBSTACLE_DEPENDENCY);
+    assert_int_equal(ask_as_child(&f, -T0_S - 1), OUTCOME_PARENT_PENDING);
+    assert_int_equal(ask_as_child(&f, FIRING_NEVER_S), OUTCOME_PARENT_PENDING);
     for (size_t i = 0; i < 2; i++) {
         struct parent_query query;
         struct command command = member_ask("h1");
@@ -398,7 +398,7 @@ static void the_first_excused_parent_gives_the_reason(void **state)
     command.acquire.constraints.after = slice_of("job\njob\n");
     assert_true(lock_table_parents(f.table, &command.acquire, &query));
     command.acquire.parents = (struct parent_facts){query.hash, T0_S + 60, {T0_S, T0_S + 60}};
-    assert_int_equal(apply(&f, command)->notes.obstacle, OBSTACLE_PARENT_SKIPPED);
+    assert_int_equal(apply(&f, command)->code, OUTCOME_PARENT_SKIPPED);
     fixture_close(&f);
 }
 
@@ -502,7 +502,7 @@ static void an_absent_member_of_another_job_excuses_no_halt(void **state)
     const struct agent_report report = {slice_of("1"), HOUR_MS, slice_of("a@b@h2\n"), .cannot_start = slice_of("")};
     const struct heartbeat_command last = {slice_of("h2"), slice_of("agent"), .report = report, .is_stopping = true};
     expect_code(apply(&f, (struct command){COMMAND_HEARTBEAT, .heartbeat = last}), OUTCOME_DONE);
-    assert_int_equal(ask_in_group(&f, "c@b@h2", "c", "g")->notes.obstacle, OBSTACLE_HALT);
+    assert_int_equal(ask_in_group(&f, "c@b@h2", "c", "g")->code, OUTCOME_HALTED);
     fixture_close(&f);
 }
 

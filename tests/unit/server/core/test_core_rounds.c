@@ -112,20 +112,19 @@ static struct command request_of(struct fleet *fleet, unsigned i)
     return command;
 }
 
-static enum obstacle send(struct fleet *fleet, unsigned i, struct command command)
+static enum outcome_code send(struct fleet *fleet, unsigned i, struct command command)
 {
     const struct outcome *outcome = apply(fleet, command);
-    assert_true((outcome->code == OUTCOME_DONE) == (outcome->notes.obstacle == OBSTACLE_NONE));
     fleet->tokens[i] = outcome->code == OUTCOME_DONE ? outcome->grant.token : fleet->tokens[i];
-    return outcome->notes.obstacle;
+    return outcome->code;
 }
 
-static enum obstacle ask(struct fleet *fleet, unsigned i)
+static enum outcome_code ask(struct fleet *fleet, unsigned i)
 {
     return send(fleet, i, request_of(fleet, i));
 }
 
-static enum obstacle report(struct fleet *fleet, unsigned i, uint32_t stage)
+static enum outcome_code report(struct fleet *fleet, unsigned i, uint32_t stage)
 {
     struct command command = request_of(fleet, i);
     command.acquire.has_stage = true;
@@ -140,7 +139,7 @@ static void end(struct fleet *fleet, unsigned i, enum run_outcome outcome)
 
 static void run(struct fleet *fleet, unsigned i, enum run_outcome outcome)
 {
-    assert_int_equal(ask(fleet, i), OBSTACLE_NONE);
+    assert_int_equal(ask(fleet, i), OUTCOME_DONE);
     end(fleet, i, outcome);
 }
 
@@ -189,7 +188,7 @@ static void a_host_that_stopped_after_its_turn_halts_the_next(void **state)
     open_fleet(&fleet, 3, one_at_a_time);
     run(&fleet, 0, RUN_SUCCEEDED);
     beat(&fleet, 0, true);
-    assert_int_equal(ask(&fleet, 1), OBSTACLE_HOST_DOWN);
+    assert_int_equal(ask(&fleet, 1), OUTCOME_HOST_DOWN);
     beat(&fleet, 0, false);
     run(&fleet, 1, RUN_FAILED);
     beat(&fleet, 0, true);
@@ -208,11 +207,11 @@ static void failed_and_absent_hosts_count_together_and_once(void **state)
     beat(&fleet, 0, true);
     beat(&fleet, 1, true);
     run(&fleet, 2, RUN_FAILED);
-    assert_int_equal(ask(&fleet, 3), OBSTACLE_HOST_DOWN);
+    assert_int_equal(ask(&fleet, 3), OUTCOME_HOST_DOWN);
     beat(&fleet, 1, false);
     run(&fleet, 3, RUN_SUCCEEDED);
     drain(&fleet, 5); /* 34 % of five hosts is one */
-    assert_int_equal(ask(&fleet, 4), OBSTACLE_HALT);
+    assert_int_equal(ask(&fleet, 4), OUTCOME_HALTED);
     fixture_close(&fleet.f);
 }
 
@@ -221,15 +220,15 @@ static void a_resume_of_one_host_waives_the_halt_that_is_to_come(void **state)
     (void)state;
     struct fleet fleet;
     open_fleet(&fleet, 3, (struct constraints){.parallel = 2, .halts = true});
-    assert_int_equal(ask(&fleet, 0), OBSTACLE_NONE);
-    assert_int_equal(ask(&fleet, 1), OBSTACLE_NONE);
+    assert_int_equal(ask(&fleet, 0), OUTCOME_DONE);
+    assert_int_equal(ask(&fleet, 1), OUTCOME_DONE);
     resume(&fleet, hosts[0]);
     reload(&fleet);
     end(&fleet, 0, RUN_FAILED);
-    assert_int_equal(ask(&fleet, 2), OBSTACLE_NONE);
+    assert_int_equal(ask(&fleet, 2), OUTCOME_DONE);
     end(&fleet, 1, RUN_FAILED);
     begin_round(&fleet, HOUR_S);
-    assert_int_equal(ask(&fleet, 0), OBSTACLE_HALT);
+    assert_int_equal(ask(&fleet, 0), OUTCOME_HALTED);
     fixture_close(&fleet.f);
 }
 
@@ -260,7 +259,7 @@ static void a_member_without_a_timetable_goes_last_too(void **state)
     struct fleet fleet;
     open_fleet(&fleet, 1, (struct constraints){.parallel = PARALLEL_ALL, .staging = STAGING_FIXED, .stage = 1});
     fleet.constraints[1] = (struct constraints){slice_of("job"), .parallel = PARALLEL_ALL};
-    assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+    assert_int_equal(ask(&fleet, 1), OUTCOME_EARLIER_STAGE);
     run(&fleet, 0, RUN_SUCCEEDED);
     run(&fleet, 1, RUN_SUCCEEDED);
     fixture_close(&fleet.f);
@@ -271,15 +270,15 @@ static void stages_run_in_order_and_are_bounded(void **state)
     (void)state;
     struct fleet fleet;
     open_staged(&fleet, canary_and_zones, (struct constraints){.parallel = PARALLEL_ALL, .halts = true});
-    assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+    assert_int_equal(ask(&fleet, 1), OUTCOME_EARLIER_STAGE);
     run(&fleet, 0, RUN_SUCCEEDED);
-    assert_int_equal(ask(&fleet, 1), OBSTACLE_NONE);
+    assert_int_equal(ask(&fleet, 1), OUTCOME_DONE);
     run(&fleet, 2, RUN_SUCCEEDED);
     drain(&fleet, 1);
-    assert_int_equal(ask(&fleet, 3), OBSTACLE_STAGE);
+    assert_int_equal(ask(&fleet, 3), OUTCOME_EARLIER_STAGE);
     end(&fleet, 1, RUN_SUCCEEDED);
     run(&fleet, 3, RUN_SUCCEEDED);
-    assert_int_equal(ask(&fleet, 5), OBSTACLE_STAGE);
+    assert_int_equal(ask(&fleet, 5), OUTCOME_EARLIER_STAGE);
     (void)fixture_put_freeze(&fleet.f, ids[4], MINUTE_MS);
     run(&fleet, 5, RUN_SUCCEEDED);
     fleet.constraints[4].stage++;
@@ -294,7 +293,7 @@ static void a_stage_waits_until_the_round_is_open_for_all(void **state)
     open_staged(&fleet, canary_and_zones, one_at_a_time);
     fleet.round_s = HOUR_S;
     firings_at(&fleet.f, HOUR_S);
-    assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+    assert_int_equal(ask(&fleet, 1), OUTCOME_EARLIER_STAGE);
     fixture_close(&fleet.f);
 }
 
@@ -306,13 +305,13 @@ static void a_tolerated_canary_holds_the_later_stages_until_it_is_resumed(void *
         struct fleet fleet;
         open_staged(&fleet, canary_and_zones, tolerant[i]);
         run(&fleet, 0, RUN_FAILED);
-        assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+        assert_int_equal(ask(&fleet, 1), OUTCOME_EARLIER_STAGE);
         resume(&fleet, NULL);
         run(&fleet, 1, RUN_FAILED);
         run(&fleet, 2, RUN_SUCCEEDED);
         run(&fleet, 3, RUN_SUCCEEDED);
         begin_round(&fleet, HOUR_S);
-        assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+        assert_int_equal(ask(&fleet, 1), OUTCOME_EARLIER_STAGE);
         fixture_close(&fleet.f);
     }
 }
@@ -327,7 +326,7 @@ static void a_forced_trigger_keeps_the_stages_of_a_paused_job(void **state)
     (void)firing_name(&apply(&fleet, (struct command){COMMAND_TRIGGER, .trigger = forced})->firing->record,
                       fleet.trigger_name);
     fleet.trigger = fleet.trigger_name;
-    assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+    assert_int_equal(ask(&fleet, 1), OUTCOME_EARLIER_STAGE);
     run(&fleet, 0, RUN_SUCCEEDED);
     run(&fleet, 1, RUN_SUCCEEDED);
     fixture_close(&fleet.f);
@@ -337,7 +336,7 @@ static void decline(struct fleet *fleet, unsigned i, enum firing_reason reason)
 {
     struct command command = request_of(fleet, i);
     command.acquire.decline = reason;
-    assert_int_equal(send(fleet, i, command), OBSTACLE_DECLINED);
+    assert_int_equal(send(fleet, i, command), OUTCOME_DECLINED);
 }
 
 static void the_remaining_hosts_wait_for_a_canary_that_is_still_running(void **state)
@@ -345,10 +344,10 @@ static void the_remaining_hosts_wait_for_a_canary_that_is_still_running(void **s
     (void)state;
     struct fleet fleet;
     open_staged(&fleet, canary_and_zones, (struct constraints){.parallel = PARALLEL_ALL, .halts = true});
-    assert_int_equal(ask(&fleet, 0), OBSTACLE_NONE);
+    assert_int_equal(ask(&fleet, 0), OUTCOME_DONE);
     decline(&fleet, 1, FIRING_REASON_SKIPPED);
     assert_int_equal(trigger(&fleet, "job", "key", true)->n_affected, 1);
-    assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+    assert_int_equal(ask(&fleet, 1), OUTCOME_EARLIER_STAGE);
     end(&fleet, 0, RUN_SUCCEEDED);
     run(&fleet, 1, RUN_SUCCEEDED);
     fixture_close(&fleet.f);
@@ -360,7 +359,7 @@ static void a_canary_that_skips_after_a_decline_has_finished(void **state)
     struct fleet fleet;
     open_staged(&fleet, canary_and_zones, one_at_a_time);
     decline(&fleet, 0, FIRING_REASON_DECLINED);
-    assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+    assert_int_equal(ask(&fleet, 1), OUTCOME_EARLIER_STAGE);
     decline(&fleet, 0, FIRING_REASON_SKIPPED);
     run(&fleet, 1, RUN_SUCCEEDED);
     fixture_close(&fleet.f);
@@ -372,7 +371,7 @@ static void a_request_cannot_lower_its_stage_or_tolerate_a_halt(void **state)
     struct fleet fleet;
     open_staged(&fleet, canary_and_zones, one_at_a_time);
     fleet.constraints[1].stage = 0;
-    assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE);
+    assert_int_equal(ask(&fleet, 1), OUTCOME_EARLIER_STAGE);
     fixture_close(&fleet.f);
 
     open_fleet(&fleet, 2, one_at_a_time);
@@ -381,7 +380,7 @@ static void a_request_cannot_lower_its_stage_or_tolerate_a_halt(void **state)
     join(&fleet, 1, (struct constraints){.parallel = 1});
     fleet.constraints[1].halts = true;
     fleet.constraints[1].max_failures = 1;
-    assert_int_equal(ask(&fleet, 1), OBSTACLE_HALT);
+    assert_int_equal(ask(&fleet, 1), OUTCOME_HALTED);
     fixture_close(&fleet.f);
 }
 
@@ -391,24 +390,24 @@ static void a_changed_stage_makes_the_others_report_again(void **state)
     (void)state;
     struct fleet fleet;
     open_fleet(&fleet, 3, (struct constraints){.parallel = 1, .halts = true, .staging = STAGING_REPORTED});
-    assert_int_equal(report(&fleet, 0, 1), OBSTACLE_STAGE);
-    assert_int_equal(ask(&fleet, 1), OBSTACLE_STAGE_REPORT);
-    assert_int_equal(report(&fleet, 1, 1), OBSTACLE_STAGE);
-    assert_int_equal(report(&fleet, 2, 2), OBSTACLE_STAGE);
-    assert_int_equal(report(&fleet, 0, 1), OBSTACLE_NONE);
+    assert_int_equal(report(&fleet, 0, 1), OUTCOME_EARLIER_STAGE);
+    assert_int_equal(ask(&fleet, 1), OUTCOME_STAGE_REPORT_DUE);
+    assert_int_equal(report(&fleet, 1, 1), OUTCOME_EARLIER_STAGE);
+    assert_int_equal(report(&fleet, 2, 2), OUTCOME_EARLIER_STAGE);
+    assert_int_equal(report(&fleet, 0, 1), OUTCOME_DONE);
     end(&fleet, 0, RUN_SUCCEEDED);
-    assert_int_equal(report(&fleet, 1, 1), OBSTACLE_NONE);
+    assert_int_equal(report(&fleet, 1, 1), OUTCOME_DONE);
     const struct release_command returned = {slice_of(ids[1]), fleet.tokens[1], true, RUN_ABANDONED,
                                              .report.failure = FIRING_REASON_RETURNED};
     expect_code(apply(&fleet, (struct command){COMMAND_RELEASE, .release = returned}), OUTCOME_DONE);
-    assert_int_equal(report(&fleet, 1, 2), OBSTACLE_STAGE);
+    assert_int_equal(report(&fleet, 1, 2), OUTCOME_EARLIER_STAGE);
     reload(&fleet);
-    assert_int_equal(report(&fleet, 2, 2), OBSTACLE_STAGE_REPORT);
-    assert_int_equal(report(&fleet, 1, 2), OBSTACLE_STAGE);
-    assert_int_equal(report(&fleet, 2, 1), OBSTACLE_STAGE);
-    assert_int_equal(report(&fleet, 1, 2), OBSTACLE_STAGE_REPORT);
-    assert_int_equal(report(&fleet, 1, 2), OBSTACLE_STAGE);
-    assert_int_equal(report(&fleet, 2, 1), OBSTACLE_NONE);
+    assert_int_equal(report(&fleet, 2, 2), OUTCOME_STAGE_REPORT_DUE);
+    assert_int_equal(report(&fleet, 1, 2), OUTCOME_EARLIER_STAGE);
+    assert_int_equal(report(&fleet, 2, 1), OUTCOME_EARLIER_STAGE);
+    assert_int_equal(report(&fleet, 1, 2), OUTCOME_STAGE_REPORT_DUE);
+    assert_int_equal(report(&fleet, 1, 2), OUTCOME_EARLIER_STAGE);
+    assert_int_equal(report(&fleet, 2, 1), OUTCOME_DONE);
     fixture_close(&fleet.f);
 }
 
@@ -439,10 +438,10 @@ static void a_host_is_held_neither_by_its_own_fault_nor_by_that_of_a_later_stage
     open_fleet(&fleet, 1, (struct constraints){.parallel = 1, .staging = STAGING_REPORTED});
     join(&fleet, 1, (struct constraints){.parallel = 1, .staging = STAGING_FIXED, .stage = 3});
     beat(&fleet, 1, true);
-    assert_int_equal(report(&fleet, 0, 1), OBSTACLE_NONE);
+    assert_int_equal(report(&fleet, 0, 1), OUTCOME_DONE);
     end(&fleet, 0, RUN_FAILED);
     begin_round(&fleet, HOUR_S);
-    assert_int_equal(report(&fleet, 0, 2), OBSTACLE_NONE);
+    assert_int_equal(report(&fleet, 0, 2), OUTCOME_DONE);
     fixture_close(&fleet.f);
 }
 
@@ -461,7 +460,7 @@ static void a_repeated_decline_replaces_only_the_message_of_its_own_trigger(void
         struct command command = request_of(&fleet, 0);
         command.acquire.decline = FIRING_REASON_DECLINED;
         command.acquire.decline_message = slice_of(declines[i].message);
-        assert_int_equal(send(&fleet, 0, command), OBSTACLE_DECLINED);
+        assert_int_equal(send(&fleet, 0, command), OUTCOME_DECLINED);
         struct firing_view newest = {0};
         assert_int_equal(lock_table_firings(fleet.f.table, slice_of(ids[0]), 1, &newest), 1);
         expect_text(newest.message, declines[i].newest);
@@ -490,24 +489,24 @@ static void one_host_reboots_at_a_time_for_whatever_job(void **state)
     open_fleet(&fleet, 3, one_at_a_time);
     uint64_t other = take(&fleet, "other", 1);
     uint64_t backup = fixture_grant(&fleet.f, (struct ask){.id = "backup", .holder = hosts[1], .ttl_ms = MINUTE_MS});
-    assert_int_equal(ask(&fleet, 0), OBSTACLE_NONE);
+    assert_int_equal(ask(&fleet, 0), OUTCOME_DONE);
     expect_code(renew(&fleet, "backup", backup, PHASE_REBOOTING), OUTCOME_INVALID_FIELD);
     assert_true(renew(&fleet, "other@h1", other, PHASE_REBOOTING)->grant.awaits_locks);
-    expect_code(renew(&fleet, ids[0], fleet.tokens[0], PHASE_REBOOTING), OUTCOME_GROUP_FULL);
+    expect_code(renew(&fleet, ids[0], fleet.tokens[0], PHASE_REBOOTING), OUTCOME_MEMBER_REBOOTING);
     expect_code(fixture_release(&fleet.f, "backup", backup, RUN_SUCCEEDED), OUTCOME_DONE);
     assert_false(renew(&fleet, "other@h1", other, PHASE_REBOOTING)->grant.awaits_locks);
-    assert_int_equal(fixture_acquire(&fleet.f, (struct ask){.id = "backup", .holder = hosts[1], .ttl_ms = MINUTE_MS})
-                         ->notes.obstacle,
-                     OBSTACLE_REBOOT);
+    assert_int_equal(
+        fixture_acquire(&fleet.f, (struct ask){.id = "backup", .holder = hosts[1], .ttl_ms = MINUTE_MS})->code,
+        OUTCOME_HOST_REBOOTING);
     end(&fleet, 0, RUN_SUCCEEDED);
     beat(&fleet, 1, true);
     reload(&fleet);
-    assert_int_equal(ask(&fleet, 2), OBSTACLE_REBOOT);
+    assert_int_equal(ask(&fleet, 2), OUTCOME_MEMBER_REBOOTING);
     beat(&fleet, 1, false);
     expect_code(renew(&fleet, "other@h1", other, PHASE_VERIFYING), OUTCOME_DONE);
-    assert_int_equal(ask(&fleet, 2), OBSTACLE_REBOOT);
+    assert_int_equal(ask(&fleet, 2), OUTCOME_MEMBER_REBOOTING);
     expect_code(fixture_release(&fleet.f, "other@h1", other, RUN_SUCCEEDED), OUTCOME_DONE);
-    assert_int_equal(ask(&fleet, 2), OBSTACLE_NONE);
+    assert_int_equal(ask(&fleet, 2), OUTCOME_DONE);
     fixture_close(&fleet.f);
 }
 
@@ -525,7 +524,7 @@ static void a_reboot_ignores_notifiers_and_locks_without_an_end(void **state)
     expect_code(apply(&fleet, (struct command){COMMAND_ACQUIRE, .acquire = endless}), OUTCOME_DONE);
     expect_code(apply(&fleet, (struct command){COMMAND_PUT_NOTIFIER, .put_notifier.schedule_id = slice_of("alerts")}),
                 OUTCOME_DONE);
-    assert_int_equal(ask(&fleet, 0), OBSTACLE_NONE);
+    assert_int_equal(ask(&fleet, 0), OUTCOME_DONE);
     expect_code(renew(&fleet, ids[0], fleet.tokens[0], PHASE_REBOOTING), OUTCOME_DONE);
     (void)fixture_grant(&fleet.f, (struct ask){.id = "alerts", .holder = hosts[0], .ttl_ms = MINUTE_MS});
     assert_false(renew(&fleet, ids[0], fleet.tokens[0], PHASE_REBOOTING)->grant.awaits_locks);
@@ -537,12 +536,12 @@ static void a_host_that_does_not_return_fails_and_halts_the_job(void **state)
     (void)state;
     struct fleet fleet;
     open_fleet(&fleet, 3, (struct constraints){.parallel = 2, .halts = true});
-    assert_int_equal(ask(&fleet, 0), OBSTACLE_NONE);
+    assert_int_equal(ask(&fleet, 0), OUTCOME_DONE);
     expect_code(renew(&fleet, ids[0], fleet.tokens[0], PHASE_REBOOTING), OUTCOME_DONE);
     beat(&fleet, 0, true);
     run(&fleet, 1, RUN_SUCCEEDED);
     fleet.f.now_ms += MINUTE_MS;
-    assert_int_equal(ask(&fleet, 2), OBSTACLE_HALT);
+    assert_int_equal(ask(&fleet, 2), OUTCOME_HALTED);
     expect_firing_events("timetable, timetable, timetable, failed 0 unverified");
     reload(&fleet);
     fixture_close(&fleet.f);

@@ -51,10 +51,10 @@ static void a_members_skip_closes_its_trigger(void **state)
     struct fixture f;
     open_rolling(&f);
     for (unsigned i = 0; i <= LIMIT_TRIGGERS; i++) {
-        expect_code(trigger_and_ask(&f, MEMBER, (char)('a' + i), FIRING_REASON_SKIPPED), OUTCOME_FROZEN);
+        expect_code(trigger_and_ask(&f, MEMBER, (char)('a' + i), FIRING_REASON_SKIPPED), OUTCOME_DECLINED);
         expect_newest(&f, MEMBER, FIRING_MISSED, FIRING_REASON_SKIPPED);
     }
-    expect_code(trigger_and_ask(&f, MEMBER, 'z', FIRING_REASON_DECLINED), OUTCOME_FROZEN);
+    expect_code(trigger_and_ask(&f, MEMBER, 'z', FIRING_REASON_DECLINED), OUTCOME_DECLINED);
     expect_newest(&f, MEMBER, FIRING_OPEN, FIRING_REASON_DECLINED);
     fixture_close(&f);
 }
@@ -79,7 +79,7 @@ static void a_shared_trigger_stays_open_after_a_skip_and_a_stop_keeps_the_reason
     (void)state;
     struct fixture f;
     firings_open_with(&f, MINUTELY);
-    expect_code(trigger_and_ask(&f, "job", 'a', FIRING_REASON_SKIPPED), OUTCOME_FROZEN);
+    expect_code(trigger_and_ask(&f, "job", 'a', FIRING_REASON_SKIPPED), OUTCOME_DECLINED);
     expect_newest(&f, "job", FIRING_OPEN, FIRING_REASON_SKIPPED);
     stop(&f);
     expect_newest(&f, "job", FIRING_MISSED, FIRING_REASON_SKIPPED);

@@ -380,7 +380,7 @@ static void a_halt_blames_its_host_and_the_job_recovers_with_its_last_victim(voi
     tick_all_at(&f, 0);
     member_run(&f, "h2", RUN_FAILED);
     for (int64_t s = 0; s <= 3600; s += 3600) {
-        expect_code(member_ask(&f, "h1", FIRING_REASON_NONE), OUTCOME_FROZEN);
+        expect_code(member_ask(&f, "h1", FIRING_REASON_NONE), OUTCOME_HALTED);
         tick_all_at(&f, s + 3600);
         expect_since(&f, "failing", 0);
         assert_int_equal(job.cause.kind, CAUSE_HALT);
@@ -389,7 +389,7 @@ static void a_halt_blames_its_host_and_the_job_recovers_with_its_last_victim(voi
         assert_int_equal(job.problem_round->notes[1].reason, FIRING_REASON_HALTED);
         assert_int_equal(job.round->counts[ROUND_WAITING], 2);
     }
-    expect_code(member_ask(&f, "h1", FIRING_REASON_NONE), OUTCOME_FROZEN);
+    expect_code(member_ask(&f, "h1", FIRING_REASON_NONE), OUTCOME_HALTED);
     member_run(&f, "h2", RUN_SUCCEEDED);
     expect_state(&f, "failing");
     expect_text(job.history.problem.view.message, "halted by h2");
@@ -445,7 +445,7 @@ static void paused_and_skipped_hosts_count_only_if_all_are(void **state)
     expect_since(&f, "failing", 0);
     assert_int_equal(job.history.n_problems, 1);
     uint64_t token = member_ask(&f, "h1", FIRING_REASON_NONE)->grant.token;
-    expect_code(member_ask(&f, "h2", FIRING_REASON_NONE), OUTCOME_GROUP_FULL);
+    expect_code(member_ask(&f, "h2", FIRING_REASON_NONE), OUTCOME_JOB_FULL);
     (void)fixture_release(&f, "job@h1", token, RUN_SUCCEEDED);
     expect_since(&f, "failing", 0);
     fixture_close(&f);

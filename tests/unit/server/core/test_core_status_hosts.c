@@ -110,7 +110,7 @@ static void a_turn_awaits_a_reboot_exactly_if_that_keeps_it_from_starting(void *
         join_with(&f, "h2", cases[i].constraints);
         reboot_h1_for_another_job(&f);
         tick_all_at(&f, 0);
-        assert_int_equal(member_ask(&f, "h1", FIRING_REASON_NONE)->notes.obstacle, OBSTACLE_REBOOT);
+        assert_int_equal(member_ask(&f, "h1", FIRING_REASON_NONE)->code, OUTCOME_HOST_REBOOTING);
         assert_int_equal(look_among_other_jobs(&f), JOB_NEW);
         assert_int_equal(job.round->n_notable, cases[i].h2_waits ? 2 : 1);
         for (size_t n = 0; n < job.round->n_notable; n++) {

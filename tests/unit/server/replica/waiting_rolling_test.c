@@ -415,7 +415,7 @@ static void plain_job_starts_after_the_reboot_of_a_member(void **state)
     ask_host(r, r->leader, 2);
     expect_waiting(r->leader, "job", 2);
     cluster_run(&r->cluster, 5000);
-    expect_refused(&r->cluster, &r->hosts[1], OUTCOME_GROUP_FULL);
+    expect_refused(&r->cluster, &r->hosts[1], OUTCOME_MEMBER_REBOOTING);
     expect_waits(r, 2);
     finish(r, 0, RUN_SUCCEEDED);
     expect_granted(&r->cluster, &r->hosts[2]);
@@ -540,7 +540,7 @@ static void a_halt_answers_job_and_group(void **state)
     enqueue(r, 4, 5);
     without_ticks(r);
     finish(r, 0, RUN_FAILED);
-    expect_all(r, 2, 5, OUTCOME_FROZEN);
+    expect_all(r, 2, 5, OUTCOME_HALTED);
 }
 
 static void a_stop_answers_one_host_or_all(void **state)
@@ -587,7 +587,7 @@ static void the_window_of_a_firing_or_trigger_ends_the_wait(void **state)
     assert_true(r->hosts[1].answered);
     expect_all(r, 1, 2, OUTCOME_OUTSIDE_WINDOW);
     ask_host(r, r->leader, 1);
-    expect_all(r, 1, 1, OUTCOME_GROUP_FULL);
+    expect_all(r, 1, 1, OUTCOME_JOB_FULL);
 
     apply(r, (struct command){COMMAND_TRIGGER, .trigger = {slice_of("job"), .idempotency_key = slice_of("key")}});
     const struct firing_image trigger = ledger_record(r->leader, "job@h1", 0);
