@@ -4856,9 +4856,11 @@ components:
         decline: &acquire_decline
           description: >-
             Records why this host does not run the firing. The request is never granted and never waits. It returns `frozen` with
-            `blocked_by: declined`, unless an earlier check rejects it.
+            `blocked_by: declined`, unless an earlier check rejects it. `stage_failed` is recorded as `declined`. With a `message`,
+            and from cluster feature version 7 on, it also tells status that the host cannot determine its stage. So does `declined`
+            with a message that begins with `stage `. Nodes up to 0.6.0 reject `stage_failed` as an `invalid_field`.
           type: [string, "null"]
-          enum: [declined, skipped, hosts_busy, null]
+          enum: [declined, skipped, hosts_busy, stage_failed, null]
           examples: [declined]
         message: &acquire_message
           description: Requires `decline`. Up to 1024 bytes of UTF-8, shown with the firing.
@@ -5040,12 +5042,21 @@ components:
           pattern: "^[0-9a-f]+$"
         rejected:
           description: >-
-            Why the agent has rejected its file, in at most 1024 bytes of UTF-8. It is a problem of the host. A text that begins
-            with `over limit: ` says instead why the agent can't list all of its jobs. Sent without `jobs`, it keeps the stored list.
+            Why the agent has rejected its file, in at most 1024 bytes of UTF-8. It is a problem of the host. `rejected_kind` can give
+            it another subject.
           examples: ["/etc/baton/agent.yaml:12: unknown key"]
           type: [string, "null"]
           minLength: 1
           maxLength: 1024
+        rejected_kind:
+          description: >-
+            What `rejected` is about; ignored without it. `over_limit`: the agent can't list all of its jobs, and a heartbeat without
+            `jobs` keeps the stored list. `cron_changed`: cron's files differ from the adopted lines. Before cluster feature version 7
+            it is an `unknown_field`. Default: `over_limit` if `rejected` begins with `over limit: `, which is then left out,
+            `cron_changed` if it has the command `baton adopt` in backticks, and otherwise `file`.
+          type: [string, "null"]
+          enum: [file, over_limit, cron_changed, null]
+          examples: [file]
         instance:
           description: Identifies the agent's process, and is higher for one that started later, such as its start in microseconds.
           examples: [1772330400000123]

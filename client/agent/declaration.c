@@ -126,13 +126,23 @@ static json_t *definitions_render(const struct agent *agent, const json_t *ids)
     return definitions;
 }
 
-/* NULL: there is none. */
-static json_t *rejection_render(const char *rejection)
+/* The members of a heartbeat that report a rejection; none for "". */
+static json_t *rejection_render(const char *kind, const char *rejection)
 {
     char text[CONFIG_WHY_BYTES];
     result_clean(text, sizeof text, rejection);
     result_make_utf8(text);
-    return text[0] != 0 ? json_string(text) : NULL;
+    return text[0] != 0 ? json_pack("{s:s, s:s}", "rejected", text, "rejected_kind", kind) : json_object();
+}
+
+/* A heartbeat has room for one rejection. `agent->rejection` is a copy of the report about cron's files unless a reload has failed. */
+static json_t *rejection_choose(const struct agent *agent, const char *limit)
+{
+    if (agent->rejection[0] == 0) {
+        return rejection_render("over_limit", limit);
+    }
+    bool is_about_cron = strcmp(agent->rejection, agent->adopted.stale) == 0;
+    return rejection_render(is_about_cron ? "cron_changed" : "file", agent->rejection);
 }
 
 /* The full form of a heartbeat, with as many jobs as fit. */
@@ -155,15 +165,15 @@ static json_t *heartbeat_render(struct agent *agent, json_t *timetables)
                   LOG_NUMBER((int64_t)json_array_size(ids)), "reason",
                   "all jobs run, but baton hosts and the state no_host leave out the others: split the file", NULL);
         (void)snprintf(limit, sizeof limit,
-                       HEARTBEAT_OVER_LIMIT
                        "Only %zu of its %zu jobs fit into a heartbeat. Split them between several agents.",
                        json_array_size(ids), json_object_size(timetables));
     }
-    const char *rejection = agent->rejection[0] != 0 ? agent->rejection : limit;
-    return json_pack("{s:s, s:s, s:s, s:I, s:o, s:o, s:I, s:o*, s:o*}", "host", config->holder, "agent", config->name,
-                     "version", BATON_VERSION, "forget_after_ms", (json_int_t)config->forget_after_ms, "jobs", ids,
-                     "cannot_start", obstacles_list(agent), "instance", (json_int_t)agent->instance, "definitions",
-                     definitions_render(agent, ids), "rejected", rejection_render(rejection));
+    json_t *body = json_pack("{s:s, s:s, s:s, s:I, s:o, s:o, s:I, s:o*}", "host", config->holder, "agent", config->name,
+                             "version", BATON_VERSION, "forget_after_ms", (json_int_t)config->forget_after_ms, "jobs",
+                             ids, "cannot_start", obstacles_list(agent), "instance", (json_int_t)agent->instance,
+                             "definitions", definitions_render(agent, ids));
+    (void)json_object_update_new(body, rejection_choose(agent, limit));
+    return body;
 }
 
 void agent_declare(struct agent *agent)
@@ -183,7 +193,7 @@ void agent_declare(struct agent *agent)
 void agent_declare_rejection(struct agent *agent, const char *rejection)
 {
     (void)snprintf(agent->rejection, sizeof agent->rejection, "%s", rejection);
-    sync_amend_heartbeat(agent->sync, "rejected", rejection_render(rejection));
+    sync_amend_heartbeat(agent->sync, rejection_render("file", rejection));
 }
 
 /* A heartbeat without jobs leaves those that the service knows from the agent's last run. */
@@ -198,15 +208,13 @@ void agent_declare_failed_start(const struct agent *agent, const char *rejection
     bool knows_service = config != NULL && config_client_options(config).endpoints != NULL;
     struct baton *client = knows_service ? agent_open_client(config, &result) : NULL;
     if (client != NULL) {
-        json_t *body = json_pack("{s:s, s:s, s:s, s:b, s:o}", "host", config->holder, "agent", config->name, "version",
-                                 BATON_VERSION, "stopping", true, "rejected", rejection_render(rejection));
-        struct baton_call call = {.method = "POST",
-                                  .path = "/heartbeats",
-                                  .body = body,
-                                  .timeout_ms = FAILED_START_MS,
-                                  .may_repeat = true,
-                                  .is_one_round = true};
-        (void)baton_call(client, &call, NULL, NULL);
+        json_t *body = json_pack("{s:s, s:s, s:s, s:b}", "host", config->holder, "agent", config->name, "version",
+                                 BATON_VERSION, "stopping", true);
+        (void)json_object_update_new(body, rejection_render("file", rejection));
+        const struct baton_call call = {.body = body, .timeout_ms = FAILED_START_MS, .is_one_round = true};
+        json_t *response = NULL;
+        (void)heartbeat_post(client, call, &response, &result);
+        json_decref(response);
         json_decref(body);
     }
     baton_close(client);

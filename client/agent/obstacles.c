@@ -173,7 +173,7 @@ void obstacles_record_attempt(struct agent *agent, const char *schedule, const s
     } else if (!was_failed) {
         return;
     }
-    sync_amend_heartbeat(agent->sync, "cannot_start", obstacles_list(agent));
+    sync_amend_heartbeat(agent->sync, json_pack("{s:o}", "cannot_start", obstacles_list(agent)));
 }
 
 /* A start that failed for a cause that the last check saw is over when that cause is. */
@@ -189,7 +189,7 @@ static void apply_result(struct agent *agent)
     }
     json_decref(obstacles->found);
     obstacles->found = json_incref(obstacles->result);
-    sync_amend_heartbeat(agent->sync, "cannot_start", obstacles_list(agent));
+    sync_amend_heartbeat(agent->sync, json_pack("{s:o}", "cannot_start", obstacles_list(agent)));
 }
 
 uint64_t obstacles_work(struct agent *agent)

@@ -2,6 +2,18 @@
 
 #include <string.h>
 
+#include "lib/result.h"
+
+json_t *legacy_heartbeat(const json_t *body)
+{
+    json_t *older = json_copy((json_t *)body);
+    if (result_has_string(body, "rejected_kind", "over_limit")) {
+        (void)json_object_set_new(older, "rejected", json_sprintf("over limit: %s", result_string(body, "rejected")));
+    }
+    (void)json_object_del(older, "rejected_kind");
+    return older;
+}
+
 /* Each line is "CODE: TEXT". */
 static void details_append(json_t *details, const json_t *lines, bool is_note)
 {

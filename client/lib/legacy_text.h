@@ -7,6 +7,9 @@
 #include <jansson.h>
 #include <stdbool.h>
 
+/* A copy of a heartbeat's body without `rejected_kind`. Before feature version 7, a prefix of `rejected` says that it is about a limit. */
+json_t *legacy_heartbeat(const json_t *body);
+
 /* A new reference to the `details` of a response to GET /health. For a node up to 0.6.0 they are built from `reasons` and `notes`,
  * and lack the member `name`. The array is empty if `health` is NULL or no such response. */
 json_t *legacy_health_details(const json_t *health);

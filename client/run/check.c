@@ -25,6 +25,7 @@ enum { RELAY_END_MS = 100 };
 
 enum check_step { STEP_SKIP_IF, STEP_ONLY_IF, STEP_STAGE, STEPS };
 
+/* Each message begins with its key. Before feature version 7, the service knows a failed stage command by that. */
 static const char *const keys[STEPS] = {"skip_if", "only_if", "stage"};
 
 struct check {
@@ -46,7 +47,7 @@ struct check {
 
 static struct decline decline_unstarted(enum check_step step, const char *cause)
 {
-    struct decline decline = {.reason = DECLINE_CONDITION, .is_error = true};
+    struct decline decline = {.reason = DECLINE_CONDITION, .is_error = true, .is_of_stage = step == STEP_STAGE};
     (void)snprintf(decline.message, sizeof decline.message, "%s can't start: %.128s", keys[step], cause);
     result_make_utf8(decline.message);
     return decline;
@@ -111,6 +112,7 @@ static void add_verdict(struct check *check, struct decline verdict)
     bool has_passed = check->verdict.reason == DECLINE_NONE;
     if (has_passed || (verdict.is_error && !check->verdict.is_error)) {
         check->verdict = verdict;
+        check->verdict.is_of_stage = check->step == STEP_STAGE;
     }
     if (has_passed && check->step == STEP_STAGE) {
         check->verdict.reason = DECLINE_NONE;

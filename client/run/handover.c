@@ -131,8 +131,8 @@ void handover_close(struct handover *handover)
 
 void handover_write_decline(json_t *event, const struct decline *decline)
 {
-    (void)json_object_update_new(event,
-                                 json_pack("{s:i, s:s}", "decline", (int)decline->reason, "message", decline->message));
+    (void)json_object_update_new(event, json_pack("{s:i, s:s, s:b}", "decline", (int)decline->reason, "message",
+                                                  decline->message, "of_stage", decline->is_of_stage));
     (void)put_stage(event, &decline->stage);
 }
 
@@ -140,6 +140,7 @@ bool handover_read_decline(const json_t *event, struct decline *decline)
 {
     decline->reason = (enum decline_reason)integer_of(event, "decline");
     result_clean(decline->message, sizeof decline->message, result_string(event, "message"));
+    decline->is_of_stage = json_is_true(json_object_get(event, "of_stage"));
     decline->stage.is_known = result_number(event, "stage", &decline->stage.number);
     return decline->reason != DECLINE_NONE;
 }

@@ -31,6 +31,7 @@ enum field_kind {
     FIELD_ON_ERROR,     /* "stop" or "continue"; a flag in its command */
     FIELD_PARENTS,      /* array of distinct job ids; lines in its command */
     FIELD_DECLINE,      /* string; an enum firing_reason in its command */
+    FIELD_REJECTION,    /* string; an enum rejection_kind in its command */
     FIELD_INSTANT,      /* string; Unix seconds in its command */
 };
 

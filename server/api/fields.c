@@ -176,6 +176,7 @@ static const struct field_row heartbeat_fields[] = {
     {"definitions", FIELD_VISIBLE, .min = DEFINITION_DIGITS, .max = (uint64_t)DEFINITION_DIGITS * LIMIT_AGENT_JOBS,
      .at = REPORT(definitions)},
     {"rejected", FIELD_TEXT, .min = 1, .max = LIMIT_REASON_BYTES, .at = REPORT(rejection)},
+    {"rejected_kind", FIELD_REJECTION, .at = REPORT(rejection_kind)},
     {"instance", FIELD_NUMBER, .min = 1, .max = LIMIT_NUMBER_MAX, .at = REPORT(instance)},
     {"displaced", FIELD_FLAG, .at = AT(command.heartbeat.is_displaced)},
 };
@@ -305,6 +306,7 @@ static const char *json_type_name(enum field_kind kind)
     case FIELD_INCARNATION:
     case FIELD_ON_ERROR:
     case FIELD_DECLINE:
+    case FIELD_REJECTION:
     case FIELD_PHASE:
     case FIELD_INSTANT:
         return "string";

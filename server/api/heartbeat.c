@@ -6,6 +6,7 @@
 #include "api/field.h"
 #include "api/hosts.h"
 #include "api/render.h"
+#include "core/model/legacy_text.h"
 
 enum { INTERVAL_MS = LIMIT_HEARTBEAT_MS / 3, REVISION_BYTES = 8 };
 #define DEFAULT_FORGET_MS (UINT64_C(7) * 24 * 3600 * 1000)
@@ -111,21 +112,6 @@ bool take_revision(const struct given *given)
 
 /* ---- the whole report ---- */
 
-#define OVER_LIMIT "over limit: "
-
-bool api_rejection_is_limit(struct slice rejection)
-{
-    return slice_begins(rejection, slice_of(OVER_LIMIT));
-}
-
-struct slice api_rejection_text(struct slice rejection)
-{
-    size_t skipped = strlen(OVER_LIMIT);
-    return api_rejection_is_limit(rejection)
-               ? (struct slice){.base = rejection.base + skipped, .len = rejection.len - skipped}
-               : rejection;
-}
-
 struct slice api_line_id(struct slice line)
 {
     const uint8_t *space = memchr(line.base, ' ', line.len);
@@ -158,6 +144,9 @@ static bool check_cannot_start(const struct agent_report *report, struct api_ans
 bool complete_heartbeat(struct heartbeat_command *heartbeat, struct api_answer *answer)
 {
     struct agent_report *report = &heartbeat->report;
+    if (!slice_is_present(report->rejection)) {
+        report->rejection_kind = REJECTION_UNSTATED;
+    }
     if (heartbeat->revision != 0) {
         bool has_report = slice_is_present(report->jobs) || slice_is_present(report->cannot_start) ||
                           slice_is_present(report->version) || report->forget_after_ms != 0 ||
@@ -167,7 +156,7 @@ bool complete_heartbeat(struct heartbeat_command *heartbeat, struct api_answer *
                                      "either those or the revision.");
     }
     heartbeat->keeps_report = !slice_is_present(report->jobs) && slice_is_present(report->rejection) &&
-                              (heartbeat->is_stopping || api_rejection_is_limit(report->rejection));
+                              (heartbeat->is_stopping || agent_report_rejection(report).kind == REJECTION_OVER_LIMIT);
     report->jobs = heartbeat->keeps_report ? slice_of("") : report->jobs;
     if (!slice_is_present(report->jobs)) {
         return refuse(answer, API_INVALID_FIELD, slice_of("jobs"),

@@ -2,6 +2,7 @@
 #include "api/hosts.h"
 
 #include "api/render.h"
+#include "core/model/legacy_text.h"
 
 const char *const api_host_state_names[API_HOST_STATES] = {
     [API_HOST_UP] = "up",           [API_HOST_STOPPED] = "stopped", [API_HOST_DOWN] = "down",
@@ -72,8 +73,8 @@ static void put_agents(struct json_writer *json, const struct api_host *host)
                                               .last_down_wall_ms = agent->image->last_down_wall_ms});
         json_put_number(json, "job_count", agent->n_jobs);
         if (slice_is_present(agent->rejection)) {
-            json_put_text(json, api_rejection_is_limit(agent->image->rejection) ? "over_limit" : "rejected",
-                          api_rejection_text(agent->rejection));
+            bool is_over_limit = agent_rejection(agent->image).kind == REJECTION_OVER_LIMIT;
+            json_put_text(json, is_over_limit ? "over_limit" : "rejected", agent->rejection);
         }
         json_end(json, '}');
     }

@@ -42,10 +42,6 @@ struct api_agent {
     struct slice rejection; /* as far as the client may see it */
 };
 
-/* A heartbeat's `rejected` that begins with "over limit: " is about the agent's list of jobs, and not about its file. */
-bool api_rejection_is_limit(struct slice rejection);
-struct slice api_rejection_text(struct slice rejection); /* without that beginning */
-
 struct api_cannot_start {
     struct slice id;
     struct slice message;

@@ -185,11 +185,27 @@ static bool take_timetable(const struct given *given)
 static bool parse_decline(const struct given *given)
 {
     enum firing_reason reason;
-    if (!firing_reason_parse(string_of(given->value), &reason) || !firing_reason_is_decline(reason)) {
-        return refuse_value(given, "be \"declined\", \"skipped\" or \"hosts_busy\"");
+    if (slice_equal(string_of(given->value), slice_of("stage_failed"))) {
+        reason = FIRING_REASON_DECLINED;
+        given->request->command.acquire.has_stage_failed = true;
+    } else if (!firing_reason_parse(string_of(given->value), &reason) || !firing_reason_is_decline(reason)) {
+        return refuse_value(given, "be \"declined\", \"skipped\", \"hosts_busy\" or \"stage_failed\"");
     }
     request_set(given->request, given->row->at, &reason, sizeof reason);
     return true;
+}
+
+static bool parse_rejection_kind(const struct given *given)
+{
+    static const char *const names[] = {
+        [REJECTION_FILE] = "file", [REJECTION_OVER_LIMIT] = "over_limit", [REJECTION_CRON_CHANGED] = "cron_changed"};
+    for (enum rejection_kind kind = REJECTION_FILE; kind <= REJECTION_CRON_CHANGED; kind++) {
+        if (slice_equal(string_of(given->value), slice_of(names[kind]))) {
+            request_set(given->request, given->row->at, &kind, sizeof kind);
+            return true;
+        }
+    }
+    return refuse_value(given, "be \"file\", \"over_limit\" or \"cron_changed\"");
 }
 
 static bool parse_phase(const struct given *given)
@@ -269,6 +285,8 @@ bool take_value(const struct given *given)
         return parse_parents(given);
     case FIELD_DECLINE:
         return parse_decline(given);
+    case FIELD_REJECTION:
+        return parse_rejection_kind(given);
     case FIELD_INSTANT:
         return parse_instant(given);
     }

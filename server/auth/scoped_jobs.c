@@ -1,6 +1,7 @@
 #include "auth/scoped_jobs.h"
 
 #include "auth/scoped_list.h"
+#include "core/model/legacy_text.h"
 
 void job_scope_init(struct job_scope *scope, const struct permit *permit, struct slice prefix)
 {
@@ -136,6 +137,6 @@ struct slice permit_view_rejection(const struct permit *permit, const struct age
     }
     struct job_scope scope;
     job_scope_init(&scope, permit, slice_of(NULL));
-    return job_scope_count(&scope, agent->jobs) == job_list_size(agent->jobs) ? agent->image->rejection
+    return job_scope_count(&scope, agent->jobs) == job_list_size(agent->jobs) ? agent_rejection(agent->image).text
                                                                               : slice_of("The reason is in its log.");
 }

@@ -112,6 +112,9 @@ static bool endless_acquire_is_valid(const struct acquire_command *acquire)
 
 static bool decline_is_valid(const struct acquire_command *acquire)
 {
+    if (acquire->has_stage_failed) {
+        return acquire->decline == FIRING_REASON_DECLINED;
+    }
     if (acquire->decline == FIRING_REASON_NONE) {
         return !slice_is_present(acquire->decline_message);
     }
@@ -181,6 +184,7 @@ static const struct field acquire_fields[] = {
     {"may_overlap", .value = MEMBER(acquire_command, may_overlap)},
     {"stage", .value = MEMBER(acquire_command, stage), .flag = MEMBER(acquire_command, has_stage), .rule = &stage_rule},
     {"wait_age", .value = MEMBER(acquire_command, wait_age), .rule = &wait_age_rule},
+    {"has_stage_failed", .value = MEMBER(acquire_command, has_stage_failed)},
 };
 const struct layout acquire_layout = {&wire__acquire__descriptor, sizeof(struct acquire_command),
                                       FIELDS(acquire_fields),     .is_valid = acquire_is_valid,
@@ -480,6 +484,7 @@ static const struct field agent_report_fields[] = {
     {"definitions", .value = MEMBER(heartbeat_command, report.definitions)},
     {"rejection", .value = MEMBER(heartbeat_command, report.rejection), .rule = &message_rule},
     {"instance", .value = MEMBER(heartbeat_command, report.instance)},
+    {"rejection_kind", .value = MEMBER(heartbeat_command, report.rejection_kind)},
 };
 static const struct layout agent_report_layout = {&wire__agent_report__descriptor, sizeof(struct heartbeat_command),
                                                   FIELDS(agent_report_fields), .is_empty = heartbeat_is_short};

@@ -104,6 +104,7 @@ static const struct field agent_report_fields[] = {
     {"definitions", .is_custom = true}, /* likewise */
     {"rejection", .value = MEMBER(agent_image, rejection), .rule = &message_rule},
     {"instance", .value = MEMBER(agent_image, instance)},
+    {"rejection_kind", .value = MEMBER(agent_image, rejection_kind)},
 };
 static const struct layout agent_report_layout = {&wire__agent_report__descriptor, sizeof(struct agent_image),
                                                   FIELDS(agent_report_fields), .from_wire = agent_report_from_wire};
@@ -250,6 +251,8 @@ static const struct field timetable_image_fields[] = {
     {"note_trigger", .value = MEMBER(timetable_image, note.trigger)},
     {"note_reason", .value = MEMBER(timetable_image, note.reason), .rule = &firing_reason_rule},
     {"expected_wall_ms", .value = MEMBER(timetable_image, expected_wall_ms)},
+    {"note_halting_host", .value = MEMBER(timetable_image, note.cause.halting_host), .rule = &declarer_rule},
+    {"note_has_stage_failed", .value = MEMBER(timetable_image, note.cause.has_stage_failed)},
 };
 static const struct layout timetable_image_layout = {&wire__timetable_image__descriptor, sizeof(struct timetable_image),
                                                      FIELDS(timetable_image_fields),

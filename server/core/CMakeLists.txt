@@ -50,6 +50,7 @@ baton_room(core
         model/image.c
         model/instant.c
         model/ledger.c
+        model/legacy_text.c
         model/occurrence_memory.c
         model/outcome.c
         model/permit.c

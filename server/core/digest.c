@@ -238,6 +238,10 @@ static void add_presence(struct buffer *bytes, const struct schedule_image *imag
         add_number(bytes, timetable->info.first_request_within_ms);
         add_number(bytes, timetable->info.last_request_within_ms);
     }
+    if (refusal_cause_is_stated(&timetable->note.cause)) {
+        add_slice(bytes, timetable->note.cause.halting_host);
+        add_number(bytes, timetable->note.cause.has_stage_failed);
+    }
     if (timetable->info.expected_every_ms != 0) {
         add_number(bytes, timetable->info.expected_every_ms);
         add_number(bytes, (uint64_t)timetable->expected_wall_ms);
@@ -379,6 +383,9 @@ static void add_agent(struct buffer *bytes, const struct agent_image *agent)
         add_number(bytes, (uint64_t)agent->rejected_wall_ms);
         add_number(bytes, (uint64_t)agent->cloned_wall_ms);
         add_number(bytes, (uint64_t)agent->clone_seen_wall_ms);
+    }
+    if (agent->rejection_kind != REJECTION_UNSTATED) {
+        add_number(bytes, agent->rejection_kind);
     }
 }
 

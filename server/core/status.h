@@ -88,10 +88,10 @@ struct job_firing {
     struct slice occurrence; /* of a run; absent: none */
 };
 
-/* The member has declined because its stage command failed. Clients begin that message with the name of the key. */
+/* The member has declined because its stage command failed. */
 static inline bool firing_lacks_stage(const struct firing_view *view)
 {
-    return view->record.reason == FIRING_REASON_DECLINED && slice_begins(view->message, slice_of("stage "));
+    return view->record.reason == FIRING_REASON_DECLINED && view->cause.has_stage_failed;
 }
 
 struct job_history {
@@ -242,6 +242,7 @@ struct part_problem {
     struct job_history history;
     uint8_t holder[LIMIT_NAME_BYTES];
     uint8_t message[LIMIT_REASON_BYTES];
+    uint8_t halting_host[LIMIT_NAME_BYTES];
     uint8_t occurrence[LIMIT_OCCURRENCE_BYTES];
 };
 

@@ -1,6 +1,7 @@
 #include "problems/host.h"
 
 #include "core/model/instant.h"
+#include "core/model/legacy_text.h"
 #include "core/status.h"
 #include "problems/text.h"
 
@@ -38,14 +39,14 @@ static void add_down_host(struct problem_list *list, const struct host_facts *ho
     }
 }
 
-#define ADOPT_COMMAND "`baton adopt"
-
 /* Only a repair on the host ends it, so the text has the steps. A report about moved lines of cron brings its own. */
 static void add_rejection(struct problem_list *list, const struct agent_facts *facts)
 {
     const struct agent_image *agent = facts->image;
     const struct slice text = facts->rejection;
-    bool is_about_cron = memmem(text.base, text.len, ADOPT_COMMAND, strlen(ADOPT_COMMAND)) != NULL;
+    const struct rejection rejection = agent_rejection(agent);
+    bool is_text_shown = slice_equal(text, rejection.text);
+    bool is_about_cron = rejection.kind == REJECTION_CRON_CHANGED && is_text_shown;
     if (is_about_cron && agent->state != AGENT_UP) { /* the old lines don't run */
         return;
     }

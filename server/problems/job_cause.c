@@ -45,22 +45,15 @@ static const char *const member_phrases[FIRING_REASONS] = {
     [FIRING_REASON_REBOOTING] = "was missed because that host was rebooting",
 };
 
-/* The host whose halt made the job miss its last firing; absent: none, or unknown. Once the halt has ended, only the message of
- * the refusal names it. */
+/* The host whose halt made the job miss its last firing; absent: none, or unknown. Once the halt has ended, only the
+ * recorded refusal names it. */
 static struct slice halting_host(const struct job_status *job)
 {
-    const struct firing_view *problem = &job->history.problem.view;
-    const struct slice words = slice_of("halted by ");
     if (!job_missed_for(job, FIRING_REASON_HALTED)) {
         return slice_of(NULL);
     }
-    if (!slice_begins(problem->message, words)) {
-        return job->halt.host;
-    }
-    struct slice host = {.base = problem->message.base + words.len, .len = problem->message.len - words.len};
-    const uint8_t *comma = memchr(host.base, ',', host.len);
-    host.len = comma != NULL ? (size_t)(comma - host.base) : host.len;
-    return text_is_visible(host, LIMIT_NAME_BYTES) ? host : job->halt.host;
+    const struct slice recorded = job->history.problem.view.cause.halting_host;
+    return recorded.len > 0 ? recorded : job->halt.host;
 }
 
 /* For a client that relies on the TTL alone. A late release still records the outcome. */

@@ -145,10 +145,18 @@ static bool cluster_is_too_old(const struct request *request)
     return replica_rules_wait_for(request->service->replica, RULES_VERSION_FIRINGS) != NULL;
 }
 
+static bool cluster_lacks_causes(const struct request *request)
+{
+    return replica_rules_wait_for(request->service->replica, RULES_VERSION_CAUSES) != NULL;
+}
+
 static void prepare_acquire(struct request *request)
 {
     struct api_request *parsed = &request->parsed;
     prepare_constraints(request, &parsed->command.acquire.constraints, &parsed->command.acquire.has_constraints);
+    if (parsed->command.acquire.has_stage_failed && cluster_lacks_causes(request)) {
+        parsed->command.acquire.has_stage_failed = false;
+    }
     if (parsed->wants_notes && timetable_repeats(&parsed->timetable.declaration.definition) &&
         cluster_is_too_old(request)) {
         parsed->wants_notes = false;
@@ -175,19 +183,28 @@ static void prepare_release(struct request *request)
     }
 }
 
-/* As from an older node, so that the agent sends its report again without the details. */
-static bool prepare_heartbeat(struct request *request)
+/* As from an older node, so that the agent sends its report again without the field. */
+static bool refuse_as_unknown(struct request *request, const char *field, const char *detail)
 {
-    if (rules_version_needed(&request->parsed.command) < RULES_VERSION_REPORTS || !cluster_lacks_reports(request)) {
-        return true;
-    }
     struct api_answer answer;
     api_answer_init(&answer);
-    api_render_problem(API_UNKNOWN_FIELD, "instance",
-                       "Upgrade all nodes to use instance, displaced, definitions and rejected, or leave them out.",
-                       &answer);
+    api_render_problem(API_UNKNOWN_FIELD, field, detail, &answer);
     request_answer(request, &answer);
     return false;
+}
+
+static bool prepare_heartbeat(struct request *request)
+{
+    uint32_t needed = rules_version_needed(&request->parsed.command);
+    if (needed >= RULES_VERSION_REPORTS && cluster_lacks_reports(request)) {
+        return refuse_as_unknown(
+            request, "instance",
+            "Upgrade all nodes to use instance, displaced, definitions and rejected, or leave them out.");
+    }
+    if (needed >= RULES_VERSION_CAUSES && cluster_lacks_causes(request)) {
+        return refuse_as_unknown(request, "rejected_kind", "Upgrade all nodes to use rejected_kind, or leave it out.");
+    }
+    return true;
 }
 
 bool request_prepare_declaration(struct request *request)

@@ -4,6 +4,7 @@
 
 #include "api/hosts.h"
 #include "auth/scoped_list.h"
+#include "core/model/legacy_text.h"
 #include "core/status.h"
 #include "metrics/prometheus_text.h"
 #include "problems/cluster.h"
@@ -58,8 +59,8 @@ static void search_host(const struct problem_search *search, const struct host_v
         const struct agent_image *image = host->agents[i].image;
         struct agent_facts *agent = &facts.agents[i];
         agent->image = image;
-        agent->rejection = api_rejection_text(permit_view_rejection(search->permit, &host->agents[i]));
-        agent->is_over_limit = api_rejection_is_limit(image->rejection);
+        agent->rejection = permit_view_rejection(search->permit, &host->agents[i]);
+        agent->is_over_limit = agent_rejection(image).kind == REJECTION_OVER_LIMIT;
         if (image->state == AGENT_DOWN) {
             agent->seen_wall_ms = replica_agent_seen_wall_ms(search->service->replica, image);
             agent->certificate_expired_s = service_certificate_lapse_s(search->service, image->since_wall_ms);

@@ -75,6 +75,29 @@ def test_a_rejected_file_and_expected_every_are_reported_after_an_upgrade() -> N
         equal(node.request("DELETE", "/schedules/kept/timetable").json["expected_every_ms"], 3600000, "what was deleted")
 
 
+@marks.unsanitized
+@marks.old_release
+def test_causes_reach_a_cluster_of_feature_version_6_through_old_and_new_nodes() -> None:
+    with Cluster() as cluster:
+        cluster.nodes[0].binary = released("0.6.0")
+        cluster.start()
+        for node in cluster.nodes[:2]:
+            check_causes_are_reported(node)
+
+
+def check_causes_are_reported(node: Node) -> None:
+    name, schedule = unique("host"), fresh()
+    staged = yearly(schedule, hosts="each", stage="exit 2")
+    agent = Agent([staged], holder=name, endpoints=[f"http://127.0.0.1:{node.http_port}"])
+    wait_for(lambda: timetable(f"{schedule}@{name}", node), "it is declared")
+    equal(node.request("POST", f"/schedules/{schedule}/trigger", {}).json["hosts"], 1, "the hosts of the trigger")
+    wait_for(lambda: "its stage command fails" in str(node.request("GET", f"/status/{schedule}").json), "the stage is reported")
+    agent.configure([staged | {"shel": "true"}])
+    agent.signal(signal.SIGHUP)
+    wait_for(lambda: "unknown key" in host(name, node)["agents"][0].get("rejected", ""), "the file is reported")
+    stop(agent)
+
+
 # ---- jobs that cannot start ----
 
 

@@ -215,6 +215,7 @@ void moved_describe_stale(char *text, size_t size)
     if (first == NULL || (!was_at_work && !is_adopt_at_work())) {
         text[0] = 0;
         if (first != NULL) {
+            /* Before feature version 7, the service knows this report by "`baton adopt". */
             (void)snprintf(text, size,
                            "The line that was moved from %.300s:%d %s%s. On that host, `baton adopt` lists the "
                            "differences, and `baton adopt --sync` makes the agent follow cron's files.",

@@ -16,6 +16,7 @@
 #include "base/clock.h"
 #include "lib/call.h"
 #include "lib/client.h"
+#include "lib/legacy_text.h"
 #include "lib/random.h"
 #include "lib/result.h"
 
@@ -102,15 +103,30 @@ static bool is_past_end(void *context)
     return end_ms != 0 && clock_boot_ms() >= end_ms;
 }
 
+enum baton_status heartbeat_post(struct baton *client, struct baton_call call, json_t **response,
+                                 struct baton_result *result)
+{
+    call.method = "POST";
+    call.path = "/heartbeats";
+    call.may_repeat = true;
+    if (baton_call(client, &call, response, result) == BATON_OK || strcmp(result->code, "unknown_field") != 0 ||
+        json_object_get(call.body, "rejected_kind") == NULL) {
+        return result->status;
+    }
+    json_t *older = legacy_heartbeat(call.body);
+    call.body = older;
+    json_decref(*response);
+    (void)baton_call(client, &call, response, result);
+    json_decref(older);
+    return result->status;
+}
+
 /* Repeats the call without the fields of feature version 6 if the service doesn't know them. */
 static enum baton_status post(struct identity *identity, struct baton_call call, json_t **response,
                               struct baton_result *result)
 {
-    static const char *const details[] = {"instance", "displaced", "definitions", "rejected"};
-    call.method = "POST";
-    call.path = "/heartbeats";
-    call.may_repeat = true;
-    if (baton_call(identity->client, &call, response, result) == BATON_OK ||
+    static const char *const details[] = {"instance", "displaced", "definitions", "rejected", "rejected_kind"};
+    if (heartbeat_post(identity->client, call, response, result) == BATON_OK ||
         strcmp(result->code, "unknown_field") != 0) {
         return result->status;
     }
@@ -121,7 +137,7 @@ static enum baton_status post(struct identity *identity, struct baton_call call,
     identity->lacks_details = true;
     call.body = reduced;
     json_decref(*response);
-    (void)baton_call(identity->client, &call, response, result);
+    (void)heartbeat_post(identity->client, call, response, result);
     json_decref(reduced);
     return result->status;
 }
@@ -179,12 +195,14 @@ static json_t *send_fallback(struct heartbeat *heartbeat, const char *refusal)
 {
     char text[sizeof heartbeat->reported];
     struct baton_result result = {0};
-    (void)snprintf(text, sizeof text, HEARTBEAT_OVER_LIMIT "%.480s", refusal);
+    (void)snprintf(text, sizeof text, "%.480s", refusal);
     result_make_utf8(text);
     bool is_reported = heartbeat->revision[0] != 0 && strcmp(text, heartbeat->reported) == 0;
     json_t *response = is_reported ? send_short(heartbeat, &result) : NULL;
     if (response == NULL && !heartbeat->current.lacks_details) {
-        response = send_body(heartbeat, body_brief(&heartbeat->current, "rejected", text), &result);
+        json_t *body = body_brief(&heartbeat->current, "rejected", text);
+        (void)json_object_set_new(body, "rejected_kind", json_string("over_limit"));
+        response = send_body(heartbeat, body, &result);
         result_clean(heartbeat->reported, sizeof heartbeat->reported, response != NULL ? text : "");
     }
     return response == NULL && !is_reported && heartbeat->revision[0] != 0 ? send_short(heartbeat, &result) : response;
@@ -498,11 +516,11 @@ void heartbeat_configure(struct heartbeat *heartbeat, struct baton *client, json
     (void)eventfd_write(heartbeat->wake, 1);
 }
 
-void heartbeat_amend(struct heartbeat *heartbeat, const char *key, json_t *value)
+void heartbeat_amend(struct heartbeat *heartbeat, json_t *members)
 {
     (void)pthread_mutex_lock(&heartbeat->mutex);
     heartbeat->amendments = heartbeat->amendments != NULL ? heartbeat->amendments : json_object();
-    (void)json_object_set_new(heartbeat->amendments, key, value);
+    (void)json_object_update_new(heartbeat->amendments, members);
     (void)pthread_mutex_unlock(&heartbeat->mutex);
     (void)eventfd_write(heartbeat->wake, 1);
 }

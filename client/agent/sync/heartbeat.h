@@ -9,9 +9,7 @@
 #include <stdbool.h>
 
 #include "baton.h"
-
-/* Begins a heartbeat's `rejected` that is about the list of jobs, and not about the file. */
-#define HEARTBEAT_OVER_LIMIT "over limit: "
+#include "lib/call.h"
 
 /* A short outage changes no state. */
 enum heartbeat_state { HEARTBEAT_UNKNOWN, HEARTBEAT_ACCEPTED, HEARTBEAT_UNSUPPORTED, HEARTBEAT_FAILING };
@@ -44,8 +42,12 @@ void heartbeat_close(struct heartbeat *heartbeat);
  * over both arguments. */
 void heartbeat_configure(struct heartbeat *heartbeat, struct baton *client, json_t *body);
 
-/* Replaces a member of the body, and sends it at once if that is a change. Takes over `value`. */
-void heartbeat_amend(struct heartbeat *heartbeat, const char *key, json_t *value);
+/* Replaces these members of the body, and sends it at once if that is a change. Takes over `members`. */
+void heartbeat_amend(struct heartbeat *heartbeat, json_t *members);
+
+/* Sends the body of `call` as one heartbeat, on the caller's thread. Repeats it without `rejected_kind` if the service doesn't know that. */
+enum baton_status heartbeat_post(struct baton *client, struct baton_call call, json_t **response,
+                                 struct baton_result *result);
 
 int heartbeat_fd(const struct heartbeat *heartbeat); /* readable when there may be news */
 struct heartbeat_news heartbeat_read(struct heartbeat *heartbeat);

@@ -188,9 +188,9 @@ bool sync_configure(struct sync *sync, struct baton *client, json_t *timetables,
     return true;
 }
 
-void sync_amend_heartbeat(struct sync *sync, const char *key, json_t *value)
+void sync_amend_heartbeat(struct sync *sync, json_t *members)
 {
-    heartbeat_amend(sync->heartbeat, key, value);
+    heartbeat_amend(sync->heartbeat, members);
 }
 
 void sync_reconcile(struct sync *sync, const char *schedule)

@@ -63,10 +63,15 @@ const char *decline_reason_name(enum decline_reason reason)
     return names[reason];
 }
 
+static bool reports_stage_failure(const struct firing *firing)
+{
+    return firing->decline.reason == DECLINE_CONDITION && firing->decline.is_of_stage && !firing->declines_plainly;
+}
+
 void firing_amend_request(const struct firing *firing, struct baton_request *request,
                           struct baton_constraints *constraints)
 {
-    request->decline = decline_reason_name(firing->decline.reason);
+    request->decline = reports_stage_failure(firing) ? "stage_failed" : decline_reason_name(firing->decline.reason);
     request->message = request->decline != NULL ? result_nonempty(firing->decline.message) : NULL;
     request->flags |= firing->is_rerun ? BATON_RERUNS : 0u;
     if (firing->rules.reports_stage) {
@@ -408,6 +413,8 @@ static void handle_response(struct step *step, const struct firing_response *res
     firing->heard_ms = step->now->boot_ms;
     if (!firing->is_rerun && strcmp(result->blocked_by, "rerun") == 0) {
         firing->is_rerun = step->decision.is_silent = true;
+    } else if (reports_stage_failure(firing) && strcmp(result->code, "invalid_field") == 0) {
+        firing->declines_plainly = step->decision.is_silent = true;
     } else if (is_decline) {
         handle_decline_response(step, response);
     } else if (step->rules->reports_stage && refusal_wants_stage(result)) {

@@ -105,6 +105,7 @@ struct decline {
     enum decline_reason reason;
     char message[160];  /* UTF-8; for the ledger, so without the command or its output */
     bool is_error;      /* the check itself is at fault: it hung, or could not start */
+    bool is_of_stage;   /* the message is about the stage command */
     struct stage stage; /* what the stage command has printed */
 };
 
@@ -145,6 +146,7 @@ struct firing {
     bool has_yielded;        /* to other hosts, after a failure */
     bool queues;             /* the next request is QUEUED */
     struct decline decline;  /* that the next request records */
+    bool declines_plainly;   /* the service has rejected `stage_failed`, as nodes up to 0.6.0 do */
     bool is_checked;         /* the checks have passed for the next attempt */
     uint64_t fresh_until_ms; /* from then on they are repeated under the grant */
     struct stage stage;      /* that the next request reports */

@@ -65,14 +65,34 @@ static enum firing_reason reason_of_refusal(const struct acquisition *acquisitio
     }
 }
 
+/* That job may be another team's, so the ledger names neither it nor its host. */
+static bool is_halted_by_other_job(const struct acquisition *acquisition)
+{
+    return outcome_is_halt(acquisition->code) &&
+           !slice_equal(acquisition->blocking_job, schedule_job(&acquisition->draft->image));
+}
+
+static struct refusal_cause cause_of_refusal(const struct acquisition *acquisition)
+{
+    struct refusal_cause cause = {0};
+    if (acquisition->table->numbers.rules_version < RULES_VERSION_CAUSES) {
+        return cause;
+    }
+    if (acquisition->code == OUTCOME_DECLINED) {
+        cause.has_stage_failed = acquisition->command->has_stage_failed;
+    } else if (outcome_is_halt(acquisition->code)) {
+        cause.halting_host = is_halted_by_other_job(acquisition) ? slice_of("") : acquisition->blocking_host;
+    }
+    return cause;
+}
+
 static struct slice message_of_refusal(const struct acquisition *acquisition)
 {
     if (acquisition->code == OUTCOME_INVALID_FIELD && acquisition->has_two_groups) {
         return slice_of("the policy and the job name different groups");
     }
-    if (outcome_is_halt(acquisition->code) &&
-        !slice_equal(acquisition->blocking_job, schedule_job(&acquisition->draft->image))) {
-        return slice_of("halted by another job of its group"); /* which may be another team's */
+    if (is_halted_by_other_job(acquisition)) {
+        return slice_of("halted by another job of its group");
     }
     if (acquisition->code == OUTCOME_DECLINED) {
         return acquisition->command->decline_message;
@@ -86,6 +106,7 @@ struct traces acquire_leave_traces(const struct acquisition *acquisition)
     if (slice_is_present(acquisition->key.name) && acquisition->draft->image.has_timetable) {
         struct firing_request request = request_of(acquisition);
         request.message = message_of_refusal(acquisition);
+        request.cause = cause_of_refusal(acquisition);
         request.is_of_parent = acquisition->code == OUTCOME_PARENT_SKIPPED;
         request.is_frozen_skip = acquisition->command->decline == FIRING_REASON_SKIPPED &&
                                  (acquisition->freeze != NULL || acquisition->drain != NULL);

@@ -89,6 +89,7 @@ static struct heartbeat_command heartbeat_expand(const struct lock_table *table,
         command.report.jobs = agent->list->image.jobs;
         command.report.definitions = agent->list->image.definitions;
         command.report.rejection = given->report.rejection;
+        command.report.rejection_kind = given->report.rejection_kind;
         /* It may be a second process beside the one that is up. If that has died instead, it times out. */
         command.is_stopping = given->is_stopping && agent->image.state != AGENT_UP;
     }
@@ -220,6 +221,7 @@ static bool adopt_report(struct lock_table *table, bool no_growth, const struct 
     reported.jobs_hash = heartbeat->jobs_hash;
     reported.instance = report->instance;
     reported.rejection = report->rejection;
+    reported.rejection_kind = report->rejection_kind;
     if (slice_is_present(report->rejection) != slice_is_present(image->rejection)) {
         reported.rejected_wall_ms = slice_is_present(report->rejection) ? table->numbers.wall_ms : 0;
     }

@@ -149,12 +149,13 @@ static bool is_skip_in_stage(const struct lock_table *table, enum firing_reason 
 }
 
 /* Stores the message that came with the record's new reason. A timetable has room for one, so the newest wins. */
-static void keep_note(struct lock_table *table, const struct firing_image *record, struct slice message)
+static void keep_note(struct lock_table *table, const struct firing_image *record, struct slice message,
+                      struct refusal_cause cause)
 {
     if (slice_is_present(message) && table->draft.image.has_timetable &&
-        table_has_room(table, (struct table_growth){.bytes = message.len})) {
+        table_has_room(table, (struct table_growth){.bytes = message.len + cause.halting_host.len})) {
         table->draft.image.timetable.note =
-            (struct refusal_note){message, record->planned_s, record->trigger, record->reason};
+            (struct refusal_note){message, record->planned_s, record->trigger, record->reason, cause};
     }
 }
 
@@ -175,7 +176,7 @@ static void explain_abandonment(struct lock_table *table, struct firing_image *r
         enum reason_source source = report.failure == FIRING_REASON_SKIPPED ? SOURCE_SKIP_AFTER_GRANT : SOURCE_DECLINE;
         source = is_skip_in_stage(table, report.failure) ? SOURCE_SKIP_IN_STAGE : source;
         if (firing_offer_reason(record, source, report.failure)) {
-            keep_note(table, record, report.message);
+            keep_note(table, record, report.message, (struct refusal_cause){0});
         }
     } else if (!keeps_reasons(table) || !firing_reason_is_miss(record->reason) ||
                (!is_returned && !run_report_is_empty(&report))) {
@@ -389,14 +390,17 @@ static bool note_giving_up(const struct lock_table *table, struct firing_image *
     return record->is_given_up != was_given_up;
 }
 
-/* Status tells a stage command that fails from a condition that does not hold by the message, so that must be the latest. */
-static bool note_is_outdated(const struct lock_table *table, const struct firing_image *record, struct slice message)
+/* Status tells a stage command that fails from a condition that does not hold by the note, so that must be the latest. */
+static bool note_is_outdated(const struct lock_table *table, const struct firing_image *record,
+                             const struct firing_request *request)
 {
     const struct schedule_image *image = &table->draft.image;
     const struct refusal_note *note = &image->timetable.note;
+    bool differs = !slice_equal(note->message, request->message) ||
+                   note->cause.has_stage_failed != request->cause.has_stage_failed;
     return image->rolling.constraints.staging == STAGING_REPORTED && record->reason == FIRING_REASON_DECLINED &&
-           note->planned_s == record->planned_s && note->trigger == record->trigger && slice_is_present(message) &&
-           !slice_equal(note->message, message);
+           note->planned_s == record->planned_s && note->trigger == record->trigger &&
+           slice_is_present(request->message) && differs;
 }
 
 bool firing_note_refusal(struct lock_table *table, const struct firing_request *request, enum firing_reason reason)
@@ -414,8 +418,8 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
         !(keeps_reasons(table) && window_is_over(table, record))) {
         has_changed |= note_giving_up(table, record, request);
         if (record->reason != reason ? firing_offer_reason(record, source, reason)
-                                     : note_is_outdated(table, record, request->message)) {
-            keep_note(table, record, request->message);
+                                     : note_is_outdated(table, record, request)) {
+            keep_note(table, record, request->message, request->cause);
             has_changed = true;
         }
     }

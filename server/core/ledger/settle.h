@@ -26,9 +26,10 @@ struct firing_request {
     const struct occurrence_key *key; /* its name is absent without an occurrence */
     const struct firing_facts *facts;
     struct slice holder;
-    struct slice message; /* of a refusal; absent: none */
-    bool is_of_parent;    /* the reason of the refusal is passed on from a parent */
-    bool is_frozen_skip;  /* the host skips the firing, and was refused for a pause or drain */
+    struct slice message;       /* of a refusal; absent: none */
+    struct refusal_cause cause; /* kept only with a message */
+    bool is_of_parent;          /* the reason of the refusal is passed on from a parent */
+    bool is_frozen_skip;        /* the host skips the firing, and was refused for a pause or drain */
 };
 
 /* They were resolved against the schedule's timetable, and are plausible. */

@@ -77,6 +77,15 @@ static bool presence_is_sound(const struct timetable_image *timetable, const str
             timetable->hostless_wall_ms >= 0 && table_wall_is_sound(timetable->hostless_wall_ms));
 }
 
+static bool cause_is_sound(const struct refusal_note *note, const struct table_image *numbers)
+{
+    if (!refusal_cause_is_stated(&note->cause)) {
+        return true;
+    }
+    return numbers->rules_version >= RULES_VERSION_CAUSES && slice_is_present(note->message) &&
+           note->cause.halting_host.len <= LIMIT_NAME_BYTES;
+}
+
 static bool note_is_sound(const struct refusal_note *note, const struct table_image *numbers)
 {
     if (!slice_is_present(note->message)) {
@@ -92,7 +101,7 @@ static bool timetable_is_sound(const struct timetable_image *timetable, const st
            timetable->next_s <= FIRING_NEVER_S && is_instant(timetable->last_closed_s) &&
            is_instant(timetable->idle_since_s) && change_is_sound(timetable, numbers) &&
            unplanned_is_sound(timetable) && declarers_are_sound(timetable) && presence_is_sound(timetable, numbers) &&
-           note_is_sound(&timetable->note, numbers);
+           note_is_sound(&timetable->note, numbers) && cause_is_sound(&timetable->note, numbers);
 }
 
 /* ---- records ---- */

@@ -2,6 +2,7 @@
 
 #include "core/ledger/declarers.h"
 #include "core/model/ledger.h"
+#include "core/model/legacy_text.h"
 #include "core/store/downtime.h"
 #include "core/store/draft.h"
 #include "core/store/index.h"
@@ -20,6 +21,7 @@ struct firing_view firing_view_of(const struct schedule_draft *draft, const stru
     if (run == NULL && note->planned_s == record->planned_s && note->trigger == record->trigger &&
         note->reason == view.record.reason) {
         view.message = note->message;
+        view.cause = refusal_note_cause(note);
     }
     return view;
 }

@@ -130,6 +130,9 @@ struct acquire_command {
     bool has_stage; /* the report of a member with STAGING_REPORTED */
     uint32_t stage; /* 0 … LIMIT_STAGE */
     enum wait_age wait_age;
+
+    /* Since rules 7, and no part of the fingerprint. */
+    bool has_stage_failed; /* with FIRING_REASON_DECLINED: the stage command is the cause */
 };
 
 /* What the holder of a grant does after its command has succeeded. Since rules 6. */

@@ -18,7 +18,7 @@
  * Rules 6 let a holder return a grant without a reason. They add stages, the order of turns, percentages, tolerated failures, phases
  * and reboots, and correct the rules for absent members and for parents. They record admin actions, and add acknowledgements.
  *
- * Rules 7 are not released yet, so they may still change. */
+ * Rules 7 are not released yet, so they may still change. They store the causes of refusals and rejections as fields. */
 #include "core/model/feature_version.h"
 
 #include <stddef.h>
@@ -61,6 +61,9 @@ static uint32_t version_needed_by_declaration(const struct declaration *declarat
 
 static uint32_t version_needed_by_acquire(const struct acquire_command *acquire)
 {
+    if (acquire->has_stage_failed) {
+        return RULES_VERSION_CAUSES;
+    }
     if (acquire->declaration != NULL && acquire->declaration->has_expected_every) {
         return RULES_VERSION_REPORTS;
     }
@@ -130,6 +133,9 @@ static uint32_t version_needed_by_trigger(const struct trigger_command *trigger)
 
 static uint32_t version_needed_by_heartbeat(const struct heartbeat_command *heartbeat)
 {
+    if (heartbeat->report.rejection_kind != REJECTION_UNSTATED) {
+        return RULES_VERSION_CAUSES;
+    }
     if (heartbeat->max_host_agents != 0 || heartbeat->max_listed_jobs != 0) {
         return RULES_VERSION_FLEET_QUOTAS;
     }

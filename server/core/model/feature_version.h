@@ -58,6 +58,8 @@
 #define RULES_VERSION_FLEET_QUOTAS       6u
 /* One command forgets one agent of a host, and a limited number of its members. */
 #define RULES_VERSION_HOST_PORTIONS      6u
+/* The halting host, a failed stage command and the kind of an agent's rejection are stored as fields. */
+#define RULES_VERSION_CAUSES             7u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -157,10 +157,22 @@ static inline bool firing_has_been_missed(const struct firing_image *record)
     return record->state == FIRING_MISSED || record->was_missed;
 }
 
+/* What status needs to know about a refusal, beyond its reason. */
+struct refusal_cause {
+    struct slice halting_host; /* HALTED. Empty: it belongs to another job, and is not disclosed */
+    bool has_stage_failed;     /* DECLINED: the member's stage command has failed */
+};
+
+static inline bool refusal_cause_is_stated(const struct refusal_cause *cause)
+{
+    return slice_is_present(cause->halting_host) || cause->has_stage_failed;
+}
+
 struct firing_view {
     struct slice schedule_id;
     struct firing_image record;
-    struct slice message; /* of the run, while that is kept, or of the newest refusal; absent: none */
+    struct slice message;       /* of the run, while that is kept, or of the newest refusal; absent: none */
+    struct refusal_cause cause; /* of that refusal. Valid only in a read: events and outcomes do not keep it */
 };
 
 /* The occurrence of a record, written into `name`. */

@@ -86,6 +86,10 @@ const char *agent_report_field_out_of_range(const struct agent_report *report)
         (report->rejection.len < 1 || report->rejection.len > LIMIT_REASON_BYTES)) {
         return "rejected";
     }
+    if ((unsigned)report->rejection_kind > REJECTION_CRON_CHANGED ||
+        (report->rejection_kind != REJECTION_UNSTATED && !slice_is_present(report->rejection))) {
+        return "rejected_kind";
+    }
     if (report->instance > LIMIT_NUMBER_MAX) {
         return "instance";
     }
@@ -100,7 +104,7 @@ uint64_t job_lines_hash(struct slice jobs, struct slice definitions)
 
 uint64_t agent_revision(const struct agent_report *report, uint64_t jobs_hash)
 {
-    uint8_t bytes[48];
+    uint8_t bytes[56];
     bytes_put_u64(bytes, checksum_64(report->version.base, report->version.len));
     bytes_put_u64(bytes + 8, report->forget_after_ms);
     bytes_put_u64(bytes + 16, jobs_hash);
@@ -108,6 +112,12 @@ uint64_t agent_revision(const struct agent_report *report, uint64_t jobs_hash)
     bytes_put_u64(bytes + 32, report->instance);
     bytes_put_u64(bytes + 40,
                   report->rejection.len > 0 ? checksum_64(report->rejection.base, report->rejection.len) : 0);
-    bool fits_rules_5 = report->instance == 0 && report->rejection.len == 0;
-    return checksum_64(bytes, fits_rules_5 ? 32 : sizeof bytes) | 1;
+    bytes_put_u64(bytes + 48, report->rejection_kind);
+    /* A report that an older feature version can hold keeps the revision that it had there. */
+    size_t len = sizeof bytes;
+    if (report->rejection_kind == REJECTION_UNSTATED) {
+        bool fits_rules_5 = report->instance == 0 && report->rejection.len == 0;
+        len = fits_rules_5 ? 32 : 48;
+    }
+    return checksum_64(bytes, len) | 1;
 }

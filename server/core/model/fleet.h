@@ -29,6 +29,14 @@ bool prefixes_next(struct slice *prefixes, struct slice *prefix);
 /* An agent has a clone while the last sign of it is younger than this. Clones give one with every heartbeat or two. */
 #define CLONE_QUIET_MS    (LIMIT_HEARTBEAT_MS + LIMIT_HEARTBEAT_MS / 2)
 
+/* What an agent's rejection is about. Read it with legacy_text.h, because older agents don't state it. */
+enum rejection_kind {
+    REJECTION_UNSTATED,
+    REJECTION_FILE,         /* its file is invalid */
+    REJECTION_OVER_LIMIT,   /* it cannot list all of its jobs */
+    REJECTION_CRON_CHANGED, /* cron's files differ from the lines that `baton adopt` has moved */
+};
+
 /* What an agent says about itself. The slices of rules 5 are present, and may be empty. Each line ends with '\n'. */
 struct agent_report {
     struct slice version;     /* up to LIMIT_AGENT_VERSION_BYTES */
@@ -39,6 +47,8 @@ struct agent_report {
     struct slice definitions; /* DEFINITION_DIGITS hexadecimal digits for each of `jobs`, in their order */
     struct slice rejection;   /* why the agent has rejected its file; 1 … LIMIT_REASON_BYTES */
     uint64_t instance;        /* tells its process from others, and is higher for one that began later */
+    /* Since rules 7. */
+    enum rejection_kind rejection_kind;
 };
 static inline bool agent_report_has_details(const struct agent_report *report)
 {
@@ -114,6 +124,8 @@ struct agent_image {
     int64_t rejected_wall_ms;   /* since when it has had a rejection; 0: it has none */
     int64_t cloned_wall_ms;     /* the first sign of a clone in the newest series … */
     int64_t clone_seen_wall_ms; /* … and the last; both 0: there was none */
+    /* Since rules 7. */
+    enum rejection_kind rejection_kind;
 };
 
 /* Its `jobs` are empty: an image refers to them by `jobs_hash`. */
@@ -124,7 +136,8 @@ static inline struct agent_report agent_report_of(const struct agent_image *agen
                                  .jobs = slice_of(""),
                                  .cannot_start = agent->cannot_start,
                                  .rejection = agent->rejection,
-                                 .instance = agent->instance};
+                                 .instance = agent->instance,
+                                 .rejection_kind = agent->rejection_kind};
 }
 
 static inline bool agent_has_clone(const struct agent_image *agent, int64_t wall_ms)

@@ -295,8 +295,10 @@ static void history_set_problem(struct job_history *history, const struct deriva
     }
     if (record->reason == FIRING_REASON_HALTED && !slice_is_present(history->problem.view.message) &&
         draft->firings[0].reason == FIRING_REASON_HALTED) {
-        /* Only the newest refusal has the message that names the halting host. */
-        history->problem.view.message = firing_view_of(draft, &draft->firings[0]).message;
+        /* Only the newest refusal names the halting host. */
+        const struct firing_view newest = firing_view_of(draft, &draft->firings[0]);
+        history->problem.view.message = newest.message;
+        history->problem.view.cause = newest.cause;
     }
 }
 

@@ -65,6 +65,7 @@ static bool problem_replace(struct part_problem *kept, const struct job_status *
     problem->view.schedule_id = slice_of(NULL);
     problem->view.record.holder = text_keep(kept->holder, record->holder);
     problem->view.message = text_keep(kept->message, problem->view.message);
+    problem->view.cause.halting_host = text_keep(kept->halting_host, problem->view.cause.halting_host);
     problem->occurrence = text_keep(kept->occurrence, problem->occurrence);
     return true;
 }

@@ -56,9 +56,24 @@ static void test_paused_round(void **state)
     assert_false(holds(legacy_round_is_paused, json_pack("{s:s}", "text", "1 of 2; b paused")));
 }
 
+static void test_heartbeat_for_an_older_node(void **state)
+{
+    (void)state;
+    static const char *const rows[][2] = {{"over_limit", "over limit: why"}, {"file", "why"}};
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        json_t *body = json_pack("{s:s, s:s}", "rejected", "why", "rejected_kind", rows[i][0]);
+        json_t *older = legacy_heartbeat(body);
+        assert_int_equal(json_object_size(older), 1);
+        assert_string_equal(json_string_value(json_object_get(older, "rejected")), rows[i][1]);
+        json_decref(older);
+        json_decref(body);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
+        cmocka_unit_test(test_heartbeat_for_an_older_node),
         cmocka_unit_test(test_health_details),
         cmocka_unit_test(test_upgrade),
         cmocka_unit_test(test_paused_round),

@@ -105,6 +105,7 @@ void assert_acquire_firing_equal(const struct acquire_command *a, const struct a
     SAME(has_stage);
     SAME(stage);
     SAME(wait_age);
+    SAME(has_stage_failed);
     SAME(decline);
     SAME_SLICE(decline_message);
     SAME(has_constraints);

@@ -83,6 +83,25 @@ static void the_details_of_a_report_keep_their_bytes_and_need_rules_6(void **sta
     assert_int_equal(rules_version_needed(&entry.commands[1]), RULES_VERSION_REPORTS);
 }
 
+static void causes_keep_their_bytes_and_need_rules_7(void **state)
+{
+    struct fixture *f = *state;
+    struct command newer[] = {commands[1],
+                              {COMMAND_ACQUIRE, .acquire = {.schedule_id = slice_of("a"),
+                                                            .holder = slice_of("h"),
+                                                            .idempotency_key = slice_of("k"),
+                                                            .decline = FIRING_REASON_DECLINED,
+                                                            .has_stage_failed = true}}};
+    newer[0].heartbeat.report.rejection = slice_of("too many");
+    newer[0].heartbeat.report.rejection_kind = REJECTION_OVER_LIMIT;
+    struct entry entry = {.rules_version = RULES_VERSION_CAUSES, .commands = newer, .n_commands = 2};
+    entry_encode(&entry, &f->body);
+    assert_golden("entry_causes", buffer_slice(&f->body));
+    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
+    assert_int_equal(rules_version_needed(&entry.commands[0]), RULES_VERSION_CAUSES);
+    assert_int_equal(rules_version_needed(&entry.commands[1]), RULES_VERSION_CAUSES);
+}
+
 static struct lock_table *table_of_commands(void)
 {
     struct lock_table *table = lock_table_open();
@@ -176,6 +195,7 @@ int main(void)
                                         fixture_teardown),
         cmocka_unit_test_setup_teardown(the_details_of_a_report_keep_their_bytes_and_need_rules_6, fixture_setup,
                                         fixture_teardown),
+        cmocka_unit_test_setup_teardown(causes_keep_their_bytes_and_need_rules_7, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(a_snapshot_keeps_all_of_it, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(a_frame_has_a_bounded_number_of_agents, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(a_health_report_is_bounded, fixture_setup, fixture_teardown),

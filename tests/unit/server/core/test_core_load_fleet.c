@@ -84,6 +84,7 @@ TOO_NEW(CHANGE_DEFINE)
     X(instant_of_no_note, image->timetable.note.planned_s = 1)                                                         \
     X(trigger_of_no_note, image->timetable.note.trigger = 1)                                                           \
     X(reason_of_no_note, image->timetable.note.reason = FIRING_REASON_DECLINED)                                        \
+    X(cause_of_no_note, image->timetable.note.cause.has_stage_failed = true)                                           \
     X(forced_instant, (record.is_forced = true, record.trigger = record.trigger_key = 0))                              \
     X(missed_success, (record.was_missed = true, record.state = FIRING_SUCCEEDED, record.reason = FIRING_REASON_NONE)) \
     X(open_without_reason, (record.state = FIRING_OPEN, record.reason = FIRING_REASON_NONE))                           \
@@ -128,6 +129,9 @@ UNSOUND(CHANGE_DEFINE)
     X(halt_time, image->rolling.halt.since_wall_ms = BAD_WALL)                                                         \
     X(halt_reason, image->rolling.halt.reason = FIRING_REASON_FROZEN)                                                  \
     X(note_message, image->timetable.note.message = TEXT(""))                                                          \
+    X(note_host, image->timetable.note.cause.halting_host = LONG_NAME)                                                 \
+    X(note_cause_too_new, (image->timetable.note.cause.has_stage_failed = true,                                        \
+                           specimen->numbers.rules_version = RULES_VERSION_CAUSES - 1))                                \
     X(note_instant, image->timetable.note.planned_s = -1)                                                              \
     X(note_trigger, image->timetable.note.trigger = specimen->numbers.next_token)                                      \
     X(note_reason, image->timetable.note.reason = FIRING_REASON_EXIT_CODE)
@@ -282,6 +286,8 @@ static void unsound_agents_are_refused(void **state)
     expect_refused(FLEET_AGENT, agent.cloned_wall_ms = BAD_WALL);
     expect_refused(FLEET_AGENT, agent.clone_seen_wall_ms = BAD_WALL);
     expect_refused(FLEET_AGENT, agent.rejection = TEXT(""));
+    expect_refused(FLEET_AGENT, agent.rejection_kind = REJECTION_FILE);
+    expect_refused(FLEET_AGENT, (agent.rejection = TEXT("why"), agent.rejection_kind = REJECTION_CRON_CHANGED + 1));
     expect_refused(FLEET_AGENT, agent.rejection = long_slice(LIMIT_REASON_BYTES + 1));
     expect_refused(FLEET_AGENT, agent.jobs_hash++);
     expect_refused(FLEET_AGENT, load(FLEET_AGENT));

@@ -7,6 +7,7 @@
 #include <cmocka.h>
 #include <stdio.h>
 
+#include "core/store/table.h"
 #include "status_fixture.h"
 
 /* ---- failing, new and ok ---- */
@@ -390,9 +391,11 @@ static void a_halt_blames_its_host_and_the_job_recovers_with_its_last_victim(voi
         assert_int_equal(job.round->counts[ROUND_WAITING], 2);
     }
     expect_code(member_ask(&f, "h1", FIRING_REASON_NONE), OUTCOME_HALTED);
+    expect_text(f.table->draft.image.timetable.note.cause.halting_host, "h2");
     member_run(&f, "h2", RUN_SUCCEEDED);
     expect_state(&f, "failing");
     expect_text(job.history.problem.view.message, "halted by h2");
+    expect_text(job.history.problem.view.cause.halting_host, "h2");
     assert_int_equal(job.history.n_problems, 2);
     assert_false(slice_is_present(job.halt.host));
     firings_at(&f, 7300);

@@ -136,7 +136,10 @@ static void a_firing_without_its_stage_shows_as_missed_once_it_is_lost(void **st
     struct command ask = fire(&f, false);
     ask.acquire.schedule_id = slice_of("job@h1");
     ask.acquire.decline = FIRING_REASON_DECLINED;
-    ask.acquire.decline_message = slice_of("stage exited with 1");
+    ask.acquire.decline_message = slice_of("any wording");
+    (void)fixture_apply(&f, &ask);
+    expect_state(&f, "new");
+    ask.acquire.has_stage_failed = true;
     (void)fixture_apply(&f, &ask);
     for (int64_t s = 329; s <= 330; s++) {
         entry_at(&f, s);
