@@ -93,11 +93,16 @@ async function loadProblems() {
     }
 }
 
+/** Behind a load balancer, a node up to 0.6.0 may respond, whose reasons are only "CODE: TEXT". */
+function legacyReason(reason) {
+    const [code] = reason.split(": ", 1);
+    return { code, text: reason.slice(code.length + 2) };
+}
+
 async function loadCluster() {
     const { health, cluster: { nodes } } = await cluster.load();
     setText(place("node"), `${health.node} · ${health.version}`);
-    // Behind a load balancer, a node before 0.7.0 may respond.
-    const reasons = health.details?.filter(({ note }) => !note) ?? health.reasons.map((text) => ({ text }));
+    const reasons = health.details?.filter(({ note }) => !note) ?? health.reasons.map(legacyReason);
     attention.know({ reasons, others: linked(nodes, health.node) });
 }
 
