@@ -16,7 +16,7 @@ struct acquire_item {
     uint64_t wait_ms;         /* not in a batch */
     uint64_t repeat_until_ns; /* as in a call; in a batch, the earliest counts */
     /* out */
-    struct acquire_reply reply;        /* without lock and facts */
+    struct acquire_reply reply;        /* without a lock and the facts of baton.h */
     uint64_t sent_ns;                  /* before the first request that may have taken effect */
     char endpoint[BATON_NAME_MAX + 1]; /* the address of the one to ask next */
 };

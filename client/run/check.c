@@ -25,7 +25,7 @@ enum { RELAY_END_MS = 100 };
 
 enum check_step { STEP_SKIP_IF, STEP_ONLY_IF, STEP_STAGE, STEPS };
 
-/* Each message begins with its key. Before feature version 7, the service knows a failed stage command by that. */
+/* Each message begins with its key. The service knows a failed stage command by that in a release, and before feature version 7. */
 static const char *const keys[STEPS] = {"skip_if", "only_if", "stage"};
 
 struct check {

@@ -45,7 +45,7 @@ struct agent_report {
     struct slice cannot_start; /* up to LIMIT_CANNOT_START lines "ID MESSAGE"; a message has up to LIMIT_NAME_BYTES */
     /* Since rules 6. Absent or 0: not reported. */
     struct slice definitions; /* DEFINITION_DIGITS hexadecimal digits for each of `jobs`, in their order */
-    struct slice rejection;   /* why the agent has rejected its file; 1 … LIMIT_REASON_BYTES */
+    struct slice rejection;   /* what rejection_kind is about, in words; 1 … LIMIT_REASON_BYTES */
     uint64_t instance;        /* tells its process from others, and is higher for one that began later */
     /* Since rules 7. */
     enum rejection_kind rejection_kind;
@@ -72,7 +72,7 @@ struct heartbeat_command {
     uint64_t max_agents;   /* its quota; 0: none */
     /* Since rules 6, and only in the full form. */
     bool is_displaced;        /* the agent's last short heartbeat was refused for its revision */
-    bool keeps_report;        /* the agent could not start: a stored report stays, but for its rejection */
+    bool keeps_report;        /* it could not start, or is over a limit: a stored report stays, but for its rejection */
     uint64_t max_host_agents; /* further quotas; 0: none */
     uint64_t max_listed_jobs;
 };
