@@ -393,6 +393,9 @@ const struct layout outcome_layout = {&wire__outcome__descriptor, sizeof(struct 
 Wire__Outcome *outcome_to_wire(const struct outcome *outcome, const struct outcome *shared, struct wire_writer *writer)
 {
     CHECK(writer->validates && outcome_is_valid(outcome, shared));
+    if (shared == NULL && !outcome_has_blocker(outcome->code) && !outcome->has_ack) {
+        return layout_encode(&outcome_layout, outcome, writer);
+    }
     struct outcome sent = *outcome;
     sent.has_freeze = released_freeze(outcome, &sent.freeze);
     if (shared != NULL) {

@@ -1,43 +1,44 @@
 #include "core/model/released_outcome.h"
 
+#include "base/check.h"
+
 /* Clients that know only freezes may wait this long before they ask again. */
 #define BLOCKER_SHOWN_MS 5000u
 
+/* By code, because every outcome is looked up several times. A released code has no row. */
 static const struct released_form {
-    enum outcome_code code;
     enum outcome_code released;
     enum obstacle obstacle;
 } forms[] = {
-    {OUTCOME_DRAINED, OUTCOME_FROZEN, OBSTACLE_NONE}, /* its freeze has `is_drain` */
-    {OUTCOME_HOST_REBOOTING, OUTCOME_FROZEN, OBSTACLE_REBOOT},
-    {OUTCOME_HALTED, OUTCOME_FROZEN, OBSTACLE_HALT},
-    {OUTCOME_HOST_DOWN, OUTCOME_FROZEN, OBSTACLE_HOST_DOWN},
-    {OUTCOME_PARENT_PENDING, OUTCOME_FROZEN, OBSTACLE_DEPENDENCY},
-    {OUTCOME_PARENT_SKIPPED, OUTCOME_FROZEN, OBSTACLE_PARENT_SKIPPED},
-    {OUTCOME_PARENT_FROZEN, OUTCOME_FROZEN, OBSTACLE_PARENT_FROZEN},
-    {OUTCOME_DECLINED, OUTCOME_FROZEN, OBSTACLE_DECLINED},
-    {OUTCOME_RERUN_UNSUPPORTED, OUTCOME_FROZEN, OBSTACLE_RERUN},
-    {OUTCOME_STAGE_REPORT_DUE, OUTCOME_FROZEN, OBSTACLE_STAGE_REPORT},
-    {OUTCOME_TURN_PAUSE, OUTCOME_COOLING_DOWN, OBSTACLE_PAUSE},
-    {OUTCOME_JOB_FULL, OUTCOME_GROUP_FULL, OBSTACLE_PARALLEL},
-    {OUTCOME_MEMBER_REBOOTING, OUTCOME_GROUP_FULL, OBSTACLE_REBOOT},
-    {OUTCOME_EARLIER_STAGE, OUTCOME_GROUP_FULL, OBSTACLE_STAGE},
-    {OUTCOME_OUT_OF_ORDER, OUTCOME_GROUP_FULL, OBSTACLE_ORDER},
+    [OUTCOME_DRAINED] = {OUTCOME_FROZEN, OBSTACLE_NONE}, /* its freeze has `is_drain` */
+    [OUTCOME_HOST_REBOOTING] = {OUTCOME_FROZEN, OBSTACLE_REBOOT},
+    [OUTCOME_HALTED] = {OUTCOME_FROZEN, OBSTACLE_HALT},
+    [OUTCOME_HOST_DOWN] = {OUTCOME_FROZEN, OBSTACLE_HOST_DOWN},
+    [OUTCOME_PARENT_PENDING] = {OUTCOME_FROZEN, OBSTACLE_DEPENDENCY},
+    [OUTCOME_PARENT_SKIPPED] = {OUTCOME_FROZEN, OBSTACLE_PARENT_SKIPPED},
+    [OUTCOME_PARENT_FROZEN] = {OUTCOME_FROZEN, OBSTACLE_PARENT_FROZEN},
+    [OUTCOME_DECLINED] = {OUTCOME_FROZEN, OBSTACLE_DECLINED},
+    [OUTCOME_RERUN_UNSUPPORTED] = {OUTCOME_FROZEN, OBSTACLE_RERUN},
+    [OUTCOME_STAGE_REPORT_DUE] = {OUTCOME_FROZEN, OBSTACLE_STAGE_REPORT},
+    [OUTCOME_TURN_PAUSE] = {OUTCOME_COOLING_DOWN, OBSTACLE_PAUSE},
+    [OUTCOME_JOB_FULL] = {OUTCOME_GROUP_FULL, OBSTACLE_PARALLEL},
+    [OUTCOME_MEMBER_REBOOTING] = {OUTCOME_GROUP_FULL, OBSTACLE_REBOOT},
+    [OUTCOME_EARLIER_STAGE] = {OUTCOME_GROUP_FULL, OBSTACLE_STAGE},
+    [OUTCOME_OUT_OF_ORDER] = {OUTCOME_GROUP_FULL, OBSTACLE_ORDER},
 };
 #define FORMS (sizeof forms / sizeof forms[0])
 
-#define X(name, text) +1
-_Static_assert(FORMS == 0 OUTCOME_CORE_TABLE(X), "each of the core's own codes has a released form");
-#undef X
-
 static struct released_form form_of(enum outcome_code code)
 {
-    for (size_t i = 0; i < FORMS; i++) {
-        if (forms[i].code == code) {
-            return forms[i];
-        }
+    switch (code) {
+#define X(name, text) case OUTCOME_##name:
+        OUTCOME_CORE_TABLE(X)
+#undef X
+        CHECK((size_t)code < FORMS && forms[code].released != OUTCOME_DONE);
+        return forms[code];
+    default:
+        return (struct released_form){code, OBSTACLE_NONE};
     }
-    return (struct released_form){code, code, OBSTACLE_NONE};
 }
 
 enum outcome_code released_code(enum outcome_code code)
@@ -70,7 +71,7 @@ bool released_code_resolve(enum outcome_code *code, enum obstacle obstacle)
     }
     for (size_t i = 0; i < FORMS; i++) {
         if (forms[i].released == *code && forms[i].obstacle == obstacle) {
-            *code = forms[i].code;
+            *code = (enum outcome_code)i;
             return true;
         }
     }
