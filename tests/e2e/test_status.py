@@ -120,6 +120,18 @@ def run_member(node: Node, job: str, host: str, occurrence: str, report: str) ->
     done(node.request("DELETE", f"/locks/{job}@{host}?token={token}&{report}"))
 
 
+def test_a_round_says_that_a_host_waits_for_a_pause() -> None:
+    node, _ = both()
+    job, host = unique("paused"), unique("host")
+    join(node, job, host)
+    occurrence = done(node.request("POST", f"/schedules/{job}/trigger"))["occurrence"]
+    check("paused" not in done(node.request("GET", f"/status/{job}"))["round"], "before the pause")
+    done(node.request("PUT", f"/freezes/{job}", {"actor": "ops", "reason": "migration", "ttl_ms": 600000}))
+    equal(node.acquire(f"{job}@{host}", holder=host, occurrence=occurrence).json["code"], "frozen", "the refusal")
+    equal(done(node.request("GET", f"/status/{job}"))["round"].get("paused"), True, "during the pause")
+    done(node.request("DELETE", f"/freezes/{job}"))
+
+
 def test_a_rolling_job_is_one_job_with_rounds() -> None:
     tokens = TokenFile()
     web = bearer(tokens.add("web", "read", "web.*"))
