@@ -174,3 +174,5 @@ def test_a_cluster_with_a_node_of_the_last_release_starts_no_job_with_the_keys_o
             code, out, error = finish(run)
             check(code in (64, 125) and out == "" and "cluster feature version 6" in error, f"{code} {out} {error}")
         equal(finish(Run(new, "plain", "echo", "ran", options=options)), (0, "ran\n", ""), "a job without them")
+        refusal = new.acquire("staged@a", holder="a", constraints={"job": "staged", "stage": 0})
+        equal((refusal.status, refusal.json.get("feature_version")), (503, 6), "the version as a field")

@@ -259,3 +259,20 @@ def test_the_rounds_of_a_job_are_bounded() -> None:
         records = page["rounds"][0]["hosts"]
         equal((len(page["rounds"]), page["more"], [record["host"] for record in records]), (1, True, hosts), "one whole round")
         equal((records[0]["message"] is None, records[-1]["message"] is None), (False, True), "which messages are left out")
+
+
+@marks.takes(35)
+@marks.unsanitized
+def test_quiet_since_follows_the_last_failure_and_the_last_host_that_went_down() -> None:
+    with Cluster(1).start() as cluster:
+        (node,) = cluster.nodes
+        wait_for(lambda: node.request("GET", "/status").status == 200, "the cluster has a status", nodes=[node])
+        equal(done(node.request("GET", "/status"))["quiet_since"], {"jobs": None, "hosts": None}, "at first")
+        done(beat(node, "h2", jobs=["other"]))
+        run(node, "backup", "outcome=failed")
+        down_at = wait_for(lambda: done(node.request("GET", "/hosts/h2"))["last_down_at"], "the host goes down", 120, pause=0.5)
+        quiet = done(node.request("GET", "/status"))["quiet_since"]
+        equal(quiet["hosts"], down_at, "of the hosts")
+        failed_at = done(node.request("GET", "/status/backup"))["last_problem"]["at"]
+        check(failed_at <= quiet["jobs"], f"the job failed at {failed_at}: {quiet}")
+        equal(done(node.request("GET", "/status?prefix=other"))["quiet_since"]["jobs"], None, "of other jobs")
