@@ -369,7 +369,7 @@ static void each_of_the_cores_own_codes_reaches_another_member(void **state)
 
 static void an_acknowledgement_travels_as_a_freeze(void **state)
 {
-    const struct command command = {COMMAND_PUT_ACK, .put_ack = {slice_of("job")}};
+    const struct command command = {COMMAND_PUT_ACK, .put_ack = {.schedule_id = slice_of("job")}};
     const struct ack_view ack = {slice_of("job"), slice_of("ops"), slice_of("known"), 5000, 1000, 6000};
     struct outcome received = round_trip(*state, (struct outcome){.has_ack = true, .ack = ack});
     assert_int_equal(received.freeze.remaining_ms, 5000);
