@@ -11,8 +11,8 @@ from certificates import Issuer
 from client_setups import Balancer
 from clients import wait_waiting
 from fixtures import url
-from harness import Cluster, check
-from python_setup import PYTHON
+from harness import Cluster, check, equal
+from python_setup import PACKAGE, PYTHON, directory, run
 from test_client_tls import https_node
 
 driver = Driver([*PYTHON, str(suite.HERE / "drivers/python.py"), "sync"])
@@ -42,6 +42,35 @@ def test_https_through_a_proxy():
         driver.start(node.url, "job", env, ca_file=str(issuer.certificate)).finish()
         check(proxy.connections == connections, "a loopback endpoint used the proxy")
     node.kill()
+
+
+# The certificates come through a pipe, and only once the interpreter has begun to exit. Exit handlers run in reverse order.
+EXITS_WHILE_LOADING_CERTIFICATES = """
+import atexit, os, socket, threading
+atexit.register(lambda: print([thread.name for thread in threading.enumerate() if thread.name.startswith("baton")]))
+import baton
+os.mkfifo(os.environ["SSL_CERT_FILE"])
+server = socket.create_server(("127.0.0.1", 0))
+pipe = None
+while pipe is None:
+    try:
+        baton.Client(f"https://127.0.0.1:{server.getsockname()[1]}", timeout=0.05).lock("job", ttl=60)(print)()
+    except baton.Unavailable:
+        try:
+            pipe = os.open(os.environ["SSL_CERT_FILE"], os.O_WRONLY | os.O_NONBLOCK)
+        except OSError:
+            pass  # no reader yet
+os.unlink(os.environ["SSL_CERT_FILE"])
+exiting = threading.Event()
+threading.Thread(target=lambda: (exiting.wait(), os.close(pipe)), daemon=True).start()
+atexit.register(exiting.set)
+"""
+
+
+def test_no_aborted_request_is_in_openssl_at_exit():
+    home = directory()
+    threads = run(home, *PYTHON, "-c", EXITS_WHILE_LOADING_CERTIFICATES, PYTHONPATH=str(PACKAGE), SSL_CERT_FILE=str(home / "ca.pem"))
+    equal(threads, "[]\n", "the threads at exit")
 
 
 @marks.long

@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import atexit
 import base64
 import contextlib
 import http.client
@@ -23,6 +24,7 @@ from ._errors import AccessDenied, BatonError, EndpointError, InvalidArgument, U
 Json = dict[str, Any]
 MAX_RESPONSE_BYTES = 1 << 20
 CONTINUE_TIMEOUT = 0.5
+EXIT_TIMEOUT = 30.0  # only reached if reading the CA file hangs
 PLAIN_TEXT = ("wrong version number", "packet length too long", "record layer failure")  # in a handshake, by OpenSSL version
 NO_SUCH_HOST = (socket.EAI_NONAME, getattr(socket, "EAI_NODATA", socket.EAI_NONAME))
 
@@ -89,6 +91,11 @@ class Connection(http.client.HTTPConnection):
             if self._handle is not None:
                 with contextlib.suppress(OSError), self._handle:
                     self._handle.shutdown(socket.SHUT_RDWR)
+
+    @property
+    def is_ending(self) -> bool:
+        """Whether it was aborted after name resolution, so that its thread no longer waits for the network."""
+        return self._aborted and self._handle is not None
 
     def connect(self) -> None:
         proxy = self.endpoint.proxy()
@@ -255,6 +262,14 @@ class Exchange(threading.Thread):
         if status in (401, 403):
             return AccessDenied(text)
         return EndpointError(text) if _is_other_server(status, content_type) else Unavailable(text)
+
+
+@atexit.register
+def _join_aborted_exchanges() -> None:
+    """OpenSSL frees its state at exit, which crashes a thread that is still in it, as when it loads the CA certificates."""
+    for thread in threading.enumerate():
+        if isinstance(thread, Exchange) and thread.connection.is_ending:
+            thread.join(EXIT_TIMEOUT)
 
 
 def _is_other_server(status: int, content_type: str) -> bool:

@@ -194,6 +194,6 @@ class _Call:
         for exchange in list(exchanges):
             self.open.remove(exchange)
             exchange.connection.abort()
-            exchange.join(0.05)  # longer only in name resolution, after which the thread ends by itself
+            exchange.join(0.05)  # a thread that resolves a name or loads certificates ends later, by itself
             if not exchange.is_alive():
                 exchange.connection.close()
