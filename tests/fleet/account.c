@@ -152,6 +152,10 @@ static bool entry_describe(const struct focus *focus, size_t index, struct buffe
         return focus->has_alerts;
     case ENTRY_ACTION:
         return action_describe(focus, entry->action, text);
+    case ENTRY_CLOCK:
+        buffer_printf(text, "%s: its clock is off by %+" PRId64 "s", machine_name(focus->journal, entry->machine),
+                      entry->ahead_ms / SECOND_MS);
+        return true;
     case ENTRY_STAGE:
         buffer_printf(text, "%s: %s has stage %d", machine_name(focus->journal, entry->machine),
                       focus->journal->jobs[entry->job], entry->stage);

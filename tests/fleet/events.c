@@ -15,6 +15,8 @@ static struct {
 
 uint64_t event_counts[EVENT_KINDS_MAX];
 
+static void incident_restart_agent(const struct incident *incident);
+
 static void incident_end(void *arg)
 {
     struct incident *incident = arg;
@@ -22,6 +24,7 @@ static void incident_end(void *arg)
         incident->has_ended = true;
         incident->host->is_faulty = incident->host->is_faulty && !incident->kind->needs_sound_host;
         incident->kind->end(incident);
+        incident_restart_agent(incident);
     }
 }
 
@@ -104,6 +107,17 @@ static void incident_follow(const struct incident *incident)
         int job = chance(70) ? incident->job : relative_draw(incident->job);
         int64_t delay_ms = draw_span(2 * SECOND_MS, HOUR_MS);
         after(delay_ms, incident_begin, incident_draw(kind_draw(), host, job));
+    }
+}
+
+/* A restart soon after a repair or a pause finds the firings that the agent has just given up. */
+static void incident_restart_agent(const struct incident *incident)
+{
+    if (!incident->kind->needs_sound_host && chance(30)) {
+        const struct event_kind *kind = &event_kinds[event_kind_find(chance(50) ? "agent stopped" : "agent killed")];
+        struct incident *restart = incident_draw(kind, incident->host, incident->job);
+        restart->duration_ms = draw(SECOND_MS, 20 * SECOND_MS);
+        after(draw_span(MINUTE_MS, 30 * MINUTE_MS), incident_begin, restart);
     }
 }
 

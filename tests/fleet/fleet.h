@@ -21,7 +21,7 @@ struct fleet_options {
     int hosts;
     int jobs;
     int nodes;
-    const char *event; /* the name of the only kind, apart from those aimed at checks and reboots */
+    const char *event; /* the name of the only kind, apart from those aimed at checks, reboots and repairs */
     bool is_verbose;
 };
 
@@ -31,6 +31,7 @@ struct host {
     bool conditions[JOBS_MAX][CONDITION_COUNT];
     int64_t ready_ms[JOBS_MAX]; /* `verify` fails until then, as for a service that starts */
     uint64_t turns[JOBS_MAX];   /* the token of its newest run that started */
+    int64_t ahead_ms;           /* the error of its clock, beyond the usual skew */
     bool is_retired;
     bool is_shutting_down; /* for a job's reboot */
     bool awaits_boot;
@@ -88,6 +89,7 @@ void file_write(const char *path, struct slice text);
 void jobs_draw(void);
 int job_add(void);                /* no host lists it yet. NONE: there are too many */
 void job_redraw(int job);         /* changes its timetable or its times */
+void job_redraw_turns(int job);   /* changes `parallel` or `on_error` of a rolling job */
 void job_swap_stages(void *plan); /* of two hosts, as when a leader moves */
 int job_find(const char *name, size_t len);
 bool job_has_parent(int job, int parent);
@@ -109,6 +111,7 @@ void host_start_agent(struct host *host); /* as soon as it can */
 void host_stop_agent(struct host *host, int signal_number);
 void host_freeze(struct host *host, bool is_on);
 void host_cut_off(struct host *host, bool is_on);
+void host_set_clock(struct host *host, int64_t ahead_ms);
 void host_set_condition(struct host *host, int job, enum condition condition, bool is_on);
 
 /* ---- runs.c: the commands of jobs, and the journal's runs ---- */

@@ -254,6 +254,15 @@ void host_cut_off(struct host *host, bool is_on)
     }
 }
 
+void host_set_clock(struct host *host, int64_t ahead_ms)
+{
+    if (host->ahead_ms != ahead_ms) {
+        host->machine.skew_ms += ahead_ms - host->ahead_ms;
+        host->ahead_ms = ahead_ms;
+        record((struct journal_entry){.kind = ENTRY_CLOCK, .machine = host_index(host), .ahead_ms = ahead_ms});
+    }
+}
+
 void host_set_condition(struct host *host, int job, enum condition condition, bool is_on)
 {
     if (host->conditions[job][condition] != is_on) {

@@ -23,6 +23,7 @@ static void host_recover(struct incident *incident)
 {
     host_freeze(incident->host, false);
     host_cut_off(incident->host, false);
+    host_set_clock(incident->host, 0);
     host_boot(incident->host);
 }
 
@@ -68,6 +69,30 @@ static bool freeze_begin(struct incident *incident)
 static bool cut_begin(struct incident *incident)
 {
     host_cut_off(incident->host, true);
+    return true;
+}
+
+static bool clock_step(struct incident *incident)
+{
+    int64_t error_ms = draw_span(2 * MINUTE_MS, 4 * HOUR_MS);
+    host_set_clock(incident->host, chance(50) ? error_ms : -error_ms);
+    return true;
+}
+
+static void stale_boot_complete(void *arg)
+{
+    struct incident *incident = arg;
+    if (!incident->has_ended) {
+        host_set_clock(incident->host, -incident->duration_ms / 2);
+        host_boot(incident->host);
+    }
+}
+
+/* A machine without a hardware clock boots with the time at which it went off. */
+static bool stale_boot_begin(struct incident *incident)
+{
+    host_power_off(incident->host);
+    after(incident->duration_ms / 2, stale_boot_complete, incident);
     return true;
 }
 
@@ -298,6 +323,15 @@ static bool edit_change(struct incident *incident)
     return edit_roll_out();
 }
 
+static bool edit_turns(struct incident *incident)
+{
+    if (!fleet.jobs[incident->job].spec.is_rolling) {
+        return false;
+    }
+    job_redraw_turns(incident->job);
+    return edit_roll_out();
+}
+
 static bool edit_add(struct incident *incident)
 {
     (void)incident;
@@ -444,6 +478,30 @@ static void unfreeze_type(struct incident *incident)
     operator_type("baton unfreeze *");
 }
 
+/* It moves on to a job that is failing. */
+static bool ack_type(struct incident *incident)
+{
+    const struct status *status = probe_newest();
+    for (size_t i = 0; status != NULL && i < status->finding_count; i++) {
+        const struct finding *finding = &status->findings[i];
+        int job = job_find(finding->name, strlen(finding->name));
+        if (job != NONE && strcmp(finding->state, "failing") == 0 && chance(70)) {
+            incident->job = job;
+        }
+    }
+    if (chance(50)) {
+        operator_type("baton ack %s --reason test", job_name(incident));
+    } else {
+        operator_type("baton ack %s --reason test --for %" PRId64 "s", job_name(incident), pause_seconds(incident));
+    }
+    return true;
+}
+
+static void unack_type(struct incident *incident)
+{
+    operator_type("baton unack %s", job_name(incident));
+}
+
 static bool drain_type(struct incident *incident)
 {
     operator_type("baton drain %s", incident->host->machine.host);
@@ -480,6 +538,8 @@ const struct event_kind event_kinds[] = {
     {"shutdown", shutdown_begin, host_recover, .needs_sound_host = true, .most_ms = 36 * HOUR_MS},
     {"host frozen", freeze_begin, host_recover, .needs_sound_host = true, .most_ms = HOUR_MS},
     {"host cut off", cut_begin, host_recover, .needs_sound_host = true, .most_ms = 4 * HOUR_MS},
+    {"clock wrong", clock_step, host_recover, .needs_sound_host = true, .most_ms = 8 * HOUR_MS},
+    {"boot with a late clock", stale_boot_begin, host_recover, .needs_sound_host = true, .most_ms = 12 * HOUR_MS},
     {"host joins", host_join, .end = NULL},
     {"host dies", host_die, .needs_sound_host = true},
     {"host dies in its next reboot", reboot_doom, .hits_checks = true},
@@ -499,6 +559,7 @@ const struct event_kind event_kinds[] = {
     {"notifiers stopped", notifiers_stop, notifiers_start, .most_ms = 4 * HOUR_MS},
     {"receiver refuses", receiver_break, receiver_repair, .most_ms = 8 * HOUR_MS},
     {"job edited", edit_change, .end = NULL},
+    {"parallel or on_error edited", edit_turns, .end = NULL},
     {"job added", edit_add, .end = NULL},
     {"job removed", edit_remove, .end = NULL},
     {"job added to or removed from a host", edit_move, .end = NULL},
@@ -512,6 +573,7 @@ const struct event_kind event_kinds[] = {
     {"trigger --remaining", remaining_type, .end = NULL},
     {"pause", pause_type, resume_type, .is_intended = true, .most_ms = 12 * HOUR_MS},
     {"freeze", freeze_type, unfreeze_type, .is_intended = true, .most_ms = 4 * HOUR_MS},
+    {"ack", ack_type, unack_type, .is_intended = true, .most_ms = 12 * HOUR_MS},
     {"drain", drain_type, .end = NULL},
     {"one-off run", one_off_type, .end = NULL},
     {"read", read_type, .end = NULL},

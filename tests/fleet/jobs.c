@@ -48,6 +48,8 @@ static void times_draw(struct job_plan *plan)
     spec->max_runtime_ms = draw_optional(20, 2 * plan->usual_ms, 8 * plan->usual_ms);
     spec->jitter_ms = draw_optional(15, SECOND_MS, MINUTE_MS);
     spec->drain_ms = draw_optional(40, 10 * SECOND_MS, 30 * MINUTE_MS);
+    int64_t gap_ms = spec->period_ms != 0 ? spec->period_ms : 3 * HOUR_MS;
+    spec->expected_every_ms = draw_optional(20, 2 * gap_ms, 4 * gap_ms);
 }
 
 static void parents_draw(struct job_spec *spec, int job)
@@ -144,6 +146,17 @@ void job_redraw(int job)
         timetable_draw(&fleet.jobs[job].spec);
     }
     times_draw(&fleet.jobs[job]);
+}
+
+void job_redraw_turns(int job)
+{
+    struct job_spec *spec = &fleet.jobs[job].spec;
+    if (chance(50)) {
+        spec->parallel = share_draw(3);
+    } else {
+        spec->stops_on_error = !spec->stops_on_error;
+        spec->max_failures = (struct share){0};
+    }
 }
 
 void jobs_draw(void)
@@ -259,6 +272,7 @@ void job_render(struct buffer *text, const struct job_spec *spec, const char *na
     duration_render(text, "max_runtime", spec->max_runtime_ms);
     duration_render(text, "jitter", spec->jitter_ms);
     duration_render(text, "drain", spec->drain_ms);
+    duration_render(text, "expected_every", spec->expected_every_ms);
     constraints_render(text, spec);
     key_render(text, spec->allows_overlap, "overlap: allow");
     key_render(text, spec->runs_misfire, "misfire: run");

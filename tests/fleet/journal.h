@@ -3,7 +3,8 @@
  * The simulator records facts: files, faults, locks, commands that really ran, what the operator typed and read, and what the
  * receivers got. It draws no conclusions. Of the service it records only the grants and how they ended, and nothing of the ledger.
  *
- * Times are Unix milliseconds of the simulator's true clock. The hosts' wall clocks are within JOURNAL_SKEW_MS of it. */
+ * Times are Unix milliseconds of the simulator's true clock. The hosts' wall clocks are within JOURNAL_SKEW_MS of it, except
+ * after an ENTRY_CLOCK. */
 #ifndef BATON_FLEET_JOURNAL_H
 #define BATON_FLEET_JOURNAL_H
 
@@ -52,6 +53,7 @@ struct job_spec {
     int64_t max_runtime_ms;
     int64_t jitter_ms;
     int64_t drain_ms;
+    int64_t expected_every_ms;
     int attempts;
     bool allows_overlap;
     bool runs_misfire;
@@ -141,6 +143,8 @@ enum verb {
     VERB_DRAIN,
     VERB_UNDRAIN,
     VERB_HOST_RM,
+    VERB_ACK,
+    VERB_UNACK,
     VERB_RUN,  /* a one-off `baton run JOB` on a holder that has no agent, possibly with --after or --group */
     VERB_READ, /* any command that changes nothing */
 };
@@ -155,7 +159,7 @@ struct action {
     bool is_forced;
     bool is_for_remaining; /* --remaining */
     bool is_without;       /* --without HOST */
-    int64_t until_ms;      /* of a pause, freeze or drain; NEVER: no end was given */
+    int64_t until_ms;      /* of a pause, freeze, drain or acknowledgement; NEVER: no end was given */
     int64_t rerun_ms;      /* the instant of --firing; 0: none */
     uint64_t trigger;      /* N of the `trigger-N` that it opened */
     bool is_advice;    /* it is the "Next:" of a finding, as printed, and the operator has repaired what caused that */
@@ -224,19 +228,21 @@ enum entry_kind {
     ENTRY_POWER,          /* machine, is_on. Machines are off at first. Nothing survives a power cut */
     ENTRY_FROZEN,         /* machine, is_on: all of its processes stand still */
     ENTRY_CUT_OFF,        /* machine, is_on: it cannot reach the service */
-    ENTRY_CONDITION,      /* machine, job, condition, is_on */
-    ENTRY_SERVICE,        /* is_on: a leader serves requests. It is off at first, and during an election */
-    ENTRY_NODE,           /* node, is_on: one batond runs */
-    ENTRY_ACTION,         /* action, at its end */
-    ENTRY_STAGE,          /* machine, job, stage: a stage command has printed it */
-    ENTRY_STATUS,   /* status: a probe, about once a minute, at its end. It takes seconds only if a node is silent */
-    ENTRY_NOTIFIER, /* node, is_on: one notifier runs, with --after 1 and the default --settle */
-    ENTRY_RECEIVER, /* is_on: the webhook accepts messages. It does at first */
-    ENTRY_MESSAGE,  /* message: the webhook accepted it */
-    ENTRY_PING,     /* the dead man's switch was requested */
+    ENTRY_CLOCK,     /* machine, ahead_ms: its wall clock is set so far ahead of the true time. 0: it is right again */
+    ENTRY_CONDITION, /* machine, job, condition, is_on */
+    ENTRY_SERVICE,   /* is_on: a leader serves requests. It is off at first, and during an election */
+    ENTRY_NODE,      /* node, is_on: one batond runs */
+    ENTRY_ACTION,    /* action, at its end */
+    ENTRY_STAGE,     /* machine, job, stage: a stage command has printed it */
+    ENTRY_STATUS,    /* status: a probe, about once a minute, at its end. It takes seconds only if a node is silent */
+    ENTRY_NOTIFIER,  /* node, is_on: one notifier runs, with --after 1 and the default --settle */
+    ENTRY_RECEIVER,  /* is_on: the webhook accepts messages. It does at first */
+    ENTRY_MESSAGE,   /* message: the webhook accepted it */
+    ENTRY_PING,      /* the dead man's switch was requested */
     /* No fault begins from now on, and all that began have been repaired, but retired machines stay off. An agent may still be
      * stopping, and the operator may still type what an outage has delayed. The operator ends the
-     * pauses and drains of the others, and then only follows "Next:", at least every 30 minutes. */
+     * pauses and drains of the others, and then only follows "Next:", at least every 30 minutes. After an hour, they remove
+ * the hosts that are still down. */
     ENTRY_CALM,
     ENTRY_NOTE, /* text: for the reader of an account. The judge ignores it */
 };
@@ -256,6 +262,7 @@ struct journal_entry {
         const struct status *status; /* equal results share one */
         const struct message *message;
         const char *text;
+        int64_t ahead_ms;
     };
 };
 

@@ -30,10 +30,10 @@ static struct {
 static enum verb verb_find(const char *word)
 {
     static const char *const verbs[] = {
-        [VERB_TRIGGER] = "trigger",   [VERB_STOP] = "stop",     [VERB_REVOKE] = "revoke",
-        [VERB_PAUSE] = "pause",       [VERB_RESUME] = "resume", [VERB_FREEZE] = "freeze",
-        [VERB_UNFREEZE] = "unfreeze", [VERB_DRAIN] = "drain",   [VERB_UNDRAIN] = "undrain",
-        [VERB_HOST_RM] = "host",      [VERB_RUN] = "run"};
+        [VERB_TRIGGER] = "trigger", [VERB_STOP] = "stop",     [VERB_REVOKE] = "revoke",     [VERB_PAUSE] = "pause",
+        [VERB_RESUME] = "resume",   [VERB_FREEZE] = "freeze", [VERB_UNFREEZE] = "unfreeze", [VERB_DRAIN] = "drain",
+        [VERB_UNDRAIN] = "undrain", [VERB_HOST_RM] = "host",  [VERB_RUN] = "run",           [VERB_ACK] = "ack",
+        [VERB_UNACK] = "unack"};
     for (size_t verb = 0; verb < sizeof verbs / sizeof verbs[0]; verb++) {
         if (verbs[verb] != NULL && strcmp(verbs[verb], word) == 0) {
             return (enum verb)verb;
@@ -292,6 +292,17 @@ static void advice_follow(void *arg)
     advice_await(NULL);
 }
 
+/* The repair for a host that is gone for good. It comes late, so that the advice about that host is tried first. */
+static void dead_hosts_remove(const struct status *status)
+{
+    for (const struct finding *finding = status->findings; finding->kind != NULL; finding++) {
+        int host = host_find(finding->name);
+        if (host != NONE && fleet.hosts[host].is_retired && os_now_ms() > fleet.calm_ms + HOUR_MS) {
+            operator_type("baton host rm %s", finding->name);
+        }
+    }
+}
+
 /* The repair takes a few minutes to show in the status. No fault begins until the advice has been followed. */
 static void operator_visit(void *arg)
 {
@@ -303,6 +314,7 @@ static void operator_visit(void *arg)
     if (probe_newest() != NULL && probe_newest()->exit_code == 1) {
         note("the operator sees a problem, and repairs every fault");
         events_repair();
+        dead_hosts_remove(probe_newest());
         events_hold(true);
         after(3 * MINUTE_MS, advice_follow, NULL);
     }

@@ -2,20 +2,8 @@
  * --halt` says so if a dead host's lock will halt the job later. */
 #include <string.h>
 
-#include "causes.h"
-#include "parents.h"
+#include "chances.h"
 #include "verdict.h"
-
-static const struct finding *probe_find_finding(const struct probe *probe, const char *name)
-{
-    for (size_t i = 0; i < probe->status->finding_count; i++) {
-        const struct finding *finding = &probe->status->findings[i];
-        if (strcmp(finding->name, name) == 0 && finding_is_problem(finding)) {
-            return finding;
-        }
-    }
-    return NULL;
-}
 
 /* The text of a cause may have a duration, so it is no part of a problem's identity. */
 static bool finding_equals(const struct finding *a, const struct finding *b)
@@ -32,33 +20,26 @@ static bool action_relies_on(const struct action *action, const struct firing *f
                                 : is_newest || firing->closes_ms > action->began_ms;
 }
 
-/* Whether a run of a parent was in the trigger's way, other than one that the advice started without waiting for it. */
-static bool firing_meets_parent(const struct history *history, const struct firing *firing, const char *advice)
+/* Whether the advice triggers a parent too, and does not wait for it. */
+static bool advice_overtakes_parent(const struct history *history, const struct firing *firing, const char *advice)
 {
     for (int i = 0; i < firing->spec->parent_count; i++) {
-        const struct job *parent = &history->jobs[firing->spec->parents[i]];
         const char *command = strstr(advice, history->journal->jobs[firing->spec->parents[i]]);
         const char *wait = command != NULL ? strstr(command, "--wait") : NULL;
-        bool is_overtaken = command != NULL && (wait == NULL || wait > command + strcspn(command, "&"));
-        for (size_t k = 0; !is_overtaken && k < parent->grant_count; k++) {
-            const struct run *run = parent->grants[k]->run;
-            if (run->granted_ms < firing->closes_ms && run->unlocked_ms > firing->due_ms + EDGE_MS) {
-                return true;
-            }
+        if (command != NULL && (wait == NULL || wait > command + strcspn(command, "&"))) {
+            return true;
         }
     }
     return false;
 }
 
-/* A trigger obeys the job's keys, so other runs can fill its window. Promise 4 judges whether they have. */
+/* A trigger obeys the job's keys, so other runs can fill its window. Excuse: crowded-out. */
 static bool turn_meets_runs(const struct history *history, const struct firing *firing, int turn, const char *advice)
 {
-    const unsigned of_runs =
-        CAUSE_BIT(CAUSE_PREVIOUS_RUNNING) | CAUSE_BIT(CAUSE_GROUP_FULL) | CAUSE_BIT(CAUSE_HOSTS_BUSY);
-    return (turn_find_causes(history, firing, turn) & of_runs) != 0 || firing_meets_parent(history, firing, advice);
+    return turn_is_crowded_out(history, firing, turn) && !advice_overtakes_parent(history, firing, advice);
 }
 
-/* When the trigger has done what it can. NEVER if a fault or other runs may have spoiled it. */
+/* When the trigger has done what it can. NEVER if a fault or other runs may have spoiled it. Excuse: not-repaired. */
 static int64_t firing_find_effect(const struct history *history, const struct firing *firing, const char *advice,
                                   bool *has_run)
 {
@@ -77,7 +58,7 @@ static int64_t firing_find_effect(const struct history *history, const struct fi
     return effect_ms;
 }
 
-/* Whether something happened in this period that may have caused the same problem anew. */
+/* Whether something happened in this period that may have caused the same problem anew. Excuse: not-repaired. */
 static bool history_has_news(const struct history *history, const struct journal_entry *entry, int job,
                              int64_t until_ms)
 {
@@ -92,7 +73,8 @@ static bool history_has_news(const struct history *history, const struct journal
     return false;
 }
 
-/* When the command has had its effect. A run that it has stopped keeps its lock for a while. */
+/* When the command has had its effect. A run that it has stopped keeps its lock for a while, and one that only reads relies
+ * on the runs that the repair has started. Excuse: where-to-look. */
 static int64_t action_find_effect(const struct history *history, const struct journal_entry *entry, const char *advice,
                                   bool *has_run)
 {
@@ -111,7 +93,8 @@ static int64_t action_find_effect(const struct history *history, const struct jo
     int64_t effect_ms = entry->at_ms;
     for (size_t i = 0; action->job != NONE && i < history->jobs[action->job].grant_count; i++) {
         const struct run *run = history->jobs[action->job].grants[i]->run;
-        if (run->revoked_ms >= action->began_ms && run->revoked_ms <= entry->at_ms) {
+        bool is_awaited = action->verb == VERB_READ && run->granted_ms <= entry->at_ms;
+        if (is_awaited || (run->revoked_ms >= action->began_ms && run->revoked_ms <= entry->at_ms)) {
             effect_ms = time_max(effect_ms, run->unlocked_ms);
         }
     }
@@ -146,7 +129,8 @@ static struct breach breach_make_for_advice(const struct history *history, const
     return breach;
 }
 
-/* Advice that only reads relies on the repair, and a host that is gone for good gets none. */
+/* Advice that only reads relies on the repair, and a host that is gone for good gets none.
+ * Excuse: where-to-look, clone-gone. */
 static bool finding_awaits_host(const struct history *history, const struct finding *finding, int64_t at_ms)
 {
     int named = history_find_host(history, strrchr(finding->next, ' ') + 1);
@@ -171,6 +155,38 @@ static bool finding_awaits_host(const struct history *history, const struct find
     return job != NONE;
 }
 
+/* Another problem needs other advice, and has another cause or concerns another host. Excuse: another-problem. */
+static bool finding_is_another(const struct history *history, const struct finding *before, const struct finding *after)
+{
+    bool differs = strcmp(before->code, after->code) != 0 || strcmp(before->kind, "job") != 0;
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        const char *host = history->journal->hosts[i];
+        differs |= finding_names_host(after, host) && !finding_names_host(before, host);
+    }
+    return differs && strcmp(before->next, after->next) != 0;
+}
+
+/* Whether other runs cost the job or an ancestor a turn that was open in this period. Excuse: crowded-out. */
+static bool job_is_crowded_out(const struct history *history, int index, struct span period)
+{
+    const struct job *job = &history->jobs[index];
+    for (size_t i = 0; i < job_count_firings(job, period.to_ms); i++) {
+        const struct firing *firing = &job->firings[i];
+        for (int turn = 0; turn < MACHINES_MAX && firing->closes_ms >= period.from_ms; turn++) {
+            if (firing->turns[turn].is_possible && firing->turns[turn].attempts == 0 &&
+                turn_is_crowded_out(history, firing, turn)) {
+                return true;
+            }
+        }
+    }
+    for (int i = 0; job->version_count > 0 && i < job->versions[0].spec->parent_count; i++) {
+        if (job_is_crowded_out(history, job->versions[0].spec->parents[i], period)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void advice_judge_effect(const struct verdict *verdict, const struct journal_entry *entry,
                                 const struct finding *finding)
 {
@@ -185,17 +201,24 @@ static void advice_judge_effect(const struct verdict *verdict, const struct jour
         return;
     }
     for (size_t i = probes_search(history, entry->at_ms); i <= last; i++) {
-        if (!finding_equals(finding, probe_find_finding(&history->probes[i], finding->name))) {
+        if (probe_find_problem(&history->probes[i], finding->name) == NULL) {
             return;
         }
     }
+    const struct finding *left = probe_find_problem(&history->probes[last], finding->name);
+    int job = history_find_job(history, finding->name);
+    if ((has_run && finding_is_another(history, finding, left)) ||
+        (job != NONE && job_is_crowded_out(history, job, (struct span){entry->at_ms, history->probes[last].at_ms}))) {
+        return;
+    }
     struct breach breach = breach_make_for_advice(history, "5.advice-does-not-clear", entry, finding);
     breach.at_ms = history->probes[last].at_ms;
+    breach_tag(&breach, finding_equals(finding, left) ? "unchanged" : "changed");
     if (action->verb == VERB_TRIGGER) {
         breach_tag(&breach, has_run ? "trigger-succeeded" : "trigger-lost");
     }
-    verdict_report(verdict, &breach, "After \"%s\", status still says that %s is %s: %s", action->line, finding->name,
-                   finding->state, finding->cause);
+    verdict_report(verdict, &breach, "After \"%s\", status still says that %s is %s: %s", action->line, left->name,
+                   left->state, left->cause);
 }
 
 /* Advice takes effect with the last of its commands. */
@@ -211,13 +234,13 @@ static void advice_judge_action(const struct verdict *verdict, const struct jour
     const struct action *action = entry->action;
     size_t next = probes_search(history, action->began_ms + 1);
     const struct finding *finding =
-        next > 0 ? probe_find_finding(&history->probes[next - 1], action->advised_for) : NULL;
+        next > 0 ? probe_find_problem(&history->probes[next - 1], action->advised_for) : NULL;
     if (finding == NULL || next == history->probe_count || !advice_ends_with(finding, action->line)) {
         return; /* an earlier command may have changed the advice */
     }
     if (action->exit_code == 0 || action->verb == VERB_READ) {
         advice_judge_effect(verdict, entry, finding);
-    } else if (finding_equals(finding, probe_find_finding(&history->probes[next], finding->name))) {
+    } else if (finding_equals(finding, probe_find_problem(&history->probes[next], finding->name))) {
         struct breach breach = breach_make_for_advice(history, "5.advice-fails", entry, finding);
         verdict_report(verdict, &breach, "\"%s\" exits with %d: %s", action->line, action->exit_code, action->output);
     }
@@ -247,8 +270,49 @@ static void resume_judge_warning(const struct verdict *verdict, const struct jou
     }
 }
 
+/* The operator has repaired every fault and followed all advice for hours, so no problem lasts through the rest of the calm. */
+static void calm_judge_finding(const struct verdict *verdict, const struct finding *finding, int64_t from_ms)
+{
+    const struct history *history = verdict->history;
+    for (size_t i = probes_search(history, from_ms); i < history->probe_count; i++) {
+        if (probe_find_problem(&history->probes[i], finding->name) == NULL) {
+            return;
+        }
+    }
+    struct breach breach = {.rule = "5.red-after-calm",
+                            .job = history_find_job(history, finding->name),
+                            .machine = NONE,
+                            .from_ms = history->calm_ms,
+                            .at_ms = history->journal->end_ms};
+    if (breach.job != NONE && job_is_crowded_out(history, breach.job, (struct span){from_ms, breach.at_ms})) {
+        return;
+    }
+    bool only_reads = strstr(finding->next, "baton trigger") == NULL && strstr(finding->next, "baton resume") == NULL;
+    if (breach.job != NONE && finding->next[0] != '\0' && only_reads &&
+        finding_awaits_host(history, finding, breach.at_ms)) {
+        return;
+    }
+    breach_tag(&breach, finding->kind);
+    breach_tag_finding(&breach, finding);
+    verdict_report(verdict, &breach, "After the calm, %s is still %s: %s Next: %s", finding->name, finding->state,
+                   finding->cause, finding->next);
+}
+
+static void calm_judge(const struct verdict *verdict)
+{
+    const struct history *history = verdict->history;
+    int64_t from_ms = time_add(history->calm_ms, RECOVERY_MS);
+    if (probes_search(history, from_ms) < history->probe_count) {
+        const struct status *last = history->probes[history->probe_count - 1].status;
+        for (size_t i = 0; i < last->finding_count; i++) {
+            calm_judge_finding(verdict, &last->findings[i], from_ms);
+        }
+    }
+}
+
 void advice_judge(const struct verdict *verdict)
 {
+    calm_judge(verdict);
     const struct journal *journal = verdict->history->journal;
     for (size_t i = 0; i < journal->entry_count; i++) {
         const struct journal_entry *entry = &journal->entries[i];

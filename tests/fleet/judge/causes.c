@@ -31,6 +31,7 @@ enum cause cause_parse(const char *code)
         [CAUSE_NO_HOST] = "no_host",
         [CAUSE_HOST_DOWN] = "host_down",
         [CAUSE_OVERRUN] = "overrun",
+        [CAUSE_OVERDUE] = "overdue",
         [CAUSE_STAGE] = "stage",
         [CAUSE_REBOOTING] = "rebooting",
         [CAUSE_UNVERIFIED] = "unverified",
@@ -43,7 +44,7 @@ enum cause cause_parse(const char *code)
     return strcmp(code, "expired") == 0 ? CAUSE_HOLDER_LOST : CAUSE_UNKNOWN;
 }
 
-static unsigned grant_find_causes(const struct grant *grant)
+unsigned grant_find_causes(const struct grant *grant)
 {
     const struct run *run = grant->run;
     unsigned causes = run->started_ms == NEVER ? CAUSE_BIT(CAUSE_COULD_NOT_START) : 0;
@@ -77,6 +78,7 @@ static unsigned turn_find_run_causes(const struct history *history, const struct
     return causes;
 }
 
+/* Excuse: wrong-clock. */
 static unsigned turn_find_hold_causes(const struct history *history, const struct firing *firing, int turn,
                                       int64_t until_ms)
 {
@@ -104,7 +106,7 @@ static unsigned turn_find_hold_causes(const struct history *history, const struc
         const struct spans *holds = history->jobs[firing->job].holds[machine];
         for (int hold = 0; hold < HOLD_COUNT && turn_has_machine(history, firing, turn, machine); hold++) {
             if (spans_touch(holds[hold], firing->due_ms - EDGE_MS, until_ms)) {
-                causes |= CAUSE_BIT(of_hold[hold]);
+                causes |= hold == HOLD_CLOCK ? CAUSES_ALL & ~CAUSES_PRESENT : CAUSE_BIT(of_hold[hold]);
             }
         }
     }
@@ -134,7 +136,7 @@ unsigned turn_find_causes(const struct history *history, const struct firing *fi
     return causes | (firing->turns[turn].attempts > 0 ? misses & CAUSE_BIT(CAUSE_COULD_NOT_START) : misses);
 }
 
-/* Without an estimate, the limit depends on which successes the service retains. */
+/* Without an estimate, the limit depends on which successes the service retains. Excuse: no-estimate. */
 static int64_t grant_find_longest_limit(const struct job *job, size_t index)
 {
     const struct grant *grant = job->grants[index];
@@ -171,4 +173,48 @@ struct fact grant_find_overrun(const struct history *history, const struct job *
             spans_make(history->arena, spans_advance(history->service, run->granted_ms, limit_ms), until_ms);
     }
     return overrun;
+}
+
+struct fact member_find_overdue(const struct history *history, const struct job *job, int host)
+{
+    struct arena *arena = history->arena;
+    const struct member *member = &job->members[host];
+    struct fact overdue = {0};
+    for (const struct version *version = job->versions; version < job->versions + job->version_count; version++) {
+        int64_t every_ms = version->spec->expected_every_ms;
+        if (every_ms == 0) {
+            continue;
+        }
+        struct spans successes = {0};
+        struct spans fresh = spans_make(arena, 0, history->journal->begin_ms + every_ms);
+        for (size_t i = 0; i < job->grant_count; i++) {
+            const struct run *run = job->grants[i]->run;
+            if (run->recorded_success_ms != NEVER && (!version->spec->is_rolling || job->grants[i]->host == host)) {
+                spans_add(arena, &successes, run->recorded_success_ms, run->recorded_success_ms + 1);
+                spans_add(arena, &fresh, run->recorded_success_ms, run->granted_ms + every_ms - EDGE_MS);
+            }
+        }
+        struct spans watched = spans_intersect(arena, version->settled, member->listed.surely);
+        watched = spans_intersect(arena, spans_subtract(arena, watched, successes), history->service);
+        watched = spans_subtract(arena, watched, history->hosts[host].drained.possibly);
+        overdue.surely = spans_unite(arena, overdue.surely, spans_delay(arena, watched, every_ms));
+        struct spans claimed = spans_intersect(arena, version->claimed, member->listed.possibly);
+        claimed = spans_latch(arena, claimed, job->settled);
+        overdue.possibly = spans_unite(arena, overdue.possibly, spans_subtract(arena, claimed, fresh));
+    }
+    return overdue;
+}
+
+int64_t job_find_recovery(const struct job *job, int turn, int64_t due_ms, int64_t after_ms)
+{
+    int64_t recovery_ms = NEVER;
+    for (size_t i = job_count_firings(job, due_ms - 1); i < job->firing_count && job->firings[i].due_ms < recovery_ms;
+         i++) {
+        const struct firing *firing = &job->firings[i];
+        int64_t recorded_ms = firing->turns[firing_find_turn(firing, turn)].recorded_ms;
+        if (firing->rerun_ms == 0 && recorded_ms >= after_ms) {
+            recovery_ms = time_min(recovery_ms, time_max(recorded_ms, firing->due_ms));
+        }
+    }
+    return recovery_ms;
 }

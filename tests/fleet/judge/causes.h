@@ -8,7 +8,8 @@
 #define CAUSES_ALL       (CAUSE_BIT(CAUSE_COUNT) - 1)
 
 /* These describe the present, not a firing. */
-#define CAUSES_PRESENT (CAUSE_BIT(CAUSE_NO_HOST) | CAUSE_BIT(CAUSE_HOST_DOWN) | CAUSE_BIT(CAUSE_OVERRUN))
+#define CAUSES_PRESENT                                                                                                 \
+    (CAUSE_BIT(CAUSE_NO_HOST) | CAUSE_BIT(CAUSE_HOST_DOWN) | CAUSE_BIT(CAUSE_OVERRUN) | CAUSE_BIT(CAUSE_OVERDUE))
 
 enum cause {
     CAUSE_EXIT_CODE,
@@ -32,6 +33,7 @@ enum cause {
     CAUSE_NO_HOST,
     CAUSE_HOST_DOWN,
     CAUSE_OVERRUN,
+    CAUSE_OVERDUE,
     CAUSE_STAGE,
     CAUSE_REBOOTING,
     CAUSE_UNVERIFIED,
@@ -41,6 +43,9 @@ enum cause {
 
 enum cause cause_parse(const char *code);
 
+/* The causes that could truly be given for a run. */
+unsigned grant_find_causes(const struct grant *grant);
+
 /* The set of causes that could truly be given for a turn that has not succeeded. */
 unsigned turn_find_causes(const struct history *history, const struct firing *firing, int turn);
 
@@ -49,5 +54,11 @@ unsigned turn_find_miss_causes(const struct history *history, const struct firin
 
 /* From when a run is overrunning, by the reference of status. The time of outages doesn't count toward `surely`. */
 struct fact grant_find_overrun(const struct history *history, const struct job *job, size_t index);
+
+/* When the job has had no success within `expected_every`. A rolling job needs one on this host. */
+struct fact member_find_overdue(const struct history *history, const struct job *job, int host);
+
+/* When the first firing that is due from `due_ms` on has a success recorded, not before `after_ms`. A rerun may not count. */
+int64_t job_find_recovery(const struct job *job, int turn, int64_t due_ms, int64_t after_ms);
 
 #endif

@@ -2,8 +2,6 @@
 
 #include "parents.h"
 
-#define MARGIN_MS (30 * SECOND_MS) /* the default of the key `margin` */
-
 bool turn_has_machine(const struct history *history, const struct firing *firing, int turn, int machine)
 {
     int host = history->machines[machine].host;
@@ -11,6 +9,7 @@ bool turn_has_machine(const struct history *history, const struct firing *firing
            spans_touch(history->jobs[firing->job].members[host].listed.possibly, firing->due_ms, firing->closes_ms);
 }
 
+/* Excuse: held-back. */
 struct spans firing_find_free(const struct history *history, const struct firing *firing, int machine, unsigned holds)
 {
     struct arena *arena = history->arena;
@@ -24,7 +23,8 @@ struct spans firing_find_free(const struct history *history, const struct firing
         }
     }
     if ((holds & HOLD_BIT(HOLD_STAGE)) != 0 && firing->target == NONE) {
-        chances = spans_subtract(arena, chances, spans_subtract(arena, job->holds[machine][HOLD_STAGE], retrying));
+        struct spans held = firing->is_for_remaining ? firing->stage_holds[machine] : job->holds[machine][HOLD_STAGE];
+        chances = spans_subtract(arena, chances, spans_subtract(arena, held, retrying));
     }
     if (firing->spec->parent_count == 0 || chances.count == 0) {
         return chances;
@@ -33,7 +33,7 @@ struct spans firing_find_free(const struct history *history, const struct firing
     return spans_intersect(arena, chances, spans_unite(arena, parents_find_success(history, firing), retrying));
 }
 
-static int64_t holds_find_first(const struct spans all[HOLD_COUNT], unsigned holds, int64_t from_ms)
+int64_t holds_find_first(const struct spans all[HOLD_COUNT], unsigned holds, int64_t from_ms)
 {
     int64_t first_ms = NEVER;
     for (int hold = 0; hold < HOLD_COUNT; hold++) {
@@ -44,18 +44,14 @@ static int64_t holds_find_first(const struct spans all[HOLD_COUNT], unsigned hol
     return first_ms;
 }
 
-/* The holds at which a host may give the firing up, by the reference of the agent. */
+/* The holds at which a host may give the firing up, by the reference of the agent. Excuse: may-not-wait. */
 static unsigned firing_find_final_holds(const struct firing *firing)
 {
-    unsigned holds = HOLD_BIT(HOLD_SKIP);
-    if (firing->spec->window_ms > 0) {
+    unsigned holds = HOLD_BIT(HOLD_SKIP) | HOLD_BIT(HOLD_CLOCK);
+    if (firing->spec->window_ms > 0 || firing->spec->is_rolling) {
         return holds;
     }
-    holds |= HOLD_BIT(HOLD_NO_PROGRAM);
-    if (firing->spec->is_rolling) {
-        return holds;
-    }
-    holds |= HOLD_BIT(HOLD_DECLINE);
+    holds |= HOLD_BIT(HOLD_NO_PROGRAM) | HOLD_BIT(HOLD_DECLINE);
     if (firing->id.trigger != 0) {
         return holds;
     }
@@ -76,6 +72,7 @@ static bool firing_was_requested(const struct history *history, const struct fir
     return false;
 }
 
+/* Excuse: skipped-elsewhere. */
 static bool firing_may_be_skipped(const struct history *history, const struct firing *firing)
 {
     for (int i = 0; i < history->journal->machine_count; i++) {
@@ -86,7 +83,8 @@ static bool firing_may_be_skipped(const struct history *history, const struct fi
     return false;
 }
 
-/* Until when an agent that starts or thaws late takes the firing up. Otherwise `misfire: skip` holds it back. */
+/* Until when an agent that starts or thaws late takes the firing up. Otherwise `misfire: skip` holds it back.
+ * Excuse: misfire-skip. */
 static int64_t firing_find_catch_up(const struct history *history, const struct firing *firing)
 {
     const struct job_spec *spec = firing->spec;
@@ -97,7 +95,8 @@ static int64_t firing_find_catch_up(const struct history *history, const struct 
     return spec->is_rolling || spec->runs_misfire ? firing->due_ms + spec->period_ms : 0;
 }
 
-/* Without a window, a firing that comes due during a drain waits for an hour. NEVER: no such drain has lasted that long. */
+/* Without a window, a firing that comes due during a drain waits for an hour. NEVER: no such drain has lasted that long.
+ * Excuse: no-window. */
 static int64_t firing_find_drain_limit(const struct firing *firing, struct spans drain)
 {
     int64_t began_ms = spans_find_next(drain, firing->due_ms - EDGE_MS);
@@ -106,6 +105,7 @@ static int64_t firing_find_drain_limit(const struct firing *firing, struct spans
     return applies && spans_find_end(drain, began_ms) >= limit_ms ? limit_ms : NEVER;
 }
 
+/* Excuse: no-window. */
 int64_t firing_find_patience(const struct history *history, const struct firing *firing, int machine)
 {
     const struct job *job = &history->jobs[firing->job];
@@ -123,6 +123,13 @@ int64_t firing_find_patience(const struct history *history, const struct firing 
     return time_min(until_ms, holds_find_first(holds, firing_find_final_holds(firing), from_ms));
 }
 
+int64_t machine_find_chance(const struct history *history, const struct firing *firing, int machine, int64_t from_ms)
+{
+    int64_t needed_ms = GRACE_MS + firing->spec->jitter_ms;
+    struct spans chances = firing_find_free(history, firing, machine, HOLDS_ALL);
+    return spans_find_next(spans_delay(history->arena, chances, needed_ms), time_add(from_ms, needed_ms));
+}
+
 struct chance turn_find_chance(const struct history *history, const struct firing *firing, int turn, bool must_wait)
 {
     struct chance chance = {NEVER, NONE};
@@ -130,11 +137,107 @@ struct chance turn_find_chance(const struct history *history, const struct firin
         if (!turn_has_machine(history, firing, turn, i)) {
             continue;
         }
-        struct spans chances = firing_find_free(history, firing, i, HOLDS_ALL);
-        int64_t at_ms = spans_find_next(spans_delay(history->arena, chances, GRACE_MS + firing->spec->jitter_ms), 0);
+        int64_t at_ms = machine_find_chance(history, firing, i, firing->due_ms);
         if (at_ms < chance.at_ms && (!must_wait || at_ms < firing_find_patience(history, firing, i))) {
             chance = (struct chance){at_ms, i};
         }
     }
     return chance;
+}
+
+/* When the machine still waits for the firing, the estimate fits, and none of `holds` applies. */
+static struct spans machine_find_waiting(const struct history *history, const struct firing *firing, int machine,
+                                         unsigned holds)
+{
+    int64_t until_ms = time_min(firing->closes_ms - firing->spec->estimate_ms - MARGIN_MS,
+                                firing_find_patience(history, firing, machine));
+    struct spans waiting = spans_make(history->arena, firing->due_ms, until_ms);
+    for (int hold = 0; hold < HOLD_COUNT; hold++) {
+        if ((holds & HOLD_BIT(hold)) != 0) {
+            waiting = spans_subtract(history->arena, waiting, history->jobs[firing->job].holds[machine][hold]);
+        }
+    }
+    return waiting;
+}
+
+static bool machine_is_left_out_by(const struct history *history, const struct firing *firing, int machine,
+                                   enum hold hold, int64_t at_ms)
+{
+    struct arena *arena = history->arena;
+    const struct spans *holds = history->jobs[firing->job].holds[machine];
+    struct spans open = spans_make(arena, firing->due_ms - EDGE_MS, time_min(at_ms, firing->closes_ms) + EDGE_MS);
+    struct spans held = spans_intersect(arena, open, holds[hold]);
+    if (hold == HOLD_SKIP) { /* only an agent runs the check, and one with an early clock does so before the firing */
+        return spans_subtract(arena, held, holds[HOLD_AGENT_AWAY]).count > 0 ||
+               (spans_contain(holds[HOLD_CLOCK], firing->due_ms) && spans_touch(holds[hold], 0, at_ms));
+    }
+    if (held.count == 0) {
+        return spans_contain(holds[hold], at_ms);
+    }
+    unsigned mute = HOLDS_UNHEARD | HOLD_BIT(HOLD_OWN_RUN) | HOLD_BIT(HOLD_LIMIT) | HOLD_BIT(HOLD_OWN_REBOOT);
+    struct spans asked = spans_delay(arena, machine_find_waiting(history, firing, machine, mute), GRACE_MS);
+    return spans_contain(holds[hold], at_ms) || !spans_touch(asked, held.items[held.count - 1].to_ms + GRACE_MS, at_ms);
+}
+
+bool turn_is_left_out_by(const struct history *history, const struct firing *firing, int turn, enum hold hold,
+                         int64_t at_ms)
+{
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        if (turn_has_machine(history, firing, turn, i) && machine_is_left_out_by(history, firing, i, hold, at_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+bool turn_is_left_out(const struct history *history, const struct firing *firing, int turn, int64_t at_ms)
+{
+    return turn_is_left_out_by(history, firing, turn, HOLD_PAUSE, at_ms) ||
+           turn_is_left_out_by(history, firing, turn, HOLD_DRAIN, at_ms) ||
+           turn_is_left_out_by(history, firing, turn, HOLD_SKIP, at_ms);
+}
+
+/* When a run keeps a machine from starting the job or one of its ancestors, within the period. NONE stands for any machine. */
+static struct spans job_find_busy(const struct history *history, int index, int machine, struct span period)
+{
+    struct arena *arena = history->arena;
+    const struct job *job = &history->jobs[index];
+    struct spans within = spans_make(arena, period.from_ms, period.to_ms);
+    struct spans busy = {0};
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        for (int hold = 0; hold < HOLD_COUNT && (machine == NONE || machine == i); hold++) {
+            if ((HOLDS_BUSY & HOLD_BIT(hold)) != 0) {
+                busy = spans_unite(arena, busy, spans_intersect(arena, within, job->holds[i][hold]));
+            }
+        }
+    }
+    for (size_t i = 0; i < job->grant_count && machine == NONE; i++) { /* runs that may overlap are no hold */
+        const struct run *run = job->grants[i]->run;
+        spans_add(arena, &busy, time_max(run->granted_ms, period.from_ms), time_min(run->unlocked_ms, period.to_ms));
+    }
+    for (int i = 0; job->version_count > 0 && i < job->versions[0].spec->parent_count; i++) {
+        busy = spans_unite(arena, busy, job_find_busy(history, job->versions[0].spec->parents[i], NONE, period));
+    }
+    return busy;
+}
+
+bool turn_is_crowded_out(const struct history *history, const struct firing *firing, int turn)
+{
+    bool is_busy = false;
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        if (!turn_has_machine(history, firing, turn, i) ||
+            !spans_touch(history->machines[i].active, firing->due_ms, firing->closes_ms)) {
+            continue;
+        }
+        int awaited = history->jobs[firing->job].has_stages ? NONE : i;
+        struct spans busy =
+            job_find_busy(history, firing->job, awaited, (struct span){firing->due_ms, firing->closes_ms});
+        struct spans idle =
+            spans_subtract(history->arena, machine_find_waiting(history, firing, i, HOLDS_UNHEARD), busy);
+        if (spans_delay(history->arena, idle, GRACE_MS + firing->spec->jitter_ms).count > 0) {
+            return false;
+        }
+        is_busy |= busy.count > 0;
+    }
+    return is_busy;
 }

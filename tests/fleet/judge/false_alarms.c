@@ -21,21 +21,6 @@ static void evidence_add(struct arena *arena, struct evidence *evidence, unsigne
     }
 }
 
-/* When the first firing that is due from `due_ms` on has a success recorded, not before `after_ms`. A rerun may not count. */
-static int64_t job_find_recovery(const struct job *job, int turn, int64_t due_ms, int64_t after_ms)
-{
-    int64_t recovery_ms = NEVER;
-    for (size_t i = job_count_firings(job, due_ms - 1); i < job->firing_count && job->firings[i].due_ms < recovery_ms;
-         i++) {
-        const struct firing *firing = &job->firings[i];
-        int64_t recorded_ms = firing->turns[firing_find_turn(firing, turn)].recorded_ms;
-        if (firing->rerun_ms == 0 && recorded_ms >= after_ms) {
-            recovery_ms = time_min(recovery_ms, recorded_ms);
-        }
-    }
-    return recovery_ms;
-}
-
 /* Nobody can know that an agent will return and take up a lost firing. So a firing that starts late was truly missed for as long as
  * the machine that starts it was not heard. */
 static void evidence_add_late_start(const struct history *history, struct evidence *evidence, const struct grant *grant)
@@ -68,13 +53,13 @@ static void evidence_add_firing(const struct history *history, struct evidence *
             bool is_settled = end_ms <= firing->settled_until_ms;
             evidence_add(history->arena, evidence,
                          is_settled ? turn_find_causes(history, firing, i) : CAUSES_ALL & ~CAUSES_PRESENT,
-                         firing->due_ms, until_ms);
+                         time_min(firing->due_ms, turn->granted_ms), until_ms);
         }
     }
 }
 
 /* The judge doesn't know the firings of an unsettled job, or what a one-off means to the job. Any cause may then be true until
- * all hosts have succeeded. */
+ * all hosts have succeeded. Excuse: unsettled. */
 static void evidence_add_unknown(const struct history *history, struct evidence *evidence, const struct job *job,
                                  struct span span)
 {
@@ -108,6 +93,8 @@ static void evidence_add_hosts(const struct history *history, struct evidence *e
         served =
             spans_unite(arena, served,
                         spans_subtract(arena, member->listed.surely, spans_unite(arena, away, host->drained.possibly)));
+        struct spans overdue = spans_prolong(arena, member_find_overdue(history, job, i).possibly, GRACE_MS);
+        evidence->causes[CAUSE_OVERDUE] = spans_unite(arena, evidence->causes[CAUSE_OVERDUE], overdue);
         struct spans unable = history->machines[i].conditions[index][CONDITION_NO_PROGRAM];
         evidence->causes[CAUSE_COULD_NOT_START] =
             spans_unite(arena, evidence->causes[CAUSE_COULD_NOT_START], spans_prolong(arena, unable, GRACE_MS));
@@ -147,7 +134,7 @@ static struct evidence job_find_evidence(const struct history *history, int inde
 static bool finding_blames_drained_host(const struct history *history, const struct finding *finding, int64_t at_ms)
 {
     for (int i = 0; i < history->journal->machine_count; i++) {
-        if (text_has_name(finding->cause, history->journal->hosts[i]) &&
+        if (finding_names_host(finding, history->journal->hosts[i]) &&
             spans_contain(history->hosts[i].drained.surely, at_ms)) {
             return true;
         }

@@ -8,6 +8,24 @@ int firing_find_turn(const struct firing *firing, int host)
     return firing->spec->is_rolling ? host : 0;
 }
 
+int64_t spec_find_window(const struct job_spec *spec, struct firing_id id)
+{
+    if (spec->window_ms > 0) {
+        return spec->window_ms;
+    }
+    return id.trigger == 0 && spec->period_ms > 0 ? spec->period_ms : HOUR_MS;
+}
+
+bool firing_reruns_older(const struct firing *later, const struct firing *firing)
+{
+    const struct job_spec *spec = firing->spec;
+    if (later->rerun_ms == 0) {
+        return false;
+    }
+    return spec->period_ms > 0 ? later->rerun_ms + spec->period_ms <= firing->due_ms
+                               : later->rerun_ms < spec->offset_ms;
+}
+
 int64_t turn_find_end(const struct firing *firing, int index)
 {
     const struct turn *turn = &firing->turns[index];
@@ -30,12 +48,12 @@ size_t job_count_firings(const struct job *job, int64_t until_ms)
     return low;
 }
 
+/* Excuse: no-member. */
 static void job_add_firing(struct history *history, struct firing firing)
 {
     const struct job_spec *spec = firing.spec;
     struct job *job = &history->jobs[firing.job];
-    int64_t default_window_ms = firing.id.trigger == 0 && spec->period_ms > 0 ? spec->period_ms : HOUR_MS;
-    firing.closes_ms = firing.due_ms + (spec->window_ms > 0 ? spec->window_ms : default_window_ms);
+    firing.closes_ms = firing.due_ms + spec_find_window(spec, firing.id);
     firing.settled_until_ms = spans_find_end(job->settled, firing.due_ms);
     for (int i = 0; i < MACHINES_MAX; i++) {
         firing.turns[i] =
@@ -170,6 +188,7 @@ static void firing_keep_remaining(const struct job *job, struct firing *firing)
     }
 }
 
+/* Excuse: override. */
 static void job_apply_stop(struct history *history, const struct journal_entry *entry)
 {
     const struct action *action = entry->action;

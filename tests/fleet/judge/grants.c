@@ -6,7 +6,8 @@ bool run_is_attempt(const struct run *run)
     return run->started_ms != NEVER || (run->lock_end != LOCK_RETURNED && run->command_end != COMMAND_NOT_FOUND);
 }
 
-/* The promises' bounds: a frozen or cut-off host counts only until its lock's deadline, and a revocation waives the rest. */
+/* The promises' bounds: a frozen or cut-off host counts only until its lock's deadline, and a revocation waives the rest.
+ * Excuse: lock-expired. */
 static int64_t run_find_command_end(const struct history *history, const struct run *run)
 {
     if (run->started_ms == NEVER) {
@@ -42,7 +43,8 @@ static int64_t grant_find_success(const struct grant *grant)
     return run->verified_ms >= ready_ms ? run->verified_ms : NEVER;
 }
 
-/* A host that was told to reboot keeps its turn until it is back or late, whatever becomes of its lock. */
+/* A host that was told to reboot keeps its turn until it is back or late, whatever becomes of its lock.
+ * Excuse: never-returns. */
 static int64_t grant_find_running_end(const struct history *history, const struct grant *grant)
 {
     const struct run *run = grant->run;

@@ -9,7 +9,6 @@
 #include "parents.h"
 #include "verdict.h"
 
-#define ON_TIME_MS     MINUTE_MS
 #define UNDELIVERED_MS (5 * MINUTE_MS)
 
 /* Something that status has to show. */
@@ -36,7 +35,7 @@ static bool probe_has_keyword(const struct verdict *verdict, const struct probe 
     return false;
 }
 
-/* The rule that the probe breaks, or NULL. */
+/* The rule that the probe breaks, or NULL. Excuse: intended, one-problem. */
 static const char *probe_find_rule(const struct verdict *verdict, const struct probe *probe,
                                    const struct problem *problem)
 {
@@ -44,7 +43,10 @@ static const char *probe_find_rule(const struct verdict *verdict, const struct p
     if (problem->job != NONE ? !finding_is_problem(finding) : !probe_has_keyword(verdict, probe, problem)) {
         return "5.problem-not-shown";
     }
-    if (probe->status->exit_code != 1) {
+    bool is_acknowledged =
+        problem->job != NONE &&
+        spans_touch(verdict->history->jobs[problem->job].acknowledged.possibly, probe->at_ms - NOTICE_MS, probe->at_ms);
+    if (probe->status->exit_code != 1 && !is_acknowledged) {
         return "5.wrong-exit-code";
     }
     bool is_named =
@@ -113,17 +115,21 @@ static void problem_judge(const struct verdict *verdict, const struct problem *p
 /* ---- the newest firing ---- */
 
 /* When another firing becomes the newest, or the operator's own run may have made up for this one. A rerun of an older firing
- * does neither. */
+ * does neither. Excuse: not-newest. */
 static int64_t turn_find_successor(const struct history *history, const struct firing *firing, int turn)
 {
     const struct job *job = &history->jobs[firing->job];
     int64_t until_ms = firing->settled_until_ms;
     for (const struct firing *next = firing + 1; next < job->firings + job->firing_count && next->due_ms < until_ms;
          next++) {
-        bool is_of_older = next->rerun_ms != 0 && next->rerun_ms < firing->due_ms &&
-                           next->rerun_ms + firing->spec->period_ms <= firing->due_ms;
-        if (!is_of_older && (next->target == NONE || next->target == turn)) {
+        if (!firing_reruns_older(next, firing) && (next->target == NONE || next->target == turn)) {
             until_ms = next->due_ms;
+        }
+    }
+    /* A host with an early clock runs a later firing now. Excuse: wrong-clock. */
+    for (const struct firing *next = firing + 1; next < job->firings + job->firing_count; next++) {
+        if (next->turns[turn].granted_ms < next->due_ms - EDGE_MS) {
+            until_ms = time_min(until_ms, next->turns[turn].granted_ms);
         }
     }
     /* A trigger that has waited does the work of a firing that came due meanwhile. */
@@ -144,7 +150,7 @@ static int64_t turn_find_successor(const struct history *history, const struct f
 }
 
 /* When it is plain that no host will ask again: every host that might was connected, and either its keys let it give up, or it
- * let 2 free minutes pass. */
+ * let 2 free minutes pass. Excuse: not-yet-lost. */
 static int64_t turn_find_abandonment(const struct history *history, const struct firing *firing, int turn)
 {
     const struct job_spec *spec = firing->spec;
@@ -161,29 +167,26 @@ static int64_t turn_find_abandonment(const struct history *history, const struct
     for (int i = 0; i < history->journal->machine_count && at_ms != NEVER; i++) {
         const struct machine *machine = &history->machines[i];
         if (turn_has_machine(history, firing, turn, i) && spans_touch(machine->alive, firing->due_ms, at_ms) &&
-            !spans_cover(machine->connected, at_ms - ON_TIME_MS, at_ms)) {
+            (!spans_cover(machine->connected, at_ms - ON_TIME_MS, at_ms) ||
+             spans_touch(machine->mistimed, firing->due_ms, at_ms))) {
             return NEVER;
         }
     }
     return at_ms;
 }
 
-/* A pause, drain or skip excuses a loss, but not that of an `@at` job to a pause. */
+/* A skip excuses a loss. So does a pause, except for an `@at` job, and in a rolling job the drain of that host.
+ * Excuse: intended, one-skip. */
 static bool turn_is_excused(const struct history *history, const struct firing *firing, int turn, int64_t lost_ms)
 {
     bool is_at = firing->spec->period_ms == 0 && firing->id.trigger == 0;
-    int64_t from_ms = firing->due_ms - EDGE_MS;
-    for (int i = 0; i < history->journal->machine_count; i++) {
-        const struct spans *holds = history->jobs[firing->job].holds[i];
-        if (turn_has_machine(history, firing, turn, i) &&
-            (spans_touch(holds[HOLD_DRAIN], from_ms, lost_ms) || spans_touch(holds[HOLD_SKIP], from_ms, lost_ms) ||
-             (!is_at && spans_touch(holds[HOLD_PAUSE], from_ms, lost_ms)))) {
-            return true;
-        }
-    }
-    return parents_excuse_loss(history, firing);
+    return turn_is_left_out_by(history, firing, turn, HOLD_SKIP, lost_ms) ||
+           (!is_at && turn_is_left_out_by(history, firing, turn, HOLD_PAUSE, lost_ms)) ||
+           (firing->spec->is_rolling && turn_is_left_out_by(history, firing, turn, HOLD_DRAIN, lost_ms)) ||
+           parents_excuse_loss(history, firing);
 }
 
+/* Excuse: intended. */
 static void turn_judge_problem(const struct verdict *verdict, const struct firing *firing, int turn, const char *kind,
                                struct span span)
 {
@@ -213,6 +216,9 @@ static void turn_judge_outcome(const struct verdict *verdict, const struct firin
     if (!turn->is_owed || turn->succeeded_ms != NEVER || turn->cancelled_ms != NEVER || firing->rerun_ms != 0) {
         return;
     }
+    if (turn->granted_ms < firing->due_ms - ON_TIME_MS) {
+        return; /* it was not the newest due firing when it failed. Excuse: wrong-clock. */
+    }
     int64_t until_ms = turn_find_successor(history, firing, index);
     if (turn->attempts > 0) {
         turn_judge_problem(verdict, firing, index, "failed", (struct span){turn_find_end(firing, index), until_ms});
@@ -231,6 +237,7 @@ static void turn_judge_outcome(const struct verdict *verdict, const struct firin
 
 /* ---- the present ---- */
 
+/* Excuse: intended. */
 static void job_judge_problem(const struct verdict *verdict, int job, int host, const char *kind, struct spans spans)
 {
     const struct history *history = verdict->history;
@@ -246,6 +253,7 @@ static void job_judge_problems(const struct verdict *verdict, int index)
     for (int host = 0; host < history->journal->machine_count; host++) {
         job_judge_problem(verdict, index, host, "halted", job->members[host].failed.surely);
         job_judge_problem(verdict, index, host, "absent", job->members[host].absent.surely);
+        job_judge_problem(verdict, index, host, "overdue", member_find_overdue(history, job, host).surely);
     }
     for (size_t i = 0; i < job->grant_count; i++) {
         int host = job->grants[i]->host;
@@ -262,6 +270,7 @@ static void job_judge_problems(const struct verdict *verdict, int index)
     }
 }
 
+/* Excuse: rebooting. */
 static void machine_judge_problems(const struct verdict *verdict, int index)
 {
     struct arena *arena = verdict->history->arena;

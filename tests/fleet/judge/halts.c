@@ -15,7 +15,7 @@ static struct fact job_find_stopping(struct arena *arena, const struct job *job)
     return stopping;
 }
 
-/* The periods in which a `resume --halt` of this member took effect. */
+/* The periods in which a `resume --halt` of this member took effect. Excuse: override. */
 static struct spans member_find_resumes(const struct history *history, int job, int host)
 {
     struct spans resumes = {0};
@@ -53,7 +53,7 @@ static struct spans member_find_successes(const struct history *history, const s
     return successes;
 }
 
-/* Whether `resume --without` waived the run while it held its lock. */
+/* Whether `resume --without` waived the run while it held its lock. Excuse: override. */
 static bool grant_is_waived(const struct history *history, const struct grant *grant, int64_t tolerance_ms)
 {
     const struct run *run = grant->run;
@@ -99,6 +99,7 @@ static struct fact member_find_failures(const struct history *history, int index
     return failed;
 }
 
+/* Excuse: not-absent. */
 static struct spans member_find_missing(struct arena *arena, struct spans away, struct spans listed,
                                         struct spans drained, struct spans rebooting)
 {
@@ -147,6 +148,11 @@ static void job_derive_halted(struct arena *arena, struct job *job)
         struct spans possibly = census_find_excess(arena, &most_out, version->spec, &job->fewest_undrained);
         job->halted.surely = spans_unite(arena, job->halted.surely, spans_intersect(arena, surely, version->settled));
         job->halted.possibly = spans_unite(arena, job->halted.possibly, possibly);
+    }
+    for (const struct version *version = job->versions; version < job->versions + job->version_count; version++) {
+        if (!version->spec->stops_on_error) {
+            job->halted.possibly = spans_subtract(arena, job->halted.possibly, version->settled);
+        }
     }
 }
 

@@ -1,20 +1,18 @@
 /* history: what the journal implies about hosts, jobs and firings. The promises are judged on it, and it judges nothing itself.
  *
- * Where the promises leave a case open, the judge is silent. These are all of its tolerances:
- *
- *   EDGE_MS     The order of two events that are this close is unknown.
- *   NOTICE_MS   The service may need this long to learn that an agent has come or gone.
- *   unsettled   While hosts disagree about a job's definition or its removal, rules that depend on it don't apply.
- *
- * So a fact has two sets of instants. A rule demands something only for what is surely so, and excuses for what possibly is. */
+ * The journal does not say when the service learned of an event, so a fact has two sets of instants. A rule demands something only
+ * for what is surely so. excuses.txt lists every case in which the judge reports nothing, and comments refer to it by name. */
 #ifndef BATON_FLEET_JUDGE_HISTORY_H
 #define BATON_FLEET_JUDGE_HISTORY_H
 
 #include "spans.h"
 
-#define EDGE_MS   (2 * SECOND_MS)  /* clock skew and the latency of a request */
-#define NOTICE_MS (45 * SECOND_MS) /* 30 s without a heartbeat, the 10 s between two, and a retry */
-#define GRACE_MS  (2 * MINUTE_MS)  /* the "2 minutes" of promises 4 and 5 */
+#define EDGE_MS     (2 * SECOND_MS)  /* clock skew and the latency of a request */
+#define NOTICE_MS   (45 * SECOND_MS) /* 30 s without a heartbeat, the 10 s between two, and a retry */
+#define GRACE_MS    (2 * MINUTE_MS)  /* the "2 minutes" of promises 4 and 5 */
+#define ON_TIME_MS  MINUTE_MS        /* a firing is on time for so long, plus its jitter */
+#define MARGIN_MS   (30 * SECOND_MS) /* the default of the key `margin` */
+#define RECOVERY_MS (3 * HOUR_MS)    /* of the calm, for the operator to follow a chain of advice */
 
 struct fact {
     struct spans surely;
@@ -43,6 +41,7 @@ struct machine {
     struct spans stopped;   /* it has exited cleanly */
     struct spans powered;
     struct spans run_kills;
+    struct spans mistimed; /* its clock is wrong, or shows a time that it has shown before */
     struct spans conditions[JOBS_MAX][CONDITION_COUNT];
 };
 
@@ -92,8 +91,9 @@ struct firing {
     int64_t rerun_ms; /* the instant that it repeats; 0: none */
     int target;       /* the host of `trigger JOB@HOST`, or NONE */
     bool is_for_remaining;
-    int64_t began_ms;                /* of its round: `due_ms`, unless it continues one. 0: that is in doubt */
-    struct turn turns[MACHINES_MAX]; /* see firing_find_turn() */
+    int64_t began_ms;                       /* of its round: `due_ms`, unless it continues one. 0: that is in doubt */
+    struct turn turns[MACHINES_MAX];        /* see firing_find_turn() */
+    struct spans stage_holds[MACHINES_MAX]; /* by machine: HOLD_STAGE without that of later rounds */
 };
 
 /* ---- jobs ---- */
@@ -126,6 +126,7 @@ enum hold {
     HOLD_FROZEN,
     HOLD_CUT_OFF,
     HOLD_OUTAGE,
+    HOLD_CLOCK,
     HOLD_PAUSE,
     HOLD_DRAIN,
     HOLD_HALT,
@@ -151,7 +152,8 @@ struct job {
     struct version *versions;
     size_t version_count;
     struct spans settled;
-    struct fact paused;                  /* as a whole */
+    struct fact paused; /* as a whole */
+    struct fact acknowledged;
     struct fact halted;                  /* by its own members */
     struct member members[MACHINES_MAX]; /* by host */
     bool has_stages;
@@ -245,6 +247,12 @@ struct stage_range member_find_stages(const struct member *member, int64_t from_
 /* Whether the grant used up one of its firing's attempts. */
 bool run_is_attempt(const struct run *run);
 
+/* The window of a firing, with the defaults. */
+int64_t spec_find_window(const struct job_spec *spec, struct firing_id id);
+
+/* Whether `later` reruns a firing that is older than `firing`. */
+bool firing_reruns_older(const struct firing *later, const struct firing *firing);
+
 /* The index of a host's turn. A job that is not rolling has a single turn, with the index 0. */
 int firing_find_turn(const struct firing *firing, int host);
 
@@ -257,6 +265,9 @@ size_t job_count_firings(const struct job *job, int64_t until_ms);
 /* The index of the first probe that is not before this instant. */
 size_t probes_search(const struct history *history, int64_t at_ms);
 
+/* The problem with this name, or NULL. */
+const struct finding *probe_find_problem(const struct probe *probe, const char *name);
+
 /* The index of the job, or of the host, with this name, or NONE. */
 int history_find_job(const struct history *history, const char *name);
 int history_find_host(const struct history *history, const char *name);
@@ -266,6 +277,9 @@ bool state_is_problem(const char *state);
 
 /* `finding` may be NULL. */
 bool finding_is_problem(const struct finding *finding);
+
+/* Whether the cause itself names the host, and not just the summary of the round or the path that follow it. */
+bool finding_names_host(const struct finding *finding, const char *host);
 
 /* Whether a name occurs in the text as a whole word. */
 bool text_has_name(const char *text, const char *name);

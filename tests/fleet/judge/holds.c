@@ -69,7 +69,7 @@ static struct spans job_find_full(const struct history *history, int index, cons
     return full;
 }
 
-/* With `on_error: stop`, no host starts while a member reboots for another job. */
+/* With `on_error: stop`, no host starts while a member reboots for another job. Excuse: foreign-reboot. */
 static struct spans job_find_foreign_reboots(const struct history *history, int index, const struct job_spec *spec)
 {
     struct arena *arena = history->arena;
@@ -187,6 +187,7 @@ static void job_add_machine_holds(struct history *history, int index, int machin
     struct spans serving = spans_intersect(arena, machine->active, machine_find_listing(arena, machine, index));
     holds[HOLD_AGENT_AWAY] = spans_invert(arena, spans_delay(arena, serving, 1)); /* also an instant restart */
     holds[HOLD_FROZEN] = machine->frozen;
+    holds[HOLD_CLOCK] = machine->mistimed;
     holds[HOLD_CUT_OFF] = machine->cut_off;
     holds[HOLD_OUTAGE] = spans_invert(arena, history->service);
     holds[HOLD_PAUSE] = job->members[machine->host].paused.possibly;

@@ -22,7 +22,8 @@ void fact_end(struct fact *fact, const struct journal_entry *entry)
     spans_truncate(&fact->possibly, entry->at_ms + EDGE_MS);
 }
 
-/* Time without a leader does not count towards the end, and a change of leader may delay it further. */
+/* Time without a leader does not count towards the end, and a change of leader may delay it further.
+ * Excuse: late-end. */
 static int64_t action_find_latest_end(const struct history *history, const struct action *action)
 {
     if (action->until_ms == NEVER || spans_cover(history->service, action->began_ms, action->until_ms)) {
@@ -101,6 +102,23 @@ static void machine_end_agent(struct machine *machine, int64_t at_ms)
     spans_truncate(&machine->alive, at_ms);
     spans_truncate(&machine->active, at_ms);
     spans_truncate(&machine->rejecting, at_ms);
+}
+
+/* Excuse: wrong-clock. */
+static void machine_derive_clock(struct history *history, int index)
+{
+    const struct journal_entry *wrong = NULL;
+    for (size_t i = 0; i < history->journal->entry_count; i++) {
+        const struct journal_entry *entry = &history->journal->entries[i];
+        if (entry->kind != ENTRY_CLOCK || entry->machine != index) {
+            continue;
+        }
+        if (wrong != NULL) {
+            spans_add(history->arena, &history->machines[index].mistimed, wrong->at_ms,
+                      entry->at_ms + time_max(wrong->ahead_ms, 0) + NOTICE_MS);
+        }
+        wrong = entry->ahead_ms != 0 ? entry : NULL;
+    }
 }
 
 static void machine_apply_entry(struct arena *arena, struct machine *machine, const struct journal_entry *entry)
@@ -188,6 +206,7 @@ static void host_add_machine(struct history *history, struct host *host, const s
     }
 }
 
+/* Excuse: silent-host. */
 static void host_derive_away(struct history *history, int index)
 {
     struct arena *arena = history->arena;
@@ -287,6 +306,7 @@ void hosts_derive(struct history *history)
     fleet_derive(history);
     for (int i = 0; i < journal->machine_count; i++) {
         machine_derive(history, i);
+        machine_derive_clock(history, i);
         host_add_machine(history, &history->hosts[history->machines[i].host], &history->machines[i]);
     }
     for (int i = 0; i < journal->machine_count; i++) {

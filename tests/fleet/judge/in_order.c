@@ -1,4 +1,5 @@
 /* Promise 3. A child starts only after its parent's firing has succeeded and its runs have ended. */
+#include "chances.h"
 #include "parents.h"
 #include "verdict.h"
 
@@ -23,33 +24,27 @@ static int64_t turn_find_later_success(const struct history *history, const stru
     int64_t success_ms = NEVER;
     for (const struct firing *later = firing + 1;
          later < job->firings + job->firing_count && later->due_ms < success_ms; later++) {
-        bool is_of_older = later->rerun_ms != 0 && later->rerun_ms + firing->spec->period_ms <= firing->due_ms;
-        if ((later->id.trigger != 0) == is_triggered && !is_of_older) {
+        if ((later->id.trigger != 0) == is_triggered && !firing_reruns_older(later, firing)) {
             success_ms = time_min(success_ms, later->turns[turn].succeeded_ms);
         }
     }
     return success_ms;
 }
 
-/* A rolling parent goes on without hosts that are drained, paused or skipped, or that have left. */
-static bool turn_is_left_out(const struct history *history, const struct firing *firing, int host, int64_t at_ms)
+/* A rolling parent goes on without hosts that are drained, paused or skipped, or that have left.
+ * Excuse: left-out, no-member. */
+static bool turn_is_omitted(const struct history *history, const struct firing *firing, int host, int64_t at_ms)
 {
     const struct job *job = &history->jobs[firing->job];
-    bool is_left_out = !spans_cover(job->members[host].listed.surely, firing->due_ms, at_ms);
-    for (int i = 0; i < history->journal->machine_count; i++) {
-        is_left_out |=
-            history->machines[i].host == host && (spans_touch(job->holds[i][HOLD_DRAIN], firing->due_ms, at_ms) ||
-                                                  spans_touch(job->holds[i][HOLD_PAUSE], firing->due_ms, at_ms) ||
-                                                  spans_touch(job->holds[i][HOLD_SKIP], firing->due_ms, at_ms));
-    }
-    return firing->spec->is_rolling && is_left_out;
+    bool has_left = !spans_cover(job->members[host].listed.surely, firing->due_ms, at_ms);
+    return firing->spec->is_rolling && (has_left || turn_is_left_out(history, firing, host, at_ms));
 }
 
 static int firing_find_unfinished(const struct history *history, const struct firing *firing, int64_t at_ms)
 {
     for (int i = 0; i < MACHINES_MAX; i++) {
         if (firing->turns[i].is_owed && firing->turns[i].succeeded_ms > at_ms &&
-            turn_find_later_success(history, firing, i, true) > at_ms && !turn_is_left_out(history, firing, i, at_ms)) {
+            turn_find_later_success(history, firing, i, true) > at_ms && !turn_is_omitted(history, firing, i, at_ms)) {
             return i;
         }
     }
@@ -99,6 +94,7 @@ static void grant_judge_parent(const struct verdict *verdict, const struct grant
     }
 }
 
+/* Excuse: ignores-parents. */
 void in_order_judge(const struct verdict *verdict)
 {
     const struct history *history = verdict->history;

@@ -13,7 +13,8 @@ static bool spec_equals(const struct job_spec *a, const struct job_spec *b)
 {
     bool has_same_times = a->period_ms == b->period_ms && a->offset_ms == b->offset_ms &&
                           a->window_ms == b->window_ms && a->estimate_ms == b->estimate_ms &&
-                          a->jitter_ms == b->jitter_ms && a->runs_misfire == b->runs_misfire;
+                          a->jitter_ms == b->jitter_ms && a->runs_misfire == b->runs_misfire &&
+                          a->expected_every_ms == b->expected_every_ms;
     bool has_same_attempts =
         a->attempts == b->attempts && a->retry_delay_ms == b->retry_delay_ms && a->allows_overlap == b->allows_overlap;
     bool has_same_turns = a->is_rolling == b->is_rolling && share_equals(a->parallel, b->parallel) &&
@@ -176,6 +177,7 @@ static struct spans job_find_removals(const struct history *history, int index)
     return spans_latch(arena, spans_subtract(arena, dropped, served), served);
 }
 
+/* Excuse: unsettled. */
 static void job_derive_settled(struct history *history, int index)
 {
     struct arena *arena = history->arena;
@@ -217,6 +219,10 @@ static void job_apply_action(struct history *history, const struct journal_entry
         action->machine == NONE ? &job->paused : &job->members[history->machines[action->machine].host].paused;
     if (entry_find_action(entry, VERB_PAUSE) != NULL) {
         fact_begin(history, paused, entry);
+    } else if (entry_find_action(entry, VERB_ACK) != NULL) {
+        fact_begin(history, &job->acknowledged, entry);
+    } else if (action->verb == VERB_UNACK) { /* it fails if the acknowledgement has ended */
+        fact_end(&job->acknowledged, entry);
     } else if (entry_find_action(entry, VERB_RESUME) != NULL) {
         fact_end(paused, entry);
         for (int host = 0; action->machine == NONE && host < MACHINES_MAX; host++) {

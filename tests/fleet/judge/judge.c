@@ -20,6 +20,7 @@ void judge_journal(const struct journal *journal, void (*report)(void *context, 
 
     const struct verdict verdict = {history, report, context};
     once_judge(&verdict);
+    late_starts_judge(&verdict);
     one_at_a_time_judge(&verdict);
     reboots_judge(&verdict);
     in_order_judge(&verdict);
@@ -27,6 +28,7 @@ void judge_journal(const struct journal *journal, void (*report)(void *context, 
     nothing_lost_judge(&verdict);
     green_means_done_judge(&verdict);
     false_alarms_judge(&verdict);
+    named_hosts_judge(&verdict);
     advice_judge(&verdict);
     somebody_is_told_judge(&verdict);
     arena_free(&arena);

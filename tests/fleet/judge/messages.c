@@ -44,6 +44,7 @@ const struct finding *subject_find_finding(struct subject subject, const struct 
     return subject.job != NONE ? probe->jobs[subject.job] : probe->hosts[subject.host];
 }
 
+/* Excuse: silent-job. */
 struct spans subject_find_untold(const struct history *history, struct subject subject)
 {
     struct arena *arena = history->arena;
@@ -61,6 +62,13 @@ struct spans subject_find_untold(const struct history *history, struct subject s
     for (size_t i = 0; i < words.count; i++) {
         if (change_is_problem(words.items[i].change)) {
             told = spans_unite(arena, told, spans_make(arena, words.items[i].span.from_ms, words.items[i].span.to_ms));
+        }
+    }
+    /* A host counts as acknowledged through its jobs. */
+    for (int i = 0; i < history->journal->job_count; i++) {
+        const struct job *job = &history->jobs[i];
+        if (i == subject.job || (subject.job == NONE && job->members[subject.host].listed.possibly.count > 0)) {
+            shown = spans_subtract(arena, shown, job->acknowledged.possibly);
         }
     }
     return spans_subtract(arena, shown, told);

@@ -1,13 +1,10 @@
-/* Promise 4. A firing that may wait starts if it has 2 free minutes. A success is recorded as one. Once faults stop, every job
+/* Promise 4. A firing that may wait starts if it has 2 free minutes, and so does each further attempt.
+ * A success is recorded as one. Once faults stop, every job
  * runs again. The host whose last start is oldest goes first. */
-#include <string.h>
 
 #include "chances.h"
 #include "parents.h"
 #include "verdict.h"
-
-/* After the calm has begun, the operator has this long to follow a chain of advice. */
-#define RECOVERY_MS (3 * HOUR_MS)
 
 static const char *const hold_names[HOLD_COUNT] = {
     [HOLD_AGENT_AWAY] = "agent", [HOLD_FROZEN] = "thaw",        [HOLD_CUT_OFF] = "network",
@@ -15,7 +12,7 @@ static const char *const hold_names[HOLD_COUNT] = {
     [HOLD_HALT] = "halt",        [HOLD_OWN_RUN] = "run",        [HOLD_PARALLEL] = "turn",
     [HOLD_GROUP] = "group",      [HOLD_LIMIT] = "limit",        [HOLD_DECLINE] = "only-if",
     [HOLD_SKIP] = "skip-if",     [HOLD_NO_PROGRAM] = "program", [HOLD_OWN_REBOOT] = "own-reboot",
-    [HOLD_REBOOT] = "reboot",    [HOLD_STAGE] = "stage"};
+    [HOLD_REBOOT] = "reboot",    [HOLD_STAGE] = "stage",        [HOLD_CLOCK] = "clock"};
 
 /* ---- firings ---- */
 
@@ -41,26 +38,6 @@ static void breach_tag_waits(struct breach *breach, const struct history *histor
     breach_tag_declarers(breach, history);
 }
 
-/* A member without a window may lose its turn to a drain if its record says `drained` at once. The journal has no records, but
- * status reports any other reason once the firing has closed. */
-static bool turn_is_recorded_as_drained(const struct history *history, const struct firing *firing,
-                                        struct chance chance)
-{
-    const struct spans drain = history->jobs[firing->job].holds[chance.machine][HOLD_DRAIN];
-    if (firing->spec->window_ms > 0 || !spans_touch(drain, firing->due_ms - EDGE_MS, chance.at_ms)) {
-        return false;
-    }
-    size_t end = probes_search(history, firing->closes_ms + GRACE_MS);
-    for (size_t i = probes_search(history, firing->closes_ms); i < end; i++) {
-        const struct finding *finding = history->probes[i].jobs[firing->job];
-        if (finding_is_problem(finding) && strcmp(finding->code, "group_full") == 0 &&
-            text_has_name(finding->cause, history->journal->hosts[chance.machine])) {
-            return false;
-        }
-    }
-    return true;
-}
-
 static void turn_judge_start(const struct verdict *verdict, const struct firing *firing, int index)
 {
     const struct history *history = verdict->history;
@@ -70,7 +47,7 @@ static void turn_judge_start(const struct verdict *verdict, const struct firing 
         return;
     }
     struct chance chance = turn_find_chance(history, firing, index, true);
-    if (chance.at_ms == NEVER || turn_is_recorded_as_drained(history, firing, chance)) {
+    if (chance.at_ms == NEVER) {
         return;
     }
     struct breach breach = {.rule = "4.firing-not-started",
@@ -88,9 +65,56 @@ static void turn_judge_start(const struct verdict *verdict, const struct firing 
                    verdict_name_host(verdict, chance.machine), journal_format_time(chance.at_ms, at));
 }
 
+/* A machine that saw its own attempt fail waits for the next one, even if its keys let it wait for nothing else. */
+static int64_t retry_find_patience(const struct history *history, const struct grant *failed, int machine)
+{
+    const struct run *run = failed->run;
+    const struct spans *holds = history->jobs[run->job].holds[machine];
+    int64_t patience_ms = firing_find_patience(history, failed->firing, machine);
+    if (machine != run->machine) {
+        return patience_ms;
+    }
+    int64_t heard_until_ms = holds_find_first(holds, HOLDS_UNHEARD, run->granted_ms);
+    return time_max(patience_ms,
+                    time_min(heard_until_ms, holds_find_first(holds, HOLDS_ALL, run->unlocked_ms + EDGE_MS)));
+}
+
+/* Excuse: override. */
+static void grant_judge_retry(const struct verdict *verdict, const struct grant *grant)
+{
+    const struct history *history = verdict->history;
+    const struct firing *firing = grant->firing;
+    const struct run *run = grant->run;
+    if (firing == NULL || !run_is_attempt(run) || run->unlocked_ms == NEVER ||
+        firing->closes_ms > time_min(firing->settled_until_ms, history->journal->end_ms)) {
+        return;
+    }
+    int index = firing_find_turn(firing, grant->host);
+    const struct turn *turn = &firing->turns[index];
+    if (turn->unlocked_ms != run->unlocked_ms || turn->attempts >= firing->spec->attempts ||
+        turn->succeeded_ms != NEVER || turn->cancelled_ms != NEVER || run->revoked_ms != NEVER) {
+        return;
+    }
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        int64_t at_ms = machine_find_chance(history, firing, i, run->unlocked_ms + firing->spec->retry_delay_ms);
+        if (turn_has_machine(history, firing, index, i) && at_ms < retry_find_patience(history, grant, i)) {
+            struct breach breach = breach_make_for_grant("4.attempt-not-used", grant, firing->due_ms);
+            breach.machine = i;
+            breach.at_ms = at_ms;
+            breach_tag_firing(&breach, firing);
+            breach_tag_end(&breach, run);
+            breach_tag_faults(&breach, history, i);
+            verdict_report(verdict, &breach, "%s got %d of %d attempts, although nothing held %s back for 2 minutes.",
+                           verdict_name_job(verdict, run->job), turn->attempts, firing->spec->attempts,
+                           verdict_name_host(verdict, i));
+            return;
+        }
+    }
+}
+
 /* ---- the order of hosts ---- */
 
-/* Whether the host has wanted nothing but a slot for 2 minutes, or since the round began. */
+/* Whether the host has wanted nothing but a slot for 2 minutes, or since the round began. Excuse: asks-late. */
 static bool host_is_waiting(const struct history *history, const struct firing *firing, int host, int64_t at_ms)
 {
     const struct turn *turn = &firing->turns[host];
@@ -141,6 +165,7 @@ static void job_judge_order(const struct verdict *verdict, const struct job *job
 
 /* ---- successes ---- */
 
+/* Excuse: agent-gone. */
 static void grant_judge_record(const struct verdict *verdict, const struct grant *grant)
 {
     const struct history *history = verdict->history;
@@ -193,7 +218,7 @@ static int64_t grant_find_check_begin(const struct history *history, const struc
     return run->needs_reboot ? spans_find_next(machine->active, grant->booted_ms) : run->ended_ms;
 }
 
-/* A host that is healthy in time, and undisturbed until then, succeeds. */
+/* A host that is healthy in time, and undisturbed until then, succeeds. Excuse: agent-gone. */
 static void grant_judge_check(const struct verdict *verdict, const struct grant *grant)
 {
     const struct history *history = verdict->history;
@@ -229,7 +254,7 @@ static void grant_judge_check(const struct verdict *verdict, const struct grant 
 /* ---- the calm ---- */
 
 /* Whether an agent could serve the firing. A job may never run by its keys alone: if its group or limit is always taken, or if its
- * parent always takes longer than its window. */
+ * parent always takes longer than its window. Excuse: held-back, crowded-out. */
 static bool firing_tests_recovery(const struct history *history, const struct firing *firing)
 {
     if (firing->id.trigger != 0 || firing->due_ms < time_add(history->calm_ms, RECOVERY_MS) ||
@@ -237,15 +262,12 @@ static bool firing_tests_recovery(const struct history *history, const struct fi
         !parents_had_closed(history, firing) || parents_excuse_loss(history, firing)) {
         return false;
     }
-    unsigned holds = HOLD_BIT(HOLD_AGENT_AWAY) | HOLD_BIT(HOLD_DECLINE) | HOLD_BIT(HOLD_SKIP) | HOLD_BIT(HOLD_LIMIT) |
-                     HOLD_BIT(HOLD_GROUP) | HOLD_BIT(HOLD_DRAIN) | HOLD_BIT(HOLD_PAUSE);
+    unsigned holds = HOLD_BIT(HOLD_AGENT_AWAY) | HOLD_BIT(HOLD_DECLINE) | HOLD_BIT(HOLD_SKIP) | HOLD_BIT(HOLD_CLOCK) |
+                     HOLD_BIT(HOLD_DRAIN) | HOLD_BIT(HOLD_PAUSE);
     for (int machine = 0; machine < history->journal->machine_count; machine++) {
-        bool is_held = false;
-        for (int hold = 0; hold < HOLD_COUNT; hold++) {
-            is_held |= (holds & HOLD_BIT(hold)) != 0 &&
-                       spans_touch(history->jobs[firing->job].holds[machine][hold], firing->due_ms, firing->closes_ms);
-        }
-        if (!is_held) {
+        int turn = firing_find_turn(firing, history->machines[machine].host);
+        if (holds_find_first(history->jobs[firing->job].holds[machine], holds, firing->due_ms) > firing->closes_ms &&
+            !turn_is_crowded_out(history, firing, turn)) {
             return true;
         }
     }
@@ -299,6 +321,7 @@ void nothing_lost_judge(const struct verdict *verdict)
         job_judge_recovery(verdict, j);
     }
     for (size_t i = 0; i < history->journal->run_count; i++) {
+        grant_judge_retry(verdict, &history->grants[i]);
         grant_judge_record(verdict, &history->grants[i]);
         grant_judge_check(verdict, &history->grants[i]);
     }

@@ -11,6 +11,7 @@ struct allowance {
     bool is_per_host;
 };
 
+/* Excuse: unsettled. */
 static struct allowance job_find_allowance(const struct job *job, int64_t from_ms, int64_t to_ms)
 {
     struct allowance allowance = {.attempts = 1};

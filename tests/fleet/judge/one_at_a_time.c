@@ -42,6 +42,7 @@ static void occupancy_judge(const struct verdict *verdict, const struct grant *g
                    verdict_name_host(verdict, other->machine));
 }
 
+/* Excuse: unsettled. */
 static bool grant_is_settled(const struct history *history, const struct grant *grant, int64_t until_ms)
 {
     const struct run *run = grant->run;
@@ -80,6 +81,7 @@ static bool grant_shares_halt(const struct history *history, const struct grant 
     return job == grant->run->job || (spec != NULL && spec->group != 0 && spec->group == grant->spec->group);
 }
 
+/* Excuse: failed-host-starts. */
 static bool grant_is_by_failed_host(const struct history *history, const struct grant *grant)
 {
     for (int i = 0; i < history->journal->job_count; i++) {

@@ -80,7 +80,8 @@ static bool job_is_yet_to_fire(const struct history *history, int index, int64_t
            job_find_spec(job, history->journal->begin_ms + 2 * GRACE_MS, at_ms) != NULL;
 }
 
-/* A pause excuses only the firings that came due during it. A skip passes on to all that depend on the skipped firing. */
+/* A pause excuses only the firings that came due during it. A skip passes on to all that depend on the skipped firing.
+ * Excuse: passed-on. */
 static bool ancestors_excuse_loss(const struct history *history, const struct firing *child, struct span due)
 {
     for (int i = 0; i < child->spec->parent_count; i++) {

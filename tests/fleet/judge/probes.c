@@ -37,6 +37,20 @@ bool text_has_name(const char *text, const char *name)
     return false;
 }
 
+bool finding_names_host(const struct finding *finding, const char *host)
+{
+    static const char *const appendices[] = {" Round:", " Defined in"};
+    char cause[512];
+    (void)snprintf(cause, sizeof cause, "%s", finding->cause);
+    for (size_t i = 0; i < sizeof appendices / sizeof *appendices; i++) {
+        char *appendix = strstr(cause, appendices[i]);
+        if (appendix != NULL) {
+            *appendix = '\0';
+        }
+    }
+    return text_has_name(cause, host);
+}
+
 size_t probes_search(const struct history *history, int64_t at_ms)
 {
     size_t low = 0;
@@ -85,4 +99,15 @@ void probes_derive(struct history *history)
         }
         probe->at_ms = entry->at_ms;
     }
+}
+
+const struct finding *probe_find_problem(const struct probe *probe, const char *name)
+{
+    for (size_t i = 0; i < probe->status->finding_count; i++) {
+        const struct finding *finding = &probe->status->findings[i];
+        if (strcmp(finding->name, name) == 0 && finding_is_problem(finding)) {
+            return finding;
+        }
+    }
+    return NULL;
 }

@@ -92,7 +92,7 @@ static void service_judge_outages(const struct verdict *verdict, struct spans pi
     }
 }
 
-/* A job without a line has been deleted. A paused job is silent, so any message agrees with it. */
+/* A job without a line has been deleted. A paused job is silent, so any message agrees with it. Excuse: silent-job. */
 static bool change_agrees(const struct change *change, const char *state)
 {
     if (strcmp(state, "paused") == 0) {
@@ -113,7 +113,8 @@ static const struct run *job_find_success(const struct job *job, int64_t from_ms
     return NULL;
 }
 
-/* Whether the job has settled since status began to differ from the message. The first success is a change of its own. */
+/* Whether the job has settled since status began to differ from the message. The first success is a change of its own.
+ * Excuse: not-settled. */
 static bool job_has_settled(const struct job *job, int64_t since_ms, int64_t at_ms, struct spans working)
 {
     if (since_ms > at_ms - SETTLED_MS || !spans_cover(working, at_ms - SETTLED_MS, at_ms)) {
@@ -165,7 +166,8 @@ void somebody_is_told_judge(const struct verdict *verdict)
         struct words words = subject_find_words(history, subject);
         subject_judge_problems(verdict, subject, pinged);
         for (size_t i = 0; i < words.count; i++) {
-            job_judge_word(verdict, job, &words.items[i], working);
+            job_judge_word(verdict, job, &words.items[i],
+                           spans_subtract(arena, working, history->jobs[job].acknowledged.possibly));
         }
     }
     for (int host = 0; host < history->journal->machine_count; host++) {

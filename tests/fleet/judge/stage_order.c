@@ -1,6 +1,7 @@
 /* Promise 3, for stages. No host starts until all members with a lower stage have finished this round. A stage with a failure or
  * absence and no success holds the later ones. A stage command runs when the round begins, again before the start, and on all waiting
  * members once any member's stage has changed. */
+#include "chances.h"
 #include "verdict.h"
 
 static void start_report(const struct verdict *verdict, const char *rule, const struct grant *grant, int host,
@@ -15,21 +16,20 @@ static void start_report(const struct verdict *verdict, const char *rule, const 
                    verdict_name_host(verdict, host), tag);
 }
 
-/* Whether the member has surely yet to start this round, and none of the exceptions lets it count as finished. */
+/* Whether the member has surely yet to start this round, and none of the exceptions lets it count as finished.
+ * Excuse: left-out. */
 static bool member_is_waiting(const struct history *history, const struct firing *firing, int host, int64_t at_ms)
 {
     const struct job *job = &history->jobs[firing->job];
-    const struct spans *holds = job->holds[host];
     const struct turn *turn = &firing->turns[host];
     int64_t from_ms = firing->due_ms - EDGE_MS;
     return turn->is_owed && turn->granted_ms > at_ms && turn->cancelled_ms > at_ms + EDGE_MS &&
            spans_cover(job->members[host].listed.surely, from_ms, at_ms) &&
            !spans_contain(job->members[host].missing.possibly, at_ms) &&
-           !spans_touch(holds[HOLD_DRAIN], from_ms, at_ms) && !spans_touch(holds[HOLD_PAUSE], from_ms, at_ms) &&
-           !spans_touch(holds[HOLD_SKIP], from_ms, at_ms);
+           !turn_is_left_out(history, firing, host, at_ms);
 }
 
-/* A host that has removed the job from its file is no member. */
+/* A host that has removed the job from its file is no member. Excuse: no-member. */
 static bool member_is_running(const struct history *history, const struct grant *start, int host)
 {
     const struct fact *listed = &history->jobs[start->run->job].members[host].listed;
@@ -71,6 +71,7 @@ static struct own_stage grant_find_stage(const struct history *history, const st
     return own;
 }
 
+/* Excuse: clone-stage. */
 static void start_judge_member(const struct verdict *verdict, const struct grant *grant, struct own_stage own, int host)
 {
     const struct history *history = verdict->history;
@@ -118,7 +119,7 @@ static void start_judge_fault(const struct verdict *verdict, const struct grant 
     }
 }
 
-/* A trigger of one host, a failed host's retry and a second attempt ignore stages. */
+/* A trigger of one host, a failed host's retry and a second attempt ignore stages. Excuse: ignores-stages. */
 static bool grant_follows_stages(const struct history *history, const struct grant *grant)
 {
     const struct firing *firing = grant->firing;

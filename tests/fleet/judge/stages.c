@@ -49,7 +49,7 @@ static bool member_has_had_turns(const struct job *job, int host, int64_t at_ms)
     return has_had_turn;
 }
 
-/* A paused or drained host takes no part in the round either. */
+/* A paused or drained host takes no part in the round either. Excuse: stage-change. */
 static bool output_may_go_unreported(const struct history *history, int index, int host, int64_t at_ms)
 {
     const struct job *job = &history->jobs[index];
@@ -125,8 +125,13 @@ static struct spans host_find_holds(const struct history *history, const struct 
     return found;
 }
 
+static bool member_has_run_in_round(const struct history *history, const struct firing *firing, int host)
+{
+    return spans_touch(history->jobs[firing->job].holds[host][HOLD_OWN_RUN], firing->began_ms, firing->closes_ms);
+}
+
 /* A member that never starts is waited for only while something keeps it from starting. Otherwise it has skipped, and counts as
- * finished. One without a program is waited for to the end. */
+ * finished. One without a program or the right time is waited for to the end. */
 static struct part member_find_part(const struct history *history, const struct firing *firing, int host)
 {
     struct arena *arena = history->arena;
@@ -134,7 +139,8 @@ static struct part member_find_part(const struct history *history, const struct 
     const struct turn *turn = &firing->turns[host];
     struct spans window = spans_make(arena, firing->due_ms - EDGE_MS, firing->closes_ms);
     unsigned mute = HOLDS_UNHEARD | HOLD_BIT(HOLD_OWN_RUN) | HOLD_BIT(HOLD_LIMIT) | HOLD_BIT(HOLD_OWN_REBOOT);
-    struct spans unable = host_find_holds(history, firing, host, HOLD_BIT(HOLD_NO_PROGRAM), window);
+    struct spans unable =
+        host_find_holds(history, firing, host, HOLD_BIT(HOLD_NO_PROGRAM) | HOLD_BIT(HOLD_CLOCK), window);
     struct spans silent = spans_unite(arena, host_find_holds(history, firing, host, mute, window),
                                       spans_latch(arena, unable, (struct spans){0}));
     struct spans waiting = spans_make(arena, firing->due_ms, turn->granted_ms);
@@ -149,6 +155,9 @@ static struct part member_find_part(const struct history *history, const struct 
     struct spans running = spans_make(arena, turn->granted_ms, time_add(turn_find_end(firing, host), EDGE_MS));
     struct part part = {.faulty = spans_intersect(
                             arena, window, spans_unite(arena, member->unsound.possibly, member->missing.possibly))};
+    if (!firing->spec->stops_on_error && !member_has_run_in_round(history, firing, host)) {
+        part.faulty = spans_subtract(arena, part.faulty, history->hosts[host].drained.surely);
+    }
     if (turn->is_possible) {
         part.unfinished = spans_unite(arena, waiting, running);
     }
@@ -202,7 +211,7 @@ static struct spans member_find_hold(const struct history *history, const struct
     return hold;
 }
 
-static void firing_add_holds(struct history *history, const struct firing *firing)
+static void firing_add_holds(struct history *history, struct firing *firing)
 {
     struct arena *arena = history->arena;
     struct job *job = &history->jobs[firing->job];
@@ -220,6 +229,7 @@ static void firing_add_holds(struct history *history, const struct firing *firin
         struct spans hold = member_find_hold(history, firing, history->machines[i].host, parts, successes);
         hold = spans_intersect(arena, hold, spans_make(arena, firing->due_ms, firing->closes_ms));
         job->holds[i][HOLD_STAGE] = spans_unite(arena, job->holds[i][HOLD_STAGE], hold);
+        firing->stage_holds[i] = job->holds[i][HOLD_STAGE];
     }
 }
 

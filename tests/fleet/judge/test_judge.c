@@ -269,6 +269,42 @@ static void remaining_host_had_succeeded(struct builder *builder, bool is_broken
     add_run(builder, JOB, A, 200, 201, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
 }
 
+static void estimate_no_longer_fits(struct builder *builder, bool is_broken)
+{
+    builder->job->estimate_ms = 10 * MINUTE_MS;
+    add_run(builder, JOB, A, is_broken ? 110 : 109, 115, COMMAND_SUCCEEDED);
+}
+
+static void host_is_early(struct builder *builder, bool is_broken)
+{
+    add_run(builder, JOB, A, is_broken ? 58 : 59, 61, COMMAND_SUCCEEDED);
+}
+
+static void trigger_starts_late(struct builder *builder, bool is_broken)
+{
+    add_action(builder, 200, VERB_TRIGGER, JOB, NONE)->trigger = 1;
+    add_run(builder, JOB, A, is_broken ? 260 : 259, 261, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
+}
+
+static void host_was_off_during_pause(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    builder->job->window_ms = 0;
+    add_event(builder, 40, ENTRY_AGENT_EXITED, A, true);
+    add_action(builder, 50, VERB_PAUSE, JOB, is_broken ? NONE : B)->until_ms = minute(70);
+    add_event(builder, 200, ENTRY_AGENT_STARTED, A, true);
+    add_run(builder, JOB, A, 200, 201, COMMAND_SUCCEEDED);
+}
+
+static void restart_follows_repair(struct builder *builder, bool is_broken)
+{
+    add_condition(builder, 50, A, CONDITION_NO_PROGRAM, true);
+    add_condition(builder, is_broken ? 70 : 79, A, CONDITION_NO_PROGRAM, false);
+    add_event(builder, 80, ENTRY_AGENT_EXITED, A, true);
+    add_event(builder, 81, ENTRY_AGENT_STARTED, A, true);
+    add_run(builder, JOB, A, 81, 82, COMMAND_SUCCEEDED);
+}
+
 /* ---- 2. One at a time ---- */
 
 static void two_turns(struct builder *builder, bool is_broken)
@@ -432,6 +468,29 @@ static void parent_fails(struct builder *builder, bool is_broken)
     make_child(builder);
     add_run(builder, OTHER, A, 60, 61, is_broken ? COMMAND_FAILED : COMMAND_SUCCEEDED);
     add_run(builder, JOB, A, 62, 63, COMMAND_SUCCEEDED);
+}
+
+static void at_parent_is_rerun(struct builder *builder, bool is_broken)
+{
+    make_child(builder);
+    builder->other->period_ms = 0;
+    builder->other->offset_ms = minute(DUE);
+    struct action *action = add_action(builder, 70, VERB_TRIGGER, OTHER, NONE);
+    action->trigger = 1;
+    action->rerun_ms = minute(DUE);
+    add_run(builder, OTHER, A, 70, 71, is_broken ? COMMAND_FAILED : COMMAND_SUCCEEDED)->firing =
+        (struct firing_id){.trigger = 1};
+    add_run(builder, JOB, A, 72, 73, COMMAND_SUCCEEDED);
+}
+
+static void parent_omits_undrained_host(struct builder *builder, bool is_broken)
+{
+    make_child(builder);
+    make_rolling(builder->other);
+    add_action(builder, 50, VERB_DRAIN, NONE, C)->until_ms = minute(is_broken ? 62 : 80);
+    add_run(builder, OTHER, A, 60, 65, COMMAND_SUCCEEDED);
+    add_run(builder, OTHER, B, 65, 70, COMMAND_SUCCEEDED);
+    add_run(builder, JOB, A, 70, 75, COMMAND_SUCCEEDED);
 }
 
 static void both_are_triggered(struct builder *builder, bool is_broken)
@@ -634,6 +693,31 @@ static void calm_without_a_run(struct builder *builder, bool is_broken)
     add_run(builder, JOB, A, is_broken ? 60 : 300, is_broken ? 61 : 301, COMMAND_SUCCEEDED);
 }
 
+static void group_is_busy_in_calm(struct builder *builder, bool is_broken)
+{
+    builder->journal.end_ms = minute(2 * DAY);
+    builder->other->is_listed = true;
+    builder->other->group = builder->job->group = 1;
+    add_event(builder, 200, ENTRY_CALM, NONE, true);
+    add_run(builder, OTHER, A, DAY + DUE, DAY + (is_broken ? 70 : 119), COMMAND_SUCCEEDED);
+}
+
+static void attempt_is_left(struct builder *builder, bool is_broken)
+{
+    builder->job->attempts = 2;
+    builder->job->retry_delay_ms = (is_broken ? 50 : 58) * MINUTE_MS;
+    add_run(builder, JOB, A, 60, 61, COMMAND_FAILED);
+}
+
+static void failed_canary_is_drained(struct builder *builder, bool is_broken)
+{
+    make_staged(builder);
+    builder->job->stops_on_error = false;
+    add_action(builder, 5, VERB_DRAIN, NONE, C);
+    add_run(builder, JOB, A, 10, 11, COMMAND_FAILED)->firing.planned_ms = minute(DUE - DAY);
+    add_action(builder, 20, is_broken ? VERB_DRAIN : VERB_PAUSE, is_broken ? NONE : JOB, A);
+}
+
 /* ---- 5. Green means done ---- */
 
 static void failure_is_shown_late(struct builder *builder, bool is_broken)
@@ -796,6 +880,57 @@ static void advice_changes_nothing(struct builder *builder, bool is_broken)
     add_advice(builder, 100, VERB_READ);
 }
 
+static void advice_changes_cause(struct builder *builder, bool is_broken)
+{
+    add_probes(builder, 90, 101, "failing", "exit_code");
+    add_probes(builder, 101, END, is_broken ? "failing" : "ok", "nobody_asked");
+    add_advice(builder, 100, VERB_RESUME_HALT);
+}
+
+static void problem_outlasts_calm(struct builder *builder, bool is_broken)
+{
+    add_event(builder, 200, ENTRY_CALM, NONE, true);
+    add_probes(builder, 61, 300, "failing", "exit_code");
+    add_probes(builder, 300, END, is_broken ? "failing" : "ok", "exit_code");
+}
+
+static void failure_blames_other_host(struct builder *builder, bool is_broken)
+{
+    add_run(builder, JOB, is_broken ? B : C, 60, 61, COMMAND_FAILED);
+    add_probes(builder, 61, END, "failing", "exit_code")->findings->cause =
+        builder_copy_text(builder, "It failed on c. Round: b failed.");
+}
+
+static void miss_blames_other_host(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    add_run(builder, JOB, is_broken ? C : B, 60, 61, COMMAND_SUCCEEDED);
+    add_probes(builder, 121, END, "failing", "nobody_asked")->findings->cause =
+        builder_copy_text(builder, "The last firing on c was missed.");
+}
+
+static void drain_hides_loss(struct builder *builder, bool is_broken)
+{
+    add_action(builder, 50, VERB_DRAIN, NONE, A);
+    add_probes(builder, 121, END, is_broken ? "ok" : "failing", "drained");
+}
+
+static void success_is_overdue(struct builder *builder, bool is_broken)
+{
+    builder->job->expected_every_ms = (is_broken ? 2 : 12) * HOUR_MS;
+    add_action(builder, 10, VERB_DRAIN, NONE, B);
+    add_action(builder, 10, VERB_DRAIN, NONE, C);
+    add_run(builder, JOB, A, 60, 61, COMMAND_SUCCEEDED);
+    add_probes(builder, 0, END, "ok", "");
+}
+
+static void acknowledgement_ends(struct builder *builder, bool is_broken)
+{
+    add_run(builder, JOB, A, 60, 61, COMMAND_FAILED);
+    add_action(builder, 62, VERB_ACK, JOB, NONE)->until_ms = minute(is_broken ? 100 : END);
+    add_probes(builder, 62, END, "failing", "exit_code")->exit_code = 0;
+}
+
 static void advice_is_refused(struct builder *builder, bool is_broken)
 {
     add_probes(builder, 90, END, "failing", "exit_code");
@@ -866,6 +1001,11 @@ static const struct test_case cases[] = {
     CASE(attempt_after_success, "1.attempt-after-success", "single"),
     CASE(command_outlives_lock, "1.overlap", "command-stopped"),
     CASE(remaining_host_had_succeeded, "1.attempt-after-success", "remaining"),
+    CASE(estimate_no_longer_fits, "1.start-outside-window", "late"),
+    CASE(host_is_early, "1.start-outside-window", "early"),
+    CASE(trigger_starts_late, "1.start-outside-window", "triggered"),
+    CASE(host_was_off_during_pause, "1.skipped-round-starts", "rolling"),
+    CASE(restart_follows_repair, "1.restart-revives-firing", "single"),
     CASE(two_turns, "2.too-many-turns", "parallel"),
     CASE(two_jobs_of_a_group, "2.too-many-turns", "group"),
     CASE(start_during_pause, "2.pause-cut-short", "parallel"),
@@ -886,6 +1026,8 @@ static const struct test_case cases[] = {
     CASE(member_reboots_for_other_job, "2.start-while-rebooting", "other-member"),
     CASE(drained_parent_runs, "3.parent-still-running", "parent-drained"),
     CASE(parent_fails, "3.parent-not-succeeded", "parent-planned"),
+    CASE(at_parent_is_rerun, "3.parent-not-succeeded", "parent-planned"),
+    CASE(parent_omits_undrained_host, "3.parent-not-succeeded", "parent-rolling"),
     CASE(both_are_triggered, "3.parent-not-succeeded", "parent-triggered"),
     CASE(canary_is_passed_over, "3.lower-stage-unfinished", "waiting"),
     CASE(canary_still_runs, "3.lower-stage-unfinished", "running"),
@@ -907,6 +1049,9 @@ static const struct test_case cases[] = {
     CASE(remaining_host_never_starts, "4.firing-not-started", "remaining"),
     CASE(turn_ends_at_boot, "4.healthy-host-failed", "rebooted"),
     CASE(calm_without_a_run, "4.job-never-runs-again", "single"),
+    CASE(group_is_busy_in_calm, "4.job-never-runs-again", "single"),
+    CASE(attempt_is_left, "4.attempt-not-used", "single"),
+    CASE(failed_canary_is_drained, "4.firing-not-started", "rolling"),
     CASE(failure_is_shown_late, "5.problem-not-shown", "failed"),
     CASE(rerun_hides_failure, "5.problem-not-shown", "older-rerun-succeeded"),
     CASE(all_hosts_decline, "5.problem-not-shown", "given-up"),
@@ -927,6 +1072,13 @@ static const struct test_case cases[] = {
     CASE(drained_host_is_down, "5.drained-host-is-problem", "host"),
     CASE(rebooting_host_is_down, "5.false-cause", "rebooting"),
     CASE(advice_changes_nothing, "5.advice-does-not-clear", "cause-exit_code"),
+    CASE(advice_changes_cause, "5.advice-does-not-clear", "changed"),
+    CASE(problem_outlasts_calm, "5.red-after-calm", "job"),
+    CASE(failure_blames_other_host, "5.false-host", "cause-exit_code"),
+    CASE(miss_blames_other_host, "5.false-host", "cause-nobody_asked"),
+    CASE(drain_hides_loss, "5.problem-not-shown", "lost"),
+    CASE(success_is_overdue, "5.problem-not-shown", "overdue"),
+    CASE(acknowledgement_ends, "5.wrong-exit-code", "failed"),
     CASE(advice_is_refused, "5.advice-fails", "next-is-trigger"),
     CASE(resume_before_expiry, "5.coming-halt-not-named", "rolling"),
     CASE(problem_is_told_late, "6.problem-not-told", "receiver-accepts"),

@@ -1,0 +1,132 @@
+/* Promise 1, for firings that are over. A rolling job or one with a `window` starts only inside its window, by the true time. A round
+ * that a pause has skipped starts on no host, and a restart starts nothing that the agent had given up. */
+#include "chances.h"
+#include "verdict.h"
+
+#define EARLY_MS MINUTE_MS
+
+/* For a trigger, the end of the command that opened it. NEVER: the run belongs to no firing. */
+static int64_t run_find_due(const struct journal *journal, const struct run *run)
+{
+    for (size_t i = 0; i < journal->entry_count && run->firing.trigger != 0; i++) {
+        const struct action *action = entry_find_action(&journal->entries[i], VERB_TRIGGER);
+        if (action != NULL && action->job == run->job && action->trigger == run->firing.trigger) {
+            return journal->entries[i].at_ms;
+        }
+    }
+    return run->firing.planned_ms != 0 ? run->firing.planned_ms : NEVER;
+}
+
+/* The last start, by the most generous keys that any host has claimed. NEVER: the promise may not apply.
+ * Excuse: unsettled. */
+static int64_t grant_find_last_start(const struct job *job, const struct grant *grant, int64_t due_ms)
+{
+    const struct run *run = grant->run;
+    int64_t window_ms = spec_find_window(grant->spec, run->firing);
+    int64_t estimate_ms = grant->spec->estimate_ms;
+    for (const struct version *version = job->versions; version < job->versions + job->version_count; version++) {
+        if (!spans_touch(version->claimed, time_min(due_ms, run->granted_ms), run->granted_ms)) {
+            continue;
+        }
+        if (!version->spec->is_rolling && version->spec->window_ms == 0) {
+            return NEVER;
+        }
+        window_ms = time_max(window_ms, spec_find_window(version->spec, run->firing));
+        estimate_ms = time_min(estimate_ms, version->spec->estimate_ms);
+    }
+    return time_add(due_ms, window_ms - estimate_ms - MARGIN_MS);
+}
+
+static void grant_judge_window(const struct verdict *verdict, const struct grant *grant)
+{
+    const struct history *history = verdict->history;
+    const struct run *run = grant->run;
+    int64_t due_ms = run_find_due(history->journal, run);
+    int64_t last_ms = grant_find_last_start(&history->jobs[run->job], grant, due_ms);
+    bool is_mistimed = spans_contain(history->machines[run->machine].mistimed, run->granted_ms);
+    /* Excuse: no-agreed-clock. */
+    if (last_ms == NEVER ||
+        (is_mistimed && !spans_cover(history->service, run->granted_ms - NOTICE_MS, run->granted_ms))) {
+        return;
+    }
+    bool is_early = run->granted_ms < due_ms - EARLY_MS - EDGE_MS;
+    if (is_early || run->granted_ms > last_ms + SECOND_MS + EDGE_MS) { /* the last start is rounded up to a second */
+        struct breach breach =
+            breach_make_for_grant("1.start-outside-window", grant, time_min(due_ms, run->granted_ms));
+        char due[TIME_BYTES];
+        char last[TIME_BYTES];
+        breach_tag(&breach, is_early ? "early" : "late");
+        breach_tag_if(&breach, is_mistimed, "clock");
+        breach_tag_if(&breach, run->firing.trigger != 0, "triggered");
+        verdict_report(verdict, &breach, "%s started on %s for a firing that may start from %s to %s.",
+                       verdict_name_job(verdict, run->job), verdict_name_host(verdict, run->machine),
+                       journal_format_time(due_ms, due), journal_format_time(last_ms, last));
+    }
+}
+
+static void grant_judge_skipped_round(const struct verdict *verdict, const struct grant *grant)
+{
+    const struct history *history = verdict->history;
+    const struct firing *firing = grant->firing;
+    int64_t until_ms = firing->due_ms + firing->spec->jitter_ms + ON_TIME_MS + EDGE_MS;
+    if (firing->spec->is_rolling && firing->spec->window_ms == 0 && firing->id.trigger == 0 &&
+        grant->run->granted_ms > until_ms &&
+        spans_cover(history->jobs[firing->job].paused.surely, firing->due_ms, until_ms) &&
+        spans_cover(history->service, firing->due_ms, until_ms)) {
+        struct breach breach = breach_make_for_grant("1.skipped-round-starts", grant, firing->due_ms);
+        breach_tag_firing(&breach, firing);
+        breach_tag_faults(&breach, history, breach.machine);
+        verdict_report(verdict, &breach, "%s started on %s in a round that a pause had skipped.",
+                       verdict_name_job(verdict, breach.job), verdict_name_host(verdict, breach.machine));
+    }
+}
+
+/* From when this attempt was allowed. */
+static int64_t grant_find_earliest(const struct job *job, const struct grant *grant)
+{
+    const struct firing *firing = grant->firing;
+    int64_t from_ms = firing->due_ms;
+    for (size_t i = 0; job->grants[i] != grant; i++) {
+        const struct grant *other = job->grants[i];
+        if (other->firing == firing && firing_find_turn(firing, other->host) == firing_find_turn(firing, grant->host)) {
+            from_ms = time_max(from_ms, time_add(other->run->unlocked_ms, firing->spec->retry_delay_ms));
+        }
+    }
+    return from_ms;
+}
+
+/* An agent that lets 2 free minutes pass has given the firing up. Excuse: misfire-run. */
+static void grant_judge_restart(const struct verdict *verdict, const struct grant *grant)
+{
+    const struct history *history = verdict->history;
+    const struct firing *firing = grant->firing;
+    const struct run *run = grant->run;
+    int64_t given_up_ms =
+        machine_find_chance(history, firing, run->machine, grant_find_earliest(&history->jobs[run->job], grant));
+    if (given_up_ms < run->granted_ms &&
+        !spans_cover(history->machines[run->machine].alive, given_up_ms, run->granted_ms) &&
+        !(firing->spec->runs_misfire && firing->id.trigger == 0)) {
+        struct breach breach = breach_make_for_grant("1.restart-revives-firing", grant, firing->due_ms);
+        char given_up[TIME_BYTES];
+        breach_tag_firing(&breach, firing);
+        verdict_report(verdict, &breach,
+                       "%s started on %s after a restart, although its agent had given that firing up by %s.",
+                       verdict_name_job(verdict, run->job), verdict_name_host(verdict, run->machine),
+                       journal_format_time(given_up_ms, given_up));
+    }
+}
+
+void late_starts_judge(const struct verdict *verdict)
+{
+    const struct history *history = verdict->history;
+    for (const struct grant *grant = history->grants; grant < history->grants + history->journal->run_count; grant++) {
+        if (grant->spec == NULL || grant->run->started_ms == NEVER) {
+            continue;
+        }
+        grant_judge_window(verdict, grant);
+        if (grant->firing != NULL && grant->run->granted_ms < grant->firing->settled_until_ms) {
+            grant_judge_skipped_round(verdict, grant);
+            grant_judge_restart(verdict, grant);
+        }
+    }
+}
