@@ -73,8 +73,7 @@ static bool history_has_news(const struct history *history, const struct journal
     return false;
 }
 
-/* When the command has had its effect. A run that it has stopped keeps its lock for a while, and one that only reads relies
- * on the runs that the repair has started. Excuse: where-to-look. */
+/* When the command has had its effect. A run that it has stopped keeps its lock for a while. */
 static int64_t action_find_effect(const struct history *history, const struct journal_entry *entry, const char *advice,
                                   bool *has_run)
 {
@@ -93,12 +92,24 @@ static int64_t action_find_effect(const struct history *history, const struct jo
     int64_t effect_ms = entry->at_ms;
     for (size_t i = 0; action->job != NONE && i < history->jobs[action->job].grant_count; i++) {
         const struct run *run = history->jobs[action->job].grants[i]->run;
-        bool is_awaited = action->verb == VERB_READ && run->granted_ms <= entry->at_ms;
-        if (is_awaited || (run->revoked_ms >= action->began_ms && run->revoked_ms <= entry->at_ms)) {
+        if (run->revoked_ms >= action->began_ms && run->revoked_ms <= entry->at_ms) {
             effect_ms = time_max(effect_ms, run->unlocked_ms);
         }
     }
     return effect_ms;
+}
+
+/* The repair or the advice may release firings that were waiting. This is when their runs have ended. Excuse: where-to-look. */
+static int64_t job_find_backlog_end(const struct job *job, int64_t at_ms)
+{
+    int64_t end_ms = at_ms;
+    for (size_t i = 0; i < job->grant_count; i++) {
+        const struct grant *grant = job->grants[i];
+        if ((grant->firing != NULL ? grant->firing->due_ms : grant->run->granted_ms) <= at_ms) {
+            end_ms = time_max(end_ms, grant->run->unlocked_ms);
+        }
+    }
+    return end_ms;
 }
 
 static struct breach breach_make_for_advice(const struct history *history, const char *rule,
@@ -193,10 +204,13 @@ static void advice_judge_effect(const struct verdict *verdict, const struct jour
     const struct history *history = verdict->history;
     const struct action *action = entry->action;
     bool has_run = true;
-    size_t last =
-        probes_search(history, time_add(action_find_effect(history, entry, finding->next, &has_run), GRACE_MS));
-    if (last == history->probe_count ||
-        history_has_news(history, entry, history_find_job(history, finding->name), history->probes[last].at_ms) ||
+    int job = history_find_job(history, finding->name);
+    int64_t effect_ms = action_find_effect(history, entry, finding->next, &has_run);
+    if (job != NONE && strcmp(finding->state, "stuck") != 0) {
+        effect_ms = time_max(effect_ms, job_find_backlog_end(&history->jobs[job], entry->at_ms));
+    }
+    size_t last = probes_search(history, time_add(effect_ms, GRACE_MS));
+    if (last == history->probe_count || history_has_news(history, entry, job, history->probes[last].at_ms) ||
         (action->verb == VERB_READ && finding_awaits_host(history, finding, history->probes[last].at_ms))) {
         return;
     }
@@ -206,7 +220,6 @@ static void advice_judge_effect(const struct verdict *verdict, const struct jour
         }
     }
     const struct finding *left = probe_find_problem(&history->probes[last], finding->name);
-    int job = history_find_job(history, finding->name);
     if ((has_run && finding_is_another(history, finding, left)) ||
         (job != NONE && job_is_crowded_out(history, job, (struct span){entry->at_ms, history->probes[last].at_ms}))) {
         return;

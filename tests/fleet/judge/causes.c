@@ -128,6 +128,13 @@ unsigned turn_find_miss_causes(const struct history *history, const struct firin
 
 unsigned turn_find_causes(const struct history *history, const struct firing *firing, int turn)
 {
+    for (int i = 0; i < history->journal->machine_count; i++) { /* Excuse: wrong-clock. */
+        int64_t until_ms = time_max(firing->closes_ms, firing->turns[turn].unlocked_ms);
+        if (turn_has_machine(history, firing, turn, i) &&
+            spans_touch(history->machines[i].mistimed, firing->due_ms, until_ms)) {
+            return CAUSES_ALL & ~CAUSES_PRESENT;
+        }
+    }
     unsigned causes = turn_find_run_causes(history, firing, turn);
     unsigned misses = turn_find_miss_causes(history, firing, turn, firing->closes_ms);
     if (firing->turns[turn].cancelled_ms != NEVER) {

@@ -17,13 +17,18 @@ static int64_t run_find_due(const struct journal *journal, const struct run *run
     return run->firing.planned_ms != 0 ? run->firing.planned_ms : NEVER;
 }
 
+/* How late a firing may start. Excuse: default-window. */
+static int64_t spec_find_slack(const struct job_spec *spec, struct firing_id id)
+{
+    return spec->window_ms > 0 ? spec->window_ms - spec->estimate_ms - MARGIN_MS : spec_find_window(spec, id);
+}
+
 /* The last start, by the most generous keys that any host has claimed. NEVER: the promise may not apply.
  * Excuse: unsettled. */
 static int64_t grant_find_last_start(const struct job *job, const struct grant *grant, int64_t due_ms)
 {
     const struct run *run = grant->run;
-    int64_t window_ms = spec_find_window(grant->spec, run->firing);
-    int64_t estimate_ms = grant->spec->estimate_ms;
+    int64_t slack_ms = spec_find_slack(grant->spec, run->firing);
     for (const struct version *version = job->versions; version < job->versions + job->version_count; version++) {
         if (!spans_touch(version->claimed, time_min(due_ms, run->granted_ms), run->granted_ms)) {
             continue;
@@ -31,10 +36,9 @@ static int64_t grant_find_last_start(const struct job *job, const struct grant *
         if (!version->spec->is_rolling && version->spec->window_ms == 0) {
             return NEVER;
         }
-        window_ms = time_max(window_ms, spec_find_window(version->spec, run->firing));
-        estimate_ms = time_min(estimate_ms, version->spec->estimate_ms);
+        slack_ms = time_max(slack_ms, spec_find_slack(version->spec, run->firing));
     }
-    return time_add(due_ms, window_ms - estimate_ms - MARGIN_MS);
+    return time_add(due_ms, slack_ms);
 }
 
 static void grant_judge_window(const struct verdict *verdict, const struct grant *grant)

@@ -125,11 +125,6 @@ static struct spans host_find_holds(const struct history *history, const struct 
     return found;
 }
 
-static bool member_has_run_in_round(const struct history *history, const struct firing *firing, int host)
-{
-    return spans_touch(history->jobs[firing->job].holds[host][HOLD_OWN_RUN], firing->began_ms, firing->closes_ms);
-}
-
 /* A member that never starts is waited for only while something keeps it from starting. Otherwise it has skipped, and counts as
  * finished. One without a program or the right time is waited for to the end. */
 static struct part member_find_part(const struct history *history, const struct firing *firing, int host)
@@ -155,7 +150,7 @@ static struct part member_find_part(const struct history *history, const struct 
     struct spans running = spans_make(arena, turn->granted_ms, time_add(turn_find_end(firing, host), EDGE_MS));
     struct part part = {.faulty = spans_intersect(
                             arena, window, spans_unite(arena, member->unsound.possibly, member->missing.possibly))};
-    if (!firing->spec->stops_on_error && !member_has_run_in_round(history, firing, host)) {
+    if (!firing->spec->stops_on_error && turn->attempts == 0) {
         part.faulty = spans_subtract(arena, part.faulty, history->hosts[host].drained.surely);
     }
     if (turn->is_possible) {
