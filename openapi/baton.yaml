@@ -245,7 +245,7 @@ paths:
         `frozen`, `lock_held`, `cooling_down`, `group_full`, `capacity`. Within `frozen`: `rerun`, freezes, the drain, a decline
         as `skipped`, `stage_report`, `reboot`, `halt` and `host_down`, the parents, any other decline. After the schedule's own
         `cooling_down`: `stage`, the job's slots and pauses, the group's, then `order`. Constraints that cannot be stored are
-        `capacity` before any of these.
+        `capacity` before any of these. `start_within_ms` is checked after `rerun`.
 
         **Rolling jobs**: only the holder `HOST` can acquire `JOB@HOST` (400). The policy, enforced timetable and freezes of `JOB`
         bind all members, and a grant of plain `JOB` takes one of the job's slots. A member without `group` or `after` is bound by
@@ -4875,6 +4875,16 @@ components:
         reruns: &acquire_reruns
           description: "The client runs the job for the grant's `rerun_of`. Only such a client is granted a rerun. Default: false."
           type: [boolean, "null"]
+        start_within_ms: &acquire_start_within
+          description: >-
+            The firing may start from 60 s before its instant until so long after it, by the cluster's clock. A trigger's instant is
+            the second in which it was made. At other times the response is `outside_window`. Without an agreed clock only triggers
+            are checked. Not compared in a retry, and ignored below cluster feature version 7. Default: at any time.
+          examples: [3570999]
+          type: [integer, "null"]
+          format: int64
+          minimum: 1
+          maximum: 9007199254740991
     AcquireBatchRequest:
       type: object
       additionalProperties: false
@@ -4905,6 +4915,7 @@ components:
               message: *acquire_message
               overlap: *acquire_overlap
               reruns: *acquire_reruns
+              start_within_ms: *acquire_start_within
     RenewRequest:
       type: object
       additionalProperties: false
@@ -8269,6 +8280,11 @@ components:
         title: {$ref: "#/components/schemas/ProblemTitle"}
         status: {const: 409}
         code: {const: outside_window}
+        cluster_time_ms:
+          description: Only if `start_within_ms` is the cause. The cluster's time, in milliseconds since 1970.
+          type: integer
+          format: int64
+          minimum: 1
         detail: {$ref: "#/components/schemas/ProblemDetail"}
         next_at:
           description: The next firing; null if there is none.

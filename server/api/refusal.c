@@ -118,7 +118,7 @@ static const struct refusal_row *refusal_row(enum outcome_code code)
 
 static bool is_too_early(const struct outcome *outcome)
 {
-    return outcome->code == OUTCOME_OUTSIDE_WINDOW && outcome->notes.is_ahead;
+    return outcome->code == OUTCOME_OUTSIDE_WINDOW && outcome->notes.is_ahead && outcome->notes.refused_wall_ms == 0;
 }
 
 static bool has_obstacle(const struct outcome *outcome)
@@ -340,6 +340,10 @@ static const char *firing_detail(const struct api_request *request, const struct
     }
     if (outcome->code == OUTCOME_LOCK_HELD && request->purges) {
         return "The lock is held, so the schedule was not purged. Wait for its release, or revoke it with force.";
+    }
+    if (outcome->notes.refused_wall_ms != 0) {
+        return "By the cluster's clock, it is too early or too late to start this firing. Compare this host's clock "
+               "with cluster_time_ms.";
     }
     if (is_too_early(outcome)) {
         return "The timetable is enforced, and this occurrence is more than an hour ahead of the service's clock. "

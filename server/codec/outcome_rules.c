@@ -9,7 +9,8 @@ bool notes_are_empty(const struct outcome *outcome)
     return !notes->has_attempts_left && !notes->is_same_occurrence && !notes->is_retry_delay &&
            !notes->is_below_floor && !notes->is_ahead && !notes->is_unplanned && !notes->is_surplus_standby &&
            notes->next_s == 0 && notes->declaration == DECLARATION_NONE && notes->n_conflicts == 0 &&
-           released_obstacle(outcome->code) == OBSTACLE_NONE && notes->planned_s == 0 && !notes->is_rerun;
+           released_obstacle(outcome->code) == OBSTACLE_NONE && notes->planned_s == 0 && !notes->is_rerun &&
+           notes->refused_wall_ms == 0;
 }
 
 /* Holders stand in refusals, and have no metadata there. Shared ones were looked at where they are written. */

@@ -6,6 +6,7 @@ baton_room(core
         commands/acquire_constraints.c
         commands/acquire_preview.c
         commands/acquire_turn.c
+        commands/acquire_window.c
         commands/action.c
         commands/agent.c
         commands/drain.c

@@ -157,6 +157,10 @@ static void prepare_acquire(struct request *request)
     if (parsed->command.acquire.has_stage_failed && cluster_lacks_causes(request)) {
         parsed->command.acquire.has_stage_failed = false;
     }
+    if (parsed->command.acquire.start_within_ms != 0 &&
+        replica_rules_wait_for(request->service->replica, RULES_VERSION_START_WINDOW) != NULL) {
+        parsed->command.acquire.start_within_ms = 0;
+    }
     if (parsed->wants_notes && timetable_repeats(&parsed->timetable.declaration.definition) &&
         cluster_is_too_old(request)) {
         parsed->wants_notes = false;

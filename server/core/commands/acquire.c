@@ -131,7 +131,9 @@ struct acquire_notes acquire_notes_of(const struct acquisition *acquisition)
 {
     const struct table_image *numbers = &acquisition->table->numbers;
     enum outcome_code code = acquisition->code;
-    struct acquire_notes notes = {.next_s = acquisition->next_s, .is_ahead = acquisition->is_too_early};
+    struct acquire_notes notes = {.next_s = acquisition->next_s,
+                                  .is_ahead = acquisition->is_too_early,
+                                  .refused_wall_ms = acquisition->refused_wall_ms};
     if (code == OUTCOME_DONE) {
         notes.planned_s = acquisition->trigger.planned_s;
         notes.is_rerun = acquisition->trigger.is_rerun;

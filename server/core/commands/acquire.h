@@ -9,6 +9,7 @@
 /* Of the trigger that an occurrence names. All zero: it names none. */
 struct asked_trigger {
     int64_t planned_s; /* its rerun_of_s, or else its instant */
+    int64_t triggered_s;
     uint64_t number;
     bool is_rerun;
     bool is_forced;
@@ -32,13 +33,14 @@ struct acquisition {
     struct slice blocking_job;         /* both as in struct blocker_view */
     struct slice blocking_host;
     bool is_own_pause;
-    bool restates;         /* the previewed constraints are invalid, or would change something */
-    uint64_t minimum_ms;   /* TTL_TOO_SHORT, TTL_TOO_LONG */
-    uint64_t remaining_ms; /* with outcome_is_delay */
-    bool is_retry_delay;   /* COOLING_DOWN */
-    bool is_below_floor;   /* OCCURRENCE_DONE */
-    bool is_too_early;     /* OUTSIDE_WINDOW: the client's instant is far ahead */
-    int64_t next_s;        /* OUTSIDE_WINDOW */
+    bool restates;           /* the previewed constraints are invalid, or would change something */
+    uint64_t minimum_ms;     /* TTL_TOO_SHORT, TTL_TOO_LONG */
+    uint64_t remaining_ms;   /* with outcome_is_delay */
+    bool is_retry_delay;     /* COOLING_DOWN */
+    bool is_below_floor;     /* OCCURRENCE_DONE */
+    bool is_too_early;       /* OUTSIDE_WINDOW: the client's instant is far ahead */
+    int64_t next_s;          /* OUTSIDE_WINDOW */
+    int64_t refused_wall_ms; /* as in struct acquire_notes */
 
     const struct policy *policy; /* `stored_policy`, or the one by default */
     struct policy stored_policy;
@@ -93,6 +95,10 @@ bool acquire_refuses_request(struct acquisition *acquisition, bool applies, enum
 bool acquire_refuses_halt(struct acquisition *acquisition);
 bool acquire_refuses_parents(struct acquisition *acquisition);
 bool acquire_refuses_shared_slots(struct acquisition *acquisition);
+
+/* ---- acquire_window.c: likewise ---- */
+
+bool acquire_refuses_time(struct acquisition *acquisition);
 
 /* ---- acquire_turn.c: likewise ---- */
 

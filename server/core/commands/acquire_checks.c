@@ -92,6 +92,7 @@ static void find_trigger(struct acquisition *acquisition, struct slice occurrenc
         const struct firing_image *record = &acquisition->draft->firings[position];
         acquisition->trigger =
             (struct asked_trigger){.planned_s = record->rerun_of_s != 0 ? record->rerun_of_s : record->planned_s,
+                                   .triggered_s = record->planned_s,
                                    .number = record->trigger,
                                    .is_solo = record->is_solo,
                                    .is_rerun = record->rerun_of_s != 0,
@@ -398,6 +399,7 @@ static bool acquire_refuses_future(struct acquisition *acquisition, const struct
         return refuse(acquisition, OUTCOME_NOT_READY);
     }
     acquisition->is_too_early = true;
+    acquisition->refused_wall_ms = acquisition->command->start_within_ms != 0 ? numbers->wall_ms : 0;
     acquisition->next_s = image->timetable.next_s;
     return refuse(acquisition, OUTCOME_OUTSIDE_WINDOW);
 }
@@ -624,11 +626,11 @@ void acquire_decide(struct acquisition *acquisition, bool no_growth)
     bool is_decided = acquire_refuses_unknown(acquisition) || acquire_is_held_already(acquisition) ||
                       acquire_is_repeat(acquisition) || acquire_refuses_other_host(acquisition) ||
                       acquire_refuses_ttl(acquisition) || acquire_refuses_firing(acquisition) ||
-                      acquire_refuses_rerun(acquisition) || acquire_refuses_freeze(acquisition) ||
-                      acquire_refuses_drain(acquisition) || acquire_refuses_conditions(acquisition) ||
-                      acquire_refuses_slot(acquisition) || acquire_refuses_hurry(acquisition) ||
-                      acquire_refuses_stage(acquisition) || acquire_refuses_shared_slots(acquisition) ||
-                      acquire_refuses_order(acquisition) || acquire_refuses_quota(acquisition) ||
-                      acquire_refuses_growth(acquisition, no_growth);
+                      acquire_refuses_rerun(acquisition) || acquire_refuses_time(acquisition) ||
+                      acquire_refuses_freeze(acquisition) || acquire_refuses_drain(acquisition) ||
+                      acquire_refuses_conditions(acquisition) || acquire_refuses_slot(acquisition) ||
+                      acquire_refuses_hurry(acquisition) || acquire_refuses_stage(acquisition) ||
+                      acquire_refuses_shared_slots(acquisition) || acquire_refuses_order(acquisition) ||
+                      acquire_refuses_quota(acquisition) || acquire_refuses_growth(acquisition, no_growth);
     (void)is_decided; /* `code` says it: DONE as long as none has refused */
 }

@@ -133,6 +133,8 @@ struct acquire_command {
 
     /* Since rules 7, and no part of the fingerprint. */
     bool has_stage_failed; /* with FIRING_REASON_DECLINED: the stage command is the cause */
+    /* The firing may start from FIRING_EARLY_MS before its instant until so long after it. 0: at any time. */
+    uint64_t start_within_ms;
 };
 
 /* What the holder of a grant does after its command has succeeded. Since rules 6. */

@@ -61,6 +61,9 @@ static uint32_t version_needed_by_declaration(const struct declaration *declarat
 
 static uint32_t version_needed_by_acquire(const struct acquire_command *acquire)
 {
+    if (acquire->start_within_ms != 0) {
+        return RULES_VERSION_START_WINDOW;
+    }
     if (acquire->has_stage_failed) {
         return RULES_VERSION_CAUSES;
     }

@@ -60,6 +60,8 @@
 #define RULES_VERSION_HOST_PORTIONS      6u
 /* The halting host, a failed stage command and the kind of an agent's rejection are stored as fields. */
 #define RULES_VERSION_CAUSES             7u
+/* An acquire can be bound to its window by the agreed clock, and an agent can report that its own clock is wrong. */
+#define RULES_VERSION_START_WINDOW       7u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

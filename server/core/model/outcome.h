@@ -190,6 +190,8 @@ struct acquire_notes {
     /* Since rules 5. */
     int64_t planned_s; /* DONE of a trigger: its rerun_of_s, or else its instant; otherwise 0 */
     bool is_rerun;
+    /* Since rules 7. */
+    int64_t refused_wall_ms; /* OUTSIDE_WINDOW by start_within_ms: the cluster's time; otherwise 0 */
 };
 
 /* What apply answers. Slices and `holders` point into the table and are valid until its next change; an outcome that was

@@ -52,5 +52,6 @@ bool wait_window_refuses(struct replica *replica, struct replica_wall_time now, 
     struct probe probe;
     lock_table_probe(replica->table, &waiter->command, &probe);
     *outcome = (struct outcome){.code = OUTCOME_OUTSIDE_WINDOW, .notes.next_s = waiter->command.facts.next_s};
+    outcome->notes.refused_wall_ms = waiter->command.start_within_ms != 0 ? now.ms : 0;
     return !probe.is_repeat;
 }

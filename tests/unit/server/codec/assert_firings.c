@@ -106,6 +106,7 @@ void assert_acquire_firing_equal(const struct acquire_command *a, const struct a
     SAME(stage);
     SAME(wait_age);
     SAME(has_stage_failed);
+    SAME(start_within_ms);
     SAME(decline);
     SAME_SLICE(decline_message);
     SAME(has_constraints);
@@ -214,6 +215,7 @@ static void assert_notes_equal(const struct acquire_notes *a, const struct acqui
     SAME(declaration);
     SAME(planned_s);
     SAME(is_rerun);
+    SAME(refused_wall_ms);
     SAME(n_conflicts);
     for (size_t i = 0; i < a->n_conflicts; i++) {
         SAME_SLICE(conflicts[i]);
