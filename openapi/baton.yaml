@@ -5067,6 +5067,15 @@ components:
             `cron_changed` if it has the command `baton adopt` in backticks, and otherwise `file`.
           type: [string, "null"]
           enum: [file, over_limit, cron_changed, null]
+        clock_error_ms:
+          description: >-
+            By how much the host's clock is wrong, if a firing was refused for that. Status shows it as the note `host_clock`. Ignored
+            below cluster feature version 7. Default: 0.
+          examples: [33000]
+          type: [integer, "null"]
+          format: int64
+          minimum: 0
+          maximum: 9007199254740991
           examples: [file]
         instance:
           description: Identifies the agent's process, and is higher for one that started later, such as its start in microseconds.
@@ -6929,6 +6938,11 @@ components:
         drained: &host_drained
           description: Whether the host is drained.
           type: boolean
+        cluster_time_ms:
+          description: Only if the nodes agree on the time. That time, in milliseconds since 1970.
+          type: integer
+          format: int64
+          minimum: 1
         takes_details:
           description: Only from cluster feature version 6 on. Heartbeats may have `definitions`, `rejected`, `instance` and `displaced`.
           type: boolean

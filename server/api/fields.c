@@ -178,6 +178,7 @@ static const struct field_row heartbeat_fields[] = {
      .at = REPORT(definitions)},
     {"rejected", FIELD_TEXT, .min = 1, .max = LIMIT_REASON_BYTES, .at = REPORT(rejection)},
     {"rejected_kind", FIELD_REJECTION, .at = REPORT(rejection_kind)},
+    {"clock_error_ms", FIELD_NUMBER, .max = LIMIT_NUMBER_MAX, .at = REPORT(clock_error_ms)},
     {"instance", FIELD_NUMBER, .min = 1, .max = LIMIT_NUMBER_MAX, .at = REPORT(instance)},
     {"displaced", FIELD_FLAG, .at = AT(command.heartbeat.is_displaced)},
 };

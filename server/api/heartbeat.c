@@ -220,7 +220,8 @@ bool api_heartbeat_narrow(struct api_request *request, const struct permit *perm
 /* ---- the response ---- */
 
 void api_render_heartbeat(const struct api_request *request, const struct fleet_notes *notes,
-                          const struct api_triggers *triggers, bool takes_details, struct api_answer *answer)
+                          const struct api_triggers *triggers, struct api_cluster_facts cluster,
+                          struct api_answer *answer)
 {
     char revision[2 * REVISION_BYTES + 1];
     (void)snprintf(revision, sizeof revision, "%016" PRIx64, notes->revision);
@@ -229,7 +230,10 @@ void api_render_heartbeat(const struct api_request *request, const struct fleet_
     json_put_number(&json, "interval_ms", INTERVAL_MS);
     json_put_number(&json, "declare_epoch", notes->declare_epoch);
     json_put_flag(&json, "drained", notes->is_drained);
-    json_put_flag_if_set(&json, "takes_details", takes_details);
+    json_put_flag_if_set(&json, "takes_details", cluster.takes_details);
+    if (cluster.agreed_wall_ms > 0) {
+        json_put_number(&json, "cluster_time_ms", (uint64_t)cluster.agreed_wall_ms);
+    }
     json_put_number(&json, "ignored", request->n_ignored_jobs);
     json_begin(&json, "triggers", '[');
     for (size_t i = 0; i < triggers->n; i++) {

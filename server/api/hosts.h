@@ -18,8 +18,13 @@ struct api_triggers {
     size_t n;
     bool has_more;
 };
+struct api_cluster_facts {
+    bool takes_details;
+    int64_t agreed_wall_ms; /* 0: there is no agreed time */
+};
 void api_render_heartbeat(const struct api_request *request, const struct fleet_notes *notes,
-                          const struct api_triggers *triggers, bool takes_details, struct api_answer *answer);
+                          const struct api_triggers *triggers, struct api_cluster_facts cluster,
+                          struct api_answer *answer);
 
 /* ---- hosts.c ---- */
 

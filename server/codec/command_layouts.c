@@ -486,6 +486,7 @@ static const struct field agent_report_fields[] = {
     {"rejection", .value = MEMBER(heartbeat_command, report.rejection), .rule = &message_rule},
     {"instance", .value = MEMBER(heartbeat_command, report.instance)},
     {"rejection_kind", .value = MEMBER(heartbeat_command, report.rejection_kind)},
+    {"clock_error_ms", .value = MEMBER(heartbeat_command, report.clock_error_ms)},
 };
 static const struct layout agent_report_layout = {&wire__agent_report__descriptor, sizeof(struct heartbeat_command),
                                                   FIELDS(agent_report_fields), .is_empty = heartbeat_is_short};

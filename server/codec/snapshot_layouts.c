@@ -105,6 +105,7 @@ static const struct field agent_report_fields[] = {
     {"rejection", .value = MEMBER(agent_image, rejection), .rule = &message_rule},
     {"instance", .value = MEMBER(agent_image, instance)},
     {"rejection_kind", .value = MEMBER(agent_image, rejection_kind)},
+    {"clock_error_ms", .value = MEMBER(agent_image, clock_error_ms)},
 };
 static const struct layout agent_report_layout = {&wire__agent_report__descriptor, sizeof(struct agent_image),
                                                   FIELDS(agent_report_fields), .from_wire = agent_report_from_wire};

@@ -384,8 +384,9 @@ static void add_agent(struct buffer *bytes, const struct agent_image *agent)
         add_number(bytes, (uint64_t)agent->cloned_wall_ms);
         add_number(bytes, (uint64_t)agent->clone_seen_wall_ms);
     }
-    if (agent->rejection_kind != REJECTION_UNSTATED) {
+    if (agent->rejection_kind != REJECTION_UNSTATED || agent->clock_error_ms != 0) {
         add_number(bytes, agent->rejection_kind);
+        add_number(bytes, agent->clock_error_ms);
     }
 }
 

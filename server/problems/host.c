@@ -89,9 +89,25 @@ static void add_clone(struct problem_list *list, const struct agent_image *agent
         SLICE_PRINT(agent->name));
 }
 
+static void add_wrong_clock(struct problem_list *list, const struct host_facts *host)
+{
+    for (const struct agent_facts *agent = host->agents; agent < host->agents + host->n_agents; agent++) {
+        if (agent->image->state == AGENT_UP && agent->image->clock_error_ms != 0) {
+            struct problem *note = problem_list_add_note(list, PROBLEM_OF_HOST, host->name, "host_clock");
+            buffer_printf(&note->text, "Its clock is wrong by ");
+            append_duration(&note->text, agent->image->clock_error_ms);
+            buffer_printf(&note->text,
+                          ", so it asked for a firing outside the window and was refused. Check NTP on %.*s.",
+                          SLICE_PRINT(host->name));
+            return;
+        }
+    }
+}
+
 void host_add_problems(const struct host_facts *host, struct problem_list *list)
 {
     add_down_host(list, host);
+    add_wrong_clock(list, host);
     for (const struct agent_facts *agent = host->agents; agent < host->agents + host->n_agents; agent++) {
         if (agent->is_over_limit && agent->image->state == AGENT_UP) {
             add_over_limit(list, agent);

@@ -42,7 +42,9 @@ void request_render_heartbeat(const struct request *request, const struct fleet_
     }
     bool takes_details =
         table != NULL && replica_rules_wait_for(request->service->replica, RULES_VERSION_REPORTS) == NULL;
-    api_render_heartbeat(&request->parsed, notes, &triggers, takes_details, answer);
+    const struct replica_wall_time now = replica_wall_time(request->service->replica);
+    const struct api_cluster_facts cluster = {takes_details, now.is_agreed ? now.ms : 0};
+    api_render_heartbeat(&request->parsed, notes, &triggers, cluster, answer);
 }
 
 /* ---- the log ---- */

@@ -150,6 +150,11 @@ static bool cluster_lacks_causes(const struct request *request)
     return replica_rules_wait_for(request->service->replica, RULES_VERSION_CAUSES) != NULL;
 }
 
+static bool cluster_lacks_start_window(const struct request *request)
+{
+    return replica_rules_wait_for(request->service->replica, RULES_VERSION_START_WINDOW) != NULL;
+}
+
 static void prepare_acquire(struct request *request)
 {
     struct api_request *parsed = &request->parsed;
@@ -157,8 +162,7 @@ static void prepare_acquire(struct request *request)
     if (parsed->command.acquire.has_stage_failed && cluster_lacks_causes(request)) {
         parsed->command.acquire.has_stage_failed = false;
     }
-    if (parsed->command.acquire.start_within_ms != 0 &&
-        replica_rules_wait_for(request->service->replica, RULES_VERSION_START_WINDOW) != NULL) {
+    if (parsed->command.acquire.start_within_ms != 0 && cluster_lacks_start_window(request)) {
         parsed->command.acquire.start_within_ms = 0;
     }
     if (parsed->wants_notes && timetable_repeats(&parsed->timetable.declaration.definition) &&
@@ -199,6 +203,9 @@ static bool refuse_as_unknown(struct request *request, const char *field, const 
 
 static bool prepare_heartbeat(struct request *request)
 {
+    if (cluster_lacks_start_window(request)) {
+        request->parsed.command.heartbeat.report.clock_error_ms = 0;
+    }
     uint32_t needed = rules_version_needed(&request->parsed.command);
     if (needed >= RULES_VERSION_REPORTS && cluster_lacks_reports(request)) {
         return refuse_as_unknown(

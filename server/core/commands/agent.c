@@ -222,6 +222,7 @@ static bool adopt_report(struct lock_table *table, bool no_growth, const struct 
     reported.instance = report->instance;
     reported.rejection = report->rejection;
     reported.rejection_kind = report->rejection_kind;
+    reported.clock_error_ms = report->clock_error_ms;
     if (slice_is_present(report->rejection) != slice_is_present(image->rejection)) {
         reported.rejected_wall_ms = slice_is_present(report->rejection) ? table->numbers.wall_ms : 0;
     }

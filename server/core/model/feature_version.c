@@ -136,6 +136,9 @@ static uint32_t version_needed_by_trigger(const struct trigger_command *trigger)
 
 static uint32_t version_needed_by_heartbeat(const struct heartbeat_command *heartbeat)
 {
+    if (heartbeat->report.clock_error_ms != 0) {
+        return RULES_VERSION_START_WINDOW;
+    }
     if (heartbeat->report.rejection_kind != REJECTION_UNSTATED) {
         return RULES_VERSION_CAUSES;
     }

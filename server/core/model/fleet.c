@@ -104,7 +104,7 @@ uint64_t job_lines_hash(struct slice jobs, struct slice definitions)
 
 uint64_t agent_revision(const struct agent_report *report, uint64_t jobs_hash)
 {
-    uint8_t bytes[56];
+    uint8_t bytes[64];
     bytes_put_u64(bytes, checksum_64(report->version.base, report->version.len));
     bytes_put_u64(bytes + 8, report->forget_after_ms);
     bytes_put_u64(bytes + 16, jobs_hash);
@@ -113,9 +113,10 @@ uint64_t agent_revision(const struct agent_report *report, uint64_t jobs_hash)
     bytes_put_u64(bytes + 40,
                   report->rejection.len > 0 ? checksum_64(report->rejection.base, report->rejection.len) : 0);
     bytes_put_u64(bytes + 48, report->rejection_kind);
+    bytes_put_u64(bytes + 56, report->clock_error_ms);
     /* A report that an older feature version can hold keeps the revision that it had there. */
     size_t len = sizeof bytes;
-    if (report->rejection_kind == REJECTION_UNSTATED) {
+    if (report->rejection_kind == REJECTION_UNSTATED && report->clock_error_ms == 0) {
         bool fits_rules_5 = report->instance == 0 && report->rejection.len == 0;
         len = fits_rules_5 ? 32 : 48;
     }

@@ -49,10 +49,12 @@ struct agent_report {
     uint64_t instance;        /* tells its process from others, and is higher for one that began later */
     /* Since rules 7. */
     enum rejection_kind rejection_kind;
+    uint64_t clock_error_ms; /* in either direction, since a firing was refused for it */
 };
 static inline bool agent_report_has_details(const struct agent_report *report)
 {
-    return slice_is_present(report->definitions) || slice_is_present(report->rejection) || report->instance != 0;
+    return slice_is_present(report->definitions) || slice_is_present(report->rejection) || report->instance != 0 ||
+           report->clock_error_ms != 0;
 }
 /* The first field, by its name in the contract, that is out of its range; NULL: none is. */
 const char *agent_report_field_out_of_range(const struct agent_report *report);
@@ -126,6 +128,7 @@ struct agent_image {
     int64_t clone_seen_wall_ms; /* … and the last; both 0: there was none */
     /* Since rules 7. */
     enum rejection_kind rejection_kind;
+    uint64_t clock_error_ms;
 };
 
 /* Its `jobs` are empty: an image refers to them by `jobs_hash`. */
@@ -137,7 +140,8 @@ static inline struct agent_report agent_report_of(const struct agent_image *agen
                                  .cannot_start = agent->cannot_start,
                                  .rejection = agent->rejection,
                                  .instance = agent->instance,
-                                 .rejection_kind = agent->rejection_kind};
+                                 .rejection_kind = agent->rejection_kind,
+                                 .clock_error_ms = agent->clock_error_ms};
 }
 
 static inline bool agent_has_clone(const struct agent_image *agent, int64_t wall_ms)

@@ -160,6 +160,7 @@ static bool load_agent(struct lock_table *table, const struct agent_image *image
     return agent_is_sound(image) &&
            (!agent_report_has_details(&report) || table->numbers.rules_version >= RULES_VERSION_REPORTS) &&
            (image->rejection_kind == REJECTION_UNSTATED || table->numbers.rules_version >= RULES_VERSION_CAUSES) &&
+           (image->clock_error_ms == 0 || table->numbers.rules_version >= RULES_VERSION_START_WINDOW) &&
            table->fleet.agents.count < LIMIT_AGENTS && agents_count_of(table, image->host) < LIMIT_HOST_AGENTS &&
            agents_find(table, image->host, image->name) == NULL && job_lists_find(table, image->jobs_hash) != NULL &&
            table_has_room_for(table, agent_count_bytes(image)) && agents_load(table, image) != NULL;
