@@ -39,6 +39,7 @@ struct pending {
     struct firing firing;
     int64_t ends_s;       /* the end of its window if the job has no explicit one */
     int64_t planned_at_s; /* BATON_PLANNED_AT */
+    int64_t deferred_ms; /* by how much its window lies later on this host's clock, which the service has found early */
     bool is_trigger;
     bool is_catch_up;         /* held until the service has said whether it is a firing of this schedule */
     const char *cancelled_by; /* static; NULL: it is wanted */
@@ -62,6 +63,9 @@ struct pending {
 
 /* Derives its window and rules from `job`; again after an edit. */
 void pending_apply_job(struct pending *pending, const struct config_job *job);
+
+/* For how long after its instant the service is to let it start; 0: only this host's clock decides. */
+int64_t pending_start_within_ms(const struct pending *pending, const struct config_job *job);
 
 /* Nothing more of it starts. `reason` is static. */
 void pending_cancel(struct pending *pending, const char *reason);

@@ -5,6 +5,7 @@
 #include <sys/param.h>
 
 #include "agent/agent.h"
+#include "agent/sync/heartbeat.h"
 #include "base/run_defaults.h"
 #include "lib/acquire_body.h"
 #include "lib/client.h"
@@ -193,6 +194,21 @@ static bool draw_key(struct agent *agent, struct pending *pending)
     return true;
 }
 
+/* NULL: `failure` says why. */
+static json_t *body_of(const struct pending *pending, struct baton_result *failure)
+{
+    struct request_parts parts;
+    const struct baton_request request = request_of(pending, &parts);
+    json_t *body = acquire_body_make(pending->config->holder, &request, failure);
+    int64_t within_ms = pending_start_within_ms(pending, pending->job);
+    if (body != NULL && within_ms > 0 && json_object_set_new(body, "start_within_ms", json_integer(within_ms)) != 0) {
+        (void)result_set(failure, BATON_INVALID, "no memory for the request");
+        json_decref(body);
+        return NULL;
+    }
+    return body;
+}
+
 /* The key stays until its grant is used or returned, or the job is edited, so that a grant whose response was lost is found again. */
 void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms)
 {
@@ -202,13 +218,11 @@ void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms
         pending_drop_key(pending);
     }
     if (pending->config != NULL || draw_key(agent, pending)) {
-        struct request_parts parts;
         item->wait_ms = wait_ms;
         item->repeat_until_ns = (agent->now.boot_ms + firing_left_ms(&pending->firing, agent->now.wall_ms)) * NS_PER_MS;
         item->reply = (struct acquire_reply){0};
-        const struct baton_request request = request_of(pending, &parts);
         json_decref(item->body);
-        item->body = acquire_body_make(pending->config->holder, &request, &failure);
+        item->body = body_of(pending, &failure);
     }
     if (item->body != NULL) {
         link_ask(agent->link, &pending->request);
@@ -254,6 +268,28 @@ static bool is_foreign_constraint(const struct acquire_reply *reply, const struc
     return refusal_is_parent(&reply->result) && (parent == NULL || *parent == NULL);
 }
 
+static void report_clock(struct agent *agent, const struct pending *pending, int64_t cluster_ms)
+{
+    int64_t error_ms = heartbeat_clock_error_ms(agent->now.wall_ms, cluster_ms);
+    if (error_ms != 0) {
+        log_event(&agent->log, LOG_WARNING, "firing refused, because this host's clock is wrong", "schedule",
+                  pending->job_state->schedule, "occurrence", pending->firing.name,
+                  agent->now.wall_ms > cluster_ms ? "early_s" : "late_s", LOG_NUMBER(error_ms / 1000), NULL);
+        sync_amend_heartbeat(agent->sync, json_pack("{s:I}", "clock_error_ms", (json_int_t)error_ms));
+    }
+}
+
+/* Moves the firing's window to where the cluster has it. */
+static struct firing_response defer(const struct agent *agent, struct pending *pending, int64_t cluster_ms)
+{
+    const struct job_state *job_state = pending->job_state;
+    pending->deferred_ms = agent->now.wall_ms - cluster_ms;
+    pending_apply_job(pending, job_state->job);
+    uint64_t delay_ms = pending_delay_ms(pending, job_state->job, job_state->holder, 0);
+    return (struct firing_response){.event = FIRING_TOO_EARLY,
+                                    .early_ms = (uint64_t)(pending->firing.planned_ms - cluster_ms) + delay_ms};
+}
+
 struct firing_response request_read_refusal(struct agent *agent, struct pending *pending)
 {
     struct acquire_reply *reply = &pending->request.item.reply;
@@ -270,6 +306,13 @@ struct firing_response request_read_refusal(struct agent *agent, struct pending 
         job_state->trusted_until_ms = agent->now.boot_ms + TRUST_MS;
         sync_reconcile(agent->sync, job_state->schedule);
         return (struct firing_response){.event = FIRING_ERROR};
+    }
+    int64_t cluster_ms = json_integer_value(json_object_get(reply->response, "cluster_time_ms"));
+    if (cluster_ms > 0 && !pending->is_trigger && job_state->job != NULL) {
+        report_clock(agent, pending, cluster_ms);
+        if (cluster_ms < pending->firing.planned_ms) {
+            return defer(agent, pending, cluster_ms);
+        }
     }
     acquire_read_facts(&request, reply);
     return (struct firing_response){.event = FIRING_REFUSED, .result = &reply->result, .problem = reply->response};

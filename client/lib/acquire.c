@@ -113,13 +113,9 @@ static enum baton_status send_downgrading(struct baton *client, json_t *body, st
 }
 
 /* A request without `overlap` is only stricter. The response says that it was dropped, since another process may adopt it. */
-enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_call *call, json_t **response,
-                               struct baton_result *result)
+static enum baton_status send_overlapping(struct baton *client, json_t *body, struct baton_call *call,
+                                          json_t **response, struct baton_result *result)
 {
-    call->method = "POST";
-    call->body = body;
-    call->may_repeat = true;
-    call->is_acquire = true;
     if (json_object_get(body, "overlap") == NULL) {
         return send_downgrading(client, body, call, response, result);
     }
@@ -133,6 +129,28 @@ enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_
         (void)json_object_set_new(*response, "overlap", json_false());
     }
     return status;
+}
+
+/* Nodes up to 0.6.0 reject `start_within_ms`, so there the host's clock decides. */
+enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_call *call, json_t **response,
+                               struct baton_result *result)
+{
+    call->method = "POST";
+    call->body = body;
+    call->may_repeat = true;
+    call->is_acquire = true;
+    if (json_object_get(body, "start_within_ms") != NULL) {
+        uint64_t begin_ns = deadline_now_ns();
+        (void)baton_call(client, call, response, result);
+        if (!has_unknown_field(result) && !is_node_too_old(body, result)) {
+            acquire_accept_unrecorded_decline(body, result);
+            return result->status;
+        }
+        (void)json_object_del(body, "start_within_ms");
+        json_decref(*response);
+        shorten(call, client, begin_ns);
+    }
+    return send_overlapping(client, body, call, response, result);
 }
 
 static struct baton_lock *lock_open(struct baton *client, const struct baton_request *request,

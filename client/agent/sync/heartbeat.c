@@ -28,6 +28,7 @@ enum {
     NAMESAKE_LOSSES = 3,
     NAMESAKE_QUIET_MS = 60000,
     HOME_MS = 600000,
+    CLOCK_TOLERANCE_MS = 2000, /* as between the nodes */
 };
 
 /* An agent, and the service that it reports to. */
@@ -235,6 +236,21 @@ static void handle_loss(struct heartbeat *heartbeat)
     heartbeat->has_epoch = heartbeat->has_epoch && heartbeat->losses >= NAMESAKE_LOSSES;
 }
 
+int64_t heartbeat_clock_error_ms(int64_t host_ms, int64_t cluster_ms)
+{
+    int64_t error_ms = llabs(host_ms - cluster_ms);
+    return error_ms > CLOCK_TOLERANCE_MS ? (error_ms + 500) / 1000 * 1000 : 0;
+}
+
+static void follow_clock(struct heartbeat *heartbeat, const json_t *response)
+{
+    int64_t cluster_ms = json_integer_value(json_object_get(response, "cluster_time_ms"));
+    if (heartbeat_clock_error_ms(clock_now().wall_ms, cluster_ms) == 0 &&
+        json_object_del(heartbeat->current.body, "clock_error_ms") == 0) {
+        heartbeat->is_changed = true;
+    }
+}
+
 static void handle_success(struct heartbeat *heartbeat, json_t *response, const struct baton_result *result)
 {
     struct heartbeat_news *news = &heartbeat->news;
@@ -363,6 +379,7 @@ static void beat(struct heartbeat *heartbeat)
     heartbeat->failures = is_outage(&result) ? heartbeat->failures + 1 : 0;
     if (response != NULL) {
         handle_success(heartbeat, response, &result);
+        follow_clock(heartbeat, response);
     } else {
         handle_failure(heartbeat, &result);
     }
@@ -383,6 +400,7 @@ static void replace_identity(struct heartbeat *heartbeat, struct identity next)
     struct identity *current = &heartbeat->current;
     if (current->client != NULL && has_same_name(current, &next) && shares_endpoint(current->client, next.client)) {
         next.is_known = current->is_known;
+        (void)json_object_set(next.body, "clock_error_ms", json_object_get(current->body, "clock_error_ms"));
         memcpy(next.fallback_revision, current->fallback_revision, sizeof next.fallback_revision);
     } else {
         heartbeat->revision[0] = 0;

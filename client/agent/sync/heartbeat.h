@@ -49,6 +49,9 @@ void heartbeat_amend(struct heartbeat *heartbeat, json_t *members);
 enum baton_status heartbeat_post(struct baton *client, struct baton_call call, json_t **response,
                                  struct baton_result *result);
 
+/* The value for `clock_error_ms`, in whole seconds; 0: the clocks agree. Once it is amended, the heartbeat removes it when they do. */
+int64_t heartbeat_clock_error_ms(int64_t host_ms, int64_t cluster_ms);
+
 int heartbeat_fd(const struct heartbeat *heartbeat); /* readable when there may be news */
 struct heartbeat_news heartbeat_read(struct heartbeat *heartbeat);
 

@@ -131,6 +131,13 @@ static void reset_standby(struct firing *firing)
     firing->is_checked = false;
 }
 
+static void begin_anew(struct firing *firing)
+{
+    reset_standby(firing);
+    firing->heard_ms = 0;
+    firing->decline = (struct decline){0};
+}
+
 /* ---- refusals ---- */
 
 /* Whether a pause or drain has begun since the firing came due. A service of 0.5.0 does not say when it began. */
@@ -549,9 +556,7 @@ static enum firing_state handle_time(struct step *step)
 static enum firing_state handle_edit(const struct step *step)
 {
     struct firing *firing = step->firing;
-    reset_standby(firing);
-    firing->heard_ms = 0;
-    firing->decline = (struct decline){0};
+    begin_anew(firing);
     firing->ask_ms = firing->is_blocked ? 0 : firing->ask_ms;
     return withdraw(firing->state);
 }
@@ -599,6 +604,10 @@ static void record_result(struct step *step, const struct firing_response *respo
         return;
     case FIRING_REFUSED:
         handle_response(step, response);
+        return;
+    case FIRING_TOO_EARLY:
+        begin_anew(firing);
+        ask_after(step, response->early_ms);
         return;
     case FIRING_GRANT_LOST:
     case FIRING_GRANT_LAPSED:

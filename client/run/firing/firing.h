@@ -10,7 +10,7 @@
  *                NOTHING, otherwise                                         ASKING
  *   YIELDING     PEER_UNTRIED, NO_PEER                                      back
  *   CHECKING     CHECK_PASSED, DECLINED                                     back
- *   ASKING or    REFUSED                                                    back
+ *   ASKING or    REFUSED, TOO_EARLY                                         back
  *   QUEUED       GRANTED                                                    STARTING; RETURNING if it is unwanted
  *   STARTING     CONFIRMED in `baton run`                                   RUNNING; RETURNING if the firing is over
  *                STARTED in the agent                                       RUNNING
@@ -79,6 +79,7 @@ enum firing_event {
     FIRING_CHECK_PASSED, /* `decline`, for its stage */
     FIRING_DECLINED,     /* `decline`; any grant was given back */
     FIRING_REFUSED,      /* `result` and `problem`; also for BATON_UNAVAILABLE */
+    FIRING_TOO_EARLY,    /* only in the agent: by the cluster's clock it is due in `early_ms` */
     FIRING_GRANTED,
     FIRING_GRANT_LOST,     /* it ended before its confirmation */
     FIRING_GRANT_LAPSED,   /* the same, because the confirmation came too late */
@@ -170,6 +171,7 @@ struct firing_response {
     const json_t *problem;             /* may be NULL */
     uint64_t attempts_left;
     const struct decline *decline;
+    uint64_t early_ms;
 };
 
 /* What the job's `limit` allows. */

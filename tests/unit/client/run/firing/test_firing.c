@@ -80,8 +80,9 @@ static uint64_t persistence_s(struct firing_rules rules, const struct refusal *r
         assert_true(asks || (next.state == FIRING_WAITING && next.ms > 0));
         assert_true((requests += asks) <= 10 + ms / 100);
         ms += next.ms;
-        next = asks ? decide(&firing, ms, (struct firing_response){FIRING_REFUSED, &result, problem, 0, NULL})
-                    : on(&firing, ms, FIRING_NOTHING);
+        next =
+            asks ? decide(&firing, ms, (struct firing_response){FIRING_REFUSED, .result = &result, .problem = problem})
+                 : on(&firing, ms, FIRING_NOTHING);
     }
     json_decref(problem);
     return ms / 1000;
@@ -246,7 +247,8 @@ static struct step refuse(struct firing *firing, uint64_t ms, uint64_t facts, co
     const struct baton_result result = {
         .status = BATON_HELD, .http_status = 409, .code = "lock_held", .facts = facts, .remaining_ms = 4000};
     json_t *problem = json_loads(problem_text, 0, NULL);
-    struct step decision = decide(firing, ms, (struct firing_response){FIRING_REFUSED, &result, problem, 0, NULL});
+    struct step decision =
+        decide(firing, ms, (struct firing_response){FIRING_REFUSED, .result = &result, .problem = problem});
     json_decref(problem);
     return decision;
 }
@@ -259,7 +261,7 @@ static void test_the_last_attempt_is_awaited_once_for_each_holder(void **state)
     assert_int_equal(refuse(&firing, 0, SAME, "{\"token\": 7}").ms, 10000);
     assert_int_equal(refuse(&firing, 10000, SAME, "{\"token\": 8}").state, FIRING_WAITING);
     const struct baton_result outage = {.status = BATON_UNAVAILABLE};
-    assert_true(decide(&firing, 11000, (struct firing_response){FIRING_REFUSED, &outage, NULL, 0, NULL}).is_silent);
+    assert_true(decide(&firing, 11000, (struct firing_response){FIRING_REFUSED, .result = &outage}).is_silent);
     assert_int_equal(refuse(&firing, 20000, SAME, "{\"token\": 8}").state, FIRING_DONE);
 }
 
@@ -269,7 +271,7 @@ static void test_a_standby_honours_retry_after(void **state)
     struct firing firing = firing_with((struct firing_rules){.has_timetable = true, .stands_by = true}, WINDOW_MS);
     const struct baton_result outage = {.status = BATON_UNAVAILABLE, .remaining_ms = 30000};
     (void)on(&firing, 0, FIRING_NOTHING);
-    struct step next = decide(&firing, 0, (struct firing_response){FIRING_REFUSED, &outage, NULL, 0, NULL});
+    struct step next = decide(&firing, 0, (struct firing_response){FIRING_REFUSED, .result = &outage});
     assert_true(next.state == FIRING_WAITING && next.ms == 30000);
     assert_int_equal(on(&firing, 30000, FIRING_NOTHING).state, FIRING_ASKING);
 }
@@ -367,7 +369,7 @@ static void test_a_full_limit_ends_the_wait_and_is_recorded_every_30_s(void **st
     assert_int_equal(on_host(&firing, FIRING_NOTHING, full).state, FIRING_WITHDRAWING);
     assert_int_equal(on_host(&firing, FIRING_ABORTED, full).state, FIRING_CHECKING);
     assert_int_equal(on_host(&firing, FIRING_DECLINED, full).state, FIRING_ASKING);
-    struct step next = step_after(&firing, &(struct firing_response){FIRING_REFUSED, &declined, NULL, 0, NULL}, &busy);
+    struct step next = step_after(&firing, &(struct firing_response){FIRING_REFUSED, .result = &declined}, &busy);
     assert_true(next.state == FIRING_WAITING && next.ms == 30000);
     struct firing later = firing;
     assert_int_equal(on_host(&later, FIRING_NOTHING, (struct firing_host){{30000, 0}, .slot = SLOT_BUSY}).state,
@@ -538,7 +540,7 @@ static void test_a_dead_peer_leaves_time_for_all_attempts(void **state)
         struct firing firing = firing_with((struct firing_rules){.has_timetable = true, .stands_by = true}, window_ms);
         uint64_t ms = 0;
         for (uint64_t left = 4; left > 0; left--) {
-            struct step next = decide(&firing, ms, (struct firing_response){FIRING_FAILED, NULL, NULL, left, NULL});
+            struct step next = decide(&firing, ms, (struct firing_response){FIRING_FAILED, .attempts_left = left});
             while (next.state == FIRING_WAITING || next.state == FIRING_YIELDING) {
                 ms += next.ms;
                 next = on(&firing, ms, next.state == FIRING_WAITING ? FIRING_NOTHING : FIRING_PEER_UNTRIED);

@@ -1,0 +1,82 @@
+/* An agent starts a firing only inside its window, by the cluster's clock. */
+#include "scenario.h"
+
+#define BACKUP(keys) "jobs: [{job: backup, " NIGHTLY ", " keys ", shell: work 1m}]"
+
+static const char *status(void)
+{
+    return output_of(baton("status"));
+}
+
+SCENARIO(a_host_that_boots_with_an_old_time_starts_nothing_after_the_window)
+{
+    struct agent *a = agent_start("a", BACKUP("hosts: each, window: 1h"));
+    agent_stop(a);
+    advance_to("05:59");
+    host("a")->skew_ms = -3 * HOUR_MS;
+    agent_launch(a);
+    advance_to("06:05");
+    expect_no_runs();
+    expect_contains(status(), "host_clock");
+    expect_contains(status(), "Its clock is wrong by 3h");
+    expect_contains(warnings_of(a), "clock");
+    host("a")->skew_ms = 0;
+    advance_by(30 * SECOND_MS);
+    expect_lacks(status(), "host_clock");
+}
+
+/* The last start is at 03:39:30. */
+SCENARIO(estimate_and_margin_count_by_the_clock_of_the_cluster)
+{
+    host("a")->skew_ms = -39 * MINUTE_MS - 28 * SECOND_MS;
+    host("b")->skew_ms = -39 * MINUTE_MS - 32 * SECOND_MS;
+    agent_start("a", "jobs: [{job: fits, " NIGHTLY ", window: 1h, estimate: 20m, shell: work 1m}]");
+    agent_start("b", BACKUP("window: 1h, estimate: 20m"));
+    advance_to("04:05");
+    expect_runs("fits 03:00 on a at 03:39:28");
+}
+
+SCENARIO(a_queued_host_with_a_late_clock_gets_no_turn_after_the_last_start)
+{
+    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, window: 1h, estimate: 30m, shell: work 35m}]";
+    host("b")->skew_ms = -20 * MINUTE_MS;
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    advance_to("04:05");
+    expect_runs("patch@a 03:00 on a at 03:00");
+}
+
+/* By its own clock, the window is over before it opens. */
+SCENARIO(a_host_that_is_over_a_minute_early_waits)
+{
+    host("a")->skew_ms = 30 * MINUTE_MS;
+    host("b")->skew_ms = 50 * SECOND_MS;
+    agent_start("a", "jobs: [{job: waits, cron: '0 4 * * *', window: 10m, only_if: 'true', shell: work 1m}]");
+    agent_start("b", BACKUP("window: 10m"));
+    advance_to("03:31");
+    expect_contains(status(), "Its clock is wrong by 30m");
+    expect_int(baton("status")->exit_code, 0);
+    advance_to("04:15");
+    expect_runs("backup 03:00 on b at 02:59:10", "waits 04:00 on a at 04:00");
+}
+
+SCENARIO(the_window_of_a_trigger_counts_from_the_trigger)
+{
+    struct agent *a = agent_start("a", "jobs: [{job: backup, " MANUAL ", window: 1h, estimate: 30m, shell: work 1m}]");
+    agent_stop(a);
+    advance_to("03:00");
+    trigger_job("backup");
+    advance_to("03:31");
+    agent_launch(a);
+    advance_to("03:35");
+    expect_no_runs();
+    expect_lacks(status(), "host_clock");
+}
+
+SCENARIO(a_job_without_a_window_goes_by_the_clock_of_its_host)
+{
+    host("a")->skew_ms = 2 * MINUTE_MS;
+    agent_start("a", BACKUP("attempts: 1"));
+    advance_to("03:05");
+    expect_runs("backup 03:00 on a at 02:58");
+}
