@@ -4667,7 +4667,9 @@ components:
           description: >-
             For how long after a firing's instant its hosts may ask for it again after a refusal. After that it is lost. 0: until
             its window ends. This field, `first_request_within_ms` and `expected_every_ms` are set together: if one is given, the
-            others default to 0. Ignored below cluster feature version 6.
+            others default to 0. Ignored below cluster feature version 6. From version 7 on, a member's firing that came due during
+            a freeze is missed if that still holds 60 s before this limit; during a drain, after at least an hour. A request with
+            `start_within_ms` then gets `outside_window`.
           examples: [60000]
           type: [integer, "null"]
           format: int64
@@ -8285,7 +8287,7 @@ components:
     OutsideWindow:
       description: >-
         The service was to assign the current firing, but none is due; or the timetable is enforced, and the occurrence is more
-        than an hour ahead. Don't run the job.
+        than an hour ahead; or the request has `start_within_ms`, and the firing may not start now. Don't run the job.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, next_at]
@@ -8306,6 +8308,7 @@ components:
           format: date-time
           pattern: "^[0-9]{4}-[0-9]{2}-[0-9]{2}T[0-9]{2}:[0-9]{2}:[0-9]{2}\\.[0-9]{3}Z$"
         ahead: *grant_ahead
+        unplanned: *grant_unplanned
         timetable: *grant_timetable
     ScheduleHeld:
       description: A schedule cannot be purged while its lock is held.

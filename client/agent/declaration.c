@@ -8,7 +8,6 @@
 #include "lib/acquire_body.h"
 #include "lib/call.h"
 #include "lib/result.h"
-#include "run/check.h"
 
 /* The service's limits. */
 enum { HEARTBEAT_JOBS_MAX = 10000, HEARTBEAT_ID_BYTES_MAX = 400 << 10, SOURCE_BYTES_MAX = 256 };
@@ -35,12 +34,11 @@ static json_t *source_render(const struct config_job *job)
 }
 
 /* Tells the service when no host will ask for a firing any more. A host that is late gives up unless its job catches up, and one
- * that is refused unless it waits for a window. Each of two checks may take its time before the request. */
+ * that is refused unless it waits for a window. */
 static bool details_add_request_limits(json_t *details, const struct config_job *job)
 {
     const struct spec *spec = &job->spec;
-    json_int_t checks_ms = spec->only_if != NULL && spec->skip_if != NULL ? (json_int_t)CHECK_LIMIT_S * 1000 : 0;
-    json_int_t on_time_ms = (json_int_t)firing_on_time_ms(spec->jitter_ms, spec->wait_ms) + checks_ms;
+    json_int_t on_time_ms = FIRING_ON_TIME_MS + (json_int_t)pending_patience_ms(job);
     bool catches_up = config_job_catches_up(job);
     bool waits = spec->window_ms != 0 && !spec->skips_if_blocked;
     return json_object_set_new(details, "first_request_within_ms", json_integer(catches_up ? 0 : on_time_ms)) == 0 &&

@@ -7,6 +7,14 @@
 
 enum { SECOND_MS = 1000, ASKING_MS = 2000 };
 
+/* Each of two checks may take its time before the request. */
+uint64_t pending_patience_ms(const struct config_job *job)
+{
+    const struct spec *spec = &job->spec;
+    uint64_t checks_ms = spec->only_if != NULL && spec->skip_if != NULL ? (uint64_t)CHECK_LIMIT_S * SECOND_MS : 0;
+    return spec->jitter_ms + spec->wait_ms + checks_ms;
+}
+
 /* A trigger waits out a run that is under way: an operator asked for it, and no later firing makes up for it. */
 void pending_apply_job(struct pending *pending, const struct config_job *job)
 {
@@ -27,6 +35,7 @@ void pending_apply_job(struct pending *pending, const struct config_job *job)
         .retry_delay_ms = job->spec.retry_delay_ms,
         .wait_ms = pending->is_trigger ? PENDING_TRIGGER_WINDOW_MS : job->spec.wait_ms,
         .jitter_ms = pending->is_trigger ? 0 : job->spec.jitter_ms,
+        .pause_wait_ms = job->spec.is_rolling ? pending_patience_ms(job) : 0,
     };
     firing->due_ms = firing->planned_ms;
     firing->window_end_ms =

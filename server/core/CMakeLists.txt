@@ -37,6 +37,7 @@ baton_room(core
         ledger/parents.c
         ledger/precedence.c
         ledger/settle.c
+        ledger/skips.c
         ledger/soundness.c
         ledger/stages.c
         ledger/view.c

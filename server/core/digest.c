@@ -203,6 +203,9 @@ static void add_firing(struct buffer *bytes, const struct firing_image *record)
         add_number(bytes, record->is_solo);
         add_number(bytes, (uint64_t)record->continues_s);
     }
+    if (record->skip_s != 0) {
+        add_number(bytes, (uint64_t)record->skip_s);
+    }
 }
 
 static void add_firings(struct buffer *bytes, const struct schedule_image *image)

@@ -202,6 +202,9 @@ static uint64_t blocked_until_ms(const struct step *step, const struct firing_re
     if (rules->is_member && rules->asks_in_batches && json_is_true(json_object_get(response->problem, "drained"))) {
         return after_planned(step, DRAIN_WAIT_MS);
     }
+    if (rules->pause_wait_ms > 0 && refusal_is_freeze(response->result)) {
+        return after_planned(step, rules->pause_wait_ms);
+    }
     if (!json_is_string(json_object_get(holder, "occurrence"))) {
         return 0;
     }

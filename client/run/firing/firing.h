@@ -126,6 +126,7 @@ struct firing_rules {
     uint64_t retry_delay_ms;
     uint64_t wait_ms;
     uint64_t jitter_ms;
+    uint64_t pause_wait_ms; /* after its instant: until then the service keeps a paused turn open */
 };
 
 struct firing {

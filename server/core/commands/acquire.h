@@ -99,6 +99,7 @@ bool acquire_refuses_shared_slots(struct acquisition *acquisition);
 /* ---- acquire_window.c: likewise ---- */
 
 bool acquire_refuses_time(struct acquisition *acquisition);
+bool acquire_refuses_skipped_turn(struct acquisition *acquisition);
 
 /* ---- acquire_turn.c: likewise ---- */
 

@@ -628,9 +628,10 @@ void acquire_decide(struct acquisition *acquisition, bool no_growth)
                       acquire_refuses_ttl(acquisition) || acquire_refuses_firing(acquisition) ||
                       acquire_refuses_rerun(acquisition) || acquire_refuses_time(acquisition) ||
                       acquire_refuses_freeze(acquisition) || acquire_refuses_drain(acquisition) ||
-                      acquire_refuses_conditions(acquisition) || acquire_refuses_slot(acquisition) ||
-                      acquire_refuses_hurry(acquisition) || acquire_refuses_stage(acquisition) ||
-                      acquire_refuses_shared_slots(acquisition) || acquire_refuses_order(acquisition) ||
-                      acquire_refuses_quota(acquisition) || acquire_refuses_growth(acquisition, no_growth);
+                      acquire_refuses_skipped_turn(acquisition) || acquire_refuses_conditions(acquisition) ||
+                      acquire_refuses_slot(acquisition) || acquire_refuses_hurry(acquisition) ||
+                      acquire_refuses_stage(acquisition) || acquire_refuses_shared_slots(acquisition) ||
+                      acquire_refuses_order(acquisition) || acquire_refuses_quota(acquisition) ||
+                      acquire_refuses_growth(acquisition, no_growth);
     (void)is_decided; /* `code` says it: DONE as long as none has refused */
 }

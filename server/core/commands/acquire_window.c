@@ -1,6 +1,8 @@
 /* The checks of an acquire with start_within_ms, by which an agent lets the cluster decide whether its firing may start now. */
 #include "core/commands/acquire.h"
+#include "core/ledger/skips.h"
 
+/* `wall_ms` is 0 unless the time is the cause. */
 static bool refuse_at(struct acquisition *acquisition, int64_t wall_ms)
 {
     acquisition->code = OUTCOME_OUTSIDE_WINDOW;
@@ -32,4 +34,10 @@ bool acquire_refuses_time(struct acquisition *acquisition)
     int64_t late_ms = numbers->wall_ms - acquisition->key.instant.seconds * 1000;
     return (late_ms < -FIRING_EARLY_MS || is_past_last_start(acquisition, late_ms)) &&
            refuse_at(acquisition, numbers->wall_ms);
+}
+
+bool acquire_refuses_skipped_turn(struct acquisition *acquisition)
+{
+    return acquisition->command->start_within_ms != 0 && acquisition->turn.round != 0 && acquisition->key.is_instant &&
+           skips_have_closed(acquisition->table, acquisition->key.instant.seconds) && refuse_at(acquisition, 0);
 }

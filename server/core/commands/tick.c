@@ -11,6 +11,7 @@
 #include "core/ledger/local_time.h"
 #include "core/ledger/precedence.h"
 #include "core/ledger/settle.h"
+#include "core/ledger/skips.h"
 #include "core/ledger/view.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
@@ -250,8 +251,9 @@ void apply_tick(struct lock_table *table, const struct tick_command *command, st
     }
     open_all(&ticking);
     cursor_advance(draft, command->next_s);
+    bool has_skips = skips_apply(table);
     close_due(&ticking);
-    outcome->repeated = !ticking.has_closed && command->next_s == command->expected_next_s;
+    outcome->repeated = !has_skips && !ticking.has_closed && command->next_s == command->expected_next_s;
     if (ticking.is_abandoned && !image->has_policy && image->n_grants == 0 && image->rolling.halt.token == 0 &&
         !image->timetable.definition.is_enforced) {
         const struct timetable_plan plan = timetable_plan_of(draft);

@@ -51,6 +51,7 @@ static void move(struct lock_table *table, size_t position, enum firing_state st
     bool is_new = state == FIRING_MISSED ? !was_missed : record->state != state;
     record->state = state;
     record->is_given_up &= state == FIRING_OPEN;
+    record->skip_s = state == FIRING_OPEN ? record->skip_s : 0;
     record->was_missed = keeps_reasons(table) && was_missed && state != FIRING_MISSED && state != FIRING_SUCCEEDED;
     bool is_planned = record->trigger == 0 && !record->is_ahead && !record->is_unplanned;
     if (draft->image.has_timetable && is_planned && firing_is_closed(record) &&

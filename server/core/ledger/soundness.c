@@ -117,6 +117,10 @@ static bool reason_is_sound(const struct firing_image *record, const struct tabl
     if (record->is_given_up && (!firing_is_waiting(record) || numbers->rules_version < RULES_VERSION_ROUNDS)) {
         return false;
     }
+    if (record->skip_s != 0 && (record->state != FIRING_OPEN || !is_instant(record->skip_s) ||
+                                numbers->rules_version < RULES_VERSION_SKIPPED_TURNS)) {
+        return false;
+    }
     if ((record->reason >= FIRING_REASON_DRAINED && numbers->rules_version < RULES_VERSION_FLEET) ||
         (record->reason >= FIRING_REASON_UNVERIFIED && numbers->rules_version < RULES_VERSION_ROUNDS)) {
         return false;

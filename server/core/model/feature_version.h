@@ -62,6 +62,8 @@
 #define RULES_VERSION_CAUSES             7u
 /* An acquire can be bound to its window by the agreed clock, and an agent can report that its own clock is wrong. */
 #define RULES_VERSION_START_WINDOW       7u
+/* A tick closes a member's firing that a pause or drain has skipped. */
+#define RULES_VERSION_SKIPPED_TURNS      7u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -137,6 +137,8 @@ struct firing_image {
     bool was_missed;   /* since rules 5: a late grant has taken it out of the state missed, and it has not succeeded */
     /* Of an open record, since rules 6: its member, which has a stage, has skipped it during a pause or drain and not asked since. */
     bool is_given_up;
+    /* Of an open record, since rules 7: a tick closes it then, if its pause or drain still holds (ledger/skips.h); 0: none does. */
+    int64_t skip_s;
     /* The run that decided. Without one the token and the rest are 0, and the holder is absent. */
     bool has_exit_code;
     int32_t exit_code;

@@ -170,6 +170,7 @@ void unpack_rolling(struct packed *in, struct rolling_image *rolling)
 #define RECORD_WAS_MISSED    128u
 #define RECORD_HAS_LOCAL     256u
 #define RECORD_IS_GIVEN_UP   512u
+#define RECORD_HAS_SKIP      1024u
 #define RECORD_STATE_BITS    3u
 #define RECORD_LENGTH_BYTES  2u
 
@@ -179,7 +180,8 @@ static unsigned record_flags(const struct firing_image *record)
            (firing_is_range(record) ? RECORD_IS_RANGE : 0) | (record->trigger != 0 ? RECORD_IS_TRIGGER : 0) |
            (record->is_ahead ? RECORD_IS_AHEAD : 0) | (record->is_unplanned ? RECORD_IS_UNPLANNED : 0) |
            (record->is_claimed ? RECORD_IS_CLAIMED : 0) | (record->was_missed ? RECORD_WAS_MISSED : 0) |
-           (record->local_s != 0 ? RECORD_HAS_LOCAL : 0) | (record->is_given_up ? RECORD_IS_GIVEN_UP : 0);
+           (record->local_s != 0 ? RECORD_HAS_LOCAL : 0) | (record->is_given_up ? RECORD_IS_GIVEN_UP : 0) |
+           (record->skip_s != 0 ? RECORD_HAS_SKIP : 0);
 }
 
 static void pack_record(struct packing *out, struct firing_image *record)
@@ -193,6 +195,9 @@ static void pack_record(struct packing *out, struct firing_image *record)
     put_number(out, record->attempts);
     if ((flags & RECORD_HAS_LOCAL) != 0) {
         put_signed(out, record->local_s - record->planned_s);
+    }
+    if ((flags & RECORD_HAS_SKIP) != 0) {
+        put_signed(out, record->skip_s);
     }
     if ((flags & RECORD_IS_RANGE) != 0) {
         put_signed(out, record->planned_s - record->first_s);
@@ -237,6 +242,9 @@ static void unpack_record(struct packed *in, struct firing_image *record)
     record->attempts = (uint32_t)take_number(in);
     if ((flags & RECORD_HAS_LOCAL) != 0) {
         record->local_s = record->planned_s + take_signed(in);
+    }
+    if ((flags & RECORD_HAS_SKIP) != 0) {
+        record->skip_s = take_signed(in);
     }
     if ((flags & RECORD_IS_RANGE) != 0) {
         record->first_s -= take_signed(in);

@@ -8,8 +8,10 @@ int64_t ledger_due_s(const struct schedule_image *image)
 {
     int64_t due_s = image->timetable.next_s;
     for (size_t i = 0; i < image->n_firings; i++) {
-        int64_t close_s = (image->firings[i].window_end_ms + FIRING_GRACE_MS + 999) / 1000;
-        if (firing_is_waiting(&image->firings[i]) && close_s < due_s) {
+        const struct firing_image *record = &image->firings[i];
+        int64_t close_s = (record->window_end_ms + FIRING_GRACE_MS + 999) / 1000;
+        close_s = record->skip_s != 0 && record->skip_s < close_s ? record->skip_s : close_s;
+        if (firing_is_waiting(record) && close_s < due_s) {
             due_s = close_s;
         }
     }

@@ -103,7 +103,7 @@ SCENARIO(a_host_that_a_pause_has_cost_its_turn_holds_no_stage_afterwards)
     resume_job("patch@b");
     advance_to("03:11");
     expect_runs("patch@c 03:00 on c at 03:00..03:00:06", "patch@d 03:00 on d next");
-    expect_firing("patch@a", "03:00", "{'pending_reason': 'frozen'}");
+    expect_firing("patch@a", "03:00", "{'state': 'missed', 'reason': 'frozen'}");
     expect_json(http("GET /status/patch"), "{'round': {'succeeded': 2, 'skipped': 2, 'waiting': 0}}");
     baton_ok("trigger patch --remaining");
     advance_to("03:22");
@@ -124,7 +124,7 @@ SCENARIO(a_host_that_a_drain_has_cost_its_turn_holds_no_stage_afterwards)
     program_install("b", "is-healthy", 0, 0);
     advance_to("04:14");
     expect_runs("patch@b 03:00 on b at 04:02:30..04:02:40", "patch@c 03:00 on c next");
-    expect_firing("patch@a", "03:00", "{'pending_reason': 'drained'}");
+    expect_firing("patch@a", "03:00", "{'state': 'missed', 'reason': 'drained'}");
 }
 
 SCENARIO(a_run_that_a_pause_has_cost_its_turn_holds_no_stage_afterwards)
@@ -169,18 +169,19 @@ SCENARIO(a_turn_that_a_cool_down_has_cost_a_host_without_a_stage_is_lost_at_once
     expect_int(execution_count("work"), 1);
 }
 
-SCENARIO(a_host_that_asks_again_after_a_pause_is_waited_for_again)
+SCENARIO(a_run_that_asks_again_after_a_pause_is_waited_for_again)
 {
+    const char *line = "run patch --cron '0 3 * * *' --each-host --stage 1 --only-if is-healthy -- work 5m";
     agent_start("a", WITHOUT_WINDOW("stage: 0"));
-    struct agent *second = agent_start("b", WITHOUT_WINDOW("stage: 1, only_if: is-healthy"));
     agent_start("c", WITHOUT_WINDOW("stage: 2"));
     program_install("b", "is-healthy", 0, 0);
     pause_job("patch@b");
+    advance_to("03:00");
+    process_wait(baton_start("b", "%s", line), SECOND_MS);
     advance_to("03:02");
     resume_job("patch@b");
     program_install("b", "is-healthy", 0, 1);
-    agent_stop(second);
-    agent_launch(second);
+    baton_start("b", "%s", line);
     advance_to("03:10");
     expect_runs("patch@a 03:00 on a at 03:00");
 }

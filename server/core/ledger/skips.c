@@ -1,0 +1,81 @@
+#include "core/ledger/skips.h"
+
+#include "core/ledger/settle.h"
+#include "core/model/feature_version.h"
+#include "core/model/ledger.h"
+#include "core/store/fleet.h"
+#include "core/store/freezes.h"
+
+/* Both as agents have them. */
+#define ON_TIME_MS    60000 /* the part of last_request_within_ms that allows for a host's delays */
+#define DRAIN_WAIT_MS 3600000
+
+struct skip {
+    enum firing_reason reason; /* NONE: nothing has held the firing back since it came due */
+    int64_t wait_ms;
+};
+
+static struct skip find_skip(const struct lock_table *table, int64_t planned_ms)
+{
+    const struct schedule_image *image = &table->draft.image;
+    int64_t wait_ms = (int64_t)image->timetable.info.last_request_within_ms - ON_TIME_MS;
+    if (wait_ms < 0) {
+        return (struct skip){.reason = FIRING_REASON_NONE};
+    }
+    const struct table_freeze *freeze = freezes_find_over(table, image->id);
+    if (freeze != NULL && freeze_image_of(freeze).created_wall_ms < planned_ms) {
+        return (struct skip){FIRING_REASON_FROZEN, wait_ms};
+    }
+    const struct table_drain *drain = drains_find(table, member_host(image->id, schedule_job(image)));
+    if (freeze == NULL && drain != NULL && drain->image.created_wall_ms < planned_ms) {
+        return (struct skip){FIRING_REASON_DRAINED, wait_ms > DRAIN_WAIT_MS ? wait_ms : DRAIN_WAIT_MS};
+    }
+    return (struct skip){.reason = FIRING_REASON_NONE};
+}
+
+/* Returns whether the record has changed. */
+static bool apply_to_record(struct lock_table *table, size_t position)
+{
+    struct firing_image *record = &table->draft.firings[position];
+    const struct skip skip = find_skip(table, record->planned_s * 1000);
+    int64_t skip_s = record->planned_s + skip.wait_ms / 1000;
+    bool applies =
+        skip.reason != FIRING_REASON_NONE && record->trigger == 0 && record->attempts == 0 && skip_s < FIRING_NEVER_S;
+    if (applies && table->numbers.wall_ms >= skip_s * 1000) {
+        record->reason = skip.reason;
+        firing_close(table, position);
+        return true;
+    }
+    int64_t before_s = record->skip_s;
+    record->skip_s = applies ? skip_s : 0;
+    return record->skip_s != before_s;
+}
+
+bool skips_apply(struct lock_table *table)
+{
+    const struct schedule_image *image = &table->draft.image;
+    bool has_changed = false;
+    if (table->numbers.rules_version < RULES_VERSION_SKIPPED_TURNS ||
+        !slice_is_present(image->rolling.constraints.job)) {
+        return false;
+    }
+    /* Closing a record may merge it with its neighbors, which shortens the ledger. */
+    for (size_t i = image->n_firings; i-- > 0;) {
+        if (i < image->n_firings && firing_is_waiting(&image->firings[i])) {
+            has_changed |= apply_to_record(table, i);
+        }
+    }
+    return has_changed;
+}
+
+bool skips_have_closed(struct lock_table *table, int64_t planned_s)
+{
+    size_t position = ledger_find_instant(&table->draft, planned_s);
+    position = position != LEDGER_NONE ? position : ledger_find_range(&table->draft, planned_s);
+    if (position == LEDGER_NONE) {
+        return false;
+    }
+    const struct firing_image *record = &table->draft.firings[position];
+    return record->state == FIRING_MISSED && table->numbers.wall_ms < record->window_end_ms &&
+           (record->reason == FIRING_REASON_FROZEN || record->reason == FIRING_REASON_DRAINED);
+}

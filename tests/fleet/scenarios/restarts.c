@@ -1,0 +1,91 @@
+/* A restart starts nothing that the agent would not have started had it kept running. */
+#include "scenario.h"
+
+#define PATCH(keys)  "jobs: [{job: patch, " NIGHTLY ", hosts: each, " keys ", shell: work 1m}]"
+#define BACKUP(keys) "jobs: [{job: backup, " keys ", shell: work 1m}]"
+
+static void restart(struct agent *agent)
+{
+    agent_stop(agent);
+    agent_launch(agent);
+    advance_by(3 * MINUTE_MS);
+}
+
+/* ---- rounds that a pause or drain has skipped ---- */
+
+SCENARIO(a_round_that_a_pause_has_skipped_is_closed_for_all_hosts)
+{
+    agent_start("canary", PATCH("stage: 1"));
+    struct agent *up = agent_start("up", PATCH("stage: 2"));
+    struct agent *off = agent_start("off", PATCH("stage: 3"));
+    agent_stop(off);
+    pause_job("patch");
+    advance_to("03:00:05");
+    resume_job("patch");
+    agent_launch(off); /* still on time */
+    advance_to("03:10");
+    restart(up);
+    expect_no_runs();
+    expect_firing("patch@off", "03:00", "{'state': 'missed', 'reason': 'frozen'}");
+    expect_int(baton("status --strict")->exit_code, 0);
+    advance_to("03:20");
+    baton_ok("trigger patch --remaining");
+    advance_to("03:25");
+    expect_runs("patch@canary trigger on canary at 03:20", "patch@up trigger on up next",
+                "patch@off trigger on off next");
+}
+
+SCENARIO(a_pause_skips_a_round_once_jitter_and_wait_have_passed_although_all_hosts_are_off)
+{
+    struct agent *a = agent_start("a", PATCH("jitter: 2m, wait: 3m"));
+    agent_stop(a);
+    pause_job("patch");
+    advance_to("03:04:58");
+    expect_firing("patch@a", "03:00", "{'state': 'open'}");
+    advance_to("03:05:02");
+    resume_job("patch");
+    agent_launch(a);
+    advance_to("03:15");
+    expect_no_runs();
+}
+
+SCENARIO(a_pause_that_ends_within_the_jitter_skips_no_host)
+{
+    agent_start("a", PATCH("stage: 1, jitter: 10m, on_error: continue"));
+    struct agent *b = agent_start("b", PATCH("stage: 2, jitter: 10m, on_error: continue"));
+    agent_stop(b);
+    pause_job("patch");
+    advance_to("03:09:50");
+    resume_job("patch");
+    advance_to("03:20");
+    agent_launch(b);
+    advance_to("03:25");
+    expect_runs("patch@a 03:00 on a at 03:09:50..03:10:01", "patch@b 03:00 on b at 03:20");
+}
+
+SCENARIO(a_round_that_a_pause_interrupts_goes_on_after_a_restart)
+{
+    agent_start("a", PATCH("stage: 1"));
+    struct agent *b = agent_start("b", PATCH("stage: 2"));
+    advance_to("03:00:30");
+    pause_job("patch");
+    advance_to("03:05");
+    restart(b);
+    advance_to("03:10");
+    resume_job("patch");
+    advance_to("03:15");
+    expect_runs("patch@a 03:00 on a at 03:00", "patch@b 03:00 on b at 03:10..03:10:10");
+}
+
+SCENARIO(a_host_that_was_drained_and_off_for_over_an_hour_skips_the_round)
+{
+    struct agent *a = agent_start("a", PATCH("parallel: 1"));
+    baton_ok("drain a");
+    agent_stop(a);
+    advance_to("04:01");
+    baton_ok("undrain a");
+    agent_launch(a);
+    advance_to("04:05");
+    expect_no_runs();
+    expect_firing("patch@a", "03:00", "{'state': 'missed', 'reason': 'drained'}");
+}
