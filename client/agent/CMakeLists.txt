@@ -30,6 +30,7 @@ add_library(baton_agent STATIC
     survivors.c
     sync/declarations.c
     sync/feed.c
+    sync/given_up.c
     sync/heartbeat.c
     sync/history.c
     sync/legacy_lookup.c

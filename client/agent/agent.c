@@ -132,6 +132,15 @@ static struct sync *sync_start(const struct config *config)
     return sync;
 }
 
+static void recall_given_up(struct agent *agent)
+{
+    char path[PATH_MAX];
+    if (!given_up_open(&agent->given_up, state_directory_find(path) ? path : NULL, agent->config->name)) {
+        log_event(&agent->log, LOG_WARNING, "state file not read: firings that this host has given up may start",
+                  "file", agent->given_up.path, NULL);
+    }
+}
+
 /* Owns `config`, and may replace it. EXIT_DONE: it is ready. */
 static int begin(struct agent *agent, struct config *config)
 {
@@ -153,6 +162,7 @@ static int begin(struct agent *agent, struct config *config)
         config_close(config);
         return EXIT_OUTPUT;
     }
+    recall_given_up(agent);
     if (!agent_open_web(agent, NULL, why, sizeof why)) {
         if (config->is_listen_given) {
             command_complain("%s", why);
@@ -170,6 +180,7 @@ static void end(struct agent *agent)
     link_close(agent->link);
     obstacles_close(agent->obstacles);
     stop_detach(agent);
+    given_up_close(&agent->given_up);
     agent_free_job_states(agent);
     config_close(agent->config);
     (void)close(agent->signals);

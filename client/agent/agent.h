@@ -16,6 +16,7 @@
 #include "agent/job_state.h"
 #include "agent/link.h"
 #include "agent/monitor/web.h"
+#include "agent/sync/given_up.h"
 #include "agent/sync/sync.h"
 #include "base/log/log.h"
 #include "base/words.h"
@@ -66,6 +67,7 @@ struct agent {
     struct sync *sync;
     struct link *link;
     struct obstacles *obstacles;
+    struct given_up given_up;
     uint64_t unrivalled_runs; /* in a row, of any job, without a firing that another host had */
     bool stops;
     int stop_signal;  /* while it stops: the one that says which `drain` applies; SIGINT after a second one */

@@ -1,5 +1,6 @@
 /* Does what the state of each pending firing says, without blocking: checks go to condition.c, requests to the link, and grants to
  * a `baton run`. Their results come back as events. */
+#include <errno.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -89,6 +90,23 @@ bool dispatch_reap(struct agent *agent, pid_t pid, int wait_status)
 
 /* ---- steps ---- */
 
+static struct given_up_key key_of(const struct agent *agent, const struct pending *pending)
+{
+    return (struct given_up_key){agent->config->holder, pending->job_state->schedule, pending->firing.name,
+                                 pending->planned_at_s};
+}
+
+static void cancel_if_given_up(struct agent *agent, struct pending *pending)
+{
+    bool is_new = pending->firing.state == FIRING_WAITING && pending->firing.heard_ms == 0 && !pending->is_accounted;
+    if (is_new && given_up_has(&agent->given_up, key_of(agent, pending))) {
+        log_event(&agent->log, LOG_DEBUG, "firing ignored, because this host has given it up", "schedule",
+                  pending->job_state->schedule, "occurrence", pending->firing.name, NULL);
+        pending->is_accounted = true;
+        pending_cancel(pending, "this host has given it up");
+    }
+}
+
 /* The last refusal tells more than that the window has ended since. */
 static void give_up(struct agent *agent, struct pending *pending)
 {
@@ -105,6 +123,9 @@ static void give_up(struct agent *agent, struct pending *pending)
     }
     if (!pending->is_accounted && (!pending->was_refused || (outcome_is_dropped(refusal) && !refusal->is_drained))) {
         firing_log_drop(agent, job_state, pending->firing.name, reason, text);
+    }
+    if (pending_is_given_up(pending)) {
+        given_up_add(&agent->given_up, key_of(agent, pending), pending->firing.window_end_ms);
     }
     job_state_finish(pending, reason);
 }
@@ -196,6 +217,7 @@ void dispatch_plan(struct agent *agent)
             if (agent->stops) {
                 pending_cancel(pending, "the agent is stopping");
             }
+            cancel_if_given_up(agent, pending);
             if (pending->check != NULL) {
                 condition_poll(agent, pending);
             }
@@ -245,6 +267,10 @@ uint64_t dispatch_work(struct agent *agent)
         wake_ms = MIN(wake_ms, job_ms);
     }
     uint64_t flushed_ms = flush(agent, is_throttled ? 1 : STARTS_MOST);
+    if (!given_up_save(&agent->given_up, agent->now.wall_ms)) {
+        log_event(&agent->log, LOG_WARNING, "state file not written", "file", agent->given_up.path, "reason",
+                  strerror(errno), NULL);
+    }
     return MIN(wake_ms, flushed_ms);
 }
 

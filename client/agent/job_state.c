@@ -344,14 +344,16 @@ void job_state_declared(struct job_state *job_state, int64_t changed_ms)
 
 static bool is_worth_resuming(const struct config_job *job, enum job_state_progress progress)
 {
+    bool waits = job->spec.window_ms != 0 && !job->spec.skips_if_blocked;
     switch (progress) {
     case JOB_STATE_UNASKED: /* no other host, or no later firing, makes up for it */
         return job->spec.is_rolling || timetable_is_at(&job->timetable);
     case JOB_STATE_SKIPPED: /* a parent that was skipped may still succeed */
         return job->spec.constraints.after != NULL;
+    case JOB_STATE_BLOCKED: /* the service closes a turn that a pause has skipped */
+        return waits || job->spec.is_rolling;
     case JOB_STATE_REFUSED:
-        return (job->spec.window_ms != 0 && !job->spec.skips_if_blocked) || spec_has_constraints(&job->spec) ||
-               job->limit != NULL;
+        return waits || spec_has_constraints(&job->spec) || job->limit != NULL;
     default:
         return true;
     }

@@ -106,6 +106,7 @@ enum job_state_progress {
     JOB_STATE_UNASKED,
     JOB_STATE_SERVICE_DOWN,
     JOB_STATE_SKIPPED,
+    JOB_STATE_BLOCKED, /* for all hosts, by its own pause, earlier run or cool-down */
     JOB_STATE_REFUSED,
     JOB_STATE_ATTEMPTED
 };

@@ -49,6 +49,11 @@ static enum job_state_progress progress_of(const struct sync_notice *notice)
     if (strcmp(notice->reason, "skipped") == 0) {
         return JOB_STATE_SKIPPED;
     }
+    bool is_own_pause = strcmp(notice->reason, "frozen") == 0 && !notice->has_message; /* which would name a parent */
+    if (is_own_pause || strcmp(notice->reason, "previous_running") == 0 ||
+        strcmp(notice->reason, "cooling_down") == 0) {
+        return JOB_STATE_BLOCKED;
+    }
     bool is_unasked = strcmp(notice->reason, "nobody_asked") == 0 || notice->reason[0] == 0;
     return is_unasked ? JOB_STATE_UNASKED : JOB_STATE_REFUSED;
 }

@@ -67,6 +67,19 @@ bool pending_is_standby(const struct pending *pending)
     return !pending_is_running(pending) && (pending->was_refused || pending->is_accounted);
 }
 
+bool pending_is_given_up(const struct pending *pending)
+{
+    const struct outcome *attempt = &pending->child.attempt;
+    if (!pending->firing.is_settled) {
+        return false;
+    }
+    if (pending->was_refused) {
+        return outcome_is_dropped(&pending->refusal) && pending->cancelled_by == NULL;
+    }
+    return attempt->has_run &&
+           (attempt->run == RUN_REVOKED || (attempt->run == RUN_ABANDONED && pending->cancelled_by == NULL));
+}
+
 /* Parents and checks are judged for each firing, so one that they keep out must not hold up the next. */
 static bool is_in_backlog(const struct pending *pending)
 {

@@ -84,6 +84,8 @@ struct pending *pending_predecessor(const struct pending *pending, const struct 
 
 bool pending_is_running(const struct pending *pending);
 bool pending_is_standby(const struct pending *pending); /* refused or unanswered so far, or between two attempts */
+/* Of one that is done: this host wants no more of it, although it may still be open. */
+bool pending_is_given_up(const struct pending *pending);
 
 /* The next request gets a new key, and is made from the job as it is then. */
 void pending_drop_key(struct pending *pending);

@@ -89,3 +89,54 @@ SCENARIO(a_host_that_was_drained_and_off_for_over_an_hour_skips_the_round)
     expect_no_runs();
     expect_firing("patch@a", "03:00", "{'state': 'missed', 'reason': 'drained'}");
 }
+
+/* ---- what one host has given up ---- */
+
+SCENARIO(a_trigger_that_could_not_start_does_not_run_after_a_restart)
+{
+    program_break("a", "bill");
+    struct agent *a = agent_start("a", "jobs: [{job: invoices, " MANUAL ", command: [bill]}]");
+    trigger_job("invoices");
+    advance_to("03:00");
+    program_install("a", "bill", SECOND_MS, 0);
+    trigger_job("invoices");
+    advance_to("03:05");
+    restart(a);
+    restart(a);
+    expect_runs("invoices trigger on a at 03:00");
+}
+
+SCENARIO(a_skip_holds_after_a_restart_that_is_still_on_time)
+{
+    program_install("a", "is-primary", 0, 0);
+    struct agent *a = agent_start("a", PATCH("window: 1h, skip_if: is-primary"));
+    advance_to("03:00:10");
+    program_install("a", "is-primary", 0, 1);
+    restart(a);
+    expect_no_runs();
+}
+
+SCENARIO(a_decline_holds_for_its_own_host_only)
+{
+    const char *yaml = BACKUP(NIGHTLY ", group: disks, only_if: is-ready");
+    program_install(EVERY_HOST, "is-ready", 0, 1);
+    struct agent *a = agent_start("a", yaml);
+    advance_to("03:05");
+    program_install(EVERY_HOST, "is-ready", 0, 0);
+    restart(a);
+    advance_to("03:10");
+    agent_start("b", yaml);
+    advance_to("03:15");
+    expect_runs("backup 03:00 on b at 03:10");
+}
+
+SCENARIO(a_host_that_was_off_ignores_a_firing_that_a_pause_has_skipped)
+{
+    agent_start("a", BACKUP(NIGHTLY ", group: disks"));
+    pause_job("backup");
+    advance_to("03:05");
+    resume_job("backup");
+    agent_start("b", BACKUP(NIGHTLY ", group: disks"));
+    advance_to("03:10");
+    expect_no_runs();
+}
