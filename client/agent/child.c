@@ -83,6 +83,7 @@ static void handle_exit(struct agent *agent, struct pending *pending, const json
 {
     pending->has_yielded = json_is_true(json_object_get(event, "has_yielded"));
     pending->child.is_unreported = json_is_true(json_object_get(event, "is_unreported"));
+    pending->child.lacks_user = json_is_true(json_object_get(event, "lacks_user"));
     if (handover_read_decline(event, &pending->child.decline)) {
         pending->child.last_event = FIRING_DECLINED;
         return;
@@ -216,7 +217,8 @@ enum firing_event child_end(struct agent *agent, struct pending *pending, int wa
     }
     enum firing_event event =
         child->last_event != FIRING_NOTHING ? child->last_event : handle_crash(agent, pending, wait_status);
-    bool is_unstarted = child->attempt.has_run ? child->attempt.run == RUN_ABANDONED : pending->job_state->cannot_start;
+    bool is_unstarted = child->attempt.has_run ? child->attempt.run == RUN_ABANDONED
+                                               : child->lacks_user || pending->job_state->cannot_start;
     if (event == FIRING_FINISHED && is_unstarted) {
         pending->could_not_start = true;
         return FIRING_CANNOT_START;

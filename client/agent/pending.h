@@ -27,6 +27,7 @@ struct child {
     bool is_resumed;              /* it was started for a stored turn */
     bool has_stored_turn;         /* which outlives it, until the attempt ends */
     bool is_unreported;           /* its success, as far as the agent knows */
+    bool lacks_user;              /* the job's account was missing or had expired */
     struct outcome attempt;       /* since its start; `has_run` once it has ended */
     enum firing_event last_event; /* what it reported before its exit; FIRING_NOTHING: that has not come */
     struct decline decline;       /* with FIRING_DECLINED: of the check under the grant */

@@ -154,8 +154,9 @@ void run_progress_exited(struct run *run)
 {
     /* A wait that was interrupted, as by a reload, is left to the next process. */
     bool has_yielded = run->firing.has_yielded && run->firing.yield_until_ms <= clock_now().boot_ms;
-    json_t *event = json_pack("{s:s, s:b, s:b, s:b}", "event", "exited", "hands_back", run->hands_back, "has_yielded",
-                              has_yielded, "is_unreported", run->report.is_unreported);
+    json_t *event =
+        json_pack("{s:s, s:b, s:b, s:b, s:b}", "event", "exited", "hands_back", run->hands_back, "has_yielded",
+                  has_yielded, "is_unreported", run->report.is_unreported, "lacks_user", run->lacks_user);
     handover_write_decline(event, &run->decline);
     if (run->report.outcome != NULL && !run->has_attempted) {
         (void)json_object_update_new(event, run_status_document(run));

@@ -89,6 +89,7 @@ struct run {
     bool has_attempted;
     bool has_explained_skip;
     bool hands_back;                     /* the agent is to ask again */
+    bool lacks_user;                     /* the job's account is missing or has expired */
     uint64_t warnings[RUN_WARNINGS_MAX]; /* hashes of those that were given */
     unsigned warning_count;
     int dies_of; /* 0, or the signal that `baton run` ends by */

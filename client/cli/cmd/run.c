@@ -132,6 +132,7 @@ static bool refuse_user(struct run *run, const char *why)
     command_complain("--user: %s", why);
     run->report = (struct run_report){.outcome = "invalid", .exit_code = EXIT_USAGE, .command_exit_code = -1};
     (void)snprintf(run->report.text, sizeof run->report.text, "user: %s", why);
+    run->lacks_user = true;
     run->firing.is_settled = true;
     return run->options.is_agents;
 }
