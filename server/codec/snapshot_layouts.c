@@ -254,6 +254,7 @@ static const struct field timetable_image_fields[] = {
     {"expected_wall_ms", .value = MEMBER(timetable_image, expected_wall_ms)},
     {"note_halting_host", .value = MEMBER(timetable_image, note.cause.halting_host), .rule = &declarer_rule},
     {"note_has_stage_failed", .value = MEMBER(timetable_image, note.cause.has_stage_failed)},
+    {"note_wall_ms", .value = MEMBER(timetable_image, note.wall_ms)},
 };
 static const struct layout timetable_image_layout = {&wire__timetable_image__descriptor, sizeof(struct timetable_image),
                                                      FIELDS(timetable_image_fields),

@@ -245,6 +245,9 @@ static void add_presence(struct buffer *bytes, const struct schedule_image *imag
         add_slice(bytes, timetable->note.cause.halting_host);
         add_number(bytes, timetable->note.cause.has_stage_failed);
     }
+    if (timetable->note.wall_ms != 0) {
+        add_number(bytes, (uint64_t)timetable->note.wall_ms);
+    }
     if (timetable->info.expected_every_ms != 0) {
         add_number(bytes, timetable->info.expected_every_ms);
         add_number(bytes, (uint64_t)timetable->expected_wall_ms);

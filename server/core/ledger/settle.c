@@ -155,8 +155,9 @@ static void keep_note(struct lock_table *table, const struct firing_image *recor
 {
     if (slice_is_present(message) && table->draft.image.has_timetable &&
         table_has_room(table, (struct table_growth){.bytes = message.len + cause.halting_host.len})) {
+        int64_t wall_ms = table->numbers.rules_version >= RULES_VERSION_CAUSES ? table->numbers.wall_ms : 0;
         table->draft.image.timetable.note =
-            (struct refusal_note){message, record->planned_s, record->trigger, record->reason, cause};
+            (struct refusal_note){message, record->planned_s, record->trigger, record->reason, cause, wall_ms};
     }
 }
 

@@ -79,11 +79,11 @@ static bool presence_is_sound(const struct timetable_image *timetable, const str
 
 static bool cause_is_sound(const struct refusal_note *note, const struct table_image *numbers)
 {
-    if (!refusal_cause_is_stated(&note->cause)) {
+    if (!refusal_cause_is_stated(&note->cause) && note->wall_ms == 0) {
         return true;
     }
     return numbers->rules_version >= RULES_VERSION_CAUSES && slice_is_present(note->message) &&
-           note->cause.halting_host.len <= LIMIT_NAME_BYTES;
+           note->cause.halting_host.len <= LIMIT_NAME_BYTES && table_wall_is_sound(note->wall_ms);
 }
 
 static bool note_is_sound(const struct refusal_note *note, const struct table_image *numbers)

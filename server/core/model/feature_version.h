@@ -58,7 +58,7 @@
 #define RULES_VERSION_FLEET_QUOTAS       6u
 /* One command forgets one agent of a host, and a limited number of its members. */
 #define RULES_VERSION_HOST_PORTIONS      6u
-/* The halting host, a failed stage command and the kind of an agent's rejection are stored as fields. */
+/* The halting host, a failed stage command, the time of a refusal and the kind of an agent's rejection are stored as fields. */
 #define RULES_VERSION_CAUSES             7u
 /* An acquire can be bound to its window by the agreed clock, and an agent can report that its own clock is wrong. */
 #define RULES_VERSION_START_WINDOW       7u

@@ -40,6 +40,7 @@ void pack_timetable(struct packing *out, struct schedule_draft *draft)
     put_number(out, timetable->note.reason);
     put_slice(out, &timetable->note.cause.halting_host);
     put_number(out, timetable->note.cause.has_stage_failed);
+    put_signed(out, timetable->note.wall_ms);
     for (struct declarer_image *declarer = draft->declarers; declarer < draft->declarers + timetable->n_declarers;
          declarer++) {
         declarer->name = slice_is_present(declarer->name) ? declarer->name : slice_of("");
@@ -93,6 +94,7 @@ void unpack_timetable(struct packed *in, struct schedule_draft *draft)
     timetable->note.reason = (enum firing_reason)take_number(in);
     timetable->note.cause.halting_host = take_slice(in);
     timetable->note.cause.has_stage_failed = take_number(in) != 0;
+    timetable->note.wall_ms = take_signed(in);
     for (size_t i = 0; i < timetable->n_declarers; i++) {
         draft->declarers[i].name = take_slice(in);
         draft->declarers[i].hash = take_number(in);

@@ -153,7 +153,9 @@ struct refusal_note {
     int64_t planned_s;
     uint64_t trigger;
     enum firing_reason reason;
-    struct refusal_cause cause; /* since rules 7 */
+    /* Since rules 7. */
+    struct refusal_cause cause;
+    int64_t wall_ms; /* of the refusal */
 };
 
 /* An unlisted declarer: 32 bits of its name's checksum_64 with the lowest one set, and the day since 1970; both little-endian. */

@@ -94,3 +94,13 @@ SCENARIO(the_parent_and_group_of_another_client_bind_only_its_run)
     advance_to("03:02");
     expect_runs("backup 03:00 on a at 03:00");
 }
+
+SCENARIO(a_child_that_every_host_declines_is_lost_soon_after_its_parent_has_ended)
+{
+    agent_start("a", "jobs: [{job: dump, " NIGHTLY ", shell: work 10m},"
+                     " {job: upload, " NIGHTLY ", after: dump, only_if: 'false', shell: work 1m}]");
+    advance_to("03:11");
+    expect_int(baton("status")->exit_code, 0);
+    advance_to("03:12:05");
+    expect_contains(output_of(baton("status upload")), "its condition was not met");
+}
