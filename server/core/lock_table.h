@@ -146,6 +146,7 @@ struct probe {
     /* A member's round (0: it has none), and its place in it: the lowest rank goes first. */
     uint64_t round;
     uint64_t rank;
+    int64_t round_s; /* its planned instant, or that of its trigger */
 };
 void lock_table_probe(struct lock_table *table, const struct acquire_command *command, struct probe *probe);
 

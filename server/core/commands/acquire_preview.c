@@ -43,6 +43,7 @@ void lock_table_probe(struct lock_table *table, const struct acquire_command *co
         probe->is_full = acquisition.code == OUTCOME_LOCK_HELD &&
                          acquisition.draft->image.n_grants >= acquire_count_own_slots(&acquisition);
         probe->round = acquisition.turn.round;
+        probe->round_s = acquisition.turn.planned_s;
         probe->rank = probe->round != 0 ? acquire_rank(&acquisition) : 0;
         probe->needs_entry = needs_entry(&acquisition);
     }

@@ -252,13 +252,17 @@ static void insert_in_order(struct waiter *waiter)
     }
 }
 
+static struct wait_order order_in_round(const struct probe *probe)
+{
+    return (struct wait_order){probe->round_s, probe->round, probe->rank};
+}
+
 void waiter_change_turn(struct waiters *waiters, struct waiter *waiter, const struct probe *probe)
 {
     struct wait_queue *queue = waiter->queue;
     chain_remove(&waiter->place);
     waiter->is_in_round = true;
-    waiter->order.round = probe->round;
-    waiter->order.rank = probe->rank;
+    waiter->order = order_in_round(probe);
     insert_in_order(waiter);
     wait_queue_mark(waiters, queue);
     if (queue->sweep != NULL) {
@@ -280,8 +284,7 @@ static void take_place(struct waiter *waiter, struct lock_table *table)
         waiter->order.planned_s = waiter->command.facts.instant_s;
     }
     if (waiter->is_in_round) {
-        waiter->order.round = probe.round;
-        waiter->order.rank = probe.rank;
+        waiter->order = order_in_round(&probe);
     }
     insert_in_order(waiter);
 }
