@@ -166,13 +166,25 @@ static bool is_unopened(const struct contract_model *model, const struct contrac
 
 /* ---- stages ---- */
 
+static bool has_attempt_since(const struct contract_schedule *member, int64_t since_s, bool needs_success)
+{
+    for (const struct contract_firing *at = member->firings; at < member->firings + member->n_firings; at++) {
+        if (at->planned_s >= since_s && !at->is_ahead &&
+            (needs_success ? model_firing_is(at, "succeeded") : at->attempts > 0)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool holds_by_stage(const struct contract_model *model, struct contract_schedule *member,
                            const struct model_turn *turn)
 {
     if (stage_of(member) >= stage_by(&turn->in_force, &turn->report)) {
         return false;
     }
-    if (turn->round.continues_s == 0) {
+    if (turn->round.continues_s == 0 ||
+        (model->rules >= 7 && has_attempt_since(member, turn->round.continues_s, true))) {
         return is_unfinished(model, member, record_in(member, &turn->round));
     }
     for (size_t i = 0; i < member->n_firings; i++) {
@@ -197,6 +209,10 @@ static bool holds_by_fault(const struct contract_model *model, const struct cont
 {
     if (stage_of(member) >= stage_by(&turn->in_force, &turn->report) ||
         !(model_fails_its_stage(member) || model_is_absent(model, member))) {
+        return false;
+    }
+    if (model->rules >= 7 && model_is_drained_member(model, member) && member->rolling.halt.token == 0 &&
+        !has_attempt_since(member, turn->round.planned_s, false)) {
         return false;
     }
     const struct model_schedules members = model_members(model, turn->in_force.job);

@@ -42,11 +42,15 @@ static struct contract_firing newest_round(const struct model_schedules *all)
     return newest;
 }
 
-static bool is_remaining(const struct contract_schedule *schedule, const struct contract_firing *round)
+static bool is_remaining(const struct contract_model *model, const struct contract_schedule *schedule,
+                         const struct contract_firing *round)
 {
     for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
-        bool will_run = model_firing_is(at, "open") &&
-                        (at->is_claimed || !(model_text_equal(at->reason, "skipped") || at->is_given_up));
+        bool no_longer_fits = model->rules >= 7 && schedule->timetable.definition.window_ms != 0 &&
+                              model->wall_ms + (int64_t)schedule->timetable.info.estimate_ms > at->window_end_ms;
+        bool will_run =
+            model_firing_is(at, "open") &&
+            (at->is_claimed || !(model_text_equal(at->reason, "skipped") || at->is_given_up || no_longer_fits));
         if (!is_later(round, at) && !at->is_ahead &&
             (will_run || model_firing_is(at, "running") || model_firing_is(at, "succeeded"))) {
             return false;
@@ -66,13 +70,13 @@ static bool has_key(const struct contract_schedule *schedule, const char *key)
 }
 
 /* Those that remain of the round; for a repeat, those that did at first. */
-static struct model_schedules remaining_of(const struct model_schedules *all, const struct contract_firing *round,
-                                           const char *repeated_key)
+static struct model_schedules remaining_of(const struct contract_model *model, const struct model_schedules *all,
+                                           const struct contract_firing *round, const char *repeated_key)
 {
     struct model_schedules targets = {.n = 0};
     for (size_t i = 0; i < all->n; i++) {
         if (repeated_key != NULL ? has_key(all->at[i], repeated_key)
-                                 : round->planned_s == 0 || is_remaining(all->at[i], round)) {
+                                 : round->planned_s == 0 || is_remaining(model, all->at[i], round)) {
             targets.at[targets.n++] = all->at[i];
         }
     }
@@ -177,7 +181,7 @@ void model_trigger(struct contract_model *model, const struct contract_command *
     struct contract_firing round = {.planned_s = 0};
     if (command->is_for_remaining) {
         round = newest_round(&all);
-        targets = remaining_of(&all, &round, answer->repeated ? command->key : NULL);
+        targets = remaining_of(model, &all, &round, answer->repeated ? command->key : NULL);
     }
     const char *refusal = all.n == 0 ? "no_timetable" : targets.n == 0 ? "none_remaining" : NULL;
     for (size_t i = 0; i < targets.n && !answer->repeated && refusal == NULL; i++) {

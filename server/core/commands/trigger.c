@@ -82,12 +82,22 @@ static bool is_newer(const struct firing_image *a, const struct firing_image *b)
     return a->planned_s != b->planned_s ? a->planned_s > b->planned_s : a->trigger > b->trigger;
 }
 
-/* Whether the draft has neither succeeded since the round began, nor is still going to run. */
-static bool is_remaining(struct schedule_draft *draft, const struct firing_image *round)
+/* A run must fit into an explicit window. */
+static bool is_too_late_to_start(const struct lock_table *table, const struct firing_image *record)
 {
+    const struct timetable_image *timetable = &table->draft.image.timetable;
+    return table->numbers.rules_version >= RULES_VERSION_OWN_ROUND && timetable->definition.window_ms != 0 &&
+           table->numbers.wall_ms > record->window_end_ms - (int64_t)timetable->info.estimate_ms;
+}
+
+/* Whether the draft has neither succeeded since the round began, nor is still going to run. */
+static bool is_remaining(struct lock_table *table, const struct firing_image *round)
+{
+    struct schedule_draft *draft = &table->draft;
     for (size_t i = 0; ledger_reach(draft, i) && !is_newer(round, &draft->firings[i]); i++) {
         const struct firing_image *record = &draft->firings[i];
-        bool is_to_come = firing_is_waiting(record) ? firing_is_to_come(record) : !firing_is_closed(record);
+        bool is_to_come = firing_is_waiting(record) ? firing_is_to_come(record) && !is_too_late_to_start(table, record)
+                                                    : !firing_is_closed(record);
         if (!record->is_ahead && (record->state == FIRING_SUCCEEDED || is_to_come)) {
             return false;
         }
@@ -101,7 +111,7 @@ static struct table_node *next_target(struct lock_table *table, struct targets *
     struct table_node *node = job_walk_next(table, &targets->walk);
     while (node != NULL &&
            (!table->draft.image.has_timetable || job_runs_only_on_members(table, table->draft.image.id) ||
-            (targets->round.planned_s != 0 && !is_remaining(&table->draft, &targets->round)))) {
+            (targets->round.planned_s != 0 && !is_remaining(table, &targets->round)))) {
         node = job_walk_next(table, &targets->walk);
     }
     return node;
@@ -145,7 +155,7 @@ static void check_targets(struct lock_table *table, bool no_growth, const struct
     for (struct targets all = {.walk = targets->walk}; next_target(table, &all) != NULL;) {
         const struct firing_image *copy =
             outcome->repeated && !command->is_for_remaining ? NULL : find_by_key(&table->draft, key);
-        bool is_target = targets->round.planned_s == 0 || is_remaining(&table->draft, &targets->round);
+        bool is_target = targets->round.planned_s == 0 || is_remaining(table, &targets->round);
         has_timetable = true;
         is_rolling = !slice_equal(table->draft.image.id, command->schedule_id);
         n += is_target;

@@ -1,5 +1,6 @@
 #include "core/ledger/stages.h"
 
+#include "core/model/feature_version.h"
 #include "core/store/freezes.h"
 #include "core/store/pools.h"
 
@@ -68,6 +69,34 @@ static const struct pool_mark *find_below(const struct lock_table *table, const 
     return NULL;
 }
 
+/* A member that the trigger for the remaining hosts has left out still owes its success, in whatever firing it has open. */
+static const struct pool_mark *find_unfinished(const struct lock_table *table, const struct turn *turn)
+{
+    const struct pool of_any_round = pool_of(POOL_UNFINISHED, own_job(table));
+    if (turn->is_for_remaining && table->numbers.rules_version < RULES_VERSION_OWN_ROUND) {
+        return find_below(table, turn, of_any_round, turn->stage);
+    }
+    const struct pool_mark *mark =
+        find_below(table, turn, (struct pool){POOL_UNFINISHED, own_job(table), turn->round}, turn->stage);
+    if (mark != NULL || !turn->is_for_remaining) {
+        return mark;
+    }
+    struct pool_cursor at = pool_seek(table, of_any_round, 0);
+    while ((mark = pool_next(&at)) != NULL && mark->value < turn->stage) {
+        if (mark->entry->succeeded_s < turn->began_s && is_waited_for(table, turn, mark->entry)) {
+            return mark;
+        }
+    }
+    return NULL;
+}
+
+/* A drained member cannot make up for its failure, and without a halt nothing would point to it. */
+static bool is_fault_excused(const struct lock_table *table, const struct turn *turn, const struct pool_entry *member)
+{
+    return table->numbers.rules_version >= RULES_VERSION_OWN_ROUND && member->is_drained &&
+           member->rolling.halt.token == 0 && member->attempted_s < turn->planned_s;
+}
+
 static const struct pool_mark *find_fault(const struct lock_table *table, const struct turn *turn)
 {
     const struct pool faults = pool_of(POOL_FAULT, own_job(table));
@@ -80,7 +109,7 @@ static const struct pool_mark *find_fault(const struct lock_table *table, const 
         /* The member's own mark has the stage that it had before this report. */
         struct pool_cursor at = pool_seek(table, faults, mark->value);
         for (const struct pool_mark *other; (other = pool_next(&at)) != NULL && other->value == mark->value;) {
-            if (!slice_equal(other->entry->id, table->draft.image.id)) {
+            if (!slice_equal(other->entry->id, table->draft.image.id) && !is_fault_excused(table, turn, other->entry)) {
                 return other;
             }
         }
@@ -105,8 +134,7 @@ struct stage_hold stages_find_hold(const struct lock_table *table, const struct 
         pool_first(table, pool_of(POOL_STAGED, job), 0) == NULL) {
         return (struct stage_hold){0};
     }
-    const struct pool unfinished = {POOL_UNFINISHED, job, turn->is_for_remaining ? 0 : turn->round};
-    const struct pool_mark *mark = find_below(table, turn, unfinished, turn->stage);
+    const struct pool_mark *mark = find_unfinished(table, turn);
     if (mark != NULL) {
         return hold_by(HOLD_STAGE, mark);
     }

@@ -4,7 +4,8 @@
  * waited for. But a stage in which a member has failed or is absent holds the later ones until one of its members succeeds.
  * A member that gives a firing up during a pause or drain says so with a skip, and is not waited for afterwards either, unless it asks again.
  * A forced trigger passes pauses, so it waits for paused members too. A trigger for the remaining hosts leaves out those that have an open
- * firing, so it waits for the lower stages in any round.
+ * firing, so it waits for the lower stages in any round: from feature version 7 on, only for members without a success in the round that it
+ * continues. From then on, the failure of a drained member that has caused no halt holds no later round or trigger.
  *
  * Reports. A member with STAGING_REPORTED sends its stage with each acquire, and no member starts while one has yet to report. A report
  * that differs from the member's last one begins a new *epoch* of the job, which outdates the reports of all others. An acquire with an

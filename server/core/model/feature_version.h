@@ -64,6 +64,8 @@
 #define RULES_VERSION_START_WINDOW       7u
 /* A tick closes a member's firing that a pause or drain has skipped. */
 #define RULES_VERSION_SKIPPED_TURNS      7u
+/* A turn is held back only by its own round and its own group. */
+#define RULES_VERSION_OWN_ROUND          7u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -18,7 +18,6 @@ struct marking {
     struct schedule_draft *draft;
     struct pool_entry *entry;
     struct agent_tally agents;
-    bool is_drained;
     size_t n;
     struct pool_mark *marks; /* MARKS_MAX of them */
 };
@@ -70,7 +69,7 @@ static void mark_progress(struct marking *marking)
     const struct slice job = marking->entry->job;
     struct verdict_query query = {.instant_s = verdict_newest_instant_s(draft),
                                   .is_excused =
-                                      marking->is_drained || draft->image.rolling.membership == MEMBERSHIP_NONE};
+                                      marking->entry->is_drained || draft->image.rolling.membership == MEMBERSHIP_NONE};
     mark_if(true, marking, pool_of(POOL_PROGRESS, job),
             pool_progress(query.instant_s, verdict_on_firing(draft, &query)));
     query.trigger = LIMIT_NUMBER_MAX + 1;
@@ -98,7 +97,7 @@ static bool mark_turn(struct marking *marking, const struct firing_image *record
     uint64_t round = firing_round(record);
     uint32_t stage = rolling_stage(rolling);
     bool is_running = record->state == FIRING_RUNNING || record->is_claimed;
-    bool is_to_come = firing_is_to_come(record) && !marking->is_drained && !marking->entry->is_absent;
+    bool is_to_come = firing_is_to_come(record) && !marking->entry->is_drained && !marking->entry->is_absent;
     if (record->is_solo) {
         return is_running || is_to_come;
     }
@@ -112,6 +111,17 @@ static bool mark_turn(struct marking *marking, const struct firing_image *record
     return is_running || is_to_come;
 }
 
+static int64_t newest_attempt_s(struct schedule_draft *draft, bool needs_success)
+{
+    for (size_t i = 0; ledger_reach(draft, i); i++) {
+        const struct firing_image *record = &draft->firings[i];
+        if (!record->is_ahead && (needs_success ? record->state == FIRING_SUCCEEDED : record->attempts > 0)) {
+            return record->planned_s;
+        }
+    }
+    return 0;
+}
+
 static void mark_turns(struct marking *marking)
 {
     const struct schedule_image *image = &marking->draft->image;
@@ -119,7 +129,7 @@ static void mark_turns(struct marking *marking)
     const struct slice job = marking->entry->job;
     bool is_absent = marking->entry->is_absent;
     uint32_t stage = rolling_stage(&image->rolling);
-    marking->entry->has_cursor = image->has_timetable && !is_absent && !marking->is_drained;
+    marking->entry->has_cursor = image->has_timetable && !is_absent && !marking->entry->is_drained;
     mark_if(marking->entry->has_cursor, marking, pool_of(POOL_CURSOR, job), (uint64_t)image->timetable.next_s);
     mark_if(report->epoch != 0, marking, pool_of(POOL_EPOCH, job), LIMIT_NUMBER_MAX - report->epoch);
     if (stage != STAGE_LAST) {
@@ -134,7 +144,11 @@ static void mark_turns(struct marking *marking)
             is_unfinished |= mark_turn(marking, record) && !record->is_ahead;
         }
     }
-    mark_if(is_unfinished && stage != STAGE_LAST, marking, pool_of(POOL_UNFINISHED, job), stage);
+    if (stage != STAGE_LAST) {
+        mark_if(is_unfinished, marking, pool_of(POOL_UNFINISHED, job), stage);
+        marking->entry->succeeded_s = is_unfinished ? newest_attempt_s(marking->draft, true) : 0;
+        marking->entry->attempted_s = marking->entry->is_drained ? newest_attempt_s(marking->draft, false) : 0;
+    }
 }
 
 /* ---- as a member ---- */
@@ -162,17 +176,16 @@ static void mark_member(const struct lock_table *table, struct marking *marking)
     const struct constraints *own = &entry->rolling.constraints;
     const struct agent_tally agents = marking->agents = agents_tally(table, entry->host, entry->id, (struct slice){0});
     bool is_rebooting = host_is_rebooting(table, entry->host);
-    marking->is_drained = drains_find(table, entry->host) != NULL;
-    entry->is_absent =
-        agents.n_up == 0 && agents.n_down + agents.n_stopped > 0 && !marking->is_drained && !is_rebooting;
+    entry->is_drained = drains_find(table, entry->host) != NULL;
+    entry->is_absent = agents.n_up == 0 && agents.n_down + agents.n_stopped > 0 && !entry->is_drained && !is_rebooting;
     mark_if(true, marking, pool_of(POOL_MEMBER, own->job), 0);
     mark_if(true, marking, pool_of(POOL_HOST, entry->host), 0);
-    mark_if(!marking->is_drained, marking, pool_of(POOL_UNDRAINED, own->job), agents.n_up == 0);
+    mark_if(!entry->is_drained, marking, pool_of(POOL_UNDRAINED, own->job), agents.n_up == 0);
     mark_if(image->has_timetable, marking, pool_of(POOL_TIMED, own->job), 0);
     mark_if(entry->rolling.membership == MEMBERSHIP_PLACEHOLDER, marking, pool_of(POOL_PLACEHOLDER, own->job), 0);
     mark_if(entry->is_absent, marking, pool_of(POOL_ABSENT, own->job), agents.n_down == 0);
     mark_if(entry->is_absent && own->halts, marking, pool_of(POOL_GROUP_ABSENT, own->group), agents.n_down == 0);
-    mark_if(is_rebooting, marking, pool_of(POOL_REBOOTING, own->job), image->n_grants == 0 && !marking->is_drained);
+    mark_if(is_rebooting, marking, pool_of(POOL_REBOOTING, own->job), image->n_grants == 0 && !entry->is_drained);
     mark_constraints(marking);
     mark_turns(marking);
 }

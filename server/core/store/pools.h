@@ -79,11 +79,15 @@ struct pool_entry {
     struct rolling_image rolling;
     uint32_t slot;
     bool is_absent;
+    bool is_drained;
     bool has_cursor; /* a mark in POOL_CURSOR */
     bool has_grant;
     bool has_reboot;
     enum grant_phase phase; /* of the grant that has it */
     int64_t phase_wall_ms;
+    int64_t
+        succeeded_s; /* with a mark in POOL_UNFINISHED: the instant of its newest record that has succeeded; 0: none */
+    int64_t attempted_s; /* if it is drained: that of its newest record with an attempt */
     size_t n_marks;
     struct pool_mark *marks;
     uint8_t texts[];

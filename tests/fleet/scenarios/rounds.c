@@ -1,0 +1,70 @@
+/* Rounds don't hold each other up, and hide no host. */
+#include "scenario.h"
+
+#define PATCH(keys) "jobs: [{job: patch, hosts: each, " keys "}]"
+#define IDLE        "jobs: [{job: idle, " MANUAL ", shell: 'true'}]"
+
+static const char *const hosts[] = {"a", "b", "c", "d"};
+
+/* ---- several rounds ---- */
+
+static void start_three_stages(void)
+{
+    program_install(EVERY_HOST, "is-ready", 0, 0);
+    for (int i = 0; i < 3; i++) {
+        agent_start(
+            hosts[i],
+            format(PATCH("cron: '0,30 3 * * *', window: 20m, stage: %d, only_if: is-ready, shell: work 10m"), i + 1));
+    }
+}
+
+SCENARIO(a_trigger_for_the_remaining_hosts_ignores_the_stages_of_a_later_round)
+{
+    start_three_stages();
+    program_install("b", "is-ready", 0, 1);
+    advance_to("03:25");
+    program_install("a", "is-ready", 0, 1);
+    program_install("b", "is-ready", 0, 0);
+    baton_ok("trigger patch --remaining");
+    advance_to("03:40");
+    expect_runs("patch@a 03:00 on a at 03:00", "patch@b trigger on b at 03:25", "patch@c trigger on c next");
+}
+
+SCENARIO(a_host_whose_estimate_no_longer_fits_is_among_the_remaining)
+{
+    agent_start("a", PATCH(NIGHTLY ", window: 1h, estimate: 40m, stage: 1, shell: work 30m"));
+    agent_start("b", PATCH(NIGHTLY ", window: 1h, estimate: 40m, stage: 2, shell: work 30m"));
+    advance_to("03:35");
+    baton_ok("trigger patch --remaining");
+    advance_to("04:10");
+    expect_runs("patch@a 03:00 on a at 03:00", "patch@b trigger on b at 03:35");
+}
+
+/* After a pause or an outage, the requests of both rounds return to the queue in any order. */
+SCENARIO(the_oldest_host_goes_first_with_two_open_rounds)
+{
+    struct agent *agents[3];
+    for (int i = 0; i < 3; i++) {
+        agents[i] = agent_start(hosts[i], PATCH("cron: '45 3 * * *', window: 3h, on_error: continue, shell: work 10m"));
+        trigger_job(format("patch@%s", hosts[i]));
+        advance_by(11 * MINUTE_MS);
+    }
+    advance_to("03:40");
+    trigger_job("patch");
+    advance_to("03:46");
+    agent_stop(agents[1]);
+    agent_launch(agents[1]);
+    advance_to("03:55");
+    expect_text(execution("work", 3)->host, "a");
+    expect_text(execution("work", 4)->host, "b");
+}
+
+SCENARIO(a_drained_host_holds_no_stage_of_a_later_round)
+{
+    agent_start("a", PATCH("cron: '0,10 3 * * *', on_error: continue, stage: 1, shell: fail 1m"));
+    agent_start("b", PATCH("cron: '0,10 3 * * *', on_error: continue, stage: 2, shell: work 1m"));
+    advance_to("03:02");
+    baton_ok("drain a");
+    advance_to("03:15");
+    expect_runs("patch@a 03:00 on a at 03:00", "patch@b 03:10 on b at 03:10");
+}
