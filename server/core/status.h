@@ -271,6 +271,7 @@ struct job_summary {
     uint64_t typical_hash;
     size_t n_votes;
     uint32_t typical_definition;
+    struct name_copy typical_group; /* of the members with that definition */
     size_t n_definition_votes;
     struct overdue_hosts overdue;
     struct overdue_hosts overdue_skipping;

@@ -357,7 +357,8 @@ struct model_turn model_turn_begin(const struct contract_model *model, const str
 void model_turn_place(struct contract_model *model, struct model_turn *turn, const char *occurrence);
 /* Stores the report, and counts what has become of the turn. */
 void model_turn_record(struct contract_model *model, const struct model_turn *turn, bool is_granted);
-uint64_t model_free_shared_slots(const struct contract_model *model, const struct model_turn *turn);
+uint64_t model_free_group_slots(const struct contract_model *model, const char *group);
+uint64_t model_free_job_slots(const struct contract_model *model, const struct model_turn *turn);
 /* The schedules of the job that have failed or, if `halts` is in force, are absent. The absence of `holder` does not count. */
 size_t model_count_out(const struct contract_model *model, const struct contract_constraints *in_force,
                        const char *holder);

@@ -302,14 +302,22 @@ const char *model_refuse_order(const struct contract_model *model, const struct 
         return NULL;
     }
     const struct model_schedules others = others_of(model, turn);
-    uint64_t n_ahead = 0;
+    uint64_t in_job = 0;
+    uint64_t in_group = 0;
     for (size_t i = 0; i < others.n; i++) {
         struct contract_schedule *other = others.at[i];
-        n_ahead += is_unopened(model, other, turn);
-        n_ahead += stage_of(other) == stage_by(&turn->in_force, &turn->report) && has_older_start(other, start) &&
-                   is_expected_to_ask(model, other, record_in(other, &turn->round));
+        const char *group = other->rolling.constraints.group;
+        bool is_ahead = stage_of(other) == stage_by(&turn->in_force, &turn->report) && has_older_start(other, start) &&
+                        is_expected_to_ask(model, other, record_in(other, &turn->round));
+        bool has_other_group =
+            model->rules >= 7 && group[0] != '\0' && turn->group[0] != '\0' && !model_text_equal(group, turn->group);
+        in_job += is_unopened(model, other, turn);
+        in_group += is_unopened(model, other, turn);
+        in_job += is_ahead && (!has_other_group || model_free_group_slots(model, group) > 0);
+        in_group += is_ahead && !has_other_group;
     }
-    return n_ahead < model_free_shared_slots(model, turn) ? NULL : model_wait_in_job(model, turn, "order", answer);
+    bool has_room = in_job < model_free_job_slots(model, turn) && in_group < model_free_group_slots(model, turn->group);
+    return has_room ? NULL : model_wait_in_job(model, turn, "order", answer);
 }
 
 /* ---- afterwards ---- */

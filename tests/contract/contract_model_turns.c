@@ -200,14 +200,22 @@ static uint64_t free_in(const struct contract_model *model, struct pool pool, ui
     return slots > usage.n_grants + usage.n_pauses ? slots - usage.n_grants - usage.n_pauses : 0;
 }
 
-uint64_t model_free_shared_slots(const struct contract_model *model, const struct model_turn *turn)
+uint64_t model_free_job_slots(const struct contract_model *model, const struct model_turn *turn)
 {
-    uint64_t of_job = free_in(model, (struct pool){.name = turn->in_force.job}, slots_of_job(model, &turn->in_force));
-    if (turn->group[0] == '\0') {
-        return of_job;
-    }
-    uint64_t of_group = free_in(model, (struct pool){.name = turn->group, .is_group = true},
-                                group_named(model, turn->group).group.slots);
+    return free_in(model, (struct pool){.name = turn->in_force.job}, slots_of_job(model, &turn->in_force));
+}
+
+uint64_t model_free_group_slots(const struct contract_model *model, const char *group)
+{
+    return group[0] == '\0'
+               ? UINT64_MAX
+               : free_in(model, (struct pool){.name = group, .is_group = true}, group_named(model, group).group.slots);
+}
+
+static uint64_t free_shared_slots(const struct contract_model *model, const struct model_turn *turn)
+{
+    uint64_t of_job = model_free_job_slots(model, turn);
+    uint64_t of_group = model_free_group_slots(model, turn->group);
     return of_job < of_group ? of_job : of_group;
 }
 
@@ -234,6 +242,6 @@ uint64_t contract_model_free_slots(const struct contract_model *model, const cha
     uint64_t slots = contract_model_own_slots(model, schedule, may_overlap);
     uint64_t live = found == NULL ? 0 : model_live(found);
     uint64_t own = slots > live ? slots - live : 0;
-    uint64_t shared = model_free_shared_slots(model, &turn);
+    uint64_t shared = free_shared_slots(model, &turn);
     return shared < own ? shared : own;
 }

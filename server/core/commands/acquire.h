@@ -114,6 +114,8 @@ uint64_t acquire_rank(const struct acquisition *acquisition); /* as in struct pr
 
 bool acquire_find_parents(const struct acquisition *acquisition, struct parent_query *query); /* false: it has none */
 uint64_t acquire_count_shared_slots(const struct acquisition *acquisition); /* free ones; UINT64_MAX: no job or group */
+uint64_t acquire_count_job_slots(const struct acquisition *acquisition);    /* its two parts */
+uint64_t acquire_count_group_slots(const struct lock_table *table, struct slice group);
 struct blocker_view acquire_blocker_view(const struct acquisition *acquisition); /* with outcome_has_blocker */
 void acquire_show_full_job(const struct acquisition *acquisition, struct outcome *outcome);
 

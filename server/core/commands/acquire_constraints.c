@@ -103,11 +103,11 @@ static struct slots slots_of_job(const struct acquisition *acquisition)
 }
 
 /* A group that doesn't exist yet is created with the grant. */
-static struct slots slots_of_group(const struct acquisition *acquisition)
+static struct slots slots_of_group(const struct lock_table *table, struct slice name)
 {
-    const struct table_group *group = groups_find(acquisition->table, acquisition->in_force.group);
+    const struct table_group *group = groups_find(table, name);
     return (struct slots){group == NULL ? 1 : group->slots, group == NULL ? 0 : group->use->held,
-                          pool_of(POOL_GROUP_PAUSE_END, acquisition->in_force.group)};
+                          pool_of(POOL_GROUP_PAUSE_END, name)};
 }
 
 static uint64_t count_free(const struct lock_table *table, struct slots slots)
@@ -116,13 +116,21 @@ static uint64_t count_free(const struct lock_table *table, struct slots slots)
     return slots.limit > taken ? slots.limit - taken : 0;
 }
 
+uint64_t acquire_count_job_slots(const struct acquisition *acquisition)
+{
+    return slice_is_present(acquisition->in_force.job) ? count_free(acquisition->table, slots_of_job(acquisition))
+                                                       : UINT64_MAX;
+}
+
+uint64_t acquire_count_group_slots(const struct lock_table *table, struct slice group)
+{
+    return slice_is_present(group) ? count_free(table, slots_of_group(table, group)) : UINT64_MAX;
+}
+
 uint64_t acquire_count_shared_slots(const struct acquisition *acquisition)
 {
-    const struct constraints *in_force = &acquisition->in_force;
-    uint64_t of_job =
-        slice_is_present(in_force->job) ? count_free(acquisition->table, slots_of_job(acquisition)) : UINT64_MAX;
-    uint64_t of_group =
-        slice_is_present(in_force->group) ? count_free(acquisition->table, slots_of_group(acquisition)) : UINT64_MAX;
+    uint64_t of_job = acquire_count_job_slots(acquisition);
+    uint64_t of_group = acquire_count_group_slots(acquisition->table, acquisition->in_force.group);
     return of_job < of_group ? of_job : of_group;
 }
 
@@ -166,7 +174,7 @@ bool acquire_refuses_shared_slots(struct acquisition *acquisition)
         return false;
     }
     acquisition->group = groups_find(acquisition->table, in_force->group);
-    return refuses_slots(acquisition, slots_of_group(acquisition), OUTCOME_GROUP_FULL);
+    return refuses_slots(acquisition, slots_of_group(acquisition->table, in_force->group), OUTCOME_GROUP_FULL);
 }
 
 /* ---- what a refusal says ---- */

@@ -98,6 +98,31 @@ bool acquire_refuses_stage(struct acquisition *acquisition)
     return acquisition->hold.kind != HOLD_NONE && refuse_turn(acquisition, OUTCOME_EARLIER_STAGE);
 }
 
+/* Whether the members that go first need all free slots. One of another group needs none of this group's, and none of the job's
+ * while its own group is full. */
+static bool are_slots_reserved(const struct acquisition *acquisition)
+{
+    const struct lock_table *table = acquisition->table;
+    uint64_t n_ahead = stages_count_ahead(table, &acquisition->turn);
+    uint64_t in_job = stages_count_unopened(table, &acquisition->turn);
+    uint64_t in_group = in_job;
+    uint64_t job_slots = acquire_count_job_slots(acquisition);
+    uint64_t group_slots = acquire_count_group_slots(table, acquisition->in_force.group);
+    bool may_be_reserved = in_job + n_ahead >= job_slots || in_group + n_ahead >= group_slots;
+    if (!may_be_reserved || !slice_is_present(acquisition->in_force.group) ||
+        table->numbers.rules_version < RULES_VERSION_OWN_ROUND) {
+        return may_be_reserved;
+    }
+    struct pool_cursor at = stages_seek_ahead(table, &acquisition->turn);
+    for (; n_ahead > 0 && in_job < job_slots && in_group < group_slots; n_ahead--) {
+        const struct slice group = pool_next(&at)->entry->rolling.constraints.group;
+        bool is_shared = !slice_is_present(group) || slice_equal(group, acquisition->in_force.group);
+        in_group += is_shared;
+        in_job += is_shared || acquire_count_group_slots(table, group) > 0;
+    }
+    return in_job >= job_slots || in_group >= group_slots;
+}
+
 bool acquire_refuses_order(struct acquisition *acquisition)
 {
     const struct lock_table *table = acquisition->table;
@@ -106,6 +131,5 @@ bool acquire_refuses_order(struct acquisition *acquisition)
         (age == WAIT_NONE && !job_has_agent_up(table, acquisition->draft->image.id))) {
         return false;
     }
-    return stages_count_ahead(table, &acquisition->turn) >= acquire_count_shared_slots(acquisition) &&
-           refuse_turn(acquisition, OUTCOME_OUT_OF_ORDER);
+    return are_slots_reserved(acquisition) && refuse_turn(acquisition, OUTCOME_OUT_OF_ORDER);
 }

@@ -2,7 +2,6 @@
 
 #include "core/model/feature_version.h"
 #include "core/store/freezes.h"
-#include "core/store/pools.h"
 
 struct turn turn_of_record(const struct firing_image *record, uint32_t stage)
 {
@@ -157,16 +156,29 @@ static uint64_t count_below(const struct lock_table *table, struct pool pool, ui
     return pool_count(table, pool, 0) - pool_count(table, pool, value);
 }
 
+static struct pool waiting_in(const struct lock_table *table, const struct turn *turn)
+{
+    return (struct pool){POOL_WAITING, own_job(table), turn->round};
+}
+
 uint64_t stages_count_ahead(const struct lock_table *table, const struct turn *turn)
 {
+    return pool_count(table, waiting_in(table, turn), pool_rank_of_stage(turn->stage)) -
+           pool_count(table, waiting_in(table, turn), pool_rank(&table->draft.image, turn->stage));
+}
+
+uint64_t stages_count_unopened(const struct lock_table *table, const struct turn *turn)
+{
     const struct schedule_image *image = &table->draft.image;
-    const struct pool waiting = {POOL_WAITING, own_job(table), turn->round};
-    uint64_t rank = pool_rank(image, turn->stage);
-    uint64_t n = count_below(table, waiting, rank) - count_below(table, waiting, pool_rank_of_stage(turn->stage));
-    if (is_planned(turn) && rank != pool_rank_of_stage(turn->stage)) {
-        const struct pool_entry *own = pools_find(table, image->id);
-        bool counts_itself = own != NULL && own->has_cursor && image->timetable.next_s <= turn->planned_s;
-        n += count_below(table, pool_of(POOL_CURSOR, own_job(table)), (uint64_t)turn->planned_s + 1) - counts_itself;
+    if (!is_planned(turn) || pool_rank(image, turn->stage) == pool_rank_of_stage(turn->stage)) {
+        return 0;
     }
-    return n;
+    const struct pool_entry *own = pools_find(table, image->id);
+    bool counts_itself = own != NULL && own->has_cursor && image->timetable.next_s <= turn->planned_s;
+    return count_below(table, pool_of(POOL_CURSOR, own_job(table)), (uint64_t)turn->planned_s + 1) - counts_itself;
+}
+
+struct pool_cursor stages_seek_ahead(const struct lock_table *table, const struct turn *turn)
+{
+    return pool_seek(table, waiting_in(table, turn), pool_rank_of_stage(turn->stage));
 }

@@ -20,7 +20,7 @@
 #ifndef BATON_CORE_LEDGER_STAGES_H
 #define BATON_CORE_LEDGER_STAGES_H
 
-#include "core/store/table.h"
+#include "core/store/pools.h"
 
 /* A member's place in a round. */
 struct turn {
@@ -54,7 +54,10 @@ struct stage_hold {
 /* What keeps the member from starting. Its report in the draft may be newer than the stored one. */
 struct stage_hold stages_find_hold(const struct lock_table *table, const struct turn *turn);
 
-/* How many members go before it, or may once the round is open for them. */
+/* How many members go before it, and how many more may once the round is open for them. */
 uint64_t stages_count_ahead(const struct lock_table *table, const struct turn *turn);
+uint64_t stages_count_unopened(const struct lock_table *table, const struct turn *turn);
+/* Before the first of the members that go before it. */
+struct pool_cursor stages_seek_ahead(const struct lock_table *table, const struct turn *turn);
 
 #endif

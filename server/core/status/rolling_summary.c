@@ -135,12 +135,15 @@ static void summary_add_timetable(struct job_summary *summary, const struct sche
 }
 
 /* The same vote. */
-static void summary_add_definition(struct job_summary *summary, uint32_t definition)
+static void summary_add_definition(struct job_summary *summary, uint32_t definition, struct slice group)
 {
     if (definition == 0) {
         return;
     }
-    summary->typical_definition = summary->n_definition_votes == 0 ? definition : summary->typical_definition;
+    if (summary->n_definition_votes == 0) {
+        summary->typical_definition = definition;
+        name_copy_set(&summary->typical_group, group);
+    }
     summary->n_definition_votes =
         definition == summary->typical_definition ? summary->n_definition_votes + 1 : summary->n_definition_votes - 1;
 }
@@ -184,7 +187,8 @@ static void summary_add_part(struct job_summary *summary, const struct lock_tabl
         summary_add_differing(summary, table, n_conflicts);
     } else if (image->has_timetable) {
         summary_add_timetable(summary, image);
-        summary_add_definition(summary, job_definition_on(table, image->id, part.host));
+        summary_add_definition(summary, job_definition_on(table, image->id, part.host),
+                               image->rolling.constraints.group);
     } else if (summary->typical.len == 0) {
         name_copy_set(&summary->typical, image->id);
     }
@@ -245,7 +249,8 @@ static bool member_conflicts(const struct job_summary *summary, const struct loc
         return false;
     }
     const struct constraints *own = &image->rolling.constraints;
-    const struct constraints per_host = {.reboots = own->reboots, .staging = own->staging, .stage = own->stage};
+    const struct constraints per_host = {
+        .group = own->group, .reboots = own->reboots, .staging = own->staging, .stage = own->stage};
     const struct constraints in_force = job_constraints(table, name_copy_get(&summary->walk.job), &per_host);
     return !constraints_equal(own, &in_force) ||
            (image->has_timetable &&
@@ -277,7 +282,10 @@ static void summary_visit_second(void *arg, struct derivation *derivation, uint3
         summary->notes.reference = name_copy_get(&summary->reference);
     }
     summary->n_conflicts += conflicts;
-    bool has_other_definition = definition != 0 && definition != summary->typical_definition;
+    /* The group is a part of the definition, and hosts may have different ones. */
+    bool is_comparable =
+        slice_equal(table->draft.image.rolling.constraints.group, name_copy_get(&summary->typical_group));
+    bool has_other_definition = is_comparable && definition != 0 && definition != summary->typical_definition;
     if (conflicts || has_other_definition) {
         summary_add_differing(summary, table, 1);
     }

@@ -7,7 +7,8 @@
  * wait for one schedule a release looks at one. What needs more looks than a turn may have goes on in the next turn.
  *
  * Some things happen without a mark: a schedule that forgets an old occurrence raises its floor, the window of a running firing
- * ends, a host goes down, another job's reboot or pause ends, or constraints change in a schedule without a timetable. So ticks
+ * ends, a host goes down, another job's reboot or pause ends, it frees one of a job's several groups, or
+ * constraints change in a schedule without a timetable. So ticks
  * probe a few waiters in rotation: members, those with an occurrence, and those that have met such an obstacle. */
 #include "replica/requests/wait_scheduler.h"
 
@@ -153,7 +154,7 @@ static enum verdict wait_until_cool(struct replica *replica, struct waiter *wait
         return call_if_room(replica, waiter, 1, 1, 0);
     }
     look_again_at(replica, queue, clock_mono_ns(replica, over_ms));
-    if (is_shared) {
+    if (is_shared && !queue->has_several_groups) {
         return QUEUE_BLOCKED;
     }
     return may_be_retry_delay(replica, waiter) ? PASSED_OVER : schedule_blocked(waiter);
@@ -196,11 +197,13 @@ static enum verdict wait_for_turn(struct replica *replica, struct waiter *waiter
     if (code == OUTCOME_MEMBER_REBOOTING && waiter->queue->group != NULL) {
         waiter->queue->group->has_blocked = true;
     }
-    /* A stage holds back only a part of the round. */
-    return code == OUTCOME_EARLIER_STAGE ? PASSED_OVER : QUEUE_BLOCKED;
+    /* A stage holds back only a part of the round, and so does the order within one of several groups. */
+    bool is_partial =
+        code == OUTCOME_EARLIER_STAGE || (code == OUTCOME_OUT_OF_ORDER && waiter->queue->has_several_groups);
+    return is_partial ? PASSED_OVER : QUEUE_BLOCKED;
 }
 
-/* Members may name different groups, so a queue follows the waiter whose turn it is. One whose schedule has joined a job, or was
+/* A job's group may change, so a queue follows the waiter whose turn it is. One whose schedule has joined a job, or was
  * purged, is in the wrong queue and has to ask again. Returns whether it did either. */
 static bool correct_place(struct replica *replica, struct waiter *waiter, struct slice group)
 {
@@ -214,7 +217,7 @@ static bool correct_place(struct replica *replica, struct waiter *waiter, struct
         waiter_dismiss(replica->waiters, waiter);
         return true;
     }
-    if (slice_equal(names.group, name_of(queue->group))) {
+    if (queue->has_several_groups || slice_equal(names.group, name_of(queue->group))) {
         return false;
     }
     wait_queue_set_group(replica->waiters, queue, names.group);
@@ -248,7 +251,7 @@ static enum verdict look_at(struct replica *replica, struct waiter *waiter, unsi
     case OUTCOME_TURN_PAUSE:
         return wait_until_cool(replica, waiter, &said);
     case OUTCOME_GROUP_FULL:
-        return GROUP_BLOCKED;
+        return waiter->queue->has_several_groups ? PASSED_OVER : GROUP_BLOCKED;
     default:
         return said.is_full ? wait_until_free(replica, waiter) : PASSED_OVER;
     }

@@ -101,6 +101,7 @@ static void wait_queue_leave_group(struct waiters *waiters, struct wait_queue *q
 
 void wait_queue_set_group(struct waiters *waiters, struct wait_queue *queue, struct slice name)
 {
+    name = queue->has_several_groups ? slice_of(NULL) : name;
     if (queue->group != NULL && slice_is_present(name) && is_text(queue->group->name, queue->group->name_len, name)) {
         return;
     }
@@ -205,6 +206,16 @@ struct slice waiter_occurrence(const struct waiter *waiter)
     return waiter->firing[0] != 0 ? slice_of(waiter->firing) : waiter->command.occurrence;
 }
 
+static void note_other_group(struct waiters *waiters, struct wait_queue *queue, struct slice name)
+{
+    const struct wait_group *group = queue->group;
+    if (queue->is_rolling && group != NULL && slice_is_present(name) && !is_text(group->name, group->name_len, name)) {
+        queue->has_several_groups = true;
+        wait_queue_leave_group(waiters, queue);
+        wait_queue_mark(waiters, queue);
+    }
+}
+
 static void choose_queue(struct waiters *waiters, struct waiter *waiter, struct lock_table *table)
 {
     const struct queue_names names = lock_table_queue_of(table, &waiter->command);
@@ -216,6 +227,7 @@ static void choose_queue(struct waiters *waiters, struct waiter *waiter, struct 
         waiters->n_rolling++;
         wait_queue_mark(waiters, waiter->queue);
     }
+    note_other_group(waiters, waiter->queue, names.group);
 }
 
 uint64_t waiter_hold_end_ns(const struct waiter *waiter)

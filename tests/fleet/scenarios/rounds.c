@@ -68,3 +68,42 @@ SCENARIO(a_drained_host_holds_no_stage_of_a_later_round)
     advance_to("03:15");
     expect_runs("patch@a 03:00 on a at 03:00", "patch@b 03:10 on b at 03:10");
 }
+
+/* ---- a group for each rack ---- */
+
+static void start_two_racks(const char *keys)
+{
+    for (int i = 0; i < 4; i++) {
+        agent_start(hosts[i], format(PATCH("cron: '0,30 3 * * *', group: rack-%d, %s, shell: work 5m"), i / 2, keys));
+    }
+}
+
+static int rack_of_run(int index)
+{
+    return (execution("work", index)->host[0] - 'a') / 2;
+}
+
+SCENARIO(one_host_of_each_rack_runs_at_a_time)
+{
+    start_two_racks("parallel: all, on_error: stop");
+    advance_to("03:45");
+    const char *const starts[] = {"03:00", "03:05", "03:30", "03:35"};
+    for (int i = 0; i < 8; i++) {
+        expect_time(execution("work", i)->started_ms, starts[i / 2]);
+        expect(rack_of_run(i) != rack_of_run(i ^ 1));
+    }
+    expect_int(baton("status --strict")->exit_code, 0);
+}
+
+SCENARIO(a_host_waits_only_for_its_own_group)
+{
+    program_install("e", "repair", 22 * MINUTE_MS, 0);
+    agent_start("e", "jobs: [{job: repair, cron: '58 2 * * *', group: rack-0, shell: repair}]");
+    start_two_racks("parallel: 1");
+    advance_to("03:29");
+    const char *const starts[] = {"03:00", "03:05", "03:20", "03:25"};
+    for (int i = 0; i < 4; i++) {
+        expect_time(execution("work", i)->started_ms, starts[i]);
+        expect_int(rack_of_run(i), i < 2);
+    }
+}
