@@ -36,6 +36,7 @@ baton_room(core
         ledger/members.c
         ledger/parents.c
         ledger/precedence.c
+        ledger/rollout.c
         ledger/settle.c
         ledger/skips.c
         ledger/soundness.c

@@ -338,7 +338,10 @@ static const char *refuse_slot(struct contract_model *model, struct contract_sch
     if (refusal == NULL) {
         refusal = model_refuse_slots(model, &terms->turn, answer);
     }
-    return refusal != NULL ? refusal : model_refuse_order(model, &terms->turn, answer);
+    if (refusal == NULL) {
+        refusal = model_refuse_order(model, &terms->turn, answer);
+    }
+    return refusal != NULL ? refusal : model_refuse_rollout(model, &terms->turn, answer);
 }
 
 static uint32_t begin_attempt(struct contract_schedule *schedule, const char *text, uint64_t token)

@@ -65,7 +65,7 @@ size_t model_count_agents(const struct contract_model *model, struct agent_filte
     size_t n = 0;
     for (size_t i = 0; i < model->n_agents; i++) {
         const struct contract_agent *agent = &model->agents[i];
-        n += contract_agent_lists(agent, filter.job) &&
+        n += (filter.job == NULL || contract_agent_lists(agent, filter.job)) &&
              (filter.host == NULL || model_text_equal(agent->host, filter.host)) &&
              (filter.state == NULL || model_agent_is(agent, filter.state)) &&
              (filter.except == NULL || !model_text_equal(agent->name, filter.except));

@@ -356,6 +356,9 @@ static void store(struct contract_model *model, const char *id, const struct con
     model_provide_group(model, constraints->group);
     schedule->unused_since_ms = model->now_ms;
     schedule->rolling.constraints = *constraints;
+    if (model->rules >= 7 && (!schedule->rolling.is_member || schedule->rolling.is_placeholder)) {
+        schedule->rolling.joined_wall_ms = model->wall_ms;
+    }
     schedule->rolling.is_member = constraints->job[0] != '\0';
     schedule->rolling.is_placeholder = false;
     bool has_followed = schedule->rolling.is_member && model_follow(model, schedule);

@@ -187,7 +187,7 @@ void model_measure_downtime(struct contract_model *model);
 int64_t model_estimated_wall_ms(const struct contract_model *model);
 uint64_t model_downtime_since(const struct contract_model *model, uint64_t since_ms);
 
-/* The agents that list `job`. NULL in the other fields matches all. */
+/* The agents that list `job`. NULL matches all, in each field. */
 struct agent_filter {
     const char *job;
     const char *host;
@@ -444,5 +444,11 @@ void model_delete_drain(struct contract_model *model, const struct contract_comm
                         struct contract_answer *answer);
 void model_put_notifier(struct contract_model *model, const struct contract_command *command,
                         struct contract_answer *answer);
+
+/* ---- contract_model_rollout.c ---- */
+
+const char *model_refuse_rollout(const struct contract_model *model, const struct model_turn *turn,
+                                 struct contract_answer *answer);
+void model_join_triggers(struct contract_model *model, const char *id); /* after a declaration has changed something */
 
 #endif

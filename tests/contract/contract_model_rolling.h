@@ -60,7 +60,8 @@ struct contract_rolling {
     uint64_t pause_end_ms;
     char pause_group[CONTRACT_TEXT];
     struct contract_stage_report report;
-    uint64_t waived_token; /* a resume has waived the failures of all runs up to this one */
+    uint64_t waived_token;  /* a resume has waived the failures of all runs up to this one */
+    int64_t joined_wall_ms; /* 0: before feature version 7 */
 };
 
 /* All zero for an unknown schedule. */

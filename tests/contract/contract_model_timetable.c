@@ -281,6 +281,9 @@ void model_put_timetable(struct contract_model *model, const struct contract_com
     } else if (model_text_equal(status, "enforced")) {
         answer->code = "forbidden";
     } else {
+        if (has_changed) {
+            model_join_triggers(model, command->name);
+        }
         answer->repeated = !has_changed;
         answer->has_timetable = contract_model_timetable(model, command->name, &answer->timetable);
     }

@@ -107,6 +107,7 @@ void acquire_find_turn(struct acquisition *acquisition); /* once the occurrence 
 bool acquire_refuses_rebooting_host(struct acquisition *acquisition);
 bool acquire_refuses_stage_report(struct acquisition *acquisition);
 bool acquire_refuses_stage(struct acquisition *acquisition);
+bool acquire_refuses_rollout(struct acquisition *acquisition);
 bool acquire_refuses_order(struct acquisition *acquisition);
 uint64_t acquire_rank(const struct acquisition *acquisition); /* as in struct probe */
 

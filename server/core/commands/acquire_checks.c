@@ -631,7 +631,7 @@ void acquire_decide(struct acquisition *acquisition, bool no_growth)
                       acquire_refuses_skipped_turn(acquisition) || acquire_refuses_conditions(acquisition) ||
                       acquire_refuses_slot(acquisition) || acquire_refuses_hurry(acquisition) ||
                       acquire_refuses_stage(acquisition) || acquire_refuses_shared_slots(acquisition) ||
-                      acquire_refuses_order(acquisition) || acquire_refuses_quota(acquisition) ||
-                      acquire_refuses_growth(acquisition, no_growth);
+                      acquire_refuses_order(acquisition) || acquire_refuses_rollout(acquisition) ||
+                      acquire_refuses_quota(acquisition) || acquire_refuses_growth(acquisition, no_growth);
     (void)is_decided; /* `code` says it: DONE as long as none has refused */
 }

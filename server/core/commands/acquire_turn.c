@@ -1,6 +1,7 @@
 /* The checks of an acquire about its turn in a round: stages, their reports, and the order within a stage. ledger/stages.h has the
  * rules. */
 #include "core/commands/acquire.h"
+#include "core/ledger/rollout.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
 #include "core/store/draft.h"
@@ -96,6 +97,13 @@ bool acquire_refuses_stage(struct acquisition *acquisition)
         acquisition->hold = stages_find_hold(acquisition->table, &acquisition->turn);
     }
     return acquisition->hold.kind != HOLD_NONE && refuse_turn(acquisition, OUTCOME_EARLIER_STAGE);
+}
+
+bool acquire_refuses_rollout(struct acquisition *acquisition)
+{
+    acquisition->remaining_ms =
+        follows_stages(acquisition) ? rollout_wait_ms(acquisition->table, &acquisition->turn) : 0;
+    return acquisition->remaining_ms > 0 && refuse_turn(acquisition, OUTCOME_TURN_PAUSE);
 }
 
 /* Whether the members that go first need all free slots. One of another group needs none of this group's, and none of the job's

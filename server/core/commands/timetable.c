@@ -3,6 +3,7 @@
 #include "core/ledger/declare.h"
 #include "core/ledger/declarers.h"
 #include "core/ledger/members.h"
+#include "core/ledger/rollout.h"
 #include "core/ledger/view.h"
 #include "core/store/draft.h"
 #include "core/store/fleet.h"
@@ -92,6 +93,9 @@ static void put_timetable(struct lock_table *table, bool no_growth, const struct
         (void)table_open_draft(table, command->schedule_id);
     }
     declared.has_changed |= has_changed;
+    if (declared.has_changed && code_of(declared.status) == OUTCOME_DONE && !no_growth) {
+        rollout_join_triggers(table);
+    }
     answer_put(table, declared, outcome);
 }
 

@@ -216,6 +216,10 @@ bool statement_apply(struct lock_table *table, bool no_growth, const struct put_
         *outcome = (struct outcome){.code = OUTCOME_CAPACITY, .field = limit};
         return false;
     }
+    bool joins = slice_is_present(rolling->constraints.job) && rolling->membership != MEMBERSHIP_ACTIVE;
+    if (joins && table->numbers.rules_version >= RULES_VERSION_ROLLOUT && table->numbers.wall_ms > 0) {
+        rolling->joined_wall_ms = table->numbers.wall_ms;
+    }
     rolling->membership = slice_is_present(rolling->constraints.job) ? MEMBERSHIP_ACTIVE : MEMBERSHIP_NONE;
     table_keep_unless_empty(table, node, &table->draft);
     (void)members_drop_placeholder(table, slice_is_present(command->constraints.job) ? command->constraints.job

@@ -116,11 +116,6 @@ static const struct pool_mark *find_fault(const struct lock_table *table, const 
     return NULL;
 }
 
-static bool is_planned(const struct turn *turn)
-{
-    return turn->round == (uint64_t)turn->planned_s;
-}
-
 static struct stage_hold hold_by(enum hold_kind kind, const struct pool_mark *mark)
 {
     return (struct stage_hold){kind, rolling_stage(&mark->entry->rolling), mark->entry->host};
@@ -141,7 +136,8 @@ struct stage_hold stages_find_hold(const struct lock_table *table, const struct 
     if (mark != NULL) {
         return hold_by(HOLD_REPORT, mark);
     }
-    mark = is_planned(turn) ? find_below(table, turn, pool_of(POOL_CURSOR, job), (uint64_t)turn->planned_s + 1) : NULL;
+    mark = turn_is_planned(turn) ? find_below(table, turn, pool_of(POOL_CURSOR, job), (uint64_t)turn->planned_s + 1)
+                                 : NULL;
     if (mark != NULL) {
         return hold_by(HOLD_TICK, mark);
     }
@@ -170,7 +166,7 @@ uint64_t stages_count_ahead(const struct lock_table *table, const struct turn *t
 uint64_t stages_count_unopened(const struct lock_table *table, const struct turn *turn)
 {
     const struct schedule_image *image = &table->draft.image;
-    if (!is_planned(turn) || pool_rank(image, turn->stage) == pool_rank_of_stage(turn->stage)) {
+    if (!turn_is_planned(turn) || pool_rank(image, turn->stage) == pool_rank_of_stage(turn->stage)) {
         return 0;
     }
     const struct pool_entry *own = pools_find(table, image->id);

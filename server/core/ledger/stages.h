@@ -33,6 +33,11 @@ struct turn {
 };
 struct turn turn_of_record(const struct firing_image *record, uint32_t stage);
 
+static inline bool turn_is_planned(const struct turn *turn)
+{
+    return turn->round == (uint64_t)turn->planned_s;
+}
+
 /* The stored report after an acquire has sent `stage`. Its `until_s` is 0 if a new one is due. `is_fresh`: the acquire cannot have
  * waited. */
 struct stage_report stages_take_report(const struct lock_table *table, const struct turn *turn, uint32_t stage,

@@ -100,6 +100,8 @@ struct rolling_image {
     /* Since rules 6. */
     struct stage_report report;
     uint64_t waived_token; /* a resume has waived the failures of all runs up to this one */
+    /* Since rules 7. */
+    int64_t joined_wall_ms; /* when it last became a member; 0: unknown */
 };
 
 /* An initializer with the addresses of all its slices. */

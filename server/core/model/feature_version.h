@@ -66,6 +66,8 @@
 #define RULES_VERSION_SKIPPED_TURNS      7u
 /* A turn is held back only by its own round and its own group. */
 #define RULES_VERSION_OWN_ROUND          7u
+/* A member has the time at which it joined, and a new job with stages waits briefly for its other hosts. */
+#define RULES_VERSION_ROLLOUT            7u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -132,6 +132,7 @@ void pack_rolling(struct packing *out, struct rolling_image *rolling)
     put_signed(out, rolling->report.until_s);
     put_number(out, rolling->report.stage);
     put_number(out, rolling->waived_token);
+    put_signed(out, rolling->joined_wall_ms);
 }
 
 void unpack_rolling(struct packed *in, struct rolling_image *rolling)
@@ -158,6 +159,7 @@ void unpack_rolling(struct packed *in, struct rolling_image *rolling)
     rolling->report.until_s = take_signed(in);
     rolling->report.stage = (uint32_t)take_number(in);
     rolling->waived_token = take_number(in);
+    rolling->joined_wall_ms = take_signed(in);
 }
 
 /* ---- records ---- */

@@ -49,7 +49,7 @@
     X(DECLINED, "declined")                                                                                            \
     X(RERUN_UNSUPPORTED, "rerun_unsupported") /* by the client */                                                      \
     X(STAGE_REPORT_DUE, "stage_report_due")                                                                            \
-    X(TURN_PAUSE, "turn_pause")             /* the job's `pause` between turns */                                      \
+    X(TURN_PAUSE, "turn_pause")             /* the job's `pause` between turns, or its rollout */                      \
     X(JOB_FULL, "job_full")                 /* `parallel` members are running */                                       \
     X(MEMBER_REBOOTING, "member_rebooting") /* another host of the job */                                              \
     X(EARLIER_STAGE, "earlier_stage")                                                                                  \

@@ -1,7 +1,5 @@
 #include "core/store/job_halt.h"
 
-#include <stdio.h>
-
 #include "core/model/feature_version.h"
 #include "core/store/job.h"
 
@@ -60,11 +58,8 @@ static const struct pool_mark *find_in_version_5(const struct lock_table *table,
 /* A host that asks is evidently there, so its own absence does not count. */
 static bool is_only_absent(const struct lock_table *table, struct slice job, struct slice holder)
 {
-    char id[2 * LIMIT_NAME_BYTES + 2];
-    (void)snprintf(id, sizeof id, "%.*s@%.*s", SLICE_PRINT(job),
-                   SLICE_PRINT(slice_is_present(holder) ? holder : slice_of("")));
-    const struct pool_entry *entry = pools_find(table, slice_of(id));
-    return entry != NULL && entry->is_absent && entry->rolling.halt.token == 0 && slice_equal(entry->job, job);
+    const struct pool_entry *entry = slice_is_present(holder) ? pools_find_member(table, job, holder) : NULL;
+    return entry != NULL && entry->is_absent && entry->rolling.halt.token == 0;
 }
 
 static bool exceeds_max_failures(const struct lock_table *table, struct slice job, const struct constraints *in_force,

@@ -179,6 +179,7 @@ static void mark_member(const struct lock_table *table, struct marking *marking)
     entry->is_drained = drains_find(table, entry->host) != NULL;
     entry->is_absent = agents.n_up == 0 && agents.n_down + agents.n_stopped > 0 && !entry->is_drained && !is_rebooting;
     mark_if(true, marking, pool_of(POOL_MEMBER, own->job), 0);
+    mark_if(true, marking, pool_of(POOL_JOINED, own->job), (uint64_t)entry->rolling.joined_wall_ms);
     mark_if(true, marking, pool_of(POOL_HOST, entry->host), 0);
     mark_if(!entry->is_drained, marking, pool_of(POOL_UNDRAINED, own->job), agents.n_up == 0);
     mark_if(image->has_timetable, marking, pool_of(POOL_TIMED, own->job), 0);

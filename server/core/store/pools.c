@@ -1,5 +1,6 @@
 #include "core/store/pools.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -183,6 +184,14 @@ void pools_update_host(struct lock_table *table, struct slice host)
 const struct pool_entry *pools_find(const struct lock_table *table, struct slice schedule_id)
 {
     return entry_find(table, schedule_id);
+}
+
+const struct pool_entry *pools_find_member(const struct lock_table *table, struct slice job, struct slice host)
+{
+    char id[2 * LIMIT_NAME_BYTES + 2];
+    (void)snprintf(id, sizeof id, "%.*s@%.*s", SLICE_PRINT(job), SLICE_PRINT(host));
+    const struct pool_entry *entry = entry_find(table, slice_of(id));
+    return entry != NULL && slice_equal(entry->job, job) ? entry : NULL;
 }
 
 bool host_is_rebooting(const struct lock_table *table, struct slice host)

@@ -19,6 +19,7 @@ enum pool_kind {
     /* By job. A placeholder counts as a member. */
     POOL_NAMED, /* its constraints name the job: members and former members */
     POOL_MEMBER,
+    POOL_JOINED,       /* joined_wall_ms, of members */
     POOL_UNDRAINED,    /* 0 if its agent is up, else 1 */
     POOL_PARALLEL,     /* parallel, with key 1 if that is a percentage; also of former members with a grant */
     POOL_PAUSE_LENGTH, /* LIMIT_TTL_MS − pause_ms, of members with a pause */
@@ -125,6 +126,8 @@ void pools_check(const struct lock_table *table);
 /* ---- reading: results are valid until the table's next change ---- */
 
 const struct pool_entry *pools_find(const struct lock_table *table, struct slice schedule_id); /* NULL: it has none */
+const struct pool_entry *pools_find_member(const struct lock_table *table, struct slice job,
+                                           struct slice host); /* or former one */
 bool host_is_rebooting(const struct lock_table *table, struct slice host);
 
 struct pool_cursor {

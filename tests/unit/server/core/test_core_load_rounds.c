@@ -50,6 +50,11 @@ static void open_member(struct specimen *specimen)
     X(waits_for_stage, record.reason = FIRING_REASON_STAGE)
 SOUND(CHANGE_DEFINE)
 
+#define SINCE_VERSION_7(X)                                                                                             \
+    X(joined, image->rolling.joined_wall_ms = 1)                                                                       \
+    X(to_be_skipped, record.skip_s = T0_S)
+SINCE_VERSION_7(CHANGE_DEFINE)
+
 #define UNSOUND(X)                                                                                                     \
     X(all_percent, (OWN.parallel = PARALLEL_ALL, OWN.parallel_is_percent = true))                                      \
     X(unknown_staging, OWN.staging = STAGING_REPORTED + 1)                                                             \
@@ -69,6 +74,9 @@ SOUND(CHANGE_DEFINE)
     X(reboot_of_no_job, (rebooting(specimen), image->rolling = (struct rolling_image){0}))                             \
     X(solo_instant, (record.is_solo = true, record.trigger = record.trigger_key = 0))                                  \
     X(given_up_miss, (record.is_given_up = true, record.state = FIRING_MISSED))                                        \
+    X(skipped_miss, (record.skip_s = T0_S, record.state = FIRING_MISSED))                                              \
+    X(early_skip, record.skip_s = -1)                                                                                  \
+    X(early_joining, image->rolling.joined_wall_ms = -1)                                                               \
     X(early_round, record.continues_s = -1)
 UNSOUND(CHANGE_DEFINE)
 
@@ -76,6 +84,7 @@ static void open_under_version_5(struct specimen *specimen)
 {
     open_member(specimen);
     specimen->numbers.rules_version = 5;
+    specimen->image.rolling.joined_wall_ms = 0;
 }
 
 static void new_state_needs_version_6_and_is_in_the_digest(void **state)
@@ -84,6 +93,21 @@ static void new_state_needs_version_6_and_is_in_the_digest(void **state)
     static const struct change changes[] = {SOUND(CHANGE_ROW)};
     expect_sound(open_member, changes, sizeof changes / sizeof changes[0]);
     expect_hostile(open_under_version_5, changes, sizeof changes / sizeof changes[0]);
+}
+
+static void open_under_version_6(struct specimen *specimen)
+{
+    open_member(specimen);
+    specimen->numbers.rules_version = 6;
+    specimen->image.rolling.joined_wall_ms = 0;
+}
+
+static void newer_state_needs_version_7_and_is_in_the_digest(void **state)
+{
+    (void)state;
+    static const struct change changes[] = {SINCE_VERSION_7(CHANGE_ROW)};
+    expect_sound(open_member, changes, sizeof changes / sizeof changes[0]);
+    expect_hostile(open_under_version_6, changes, sizeof changes / sizeof changes[0]);
 }
 
 static void unsound_state_is_refused(void **state)
@@ -97,6 +121,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(new_state_needs_version_6_and_is_in_the_digest),
+        cmocka_unit_test(newer_state_needs_version_7_and_is_in_the_digest),
         cmocka_unit_test(unsound_state_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
