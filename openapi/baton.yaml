@@ -6642,6 +6642,10 @@ components:
           description: Its hosts, which is the sum of the next six.
           type: integer
           minimum: 0
+        late:
+          description: Only if there are any. Hosts that got the job after the round had begun. They are not in `total`; `text` names them.
+          type: integer
+          minimum: 1
         retried:
           description: Only if there are any. Hosts that are counted by a retry instead of their turn.
           type: integer

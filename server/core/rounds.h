@@ -87,7 +87,12 @@ struct round {
     size_t counts[ROUND_RESULTS];
     size_t n_notable;                     /* hosts that neither have succeeded nor just wait for their turn */
     struct round_note notes[ROUND_NOTES]; /* the worst of them, worst first */
-    struct round_note latest;             /* of the host that was added last */
+    /* Members that joined after it began, and have no part in it. */
+    size_t n_late;
+    struct name_copy late[ROUND_NOTES];
+    bool is_whole;            /* it is no retry */
+    int64_t superseded_s;     /* by the next whole round; 0: unknown */
+    struct round_note latest; /* of the host that was added last */
 };
 enum firing_state round_state(const struct round *round);
 

@@ -64,6 +64,23 @@ static void describe_note(const struct round_note *note, struct buffer *text)
     }
 }
 
+/* A retry is not meant for all hosts. */
+static size_t count_latecomers(const struct round *round)
+{
+    return round->is_whole ? round->n_late : 0;
+}
+
+static void describe_latecomers(const struct round *round, struct buffer *text)
+{
+    for (size_t i = 0; i < round->n_late && i < ROUND_NOTES; i++) {
+        buffer_printf(text, "%s %.*s", i == 0 ? ";" : ",", SLICE_PRINT(name_copy_get(&round->late[i])));
+    }
+    if (round->n_late > ROUND_NOTES) {
+        buffer_printf(text, " and %zu more", round->n_late - ROUND_NOTES);
+    }
+    buffer_printf(text, " got the job too late");
+}
+
 void render_round_text(struct json_writer *json, const char *key, const struct round *round)
 {
     if (round->n_hosts == 0) {
@@ -79,6 +96,9 @@ void render_round_text(struct json_writer *json, const char *key, const struct r
     }
     if (round->n_notable > ROUND_NOTES) {
         buffer_printf(&text, "; and %zu more", round->n_notable - ROUND_NOTES);
+    }
+    if (count_latecomers(round) > 0) {
+        describe_latecomers(round, &text);
     }
     json_put_text(json, key, buffer_slice(&text));
     buffer_close(&text);
@@ -109,6 +129,9 @@ static void put_round_members(struct json_writer *json, const struct round *roun
     }
     if (round->n_retried > 0) {
         json_put_number(json, "retried", round->n_retried);
+    }
+    if (count_latecomers(round) > 0) {
+        json_put_number(json, "late", round->n_late);
     }
     json_put_flag_if_set(json, "paused", names_paused_host(round));
     render_round_text(json, "text", round);

@@ -64,6 +64,7 @@ static size_t find_retry(struct schedule_draft *draft, struct round_key key)
 static bool round_find_turn(struct round *round, struct schedule_draft *draft, struct firing_view *view)
 {
     bool has_turn = find_firing(draft, round->key, view);
+    round->is_whole |= has_turn && !record_is_retry(&view->record);
     if (!round->counts_retries ||
         (has_turn && (view->record.state == FIRING_RUNNING || record_is_retry(&view->record)))) {
         return has_turn;
@@ -203,11 +204,29 @@ static void round_add_note(struct round *round, const struct round_note *note)
     round->n_notable++;
 }
 
+static void round_add_latecomer(struct round *round, const struct lock_table *table)
+{
+    const struct rolling_image *rolling = &table->draft.image.rolling;
+    int64_t joined_s = rolling->joined_wall_ms / 1000;
+    if (rolling->membership != MEMBERSHIP_ACTIVE || joined_s < round->key.planned_s ||
+        (round->superseded_s != 0 && joined_s > round->superseded_s)) {
+        return;
+    }
+    if (round->n_late < ROUND_NOTES) {
+        name_copy_set(&round->late[round->n_late], part_host(table));
+    }
+    round->n_late++;
+}
+
 struct slice round_add_host(struct round *round, struct lock_table *table, struct firing_view *view)
 {
     const struct schedule_image *image = &table->draft.image;
     const struct firing_image *record = &view->record;
-    if (round->key.planned_s == 0 || !round_find_turn(round, &table->draft, view)) {
+    if (round->key.planned_s == 0) {
+        return slice_of(NULL);
+    }
+    if (!round_find_turn(round, &table->draft, view)) {
+        round_add_latecomer(round, table);
         return slice_of(NULL);
     }
     /* Plain JOB may have firings although no host uses it. */
@@ -329,7 +348,9 @@ bool round_reader_step(struct lock_table *table, struct round_reader *reader)
     }
     if (reader->walk.is_done) {
         member_walk_rewind(&reader->walk);
-        reader->round = (struct round){.key = reader->next, .counts_retries = reader->counts_retries};
+        int64_t superseded_s = reader->round.is_whole ? reader->round.key.planned_s : reader->round.superseded_s;
+        reader->round =
+            (struct round){.key = reader->next, .counts_retries = reader->counts_retries, .superseded_s = superseded_s};
         reader->next = (struct round_key){0};
     }
     member_walk_step(&reader->walk, &(struct derivation){.table = table}, reader_visit, reader);

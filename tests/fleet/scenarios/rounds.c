@@ -107,3 +107,47 @@ SCENARIO(a_host_waits_only_for_its_own_group)
         expect_int(rack_of_run(i), i < 2);
     }
 }
+
+/* ---- a job that is triggered while it is being deployed ---- */
+
+#define DEPLOY(keys) PATCH(MANUAL ", " keys ", shell: work 1m")
+
+/* Returns the agent that lacks the job. */
+static struct agent *trigger_on_first_host(const char *yaml)
+{
+    struct agent *canary = agent_start("canary", IDLE);
+    advance_to("03:00");
+    agent_start("other", yaml);
+    trigger_job("patch");
+    return canary;
+}
+
+SCENARIO(a_host_that_loads_a_new_job_within_ten_seconds_joins_its_round)
+{
+    struct agent *canary = trigger_on_first_host(DEPLOY("stage: 2"));
+    advance_to("03:00:05");
+    agent_reload(canary, DEPLOY("stage: 1"));
+    advance_to("03:05");
+    expect_runs("patch@canary trigger on canary at 03:00:05", "patch@other trigger on other next");
+    expect_lacks(baton_ok("status patch"), "too late");
+}
+
+SCENARIO(a_round_names_a_host_that_got_the_job_too_late)
+{
+    struct agent *canary = trigger_on_first_host(DEPLOY("stage: 2"));
+    advance_to("03:00:15");
+    agent_reload(canary, DEPLOY("stage: 1"));
+    advance_to("03:05");
+    expect_contains(baton_ok("status patch"), "1 of 1; canary got the job too late");
+    baton_ok("trigger patch --remaining");
+    advance_to("03:10");
+    expect_runs("patch@other trigger on other at 03:00:10", "patch@canary trigger on canary at 03:05");
+    expect_lacks(baton_ok("status patch"), "too late");
+}
+
+SCENARIO(a_new_job_without_stages_is_not_delayed)
+{
+    trigger_on_first_host(DEPLOY("parallel: 1"));
+    advance_to("03:05");
+    expect_runs("patch@other trigger on other at 03:00:01");
+}
