@@ -315,10 +315,11 @@ void model_heartbeat(struct contract_model *model, const struct contract_command
             return;
         }
     }
+    bool is_failed_start = model->rules >= 7 && agent != NULL && meant.keeps_report && meant.is_stopping;
     agent = agent != NULL ? agent : add_agent(model, command->name, presence->agent);
     const char *state = presence->is_stopping ? "stopped" : "up";
     bool is_news = refusal == NULL && !is_same_report(&agent->report, &presence->report);
-    bool moves = !model_agent_is(agent, state);
+    bool moves = !is_failed_start && !model_agent_is(agent, state);
     if (is_news) {
         adopt_report(model, agent, presence);
     }
@@ -326,7 +327,7 @@ void model_heartbeat(struct contract_model *model, const struct contract_command
         move_agent(model, agent, state);
     }
     if (is_news || moves) {
-        agent->seen_wall_ms = model->wall_ms;
+        agent->seen_wall_ms = is_failed_start ? agent->seen_wall_ms : model->wall_ms;
         settle_lists(model);
     }
     if (refusal == NULL) {

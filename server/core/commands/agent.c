@@ -29,6 +29,7 @@ struct heartbeat {
     enum agent_state state;
     uint64_t jobs_hash; /* of the full form */
     bool has_new_report;
+    bool is_failed_start; /* of an agent that is not up, which stays as absent as it was */
 };
 
 /* Agents without jobs belong to no prefix. They are limited too, but separately, so that they displace no agent with jobs. */
@@ -108,6 +109,11 @@ static bool heartbeat_admit(const struct lock_table *table, struct heartbeat *he
     }
     const struct table_agent *agent = heartbeat->agent = agents_find(table, command->host, command->agent);
     heartbeat->state = command->is_stopping ? AGENT_STOPPED : AGENT_UP;
+    if (agent != NULL && command->keeps_report && command->is_stopping &&
+        table->numbers.rules_version >= RULES_VERSION_FAILED_START) {
+        heartbeat->is_failed_start = true;
+        heartbeat->state = agent->image.state;
+    }
     if (agent != NULL && slice_is_present(command->prefixes) && !job_list_is_covered(agent->list, command->prefixes)) {
         outcome->code = OUTCOME_FORBIDDEN;
     } else if (command->revision != 0) {
@@ -257,7 +263,7 @@ void apply_heartbeat(struct lock_table *table, bool no_growth, const struct hear
     bool moves = agent == NULL || image.state != heartbeat.state;
     bool is_adopted = heartbeat.has_new_report && adopt_report(table, no_growth, &heartbeat, &image, outcome);
     if (is_adopted || (moves && agent != NULL)) {
-        image.seen_wall_ms = table->numbers.wall_ms;
+        image.seen_wall_ms = heartbeat.is_failed_start ? image.seen_wall_ms : table->numbers.wall_ms;
         image.since_wall_ms = moves ? table->numbers.wall_ms : image.since_wall_ms;
         image.up_index = agent == NULL || (moves && !expanded.is_stopping) ? table->numbers.index : image.up_index;
         image.state = heartbeat.state;

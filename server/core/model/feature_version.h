@@ -68,6 +68,8 @@
 #define RULES_VERSION_OWN_ROUND          7u
 /* A member has the time at which it joined, and a new job with stages waits briefly for its other hosts. */
 #define RULES_VERSION_ROLLOUT            7u
+/* An agent that fails to start changes only its rejection. */
+#define RULES_VERSION_FAILED_START       7u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -151,3 +151,18 @@ SCENARIO(a_new_job_without_stages_is_not_delayed)
     advance_to("03:05");
     expect_runs("patch@other trigger on other at 03:00:01");
 }
+
+/* ---- absent hosts ---- */
+
+SCENARIO(an_agent_that_fails_to_start_leaves_its_host_down)
+{
+    agent_start("a", DEPLOY("parallel: 1"));
+    struct agent *b = agent_start("b", DEPLOY("parallel: 1"));
+    agent_kill(b);
+    advance_to("03:00");
+    agent_edit(b, DEPLOY("paralel: 1"));
+    expect_int(process_wait(baton_start("b", "agent --config %s", b->path), 5 * SECOND_MS)->exit_code, 78);
+    expect_json(http("GET /hosts/b"), "{'state': 'down'}");
+    expect_contains(output_of(baton("status patch")), "the other hosts are halted");
+    expect_contains(output_of(baton("status")), "has rejected its file");
+}
