@@ -228,6 +228,29 @@ def test_all_that_a_users_crontab_starts_runs_as_that_user() -> None:
 
 
 @marks.root
+@marks.takes(35)
+def test_a_trigger_is_retried_after_its_user_was_briefly_unknown() -> None:
+    site = Site()
+    job, root = site.prefix + "dump", "root:x:0:0::/:/bin/sh\n"
+    accounts = f"{root}dumper:x:{STRANGER}:{STRANGER}::/:/bin/sh\n"
+    with open_directory() as out:
+        passwd = write(site.root / "passwd", accounts)
+        keys = f"job: dump, cron: '@manual', window: 1h, user: dumper, directory: /, shell: touch {out}/ran"
+        host = site.agent(write(site.root / "jobs.yaml", f"jobs: [{{{keys}}}]"))
+        command = ["unshare", "--mount", "sh", "-c", f'mount --bind {passwd} /etc/passwd && exec "$@"', "sh", harness.BATON, "agent", *host.arguments]
+        host.process = subprocess.Popen(command, env=host.env, stderr=subprocess.DEVNULL)
+        try:
+            site.wait_jobs("dump")
+            write(passwd, root)
+            Client(*site.nodes).done("trigger", job)
+            wait_for(lambda: b"could_not_start" in site.nodes[0].request("GET", f"/schedules/{job}/firings").body, "the start has failed")
+            write(passwd, accounts)
+            wait_for((out / "ran").exists, "the next start", seconds=120, pause=0.5)
+        finally:
+            host.kill()
+
+
+@marks.root
 def test_spool_files_and_lines_start_when_their_user_appears() -> None:
     site = Site()
     with open_directory() as out:

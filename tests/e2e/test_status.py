@@ -132,6 +132,19 @@ def test_a_round_says_that_a_host_waits_for_a_pause() -> None:
     done(node.request("DELETE", f"/freezes/{job}"))
 
 
+def test_a_round_counts_the_hosts_that_got_the_job_too_late() -> None:
+    node, _ = both()
+    job, hosts = unique("late"), [unique("host") + letter for letter in "abcde"]
+    join(node, job, hosts[0])
+    done(node.request("POST", f"/schedules/{job}/trigger"))
+    for host in hosts[1:]:
+        join(node, job, host)
+    done(node.request("POST", f"/schedules/{job}@{hosts[0]}/trigger"))
+    retry, whole = done(node.request("GET", f"/schedules/{job}/rounds"))["rounds"]
+    equal((retry.get("late"), whole["late"]), (None, 4), "the counts")
+    equal(whole["text"], f"0 of 1; {', '.join(sorted(hosts[1:])[:3])} and 1 more got the job too late", "the text")
+
+
 def test_a_rolling_job_is_one_job_with_rounds() -> None:
     tokens = TokenFile()
     web = bearer(tokens.add("web", "read", "web.*"))
