@@ -5071,6 +5071,7 @@ components:
             `cron_changed` if it has the command `baton adopt` in backticks, and otherwise `file`.
           type: [string, "null"]
           enum: [file, over_limit, cron_changed, null]
+          examples: [file]
         clock_error_ms:
           description: >-
             By how much the host's clock is wrong, if a firing was refused for that. Status shows it as the note `host_clock`. Ignored
@@ -5080,7 +5081,6 @@ components:
           format: int64
           minimum: 0
           maximum: 9007199254740991
-          examples: [file]
         instance:
           description: Identifies the agent's process, and is higher for one that started later, such as its start in microseconds.
           examples: [1772330400000123]
