@@ -256,8 +256,9 @@ paths:
         that gives a firing up during a pause or drain should ask once more, with `"decline": "skipped"`, so that it still counts
         as finished afterwards. A free slot is kept for a member with an older last start for up to 5 s, or half of `wait_ms`. An
         occurrence that is neither an instant nor a trigger is in no round, and ignores stages and order. From cluster feature
-        version 7 on, for 10 s after the first member of a job with stages has joined, a member with an agent is blocked by `pause`
-        while a host that is up lacks the job. One that declares its timetable in that time gets the job's triggers so far.
+        version 7 on, for 10 s after the first member of a job with stages has joined, a `provisional` acquire of a member with an
+        agent is blocked by `pause` while a host that is up lacks the job. Such a member that declares its timetable in that time
+        gets the job's triggers so far.
 
         **Parents** (`after`): a later trigger or rerun of the parent's firing can supply its success. From cluster feature
         version 6 on, that firing has not succeeded while one of its runs holds a lock. For a triggered child, an earlier trigger

@@ -38,7 +38,8 @@ static bool has_yet_to_ask(const struct contract_model *model, const struct cont
 const char *model_refuse_rollout(const struct contract_model *model, const struct model_turn *turn,
                                  struct contract_answer *answer)
 {
-    const struct contract_schedule *first = turn->follows_stages ? first_member(model, turn->command->name) : NULL;
+    const struct contract_schedule *first =
+        turn->follows_stages && turn->command->is_provisional ? first_member(model, turn->command->name) : NULL;
     if (first == NULL) {
         return NULL;
     }

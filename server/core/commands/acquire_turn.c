@@ -99,10 +99,11 @@ bool acquire_refuses_stage(struct acquisition *acquisition)
     return acquisition->hold.kind != HOLD_NONE && refuse_turn(acquisition, OUTCOME_EARLIER_STAGE);
 }
 
+/* Agents of all releases ask provisionally, and ask again. Another program may not expect this refusal. */
 bool acquire_refuses_rollout(struct acquisition *acquisition)
 {
-    acquisition->remaining_ms =
-        follows_stages(acquisition) ? rollout_wait_ms(acquisition->table, &acquisition->turn) : 0;
+    bool may_wait = acquisition->command->is_provisional && follows_stages(acquisition);
+    acquisition->remaining_ms = may_wait ? rollout_wait_ms(acquisition->table, &acquisition->turn) : 0;
     return acquisition->remaining_ms > 0 && refuse_turn(acquisition, OUTCOME_TURN_PAUSE);
 }
 
