@@ -299,6 +299,7 @@ static const struct field rolling_image_fields[] = {
     {"report_stage", .value = MEMBER(rolling_image, report.stage)},
     {"waived_token", .value = MEMBER(rolling_image, waived_token)},
     {"joined_wall_ms", .value = MEMBER(rolling_image, joined_wall_ms)},
+    {"skipped_round_s", .value = MEMBER(rolling_image, skipped_round_s)},
 };
 static const struct layout rolling_image_layout = {&wire__rolling_image__descriptor, sizeof(struct rolling_image),
                                                    FIELDS(rolling_image_fields), .is_empty = rolling_image_is_empty,

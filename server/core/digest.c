@@ -292,8 +292,9 @@ static void add_rolling(struct buffer *bytes, const struct rolling_image *rollin
         add_number(bytes, rolling->report.stage);
         add_number(bytes, rolling->waived_token);
     }
-    if (rolling->joined_wall_ms != 0) {
+    if (rolling->joined_wall_ms != 0 || rolling->skipped_round_s != 0) {
         add_number(bytes, (uint64_t)rolling->joined_wall_ms);
+        add_number(bytes, (uint64_t)rolling->skipped_round_s);
     }
 }
 

@@ -38,6 +38,11 @@ bool acquire_refuses_time(struct acquisition *acquisition)
 
 bool acquire_refuses_skipped_turn(struct acquisition *acquisition)
 {
-    return acquisition->command->start_within_ms != 0 && acquisition->turn.round != 0 && acquisition->key.is_instant &&
-           skips_have_closed(acquisition->table, acquisition->key.instant.seconds) && refuse_at(acquisition, 0);
+    const struct turn *turn = &acquisition->turn;
+    if (acquisition->command->start_within_ms == 0 || turn->round == 0 || !turn_is_planned(turn)) {
+        return false;
+    }
+    return (skips_cover_round(acquisition->table, turn->round) ||
+            skips_have_closed(acquisition->table, turn->planned_s)) &&
+           refuse_at(acquisition, 0);
 }

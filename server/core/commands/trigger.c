@@ -5,6 +5,7 @@
  * hosts continues the newest round that was for all of them. */
 #include "core/commands/apply.h"
 #include "core/ledger/settle.h"
+#include "core/ledger/skips.h"
 #include "core/ledger/view.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
@@ -85,6 +86,9 @@ static bool is_newer(const struct firing_image *a, const struct firing_image *b)
 /* A run must fit into an explicit window. */
 static bool is_too_late_to_start(const struct lock_table *table, const struct firing_image *record)
 {
+    if (skips_cover_round(table, firing_round(record))) {
+        return true;
+    }
     const struct timetable_image *timetable = &table->draft.image.timetable;
     return table->numbers.rules_version >= RULES_VERSION_OWN_ROUND && timetable->definition.window_ms != 0 &&
            table->numbers.wall_ms > record->window_end_ms - (int64_t)timetable->info.estimate_ms;

@@ -37,6 +37,9 @@ static void rewind_to(struct lock_table *table, int64_t next_s, int64_t future_s
     timetable->next_s = next_s;
     timetable->last_closed_s = timetable->last_closed_s >= future_s ? 0 : timetable->last_closed_s;
     timetable->idle_since_s = 0;
+    if (draft->image.rolling.skipped_round_s >= future_s) {
+        draft->image.rolling.skipped_round_s = 0;
+    }
 }
 
 void cursor_rewind(struct lock_table *table, int64_t next_s)

@@ -5,6 +5,7 @@
 #include "core/model/ledger.h"
 #include "core/store/fleet.h"
 #include "core/store/freezes.h"
+#include "core/store/pools.h"
 
 /* Both as agents have them. */
 #define ON_TIME_MS    60000 /* the part of last_request_within_ms that allows for a host's delays */
@@ -15,6 +16,16 @@ struct skip {
     int64_t wait_ms;
 };
 
+static bool began_before(const struct table_freeze *freeze, int64_t wall_ms)
+{
+    return freeze != NULL && freeze_image_of(freeze).created_wall_ms < wall_ms;
+}
+
+bool skips_cover_round(const struct lock_table *table, uint64_t round)
+{
+    return pool_first(table, (struct pool){POOL_SKIPPED, table->draft.image.rolling.constraints.job, round}, 0) != NULL;
+}
+
 static struct skip find_skip(const struct lock_table *table, int64_t planned_ms)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -22,8 +33,11 @@ static struct skip find_skip(const struct lock_table *table, int64_t planned_ms)
     if (wait_ms < 0) {
         return (struct skip){.reason = FIRING_REASON_NONE};
     }
+    if (skips_cover_round(table, (uint64_t)planned_ms / 1000)) {
+        return (struct skip){FIRING_REASON_FROZEN, 0};
+    }
     const struct table_freeze *freeze = freezes_find_over(table, image->id);
-    if (freeze != NULL && freeze_image_of(freeze).created_wall_ms < planned_ms) {
+    if (began_before(freeze, planned_ms)) {
         return (struct skip){FIRING_REASON_FROZEN, wait_ms};
     }
     const struct table_drain *drain = drains_find(table, member_host(image->id, schedule_job(image)));
@@ -42,6 +56,10 @@ static bool apply_to_record(struct lock_table *table, size_t position)
     bool applies =
         skip.reason != FIRING_REASON_NONE && record->trigger == 0 && record->attempts == 0 && skip_s < FIRING_NEVER_S;
     if (applies && table->numbers.wall_ms >= skip_s * 1000) {
+        struct rolling_image *rolling = &table->draft.image.rolling;
+        if (began_before(freezes_find_over(table, rolling->constraints.job), record->planned_s * 1000)) {
+            rolling->skipped_round_s = record->planned_s;
+        }
         record->reason = skip.reason;
         firing_close(table, position);
         return true;
@@ -76,6 +94,9 @@ bool skips_have_closed(struct lock_table *table, int64_t planned_s)
         return false;
     }
     const struct firing_image *record = &table->draft.firings[position];
+    if (record->is_given_up) { /* by its host's own word, as before feature version 7 */
+        return true;
+    }
     return record->state == FIRING_MISSED && table->numbers.wall_ms < record->window_end_ms &&
            (record->reason == FIRING_REASON_FROZEN || record->reason == FIRING_REASON_DRAINED);
 }

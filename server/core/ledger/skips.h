@@ -2,9 +2,10 @@
  *
  * An agent gives up a firing that came due during a pause once its jitter and wait have passed, and one that came due during a drain
  * after an hour. A tick closes the record at that time, so that the turn is also over for a host that is off, or restarts. A pause or
- * drain that begins during the round only delays it.
+ * drain that begins during the round only delays it. Once a pause of the whole job has cost one member its turn, the round is over for all
+ * agents, also for those that would wait longer or get the job later.
  *
- * Both functions are about the table's draft. */
+ * All functions are about the table's draft. */
 #ifndef BATON_CORE_LEDGER_SKIPS_H
 #define BATON_CORE_LEDGER_SKIPS_H
 
@@ -15,5 +16,7 @@ bool skips_apply(struct lock_table *table);
 
 /* Whether the firing was closed in that way, and its window would still be open. */
 bool skips_have_closed(struct lock_table *table, int64_t planned_s);
+
+bool skips_cover_round(const struct lock_table *table, uint64_t round); /* of firing_round */
 
 #endif

@@ -239,11 +239,14 @@ static bool report_is_sound(const struct rolling_image *rolling)
            is_instant(report->until_s) && report->stage <= LIMIT_STAGE;
 }
 
-static bool joining_is_sound(const struct rolling_image *rolling, const struct table_image *numbers)
+static bool member_times_are_sound(const struct rolling_image *rolling, const struct table_image *numbers)
 {
-    return rolling->joined_wall_ms == 0 ||
-           (numbers->rules_version >= RULES_VERSION_ROLLOUT && slice_is_present(rolling->constraints.job) &&
-            rolling->joined_wall_ms > 0 && table_wall_is_sound(rolling->joined_wall_ms));
+    if (rolling->joined_wall_ms == 0 && rolling->skipped_round_s == 0) {
+        return true;
+    }
+    return numbers->rules_version >= RULES_VERSION_ROLLOUT && slice_is_present(rolling->constraints.job) &&
+           rolling->joined_wall_ms >= 0 && table_wall_is_sound(rolling->joined_wall_ms) &&
+           is_instant(rolling->skipped_round_s);
 }
 
 bool rolling_is_sound(const struct schedule_image *image, const struct table_image *numbers)
@@ -252,7 +255,7 @@ bool rolling_is_sound(const struct schedule_image *image, const struct table_ima
     const struct slice host = member_host(image->id, rolling->constraints.job);
     return (!rolling_is_used(rolling) || numbers->rules_version >= RULES_VERSION_ROLLING) &&
            (!rolling_needs_rounds(rolling) || numbers->rules_version >= RULES_VERSION_ROUNDS) &&
-           report_is_sound(rolling) && joining_is_sound(rolling, numbers) &&
+           report_is_sound(rolling) && member_times_are_sound(rolling, numbers) &&
            rolling->waived_token < numbers->next_token &&
            constraints_field_out_of_range(&rolling->constraints, image->id, host) == NULL &&
            rolling->membership <= (slice_is_present(host) ? MEMBERSHIP_PLACEHOLDER : MEMBERSHIP_NONE) &&

@@ -101,7 +101,8 @@ struct rolling_image {
     struct stage_report report;
     uint64_t waived_token; /* a resume has waived the failures of all runs up to this one */
     /* Since rules 7. */
-    int64_t joined_wall_ms; /* when it last became a member; 0: unknown */
+    int64_t joined_wall_ms;  /* when it last became a member; 0: unknown */
+    int64_t skipped_round_s; /* its newest firing that a pause of the whole job has skipped; 0: none */
 };
 
 /* An initializer with the addresses of all its slices. */

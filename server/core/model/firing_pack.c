@@ -133,6 +133,7 @@ void pack_rolling(struct packing *out, struct rolling_image *rolling)
     put_number(out, rolling->report.stage);
     put_number(out, rolling->waived_token);
     put_signed(out, rolling->joined_wall_ms);
+    put_signed(out, rolling->skipped_round_s);
 }
 
 void unpack_rolling(struct packed *in, struct rolling_image *rolling)
@@ -160,6 +161,7 @@ void unpack_rolling(struct packed *in, struct rolling_image *rolling)
     rolling->report.stage = (uint32_t)take_number(in);
     rolling->waived_token = take_number(in);
     rolling->joined_wall_ms = take_signed(in);
+    rolling->skipped_round_s = take_signed(in);
 }
 
 /* ---- records ---- */

@@ -131,6 +131,8 @@ static void mark_turns(struct marking *marking)
     uint32_t stage = rolling_stage(&image->rolling);
     marking->entry->has_cursor = image->has_timetable && !is_absent && !marking->entry->is_drained;
     mark_if(marking->entry->has_cursor, marking, pool_of(POOL_CURSOR, job), (uint64_t)image->timetable.next_s);
+    uint64_t skipped_round = (uint64_t)image->rolling.skipped_round_s;
+    mark_if(skipped_round != 0, marking, (struct pool){POOL_SKIPPED, job, skipped_round}, 0);
     mark_if(report->epoch != 0, marking, pool_of(POOL_EPOCH, job), LIMIT_NUMBER_MAX - report->epoch);
     if (stage != STAGE_LAST) {
         mark_if(is_absent || member_has_failed(image), marking, pool_of(POOL_FAULT, job), stage);

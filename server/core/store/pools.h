@@ -44,6 +44,7 @@ enum pool_kind {
     /* By job, with firing_round as key. */
     POOL_UNFINISHED, /* the stage, of members that have one and whose turn is running or to come; key 0: in any round */
     POOL_REPORT,     /* the epoch of the report, or 0 if one is due, of waiting members that report their stage */
+    POOL_SKIPPED,    /* members that have it as skipped_round_s */
     POOL_WAITING,    /* pool_rank, of members that are expected to ask for their turn */
     /* By group. */
     POOL_GROUP_PAUSE_LENGTH,

@@ -35,6 +35,21 @@ SCENARIO(a_round_that_a_pause_has_skipped_is_closed_for_all_hosts)
                 "patch@off trigger on off next");
 }
 
+SCENARIO(a_skipped_round_is_also_closed_for_hosts_that_wait_longer_or_are_new)
+{
+    agent_start("canary", PATCH("stage: 1"));
+    agent_start("patient", PATCH("stage: 2, wait: 10m"));
+    pause_job("patch");
+    advance_to("03:00:05");
+    resume_job("patch");
+    agent_start("new", PATCH("stage: 3"));
+    advance_to("03:05");
+    baton_ok("trigger patch --remaining");
+    advance_to("03:15");
+    expect_runs("patch@canary trigger on canary at 03:05", "patch@patient trigger on patient next",
+                "patch@new trigger on new next");
+}
+
 SCENARIO(a_pause_skips_a_round_once_jitter_and_wait_have_passed_although_all_hosts_are_off)
 {
     struct agent *a = agent_start("a", PATCH("jitter: 2m, wait: 3m"));

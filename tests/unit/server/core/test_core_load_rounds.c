@@ -52,6 +52,7 @@ SOUND(CHANGE_DEFINE)
 
 #define SINCE_VERSION_7(X)                                                                                             \
     X(joined, image->rolling.joined_wall_ms = 1)                                                                       \
+    X(skipped_round, image->rolling.skipped_round_s = T0_S)                                                            \
     X(to_be_skipped, record.skip_s = T0_S)
 SINCE_VERSION_7(CHANGE_DEFINE)
 
