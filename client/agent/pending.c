@@ -74,7 +74,10 @@ bool pending_is_given_up(const struct pending *pending)
         return false;
     }
     if (pending->was_refused) {
-        return outcome_is_dropped(&pending->refusal) && pending->cancelled_by == NULL;
+        /* A rejected request never reached the ledger, so the round still waits for this host. */
+        bool is_awaited = pending->firing.rules.is_member &&
+                          (pending->refusal.skip == SKIP_DENIED || pending->refusal.skip == SKIP_INVALID);
+        return outcome_is_dropped(&pending->refusal) && !is_awaited && pending->cancelled_by == NULL;
     }
     return attempt->has_run &&
            (attempt->run == RUN_REVOKED || (attempt->run == RUN_ABANDONED && pending->cancelled_by == NULL));

@@ -155,3 +155,12 @@ SCENARIO(a_host_that_was_off_ignores_a_firing_that_a_pause_has_skipped)
     advance_to("03:10");
     expect_no_runs();
 }
+
+SCENARIO(a_turn_whose_request_was_rejected_is_asked_for_again_after_the_repair)
+{
+    struct agent *a = agent_start("a", PATCH("window: 1h, ttl: 20s, margin: 1s"));
+    advance_to("03:10");
+    agent_edit(a, PATCH("window: 1h"));
+    restart(a);
+    expect_runs("patch@a 03:00 on a at 03:10");
+}
