@@ -5357,8 +5357,8 @@ components:
           const: true
     Grant:
       description: >-
-        The response to an acquire. The optional fields other than `planned_at`, `rerun_of` and the phase require a request with
-        `timetable`, `constraints`, `provisional` or `standby`.
+        The response to an acquire. The optional fields other than `planned_at`, `rerun_of`, `start_left_ms` and the phase require a
+        request with `timetable`, `constraints`, `provisional` or `standby`.
       type: object
       additionalProperties: false
       required: [schedule_id, holder, token, ttl_ms, remaining_ms, acquired_at, expires_at, occurrence, attempt, metadata]
@@ -5383,6 +5383,11 @@ components:
           description: Only with an occurrence. The number of attempts that remain if the current one fails.
           type: integer
           minimum: 0
+        start_left_ms:
+          description: Only if `start_within_ms` was checked, which a retry skips. For how much longer the job may start.
+          type: integer
+          format: int64
+          minimum: 1
         ahead: &grant_ahead
           description: Only if the occurrence is more than an hour ahead of the service's clock.
           type: boolean

@@ -3,6 +3,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/mman.h>
+#include <sys/param.h>
 #include <sys/socket.h>
 #include <unistd.h>
 
@@ -133,6 +134,18 @@ static pid_t start(const struct pending *pending, const json_t *turn, int channe
     return pid;
 }
 
+/* Checks under the grant and `retry` end with the cluster's window, if this host's clock is late or it learned late of a trigger. */
+static bool send_grant(int channel, const struct agent *agent, const struct pending *pending,
+                       const struct handover *handover)
+{
+    struct firing firing = pending->firing;
+    int64_t left_ms = json_integer_value(json_object_get(handover->grant, "start_left_ms"));
+    if (left_ms > 0) {
+        firing.last_start_ms = MIN(firing.last_start_ms, agent->now.wall_ms + left_ms);
+    }
+    return handover_send(channel, handover, &firing, &pending->job->spec);
+}
+
 static bool send_handover(int channel, const struct agent *agent, const struct pending *pending, json_t *turn)
 {
     const struct acquire_item *item = &pending->request.item;
@@ -148,7 +161,7 @@ static bool send_handover(int channel, const struct agent *agent, const struct p
                                       .margin_ms = pending->job->spec.margin_ms,
                                       .agent_began_ms = agent->began.boot_ms};
     return turn != NULL ? handover_send_stored(channel, &handover, turn, &pending->job->spec)
-                        : handover_send(channel, &handover, &pending->firing, &pending->job->spec);
+                        : send_grant(channel, agent, pending, &handover);
 }
 
 bool launch_start(const struct agent *agent, struct pending *pending, json_t *turn)

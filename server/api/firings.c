@@ -230,6 +230,9 @@ void render_acquire_notes(struct json_writer *json, const struct api_request *re
     if (notes->refused_wall_ms > 0) {
         json_put_number(json, "cluster_time_ms", (uint64_t)notes->refused_wall_ms);
     }
+    if (notes->start_left_ms > 0) {
+        json_put_number(json, "start_left_ms", notes->start_left_ms);
+    }
     json_put_flag_if_set(json, "below_floor", notes->is_below_floor);
     render_blocked_by(json, outcome->code);
     if (outcome->code == OUTCOME_DONE && notes->planned_s != 0) {

@@ -185,7 +185,7 @@ static const struct field acquire_fields[] = {
     {"stage", .value = MEMBER(acquire_command, stage), .flag = MEMBER(acquire_command, has_stage), .rule = &stage_rule},
     {"wait_age", .value = MEMBER(acquire_command, wait_age), .rule = &wait_age_rule},
     {"has_stage_failed", .value = MEMBER(acquire_command, has_stage_failed)},
-    {"start_within_ms", .value = MEMBER(acquire_command, start_within_ms)},
+    {"start_within_ms", .value = MEMBER(acquire_command, start_within_ms), .rule = &estimate_rule},
 };
 const struct layout acquire_layout = {&wire__acquire__descriptor, sizeof(struct acquire_command),
                                       FIELDS(acquire_fields),     .is_valid = acquire_is_valid,

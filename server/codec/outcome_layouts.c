@@ -189,6 +189,7 @@ static const struct field acquire_notes_fields[] = {
     {"planned_s", .value = MEMBER(outcome, notes.planned_s), .rule = &seconds_rule},
     {"is_rerun", .value = MEMBER(outcome, notes.is_rerun)},
     {"refused_wall_ms", .value = MEMBER(outcome, notes.refused_wall_ms)},
+    {"start_left_ms", .value = MEMBER(outcome, notes.start_left_ms)},
 };
 static const struct layout acquire_notes_layout = {&wire__acquire_notes__descriptor, sizeof(struct outcome),
                                                    FIELDS(acquire_notes_fields), .is_empty = acquire_notes_are_empty};

@@ -24,7 +24,8 @@ def test_a_firing_outside_its_window_is_refused_with_the_time_of_the_cluster() -
             refusal = node.acquire(job, occurrence=occurrence, start_within_ms=3600000, provisional=True).json
             equal((refusal.get("code"), refusal.get(marked)), ("outside_window", True), occurrence)
             check(began - 3 < refusal["cluster_time_ms"] / 1000 < time.time() + 3, f"the time in {refusal}")
-    done(node.acquire(job, occurrence="2020-01-01T00:00:00Z"))
+        grant = done(node.acquire(unique("window"), occurrence="2020-01-01T00:00:00Z", start_within_ms=10**13))
+        check(0 < grant["start_left_ms"] < 10**13 - 10**11, f"the time left in {grant}")
 
 
 @marks.takes(8)

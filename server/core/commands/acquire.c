@@ -137,6 +137,7 @@ struct acquire_notes acquire_notes_of(const struct acquisition *acquisition)
     if (code == OUTCOME_DONE) {
         notes.planned_s = acquisition->trigger.planned_s;
         notes.is_rerun = acquisition->trigger.is_rerun;
+        notes.start_left_ms = acquisition->start_left_ms;
     }
     struct occurrence_key key = acquisition->key;
     uint32_t attempts = acquisition->history.attempts + (code == OUTCOME_DONE ? 1 : 0);

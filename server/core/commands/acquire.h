@@ -40,7 +40,8 @@ struct acquisition {
     bool is_below_floor;     /* OCCURRENCE_DONE */
     bool is_too_early;       /* OUTSIDE_WINDOW: the client's instant is far ahead */
     int64_t next_s;          /* OUTSIDE_WINDOW */
-    int64_t refused_wall_ms; /* as in struct acquire_notes */
+    int64_t refused_wall_ms; /* both as in struct acquire_notes */
+    uint64_t start_left_ms;
 
     const struct policy *policy; /* `stored_policy`, or the one by default */
     struct policy stored_policy;

@@ -11,29 +11,23 @@ static bool refuse_at(struct acquisition *acquisition, int64_t wall_ms)
     return true;
 }
 
-static bool is_past_last_start(const struct acquisition *acquisition, int64_t late_ms)
-{
-    return late_ms > 0 && (uint64_t)late_ms >= acquisition->command->start_within_ms;
-}
-
 /* Without an agreed clock, the host's decides about a planned firing. It cannot tell the age of a trigger, so that is estimated. */
 bool acquire_refuses_time(struct acquisition *acquisition)
 {
     const struct table_image *numbers = &acquisition->table->numbers;
-    if (acquisition->command->start_within_ms == 0) {
+    int64_t within_ms = (int64_t)acquisition->command->start_within_ms;
+    bool is_trigger = acquisition->trigger.number != 0;
+    if (within_ms == 0 || !(is_trigger || (acquisition->key.is_instant && numbers->wall_is_agreed))) {
         return false;
     }
-    if (acquisition->trigger.number != 0) {
-        int64_t wall_ms = table_estimated_wall_ms(numbers);
-        return is_past_last_start(acquisition, wall_ms - acquisition->trigger.triggered_s * 1000) &&
-               refuse_at(acquisition, wall_ms);
+    int64_t wall_ms = table_estimated_wall_ms(numbers);
+    int64_t late_ms =
+        wall_ms - (is_trigger ? acquisition->trigger.triggered_s : acquisition->key.instant.seconds) * 1000;
+    if (late_ms >= within_ms || (!is_trigger && late_ms < -FIRING_EARLY_MS)) {
+        return refuse_at(acquisition, wall_ms);
     }
-    if (!acquisition->key.is_instant || !numbers->wall_is_agreed) {
-        return false;
-    }
-    int64_t late_ms = numbers->wall_ms - acquisition->key.instant.seconds * 1000;
-    return (late_ms < -FIRING_EARLY_MS || is_past_last_start(acquisition, late_ms)) &&
-           refuse_at(acquisition, numbers->wall_ms);
+    acquisition->start_left_ms = (uint64_t)(within_ms - late_ms);
+    return false;
 }
 
 bool acquire_refuses_skipped_turn(struct acquisition *acquisition)

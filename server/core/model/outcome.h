@@ -192,6 +192,7 @@ struct acquire_notes {
     bool is_rerun;
     /* Since rules 7. */
     int64_t refused_wall_ms; /* OUTSIDE_WINDOW by start_within_ms: the cluster's time; otherwise 0 */
+    uint64_t start_left_ms;  /* DONE: what is left of start_within_ms; 0: unknown */
 };
 
 /* What apply answers. Slices and `holders` point into the table and are valid until its next change; an outcome that was

@@ -73,6 +73,14 @@ SCENARIO(the_window_of_a_trigger_counts_from_the_trigger)
     expect_lacks(status(), "host_clock");
 }
 
+SCENARIO(a_late_host_retries_its_command_only_inside_the_window)
+{
+    host("a")->skew_ms = -50 * MINUTE_MS;
+    agent_start("a", "jobs: [{job: backup, " NIGHTLY ", window: 1h, retry: 5, retry_delay: 1s, shell: fail 6m}]");
+    advance_to("04:30");
+    expect_int(execution_count("fail"), 2);
+}
+
 SCENARIO(a_job_without_a_window_goes_by_the_clock_of_its_host)
 {
     host("a")->skew_ms = 2 * MINUTE_MS;

@@ -217,6 +217,7 @@ static void assert_notes_equal(const struct acquire_notes *a, const struct acqui
     SAME(planned_s);
     SAME(is_rerun);
     SAME(refused_wall_ms);
+    SAME(start_left_ms);
     SAME(n_conflicts);
     for (size_t i = 0; i < a->n_conflicts; i++) {
         SAME_SLICE(conflicts[i]);
