@@ -5075,7 +5075,7 @@ components:
           examples: [file]
         clock_error_ms:
           description: >-
-            By how much the host's clock is wrong, if a firing was refused for that. Status shows it as the note `host_clock`. Ignored
+            By how much the host's clock is wrong, if that keeps firings from starting. Status shows it as the note `host_clock`. Ignored
             below cluster feature version 7. Default: 0.
           examples: [33000]
           type: [integer, "null"]

@@ -52,6 +52,7 @@ struct agent {
     struct log log;
     struct moment now;
     struct moment began;
+    int64_t early_ms;                 /* as in struct heartbeat_news */
     int64_t loaded_s;                 /* when the configuration in force was read */
     char refused[CONFIG_WHY_BYTES];   /* why the last reload was refused; "": it wasn't */
     char rejection[CONFIG_WHY_BYTES]; /* the same for the service, unless placeholder jobs tell it */
@@ -102,6 +103,8 @@ void firing_log_warning(struct agent *agent, const struct pending *pending, cons
 /* The end of what a check has printed, unless that is nothing. */
 void firing_log_output(struct agent *agent, const struct pending *pending, enum log_level level, const char *check,
                        const char *output);
+/* Also tells the service, unless the error is too small to matter. `early_ms` is negative for a late clock. */
+void firing_report_clock(struct agent *agent, int64_t early_ms);
 /* Once, until a declaration has succeeded. */
 void firing_log_timetable(struct agent *agent, struct job_state *job_state, const char *text);
 

@@ -201,8 +201,20 @@ static uint64_t advance_job(struct agent *agent, struct job_state *job_state)
     return MIN(wake_ms, job_state_wake_ms(job_state, &agent->now));
 }
 
+static void follow_cluster_clock(struct agent *agent)
+{
+    bool has_changed = false;
+    for (int i = 0; i < agent->job_state_count; i++) {
+        has_changed |= job_state_follow_cluster(agent->job_states[i], agent->early_ms, &agent->now);
+    }
+    if (has_changed) {
+        firing_report_clock(agent, agent->early_ms);
+    }
+}
+
 void dispatch_plan(struct agent *agent)
 {
+    follow_cluster_clock(agent);
     for (int i = 0; i < agent->job_state_count; i++) {
         struct job_state *job_state = agent->job_states[i];
         int64_t dealt_to_s = job_state->dealt_to_s;

@@ -3,6 +3,7 @@
 #include <string.h>
 
 #include "agent/agent.h"
+#include "agent/sync/heartbeat.h"
 #include "base/sandbox.h"
 #include "baton.h"
 #include "lib/result.h"
@@ -111,6 +112,16 @@ void firing_log_warning(struct agent *agent, const struct pending *pending, cons
     } else if (!is_about_timetable && strcmp(code, "no_ledger") != 0) {
         log_event(&agent->log, LOG_WARNING, "job warning", "schedule", job_state->schedule, "occurrence",
                   pending->firing.name, "reason", text, NULL);
+    }
+}
+
+void firing_report_clock(struct agent *agent, int64_t early_ms)
+{
+    int64_t error_ms = heartbeat_clock_error_ms(early_ms);
+    if (error_ms != 0) {
+        log_event(&agent->log, LOG_WARNING, "this host's clock is wrong: the cluster's decides when a window is open",
+                  early_ms > 0 ? "early_s" : "late_s", LOG_NUMBER(error_ms / 1000), NULL);
+        sync_amend_heartbeat(agent->sync, json_pack("{s:I}", "clock_error_ms", (json_int_t)error_ms));
     }
 }
 

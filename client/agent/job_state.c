@@ -13,6 +13,12 @@ enum { WITHDRAWAL_MS = 500 }; /* for the service to learn that a timetable is wi
 
 /* ---- the plan ---- */
 
+/* The time by which firings come due. */
+static int64_t plan_ms(const struct job_state *job_state, const struct moment *now)
+{
+    return now->wall_ms - job_state->early_ms;
+}
+
 static int64_t offset_at(const struct job_state *job_state, int64_t at_s)
 {
     const struct timetable *timetable = &job_state->job->timetable;
@@ -34,8 +40,8 @@ static void follow_zone(struct job_state *job_state, const struct moment *now)
     if (shift_s == 0 && job_state->next_offset_s == offset_at(job_state, job_state->next_s)) {
         return;
     }
-    if (job_state->next_s * SECOND_MS + FIRING_ON_TIME_MS >= now->wall_ms) {
-        job_state->excused_ms = now->wall_ms;
+    if (job_state->next_s * SECOND_MS + FIRING_ON_TIME_MS >= plan_ms(job_state, now)) {
+        job_state->excused_ms = plan_ms(job_state, now);
     }
     plan_after(job_state, job_state->after_s + (timetable_has_fixed_times(&job_state->job->timetable) ? shift_s : 0));
 }
@@ -50,19 +56,20 @@ static int64_t on_time_ms(const struct config_job *job)
 void job_state_begin(struct job_state *job_state, const struct moment *now)
 {
     const struct config_job *job = job_state->job;
-    int64_t now_s = now->wall_ms / SECOND_MS;
+    int64_t now_s = plan_ms(job_state, now) / SECOND_MS;
     int64_t back_ms = MAX(on_time_ms(job), job->spec.makes_up ? (int64_t)job->spec.window_ms : 0);
     int64_t latest_s;
-    bool is_due = timetable_latest(&job->timetable, (now->wall_ms - back_ms) / SECOND_MS, now_s, &latest_s) &&
-                  !(job->is_crontab_line && latest_s <= job_state->since_s);
-    int64_t late_until_s = (now->wall_ms - on_time_ms(job) - 1) / SECOND_MS;
+    bool is_due =
+        timetable_latest(&job->timetable, (plan_ms(job_state, now) - back_ms) / SECOND_MS, now_s, &latest_s) &&
+        !(job->is_crontab_line && latest_s <= job_state->since_s);
+    int64_t late_until_s = (plan_ms(job_state, now) - on_time_ms(job) - 1) / SECOND_MS;
     job_state->new_until_s = MAX(job_state->since_s, job->spec.makes_up ? late_until_s : 0);
     plan_after(job_state, is_due ? latest_s - 1 : now_s);
 }
 
 void job_state_plan(struct job_state *job_state, const struct moment *now)
 {
-    plan_after(job_state, now->wall_ms / SECOND_MS);
+    plan_after(job_state, plan_ms(job_state, now) / SECOND_MS);
 }
 
 static bool was_dealt_with(const struct job_state *job_state, int64_t planned_s)
@@ -72,7 +79,7 @@ static bool was_dealt_with(const struct job_state *job_state, int64_t planned_s)
 
 static void set_back(struct job_state *job_state, const struct moment *now)
 {
-    int64_t after_s = now->wall_ms / SECOND_MS;
+    int64_t after_s = plan_ms(job_state, now) / SECOND_MS;
     int64_t next_s;
     if (!timetable_next(&job_state->job->timetable, after_s, &next_s)) {
         return;
@@ -89,14 +96,36 @@ static void set_back(struct job_state *job_state, const struct moment *now)
 /* A clock that is set back by much was wrong before, and so was all of the plan. */
 void job_state_clock_set(struct job_state *job_state, int64_t by_ms, const struct moment *now)
 {
-    bool was_late = job_state->next_s * SECOND_MS + on_time_ms(job_state->job) < now->wall_ms - by_ms;
-    job_state->excused_ms = by_ms > 0 && by_ms <= JOB_STATE_STEP_MS && !was_late ? now->wall_ms : 0;
-    job_state->new_until_s = MIN(job_state->new_until_s, now->wall_ms / SECOND_MS);
+    bool was_late = job_state->next_s * SECOND_MS + on_time_ms(job_state->job) < plan_ms(job_state, now) - by_ms;
+    job_state->excused_ms = by_ms > 0 && by_ms <= JOB_STATE_STEP_MS && !was_late ? plan_ms(job_state, now) : 0;
+    job_state->new_until_s = MIN(job_state->new_until_s, plan_ms(job_state, now) / SECOND_MS);
     if (by_ms < -JOB_STATE_STEP_MS) {
         job_state_plan(job_state, now);
     } else if (by_ms < 0) {
         set_back(job_state, now);
     }
+}
+
+/* What was planned by the early clock comes due again. The service knows which of it has run. */
+bool job_state_follow_cluster(struct job_state *job_state, int64_t early_ms, const struct moment *now)
+{
+    const struct config_job *job = job_state->job;
+    early_ms = job != NULL && config_job_follows_cluster_clock(job) ? early_ms : 0;
+    if (job == NULL || early_ms == job_state->early_ms) {
+        return false;
+    }
+    bool goes_back = early_ms > job_state->early_ms;
+    job_state->early_ms = early_ms;
+    if (goes_back) {
+        job_state->dealt_from_s = job_state->dealt_to_s = job_state->excused_ms = 0;
+        job_state_begin(job_state, now);
+        job_state->new_until_s = MIN(job_state->new_until_s, plan_ms(job_state, now) / SECOND_MS);
+    }
+    for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+        pending->firing.early_ms = pending->is_trigger ? 0 : early_ms;
+        pending_apply_job(pending, job);
+    }
+    return true;
 }
 
 /* ---- the pending firings ---- */
@@ -127,8 +156,8 @@ static struct pending *pending_add(struct job_state *job_state, const struct pen
     }
     struct firing *firing = &pending->firing;
     uint64_t delay_ms = pending_delay_ms(pending, job_state->job, job_state->holder, job_state->recent_runs);
-    int64_t from_ms = pending->is_trigger ? now->wall_ms : firing->planned_ms;
-    firing->ask_ms = now->boot_ms + (uint64_t)MAX(from_ms + (int64_t)delay_ms - now->wall_ms, 0);
+    int64_t from_ms = pending->is_trigger ? plan_ms(job_state, now) : firing->planned_ms;
+    firing->ask_ms = now->boot_ms + (uint64_t)MAX(from_ms + (int64_t)delay_ms - plan_ms(job_state, now), 0);
     firing->seed = firing_times_draw_ms(job_state->holder, job_state->schedule, firing->name, UINT32_MAX);
     job_state->recent_runs <<= 1;
     job_state->recent_losses <<= 1;
@@ -137,8 +166,10 @@ static struct pending *pending_add(struct job_state *job_state, const struct pen
 
 static struct pending pending_planned(struct job_state *job_state, int64_t planned_s, int64_t least_end_s)
 {
-    struct pending pending = {
-        .job_state = job_state, .planned_at_s = planned_s, .firing.planned_ms = planned_s * SECOND_MS};
+    struct pending pending = {.job_state = job_state,
+                              .planned_at_s = planned_s,
+                              .firing.early_ms = job_state->early_ms,
+                              .firing.planned_ms = planned_s * SECOND_MS};
     clock_format_s(planned_s, pending.firing.name);
     if (!timetable_next(&job_state->job->timetable, planned_s, &pending.ends_s)) {
         pending.ends_s = planned_s + YEAR_S;
@@ -192,7 +223,7 @@ void job_state_close(struct job_state *job_state)
 
 void job_state_switch(struct job_state *job_state, struct job_state *previous, const struct moment *now)
 {
-    job_state->switched_s = now->wall_ms / SECOND_MS;
+    job_state->switched_s = plan_ms(job_state, now) / SECOND_MS;
     job_state_plan(job_state, now);
     for (struct pending *old = previous != NULL ? previous->pendings : NULL; old != NULL; old = old->next) {
         if (!old->is_trigger && !old->is_catch_up && !old->is_accounted && old->child.pid == 0 &&
@@ -229,13 +260,14 @@ static int64_t first_worth_asking(const struct job_state *job_state, const struc
 {
     const struct config_job *job = job_state->job;
     int64_t latest_s = job_state->next_s;
-    (void)timetable_latest(&job->timetable, job_state->next_s - 1, now->wall_ms / SECOND_MS, &latest_s);
+    (void)timetable_latest(&job->timetable, job_state->next_s - 1, plan_ms(job_state, now) / SECOND_MS, &latest_s);
     if (job->spec.window_ms == 0) {
         return latest_s;
     }
     int64_t back_ms = MIN(on_time_ms(job), (int64_t)(job->spec.window_ms - job->needs_ms));
     int64_t first_s = latest_s;
-    (void)timetable_next(&job->timetable, MAX((now->wall_ms - back_ms) / SECOND_MS, job_state->next_s) - 1, &first_s);
+    (void)timetable_next(&job->timetable, MAX((plan_ms(job_state, now) - back_ms) / SECOND_MS, job_state->next_s) - 1,
+                         &first_s);
     return MIN(first_s, latest_s);
 }
 
@@ -255,7 +287,7 @@ static bool take_up_next(struct job_state *job_state, const struct moment *now, 
     job_state->dealt_from_s = follows ? job_state->dealt_from_s : planned_s;
     job_state->dealt_to_s = planned_s;
     plan_after(job_state, planned_s);
-    int64_t late_ms = now->wall_ms - MAX(planned_s * SECOND_MS, job_state->excused_ms);
+    int64_t late_ms = plan_ms(job_state, now) - MAX(planned_s * SECOND_MS, job_state->excused_ms);
     if (late_ms > on_time_ms(job_state->job) && !config_job_catches_up(job_state->job)) {
         return drop(job_state, planned_s, SKIP_MISSED, "", miss);
     }
@@ -277,7 +309,7 @@ bool job_state_advance(struct job_state *job_state, const struct moment *now, st
     if (job_state->job != NULL && job_state->has_next) {
         follow_zone(job_state, now);
     }
-    while (job_state->job != NULL && job_state->has_next && job_state->next_s * SECOND_MS <= now->wall_ms) {
+    while (job_state->job != NULL && job_state->has_next && job_state->next_s * SECOND_MS <= plan_ms(job_state, now)) {
         if (take_up_next(job_state, now, miss)) {
             return true;
         }
@@ -311,7 +343,7 @@ uint64_t job_state_retirement_ms(const struct job_state *job_state, const struct
 {
     for (const struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
         if (pending->cancelled_by == NULL) {
-            return (uint64_t)MAX(job_state->next_s * SECOND_MS - WITHDRAWAL_MS - now->wall_ms, 0);
+            return (uint64_t)MAX(job_state->next_s * SECOND_MS - WITHDRAWAL_MS - plan_ms(job_state, now), 0);
         }
     }
     return 0;
@@ -323,7 +355,7 @@ uint64_t job_state_wake_ms(const struct job_state *job_state, const struct momen
         return job_state_retirement_ms(job_state, now);
     }
     bool has_next = job_state->job != NULL && job_state->has_next;
-    return has_next ? (uint64_t)MAX(job_state->next_s * SECOND_MS - now->wall_ms, 0) : UINT64_MAX;
+    return has_next ? (uint64_t)MAX(job_state->next_s * SECOND_MS - plan_ms(job_state, now), 0) : UINT64_MAX;
 }
 
 /* ---- what the service says ---- */
@@ -363,15 +395,15 @@ void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_s
                       const struct moment *now)
 {
     const struct config_job *job = job_state->job;
-    int64_t late_ms = now->wall_ms - planned_s * SECOND_MS;
+    int64_t late_ms = plan_ms(job_state, now) - planned_s * SECOND_MS;
     bool is_wanted = late_ms <= on_time_ms(job) || is_worth_resuming(job, progress);
     if (late_ms < 0 || planned_s <= job_state->switched_s || !is_wanted) {
         return;
     }
     /* The next firing of an earlier expression is unknown. */
     bool is_planned = timetable_fires_at(&job->timetable, planned_s);
-    struct pending pending =
-        pending_planned(job_state, planned_s, is_planned ? 0 : (now->wall_ms + FIRING_ON_TIME_MS) / SECOND_MS);
+    struct pending pending = pending_planned(
+        job_state, planned_s, is_planned ? 0 : (plan_ms(job_state, now) + FIRING_ON_TIME_MS) / SECOND_MS);
     struct pending *known = job_state_find(job_state, pending.firing.name);
     if (known != NULL) {
         known->is_catch_up = false;

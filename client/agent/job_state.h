@@ -23,6 +23,7 @@ struct job_state {
     bool outlives_timetable;      /* it was removed with firings under way, whose requests may declare it again */
 
     /* The plan: `next_s` is the first firing after `after_s`, under the zone's rules that gave the two offsets. */
+    int64_t early_ms; /* the plan runs so far behind this host's clock, which is early */
     bool has_next;
     int64_t next_s;
     int64_t after_s;
@@ -74,6 +75,8 @@ void job_state_switch(struct job_state *job_state, struct job_state *previous, c
 void job_state_plan(struct job_state *job_state, const struct moment *now);
 /* The wall clock was set by `by_ms`. A firing that the step has skipped is still due, and none is due twice. */
 void job_state_clock_set(struct job_state *job_state, int64_t by_ms, const struct moment *now);
+/* This host's clock is `early_ms` ahead of the cluster's. Returns whether that changes the job's plan. */
+bool job_state_follow_cluster(struct job_state *job_state, int64_t early_ms, const struct moment *now);
 int job_state_compare(const void *one, const void *other); /* by schedule, for tsearch */
 void job_state_close(struct job_state *job_state);         /* frees what it owns */
 

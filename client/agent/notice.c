@@ -14,7 +14,8 @@ static void handle_declared(struct agent *agent, struct job_state *job_state, co
         }
     }
     job_state->is_accepted = job_state->is_accepted || notice->is_accepted;
-    job_state_declared(job_state, notice->changed_age_ms >= 0 ? agent->now.wall_ms - notice->changed_age_ms : 0);
+    job_state_declared(
+        job_state, notice->changed_age_ms >= 0 ? agent->now.wall_ms - job_state->early_ms - notice->changed_age_ms : 0);
     if (notice->text[0] != 0) {
         firing_log_timetable(agent, job_state, notice->text);
     } else {
@@ -85,6 +86,9 @@ static void handle_notice(struct agent *agent, const struct sync_notice *notice)
                   result_nonempty(notice->schedule), "reason", result_nonempty(notice->text), NULL);
     } else if (notice->kind == SYNC_UNAVAILABLE) {
         handle_unavailable(agent, notice);
+    } else if (notice->kind == SYNC_CLOCK) {
+        agent->early_ms = notice->early_ms;
+        dispatch_plan(agent); /* before the notices of open firings */
     } else if (notice->kind == SYNC_TURN && !agent->stops) {
         agent_resume_turn(agent, notice->text);
     } else if (notice->kind == SYNC_RESTORED) {

@@ -40,7 +40,7 @@ void pending_apply_job(struct pending *pending, const struct config_job *job)
     firing->due_ms = firing->planned_ms;
     firing->window_end_ms =
         has_window ? firing->planned_ms + (int64_t)job->spec.window_ms : pending->ends_s * SECOND_MS;
-    firing->window_end_ms += pending->deferred_ms;
+    firing->window_end_ms += firing->early_ms;
     firing->last_start_ms =
         has_window ? firing_times_last_start_ms(firing->window_end_ms, job->needs_ms) : firing->window_end_ms;
 }
@@ -48,8 +48,7 @@ void pending_apply_job(struct pending *pending, const struct config_job *job)
 int64_t pending_start_within_ms(const struct pending *pending, const struct config_job *job)
 {
     const struct firing *firing = &pending->firing;
-    bool is_bound = job->spec.is_rolling || job->spec.window_ms != 0;
-    return is_bound ? firing->last_start_ms - pending->deferred_ms - firing->planned_ms : 0;
+    return config_job_follows_cluster_clock(job) ? firing->last_start_ms - firing->early_ms - firing->planned_ms : 0;
 }
 
 void pending_cancel(struct pending *pending, const char *reason)
@@ -143,7 +142,7 @@ uint64_t pending_delay_ms(const struct pending *pending, const struct config_job
 {
     const struct firing *firing = &pending->firing;
     uint64_t gap_ms = (uint64_t)(pending->ends_s * SECOND_MS - firing->planned_ms);
-    uint64_t room_ms = MIN(gap_ms, firing_left_ms(firing, firing->planned_ms + pending->deferred_ms));
+    uint64_t room_ms = MIN(gap_ms, firing_left_ms(firing, firing->planned_ms + firing->early_ms));
     uint64_t spread_ms = MIN(FIRING_SPREAD_MS, room_ms / 4);
     uint64_t jitter_ms = MIN(firing->rules.jitter_ms, room_ms - MIN(room_ms / 4, ASKING_MS));
     if (job->spec.is_rolling) {
@@ -166,7 +165,7 @@ struct ttl pending_ttl(const struct pending *pending, const struct config_job *j
     if (job->spec.window_ms == 0 || job->spec.is_rolling || (job->spec.ttl_ms == 0 && job->spec.attempts > 1)) {
         return (struct ttl){.ms = job->spec.ttl_ms};
     }
-    int64_t late_ms = wall_ms - pending->deferred_ms - pending->firing.planned_ms;
+    int64_t late_ms = wall_ms - pending->firing.early_ms - pending->firing.planned_ms;
     uint64_t left_ms =
         late_ms > 0 ? job->spec.window_ms - (uint64_t)late_ms / SECOND_MS * SECOND_MS : job->spec.window_ms;
     int64_t now_s = wall_ms / SECOND_MS;

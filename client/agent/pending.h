@@ -40,7 +40,6 @@ struct pending {
     struct firing firing;
     int64_t ends_s;       /* the end of its window if the job has no explicit one */
     int64_t planned_at_s; /* BATON_PLANNED_AT */
-    int64_t deferred_ms; /* by how much its window lies later on this host's clock, which the service has found early */
     bool is_trigger;
     bool is_catch_up;         /* held until the service has said whether it is a firing of this schedule */
     const char *cancelled_by; /* static; NULL: it is wanted */

@@ -5,7 +5,6 @@
 #include <sys/param.h>
 
 #include "agent/agent.h"
-#include "agent/sync/heartbeat.h"
 #include "base/run_defaults.h"
 #include "lib/acquire_body.h"
 #include "lib/client.h"
@@ -268,28 +267,6 @@ static bool is_foreign_constraint(const struct acquire_reply *reply, const struc
     return refusal_is_parent(&reply->result) && (parent == NULL || *parent == NULL);
 }
 
-static void report_clock(struct agent *agent, const struct pending *pending, int64_t cluster_ms)
-{
-    int64_t error_ms = heartbeat_clock_error_ms(agent->now.wall_ms, cluster_ms);
-    if (error_ms != 0) {
-        log_event(&agent->log, LOG_WARNING, "firing refused, because this host's clock is wrong", "schedule",
-                  pending->job_state->schedule, "occurrence", pending->firing.name,
-                  agent->now.wall_ms > cluster_ms ? "early_s" : "late_s", LOG_NUMBER(error_ms / 1000), NULL);
-        sync_amend_heartbeat(agent->sync, json_pack("{s:I}", "clock_error_ms", (json_int_t)error_ms));
-    }
-}
-
-/* Moves the firing's window to where the cluster has it. */
-static struct firing_response defer(const struct agent *agent, struct pending *pending, int64_t cluster_ms)
-{
-    const struct job_state *job_state = pending->job_state;
-    pending->deferred_ms = agent->now.wall_ms - cluster_ms;
-    pending_apply_job(pending, job_state->job);
-    uint64_t delay_ms = pending_delay_ms(pending, job_state->job, job_state->holder, 0);
-    return (struct firing_response){.event = FIRING_TOO_EARLY,
-                                    .early_ms = (uint64_t)(pending->firing.planned_ms - cluster_ms) + delay_ms};
-}
-
 struct firing_response request_read_refusal(struct agent *agent, struct pending *pending)
 {
     struct acquire_reply *reply = &pending->request.item.reply;
@@ -308,10 +285,11 @@ struct firing_response request_read_refusal(struct agent *agent, struct pending 
         return (struct firing_response){.event = FIRING_ERROR};
     }
     int64_t cluster_ms = json_integer_value(json_object_get(reply->response, "cluster_time_ms"));
-    if (cluster_ms > 0 && !pending->is_trigger && job_state->job != NULL) {
-        report_clock(agent, pending, cluster_ms);
+    if (cluster_ms > 0 && !pending->is_trigger) {
+        firing_report_clock(agent, agent->now.wall_ms - cluster_ms);
         if (cluster_ms < pending->firing.planned_ms) {
-            return defer(agent, pending, cluster_ms);
+            return (struct firing_response){.event = FIRING_TOO_EARLY,
+                                            .early_ms = (uint64_t)(pending->firing.planned_ms - cluster_ms)};
         }
     }
     acquire_read_facts(&request, reply);

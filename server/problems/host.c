@@ -96,8 +96,7 @@ static void add_wrong_clock(struct problem_list *list, const struct host_facts *
             struct problem *note = problem_list_add_note(list, PROBLEM_OF_HOST, host->name, "host_clock");
             buffer_printf(&note->text, "Its clock is wrong by ");
             append_duration(&note->text, agent->image->clock_error_ms);
-            buffer_printf(&note->text,
-                          ", so it asked for a firing outside the window and was refused. Check NTP on %.*s.",
+            buffer_printf(&note->text, ", so the cluster refuses to start firings by it. Check NTP on %.*s.",
                           SLICE_PRINT(host->name));
             return;
         }

@@ -146,6 +146,9 @@ uint16_t config_job_hash(const struct config_job *job);
 /* Whether a host that is late still asks for a firing. */
 bool config_job_catches_up(const struct config_job *job);
 
+/* Whether the cluster's clock decides when its window is open. */
+bool config_job_follows_cluster_clock(const struct config_job *job);
+
 /* Who asks, and where: the file's settings, else the environment's. Borrows from `config`. */
 struct baton_options config_client_options(const struct config *config);
 

@@ -66,6 +66,11 @@ bool config_job_catches_up(const struct config_job *job)
     return job->spec.makes_up || job->spec.is_rolling || timetable_is_at(&job->timetable);
 }
 
+bool config_job_follows_cluster_clock(const struct config_job *job)
+{
+    return job->spec.is_rolling || job->spec.window_ms != 0;
+}
+
 bool job_check_times(struct loader *loader, struct config_job *job)
 {
     struct spec *spec = &job->spec;

@@ -29,6 +29,7 @@ enum {
     NAMESAKE_QUIET_MS = 60000,
     HOME_MS = 600000,
     CLOCK_TOLERANCE_MS = 2000, /* as between the nodes */
+    CLOCK_EARLY_MS = 60000,    /* the service lets a firing start so early */
 };
 
 /* An agent, and the service that it reports to. */
@@ -236,17 +237,24 @@ static void handle_loss(struct heartbeat *heartbeat)
     heartbeat->has_epoch = heartbeat->has_epoch && heartbeat->losses >= NAMESAKE_LOSSES;
 }
 
-int64_t heartbeat_clock_error_ms(int64_t host_ms, int64_t cluster_ms)
+int64_t heartbeat_clock_error_ms(int64_t early_ms)
 {
-    int64_t error_ms = llabs(host_ms - cluster_ms);
-    return error_ms > CLOCK_TOLERANCE_MS ? (error_ms + 500) / 1000 * 1000 : 0;
+    return llabs(early_ms) > CLOCK_TOLERANCE_MS ? (llabs(early_ms) + 500) / 1000 * 1000 : 0;
 }
 
-static void follow_clock(struct heartbeat *heartbeat, const json_t *response)
+/* A slow response says little about the time. Nor does a node that has no agreed time, so the last result stays. */
+static void compare_clocks(struct heartbeat *heartbeat, const json_t *response, uint64_t began_ms)
 {
+    const struct moment now = clock_now();
     int64_t cluster_ms = json_integer_value(json_object_get(response, "cluster_time_ms"));
-    if (heartbeat_clock_error_ms(clock_now().wall_ms, cluster_ms) == 0 &&
-        json_object_del(heartbeat->current.body, "clock_error_ms") == 0) {
+    if (cluster_ms <= 0 || now.boot_ms - began_ms > CLOCK_TOLERANCE_MS) {
+        return;
+    }
+    int64_t early_ms = now.wall_ms - cluster_ms;
+    if (heartbeat_clock_error_ms(early_ms - heartbeat->news.early_ms) != 0) {
+        heartbeat->news.early_ms = early_ms > CLOCK_EARLY_MS ? early_ms : 0;
+    }
+    if (heartbeat_clock_error_ms(early_ms) == 0 && json_object_del(heartbeat->current.body, "clock_error_ms") == 0) {
         heartbeat->is_changed = true;
     }
 }
@@ -379,7 +387,7 @@ static void beat(struct heartbeat *heartbeat)
     heartbeat->failures = is_outage(&result) ? heartbeat->failures + 1 : 0;
     if (response != NULL) {
         handle_success(heartbeat, response, &result);
-        follow_clock(heartbeat, response);
+        compare_clocks(heartbeat, response, began_ms);
     } else {
         handle_failure(heartbeat, &result);
     }

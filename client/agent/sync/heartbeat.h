@@ -21,6 +21,7 @@ struct heartbeat_news {
     bool has_response;  /* the service has accepted or refused the last heartbeat */
     bool is_over_limit; /* the service takes the heartbeats, but not their list of jobs */
     bool is_drained;
+    int64_t early_ms;       /* by how much this host's clock is ahead of the cluster's, if that is over a minute */
     bool lacks_details;     /* the service has refused the fields of feature version 6 */
     bool has_namesake;      /* another agent keeps registering under the same host and name */
     unsigned declare_round; /* changes whenever the timetables have to be declared again */
@@ -50,7 +51,7 @@ enum baton_status heartbeat_post(struct baton *client, struct baton_call call, j
                                  struct baton_result *result);
 
 /* The value for `clock_error_ms`, in whole seconds; 0: the clocks agree. Once it is amended, the heartbeat removes it when they do. */
-int64_t heartbeat_clock_error_ms(int64_t host_ms, int64_t cluster_ms);
+int64_t heartbeat_clock_error_ms(int64_t early_ms);
 
 int heartbeat_fd(const struct heartbeat *heartbeat); /* readable when there may be news */
 struct heartbeat_news heartbeat_read(struct heartbeat *heartbeat);

@@ -28,6 +28,9 @@ static void report_changes(struct sync *sync, const struct heartbeat_news *old, 
     } else if (!news->is_over_limit && old->is_over_limit) {
         inform(sync, "job list accepted", "");
     }
+    if (news->early_ms != old->early_ms) {
+        sync_notify(sync, &(struct sync_notice){.kind = SYNC_CLOCK, .early_ms = news->early_ms});
+    }
     if (news->is_drained != old->is_drained) {
         inform(sync, news->is_drained ? "host drained: no job starts until baton undrain" : "host undrained", "");
     }

@@ -88,7 +88,7 @@ static uint64_t time_until(const struct step *step, uint64_t until_ms)
 /* `ms` after the planned instant, on CLOCK_BOOTTIME; 0: that has passed. */
 static uint64_t after_planned(const struct step *step, uint64_t ms)
 {
-    int64_t left_ms = step->firing->planned_ms + (int64_t)ms - step->now->wall_ms;
+    int64_t left_ms = step->firing->planned_ms + step->firing->early_ms + (int64_t)ms - step->now->wall_ms;
     return left_ms > 0 ? step->now->boot_ms + (uint64_t)left_ms : 0;
 }
 

@@ -136,6 +136,7 @@ struct firing {
     uint64_t seed;      /* differs between hosts */
     int64_t planned_ms; /* wall clock. For a name that is no instant: when this host learned of it */
     int64_t due_ms;     /* from when on this host is there for it: `planned_ms`, or a later start of `baton run` */
+    int64_t early_ms;   /* this host's clock shows `planned_ms` plus that at the planned instant */
     int64_t window_end_ms;
     int64_t last_start_ms; /* nothing starts from then on. INT64_MAX, in both: there is no window */
 

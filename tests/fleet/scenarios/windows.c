@@ -60,6 +60,25 @@ SCENARIO(a_host_that_is_over_a_minute_early_waits)
     expect_runs("backup 03:00 on b at 02:59:10", "waits 04:00 on a at 04:00");
 }
 
+SCENARIO(an_early_host_runs_the_firings_that_its_own_clock_has_passed)
+{
+    host("a")->skew_ms = 5 * HOUR_MS;
+    agent_start("a", "jobs: [{job: often, cron: '0-2 3-8 * * *', window: 50s, shell: work 1s}]");
+    advance_to("03:01:20");
+    host("a")->skew_ms = 0;
+    advance_to("03:05");
+    expect_runs("often 03:00 on a at 03:00", "often 03:01 on a at 03:01", "often 03:02 on a at 03:02");
+}
+
+SCENARIO(a_request_before_the_first_heartbeat_is_refused_as_too_early)
+{
+    proxy_refuse("/heartbeats", 503, "{}");
+    host("a")->skew_ms = 2 * MINUTE_MS;
+    agent_start("a", BACKUP("window: 10m"));
+    advance_to("03:05");
+    expect_runs("backup 03:00 on a at 03:00");
+}
+
 SCENARIO(the_window_of_a_trigger_counts_from_the_trigger)
 {
     struct agent *a = agent_start("a", "jobs: [{job: backup, " MANUAL ", window: 1h, estimate: 30m, shell: work 1m}]");
