@@ -42,7 +42,7 @@ static bool job_runs_on(const struct job_status *job, struct slice host)
     return false;
 }
 
-/* Of several failed hosts, the operator repairs the one that the cause names. If that one is up and cannot retry, the advice for it
+/* Of several failed or absent hosts, the operator repairs the one that the cause names. If that one is up and cannot retry, the advice for it
  * would waive all failures, so the first host stays. */
 static struct halt_status halt_to_end(const struct job_status *job)
 {
@@ -53,6 +53,10 @@ static struct halt_status halt_to_end(const struct job_status *job)
         halt.host = cause->holder;
         halt.agent = cause->agent;
         halt.can_retry = cause->can_retry;
+    } else if (cause->kind == CAUSE_MEMBER_DOWN && halt.reason == FIRING_REASON_NONE &&
+               slice_equal(halt.job, job->id)) {
+        halt.host = cause->holder;
+        halt.agent = cause->agent;
     }
     return halt;
 }
@@ -200,7 +204,8 @@ static void advise_for_failure(struct advice *advice, const struct job_status *j
 {
     if (job->cause.kind == CAUSE_OVERDUE && job->has_timetable && job->has_agent) {
         advise_for_overdue(advice, job);
-    } else if (job->cause.kind == CAUSE_HALT && !job->cause.can_retry && (job->has_agent || !job->has_timetable)) {
+    } else if (job->cause.kind == CAUSE_HALT && !job->cause.can_retry && !job_runs_on(job, job->cause.holder) &&
+               (job->has_agent || !job->has_timetable)) {
         /* The failure is within max_failures, or no host has the job any more. */
         const struct slice whole_job = job->is_member ? job->constraints.job : job->id;
         advice_add(advice, (struct advised_action){ADVISE_RESUME, .job = whole_job, .halt = true});

@@ -166,3 +166,14 @@ SCENARIO(an_agent_that_fails_to_start_leaves_its_host_down)
     expect_contains(output_of(baton("status patch")), "the other hosts are halted");
     expect_contains(output_of(baton("status")), "has rejected its file");
 }
+
+SCENARIO(the_advice_is_for_the_absent_host_that_the_cause_names)
+{
+    agent_start("a", DEPLOY("parallel: 1"));
+    agent_stop(agent_start("b", DEPLOY("parallel: 1")));
+    agent_kill(agent_start("c", DEPLOY("parallel: 1")));
+    advance_to("03:00");
+    const char *shown = output_of(baton("status patch"));
+    expect_contains(shown, "Its agent on b has stopped");
+    expect_contains(shown, "baton resume patch --without b");
+}
