@@ -130,9 +130,6 @@ def job(schedule, script=FIRED, **fields):
     return {**base, **fields}
 
 
-LATE = f"{YEAR}-03-01 05:10:00"  # a clock by which a job `at_once` is due
-
-
 def known(schedule, node=None):
     """Gives the schedule an earlier run, without which `misfire: run` catches up on nothing."""
     node = node or nodes()[0]
@@ -142,7 +139,8 @@ def known(schedule, node=None):
 
 def at_once(schedule, script=FIRED, **fields):
     """Runs as soon as the agent starts, and then not for long."""
-    return job(known(schedule), script, every="1h", window="50m", misfire="run", **fields)
+    due = time.gmtime(time.time() - 600)
+    return job(known(schedule), script, cron=f"{due.tm_min} {due.tm_hour} * * *", timezone="UTC", window="50m", misfire="run", **fields)
 
 
 # ---- what befalls agents ----
@@ -152,7 +150,7 @@ def test_a_killed_agent_leaves_its_job_under_the_lock():
     schedule = fresh()
     go_on = os.path.join(harness.ROOT, unique("go-on"))
     script = f'{FIRED}; while [ ! -e "{go_on}" ]; do sleep 0.05; done; echo done >>"$JOURNAL"'
-    agent = Agent([at_once(schedule, script)], at=LATE)
+    agent = Agent([at_once(schedule, script)])
     agent.wait_lines()
     agent.signal(signal.SIGKILL)
     agent.process.wait(10)
@@ -170,7 +168,7 @@ def test_a_killed_agent_leaves_its_job_under_the_lock():
 def test_a_stop_gives_jobs_their_grace():
     schedule = fresh()
     script = f"trap 'sleep 0.3; echo ended >>\"$JOURNAL\"; exit 0' TERM; {FIRED}; while :; do sleep 0.05; done"
-    agent = Agent([at_once(schedule, script)], at=LATE)
+    agent = Agent([at_once(schedule, script)])
     agent.wait_lines()
     equal(agent.stop(), 0, "exit code")
     equal(agent.lines[1:], ["ended"], "what the job did when it was asked to stop")
@@ -180,7 +178,7 @@ def test_a_stop_gives_jobs_their_grace():
 
 def test_a_second_signal_ends_what_is_deaf():
     schedule = fresh()
-    agent = Agent([at_once(schedule, f"trap '' TERM; {FIRED}; while :; do sleep 0.05; done", kill_after="5m")], at=LATE)
+    agent = Agent([at_once(schedule, f"trap '' TERM; {FIRED}; while :; do sleep 0.05; done", kill_after="5m")])
     agent.wait_lines()
     agent.signal(signal.SIGTERM)
     agent.wait_log("msg=stopping")

@@ -72,7 +72,7 @@ def test_standbys_leave_descriptors_for_won_locks():
     agent = Agent([nightly(free)], at=ON_TIME)
     wait_state(free, "succeeded")
     with file_limit(agent, 80):
-        reload(agent, [nightly(free), *(nightly(schedule, window="4h") for schedule in blocked)])
+        reload(agent, [nightly(free), *(nightly(schedule, wait="1h") for schedule in blocked)])
         agent.wait_log("reason=lock_held", len(blocked))
         wait_state(free, "succeeded", trigger(free))
         for schedule, token in zip(blocked, tokens, strict=True):

@@ -15,7 +15,7 @@ import marks
 import runs
 from harness import check, equal, unique, wait_for
 from runs import Run
-from test_client_agent import LATE, Agent, at_once
+from test_client_agent import Agent, at_once
 from test_client_run import fresh, last_run, node
 
 REPORT = ("--ttl", "1m", "--report-output")
@@ -159,7 +159,7 @@ def test_the_agent_logs_json_and_gives_on_failure_the_output() -> None:
         at_once(deaf, "seq 20000; exit 2", report_output="TRUE", on_failure="echo unread >&2"),
         at_once(fresh(), "exec sleep 1000", max_runtime="100ms"),
     ]
-    agent = Agent(jobs, at=LATE, log_format="json")
+    agent = Agent(jobs, log_format="json")
     for text in ('"msg":"saved"', '"msg":"unread"', "longer than --max-runtime"):
         agent.wait_log(text)
     equal(agent.stop(), 0, "exit code")
@@ -186,7 +186,7 @@ def test_the_agent_goes_on_while_its_log_is_stalled() -> None:
             harness.PROCESSES.append(self.process)
 
     schedule, hooked = fresh(), new_path()
-    agent = Unheard([at_once(schedule, "yes", output="labelled", max_runtime="1s", on_failure=f": >{hooked}")], at=LATE)
+    agent = Unheard([at_once(schedule, "yes", output="labelled", max_runtime="1s", on_failure=f": >{hooked}")])
     os.close(writer)
     wait_for(hooked.exists, "on_failure has run", 30)
     equal(agent.health(schedule)["last_outcome"], "max_runtime", "the agent's page")
