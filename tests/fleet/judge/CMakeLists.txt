@@ -7,5 +7,5 @@ add_library(fleet_judge STATIC
     verdict.c judge.c)
 target_link_libraries(fleet_judge PUBLIC fleet_journal)
 
-baton_test(test_fleet_judge SOURCES test_judge.c LINK fleet_judge PkgConfig::CMOCKA)
+baton_test(test_fleet_judge SOURCES test_judge.c test_builder.c LINK fleet_judge PkgConfig::CMOCKA)
 baton_add_test(test_fleet_excuses COMMAND /usr/bin/python3 -B ${CMAKE_CURRENT_SOURCE_DIR}/test_excuses.py)
