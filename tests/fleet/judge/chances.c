@@ -105,6 +105,21 @@ static int64_t firing_find_drain_limit(const struct firing *firing, struct spans
     return applies && spans_find_end(drain, began_ms) >= limit_ms ? limit_ms : NEVER;
 }
 
+/* When a machine of the host possibly skips its turn in a round, which clones share. Excuse: left-out. */
+static int64_t round_find_skip(const struct history *history, const struct firing *firing, int host)
+{
+    struct arena *arena = history->arena;
+    int64_t skipped_ms = NEVER;
+    for (int i = 0; i < history->journal->machine_count && firing->spec->is_rolling; i++) {
+        if (history->machines[i].host == host) {
+            const struct spans *holds = history->jobs[firing->job].holds[i];
+            struct spans skipping = spans_subtract(arena, holds[HOLD_SKIP], holds[HOLD_AGENT_AWAY]);
+            skipped_ms = time_min(skipped_ms, spans_find_next(skipping, firing->due_ms - EDGE_MS));
+        }
+    }
+    return skipped_ms;
+}
+
 /* Excuse: no-window. */
 int64_t firing_find_patience(const struct history *history, const struct firing *firing, int machine)
 {
@@ -120,6 +135,7 @@ int64_t firing_find_patience(const struct history *history, const struct firing 
     int64_t awake_until_ms = holds_find_first(holds, HOLD_BIT(HOLD_AGENT_AWAY) | HOLD_BIT(HOLD_FROZEN), from_ms);
     int64_t until_ms = time_min(listed_until_ms, time_max(awake_until_ms, firing_find_catch_up(history, firing)));
     until_ms = time_min(until_ms, firing_find_drain_limit(firing, holds[HOLD_DRAIN]));
+    until_ms = time_min(until_ms, round_find_skip(history, firing, history->machines[machine].host));
     return time_min(until_ms, holds_find_first(holds, firing_find_final_holds(firing), from_ms));
 }
 

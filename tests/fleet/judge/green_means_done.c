@@ -132,11 +132,11 @@ static int64_t turn_find_successor(const struct history *history, const struct f
             until_ms = time_min(until_ms, next->turns[turn].granted_ms);
         }
     }
-    /* A trigger that has waited does the work of a firing that came due meanwhile. */
+    /* A trigger does the work of a firing that was due, to the second, when it started. */
     for (const struct firing *older = job->firings; older < firing; older++) {
         const struct turn *stand_in = &older->turns[turn];
         if (older->id.trigger != 0 && older->rerun_ms == 0 && stand_in->succeeded_ms != NEVER &&
-            stand_in->granted_ms > time_max(firing->due_ms, firing->turns[turn].unlocked_ms)) {
+            stand_in->granted_ms > time_max(firing->due_ms - SECOND_MS, firing->turns[turn].unlocked_ms)) {
             until_ms = time_min(until_ms, stand_in->granted_ms);
         }
     }

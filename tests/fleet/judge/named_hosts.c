@@ -4,6 +4,18 @@
 #include "causes.h"
 #include "verdict.h"
 
+/* Whether the run was the last attempt of a turn that `baton stop` has ended before the next one. */
+static bool grant_precedes_stop(const struct grant *grant, int64_t at_ms)
+{
+    const struct firing *firing = grant->firing;
+    if (firing == NULL) {
+        return false;
+    }
+    const struct turn *turn = &firing->turns[firing_find_turn(firing, grant->host)];
+    return turn->unlocked_ms == grant->run->unlocked_ms && turn->attempts < firing->spec->attempts &&
+           turn->cancelled_ms <= time_min(at_ms, turn->recorded_ms);
+}
+
 /* Whether the text names the holder of a run that has this cause, and that no later success has made up for. */
 static bool cause_names_holder(const struct history *history, const struct job *job, const struct finding *finding,
                                int64_t at_ms)
@@ -12,7 +24,8 @@ static bool cause_names_holder(const struct history *history, const struct job *
     for (size_t i = 0; i < job->grant_count && job->grants[i]->run->granted_ms <= at_ms; i++) {
         const struct grant *grant = job->grants[i];
         int64_t until_ms = grant->run->unlocked_ms;
-        if (cause != CAUSE_OVERRUN && (grant_find_causes(grant) & CAUSE_BIT(cause)) == 0) {
+        unsigned causes = grant_find_causes(grant) | (grant_precedes_stop(grant, at_ms) ? CAUSE_BIT(CAUSE_STOPPED) : 0);
+        if (cause != CAUSE_OVERRUN && (causes & CAUSE_BIT(cause)) == 0) {
             continue;
         }
         if (cause != CAUSE_OVERRUN) {

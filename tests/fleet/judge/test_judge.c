@@ -381,6 +381,14 @@ static void agents_start_late(struct builder *builder, bool is_broken)
     }
 }
 
+static void clone_starts_after_skip(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    builder->job->has_only_if = builder->job->has_skip_if = true;
+    add_condition(builder, 50, A, is_broken ? CONDITION_DECLINES : CONDITION_SKIPS, true);
+    add_event(builder, 70, ENTRY_AGENT_STARTED, CLONE_OF_A, true);
+}
+
 static void group_pause_fills_window(struct builder *builder, bool is_broken)
 {
     builder->other->is_listed = true;
@@ -520,6 +528,14 @@ static void rerun_hides_failure(struct builder *builder, bool is_broken)
     add_run(builder, JOB, A, 100, 101, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
     add_probes(builder, 61, 101, "failing", "exit_code");
     add_probes(builder, 101, END, "ok", "");
+}
+
+static void two_triggers_share_a_run(struct builder *builder, bool is_broken)
+{
+    add_action(builder, 200, VERB_TRIGGER, JOB, NONE)->trigger = 1;
+    add_action(builder, is_broken ? 201 : 200, VERB_TRIGGER, JOB, NONE)->trigger = 2;
+    add_run(builder, JOB, A, 200, 270, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
+    add_probes(builder, 270, END, "ok", "");
 }
 
 static void all_hosts_decline(struct builder *builder, bool is_broken)
@@ -685,6 +701,15 @@ static void failure_blames_other_host(struct builder *builder, bool is_broken)
         builder_copy_text(builder, "It failed on c. Round: b failed.");
 }
 
+static void stop_follows_attempt(struct builder *builder, bool is_broken)
+{
+    builder->job->attempts = is_broken ? 1 : 2;
+    add_run(builder, JOB, C, 60, 61, COMMAND_FAILED);
+    add_action(builder, 62, VERB_STOP, JOB, NONE);
+    add_probes(builder, 63, END, "failing", "stopped")->findings->cause =
+        builder_copy_text(builder, "It was stopped on c.");
+}
+
 static void miss_blames_other_host(struct builder *builder, bool is_broken)
 {
     make_rolling(builder->job);
@@ -823,6 +848,7 @@ static const struct test_case cases[] = {
     CASE(stage_is_not_checked_again, "3.stage-not-reported", "before-start"),
     CASE(pause_ends_in_window, "4.firing-not-started", "waited-for-pause"),
     CASE(agents_start_late, "4.firing-not-started", "waited-for-agent"),
+    CASE(clone_starts_after_skip, "4.firing-not-started", "clone"),
     CASE(group_pause_fills_window, "4.firing-not-started", "single"),
     CASE(host_joins_parent, "4.firing-not-started", "child"),
     CASE(oldest_was_drained, "4.oldest-not-first", "lost-its-turn"),
@@ -838,6 +864,7 @@ static const struct test_case cases[] = {
     CASE(failed_canary_is_drained, "4.firing-not-started", "rolling"),
     CASE(failure_is_shown_late, "5.problem-not-shown", "failed"),
     CASE(rerun_hides_failure, "5.problem-not-shown", "older-rerun-succeeded"),
+    CASE(two_triggers_share_a_run, "5.problem-not-shown", "triggered"),
     CASE(all_hosts_decline, "5.problem-not-shown", "given-up"),
     CASE(parent_was_paused, "5.problem-not-shown", "parent-paused"),
     CASE(halt_is_not_shown, "5.problem-not-shown", "halted"),
@@ -859,6 +886,7 @@ static const struct test_case cases[] = {
     CASE(advice_changes_cause, "5.advice-does-not-clear", "changed"),
     CASE(problem_outlasts_calm, "5.red-after-calm", "job"),
     CASE(failure_blames_other_host, "5.false-host", "cause-exit_code"),
+    CASE(stop_follows_attempt, "5.false-host", "cause-stopped"),
     CASE(miss_blames_other_host, "5.false-host", "cause-nobody_asked"),
     CASE(drain_hides_loss, "5.problem-not-shown", "lost"),
     CASE(success_is_overdue, "5.problem-not-shown", "overdue"),
