@@ -30,7 +30,6 @@ struct host {
     bool lists[JOBS_MAX];
     bool conditions[JOBS_MAX][CONDITION_COUNT];
     int64_t ready_ms[JOBS_MAX]; /* `verify` fails until then, as for a service that starts */
-    uint64_t turns[JOBS_MAX];   /* the token of its newest run that started */
     int64_t ahead_ms;           /* the error of its clock, beyond the usual skew */
     bool is_retired;
     bool is_shutting_down; /* for a job's reboot */

@@ -123,8 +123,22 @@ static int reboot_play(struct host *host, int job, struct run *run)
     return 0;
 }
 
-/* Returns its exit code. Those that follow a command belong to the host's newest run of the job. */
-static int check_play(struct host *host, int job, const char *name)
+/* The run that a check follows, or NULL. A check is told its firing, but no token, and runs of two firings may overlap. */
+static struct run *check_find_run(const struct host *host, int job, char *const *environment)
+{
+    struct firing_id id = firing_parse(slice_of(variable_find(environment, "BATON_OCCURRENCE=")));
+    for (size_t i = fleet.journal.run_count; i-- > 0;) {
+        struct run *run = &fleet.journal.runs[i];
+        if (run->job == job && run->machine == host_index(host) && run->started_ms != NEVER &&
+            run->firing.planned_ms == id.planned_ms && run->firing.trigger == id.trigger) {
+            return run;
+        }
+    }
+    return NULL;
+}
+
+/* Returns its exit code. */
+static int check_play(struct host *host, int job, const char *name, char *const *environment, uint64_t *id)
 {
     if (strcmp(name, "only_if") == 0) {
         return has_condition(host, job, CONDITION_DECLINES) ? 1 : 0;
@@ -132,13 +146,14 @@ static int check_play(struct host *host, int job, const char *name)
     if (strcmp(name, "skip_if") == 0) {
         return has_condition(host, job, CONDITION_SKIPS) ? 0 : 1;
     }
-    struct run *run = run_find(host->turns[job]);
+    struct run *run = check_find_run(host, job, environment);
     CHECK(run != NULL);
     if (strcmp(name, "reboot_if") == 0) {
         run->needs_reboot = chance(60);
         return run->needs_reboot ? 0 : 1;
     }
     if (strcmp(name, "verify") == 0) {
+        *id = VERIFY_ID + run->token;
         return has_condition(host, job, CONDITION_UNHEALTHY) || os_now_ms() < host->ready_ms[job] ? 1 : 0;
     }
     return reboot_play(host, job, run);
@@ -155,8 +170,7 @@ static void check_begin(struct host *host, const char *name, char *const *enviro
         record((struct journal_entry){.kind = ENTRY_STAGE, .machine = host_index(host), .job = job, .stage = stage});
         command->output = outputs[stage];
     } else {
-        command->exit_code = check_play(host, job, name);
-        command->id = strcmp(name, "verify") == 0 ? VERIFY_ID + host->turns[job] : 0;
+        command->exit_code = check_play(host, job, name, environment, &command->id);
     }
 }
 
@@ -182,7 +196,6 @@ static bool command_begin(struct machine *machine, char *const *words, char *con
     *command = (struct os_command){.duration_ms = (uint64_t)duration_ms, .id = run->token};
     command->stop_ms = (uint64_t)draw_span(10, MINUTE_MS);
     if (host != NULL) {
-        host->turns[job] = run->token;
         host->ready_ms[job] = os_now_ms() + duration_ms + draw_span(SECOND_MS, MINUTE_MS);
         events_notice_run(run->machine, job, duration_ms);
     }
