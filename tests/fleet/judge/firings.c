@@ -176,7 +176,7 @@ static void firing_keep_remaining(const struct job *job, struct firing *firing)
     firing->began_ms = round != NULL ? round->due_ms : 0;
     for (int i = 0; i < MACHINES_MAX; i++) {
         struct turn *turn = &firing->turns[i];
-        turn->is_owed &= round != NULL && round->turns[i].is_owed;
+        turn->is_owed &= round != NULL;
         for (const struct firing *other = round; round != NULL && other < firing; other++) {
             const struct turn *earlier = &other->turns[i];
             bool is_over =

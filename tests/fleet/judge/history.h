@@ -93,7 +93,7 @@ struct firing {
     bool is_for_remaining;
     int64_t began_ms;                       /* of its round: `due_ms`, unless it continues one. 0: that is in doubt */
     struct turn turns[MACHINES_MAX];        /* see firing_find_turn() */
-    struct spans stage_holds[MACHINES_MAX]; /* by machine: HOLD_STAGE without that of later rounds */
+    struct spans stage_holds[MACHINES_MAX]; /* by machine: HOLD_STAGE without that of other rounds */
 };
 
 /* ---- jobs ---- */

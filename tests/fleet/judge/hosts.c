@@ -119,6 +119,9 @@ static void machine_derive_clock(struct history *history, int index)
         }
         wrong = entry->ahead_ms != 0 ? entry : NULL;
     }
+    if (wrong != NULL) {
+        spans_add(history->arena, &history->machines[index].mistimed, wrong->at_ms, NEVER);
+    }
 }
 
 static void machine_apply_entry(struct arena *arena, struct machine *machine, const struct journal_entry *entry)

@@ -206,6 +206,17 @@ static struct spans member_find_hold(const struct history *history, const struct
     return hold;
 }
 
+/* The previous firing of the same round, or NULL. */
+static const struct firing *firing_find_previous_part(const struct job *job, const struct firing *firing)
+{
+    for (size_t i = (size_t)(firing - job->firings); firing->is_for_remaining && i-- > 0;) {
+        if (job->firings[i].target == NONE && job->firings[i].began_ms == firing->began_ms) {
+            return &job->firings[i];
+        }
+    }
+    return NULL;
+}
+
 static void firing_add_holds(struct history *history, struct firing *firing)
 {
     struct arena *arena = history->arena;
@@ -224,7 +235,9 @@ static void firing_add_holds(struct history *history, struct firing *firing)
         struct spans hold = member_find_hold(history, firing, history->machines[i].host, parts, successes);
         hold = spans_intersect(arena, hold, spans_make(arena, firing->due_ms, firing->closes_ms));
         job->holds[i][HOLD_STAGE] = spans_unite(arena, job->holds[i][HOLD_STAGE], hold);
-        firing->stage_holds[i] = job->holds[i][HOLD_STAGE];
+        const struct firing *continued = firing_find_previous_part(job, firing);
+        hold = continued != NULL ? spans_unite(arena, continued->stage_holds[i], hold) : hold;
+        firing->stage_holds[i] = firing->began_ms != 0 ? hold : job->holds[i][HOLD_STAGE];
     }
 }
 

@@ -57,6 +57,13 @@ struct action *add_action(struct builder *builder, int at, enum verb verb, int j
     return action;
 }
 
+void add_remaining(struct builder *builder, int at)
+{
+    struct action *action = add_action(builder, at, VERB_TRIGGER, JOB, NONE);
+    action->trigger = 1;
+    action->is_for_remaining = true;
+}
+
 struct run *add_run(struct builder *builder, int job, int machine, int from, int to, enum command_end end)
 {
     struct run *run = journal_add_run(&builder->journal, builder->journal.run_count + 1, minute(from));

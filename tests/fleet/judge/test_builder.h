@@ -33,6 +33,9 @@ void add_event(struct builder *builder, int at, enum entry_kind kind, int machin
 void add_condition(struct builder *builder, int at, int machine, enum condition condition, bool is_on);
 struct action *add_action(struct builder *builder, int at, enum verb verb, int job, int machine);
 
+/* `trigger job --remaining`, which opens trigger-1. */
+void add_remaining(struct builder *builder, int at);
+
 /* A run of the first firing. Cases add runs in order. */
 struct run *add_run(struct builder *builder, int job, int machine, int from, int to, enum command_end end);
 

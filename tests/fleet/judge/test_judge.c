@@ -47,9 +47,7 @@ static void remaining_host_had_succeeded(struct builder *builder, bool is_broken
 {
     make_rolling(builder->job);
     add_run(builder, JOB, A, 60, 61, is_broken ? COMMAND_SUCCEEDED : COMMAND_FAILED);
-    struct action *action = add_action(builder, 200, VERB_TRIGGER, JOB, NONE);
-    action->trigger = 1;
-    action->is_for_remaining = true;
+    add_remaining(builder, 200);
     add_run(builder, JOB, A, 200, 201, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
 }
 
@@ -389,6 +387,13 @@ static void clone_starts_after_skip(struct builder *builder, bool is_broken)
     add_event(builder, 70, ENTRY_AGENT_STARTED, CLONE_OF_A, true);
 }
 
+static void clocks_stay_wrong(struct builder *builder, bool is_broken)
+{
+    for (int machine = A; machine <= (is_broken ? B : C); machine++) {
+        add_entry(builder, 50, (struct journal_entry){.kind = ENTRY_CLOCK, .machine = machine, .ahead_ms = -DAY_MS});
+    }
+}
+
 static void group_pause_fills_window(struct builder *builder, bool is_broken)
 {
     builder->other->is_listed = true;
@@ -465,9 +470,32 @@ static void remaining_host_never_starts(struct builder *builder, bool is_broken)
     for (int machine = A; machine <= (is_broken ? B : C); machine++) {
         add_run(builder, JOB, machine, 60 + machine, 61 + machine, COMMAND_SUCCEEDED);
     }
-    struct action *action = add_action(builder, 200, VERB_TRIGGER, JOB, NONE);
-    action->trigger = 1;
-    action->is_for_remaining = true;
+    add_remaining(builder, 200);
+}
+
+static void remaining_meets_later_round(struct builder *builder, bool is_broken)
+{
+    make_staged(builder);
+    builder->job->parallel.amount = PARALLEL_ALL;
+    add_action(builder, 50, VERB_DRAIN, NONE, C);
+    add_action(builder, 50, VERB_PAUSE, JOB, B)->until_ms = minute(210);
+    if (is_broken) { /* otherwise the canary is among the remaining hosts */
+        add_staged_run(builder, A, 1, 61, COMMAND_SUCCEEDED);
+    }
+    add_remaining(builder, 200);
+    add_action(builder, 201, VERB_TRIGGER, JOB, NONE)->trigger = 2;
+    add_run(builder, JOB, A, 201, 270, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 2};
+}
+
+static void remaining_omits_newcomer(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    memcpy(builder->journal.hosts[CLONE_OF_A], "d", 2);
+    add_event(builder, is_broken ? 150 : 210, ENTRY_AGENT_STARTED, CLONE_OF_A, true);
+    for (int machine = A; machine <= C; machine++) {
+        add_run(builder, JOB, machine, 60 + machine, 61 + machine, COMMAND_SUCCEEDED);
+    }
+    add_remaining(builder, 200);
 }
 
 static void turn_ends_at_boot(struct builder *builder, bool is_broken)
@@ -849,6 +877,7 @@ static const struct test_case cases[] = {
     CASE(pause_ends_in_window, "4.firing-not-started", "waited-for-pause"),
     CASE(agents_start_late, "4.firing-not-started", "waited-for-agent"),
     CASE(clone_starts_after_skip, "4.firing-not-started", "clone"),
+    CASE(clocks_stay_wrong, "4.firing-not-started", "single"),
     CASE(group_pause_fills_window, "4.firing-not-started", "single"),
     CASE(host_joins_parent, "4.firing-not-started", "child"),
     CASE(oldest_was_drained, "4.oldest-not-first", "lost-its-turn"),
@@ -857,6 +886,8 @@ static const struct test_case cases[] = {
     CASE(failure_is_tolerated, "4.firing-not-started", "rolling"),
     CASE(later_stage_never_starts, "4.firing-not-started", "waited-for-stage"),
     CASE(remaining_host_never_starts, "4.firing-not-started", "remaining"),
+    CASE(remaining_meets_later_round, "4.firing-not-started", "remaining"),
+    CASE(remaining_omits_newcomer, "4.firing-not-started", "remaining"),
     CASE(turn_ends_at_boot, "4.healthy-host-failed", "rebooted"),
     CASE(calm_without_a_run, "4.job-never-runs-again", "single"),
     CASE(group_is_busy_in_calm, "4.job-never-runs-again", "single"),
