@@ -1,5 +1,7 @@
 #include "parents.h"
 
+#include "chances.h"
+
 const struct firing *parent_find_firing(const struct history *history, int parent, const struct firing *child)
 {
     const struct job *job = &history->jobs[parent];
@@ -80,8 +82,19 @@ static bool job_is_yet_to_fire(const struct history *history, int index, int64_t
            job_find_spec(job, history->journal->begin_ms + 2 * GRACE_MS, at_ms) != NULL;
 }
 
-/* A pause excuses only the firings that came due during it. A skip passes on to all that depend on the skipped firing.
- * Excuse: passed-on. */
+/* Whether a pause may have made the hosts give up a firing that was still waiting. Excuse: no-window. */
+static bool firing_is_ended_by_pause(const struct history *history, const struct firing *firing, int64_t until_ms)
+{
+    if (firing->spec->window_ms > 0 || firing->spec->is_rolling || firing->id.trigger != 0 ||
+        firing_count_attempts(firing) > 0) {
+        return false;
+    }
+    until_ms = time_min(time_min(until_ms, firing->closes_ms), turn_find_chance(history, firing, 0, false).at_ms);
+    return job_has_hold(history, firing->job, HOLD_PAUSE, (struct span){firing->due_ms, until_ms});
+}
+
+/* A pause excuses only the firings that came due during it, or together with one that it has ended.
+ * A skip passes on to all that depend on the skipped firing. Excuse: passed-on. */
 static bool ancestors_excuse_loss(const struct history *history, const struct firing *child, struct span due)
 {
     for (int i = 0; i < child->spec->parent_count; i++) {
@@ -93,6 +106,9 @@ static bool ancestors_excuse_loss(const struct history *history, const struct fi
         }
         if (firing == NULL) {
             continue;
+        }
+        if (firing->due_ms == due.from_ms && firing_is_ended_by_pause(history, firing, child->closes_ms)) {
+            return true;
         }
         struct span window = {firing->due_ms - EDGE_MS, firing->closes_ms};
         if (job_has_hold(history, parent, HOLD_SKIP, window) || ancestors_excuse_loss(history, firing, due)) {

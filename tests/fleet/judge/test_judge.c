@@ -585,6 +585,19 @@ static void parent_was_paused(struct builder *builder, bool is_broken)
     add_probes(builder, 0, END, "ok", "");
 }
 
+static void pause_ends_wait_of_parent(struct builder *builder, bool is_broken)
+{
+    make_child(builder);
+    builder->other->window_ms = is_broken ? HOUR_MS : 0;
+    builder->other->has_limit = builder->job->has_limit = true;
+    builder->file.limit = 1;
+    for (int machine = A; machine <= C; machine++) {
+        add_run(builder, JOB, machine, 50, 130, COMMAND_SUCCEEDED)->firing.planned_ms = 0;
+    }
+    add_action(builder, 70, VERB_PAUSE, OTHER, NONE)->until_ms = minute(71);
+    add_probes(builder, 0, END, "ok", "");
+}
+
 static void halt_is_not_shown(struct builder *builder, bool is_broken)
 {
     make_rolling(builder->job);
@@ -898,6 +911,7 @@ static const struct test_case cases[] = {
     CASE(two_triggers_share_a_run, "5.problem-not-shown", "triggered"),
     CASE(all_hosts_decline, "5.problem-not-shown", "given-up"),
     CASE(parent_was_paused, "5.problem-not-shown", "parent-paused"),
+    CASE(pause_ends_wait_of_parent, "5.problem-not-shown", "parent-paused"),
     CASE(halt_is_not_shown, "5.problem-not-shown", "halted"),
     CASE(absence_is_not_shown, "5.problem-not-shown", "absent"),
     CASE(overrun_is_not_shown, "5.problem-not-shown", "overrun"),
