@@ -88,6 +88,7 @@ def compile_programs(commit: str) -> None:
 def patch_setup(patch: Path) -> None:
     """For tests whose set-up has a race, or relies on a result that has been corrected."""
     if patch.exists():
+        shutil.copy(REPOSITORY / "tests/compat/cluster_clock.py", TREE / "tests/e2e")
         subprocess.run(["git", "apply", "--unidiff-zero", f"--directory={TREE.relative_to(REPOSITORY)}", patch], cwd=REPOSITORY, check=True)
 
 
