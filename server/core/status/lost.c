@@ -24,6 +24,7 @@ static bool hosts_persist(const struct schedule_image *image, const struct firin
     case FIRING_REASON_DECLINED:
         return schedule_has_job(image) ||
                (slice_is_present(constraints->after) && declined_wall_ms(image, record) == 0);
+    case FIRING_REASON_DRAINED:
     case FIRING_REASON_PREVIOUS_RUNNING:
         return schedule_has_job(image) || record->trigger != 0;
     case FIRING_REASON_COOLING_DOWN:
@@ -66,8 +67,7 @@ static int64_t last_request_wall_ms(const struct schedule_image *image, const st
 int64_t firing_lost_wall_ms(struct derivation *derivation, const struct firing_image *record)
 {
     const struct schedule_image *image = &derivation->table->draft.image;
-    if (!firing_is_waiting(record) || record->reason == FIRING_REASON_DRAINED ||
-        !timetable_depends_on_agents(derivation->table, image)) {
+    if (!firing_is_waiting(record) || !timetable_depends_on_agents(derivation->table, image)) {
         return 0;
     }
     int64_t last_wall_ms = record->window_end_ms;

@@ -250,3 +250,14 @@ SCENARIO(the_advice_for_an_unverified_host_verifies_it_and_finishes_the_round)
     expect_firing("patch@b", "03:00", "{'state': 'succeeded'}");
     baton_ok("status");
 }
+
+SCENARIO(a_firing_that_only_drained_hosts_asked_for_is_lost)
+{
+    agent_start("a", "jobs: [{job: backup, " NIGHTLY ", shell: work 1m}]");
+    advance_to("02:59:50");
+    baton_ok("drain a");
+    advance_to("03:00:10");
+    baton_ok("undrain a");
+    advance_to("03:02");
+    expect_json(http("GET /status/backup"), "{'state': 'failing', 'cause': {'code': 'drained'}}");
+}
