@@ -209,7 +209,7 @@ struct job_status {
 
 /* The parts of a rolling job are its members, and plain JOB while a host uses that. The job has the worst state among the parts of
  * the highest precedence, so hosts that are paused or left out decide only if there are no others. */
-enum precedence { PRECEDENCE_LEFT_OUT /* drained or skipped */, PRECEDENCE_PAUSED, PRECEDENCE_COUNTED };
+enum precedence { PRECEDENCE_DRAINED, PRECEDENCE_SKIPPED, PRECEDENCE_PAUSED, PRECEDENCE_COUNTED };
 
 struct part_tally {
     unsigned flags;             /* PART_* of all parts; 0: there is none */

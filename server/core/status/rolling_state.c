@@ -96,8 +96,10 @@ static enum precedence part_precedence(const struct lock_table *table, const str
     if (table->freezes.by_scope.count > 0 && freezes_find_over(table, part->id) != NULL) {
         return PRECEDENCE_PAUSED;
     }
-    bool is_left_out = (part->flags & PART_SKIPPED) != 0 || drains_find(table, part->host) != NULL;
-    return is_left_out ? PRECEDENCE_LEFT_OUT : PRECEDENCE_COUNTED;
+    if (drains_find(table, part->host) != NULL) {
+        return PRECEDENCE_DRAINED;
+    }
+    return (part->flags & PART_SKIPPED) != 0 ? PRECEDENCE_SKIPPED : PRECEDENCE_COUNTED;
 }
 
 enum precedence tally_add(struct part_tally *tally, const struct lock_table *table, const struct part *part)

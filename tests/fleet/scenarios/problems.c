@@ -308,7 +308,7 @@ SCENARIO(the_advice_works_while_a_rerun_is_open)
     expect_json(entry_of("problems", "export"), "{'next': ['baton trigger export']}");
 }
 
-SCENARIO(the_advice_clears_the_miss_of_a_drained_host)
+SCENARIO(the_advice_clears_a_miss_while_all_hosts_are_drained)
 {
     static const char yaml[] =
         "jobs: [{job: patch, " NIGHTLY ", window: 5m, hosts: each, on_error: continue, %s shell: work 1s}]";
@@ -316,6 +316,7 @@ SCENARIO(the_advice_clears_the_miss_of_a_drained_host)
     struct agent *b = agent_start("b", format(yaml, "skip_if: 'false',"));
     agent_stop(b);
     advance_to("03:06");
+    baton_ok("drain a");
     baton_ok("drain b");
     expect_json(entry_of("problems", "patch"),
                 "{'next': ['baton hosts b'], 'alternative': 'If it stays away: baton host rm b'}");

@@ -261,3 +261,12 @@ SCENARIO(a_firing_that_only_drained_hosts_asked_for_is_lost)
     advance_to("03:02");
     expect_json(http("GET /status/backup"), "{'state': 'failing', 'cause': {'code': 'drained'}}");
 }
+
+SCENARIO(a_drained_host_is_no_problem_although_all_others_have_skipped)
+{
+    agent_start("a", "jobs: [{job: patch, " NIGHTLY ", hosts: each, skip_if: 'true', shell: work 1m}]");
+    agent_start("b", "jobs: [{job: patch, " NIGHTLY ", hosts: each, shell: fail 1m}]");
+    advance_to("03:05");
+    baton_ok("resume patch --without b");
+    expect_int(baton("status patch")->exit_code, 0);
+}
