@@ -16,6 +16,7 @@ enum {
     RETRY_FIRST_MS = 250, /* after a request without an answer; doubled up to 16 times that */
     BLOCKED_MS = 10000,   /* when no declaration can succeed, as before an upgrade */
     REFUSED_MS = 300000,  /* when this one can't */
+    DELAYED_MS = 30000,   /* after an outage, a request that had timed out may still arrive */
     LONE_FAILURES = 4,    /* in a row, so more than an election lies between the first and the last */
     PATH_BYTES = 5 * BATON_NAME_MAX + 64,
 };
@@ -60,6 +61,7 @@ void declarations_open(struct sync *sync)
     struct declarations *declarations = &sync->declarations;
     declarations->resumed = json_object();
     declarations->legacy = json_object();
+    declarations->doubted = json_array();
     declarations->withdrawals = json_array();
     const json_t *saved = sync->saved;
     for (size_t i = 0; i < json_array_size(saved); i++) {
@@ -176,6 +178,7 @@ void declarations_close(struct sync *sync)
     free(sync->declarations.list);
     json_decref(sync->declarations.resumed);
     json_decref(sync->declarations.legacy);
+    json_decref(sync->declarations.doubted);
     json_decref(sync->declarations.withdrawals);
 }
 
@@ -211,6 +214,7 @@ static void pause_unavailable(struct sync *sync, const struct baton_result *resu
     sync_notify(sync, &notice);
     uint64_t pause_ms = (uint64_t)RETRY_FIRST_MS << (declarations->failures < 4 ? declarations->failures : 4);
     declarations->failures++;
+    declarations->doubted_until_ms = clock_boot_ms() + DELAYED_MS;
     declarations->paused_until_ms = clock_boot_ms() + result->remaining_ms + pause_ms / 2 + random_below(pause_ms);
 }
 
@@ -448,6 +452,9 @@ static void withdraw_first(struct sync *sync)
         sync_warn(sync, "timetable not withdrawn", schedule, result.text);
     }
     clear_failures(&sync->declarations);
+    if (clock_boot_ms() < sync->declarations.doubted_until_ms) { /* a delayed request may declare it again */
+        (void)json_array_append_new(sync->declarations.doubted, json_string(schedule));
+    }
     (void)json_array_remove(withdrawals, 0);
     if (json_array_size(withdrawals) == 0) {
         state_save(sync, baton_holder(sync->client));
@@ -477,6 +484,13 @@ uint64_t declarations_work(struct sync *sync)
     uint64_t due_ms = SYNC_NEVER;
     if (now_ms < declarations->paused_until_ms) {
         return declarations->paused_until_ms;
+    }
+    if (json_array_size(declarations->doubted) > 0) {
+        due_ms = declarations->doubted_until_ms;
+    }
+    if (now_ms >= due_ms) {
+        declarations_reconcile(sync, declarations->doubted);
+        (void)json_array_clear(declarations->doubted);
     }
     if (declarations->needs_lookup && !look_up_legacy_ids(sync)) {
         return 0;

@@ -28,10 +28,12 @@ struct declaration {
 struct declarations {
     struct declaration *list;
     size_t count;
-    json_t *resumed;     /* the set of schedules whose ledger was read */
-    json_t *withdrawals; /* an array of [holder, schedule] */
-    json_t *legacy;      /* the `legacy` of the timetables, by id */
-    bool needs_lookup;   /* of those, before any other request */
+    json_t *resumed;           /* the set of schedules whose ledger was read */
+    json_t *withdrawals;       /* an array of [holder, schedule] */
+    json_t *legacy;            /* the `legacy` of the timetables, by id */
+    bool needs_lookup;         /* of those, before any other request */
+    json_t *doubted;           /* schedules that were withdrawn just after an outage */
+    uint64_t doubted_until_ms; /* then they are withdrawn again */
     uint64_t paused_until_ms;
     unsigned failures;      /* requests without an answer, in a row */
     unsigned lone_failures; /* of those, the last ones during which the service served locks */

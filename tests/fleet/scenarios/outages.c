@@ -81,3 +81,17 @@ SCENARIO_WITH_NODES(a_killed_leader_changes_nothing_for_a_run, 3)
     expect_json(status_file_of(run), "{'outcome': 'succeeded'}");
     expect_text(attempts_of("backup"), "a succeeded");
 }
+
+SCENARIO(a_delayed_declaration_does_not_bring_back_a_job_that_was_removed_during_an_outage)
+{
+    struct agent *a = agent_start("a", "jobs: [{job: old, " NIGHTLY ", shell: work 1m}]");
+    proxy_refuse("/timetable", 503, "{}");
+    agent_reload(a, "jobs: [{job: new, " MANUAL ", shell: work 1m}]");
+    advance_by(15 * SECOND_MS);
+    proxy_pass();
+    advance_by(10 * SECOND_MS);
+    expect(timetable_of("old") == NULL);
+    http("PUT /schedules/old/timetable {'cron': '0 3 * * *', 'holder': 'a'}");
+    advance_by(30 * SECOND_MS);
+    expect(timetable_of("old") == NULL);
+}
