@@ -5076,7 +5076,7 @@ components:
         clock_error_ms:
           description: >-
             By how much the host's clock is wrong, if that keeps firings from starting. Status shows it as the note `host_clock`. Ignored
-            below cluster feature version 7. Default: 0.
+            below cluster feature version 7. It is a part of the report, so it excludes `revision`. Default: 0.
           examples: [33000]
           type: [integer, "null"]
           format: int64

@@ -163,7 +163,7 @@ class Players:
         body = request.body
         body["definitions"] = None  # its length depends on the distinct jobs
         if body.get("revision") is not None:
-            body.update(rejected=None, instance=None, displaced=None)
+            body.update(rejected=None, instance=None, displaced=None, clock_error_ms=None)
         if body.get("revision") is not None and not any(body.get(name) for name in ("cannot_start", "version", "forget_after_ms")):
             body.update(jobs=None, cannot_start=None, version=None)
             return
