@@ -42,21 +42,18 @@ static bool job_runs_on(const struct job_status *job, struct slice host)
     return false;
 }
 
-/* Of several failed or absent hosts, the operator repairs the one that the cause names. If that one is up and cannot retry, the advice for it
- * would waive all failures, so the first host stays. */
+/* Of several failed or absent hosts, the operator repairs the one that the cause names. */
 static struct halt_status halt_to_end(const struct job_status *job)
 {
     const struct job_cause *cause = &job->cause;
     struct halt_status halt = job->halt;
-    if (cause->kind == CAUSE_HALT && halt.reason != FIRING_REASON_NONE && slice_equal(halt.job, job->id) &&
-        !job->is_caused_by_plain && (cause->can_retry || cause->agent != AGENT_UP)) {
+    bool is_failure = cause->kind == CAUSE_HALT;
+    if ((is_failure || cause->kind == CAUSE_MEMBER_DOWN) && slice_equal(halt.job, job->id) &&
+        !job->is_caused_by_plain) {
         halt.host = cause->holder;
+        halt.reason = is_failure ? job->history.problem.view.record.reason : FIRING_REASON_NONE;
         halt.agent = cause->agent;
-        halt.can_retry = cause->can_retry;
-    } else if (cause->kind == CAUSE_MEMBER_DOWN && halt.reason == FIRING_REASON_NONE &&
-               slice_equal(halt.job, job->id)) {
-        halt.host = cause->holder;
-        halt.agent = cause->agent;
+        halt.can_retry = is_failure && cause->can_retry;
     }
     return halt;
 }
@@ -79,7 +76,11 @@ static void advise_for_halt(struct advice *advice, const struct job_status *job,
     const struct advised_action retry = {ADVISE_TRIGGER, .job = halt->job, .host = halt->host};
     bool is_own = slice_equal(halt->job, job->id);
     if (!halt->can_retry) {
-        advice_add(advice, waiver_of_halt(halt));
+        struct advised_action waiver = waiver_of_halt(halt);
+        if (waiver.halt && !slice_equal(halt->host, job->halt.host)) { /* other failures stay */
+            waiver.host = halt->host;
+        }
+        advice_add(advice, waiver);
         if (is_own && halt->reason != FIRING_REASON_NONE) {
             advice_set_alternative(
                 advice, halt->agent != AGENT_UP ? "To retry it once it is back" : "To retry it first", retry);
@@ -139,7 +140,9 @@ static bool round_is_unfinished(const struct job_status *job)
     const size_t *counts = job->round->counts;
     size_t n_left = counts[ROUND_FAILED] + counts[ROUND_MISSED];
     bool is_under_way = counts[ROUND_RUNNING] + counts[ROUND_WAITING] > 0;
-    return job_has_members(job) &&
+    /* Its host may have succeeded in the round, and is then not among the remaining. */
+    bool is_of_one_host = job->cause.kind == CAUSE_LAST_PROBLEM && job->history.problem.view.record.is_solo;
+    return job_has_members(job) && !is_of_one_host &&
            (n_left > 1 || counts[ROUND_MISSED] > 0 || (is_under_way && n_left == 0) || problem_is_missed_turn(job));
 }
 

@@ -341,3 +341,37 @@ SCENARIO(a_member_that_only_a_vanished_clone_had_is_not_sent_a_trigger)
     baton_ok("schedule rm patch@b --timetable");
     expect_int(baton("status")->exit_code, 0);
 }
+
+SCENARIO(the_advice_clears_a_missed_trigger_of_a_host_that_has_succeeded_in_the_round)
+{
+    struct agent *a = agent_start("a", "jobs: [{job: patch, " NIGHTLY ", window: 5m, hosts: each, shell: work 1s}]");
+    advance_to("03:01");
+    agent_stop(a);
+    trigger_job("patch@a");
+    advance_to("03:10");
+    agent_launch(a);
+    follow_advice("patch");
+    expect(entry_of("problems", "patch") == NULL);
+}
+
+SCENARIO(the_advice_for_a_failed_host_that_cannot_retry_waives_no_other_failure)
+{
+    agent_start("a", "jobs: [{job: patch, " NIGHTLY ", hosts: each, parallel: 2, shell: fail 1m}]");
+    agent_start("b", "jobs: [{job: patch, " NIGHTLY ", hosts: each, parallel: 2, shell: fail 2m}]");
+    advance_to("03:05");
+    baton_ok("drain b");
+    expect_json(entry_of("problems", "patch"), "{'host': 'b', 'next': ['baton resume patch@b --halt']}");
+    follow_advice("patch");
+    expect_json(entry_of("problems", "patch"), "{'host': 'a', 'next': ['baton trigger patch@a']}");
+}
+
+SCENARIO(the_advice_is_for_the_failed_host_if_an_absent_one_completes_the_halt)
+{
+    agent_start("a", "jobs: [{job: patch, " NIGHTLY ", hosts: each, max_failures: 1, shell: fail 1m}]");
+    struct agent *b =
+        agent_start("b", "jobs: [{job: patch, " NIGHTLY ", hosts: each, max_failures: 1, shell: work 1m}]");
+    advance_to("03:05");
+    agent_stop(b);
+    advance_to("03:07");
+    expect_json(entry_of("problems", "patch"), "{'host': 'a', 'next': ['baton trigger patch@a']}");
+}
