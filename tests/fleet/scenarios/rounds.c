@@ -160,7 +160,7 @@ SCENARIO(an_agent_that_fails_to_start_leaves_its_host_down)
     struct agent *b = agent_start("b", DEPLOY("parallel: 1"));
     agent_kill(b);
     advance_to("03:00");
-    agent_edit(b, DEPLOY("paralel: 1"));
+    agent_edit(b, DEPLOY("parallel: none"));
     expect_int(process_wait(baton_start("b", "agent --config %s", b->path), 5 * SECOND_MS)->exit_code, 78);
     expect_json(http("GET /hosts/b"), "{'state': 'down'}");
     expect_contains(output_of(baton("status patch")), "the other hosts are halted");
