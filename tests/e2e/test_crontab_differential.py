@@ -69,7 +69,9 @@ def host(*scheduler: str) -> Iterator[Path]:
 
 
 def read_mail(home: Path) -> dict[str, dict[str, str]]:
-    messages = [email.message_from_string(path.read_text()) for path in home.glob("*.mail")]
+    """The first to each recipient. A second firing may follow at once, and its background job finds the first mail."""
+    newest_first = sorted(home.glob("*.mail"), key=lambda path: path.stat().st_mtime_ns, reverse=True)
+    messages = [email.message_from_string(path.read_text()) for path in newest_first]
     return {
         message["To"]: {"body": str(message.get_payload()), **{name: value for name, value in message.items() if name not in DIFFERING_HEADERS}}
         for message in messages
