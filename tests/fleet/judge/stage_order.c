@@ -83,6 +83,9 @@ static void start_judge_member(const struct verdict *verdict, const struct grant
     int64_t due_ms = time_max(firing->due_ms, own.since_ms - NOTICE_MS) - EDGE_MS;
     /* The service asks one clone for a new report, and takes the other's waiting request for it. */
     due_ms = spans_touch(history->hosts[host].cloned, due_ms, at_ms) ? firing->due_ms - EDGE_MS : due_ms;
+    if (due_ms <= firing->due_ms && spans_touch(history->machines[host].mistimed, due_ms - ON_TIME_MS, at_ms)) {
+        due_ms -= ON_TIME_MS; /* a host begins its round up to a minute early */
+    }
     if (is_waiting && member->has_stage_command && !spans_touch(member->reports, due_ms, at_ms)) {
         start_report(verdict, "3.stage-not-reported", grant, host, own.since_ms != 0 ? "after-change" : "first");
     } else if (is_lower && (is_waiting || member_is_running(history, grant, host))) {

@@ -356,6 +356,16 @@ static void leader_moves(struct builder *builder, bool is_broken)
     add_staged_run(builder, A, 2, 66, COMMAND_SUCCEEDED);
 }
 
+static void early_host_reports_stage(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    builder->job->stage_key = STAGE_KEY_COMMAND;
+    add_entry(builder, 50, (struct journal_entry){.kind = ENTRY_CLOCK, .machine = C, .ahead_ms = MINUTE_MS});
+    add_stage(builder, DUE - (is_broken ? 2 : 1), C, 2);
+    add_stage(builder, DUE, B, 2);
+    add_staged_run(builder, A, 1, DUE, COMMAND_SUCCEEDED);
+}
+
 static void stage_is_not_checked_again(struct builder *builder, bool is_broken)
 {
     make_staged(builder);
@@ -885,6 +895,7 @@ static const struct test_case cases[] = {
     CASE(stage_changes_outside_round, "3.lower-stage-failed", "failed"),
     CASE(stage_changes_during_drain, "3.lower-stage-failed", "failed"),
     CASE(stage_changes_after_turn, "3.lower-stage-failed", "failed"),
+    CASE(early_host_reports_stage, "3.stage-not-reported", "first"),
     CASE(leader_moves, "3.stage-not-reported", "after-change"),
     CASE(stage_is_not_checked_again, "3.stage-not-reported", "before-start"),
     CASE(pause_ends_in_window, "4.firing-not-started", "waited-for-pause"),
