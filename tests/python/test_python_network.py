@@ -47,7 +47,7 @@ def test_https_through_a_proxy():
 # The certificates come through a pipe, and only once the interpreter has begun to exit. Exit handlers run in reverse order.
 EXITS_WHILE_LOADING_CERTIFICATES = """
 import atexit, os, socket, threading
-atexit.register(lambda: print([thread.name for thread in threading.enumerate() if thread.name.startswith("baton")]))
+atexit.register(lambda: print([thread.name for thread in threading.enumerate() if hasattr(thread, "connection") and thread.connection.is_ending]))
 import baton
 os.mkfifo(os.environ["SSL_CERT_FILE"])
 server = socket.create_server(("127.0.0.1", 0))
