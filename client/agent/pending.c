@@ -168,7 +168,7 @@ struct ttl pending_ttl(const struct pending *pending, const struct config_job *j
     int64_t late_ms = wall_ms - pending->firing.early_ms - pending->firing.planned_ms;
     uint64_t left_ms =
         late_ms > 0 ? job->spec.window_ms - (uint64_t)late_ms / SECOND_MS * SECOND_MS : job->spec.window_ms;
-    int64_t now_s = wall_ms / SECOND_MS;
+    int64_t now_s = (wall_ms - pending->firing.early_ms) / SECOND_MS;
     int64_t next_s;
     if (job->spec.ttl_ms != 0 || !job->is_crontab_line || !timetable_next(&job->timetable, now_s, &next_s)) {
         return (struct ttl){.ms = job->spec.ttl_ms != 0 ? MIN(job->spec.ttl_ms, left_ms) : left_ms};

@@ -635,6 +635,9 @@ static void test_a_crontab_cuts_the_default_ttl_to_the_next_firing(void **state)
         assert_int_equal(ttl_ms(&scene), 4 * 3600000);
         scene.job.is_crontab_line = true;
         assert_int_equal(ttl_ms(&scene), cases[i].wanted_ms);
+        scene.now.wall_ms += 200000;
+        scene.firing->firing.early_ms = 200000;
+        assert_int_equal(ttl_ms(&scene), cases[i].wanted_ms);
         scene_end(&scene);
     }
 }
