@@ -449,6 +449,11 @@ struct pending *job_state_adopt(const struct pending *model)
         pending_cancel(waiting, "its turn was resumed");
     }
     if (job_state->job != NULL) {
+        if (!pending->is_trigger && timetable_fires_at(&job_state->job->timetable, pending->planned_at_s)) {
+            /* The stored end is by the clock of the last boot. */
+            (void)timetable_next(&job_state->job->timetable, pending->planned_at_s, &pending->ends_s);
+        }
+        pending->firing.early_ms = pending->is_trigger ? 0 : job_state->early_ms;
         pending_apply_job(pending, job_state->job);
     }
     pending->is_accounted = true;

@@ -49,6 +49,10 @@ static void start(struct agent *agent, const struct record_lock *lock, json_t *t
     pending->job = job_state->job != NULL ? job_state->job : &removed;
     log_event(&agent->log, LOG_INFO, "turn resumed", "schedule", lock->schedule, "occurrence", pending->firing.name,
               "token", LOG_NUMBER(lock->token), NULL);
+    if (job_state->job != NULL) { /* the reboot may have changed the clock */
+        (void)json_object_set_new(turn, "window_end_ms", json_integer(pending->firing.window_end_ms));
+        (void)json_object_set_new(turn, "last_start_ms", json_integer(pending->firing.last_start_ms));
+    }
     bool has_started = child_start(agent, pending, turn);
     pending_tell(pending, has_started ? FIRING_STARTED : FIRING_FINISHED, &agent->now);
     pending->child.attempt.token = lock->token;

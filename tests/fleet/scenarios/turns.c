@@ -335,6 +335,18 @@ SCENARIO(what_keeps_a_host_from_rebooting_fails_its_turn)
     expect_int(execution_count("reboot"), 0);
 }
 
+SCENARIO(a_host_that_boots_with_an_early_clock_keeps_its_second_attempt)
+{
+    struct agent *a = start_first("jobs: [{job: patch, " NIGHTLY ", attempts: 2, verify_timeout: 5m, " PATCH_KEYS "}]");
+    advance_to("03:01:10");
+    shut_down(a);
+    host("a")->skew_ms = 6 * HOUR_MS;
+    program_install("a", "is-up", 100, 1);
+    boot(a);
+    advance_to("03:10");
+    expect_int(execution_count("work"), 2);
+}
+
 SCENARIO(without_a_state_directory_a_job_that_may_reboot_does_not_start)
 {
     const struct agent *file = agent_create("a", PATCH);
