@@ -52,7 +52,8 @@ struct agent {
     struct log log;
     struct moment now;
     struct moment began;
-    int64_t early_ms;                 /* as in struct heartbeat_news */
+    int64_t booted_ms;                /* as in struct heartbeat_news */
+    int64_t early_ms;                 /* what follows from it for the host's clock as it is now */
     int64_t loaded_s;                 /* when the configuration in force was read */
     char refused[CONFIG_WHY_BYTES];   /* why the last reload was refused; "": it wasn't */
     char rejection[CONFIG_WHY_BYTES]; /* the same for the service, unless placeholder jobs tell it */
@@ -176,7 +177,8 @@ void slots_assign(struct agent *agent);                                     /* s
 bool slots_admit(const struct agent *agent, const struct pending *pending); /* whether its grant may start */
 
 /* dispatch.c */
-void dispatch_plan(struct agent *agent); /* makes what is due pending */
+void dispatch_plan(struct agent *agent);           /* makes what is due pending */
+void dispatch_compare_clocks(struct agent *agent); /* sets `early_ms` */
 /* Acts on responses and on all pending firings. Returns how long that will do. */
 uint64_t dispatch_work(struct agent *agent);
 bool dispatch_reap(struct agent *agent, pid_t pid, int wait_status); /* false: it isn't a `baton run` */

@@ -201,6 +201,12 @@ static uint64_t advance_job(struct agent *agent, struct job_state *job_state)
     return MIN(wake_ms, job_state_wake_ms(job_state, &agent->now));
 }
 
+void dispatch_compare_clocks(struct agent *agent)
+{
+    int64_t cluster_ms = agent->booted_ms + (int64_t)agent->now.boot_ms;
+    agent->early_ms = agent->booted_ms != 0 ? MAX(agent->now.wall_ms - cluster_ms, 0) : 0;
+}
+
 static void follow_cluster_clock(struct agent *agent)
 {
     bool has_changed = false;

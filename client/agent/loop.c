@@ -33,8 +33,12 @@ static void read_time(struct agent *agent)
         return;
     }
     log_event(&agent->log, LOG_INFO, "the clock was set", "by_s", LOG_NUMBER(set_ms / 1000), NULL);
+    dispatch_compare_clocks(agent);
     for (int i = 0; i < agent->config->job_count; i++) {
-        job_state_clock_set(agent->job_states[i], set_ms, &now);
+        struct job_state *job_state = agent->job_states[i];
+        int64_t was_early_ms = job_state->early_ms;
+        (void)job_state_follow_cluster(job_state, agent->early_ms, &now);
+        job_state_clock_set(job_state, set_ms - (job_state->early_ms - was_early_ms), &now);
     }
 }
 

@@ -87,7 +87,8 @@ static void handle_notice(struct agent *agent, const struct sync_notice *notice)
     } else if (notice->kind == SYNC_UNAVAILABLE) {
         handle_unavailable(agent, notice);
     } else if (notice->kind == SYNC_CLOCK) {
-        agent->early_ms = notice->early_ms;
+        agent->booted_ms = notice->booted_ms;
+        dispatch_compare_clocks(agent);
         dispatch_plan(agent); /* before the notices of open firings */
     } else if (notice->kind == SYNC_TURN && !agent->stops) {
         agent_resume_turn(agent, notice->text);

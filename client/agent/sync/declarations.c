@@ -165,6 +165,12 @@ void declarations_confirm(struct sync *sync)
     }
 }
 
+void declarations_resume(struct sync *sync)
+{
+    (void)json_object_clear(sync->declarations.resumed);
+    declarations_confirm(sync);
+}
+
 void declarations_repeat(struct sync *sync)
 {
     declarations_confirm(sync);

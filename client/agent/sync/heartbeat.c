@@ -251,8 +251,11 @@ static void compare_clocks(struct heartbeat *heartbeat, const json_t *response, 
         return;
     }
     int64_t early_ms = now.wall_ms - cluster_ms;
-    if (heartbeat_clock_error_ms(early_ms - heartbeat->news.early_ms) != 0) {
-        heartbeat->news.early_ms = early_ms > CLOCK_EARLY_MS ? early_ms : 0;
+    int64_t booted_ms = cluster_ms - (int64_t)now.boot_ms;
+    if (early_ms < CLOCK_EARLY_MS - CLOCK_TOLERANCE_MS) {
+        heartbeat->news.booted_ms = 0;
+    } else if (early_ms > CLOCK_EARLY_MS && heartbeat_clock_error_ms(booted_ms - heartbeat->news.booted_ms) != 0) {
+        heartbeat->news.booted_ms = booted_ms;
     }
     if (heartbeat_clock_error_ms(early_ms) == 0 && json_object_del(heartbeat->current.body, "clock_error_ms") == 0) {
         heartbeat->is_changed = true;

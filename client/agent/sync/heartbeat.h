@@ -21,9 +21,9 @@ struct heartbeat_news {
     bool has_response;  /* the service has accepted or refused the last heartbeat */
     bool is_over_limit; /* the service takes the heartbeats, but not their list of jobs */
     bool is_drained;
-    int64_t early_ms;       /* by how much this host's clock is ahead of the cluster's, if that is over a minute */
-    bool lacks_details;     /* the service has refused the fields of feature version 6 */
-    bool has_namesake;      /* another agent keeps registering under the same host and name */
+    int64_t booted_ms;  /* the cluster's time at this host's boot, if the host's clock is over a minute ahead; else 0 */
+    bool lacks_details; /* the service has refused the fields of feature version 6 */
+    bool has_namesake;  /* another agent keeps registering under the same host and name */
     unsigned declare_round; /* changes whenever the timetables have to be declared again */
     bool has_more_triggers; /* than fit into a response */
     json_t *triggers;       /* of the newest response, or NULL; whoever reads the news owns them */

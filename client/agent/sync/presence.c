@@ -28,8 +28,8 @@ static void report_changes(struct sync *sync, const struct heartbeat_news *old, 
     } else if (!news->is_over_limit && old->is_over_limit) {
         inform(sync, "job list accepted", "");
     }
-    if (news->early_ms != old->early_ms) {
-        sync_notify(sync, &(struct sync_notice){.kind = SYNC_CLOCK, .early_ms = news->early_ms});
+    if (news->booted_ms != old->booted_ms) {
+        sync_notify(sync, &(struct sync_notice){.kind = SYNC_CLOCK, .booted_ms = news->booted_ms});
     }
     if (news->is_drained != old->is_drained) {
         inform(sync, news->is_drained ? "host drained: no job starts until baton undrain" : "host undrained", "");
@@ -49,6 +49,9 @@ uint64_t presence_work(struct sync *sync)
     bool has_namesake_left = old.has_namesake && !news->has_namesake; /* it may have had the last word */
     if (news->declare_round != old.declare_round || has_namesake_left) {
         declarations_confirm(sync);
+    }
+    if (news->booted_ms != 0 && old.booted_ms == 0) { /* by the early clock, open firings seemed to be over */
+        declarations_resume(sync);
     }
     if (news->former_jobs != NULL) {
         declarations_reconcile(sync, news->former_jobs);

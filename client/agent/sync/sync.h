@@ -26,7 +26,7 @@ enum sync_kind {
     SYNC_RESTORED,  /* the cluster is another one, restored from a backup; the names of triggers may recur */
     SYNC_TURN,      /* the record that `text` names has a stored turn, and no process */
     SYNC_LEGACY_ID, /* `schedule` is a legacy id that is to be used, if `count` is 1, or no longer */
-    SYNC_CLOCK,     /* `early_ms` of heartbeat.h has changed */
+    SYNC_CLOCK,     /* `booted_ms` of heartbeat.h has changed */
     SYNC_WARNING,   /* `message` and `text` */
     SYNC_INFO,      /* the same, and nothing is wrong */
 };
@@ -44,7 +44,7 @@ struct sync_notice {
     int64_t changed_age_ms; /* -1: never changed, or unknown */
     bool is_accepted;       /* also if the service keeps no ledger */
     bool has_message;       /* with its reason */
-    int64_t early_ms;
+    int64_t booted_ms;
     uint64_t attempts;
     uint64_t count;
     const char *message; /* static */

@@ -113,6 +113,7 @@ void declarations_replace(struct sync *sync, const char *holder,
 void declarations_reconcile(struct sync *sync, const json_t *schedules);
 void declarations_repeat(struct sync *sync);  /* as at the start */
 void declarations_confirm(struct sync *sync); /* again, but only a missing or orphaned timetable is replaced */
+void declarations_resume(struct sync *sync);  /* likewise, after another read of the open firings */
 uint64_t declarations_work(struct sync *sync);
 void declarations_close(struct sync *sync);
 

@@ -70,6 +70,31 @@ SCENARIO(an_early_host_runs_the_firings_that_its_own_clock_has_passed)
     expect_runs("often 03:00 on a at 03:00", "often 03:01 on a at 03:01", "often 03:02 on a at 03:02");
 }
 
+SCENARIO(the_correction_of_an_early_clock_needs_no_heartbeat)
+{
+    host("a")->skew_ms = 2 * HOUR_MS;
+    agent_start("a", BACKUP("window: 10m"));
+    advance_to("02:59");
+    proxy_refuse("/heartbeats", 503, "{}");
+    host("a")->skew_ms = 0;
+    advance_to("03:05");
+    expect_runs("backup 03:00 on a at 03:00");
+}
+
+SCENARIO(a_queued_host_whose_clock_jumps_past_the_window_keeps_its_turn)
+{
+    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, window: 1h, shell: work 20m}]";
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    advance_to("03:10");
+    proxy_refuse("/heartbeats", 503, "{}");
+    host("b")->skew_ms = 2 * HOUR_MS;
+    advance_to("03:16");
+    proxy_pass();
+    advance_to("03:45");
+    expect_runs("patch@a 03:00 on a at 03:00", "patch@b 03:00 on b at 03:20");
+}
+
 SCENARIO(a_request_before_the_first_heartbeat_is_refused_as_too_early)
 {
     proxy_refuse("/heartbeats", 503, "{}");
