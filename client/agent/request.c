@@ -286,7 +286,11 @@ struct firing_response request_read_refusal(struct agent *agent, struct pending 
     }
     int64_t cluster_ms = json_integer_value(json_object_get(reply->response, "cluster_time_ms"));
     if (cluster_ms > 0 && !pending->is_trigger) {
-        firing_report_clock(agent, agent->now.wall_ms - cluster_ms);
+        int64_t early_ms = agent->now.wall_ms - cluster_ms;
+        int64_t waited_ms = (int64_t)agent->now.boot_ms - (int64_t)(pending->request.item.sent_ns / NS_PER_MS);
+        if (llabs(early_ms) > waited_ms) { /* otherwise the wait has cost more of the window than the clock */
+            firing_report_clock(agent, early_ms);
+        }
         if (cluster_ms < pending->firing.planned_ms) {
             return (struct firing_response){.event = FIRING_TOO_EARLY,
                                             .early_ms = (uint64_t)(pending->firing.planned_ms - cluster_ms)};

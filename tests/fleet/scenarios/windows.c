@@ -95,6 +95,17 @@ SCENARIO(a_queued_host_whose_clock_jumps_past_the_window_keeps_its_turn)
     expect_runs("patch@a 03:00 on a at 03:00", "patch@b 03:00 on b at 03:20");
 }
 
+SCENARIO(a_turn_that_is_lost_in_the_queue_is_not_blamed_on_the_clock)
+{
+    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, window: 630s, shell: work 20m}]";
+    host("b")->skew_ms = -4 * SECOND_MS;
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    advance_to("03:12");
+    expect_firing("patch@b", "03:00", "{'state': 'missed'}");
+    expect_lacks(status(), "host_clock");
+}
+
 SCENARIO(a_request_before_the_first_heartbeat_is_refused_as_too_early)
 {
     proxy_refuse("/heartbeats", 503, "{}");
