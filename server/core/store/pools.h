@@ -87,9 +87,9 @@ struct pool_entry {
     bool has_reboot;
     enum grant_phase phase; /* of the grant that has it */
     int64_t phase_wall_ms;
-    int64_t
-        succeeded_s; /* with a mark in POOL_UNFINISHED: the instant of its newest record that has succeeded; 0: none */
-    int64_t attempted_s; /* if it is drained: that of its newest record with an attempt */
+    /* The instants of its newest records with a success and with an attempt; 0: none. */
+    int64_t succeeded_s; /* only with a mark in POOL_UNFINISHED */
+    int64_t attempted_s; /* only if it is drained */
     size_t n_marks;
     struct pool_mark *marks;
     uint8_t texts[];
@@ -127,8 +127,8 @@ void pools_check(const struct lock_table *table);
 /* ---- reading: results are valid until the table's next change ---- */
 
 const struct pool_entry *pools_find(const struct lock_table *table, struct slice schedule_id); /* NULL: it has none */
-const struct pool_entry *pools_find_member(const struct lock_table *table, struct slice job,
-                                           struct slice host); /* or former one */
+/* Also finds a former member. */
+const struct pool_entry *pools_find_member(const struct lock_table *table, struct slice job, struct slice host);
 bool host_is_rebooting(const struct lock_table *table, struct slice host);
 
 struct pool_cursor {

@@ -7,9 +7,9 @@
  * wait for one schedule a release looks at one. What needs more looks than a turn may have goes on in the next turn.
  *
  * Some things happen without a mark: a schedule that forgets an old occurrence raises its floor, the window of a running firing
- * ends, a host goes down, another job's reboot or pause ends, it frees one of a job's several groups, or
- * constraints change in a schedule without a timetable. So ticks
- * probe a few waiters in rotation: members, those with an occurrence, and those that have met such an obstacle. */
+ * ends, a host goes down, another job's reboot or pause ends, it frees one of a job's several groups, or constraints change in a
+ * schedule without a timetable. So ticks probe a few waiters in rotation: members, those with an occurrence, and those that have
+ * met such an obstacle. */
 #include "replica/requests/wait_scheduler.h"
 
 #include <string.h>
