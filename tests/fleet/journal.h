@@ -242,7 +242,7 @@ enum entry_kind {
     /* No fault begins from now on, and all that began have been repaired, but retired machines stay off. An agent may still be
      * stopping, and the operator may still type what an outage has delayed. The operator ends the
      * pauses and drains of the others, and then only follows "Next:", at least every 30 minutes. After an hour, they remove
- * the hosts that are still down. */
+     * the hosts that are still down. */
     ENTRY_CALM,
     ENTRY_NOTE, /* text: for the reader of an account. The judge ignores it */
 };
