@@ -189,7 +189,7 @@ static void hostile_notes_are_refused(void **state)
 {
     struct fixture *f = *state;
     assert_true(DECODE(f, "\x08\1\x92\1\2\x48\6"));
-    assert_false(DECODE(f, "\x08\1\x92\1\2\x48\7")); /* an unknown status */
+    assert_false(DECODE(f, "\x08\1\x92\1\2\x48\7"));   /* an unknown status */
     assert_false(DECODE(f, "\x08\1\x92\1\3\xf8\1\1")); /* an unknown field */
     assert_true(DECODE(f, "\x08\1\x92\1\x20" CONFLICTS_8 CONFLICTS_8));
     assert_false(DECODE(f, "\x08\1\x92\1\x22" CONFLICTS_8 CONFLICTS_8 "\x52\0"));
