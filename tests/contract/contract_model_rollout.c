@@ -78,7 +78,8 @@ void model_join_triggers(struct contract_model *model, const char *id)
     for (size_t i = 0; first != NULL && i < first->n_firings; i++) {
         const struct contract_firing *at = &first->firings[i];
         bool is_for_all = at->trigger != 0 && !at->is_solo && at->continues_s == 0;
-        bool is_stopped = model_text_equal(at->reason, "cancelled") || model_text_equal(at->reason, "stopped");
+        bool is_stopped = at->reason != NULL &&
+                          (model_text_equal(at->reason, "cancelled") || model_text_equal(at->reason, "stopped"));
         if (!is_for_all || is_stopped || at->planned_s < first->rolling.joined_wall_ms / 1000 ||
             !can_take(schedule, at)) {
             continue;
