@@ -5,6 +5,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "agent/sync/state_file.h"
 #include "agent/sync/sync_private.h"
 #include "lib/acquire.h"
 #include "lib/call.h"
@@ -41,19 +42,17 @@ static void pairs_append(json_t *pairs, const struct declarations *declarations,
 /* All that the service may know from this agent. A lost write only costs a withdrawal, so it isn't synced. */
 static void state_save(struct sync *sync, const char *holder)
 {
-    char *temporary = NULL;
-    if (sync->state_file == NULL || asprintf(&temporary, "%s.new", sync->state_file) < 0) {
+    if (sync->state_file == NULL) {
         return;
     }
     json_t *pairs = json_copy(sync->declarations.withdrawals);
     pairs_append(pairs, &sync->declarations, holder);
-    if (json_dump_file(pairs, temporary, JSON_COMPACT) != 0 || rename(temporary, sync->state_file) != 0) {
+    if (!state_file_write(sync->state_file, pairs)) {
         char text[512];
         (void)snprintf(text, sizeof text, "%.400s: %m", sync->state_file);
         sync_warn(sync, "state file not written", "", text);
     }
     json_decref(pairs);
-    free(temporary);
 }
 
 void declarations_open(struct sync *sync)

@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <unistd.h>
 
+#include "agent/sync/state_file.h"
 #include "baton.h"
 
 enum { KEY_BYTES = 3 * BATON_NAME_MAX };
@@ -61,8 +62,5 @@ bool given_up_save(struct given_up *given_up, int64_t wall_ms)
     }
     given_up->has_changed = false;
     forget_ended(given_up->firings, wall_ms);
-    char temporary[PATH_MAX + sizeof ".new"];
-    (void)snprintf(temporary, sizeof temporary, "%s.new", given_up->path);
-    return given_up->path[0] == 0 ||
-           (json_dump_file(given_up->firings, temporary, JSON_COMPACT) == 0 && rename(temporary, given_up->path) == 0);
+    return given_up->path[0] == 0 || state_file_write(given_up->path, given_up->firings);
 }

@@ -70,3 +70,10 @@ char *state_file_claim(const char *directory, const struct state_owner *owner, i
     inherit(directory, owner->ids, own);
     return own;
 }
+
+bool state_file_write(const char *path, const json_t *content)
+{
+    char temporary[PATH_MAX + sizeof ".new"];
+    (void)snprintf(temporary, sizeof temporary, "%s.new", path);
+    return json_dump_file(content, temporary, JSON_COMPACT) == 0 && rename(temporary, path) == 0;
+}

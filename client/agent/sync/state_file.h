@@ -7,6 +7,7 @@
 #define BATON_AGENT_SYNC_STATE_FILE_H
 
 #include <jansson.h>
+#include <stdbool.h>
 
 #define STATE_FILE_LOCKS "timetables-*.json.lock" /* a pattern */
 
@@ -18,5 +19,8 @@ struct state_owner {
 
 /* Returns the malloc'd path, or NULL without memory. The caller closes *lock, which may be -1, when the agent ends. */
 char *state_file_claim(const char *directory, const struct state_owner *owner, int *lock);
+
+/* Replaces a file of the state directory atomically, without syncing it. False: errno says why. */
+bool state_file_write(const char *path, const json_t *content);
 
 #endif
