@@ -62,6 +62,12 @@ void lock_table_visit_hosts(const struct lock_table *table, struct slice after,
     }
 }
 
+struct slice lock_table_node_host(const struct lock_table *table, struct slice node)
+{
+    struct host_view host;
+    return slice_is_present(node) && lock_table_host(table, node, &host) ? host.name : (struct slice){0};
+}
+
 size_t lock_table_job_agents(const struct lock_table *table, struct slice schedule_id, size_t max,
                              struct agent_view *agents)
 {

@@ -31,6 +31,8 @@ bool lock_table_host(const struct lock_table *table, struct slice name, struct h
 /* Visits the hosts behind `after` (absent: all) by name, until `visit` returns false. O(log n) for each. */
 void lock_table_visit_hosts(const struct lock_table *table, struct slice after,
                             bool (*visit)(void *arg, const struct host_view *host), void *arg);
+/* The host that a node of the cluster runs on; absent: none that is known. */
+struct slice lock_table_node_host(const struct lock_table *table, struct slice node);
 /* Up to `max` of the agents that list the job, in no particular order. Returns how many. */
 size_t lock_table_job_agents(const struct lock_table *table, struct slice schedule_id, size_t max,
                              struct agent_view *agents);

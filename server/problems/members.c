@@ -25,7 +25,8 @@ void own_health_collect(const struct health_facts *facts, enum health_audience a
 static bool node_is_rebooting(const struct lock_table *table, struct slice node)
 {
     struct host_view host;
-    return table != NULL && slice_is_present(node) && lock_table_host(table, node, &host) && host.phase != PHASE_NONE;
+    const struct slice name = table != NULL ? lock_table_node_host(table, node) : (struct slice){0};
+    return slice_is_present(name) && lock_table_host(table, name, &host) && host.phase != PHASE_NONE;
 }
 
 static void list_reason(struct problem_list *list, struct slice name, const struct frame_health_reason *reason)
