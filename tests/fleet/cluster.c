@@ -18,6 +18,8 @@ enum {
 
 struct node {
     struct sim_node *machine;
+    const struct machine *host; /* NULL: it has a machine of its own */
+    bool is_enabled;            /* it runs while its host is on */
     struct loop loop;
     struct log log;
     struct listener listener;
@@ -197,9 +199,11 @@ void node_start(int index)
 {
     struct node *node = &cluster.nodes[index];
     struct error_text error;
-    if (node->machine->running) {
+    node->is_enabled = true;
+    if (node->machine->running || (node->host != NULL && !node->host->is_on)) {
         return;
     }
+    sim_node_power_on(node->machine);
     sim_node_start(node->machine);
     node->look = (struct post){.run = node_look, .data = node};
     const struct storage_options storage = {.disk = &node->machine->disk_functions,
@@ -226,20 +230,45 @@ void node_start(int index)
 }
 
 /* The service's memory is lost with its process. */
-void node_kill(int index)
+static void node_end(int index, enum sim_death death)
 {
     struct node *node = &cluster.nodes[index];
     if (!node->machine->running) {
         return;
     }
     listener_reset(&node->listener);
-    sim_node_kill_begin(node->machine, SIM_KILLED);
+    sim_node_kill_begin(node->machine, death);
     replica_crash(node->replica);
     storage_crash(node->storage);
     sim_node_kill_end(node->machine);
     node->replica = NULL;
     node_report(index, false);
     cluster_check_service(NULL);
+}
+
+void node_kill(int index)
+{
+    cluster.nodes[index].is_enabled = false;
+    node_end(index, SIM_KILLED);
+}
+
+static void nodes_follow_power(const struct machine *host)
+{
+    for (int i = 0; i < cluster.node_count; i++) {
+        if (cluster.nodes[i].host == host && !host->is_on) {
+            node_end(i, SIM_POWER_LOSS);
+        } else if (cluster.nodes[i].host == host && cluster.nodes[i].is_enabled) {
+            node_start(i);
+        }
+    }
+}
+
+void node_place(int index, struct machine *host)
+{
+    node_kill(index);
+    cluster.nodes[index].host = host;
+    host->power_changed = nodes_follow_power;
+    node_start(index);
 }
 
 void node_pause(int index, int64_t ms)

@@ -1,6 +1,6 @@
 /* cluster: one or three nodes, each the production service, replica and storage on the disk and network of tests/sim.
  *
- * It knows nothing of hosts, jobs or the journal. There is one cluster for each real process. */
+ * It knows nothing of agents, jobs or the journal. There is one cluster for each real process. */
 #ifndef BATON_FLEET_CLUSTER_H
 #define BATON_FLEET_CLUSTER_H
 
@@ -11,6 +11,7 @@
 
 struct event;
 struct exchange;
+struct machine;
 
 enum { NO_LEADER = -1 };
 
@@ -29,8 +30,11 @@ const char *cluster_endpoints(void); /* BATON_ENDPOINT=… */
 int cluster_leader(void);            /* NO_LEADER: the service is down */
 bool cluster_has_served_for(int64_t ms);
 
-void node_start(int index);
-void node_kill(int index);
+/* Restarts the node on that machine. From then on it loses power and boots with the machine, but is neither frozen nor cut off. */
+void node_place(int index, struct machine *host);
+
+void node_start(int index);                  /* as soon as its host is on */
+void node_kill(int index);                   /* no boot of its host starts it again */
 void node_pause(int index, int64_t ms);      /* 0 ends it */
 void node_step_clock(int index, int64_t ms); /* its wall clock */
 

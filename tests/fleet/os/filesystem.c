@@ -1,6 +1,5 @@
 /* Regular files are real. The exceptions are the entries of /proc that describe a machine and its processes, and OS_PROGRAMS. */
 #include <errno.h>
-#include <inttypes.h>
 #include <stdarg.h>
 #include <stdlib.h>
 #include <string.h>
@@ -77,7 +76,7 @@ FILE *os_fopen(const char *path, const char *mode)
     FILE *file = fmemopen(NULL, TEXT_BYTES, "w+");
     CHECK(file != NULL);
     if (is_boot_id) {
-        (void)fprintf(file, "%s-%" PRIu64 "\n", os.process->machine->name, os.process->machine->boots);
+        (void)fprintf(file, "%s\n", os.process->machine->boot_id);
     }
     for (char **word = is_boot_id ? NULL : process->arguments; word != NULL && *word != NULL; word++) {
         (void)fwrite(*word, 1, strlen(*word) + 1, file);

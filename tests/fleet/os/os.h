@@ -25,10 +25,12 @@ struct machine {
     bool is_frozen;
     bool is_cut_off;
     uint64_t boots;
+    char boot_id[40];
     uint64_t booted_ns;
     uint64_t started_processes;
     uint64_t opened_connections;
     struct os_process *processes;
+    void (*power_changed)(const struct machine *machine); /* may be NULL */
 };
 
 /* What a command that baton starts will do if nothing stops it. */

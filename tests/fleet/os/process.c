@@ -413,12 +413,19 @@ void machine_power_on(struct machine *machine)
     machine->is_on = true;
     machine->boots++;
     machine->booted_ns = os_now_ns();
+    (void)snprintf(machine->boot_id, sizeof machine->boot_id, "%s-%u", machine->name, (unsigned)machine->boots);
+    if (machine->power_changed != NULL) {
+        machine->power_changed(machine);
+    }
 }
 
 void machine_power_off(struct machine *machine)
 {
     machine->is_on = false;
     machine->is_frozen = false;
+    if (machine->power_changed != NULL) {
+        machine->power_changed(machine);
+    }
     for (struct os_process *process = machine->processes; process != NULL;) {
         if (process->has_exited) {
             process = process->next;
