@@ -58,14 +58,17 @@ static void probe_record(void)
     after(draw(50 * SECOND_MS, 60 * SECOND_MS), probe_start, NULL);
 }
 
-/* False: the job has another state in `jobs`, or is missing. */
+/* False: the job has another state or cause in `jobs`, or is missing. */
 static bool finding_add_code(struct finding *finding, const json_t *jobs)
 {
     for (size_t i = 0; i < json_array_size(jobs); i++) {
         const json_t *job = json_array_get(jobs, i);
         if (strcmp(json_string_value(json_object_get(job, "id")), finding->name) == 0) {
-            finding->code = text_of(json_string_value(json_object_get(json_object_get(job, "cause"), "code")));
-            return strcmp(json_string_value(json_object_get(job, "state")), finding->state) == 0;
+            const json_t *cause = json_object_get(job, "cause");
+            const char *text = json_string_value(json_object_get(cause, "text"));
+            finding->code = text_of(json_string_value(json_object_get(cause, "code")));
+            return strcmp(json_string_value(json_object_get(job, "state")), finding->state) == 0 &&
+                   (text == NULL || strstr(finding->cause, text) != NULL);
         }
     }
     return false;
