@@ -5082,6 +5082,22 @@ components:
           format: int64
           minimum: 0
           maximum: 9007199254740991
+        boot_id:
+          description: >-
+            The content of `/proc/sys/kernel/random/boot_id`, by which the cluster finds the host of each node. Before cluster feature
+            version 7, this and `warnings` are an `unknown_field`. Both exclude `revision`.
+          examples: [3f2b8c1e-7a54-4d09-b6e3-91c0d5a7f482]
+          type: [string, "null"]
+          minLength: 1
+          maxLength: 256
+          pattern: "^[!-~]+$"
+        warnings:
+          description: What is likely to fail in those of `jobs` that can start. Status shows each message as the note `agent_warning`.
+          type: [array, "null"]
+          minItems: 0
+          maxItems: 16
+          items: {$ref: "#/components/schemas/CannotStart"}
+          examples: [[{id: nightly-backup, message: "verify: its program is missing"}]]
         instance:
           description: Identifies the agent's process, and is higher for one that started later, such as its start in microseconds.
           examples: [1772330400000123]
@@ -6961,6 +6977,10 @@ components:
           description: Only from cluster feature version 6 on. Heartbeats may have `definitions`, `rejected`, `instance` and `displaced`.
           type: boolean
           const: true
+        takes_host_facts:
+          description: Only from cluster feature version 7 on. Heartbeats may have `boot_id` and `warnings`.
+          type: boolean
+          const: true
         ignored:
           description: The number of this request's `jobs` that are outside the token's prefixes.
           type: integer
@@ -7726,6 +7746,16 @@ components:
           description: The member's software version; null if this node has had no contact with it since starting.
           type: [string, "null"]
           pattern: "^[0-9]+\\.[0-9]+\\.[0-9]+$"
+        host:
+          description: >-
+            The host that the member runs on: the one with its name, or else the only one with its boot id. Absent if there is none,
+            and for a token with prefixes.
+          type: string
+          maxLength: 256
+        rebooting:
+          description: Present while the member's host reboots for a job, so that its absence is no problem.
+          type: boolean
+          enum: [true]
     MemberChange:
       description: A node that is joining or leaving.
       type: object

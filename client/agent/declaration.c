@@ -8,6 +8,7 @@
 #include "lib/acquire_body.h"
 #include "lib/call.h"
 #include "lib/result.h"
+#include "run/record/record.h"
 
 /* The service's limits. */
 enum { HEARTBEAT_JOBS_MAX = 10000, HEARTBEAT_ID_BYTES_MAX = 400 << 10, SOURCE_BYTES_MAX = 256 };
@@ -171,6 +172,11 @@ static json_t *heartbeat_render(struct agent *agent, json_t *timetables)
                              ids, "cannot_start", obstacles_list(agent), "instance", (json_int_t)agent->instance,
                              "definitions", definitions_render(agent, ids));
     (void)json_object_update_new(body, rejection_choose(agent, limit));
+    char boot_id[BOOT_ID_BYTES];
+    record_read_boot_id(boot_id);
+    if (boot_id[0] != '-') {
+        (void)json_object_set_new(body, "boot_id", json_string(boot_id));
+    }
     return body;
 }
 

@@ -352,6 +352,8 @@ struct api_node {
     bool has_match_index; /* only the leader knows */
     uint64_t match_index;
     const char *version; /* NULL: null */
+    struct slice host;   /* absent: unknown, or hidden from the client */
+    bool is_rebooting;
 };
 struct api_cluster {
     const char *leader; /* NULL: null */

@@ -33,6 +33,10 @@ static void put_node(struct json_writer *json, const struct api_node *node)
         json_put_null(json, "match_index");
     }
     json_put_text_or_null(json, "version", slice_of(node->version));
+    if (slice_is_present(node->host)) {
+        json_put_text(json, "host", node->host);
+    }
+    json_put_flag_if_set(json, "rebooting", node->is_rebooting);
     json_end(json, '}');
 }
 

@@ -179,6 +179,8 @@ static const struct field_row heartbeat_fields[] = {
     {"rejected", FIELD_TEXT, .min = 1, .max = LIMIT_REASON_BYTES, .at = REPORT(rejection)},
     {"rejected_kind", FIELD_REJECTION, .at = REPORT(rejection_kind)},
     {"clock_error_ms", FIELD_NUMBER, .max = LIMIT_NUMBER_MAX, .at = REPORT(clock_error_ms)},
+    {"boot_id", FIELD_VISIBLE, .min = 1, .max = LIMIT_NAME_BYTES, .at = REPORT(boot_id)},
+    {"warnings", FIELD_CANNOT_START, .max = LIMIT_CANNOT_START, .at = REPORT(warnings)},
     {"instance", FIELD_NUMBER, .min = 1, .max = LIMIT_NUMBER_MAX, .at = REPORT(instance)},
     {"displaced", FIELD_FLAG, .at = AT(command.heartbeat.is_displaced)},
 };

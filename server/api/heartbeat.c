@@ -128,14 +128,13 @@ static bool lines_have(struct slice lines, struct slice id)
     return false;
 }
 
-static bool check_cannot_start(const struct agent_report *report, struct api_answer *answer)
+static bool check_ids_are_listed(const char *field, struct slice lines, struct slice jobs, struct api_answer *answer)
 {
-    struct slice lines = report->cannot_start;
     for (struct slice line; lines_next(&lines, &line);) {
-        if (!lines_have(report->jobs, api_line_id(line))) {
-            return refuse(answer, API_INVALID_FIELD, slice_of("cannot_start"),
-                          "The id %.*s in cannot_start is not one of jobs: add it there, or leave it out.",
-                          SLICE_PRINT(api_line_id(line)));
+        if (!lines_have(jobs, api_line_id(line))) {
+            return refuse(answer, API_INVALID_FIELD, slice_of(field),
+                          "The id %.*s in %s is not one of jobs: add it there, or leave it out.",
+                          SLICE_PRINT(api_line_id(line)), field);
         }
     }
     return true;
@@ -173,7 +172,8 @@ bool complete_heartbeat(struct heartbeat_command *heartbeat, struct api_answer *
             "Send %u lowercase hexadecimal digits for each distinct id of jobs, in ascending order of the ids.",
             DEFINITION_DIGITS);
     }
-    return check_cannot_start(report, answer);
+    return check_ids_are_listed("cannot_start", report->cannot_start, report->jobs, answer) &&
+           check_ids_are_listed("warnings", report->warnings, report->jobs, answer);
 }
 
 static bool keep_covered_definitions(struct agent_report *report, const struct permit *permit, struct arena *arena)
@@ -214,6 +214,7 @@ bool api_heartbeat_narrow(struct api_request *request, const struct permit *perm
     return !slice_is_present(report->jobs) || permit_covers_all(permit) ||
            ((!slice_is_present(report->definitions) || keep_covered_definitions(report, permit, arena)) &&
             keep_covered(&report->jobs, permit, arena, &request->n_ignored_jobs) &&
+            (!slice_is_present(report->warnings) || keep_covered(&report->warnings, permit, arena, &n_problems)) &&
             keep_covered(&report->cannot_start, permit, arena, &n_problems));
 }
 
@@ -231,6 +232,7 @@ void api_render_heartbeat(const struct api_request *request, const struct fleet_
     json_put_number(&json, "declare_epoch", notes->declare_epoch);
     json_put_flag(&json, "drained", notes->is_drained);
     json_put_flag_if_set(&json, "takes_details", cluster.takes_details);
+    json_put_flag_if_set(&json, "takes_host_facts", cluster.takes_host_facts);
     if (cluster.agreed_wall_ms > 0) {
         json_put_number(&json, "cluster_time_ms", (uint64_t)cluster.agreed_wall_ms);
     }

@@ -134,6 +134,7 @@ static void render_done(const struct api_request *request, const struct outcome 
     case COMMAND_END_CHANGE:
     case COMMAND_HEARTBEAT: /* api_render_heartbeat */
     case COMMAND_AGENT_TIMEOUT:
+    case COMMAND_PUT_NODE:
     case COMMAND_TICK:
         break;
     }

@@ -367,7 +367,7 @@
 /* Bytes of the text of one of them. Past it: the text is cut; a member's connection that sends more is closed. */
 #define LIMIT_HEALTH_TEXT_BYTES           (LIMIT_NAME_BYTES + 383u)
 /* Bytes of a frame with a member's health. Past it: the connection is closed before anything is allocated. */
-#define LIMIT_FRAME_HEALTH_BYTES          (LIMIT_HEALTH_REASONS * 1024u)
+#define LIMIT_FRAME_HEALTH_BYTES          (LIMIT_HEALTH_REASONS * 2304u)
 /* Bytes of a frame with a chunk of a snapshot. Past it: the connection is closed before anything is allocated. */
 #define LIMIT_FRAME_CHUNK_BYTES           (LIMIT_SNAPSHOT_CHUNK_BYTES + 1024u)
 /* Bytes of memory that one frame may take once it is decoded; nor more than 64 times its own, of outcomes 256 times. Past it:

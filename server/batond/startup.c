@@ -1,6 +1,8 @@
 /* The way in: disk and storage (who is this node?), then addresses, then HTTP, whose port is open before the cluster is
  * founded so that GET /health can say what is waited for, then the replica. Each step leaves what it opened to the way
  * out, also when a later one fails. */
+#include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -273,10 +275,31 @@ static int start_network(struct node *node)
     return EXIT_ASKED;
 }
 
+enum { BOOT_ID_BYTES = 40 };
+
+/* The unit's sandbox hides /proc/sys, so systemd passes the id, without its dashes. NULL: it is unknown. */
+static const char *read_boot_id(char id[BOOT_ID_BYTES])
+{
+    FILE *file = fopen("/proc/sys/kernel/random/boot_id", "re");
+    if (file != NULL) {
+        bool is_read = fscanf(file, "%39[!-~]", id) == 1;
+        (void)fclose(file);
+        return is_read ? id : NULL;
+    }
+    const char *digits = getenv("BOOT_ID");
+    if (digits == NULL || strspn(digits, "0123456789abcdef") != 32) {
+        return NULL;
+    }
+    (void)snprintf(id, BOOT_ID_BYTES, "%.8s-%.4s-%.4s-%.4s-%.12s", digits, digits + 8, digits + 12, digits + 16,
+                   digits + 20);
+    return id;
+}
+
 static int start_replica(struct node *node)
 {
     struct error_text error;
     const struct options *options = node->options;
+    char boot_id[BOOT_ID_BYTES];
     struct replica_options replica = {
         .loop = &node->loop,
         .log = &node->log,
@@ -293,6 +316,7 @@ static int start_replica(struct node *node)
         .wants_permits = node->tokens != NULL,
         .founding_wait_ms = host_is_loopback(node->endpoints.raft.host) ? 0 : FOUNDING_WAIT_MS,
         .version = BATON_VERSION,
+        .boot_id = read_boot_id(boot_id),
         .election_timeout_ms = options->election_timeout_ms,
         .heartbeat_ms = options->heartbeat_ms,
         .commit_timeout_ms = options->commit_timeout_ms,

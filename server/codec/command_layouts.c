@@ -487,6 +487,8 @@ static const struct field agent_report_fields[] = {
     {"instance", .value = MEMBER(heartbeat_command, report.instance)},
     {"rejection_kind", .value = MEMBER(heartbeat_command, report.rejection_kind)},
     {"clock_error_ms", .value = MEMBER(heartbeat_command, report.clock_error_ms)},
+    {"boot_id", .value = MEMBER(heartbeat_command, report.boot_id), .rule = &holder_rule},
+    {"warnings", .value = MEMBER(heartbeat_command, report.warnings), .rule = &cannot_start_rule},
 };
 static const struct layout agent_report_layout = {&wire__agent_report__descriptor, sizeof(struct heartbeat_command),
                                                   FIELDS(agent_report_fields), .is_empty = heartbeat_is_short};
@@ -521,6 +523,13 @@ static const struct field heartbeat_fields[] = {
 static const struct layout heartbeat_layout = {&wire__heartbeat__descriptor, sizeof(struct heartbeat_command),
                                                FIELDS(heartbeat_fields), .is_valid = heartbeat_is_valid,
                                                .from_wire = heartbeat_from_wire};
+
+static const struct field put_node_fields[] = {
+    {"name", .value = MEMBER(put_node_command, name), .rule = &name_rule},
+    {"boot_id", .value = MEMBER(put_node_command, boot_id), .rule = &holder_rule},
+};
+static const struct layout put_node_layout = {&wire__put_node__descriptor, sizeof(struct put_node_command),
+                                              FIELDS(put_node_fields)};
 
 static const struct field agent_timeout_fields[] = {
     {"host", .value = MEMBER(agent_timeout_command, host), .rule = &holder_rule},
@@ -617,6 +626,7 @@ static const struct {
     [COMMAND_RESUME] = {WIRE__COMMAND__KIND_RESUME, &resume_layout},
     [COMMAND_PUT_ACK] = {WIRE__COMMAND__KIND_PUT_ACK, &put_ack_layout},
     [COMMAND_DELETE_ACK] = {WIRE__COMMAND__KIND_DELETE_ACK, &delete_schedule_layout},
+    [COMMAND_PUT_NODE] = {WIRE__COMMAND__KIND_PUT_NODE, &put_node_layout},
 };
 #define KINDS (sizeof kinds / sizeof kinds[0])
 

@@ -205,12 +205,17 @@ struct frame_health_reason {
     struct slice text;
     uint32_t alert_after_ms;
     bool is_note;
+    int64_t since_wall_ms;
+    struct slice host;
+    struct slice verb; /* of the first advised action, with its subject; each may be absent */
+    struct slice action_job, action_host, action_node;
 };
 
 /* The sender's whole health (replica/state/health.h). */
 struct frame_health {
     const struct frame_health_reason *reasons;
-    size_t n_reasons; /* 0 … LIMIT_HEALTH_REASONS */
+    size_t n_reasons;     /* 0 … LIMIT_HEALTH_REASONS */
+    struct slice boot_id; /* of the sender's kernel; absent: unknown */
 };
 
 /* A leader asks whether it still leads, or a member confirms it (replica/requests/confirm.h). */

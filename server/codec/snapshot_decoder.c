@@ -173,6 +173,9 @@ static enum error fleet_item_from_wire(struct snapshot_decoder *decoder, const W
     case WIRE__FLEET_ITEM__KIND_ACTION:
         item->kind = FLEET_ACTION;
         return decode_image(decoder, &action_image_layout, wire->action, &item->action);
+    case WIRE__FLEET_ITEM__KIND_NODE:
+        item->kind = FLEET_NODE;
+        return decode_image(decoder, &node_image_layout, wire->node, &item->node);
     default:
         return ERROR_CORRUPT;
     }

@@ -182,6 +182,9 @@ static bool read_fleet_item(struct snapshot_encoder *encoder, struct buffer *ite
     } else if (fleet_item.kind == FLEET_ACTION) {
         wire.kind_case = WIRE__FLEET_ITEM__KIND_ACTION;
         wire.action = encode_image(encoder, &action_image_layout, &fleet_item.action);
+    } else if (fleet_item.kind == FLEET_NODE) {
+        wire.kind_case = WIRE__FLEET_ITEM__KIND_NODE;
+        wire.node = encode_image(encoder, &node_image_layout, &fleet_item.node);
     } else {
         wire.kind_case = WIRE__FLEET_ITEM__KIND_AGENT;
         wire.agent = encode_image(encoder, &agent_image_layout, &fleet_item.agent);

@@ -106,6 +106,8 @@ static const struct field agent_report_fields[] = {
     {"instance", .value = MEMBER(agent_image, instance)},
     {"rejection_kind", .value = MEMBER(agent_image, rejection_kind)},
     {"clock_error_ms", .value = MEMBER(agent_image, clock_error_ms)},
+    {"boot_id", .value = MEMBER(agent_image, boot_id), .rule = &holder_rule},
+    {"warnings", .value = MEMBER(agent_image, warnings), .rule = &cannot_start_rule},
 };
 static const struct layout agent_report_layout = {&wire__agent_report__descriptor, sizeof(struct agent_image),
                                                   FIELDS(agent_report_fields), .from_wire = agent_report_from_wire};
@@ -132,6 +134,14 @@ static const struct field agent_image_fields[] = {
 };
 const struct layout agent_image_layout = {&wire__agent_image__descriptor, sizeof(struct agent_image),
                                           FIELDS(agent_image_fields), .is_valid = agent_image_is_valid};
+
+static const struct field node_image_fields[] = {
+    {"name", .value = MEMBER(node_image, name), .rule = &name_rule},
+    {"boot_id", .value = MEMBER(node_image, boot_id), .rule = &holder_rule},
+    {"host", .value = MEMBER(node_image, host), .rule = &holder_rule},
+};
+const struct layout node_image_layout = {&wire__node_image__descriptor, sizeof(struct node_image),
+                                         FIELDS(node_image_fields)};
 
 /* ---- a schedule's grants, runs and occurrences ---- */
 

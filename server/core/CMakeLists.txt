@@ -14,6 +14,7 @@ baton_room(core
         commands/freeze.c
         commands/group.c
         commands/member.c
+        commands/node.c
         commands/notifier.c
         commands/phase.c
         commands/policy.c
@@ -94,6 +95,7 @@ baton_room(core
         store/job.c
         store/job_halt.c
         store/job_lists.c
+        store/nodes.c
         store/paging.c
         store/pool_marks.c
         store/pools.c

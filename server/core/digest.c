@@ -398,6 +398,10 @@ static void add_agent(struct buffer *bytes, const struct agent_image *agent)
         add_number(bytes, agent->rejection_kind);
         add_number(bytes, agent->clock_error_ms);
     }
+    if (slice_is_present(agent->boot_id) || slice_is_present(agent->warnings)) {
+        add_slice(bytes, agent->boot_id);
+        add_slice(bytes, agent->warnings);
+    }
 }
 
 static void add_action(struct buffer *bytes, const struct action_image *action)
@@ -435,6 +439,10 @@ static void chain_fleet_item(void *arg, const struct fleet_item *item)
         }
     } else if (item->kind == FLEET_AGENT) {
         add_agent(bytes, &item->agent);
+    } else if (item->kind == FLEET_NODE) {
+        add_slice(bytes, item->node.name);
+        add_slice(bytes, item->node.boot_id);
+        add_slice(bytes, item->node.host);
     } else {
         add_action(bytes, &item->action);
     }

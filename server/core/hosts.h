@@ -31,8 +31,11 @@ bool lock_table_host(const struct lock_table *table, struct slice name, struct h
 /* Visits the hosts behind `after` (absent: all) by name, until `visit` returns false. O(log n) for each. */
 void lock_table_visit_hosts(const struct lock_table *table, struct slice after,
                             bool (*visit)(void *arg, const struct host_view *host), void *arg);
-/* The host that a node of the cluster runs on; absent: none that is known. */
+/* The host that a node of the cluster runs on: the one with its name, else the only one with its boot id, unless that has the
+ * name of another node. Absent: none. It may be `node` itself. */
 struct slice lock_table_node_host(const struct lock_table *table, struct slice node);
+bool lock_table_node_is_rebooting(const struct lock_table *table, struct slice node); /* with its host, for a job */
+bool lock_table_node_needs_update(const struct lock_table *table, const struct put_node_command *command);
 /* Up to `max` of the agents that list the job, in no particular order. Returns how many. */
 size_t lock_table_job_agents(const struct lock_table *table, struct slice schedule_id, size_t max,
                              struct agent_view *agents);

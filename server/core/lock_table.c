@@ -311,6 +311,9 @@ static void apply_command(struct lock_table *table, const struct apply_context *
     case COMMAND_AGENT_TIMEOUT:
         apply_agent_timeout(table, &command->agent_timeout, outcome);
         return;
+    case COMMAND_PUT_NODE:
+        apply_put_node(table, &command->put_node);
+        return;
     case COMMAND_FORGET_HOST:
         apply_forget_host(table, command->forget_host.host, outcome);
         return;

@@ -4,6 +4,7 @@
  * and everything is frozen until a lock that is missing here must have ended. */
 #include "core/model/feature_version.h"
 #include "core/store/downtime.h"
+#include "core/store/fleet.h"
 #include "core/store/freezes.h"
 #include "core/store/table.h"
 
@@ -41,6 +42,7 @@ void lock_table_revive(struct lock_table *table, const struct revival *revival)
     numbers->wall_ms = revival->wall_ms;
     numbers->next_member_id++;
     numbers->change = (struct member_change){0}; /* it was wanted of other members */
+    nodes_clear(table);
     freezes_force(table, &(struct freeze_image){.scope = slice_of("*"),
                                                 .actor = slice_of(REVIVAL_ACTOR),
                                                 .reason = revival->reason,

@@ -16,6 +16,7 @@ baton_room(replica
         libraft/workarounds.c
         offline.c
         raft_io.c
+        presence/boot_ids.c
         presence/seen.c
         presence/timeouts.c
         replica.c

@@ -185,6 +185,8 @@ static struct words words_of(const struct command *command)
         return (struct words){.verb = "heartbeat of", .object = command->heartbeat.host};
     case COMMAND_AGENT_TIMEOUT:
         return (struct words){.verb = "time out an agent of", .object = command->agent_timeout.host};
+    case COMMAND_PUT_NODE:
+        return (struct words){.verb = "set the boot id of", .object = command->put_node.name};
     case COMMAND_FORGET_HOST:
         return (struct words){.verb = "remove host", .object = command->forget_host.host};
     case COMMAND_PUT_DRAIN:

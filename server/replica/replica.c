@@ -438,6 +438,7 @@ static void copy_options(struct replica *replica, const struct replica_options *
     replica->options.listen_host = copy_text(replica, options->listen_host);
     replica->options.advertise_http = copy_text(replica, options->advertise_http);
     replica->options.version = copy_text(replica, options->version);
+    replica->options.boot_id = copy_text(replica, options->boot_id);
     replica->options.cluster_key = arena_copy(&replica->arena, options->cluster_key);
     replica->options.cluster_key_also = arena_copy(&replica->arena, options->cluster_key_also);
 }

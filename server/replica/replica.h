@@ -58,6 +58,7 @@ struct replica_options {
     uint16_t listen_port;
     const char *advertise_http;    /* HOST:PORT told to others */
     const char *version;           /* of this build, told to others; NULL: it isn't */
+    const char *boot_id;           /* of the kernel, as an agent on this machine reports it; NULL: unknown */
     struct slice cluster_key;      /* absent: none */
     struct slice cluster_key_also; /* another one that is taken while keys are changed; absent: none */
     unsigned founding_wait_ms;     /* a member that founds alone listens so long whether others know it already */

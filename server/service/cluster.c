@@ -2,6 +2,7 @@
 #include <string.h>
 
 #include "base/check.h"
+#include "core/hosts.h"
 #include "service/response.h"
 #include "service/routes.h"
 #include "service/service_private.h"
@@ -63,11 +64,26 @@ static void fill(struct cluster_facts *facts, const struct service *service)
     }
 }
 
+/* A token with prefixes may not see every host. */
+static void fill_hosts(struct cluster_facts *facts, const struct request *request)
+{
+    struct replica *replica = request->service->replica;
+    const struct lock_table *table = replica != NULL ? replica_table(replica) : NULL;
+    for (size_t i = 0; table != NULL && i < facts->cluster.n_nodes; i++) {
+        struct api_node *node = &facts->nodes[i];
+        node->is_rebooting = lock_table_node_is_rebooting(table, slice_of(node->name));
+        if (permit_covers_all(token_permit(request->token))) {
+            node->host = lock_table_node_host(table, slice_of(node->name));
+        }
+    }
+}
+
 void request_show_cluster(struct request *request)
 {
     struct cluster_facts facts;
     struct api_answer answer;
     fill(&facts, request->service);
+    fill_hosts(&facts, request);
     api_answer_init(&answer);
     api_render_cluster(&facts.cluster, &answer);
     request_answer(request, &answer);

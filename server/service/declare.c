@@ -206,6 +206,11 @@ static bool prepare_heartbeat(struct request *request)
     if (cluster_lacks_start_window(request)) {
         request->parsed.command.heartbeat.report.clock_error_ms = 0;
     }
+    if (agent_report_has_host_facts(&request->parsed.command.heartbeat.report) &&
+        replica_rules_wait_for(request->service->replica, RULES_VERSION_HOST_FACTS) != NULL) {
+        return refuse_as_unknown(request, "boot_id",
+                                 "Upgrade all nodes to use boot_id and warnings, or leave them out.");
+    }
     uint32_t needed = rules_version_needed(&request->parsed.command);
     if (needed >= RULES_VERSION_REPORTS && cluster_lacks_reports(request)) {
         return refuse_as_unknown(

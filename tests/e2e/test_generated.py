@@ -161,9 +161,9 @@ class Players:
 
     def mend_sendHeartbeat(self, request):  # noqa: N802
         body = request.body
-        body["definitions"] = None  # its length depends on the distinct jobs
+        body["definitions"] = body["warnings"] = None  # both depend on the jobs
         if body.get("revision") is not None:
-            body.update(rejected=None, instance=None, displaced=None, clock_error_ms=None)
+            body.update(rejected=None, instance=None, displaced=None, clock_error_ms=None, boot_id=None)
         if body.get("revision") is not None and not any(body.get(name) for name in ("cannot_start", "version", "forget_after_ms")):
             body.update(jobs=None, cannot_start=None, version=None)
             return

@@ -180,6 +180,7 @@ static void node_open_replica(struct node *node)
                                             .listen_port = HTTP_PORT + 1,
                                             .advertise_http = address,
                                             .version = BATON_VERSION,
+                                            .boot_id = node->host != NULL ? node->host->boot_id : NULL,
                                             .election_timeout_ms = ELECTION_TIMEOUT_MS,
                                             .heartbeat_ms = HEARTBEAT_MS,
                                             .commit_timeout_ms = 5000,

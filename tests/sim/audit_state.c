@@ -173,7 +173,7 @@ static void came_out_of_cluster(struct audit *audit, const struct command *comma
 
 static bool is_asked_for(enum command_kind kind)
 {
-    return kind != COMMAND_NOOP && kind != COMMAND_LEADER && kind != COMMAND_RULES &&
+    return kind != COMMAND_NOOP && kind != COMMAND_LEADER && kind != COMMAND_RULES && kind != COMMAND_PUT_NODE &&
            (kind < COMMAND_ADD_MEMBER || kind > COMMAND_TRANSFER);
 }
 

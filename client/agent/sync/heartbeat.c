@@ -38,6 +38,7 @@ struct identity {
     json_t *body;
     bool is_known;              /* the service has accepted a heartbeat of it */
     bool lacks_details;         /* it has refused the fields of feature version 6 */
+    bool lacks_host_facts;      /* it has refused those of feature version 7 */
     char fallback_revision[32]; /* what the service has while it refuses `body`; else "" */
 };
 
@@ -123,24 +124,36 @@ enum baton_status heartbeat_post(struct baton *client, struct baton_call call, j
     return result->status;
 }
 
-/* Repeats the call without the fields of feature version 6 if the service doesn't know them. */
+/* False: it had none of the keys, which end with NULL. */
+static bool body_remove(json_t *body, const char *const *keys)
+{
+    size_t size = json_object_size(body);
+    for (; *keys != NULL; keys++) {
+        (void)json_object_del(body, *keys);
+    }
+    return json_object_size(body) < size;
+}
+
+/* Repeats the call without the fields of feature version 7, and then without those of 6, if the service doesn't know them. */
 static enum baton_status post(struct identity *identity, struct baton_call call, json_t **response,
                               struct baton_result *result)
 {
-    static const char *const details[] = {"instance", "displaced", "definitions", "rejected", "rejected_kind"};
-    if (heartbeat_post(identity->client, call, response, result) == BATON_OK ||
-        strcmp(result->code, "unknown_field") != 0) {
-        return result->status;
+    static const char *const host_facts[] = {"boot_id", "warnings", "clock_error_ms", NULL};
+    static const char *const details[] = {"instance", "displaced", "definitions", "rejected", "rejected_kind", NULL};
+    json_t *body = json_copy((json_t *)call.body);
+    call.body = body;
+    while (heartbeat_post(identity->client, call, response, result) != BATON_OK &&
+           strcmp(result->code, "unknown_field") == 0) {
+        if (body_remove(body, host_facts)) {
+            identity->lacks_host_facts = true;
+        } else if (body_remove(body, details)) {
+            identity->lacks_details = true;
+        } else {
+            break;
+        }
+        json_decref(*response);
     }
-    json_t *reduced = json_copy((json_t *)call.body);
-    for (size_t i = 0; i < sizeof details / sizeof details[0]; i++) {
-        (void)json_object_del(reduced, details[i]);
-    }
-    identity->lacks_details = true;
-    call.body = reduced;
-    json_decref(*response);
-    (void)heartbeat_post(identity->client, call, response, result);
-    json_decref(reduced);
+    json_decref(body);
     return result->status;
 }
 
@@ -277,6 +290,10 @@ static void handle_success(struct heartbeat *heartbeat, json_t *response, const 
         heartbeat->current.lacks_details = false;
         heartbeat->is_changed = true;
         news->declare_round++;
+    }
+    if (heartbeat->current.lacks_host_facts && json_is_true(json_object_get(response, "takes_host_facts"))) {
+        heartbeat->current.lacks_host_facts = false;
+        heartbeat->is_changed = true;
     }
     news->lacks_details = heartbeat->current.lacks_details;
     heartbeat->has_epoch = heartbeat->current.is_known = true;

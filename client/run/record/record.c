@@ -16,10 +16,9 @@
 #include "run/job/cgroup.h"
 #include "run/job/tree.h"
 
-enum { BOOT_ID_BYTES = 40, ADOPT_TRIES = 20, ADOPT_PAUSE_NS = 50000000 };
+enum { ADOPT_TRIES = 20, ADOPT_PAUSE_NS = 50000000 };
 
-/* "-" if it is unknown. */
-static void read_boot_id(char id[BOOT_ID_BYTES])
+void record_read_boot_id(char id[BOOT_ID_BYTES])
 {
     FILE *file = fopen("/proc/sys/kernel/random/boot_id", "re");
     if (file == NULL || fscanf(file, "%39s", id) != 1) {
@@ -38,7 +37,7 @@ void record_open(struct record *record, const char *directory, const struct reco
     if (directory == NULL || snprintf(record->path, PATH_MAX, "%s/%" PRIu64, directory, lock->token) >= PATH_MAX) {
         return;
     }
-    read_boot_id(boot_id);
+    record_read_boot_id(boot_id);
     (void)mkdir(directory, 0700);
     record->fd = open(record->path, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0600);
     if (record->fd >= 0 &&
@@ -118,7 +117,7 @@ bool record_sync(const struct record *record)
         return false;
     }
     strrchr(path, '/')[1] = 0;
-    read_boot_id(boot_id);
+    record_read_boot_id(boot_id);
     return boot_id[0] != '-' && sync_directory(path);
 }
 
@@ -136,7 +135,7 @@ static void read_content(FILE *file, struct record_content *content)
     }
     lock->token = strtoull(token, NULL, 10);
     content->group = (pid_t)strtol(group, NULL, 10);
-    read_boot_id(boot_id);
+    record_read_boot_id(boot_id);
     content->has_rebooted = boot_id[0] != '-' && recorded_boot_id[0] != '-' && strcmp(boot_id, recorded_boot_id) != 0;
     content->notes = json_object();
     char *line = NULL;

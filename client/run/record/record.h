@@ -21,6 +21,9 @@
 
 #include "baton.h"
 
+enum { BOOT_ID_BYTES = 40 };
+void record_read_boot_id(char id[BOOT_ID_BYTES]); /* "-" if it is unknown */
+
 struct record_lock {
     char schedule[BATON_NAME_MAX + 1];
     char holder[BATON_NAME_MAX + 1];

@@ -229,6 +229,8 @@ static bool adopt_report(struct lock_table *table, bool no_growth, const struct 
     reported.rejection = report->rejection;
     reported.rejection_kind = report->rejection_kind;
     reported.clock_error_ms = report->clock_error_ms;
+    reported.boot_id = report->boot_id;
+    reported.warnings = report->warnings;
     if (slice_is_present(report->rejection) != slice_is_present(image->rejection)) {
         reported.rejected_wall_ms = slice_is_present(report->rejection) ? table->numbers.wall_ms : 0;
     }
@@ -267,7 +269,11 @@ void apply_heartbeat(struct lock_table *table, bool no_growth, const struct hear
         image.since_wall_ms = moves ? table->numbers.wall_ms : image.since_wall_ms;
         image.up_index = agent == NULL || (moves && !expanded.is_stopping) ? table->numbers.index : image.up_index;
         image.state = heartbeat.state;
+        bool has_new_boot_id = agent == NULL || !slice_equal(agent->image.boot_id, image.boot_id);
         agent = agents_put(table, &image, agent);
+        if (has_new_boot_id) {
+            nodes_follow_boot_id(table, agent->image.boot_id);
+        }
         if (moves) {
             tell_agent(table, agent, false);
         }
@@ -364,6 +370,7 @@ static bool forget_agent(struct lock_table *table, struct table_agent *agent)
         }
     }
     tell_agent(table, agent, true);
+    nodes_follow_removal(table, &agent->image);
     agents_remove(table, agent, &sharers);
     return true;
 }

@@ -53,6 +53,9 @@ void apply_clear_occurrences(struct lock_table *table, struct slice schedule_id,
 void apply_purge_schedule(struct lock_table *table, struct slice schedule_id, struct outcome *outcome);
 void apply_heartbeat(struct lock_table *table, bool no_growth, const struct heartbeat_command *command,
                      struct outcome *outcome);
+void apply_put_node(struct lock_table *table, const struct put_node_command *command);
+void nodes_follow_boot_id(struct lock_table *table, struct slice boot_id); /* after an agent has newly reported it */
+void nodes_follow_removal(struct lock_table *table, const struct agent_image *agent); /* before it is removed */
 void apply_agent_timeout(struct lock_table *table, const struct agent_timeout_command *command,
                          struct outcome *outcome);
 void apply_forget_host(struct lock_table *table, struct slice host, struct outcome *outcome);

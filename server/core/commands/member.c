@@ -8,6 +8,7 @@
 
 #include "core/commands/apply.h"
 #include "core/store/event.h"
+#include "core/store/fleet.h"
 #include "core/store/table.h"
 
 #include "core/model/feature_version.h"
@@ -139,6 +140,9 @@ void apply_end_change(struct lock_table *table, const struct end_change_command 
         return; /* an earlier leader's word came, too; or who had joined was given up just before */
     }
     tell(table, change->kind == MEMBER_CHANGE_ADD ? MEMBER_JOINED : MEMBER_REMOVED);
+    if (command->removes) {
+        nodes_remove(table, slice_of(change->name));
+    }
     *change = (struct member_change){0};
 }
 

@@ -63,6 +63,8 @@ enum command_kind {
     /* Since rules 6. */
     COMMAND_PUT_ACK,
     COMMAND_DELETE_ACK, /* NOT_FOUND unless the job has one that has not expired */
+    /* Since rules 7. */
+    COMMAND_PUT_NODE,
 };
 
 struct rules_command {
@@ -372,6 +374,7 @@ struct command {
         struct delete_schedule_command purge_schedule;
         struct heartbeat_command heartbeat;
         struct agent_timeout_command agent_timeout;
+        struct put_node_command put_node;
         struct host_command forget_host;
         struct put_drain_command put_drain;
         struct host_command delete_drain;

@@ -136,6 +136,9 @@ static uint32_t version_needed_by_trigger(const struct trigger_command *trigger)
 
 static uint32_t version_needed_by_heartbeat(const struct heartbeat_command *heartbeat)
 {
+    if (agent_report_has_host_facts(&heartbeat->report)) {
+        return RULES_VERSION_HOST_FACTS;
+    }
     if (heartbeat->report.clock_error_ms != 0) {
         return RULES_VERSION_START_WINDOW;
     }
@@ -201,6 +204,8 @@ uint32_t rules_version_needed(const struct command *command)
         return RULES_VERSION_FIRINGS;
     case COMMAND_HEARTBEAT:
         return version_needed_by_heartbeat(&command->heartbeat);
+    case COMMAND_PUT_NODE:
+        return RULES_VERSION_HOST_FACTS;
     case COMMAND_AGENT_TIMEOUT:
     case COMMAND_FORGET_HOST:
     case COMMAND_PUT_DRAIN:

@@ -62,6 +62,8 @@
 #define RULES_VERSION_CAUSES             7u
 /* An acquire can be bound to its window by the agreed clock, and an agent can report that its own clock is wrong. */
 #define RULES_VERSION_START_WINDOW       7u
+/* Agents report warnings and their boot id, by which nodes are matched to hosts. */
+#define RULES_VERSION_HOST_FACTS         7u
 /* A tick closes a member's firing that a pause or drain has skipped. */
 #define RULES_VERSION_SKIPPED_TURNS      7u
 /* A turn is held back only by its own round and its own group. */

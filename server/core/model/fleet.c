@@ -56,7 +56,7 @@ bool definitions_are_sound(struct slice definitions, size_t n_jobs)
     return !slice_is_present(definitions) || (n_jobs > 0 && definitions.len == n_jobs * DEFINITION_DIGITS);
 }
 
-static bool cannot_start_is_sound(struct slice lines)
+static bool job_messages_are_sound(struct slice lines)
 {
     size_t n = 0;
     for (struct slice line, id; lines_next(&lines, &line); n++) {
@@ -93,7 +93,13 @@ const char *agent_report_field_out_of_range(const struct agent_report *report)
     if (report->instance > LIMIT_NUMBER_MAX) {
         return "instance";
     }
-    return cannot_start_is_sound(report->cannot_start) ? NULL : "cannot_start";
+    if (slice_is_present(report->boot_id) && (report->boot_id.len < 1 || report->boot_id.len > LIMIT_NAME_BYTES)) {
+        return "boot_id";
+    }
+    if (slice_is_present(report->warnings) && !job_messages_are_sound(report->warnings)) {
+        return "warnings";
+    }
+    return job_messages_are_sound(report->cannot_start) ? NULL : "cannot_start";
 }
 
 uint64_t job_lines_hash(struct slice jobs, struct slice definitions)
@@ -102,21 +108,28 @@ uint64_t job_lines_hash(struct slice jobs, struct slice definitions)
     return (checksum_64(jobs.base, jobs.len) ^ of_definitions) | 1;
 }
 
+static uint64_t optional_text_hash(struct slice text)
+{
+    return text.len > 0 ? checksum_64(text.base, text.len) : 0;
+}
+
 uint64_t agent_revision(const struct agent_report *report, uint64_t jobs_hash)
 {
-    uint8_t bytes[64];
+    uint8_t bytes[80];
     bytes_put_u64(bytes, checksum_64(report->version.base, report->version.len));
     bytes_put_u64(bytes + 8, report->forget_after_ms);
     bytes_put_u64(bytes + 16, jobs_hash);
     bytes_put_u64(bytes + 24, checksum_64(report->cannot_start.base, report->cannot_start.len));
     bytes_put_u64(bytes + 32, report->instance);
-    bytes_put_u64(bytes + 40,
-                  report->rejection.len > 0 ? checksum_64(report->rejection.base, report->rejection.len) : 0);
+    bytes_put_u64(bytes + 40, optional_text_hash(report->rejection));
     bytes_put_u64(bytes + 48, report->rejection_kind);
     bytes_put_u64(bytes + 56, report->clock_error_ms);
+    bytes_put_u64(bytes + 64, optional_text_hash(report->boot_id));
+    bytes_put_u64(bytes + 72, optional_text_hash(report->warnings));
     /* A report that an older feature version can hold keeps the revision that it had there. */
     size_t len = sizeof bytes;
-    if (report->rejection_kind == REJECTION_UNSTATED && report->clock_error_ms == 0) {
+    if (report->rejection_kind == REJECTION_UNSTATED && report->clock_error_ms == 0 &&
+        !agent_report_has_host_facts(report)) {
         bool fits_rules_5 = report->instance == 0 && report->rejection.len == 0;
         len = fits_rules_5 ? 32 : 48;
     }

@@ -50,11 +50,17 @@ struct agent_report {
     /* Since rules 7. */
     enum rejection_kind rejection_kind;
     uint64_t clock_error_ms; /* in either direction, since a firing was refused for it */
+    struct slice boot_id;    /* of its kernel; 1 … LIMIT_NAME_BYTES */
+    struct slice warnings;   /* what is likely to fail in jobs that can start; lines as in `cannot_start` */
 };
+static inline bool agent_report_has_host_facts(const struct agent_report *report)
+{
+    return slice_is_present(report->boot_id) || slice_is_present(report->warnings);
+}
 static inline bool agent_report_has_details(const struct agent_report *report)
 {
     return slice_is_present(report->definitions) || slice_is_present(report->rejection) || report->instance != 0 ||
-           report->clock_error_ms != 0;
+           report->clock_error_ms != 0 || agent_report_has_host_facts(report);
 }
 /* The first field, by its name in the contract, that is out of its range; NULL: none is. */
 const char *agent_report_field_out_of_range(const struct agent_report *report);
@@ -84,6 +90,11 @@ struct agent_timeout_command { /* only a leader proposes it */
     struct slice agent;
     bool forgets;
     int64_t last_seen_wall_ms; /* 0: this leader has had no heartbeat of it */
+};
+
+struct put_node_command { /* only a leader proposes it */
+    struct slice name;
+    struct slice boot_id;
 };
 
 struct put_drain_command { /* replaces the host's drain */
@@ -129,6 +140,8 @@ struct agent_image {
     /* Since rules 7. */
     enum rejection_kind rejection_kind;
     uint64_t clock_error_ms;
+    struct slice boot_id;
+    struct slice warnings;
 };
 
 /* Its `jobs` are empty: an image refers to them by `jobs_hash`. */
@@ -141,7 +154,9 @@ static inline struct agent_report agent_report_of(const struct agent_image *agen
                                  .rejection = agent->rejection,
                                  .instance = agent->instance,
                                  .rejection_kind = agent->rejection_kind,
-                                 .clock_error_ms = agent->clock_error_ms};
+                                 .clock_error_ms = agent->clock_error_ms,
+                                 .boot_id = agent->boot_id,
+                                 .warnings = agent->warnings};
 }
 
 static inline bool agent_has_clone(const struct agent_image *agent, int64_t wall_ms)
@@ -171,7 +186,15 @@ struct drain_image {
     int64_t created_wall_ms;
 };
 
-enum fleet_item_kind { FLEET_DRAIN, FLEET_JOB_LIST, FLEET_AGENT, FLEET_ACTION }; /* in the order of a snapshot */
+/* Where a node of the cluster runs (commands/node.c). Since rules 7. */
+struct node_image {
+    struct slice name;
+    struct slice boot_id;
+    struct slice host; /* the only one that has had this boot id; absent: none, or several */
+};
+
+/* In the order of a snapshot. */
+enum fleet_item_kind { FLEET_DRAIN, FLEET_JOB_LIST, FLEET_AGENT, FLEET_ACTION, FLEET_NODE };
 struct fleet_item {
     enum fleet_item_kind kind;
     union {
@@ -179,6 +202,7 @@ struct fleet_item {
         struct job_list_image list;
         struct agent_image agent;
         struct action_image action;
+        struct node_image node;
     };
 };
 

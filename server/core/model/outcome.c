@@ -152,6 +152,7 @@ bool outcome_answers(const struct outcome *outcome, const struct command *comman
         return outcome->has_ack && slice_equal(outcome->ack.job, command->put_ack.schedule_id);
     case COMMAND_DELETE_ACK:
     case COMMAND_AGENT_TIMEOUT:
+    case COMMAND_PUT_NODE:
     case COMMAND_FORGET_HOST:
     case COMMAND_PUT_NOTIFIER:
     case COMMAND_RESUME:

@@ -1,4 +1,4 @@
-/* Agents, job lists, drains and actions as a whole: saving, loading and checking them. */
+/* Agents, job lists, drains, actions and nodes as a whole: saving, loading and checking them. */
 #include "core/store/fleet.h"
 
 #include "core/model/feature_version.h"
@@ -21,6 +21,7 @@ void fleet_close(struct lock_table *table)
     ordered_close_and_free(&table->fleet.lists);
     ordered_close_and_free(&table->fleet.drains);
     actions_close(table);
+    nodes_clear(table);
 }
 
 /* ---- saving ---- */
@@ -46,12 +47,16 @@ void fleet_visit(const struct lock_table *table, void (*visit)(void *arg, const 
             visit(arg, &(struct fleet_item){.kind = FLEET_ACTION, .action = action->image});
         }
     }
+    for (size_t i = 0; i < table->fleet.nodes.n; i++) {
+        visit(arg, &(struct fleet_item){.kind = FLEET_NODE, .node = table->fleet.nodes.list[i]->image});
+    }
 }
 
 void fleet_freeze(const struct lock_table *table, struct lock_table_frozen *frozen)
 {
     struct frozen_fleet *fleet = &frozen->fleet;
     fleet->n_drains = fleet->n_lists = fleet->n_agents = fleet->n_actions = fleet->next = 0;
+    fleet->nodes = table->fleet.nodes;
     CHECK(table->fleet.drains.count <= LIMIT_DRAINS && table->fleet.agents.count <= LIMIT_AGENTS &&
           table->fleet.lists.count <= LIMIT_AGENTS);
     struct ordered_cursor at = ordered_first(&table->fleet.drains);
@@ -77,7 +82,8 @@ void fleet_freeze(const struct lock_table *table, struct lock_table_frozen *froz
 
 uint64_t lock_table_frozen_fleet_items(const struct lock_table_frozen *frozen)
 {
-    return frozen->fleet.n_drains + frozen->fleet.n_lists + frozen->fleet.n_agents + frozen->fleet.n_actions;
+    return frozen->fleet.n_drains + frozen->fleet.n_lists + frozen->fleet.n_agents + frozen->fleet.n_actions +
+           frozen->fleet.nodes.n;
 }
 
 bool lock_table_frozen_next_fleet_item(struct lock_table_frozen *frozen, struct fleet_item *item)
@@ -94,9 +100,12 @@ bool lock_table_frozen_next_fleet_item(struct lock_table_frozen *frozen, struct 
     } else if (i - fleet->n_drains - fleet->n_lists < fleet->n_agents) {
         i -= fleet->n_drains + fleet->n_lists;
         *item = (struct fleet_item){.kind = FLEET_AGENT, .agent = fleet->agents[i]->image};
-    } else {
+    } else if (i - fleet->n_drains - fleet->n_lists - fleet->n_agents < fleet->n_actions) {
         i -= fleet->n_drains + fleet->n_lists + fleet->n_agents;
         *item = (struct fleet_item){.kind = FLEET_ACTION, .action = fleet->actions[i]->image};
+    } else {
+        i -= fleet->n_drains + fleet->n_lists + fleet->n_agents + fleet->n_actions;
+        *item = (struct fleet_item){.kind = FLEET_NODE, .node = fleet->nodes.list[i]->image};
     }
     return true;
 }
@@ -161,9 +170,21 @@ static bool load_agent(struct lock_table *table, const struct agent_image *image
            (!agent_report_has_details(&report) || table->numbers.rules_version >= RULES_VERSION_REPORTS) &&
            (image->rejection_kind == REJECTION_UNSTATED || table->numbers.rules_version >= RULES_VERSION_CAUSES) &&
            (image->clock_error_ms == 0 || table->numbers.rules_version >= RULES_VERSION_START_WINDOW) &&
+           (!agent_report_has_host_facts(&report) || table->numbers.rules_version >= RULES_VERSION_HOST_FACTS) &&
            table->fleet.agents.count < LIMIT_AGENTS && agents_count_of(table, image->host) < LIMIT_HOST_AGENTS &&
            agents_find(table, image->host, image->name) == NULL && job_lists_find(table, image->jobs_hash) != NULL &&
            table_has_room_for(table, agent_count_bytes(image)) && agents_load(table, image) != NULL;
+}
+
+static bool load_node(struct lock_table *table, const struct node_image *image)
+{
+    bool is_valid = table->numbers.rules_version >= RULES_VERSION_HOST_FACTS && node_image_is_sound(image) &&
+                    table->fleet.nodes.n < LIMIT_MEMBERS && nodes_find(table, image->name) == NULL &&
+                    (!slice_is_present(image->host) || agents_count_of(table, image->host) > 0);
+    if (is_valid) {
+        nodes_put(table, image);
+    }
+    return is_valid;
 }
 
 enum error lock_table_load_fleet_item(struct lock_table *table, const struct fleet_item *item)
@@ -172,6 +193,7 @@ enum error lock_table_load_fleet_item(struct lock_table *table, const struct fle
                      ((item->kind == FLEET_DRAIN && load_drain(table, &item->drain)) ||
                       (item->kind == FLEET_JOB_LIST && load_list(table, &item->list)) ||
                       (item->kind == FLEET_AGENT && load_agent(table, &item->agent)) ||
+                      (item->kind == FLEET_NODE && load_node(table, &item->node)) ||
                       (item->kind == FLEET_ACTION && table->numbers.rules_version >= RULES_VERSION_ACTIONS &&
                        actions_load(table, &item->action)));
     return is_loaded ? ERROR_NONE : ERROR_CORRUPT;

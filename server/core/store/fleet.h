@@ -44,6 +44,12 @@ struct table_drain {
     uint8_t texts[];
 };
 
+struct cluster_node {
+    struct table_block block;
+    struct node_image image;
+    uint8_t texts[];
+};
+
 void fleet_open(struct lock_table *table);
 void fleet_close(struct lock_table *table);
 
@@ -113,6 +119,15 @@ void drains_tell(struct lock_table *table, const struct table_drain *drain, bool
 void drains_end(struct lock_table *table, struct table_drain *drain); /* with its event */
 uint64_t drains_next_ms(const struct lock_table *table);              /* SCHEDULE_NEVER_MS: none */
 void drains_end_due(struct lock_table *table);
+
+/* ---- nodes.c ---- */
+
+const struct node_image *nodes_find(const struct lock_table *table, struct slice name);
+bool node_image_is_sound(const struct node_image *image);
+void nodes_put(struct lock_table *table,
+               const struct node_image *image);                 /* which may point into the one that it replaces */
+void nodes_remove(struct lock_table *table, struct slice name); /* if it is there */
+void nodes_clear(struct lock_table *table);
 
 /* ---- fleet.c: as a whole ---- */
 

@@ -5,6 +5,11 @@
 #include "core/model/btree.h"
 #include "core/model/fleet.h"
 
+struct table_nodes {
+    struct cluster_node *list[LIMIT_MEMBERS];
+    size_t n;
+};
+
 struct table_fleet {
     struct ordered agents;
     struct ordered lists;
@@ -17,6 +22,7 @@ struct table_fleet {
     uint64_t n_settings;  /* among the actions */
     uint64_t last_action; /* its number */
     uint64_t n_up;
+    struct table_nodes nodes;
 };
 
 struct frozen_fleet {
@@ -29,6 +35,7 @@ struct frozen_fleet {
     size_t n_agents;
     size_t n_actions;
     size_t next; /* counts through all four */
+    struct table_nodes nodes;
 };
 
 #endif

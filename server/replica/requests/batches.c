@@ -12,6 +12,7 @@
 
 #include "core/model/feature_version.h"
 #include "replica/cluster/reconfigure.h"
+#include "replica/presence/boot_ids.h"
 #include "replica/presence/timeouts.h"
 #include "replica/requests/forward.h"
 #include "replica/requests/operations.h"
@@ -335,8 +336,10 @@ static bool propose(struct replica *replica)
     size_t n_ticks = ticks_collect(replica, packing.stamp.wall, &ticks);
     const struct command *timeouts = NULL;
     size_t n_timeouts = timeouts_collect(replica, packing.stamp.wall, ticks_serving_since_ns(replica), &timeouts);
+    struct command put_node;
+    bool has_node = ticks_serving_since_ns(replica) != 0 && boot_ids_collect(replica, &put_node);
     bool is_needed = needs_entry(replica, packing.stamp);
-    if (n_ticks + n_timeouts == 0 && !is_needed && !has_requests(replica)) {
+    if (n_ticks + n_timeouts == 0 && !has_node && !is_needed && !has_requests(replica)) {
         return false;
     }
     packing.batch = batch_new(replica);
@@ -346,6 +349,9 @@ static bool propose(struct replica *replica)
     }
     for (size_t i = 0; i < n_timeouts; i++) {
         CHECK(packing_add(replica, &packing, &timeouts[i], &(struct item){0}));
+    }
+    if (has_node) {
+        CHECK(packing_add(replica, &packing, &put_node, &(struct item){0}));
     }
     pack_requests(replica, &packing);
     if (packing.batch->n_items > 0) {

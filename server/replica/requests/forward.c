@@ -272,7 +272,7 @@ static bool may_be_passed(const struct frame_operations *frame)
     for (size_t i = 0; i < frame->n_operations; i++) {
         enum command_kind kind = frame->operations[i].command.kind;
         if (kind == COMMAND_LEADER || kind == COMMAND_RULES || kind == COMMAND_END_CHANGE || kind == COMMAND_TICK ||
-            kind == COMMAND_AGENT_TIMEOUT) {
+            kind == COMMAND_AGENT_TIMEOUT || kind == COMMAND_PUT_NODE) {
             return false; /* only a leader's own entry carries it */
         }
     }

@@ -8,7 +8,8 @@ void replica_send_health(struct replica *replica, const struct frame_health *rep
     if (!replica_running(replica)) {
         return;
     }
-    const struct frame frame = {.kind = FRAME_HEALTH, .health = *report};
+    struct frame frame = {.kind = FRAME_HEALTH, .health = *report};
+    frame.health.boot_id = slice_of(replica->options.boot_id);
     for (size_t i = 0; i < replica->members.n; i++) {
         const struct member *member = replica->members.list[i];
         if (member->peer != NULL && member->rules_newest >= HEALTH_VERSION && !peer_send(member->peer, &frame)) {
@@ -27,8 +28,14 @@ void member_health_store(const struct replica *replica, struct member *member, c
         reasons[i].code = arena_copy(&health->arena, reasons[i].code);
         reasons[i].node = arena_copy(&health->arena, reasons[i].node);
         reasons[i].text = arena_copy(&health->arena, reasons[i].text);
+        reasons[i].host = arena_copy(&health->arena, reasons[i].host);
+        reasons[i].verb = arena_copy(&health->arena, reasons[i].verb);
+        reasons[i].action_job = arena_copy(&health->arena, reasons[i].action_job);
+        reasons[i].action_host = arena_copy(&health->arena, reasons[i].action_host);
+        reasons[i].action_node = arena_copy(&health->arena, reasons[i].action_node);
     }
-    health->report = (struct frame_health){.reasons = reasons, .n_reasons = report->n_reasons};
+    health->report = (struct frame_health){
+        .reasons = reasons, .n_reasons = report->n_reasons, .boot_id = arena_copy(&health->arena, report->boot_id)};
     health->expires_ns = replica_now_ns(replica) + REPORT_LIFE_NS;
 }
 

@@ -84,6 +84,7 @@ struct replica {
     struct wall_clock wall_clock;
     uint64_t applied_ns; /* when the newest entry was applied, by the monotonic clock */
     struct deferred_free deferred_free;
+    raft_index boot_id_entry; /* the newest that presence/boot_ids.c has proposed */
 
     /* Each is defined by the module that owns it. */
     struct operations *operations;   /* requests/operations.h */

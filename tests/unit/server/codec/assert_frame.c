@@ -124,6 +124,12 @@ static void assert_health_equal(const struct frame_health *a, const struct frame
         assert_true(slice_equal(a->reasons[i].text, b->reasons[i].text));
         assert_int_equal(a->reasons[i].alert_after_ms, b->reasons[i].alert_after_ms);
         assert_int_equal(a->reasons[i].is_note, b->reasons[i].is_note);
+        assert_int_equal(a->reasons[i].since_wall_ms, b->reasons[i].since_wall_ms);
+        assert_true(slice_equal(a->reasons[i].host, b->reasons[i].host));
+        assert_true(slice_equal(a->reasons[i].verb, b->reasons[i].verb));
+        assert_true(slice_equal(a->reasons[i].action_job, b->reasons[i].action_job));
+        assert_true(slice_equal(a->reasons[i].action_host, b->reasons[i].action_host));
+        assert_true(slice_equal(a->reasons[i].action_node, b->reasons[i].action_node));
     }
 }
 

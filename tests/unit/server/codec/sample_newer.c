@@ -233,11 +233,13 @@ void sample_newer_frames(struct arena *arena, struct sample_frame *samples, size
     sample_add(samples, count, "zones", FRAME_ZONES)->zones =
         (struct frame_zones){.from_s = 1767225600, .keys = keys, .digests = digests, .n_zones = 2};
     static struct frame_health_reason reasons[2];
-    reasons[0] =
-        (struct frame_health_reason){slice_of("disk_low"), slice_of("n2"), slice_of("Free space."), 30000, false};
-    reasons[1] =
-        (struct frame_health_reason){slice_of("certificate_expiring"), slice_of(NULL), slice_of("Soon."), 0, true};
-    sample_add(samples, count, "health", FRAME_HEALTH)->health = (struct frame_health){reasons, 2};
+    reasons[0] = (struct frame_health_reason){
+        slice_of("disk_low"), slice_of("n2"),      slice_of("Free space."), 30000,          false,         5,
+        slice_of("h2"),       slice_of("trigger"), slice_of("job"),         slice_of("h3"), slice_of("n3")};
+    reasons[1] = (struct frame_health_reason){slice_of("certificate_expiring"), slice_of(NULL), slice_of("Soon."),
+                                              .is_note = true};
+    sample_add(samples, count, "health", FRAME_HEALTH)->health =
+        (struct frame_health){.reasons = reasons, .n_reasons = 2};
     sample_add(samples, count, "seen", FRAME_SEEN)->seen = (struct frame_seen){.keys = keys, .n_keys = 2};
     sample_add(samples, count, "confirm", FRAME_CONFIRM)->confirm =
         (struct frame_confirm){.term = 7, .round = 300, .is_response = true};

@@ -102,6 +102,20 @@ static void causes_keep_their_bytes_and_need_rules_7(void **state)
     assert_int_equal(rules_version_needed(&entry.commands[1]), RULES_VERSION_CAUSES);
 }
 
+static void host_facts_keep_their_bytes_and_need_rules_7(void **state)
+{
+    struct fixture *f = *state;
+    struct command newer[] = {commands[1], {COMMAND_PUT_NODE, .put_node = {TEXT("n1"), TEXT("boot")}}};
+    newer[0].heartbeat.report.boot_id = slice_of("boot");
+    newer[0].heartbeat.report.warnings = slice_of("db.a no program\n");
+    struct entry entry = {.rules_version = RULES_VERSION_HOST_FACTS, .commands = newer, .n_commands = 2};
+    entry_encode(&entry, &f->body);
+    assert_golden("entry_host_facts", buffer_slice(&f->body));
+    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
+    assert_int_equal(rules_version_needed(&entry.commands[0]), RULES_VERSION_HOST_FACTS);
+    assert_int_equal(rules_version_needed(&entry.commands[1]), RULES_VERSION_HOST_FACTS);
+}
+
 static struct lock_table *table_of_commands(void)
 {
     struct lock_table *table = lock_table_open();
@@ -165,6 +179,9 @@ static bool health_is_accepted(struct fixture *f, uint32_t count, size_t code_le
     reason.node = wire_fixed(letters, LIMIT_NAME_BYTES);
     reason.text = wire_fixed(letters, text_len);
     reason.alert_after_ms = UINT32_MAX;
+    reason.has_verb = reason.has_host = reason.has_action_job = reason.has_action_host = reason.has_action_node = true;
+    reason.verb = reason.code;
+    reason.host = reason.action_job = reason.action_host = reason.action_node = reason.node;
     Wire__HealthReason *reasons[LIMIT_HEALTH_REASONS + 1];
     for (size_t i = 0; i < count; i++) {
         reasons[i] = &reason;
@@ -196,6 +213,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(the_details_of_a_report_keep_their_bytes_and_need_rules_6, fixture_setup,
                                         fixture_teardown),
         cmocka_unit_test_setup_teardown(causes_keep_their_bytes_and_need_rules_7, fixture_setup, fixture_teardown),
+        cmocka_unit_test_setup_teardown(host_facts_keep_their_bytes_and_need_rules_7, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(a_snapshot_keeps_all_of_it, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(a_frame_has_a_bounded_number_of_agents, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(a_health_report_is_bounded, fixture_setup, fixture_teardown),

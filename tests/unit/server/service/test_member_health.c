@@ -52,7 +52,7 @@ static void a_report_is_listed_whatever_its_codes(void **state)
     struct frame_health_reason reasons[] = {reason("novel", "n2", "A problem."), reason("minor", NULL, "A note.")};
     reasons[0].alert_after_ms = 1234;
     reasons[1].is_note = true;
-    const struct frame_health report = {reasons, 2};
+    const struct frame_health report = {.reasons = reasons, .n_reasons = 2};
     members[1].health = &report;
     assert_true(
         status_has("\"problems\":[{\"kind\":\"cluster\",\"name\":\"n2\",\"code\":\"novel\",\"text\":\"A problem.\""));
@@ -70,7 +70,7 @@ static void a_fault_of_one_member_is_listed_once(void **state)
     const struct frame_health_reason of_n3[] = {reason("member_clock", "n3", "Repeated."),
                                                 reason("no_leader", NULL, "Cut off."),
                                                 reason("disk_low", "n3", "Disk of n3.")};
-    const struct frame_health reports[] = {{of_n2, 3}, {of_n3, 3}};
+    const struct frame_health reports[] = {{.reasons = of_n2, .n_reasons = 3}, {.reasons = of_n3, .n_reasons = 3}};
     members[1].health = &reports[0];
     members[2].health = &reports[1];
     members[2].clock_offset_ms = 60000;

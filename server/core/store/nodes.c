@@ -1,0 +1,61 @@
+/* The boot id and the host of each node. They are few, so they don't count as state bytes, and a full table takes them too. */
+#include "core/store/fleet.h"
+#include "core/store/slab.h"
+#include "core/store/view.h"
+
+/* nodes->n: there is none. */
+static size_t position_of(const struct table_nodes *nodes, struct slice name)
+{
+    size_t i = 0;
+    while (i < nodes->n && !slice_equal(nodes->list[i]->image.name, name)) {
+        i++;
+    }
+    return i;
+}
+
+const struct node_image *nodes_find(const struct lock_table *table, struct slice name)
+{
+    size_t i = position_of(&table->fleet.nodes, name);
+    return i < table->fleet.nodes.n ? &table->fleet.nodes.list[i]->image : NULL;
+}
+
+bool node_image_is_sound(const struct node_image *image)
+{
+    return image->name.len >= 1 && image->name.len <= LIMIT_NAME_BYTES && image->boot_id.len >= 1 &&
+           image->boot_id.len <= LIMIT_NAME_BYTES;
+}
+
+void nodes_put(struct lock_table *table, const struct node_image *image)
+{
+    struct table_nodes *nodes = &table->fleet.nodes;
+    struct cluster_node *node =
+        table_block_new(table, sizeof *node + image->name.len + image->boot_id.len + image->host.len);
+    node->image.name = text_keep(node->texts, image->name);
+    node->image.boot_id = text_keep(node->texts + image->name.len, image->boot_id);
+    node->image.host = text_keep(node->texts + image->name.len + image->boot_id.len, image->host);
+    size_t i = position_of(nodes, image->name);
+    CHECK(i < LIMIT_MEMBERS);
+    if (i < nodes->n) {
+        table_block_discard(table, &nodes->list[i]->block);
+    } else {
+        nodes->n++;
+    }
+    nodes->list[i] = node;
+}
+
+void nodes_remove(struct lock_table *table, struct slice name)
+{
+    struct table_nodes *nodes = &table->fleet.nodes;
+    size_t i = position_of(nodes, name);
+    if (i < nodes->n) {
+        table_block_discard(table, &nodes->list[i]->block);
+        nodes->list[i] = nodes->list[--nodes->n];
+    }
+}
+
+void nodes_clear(struct lock_table *table)
+{
+    while (table->fleet.nodes.n > 0) {
+        table_block_discard(table, &table->fleet.nodes.list[--table->fleet.nodes.n]->block);
+    }
+}
