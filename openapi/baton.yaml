@@ -6212,6 +6212,12 @@ components:
             [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped, unverified,
              nobody_asked, previous_running, frozen, group_full, cooling_down, could_not_start, service_down, drained,
              halted, declined, skipped, hosts_busy, dependency, cancelled, stage, rebooting]
+        awaits_reboot:
+          description: >-
+            Only in a list of firings, for an open one that a host of the job could not ask for because of a planned reboot. It stays for
+            a minute after that reboot. An agent that starts meanwhile takes the firing up.
+          type: boolean
+          const: true
         trigger:
           description: Only for a firing that an admin triggered.
           type: boolean
@@ -6627,6 +6633,7 @@ components:
         count: {$ref: "#/components/schemas/Firing/properties/count"}
         first_planned_at: {$ref: "#/components/schemas/Firing/properties/first_planned_at"}
         pending_reason: {$ref: "#/components/schemas/Firing/properties/pending_reason"}
+        awaits_reboot: {$ref: "#/components/schemas/Firing/properties/awaits_reboot"}
         trigger: {$ref: "#/components/schemas/Firing/properties/trigger"}
         ahead: {$ref: "#/components/schemas/Firing/properties/ahead"}
         unplanned: {$ref: "#/components/schemas/Firing/properties/unplanned"}

@@ -374,7 +374,7 @@ void job_state_declared(struct job_state *job_state, int64_t changed_ms)
     }
 }
 
-static bool is_worth_resuming(const struct config_job *job, enum job_state_progress progress)
+static bool is_worth_resuming(const struct config_job *job, enum job_state_progress progress, int64_t late_ms)
 {
     bool waits = job->spec.window_ms != 0 && !job->spec.skips_if_blocked;
     switch (progress) {
@@ -384,6 +384,9 @@ static bool is_worth_resuming(const struct config_job *job, enum job_state_progr
         return job->spec.constraints.after != NULL;
     case JOB_STATE_BLOCKED: /* the service closes a turn that a pause has skipped */
         return waits || job->spec.is_rolling;
+    case JOB_STATE_REBOOTING:
+        return waits || spec_has_constraints(&job->spec) || timetable_is_at(&job->timetable) ||
+               late_ms < (int64_t)firing_reboot_wait_ms(job->spec.jitter_ms, job->spec.wait_ms);
     case JOB_STATE_REFUSED:
         return waits || spec_has_constraints(&job->spec) || job->limit != NULL;
     default:
@@ -396,7 +399,7 @@ void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_s
 {
     const struct config_job *job = job_state->job;
     int64_t late_ms = plan_ms(job_state, now) - planned_s * SECOND_MS;
-    bool is_wanted = late_ms <= on_time_ms(job) || is_worth_resuming(job, progress);
+    bool is_wanted = late_ms <= on_time_ms(job) || is_worth_resuming(job, progress, late_ms);
     if (late_ms < 0 || planned_s <= job_state->switched_s || !is_wanted) {
         return;
     }

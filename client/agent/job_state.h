@@ -108,6 +108,7 @@ void job_state_declared(struct job_state *job_state, int64_t changed_ms);
 enum job_state_progress {
     JOB_STATE_UNASKED,
     JOB_STATE_SERVICE_DOWN,
+    JOB_STATE_REBOOTING, /* a planned reboot has kept a host from starting it */
     JOB_STATE_SKIPPED,
     JOB_STATE_BLOCKED, /* for all hosts, by its own pause, earlier run or cool-down */
     JOB_STATE_REFUSED,

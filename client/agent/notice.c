@@ -47,6 +47,9 @@ static enum job_state_progress progress_of(const struct sync_notice *notice)
     if (strcmp(notice->reason, "service_down") == 0) {
         return JOB_STATE_SERVICE_DOWN;
     }
+    if (notice->awaits_reboot || strcmp(notice->reason, "rebooting") == 0) {
+        return JOB_STATE_REBOOTING;
+    }
     if (strcmp(notice->reason, "skipped") == 0) {
         return JOB_STATE_SKIPPED;
     }
@@ -63,7 +66,8 @@ static void handle_closed(struct agent *agent, struct job_state *job_state, cons
 {
     bool is_missed = strcmp(notice->state, "missed") == 0;
     bool is_skipped = strcmp(notice->reason, "skipped") == 0;
-    log_event(&agent->log, is_skipped ? LOG_DEBUG : LOG_WARNING,
+    bool is_superseded = strcmp(notice->reason, "rebooting") == 0 && job_state->job->spec.window_ms == 0;
+    log_event(&agent->log, is_skipped || is_superseded ? LOG_DEBUG : LOG_WARNING,
               is_skipped  ? "firing skipped"
               : is_missed ? "firing missed"
                           : "firing failed",

@@ -371,7 +371,7 @@ groups:
                 baton_schedule_last_missed_timestamp_seconds{reason="service_down"}
                   unless on (cluster, schedule, reason) baton_schedule_last_missed_timestamp_seconds offset 15m
               ) < 7 * 86400
-              or on (cluster, reason) sum by (cluster, reason) (increase(baton_firings_missed_total{reason!="skipped"}[14m])) > 0,
+              or on (cluster, reason) sum by (cluster, reason) (increase(baton_firings_missed_total{reason!~"skipped|rebooting"}[14m])) > 0,
             "job_id", "$1", "schedule", "([^@]+).*"
           ) unless on (cluster, job_id) label_replace(
             max_over_time(baton_job_acknowledged[15m]), "job_id", "$1", "schedule", "([^@]+).*"

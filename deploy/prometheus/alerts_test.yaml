@@ -543,6 +543,8 @@ tests:
         values: "0x9 1x50"
       - series: baton_firings_missed_total{cluster="c", instance="n1", reason="service_down"}
         values: "0x39 1x20"
+      - series: baton_firings_missed_total{cluster="c", instance="n1", reason="rebooting"}
+        values: 0+1x60
       - series: baton_firings_missed_total{cluster="c", instance="n1", reason="skipped"}
         values: "0+1x60"
     alert_rule_test:

@@ -33,10 +33,12 @@ baton_room(core
         ledger/declare.c
         ledger/declarers.c
         ledger/halt.c
+        ledger/last_request.c
         ledger/local_time.c
         ledger/members.c
         ledger/parents.c
         ledger/precedence.c
+        ledger/reboots.c
         ledger/rollout.c
         ledger/settle.c
         ledger/skips.c

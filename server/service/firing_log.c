@@ -105,7 +105,8 @@ static void log_halt(const struct log *log, const struct event *event)
 
 bool firing_log_wants(const struct event *event)
 {
-    return (event->kind == EVENT_MISSED && event->firing.view.record.reason != FIRING_REASON_SKIPPED) ||
+    return (event->kind == EVENT_MISSED && event->firing.view.record.reason != FIRING_REASON_SKIPPED &&
+            !event->firing.view.record.is_excused) ||
            event->kind == EVENT_HALT || event->kind == EVENT_FAILED || event->kind == EVENT_MISMATCH;
 }
 

@@ -230,6 +230,9 @@ void model_end(const struct contract_model *model, struct contract_run *run, enu
 
 void model_free_slot(struct contract_model *model, struct contract_schedule *schedule, struct contract_run *run)
 {
+    if (run->has_reboot) {
+        model_date_reboot(model, schedule, false);
+    }
     run->has_slot = false;
     schedule->unused_since_ms = model->now_ms;
 }

@@ -526,10 +526,11 @@ static const char *reason_of_code(const struct contract_answer *answer, char mes
     return strstr("frozen group_full cooling_down", answer->code) != NULL ? answer->code : NULL;
 }
 
-static bool replaces(const struct contract_schedule *schedule, const char *reason, const struct contract_firing *firing,
-                     const struct contract_notes *notes)
+static bool replaces(const struct contract_model *model, const struct contract_schedule *schedule, const char *reason,
+                     const struct contract_firing *firing, const struct contract_notes *notes)
 {
-    if (model_is_skip_in_stage(schedule, reason)) {
+    if (model_is_skip_in_stage(schedule, reason) ||
+        (model->rules >= 7 && model_text_equal(firing->reason, "rebooting"))) {
         return !model_text_equal(firing->reason, reason);
     }
     if (model_text_equal(reason, "drained") || model_text_equal(reason, "skipped")) {
@@ -576,7 +577,7 @@ static void record_refusal(struct contract_model *model, const struct terms *ter
         schedule->timetable.idle_since_s = 0;
     }
     if (is_awaited &&
-        (replaces(schedule, reason, firing, &answer->notes) || rewords(schedule, reason, firing, message))) {
+        (replaces(model, schedule, reason, firing, &answer->notes) || rewords(schedule, reason, firing, message))) {
         firing->reason = reason;
         model_ledger_explain(schedule, firing, message);
         model->counts.refusals_drained += model_text_equal(reason, "drained");

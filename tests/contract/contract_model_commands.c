@@ -54,6 +54,7 @@ void contract_model_renew(struct contract_model *model, const struct contract_re
     if (model_limits_ttl(model, schedule)) {
         ttl_ms = model_notifier_ttl_ms(ttl_ms, run->estimate_ms + run->margin_ms);
     }
+    bool had_reboot = run->has_reboot;
     if (ttl_ms < left_ms + run->margin_ms) {
         answer->code = "ttl_too_short";
         answer->minimum_ms = left_ms + run->margin_ms;
@@ -63,6 +64,9 @@ void contract_model_renew(struct contract_model *model, const struct contract_re
         answer->code = "ttl_too_long";
         answer->maximum_ms = run->max_ttl_ms;
     } else if (model_enter_phase(model, run, renewal->phase, answer)) {
+        if (run->has_reboot != had_reboot) {
+            model_date_reboot(model, schedule, run->has_reboot);
+        }
         bool confirms = run->is_unconfirmed;
         run->is_unconfirmed = false;
         if (model->rules < 4 || run->deadline_ms - model->now_ms <= ttl_ms) {

@@ -223,6 +223,7 @@ void model_ledger_enter(struct contract_model *model, struct contract_schedule *
     bool is_news = !model_firing_is(firing, state) && !(firing->was_missed && model_text_equal(state, "missed"));
     firing->state = state;
     firing->has_moved = true;
+    firing->is_excused &= model_text_equal(state, "missed");
     firing->is_given_up &= model_text_equal(state, "open");
     if (is_news && (model_firing_is(firing, "missed") || model_firing_is(firing, "failed"))) {
         announce(model, schedule, firing);
@@ -452,7 +453,7 @@ static void collapse_misses(struct contract_model *model, struct contract_schedu
         size_t n = 0;
         bool has_moved = false;
         while (i + n < schedule->n_firings && is_plain_miss(schedule, &row[n]) &&
-               model_text_equal(row[n].reason, row->reason)) {
+               model_text_equal(row[n].reason, row->reason) && row[n].is_excused == row->is_excused) {
             has_moved = has_moved || row[n].has_moved;
             count += row[n++].count;
         }
@@ -464,7 +465,8 @@ static void collapse_misses(struct contract_model *model, struct contract_schedu
                                         .count = count,
                                         .window_end_ms = row->window_end_ms,
                                         .state = "missed",
-                                        .reason = row->reason};
+                                        .reason = row->reason,
+                                        .is_excused = row->is_excused};
         for (; n > 1; n--) {
             range.first_s = row[1].first_s < range.first_s ? row[1].first_s : range.first_s;
             model_ledger_remove(schedule, &row[1]);

@@ -104,7 +104,8 @@ static enum verdict judge_schedule(struct contract_model *model, struct contract
     bool is_unrecorded =
         model->rules >= 6 && record == NULL && schedule->has_timetable && schedule->timetable.next_s > instant_s;
     enum verdict verdict = was_made_up_for(schedule, record, instant_s) ? SUCCEEDED : verdict_of(record);
-    if (verdict != SUCCEEDED && is_unrecorded && has_later_success(schedule, instant_s)) {
+    bool is_superseded = record != NULL && record->is_excused;
+    if (verdict != SUCCEEDED && (is_unrecorded || is_superseded) && has_later_success(schedule, instant_s)) {
         model->counts.parents_unrecorded++;
         verdict = SUCCEEDED;
     } else if (verdict != SUCCEEDED && (is_excused || (is_unrecorded && has_joined_since(schedule, instant_s)))) {

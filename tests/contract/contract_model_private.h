@@ -330,6 +330,12 @@ void model_drop_unused_groups(struct contract_model *model);
 bool model_is_private(const struct contract_model *model, const struct contract_command *command);
 bool model_is_absent(const struct contract_model *model, const struct contract_schedule *member);
 bool model_is_rebooting(const struct contract_model *model, const char *host);
+void model_date_reboot(const struct contract_model *model, struct contract_schedule *member, bool begins);
+/* For a firing that a tick opens, and one that it closes. */
+void model_pause_during_reboot(struct contract_model *model, const struct contract_schedule *schedule,
+                               struct contract_firing *firing);
+void model_blame_reboot(struct contract_model *model, const struct contract_schedule *schedule,
+                        struct contract_firing *firing);
 /* Members whose host reboots for another job, and that are not drained. */
 size_t model_count_reboots(const struct contract_model *model, const char *job);
 /* False: it is refused, and the answer says why. `phase` may be NULL. */

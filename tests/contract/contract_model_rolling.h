@@ -62,6 +62,8 @@ struct contract_rolling {
     struct contract_stage_report report;
     uint64_t waived_token;  /* a resume has waived the failures of all runs up to this one */
     int64_t joined_wall_ms; /* 0: before feature version 7 */
+    int64_t reboot_from_ms; /* of its last reboot; 0: none */
+    int64_t reboot_to_ms;
 };
 
 /* All zero for an unknown schedule. */

@@ -164,6 +164,7 @@ static void open_instant(struct contract_model *model, struct contract_schedule 
         model->counts.ticks_superseded++;
         return;
     }
+    model_pause_during_reboot(model, schedule, &firing);
     blame_outage(tick, &firing);
     model_ledger_settle(model, schedule, model_ledger_add(schedule, &firing));
 }
@@ -205,6 +206,7 @@ static bool close_by_tick(struct contract_model *model, struct contract_schedule
     if (model->rules >= 6 && was_queued && model_is_drained_member(model, schedule)) {
         firing->reason = "drained";
     }
+    model_blame_reboot(model, schedule, firing);
     close_firing(model, schedule, firing);
     return is_idle;
 }

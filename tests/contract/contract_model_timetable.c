@@ -365,7 +365,8 @@ static void show_ledger(const struct contract_schedule *schedule, struct contrac
 {
     for (size_t i = 0; i < schedule->n_firings; i++) {
         const struct contract_firing *firing = &schedule->firings[i];
-        bool is_problem = (model_firing_is(firing, "missed") && !model_text_equal(firing->reason, "skipped")) ||
+        bool is_problem = (model_firing_is(firing, "missed") && !model_text_equal(firing->reason, "skipped") &&
+                           !firing->is_excused) ||
                           model_firing_is(firing, "failed");
         if (!firing->is_ahead && !answer->has_last_firing) {
             answer->has_last_firing = true;

@@ -42,6 +42,7 @@ bool sync_notice_parse(enum sync_kind kind, const char *schedule, const json_t *
     result_clean(notice->reason, sizeof notice->reason,
                  result_string(firing, kind == SYNC_OPEN ? "pending_reason" : "reason"));
     result_clean(notice->holder, sizeof notice->holder, result_string(firing, "holder"));
+    notice->awaits_reboot = json_is_true(json_object_get(firing, "awaits_reboot"));
     notice->has_message = json_is_string(json_object_get(firing, "message"));
     (void)datetime_parse(result_string(firing, "rerun_of"), &notice->rerun_of_s);
     (void)result_number(firing, "attempts", &notice->attempts);

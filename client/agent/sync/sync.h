@@ -43,7 +43,8 @@ struct sync_notice {
     int64_t rerun_of_s;     /* 0: it is no rerun */
     int64_t changed_age_ms; /* -1: never changed, or unknown */
     bool is_accepted;       /* also if the service keeps no ledger */
-    bool has_message;       /* with its reason */
+    bool awaits_reboot;
+    bool has_message; /* with its reason */
     int64_t booted_ms;
     uint64_t attempts;
     uint64_t count;

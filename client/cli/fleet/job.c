@@ -120,8 +120,9 @@ static void open_firings_add(struct table *table, const struct output *output, c
     for (size_t i = 0; i < json_array_size(recent); i++) {
         json_t *record = json_copy(json_array_get(recent, i));
         if (result_has_string(record, "state", "open") && result_string(record, "host")[0] == 0) {
-            json_object_set_new(record, "waits_for",
-                                json_string(status_item_describe_wait(result_string(record, "pending_reason"))));
+            const char *reason =
+                field_flag(record, "awaits_reboot") ? "rebooting" : result_string(record, "pending_reason");
+            json_object_set_new(record, "waits_for", json_string(status_item_describe_wait(reason)));
             if (field_number(record, "attempts") > 0) {
                 (void)json_object_del(record, "message");
             }

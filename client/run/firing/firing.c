@@ -56,6 +56,11 @@ uint64_t firing_on_time_ms(uint64_t jitter_ms, uint64_t wait_ms)
     return FIRING_ON_TIME_MS + jitter_ms + wait_ms;
 }
 
+uint64_t firing_reboot_wait_ms(uint64_t jitter_ms, uint64_t wait_ms)
+{
+    return DRAIN_WAIT_MS + jitter_ms + wait_ms;
+}
+
 const char *decline_reason_name(enum decline_reason reason)
 {
     static const char *const names[] = {
@@ -151,11 +156,16 @@ static bool interrupts_round(const struct step *step, const struct firing_respon
 
 /* A firing waits for its constraints until its window ends, unless `wait_ms` is the only limit given. A member also waits for its own
  * run of the last round, and for what interrupts the round. With a stage it waits for its cool-down too, since the later stages wait for
- * it. Without a timetable it still waits for a slot, or most hosts would never run the job. */
+ * it. Without a timetable it still waits for a slot, or most hosts would never run the job. In the agent, every firing waits for a
+ * reboot. */
 static uint64_t turn_until_ms(const struct step *step, const struct firing_response *response)
 {
     const struct firing_rules *rules = step->rules;
     const struct baton_result *result = response->result;
+    if (rules->asks_in_batches && !rules->has_constraints && refusal_is_own_reboot(result)) {
+        return rules->has_window ? FOREVER
+                                 : after_planned(step, firing_reboot_wait_ms(rules->jitter_ms, rules->wait_ms));
+    }
     bool is_cooling_down = rules->has_stage && strcmp(result->code, "cooling_down") == 0;
     bool is_in_last_round =
         (strcmp(result->code, "lock_held") == 0 || is_cooling_down) && !refusal_is_own_firing(result);

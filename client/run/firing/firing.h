@@ -223,5 +223,7 @@ uint64_t firing_check_ms(const struct firing *firing, int64_t wall_ms);
 
 /* For how long after its planned instant a firing is on time. */
 uint64_t firing_on_time_ms(uint64_t jitter_ms, uint64_t wait_ms);
+/* For how long after its planned instant a firing without a window or constraints waits for the reboot of its host. */
+uint64_t firing_reboot_wait_ms(uint64_t jitter_ms, uint64_t wait_ms);
 
 #endif

@@ -75,6 +75,11 @@ bool refusal_is_freeze(const struct baton_result *result)
     return refusal_is_frozen(result) && result->blocked_by[0] == 0;
 }
 
+bool refusal_is_own_reboot(const struct baton_result *result)
+{
+    return refusal_is_frozen(result) && is_blocked_by(result, "reboot");
+}
+
 bool refusal_wants_stage(const struct baton_result *result)
 {
     return is_blocked_by(result, "stage_report");

@@ -38,6 +38,9 @@ bool refusal_is_frozen(const struct baton_result *result);
 /* A pause or a drain, rather than a constraint that has the same code. */
 bool refusal_is_freeze(const struct baton_result *result);
 
+/* Whether this host is rebooting. */
+bool refusal_is_own_reboot(const struct baton_result *result);
+
 /* Whether the service asks for a new output of the stage command. */
 bool refusal_wants_stage(const struct baton_result *result);
 

@@ -83,7 +83,11 @@ void apply_renew(struct lock_table *table, const struct renew_command *command, 
     if (phase_is_refused(table, command->phase, outcome)) {
         return;
     }
+    bool had_reboot = grant->has_reboot;
     bool has_new_phase = phase_enter(table, grant, command->phase);
+    if (grant->has_reboot != had_reboot) {
+        table_date_reboot(table, draft, grant->has_reboot);
+    }
     if (extend_grant(table, grant, run, ttl_ms) || has_new_phase) {
         table_keep(table, node, draft);
         grant = draft_find_grant(draft, command->token);

@@ -10,6 +10,7 @@
 #include "core/ledger/cursor.h"
 #include "core/ledger/local_time.h"
 #include "core/ledger/precedence.h"
+#include "core/ledger/reboots.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/skips.h"
 #include "core/ledger/view.h"
@@ -17,6 +18,7 @@
 #include "core/model/ledger.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
+#include "core/store/freezes.h"
 #include "core/store/job.h"
 #include "core/store/retention.h"
 
@@ -89,6 +91,7 @@ static void close_record(struct ticking *ticking, size_t position)
     if (ticking->table->numbers.rules_version >= RULES_VERSION_ROUNDS && job_member_is_drained(ticking->table)) {
         (void)firing_offer_reason(record, SOURCE_DRAINED_IN_QUEUE, FIRING_REASON_DRAINED);
     }
+    reboots_explain_miss(ticking->table, record);
     ticking->has_closed = true;
     firing_close(ticking->table, position);
 }
@@ -138,6 +141,16 @@ static void note_outage(const struct tick_command *command, struct firing_image 
     }
 }
 
+/* A host that is off cannot learn of a pause, and would start the firing after its reboot. Members have ledger/skips.h. */
+static void note_pause(const struct lock_table *table, struct firing_image *record)
+{
+    const struct schedule_image *image = &table->draft.image;
+    if (!schedule_has_job(image) && firing_awaits_reboot(table, record) &&
+        freezes_find_over(table, image->id) != NULL) {
+        (void)firing_offer_reason(record, SOURCE_NO_CANDIDATE, FIRING_REASON_FROZEN);
+    }
+}
+
 /* For a record that was made before its tick. If it fails from now on, that is a problem like any other. */
 static void mark_due(const struct ticking *ticking, struct firing_image *record)
 {
@@ -167,6 +180,7 @@ static void open_instant(const struct ticking *ticking, const struct firing_fact
     struct firing_image record =
         firing_new(planned_s, firing_window_end_ms(&draft->image.timetable.definition, planned_s, facts->next_s));
     record.local_s = facts->local_s;
+    note_pause(ticking->table, &record);
     note_outage(ticking->command, &record);
     firing_settle(ticking->table, ledger_insert(draft, &record));
 }

@@ -17,6 +17,7 @@ enum reason_source {
     SOURCE_UNUSED_GRANT,     /* a grant lapsed, or was abandoned without a report */
     SOURCE_SKIPPED_PARENT,   /* an acquire was refused because a parent was skipped */
     SOURCE_DRAINED_IN_QUEUE, /* the window closed on a member that was drained while it waited; since feature version 6 */
+    SOURCE_AFTER_REBOOT,     /* any refusal of a firing that has waited for a reboot; since feature version 7 */
     SOURCE_NO_CANDIDATE,     /* why no host tried to run it: an outage, a drain, or `skipped` in an acquire */
 };
 

@@ -51,6 +51,7 @@ static void move(struct lock_table *table, size_t position, enum firing_state st
     bool is_new = state == FIRING_MISSED ? !was_missed : record->state != state;
     record->state = state;
     record->is_given_up &= state == FIRING_OPEN;
+    record->is_excused &= state == FIRING_MISSED;
     record->skip_s = state == FIRING_OPEN ? record->skip_s : 0;
     record->was_missed = keeps_reasons(table) && was_missed && state != FIRING_MISSED && state != FIRING_SUCCEEDED;
     bool is_planned = record->trigger == 0 && !record->is_ahead && !record->is_unplanned;
@@ -416,6 +417,10 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
     enum reason_source source = is_skip_in_stage(table, reason)
                                     ? SOURCE_SKIP_IN_STAGE
                                     : reason_source_of_refusal(reason, request->is_of_parent);
+    if (record != NULL && record->reason == FIRING_REASON_REBOOTING &&
+        table->numbers.rules_version >= RULES_VERSION_REBOOT_DELAYS) {
+        source = SOURCE_AFTER_REBOOT;
+    }
     if (record != NULL && firing_is_waiting(record) && record->attempts == 0 &&
         !(keeps_reasons(table) && window_is_over(table, record))) {
         has_changed |= note_giving_up(table, record, request);

@@ -117,6 +117,10 @@ static bool reason_is_sound(const struct firing_image *record, const struct tabl
     if (record->is_given_up && (!firing_is_waiting(record) || numbers->rules_version < RULES_VERSION_ROUNDS)) {
         return false;
     }
+    if (record->is_excused &&
+        (record->state != FIRING_MISSED || numbers->rules_version < RULES_VERSION_REBOOT_DELAYS)) {
+        return false;
+    }
     if (record->skip_s != 0 && (record->state != FIRING_OPEN || !is_instant(record->skip_s) ||
                                 numbers->rules_version < RULES_VERSION_SKIPPED_TURNS)) {
         return false;
@@ -241,12 +245,14 @@ static bool report_is_sound(const struct rolling_image *rolling)
 
 static bool member_times_are_sound(const struct rolling_image *rolling, const struct table_image *numbers)
 {
-    if (rolling->joined_wall_ms == 0 && rolling->skipped_round_s == 0) {
+    const struct wall_span reboot = rolling->last_reboot;
+    if (rolling->joined_wall_ms == 0 && rolling->skipped_round_s == 0 && reboot.from_ms == 0 && reboot.to_ms == 0) {
         return true;
     }
     return numbers->rules_version >= RULES_VERSION_ROLLOUT && slice_is_present(rolling->constraints.job) &&
            rolling->joined_wall_ms >= 0 && table_wall_is_sound(rolling->joined_wall_ms) &&
-           is_instant(rolling->skipped_round_s);
+           is_instant(rolling->skipped_round_s) && reboot.from_ms >= 0 && reboot.from_ms <= reboot.to_ms &&
+           table_wall_is_sound(reboot.to_ms);
 }
 
 bool rolling_is_sound(const struct schedule_image *image, const struct table_image *numbers)

@@ -89,6 +89,12 @@ enum membership {
     MEMBERSHIP_PLACEHOLDER, /* the job's last member, whose host was forgotten */
 };
 
+/* On the wall clock, with both ends. */
+struct wall_span {
+    int64_t from_ms;
+    int64_t to_ms;
+};
+
 /* What a schedule stores for its constraints; all zero for most. Its halt and its pause do not count against the size
  * of the state, so a full state cannot prevent them. */
 struct rolling_image {
@@ -101,8 +107,9 @@ struct rolling_image {
     struct stage_report report;
     uint64_t waived_token; /* a resume has waived the failures of all runs up to this one */
     /* Since rules 7. */
-    int64_t joined_wall_ms;  /* when it last became a member; 0: unknown */
-    int64_t skipped_round_s; /* its newest firing that a pause of the whole job has skipped; 0: none */
+    int64_t joined_wall_ms;       /* when it last became a member; 0: unknown */
+    int64_t skipped_round_s;      /* its newest firing that a pause of the whole job has skipped; 0: none */
+    struct wall_span last_reboot; /* of its host, in its turn. Zero: none. Until it ends, both times are equal */
 };
 
 /* An initializer with the addresses of all its slices. */

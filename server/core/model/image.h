@@ -146,6 +146,12 @@ struct schedule_image {
     struct rolling_image rolling;
 };
 
+/* It is or was a member. */
+static inline bool schedule_has_job(const struct schedule_image *image)
+{
+    return slice_is_present(image->rolling.constraints.job);
+}
+
 /* The job that its constraints name, or else its own id. */
 static inline struct slice schedule_job(const struct schedule_image *image)
 {

@@ -128,25 +128,26 @@ void ledger_remove(struct schedule_draft *draft, size_t position)
 }
 
 /* From the cursor on, there may be firings without a record between two misses. Without a timetable the cursor is 0. */
-static bool can_merge(const struct schedule_draft *draft, size_t position, enum firing_reason reason)
+static bool can_merge(const struct schedule_draft *draft, size_t position, const struct firing_image *miss)
 {
     const struct firing_image *record = &draft->firings[position];
-    return record->state == FIRING_MISSED && record->reason == reason && record->trigger == 0 && !record->is_ahead &&
-           !record->is_unplanned && !record->is_claimed && record->planned_s < draft->image.timetable.next_s;
+    return record->state == FIRING_MISSED && record->reason == miss->reason && record->is_excused == miss->is_excused &&
+           record->trigger == 0 && !record->is_ahead && !record->is_unplanned && !record->is_claimed &&
+           record->planned_s < draft->image.timetable.next_s;
 }
 
 void ledger_collapse(struct schedule_draft *draft, size_t position)
 {
-    enum firing_reason reason = draft->firings[position].reason;
-    if (!can_merge(draft, position, reason)) {
+    const struct firing_image *miss = &draft->firings[position];
+    if (!can_merge(draft, position, miss)) {
         return;
     }
-    while (position > 0 && can_merge(draft, position - 1, reason)) {
+    while (position > 0 && can_merge(draft, position - 1, miss)) {
         position--;
     }
     struct firing_image range = draft->firings[position];
     size_t end = position + 1;
-    for (; ledger_reach(draft, end) && can_merge(draft, end, reason); end++) {
+    for (; ledger_reach(draft, end) && can_merge(draft, end, miss); end++) {
         range.count += draft->firings[end].count;
         range.first_s = draft->firings[end].first_s < range.first_s ? draft->firings[end].first_s : range.first_s;
     }

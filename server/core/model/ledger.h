@@ -42,7 +42,7 @@ static inline bool firing_is_granted(const struct firing_image *record)
 static inline bool firing_is_problem(const struct firing_image *record)
 {
     return (record->state == FIRING_MISSED || record->state == FIRING_FAILED) && !record->is_ahead &&
-           record->reason != FIRING_REASON_SKIPPED;
+           record->reason != FIRING_REASON_SKIPPED && !record->is_excused;
 }
 
 static inline uint32_t firing_count_bytes(const struct firing_image *record)

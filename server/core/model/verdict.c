@@ -105,7 +105,8 @@ enum parent_verdict verdict_on_firing(struct schedule_draft *draft, const struct
     const struct schedule_image *image = &draft->image;
     struct evidence found = collect_evidence(draft, query);
     bool is_unrecorded = found.record == NULL && image->has_timetable && image->timetable.next_s > query->instant_s;
-    found.is_made_up |= is_unrecorded && found.has_later_success;
+    bool is_superseded = found.record != NULL && found.record->is_excused;
+    found.is_made_up |= (is_unrecorded || is_superseded) && found.has_later_success;
     bool is_excused = query->is_excused || (is_unrecorded && has_joined_since(draft, &found, query->instant_s));
     enum parent_verdict verdict = verdict_of_evidence(&found, is_excused);
     uint64_t trigger = found.record != NULL ? found.record->trigger : 0;

@@ -32,12 +32,6 @@ static inline bool state_is_problem(enum job_state state)
     return (JOB_STATE_BIT(state) & JOB_STATES_PROBLEM) != 0;
 }
 
-/* It is or was a member. */
-static inline bool schedule_has_job(const struct schedule_image *image)
-{
-    return slice_is_present(image->rolling.constraints.job);
-}
-
 /* False if either has no occurrence. */
 static inline bool run_has_occurrence(const struct run_image *run, struct slice occurrence)
 {
@@ -71,9 +65,9 @@ const struct run_image *job_started_run(const struct schedule_image *image, cons
 
 /* ---- history.c ---- */
 
-bool reason_is_excused(enum firing_reason reason, bool is_member); /* such a miss is no problem */
+bool firing_is_excused(const struct firing_image *record, bool is_member); /* such a miss is no problem */
 enum blame reason_blame(enum firing_reason reason);
-size_t job_recent_firings(struct schedule_draft *draft, size_t most, struct job_firing *firings);
+size_t job_recent_firings(struct lock_table *table, size_t most, struct job_firing *firings);
 struct job_history job_derive_history(struct derivation *derivation);
 /* If the job has a problem, visits its failures since the last success, some of them twice. `run` is NULL if it is no longer kept. */
 typedef void failure_visit(void *arg, const struct firing_image *failure, const struct run_image *run);

@@ -1,5 +1,6 @@
 /* A job's problems and successes: by its ledger if it has a timetable, else by its kept runs. */
 #include "core/ledger/declarers.h"
+#include "core/ledger/reboots.h"
 #include "core/ledger/settle.h"
 #include "core/ledger/view.h"
 #include "core/model/ledger.h"
@@ -179,9 +180,10 @@ struct judged_firing {
     bool is_awaited;
 };
 
-bool reason_is_excused(enum firing_reason reason, bool is_member)
+bool firing_is_excused(const struct firing_image *record, bool is_member)
 {
-    return reason == FIRING_REASON_FROZEN || reason == FIRING_REASON_SKIPPED ||
+    enum firing_reason reason = record->reason;
+    return record->is_excused || reason == FIRING_REASON_FROZEN || reason == FIRING_REASON_SKIPPED ||
            (is_member && reason == FIRING_REASON_DRAINED);
 }
 
@@ -220,7 +222,7 @@ static struct judged_firing firing_judge(struct derivation *derivation, const st
                                          bool is_superseded)
 {
     struct judged_firing judged = {.view.record = *record, .is_open = !firing_is_closed(record)};
-    if (record->is_ahead || reason_is_excused(record->reason, schedule_has_job(&derivation->table->draft.image))) {
+    if (record->is_ahead || firing_is_excused(record, schedule_has_job(&derivation->table->draft.image))) {
         return judged;
     }
     if (record->state == FIRING_SUCCEEDED) {
@@ -245,6 +247,9 @@ static struct judged_firing firing_judge(struct derivation *derivation, const st
         judged.wall_ms = firing_lost_wall_ms(derivation, record);
         judged.view = (struct firing_view){.record = *record};
         judged.view.record.state = record->attempts > 0 ? FIRING_FAILED : FIRING_MISSED;
+        if (judged.wall_ms != 0) {
+            reboots_explain_miss(derivation->table, &judged.view.record);
+        }
     }
     judged.verdict = judged.wall_ms != 0 ? VERDICT_PROBLEM : VERDICT_NONE;
     judged.first_wall_ms = judged.view.record.reason == FIRING_REASON_COULD_NOT_START
@@ -457,8 +462,9 @@ bool job_has_run_outside_ledger(struct schedule_draft *draft)
     return n_runs > 0;
 }
 
-size_t job_recent_firings(struct schedule_draft *draft, size_t most, struct job_firing *firings)
+size_t job_recent_firings(struct lock_table *table, size_t most, struct job_firing *firings)
 {
+    struct schedule_draft *draft = &table->draft;
     size_t n = 0;
     if (draft->image.has_timetable ? !ledger_exists(draft) : job_has_run_outside_ledger(draft)) {
         for (size_t i = draft->image.n_runs; i-- > 0 && n < most;) {
@@ -468,6 +474,7 @@ size_t job_recent_firings(struct schedule_draft *draft, size_t most, struct job_
     }
     for (; n < most && ledger_reach(draft, n); n++) {
         firings[n] = (struct job_firing){.view = firing_view_of(draft, &draft->firings[n])};
+        firings[n].view.awaits_reboot = firing_awaits_reboot(table, &draft->firings[n]);
     }
     return n;
 }

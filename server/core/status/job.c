@@ -301,15 +301,14 @@ size_t status_recent_firings(struct lock_table *table, const struct job_summary 
 {
     if (!summary->is_rolling) {
         (void)table_open_draft(table, name_copy_get(&summary->walk.job));
-        return job_recent_firings(&table->draft, STATUS_DETAILS, firings);
+        return job_recent_firings(table, STATUS_DETAILS, firings);
     }
     size_t n = 0;
     for (size_t i = 0; i < summary->n_shown; i++) {
         (void)table_open_draft(table, name_copy_get(&summary->shown[i].id));
         const struct slice host = part_host(table);
         size_t share = STATUS_RECENT / summary->n_shown;
-        size_t end =
-            n + job_recent_firings(&table->draft, share < STATUS_DETAILS ? share : STATUS_DETAILS, &firings[n]);
+        size_t end = n + job_recent_firings(table, share < STATUS_DETAILS ? share : STATUS_DETAILS, &firings[n]);
         for (; n < end; n++) {
             struct job_firing firing = firings[n];
             size_t place = n;

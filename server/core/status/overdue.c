@@ -1,5 +1,6 @@
 /* A timetable's expected_every_ms, or the one success that an `@at` job owes. It is judged apart from a job's state, because no pause or skip excuses it, and makes any job
  * fail that has no other problem. */
+#include "core/ledger/reboots.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 
@@ -11,7 +12,7 @@ static bool member_is_skipping(struct schedule_draft *draft)
         if (record->reason == FIRING_REASON_SKIPPED) {
             return true;
         }
-        if (firing_is_closed(record) && !record->is_ahead && !reason_is_excused(record->reason, true)) {
+        if (firing_is_closed(record) && !record->is_ahead && !firing_is_excused(record, true)) {
             break;
         }
     }
@@ -54,6 +55,10 @@ unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue)
     int64_t left_ms = due_wall_ms - derivation->now.wall_ms;
     uint64_t now_ms = derivation->now.now_ms;
     if (!derivation_has_reached(derivation, now_ms, now_ms + (left_ms > 0 ? (uint64_t)left_ms : 0))) {
+        return image->has_success ? PART_ON_TIME : 0;
+    }
+    if (derivation->now.wall_ms < reboots_postpone_overdue(derivation->table, due_wall_ms)) {
+        derivation->until_ms = 0; /* the cache does not follow the reboots of all hosts */
         return image->has_success ? PART_ON_TIME : 0;
     }
     *overdue = (struct overdue){.since_wall_ms = due_wall_ms, .expected_ms = expected_ms};

@@ -47,7 +47,7 @@ static bool part_has_skipped(struct schedule_draft *draft)
         }
         bool is_undecided = record->state == FIRING_OPEN && (record->reason == FIRING_REASON_NOBODY_ASKED ||
                                                              record->reason == FIRING_REASON_SERVICE_DOWN);
-        if (!is_undecided && !record->is_ahead && !reason_is_excused(record->reason, true)) {
+        if (!is_undecided && !record->is_ahead && !firing_is_excused(record, true)) {
             break;
         }
     }

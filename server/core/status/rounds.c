@@ -155,7 +155,7 @@ static struct round_note note_of(const struct lock_table *table, struct slice ho
     note.has_stage = note.stage != STAGE_LAST;
     name_copy_set(&note.host, host);
     bool is_unstarted = firing_is_waiting(record) && record->attempts == 0;
-    bool is_excused = record->state == FIRING_MISSED && reason_is_excused(record->reason, true);
+    bool is_excused = record->state == FIRING_MISSED && firing_is_excused(record, true);
     if (is_unstarted && drains_find(table, host) != NULL) {
         note.result = ROUND_SKIPPED;
         note.reason = FIRING_REASON_DRAINED;

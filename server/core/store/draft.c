@@ -93,8 +93,22 @@ void table_end_run(struct lock_table *table, struct schedule_draft *draft, struc
     table_record_outcome(table, draft, run, ended, true);
 }
 
+void table_date_reboot(const struct lock_table *table, struct schedule_draft *draft, bool begins)
+{
+    struct wall_span *reboot = &draft->image.rolling.last_reboot;
+    int64_t wall_ms = table->numbers.wall_ms;
+    if (begins && wall_ms > 0 && table->numbers.rules_version >= RULES_VERSION_REBOOT_DELAYS) {
+        *reboot = (struct wall_span){wall_ms, wall_ms};
+    } else if (reboot->from_ms != 0 && wall_ms > reboot->to_ms) {
+        reboot->to_ms = wall_ms;
+    }
+}
+
 void table_free_slot(struct lock_table *table, struct schedule_draft *draft, struct grant_image *grant)
 {
+    if (grant->has_reboot) {
+        table_date_reboot(table, draft, false);
+    }
     size_t after = draft->image.n_grants - (size_t)(grant - draft->grants) - 1;
     memmove(grant, grant + 1, after * sizeof *grant);
     draft->image.n_grants--;

@@ -51,6 +51,8 @@ enum pool_kind {
     POOL_GROUP_ABSENT, /* as POOL_ABSENT, of members with `halts` */
     POOL_GROUP_PAUSE_END,
     POOL_GROUP_HALT,
+    /* One for the table. */
+    POOL_LAST_REBOOT, /* the end of last_reboot, or REBOOT_UNENDED_MS */
     /* By host. */
     POOL_HOST_REBOOT, /* schedules whose grant has a reboot */
     POOL_HOST,        /* members */
@@ -66,6 +68,13 @@ struct pool {
 static inline struct pool pool_of(enum pool_kind kind, struct slice name)
 {
     return (struct pool){.kind = kind, .name = name};
+}
+
+#define REBOOT_UNENDED_MS (FIRING_NEVER_S * 1000)
+
+static inline struct pool pool_of_last_reboots(void)
+{
+    return pool_of(POOL_LAST_REBOOT, slice_of("*"));
 }
 
 struct pool_mark {

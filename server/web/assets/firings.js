@@ -11,6 +11,7 @@ import { holderName } from "./holders.js";
  * @property {string} state
  * @property {string | null} reason
  * @property {string} [pending_reason]
+ * @property {boolean} [awaits_reboot]
  * @property {number} attempts
  * @property {number} count
  * @property {string | null} holder
@@ -143,7 +144,7 @@ export function detailsCell(notes, message) {
 
 /** @param {Firing} firing */
 export function notesOf(firing) {
-    const pending = firing.pending_reason;
+    const pending = firing.awaits_reboot ? "rebooting" : firing.pending_reason;
     const awaitsTurn = isOfMember(firing) && ["group_full", "nobody_asked", "stage"].includes(pending ?? "");
     return [
         firing.count > 1 && `${firing.count.toLocaleString()} firings`,

@@ -150,22 +150,6 @@ SCENARIO(another_rolling_job_waits_for_the_reboot_and_says_so)
     expect_int(execution_count("work"), 1);
 }
 
-SCENARIO(a_firing_that_a_reboot_has_cost_is_shown_at_once)
-{
-    struct agent *a = start_first(PATCH "- {job: backup, cron: '2 3 * * *', shell: work 1s}\n"
-                                        "- {job: grouped, cron: '2 3 * * *', group: disks, shell: work 1s}\n");
-    advance_to("03:04");
-    expect_json(http("GET /status"), "{'problems': [{'name': 'backup', 'code': 'rebooting'}]}");
-    expect_contains(output_of(baton("status backup")), "was missed because its host was rebooting");
-    expect_contains(baton_ok("status grouped"), "waits for the end of a reboot");
-    shut_down(a);
-    boot(a);
-    advance_to("03:05");
-    expect_firing("grouped", "03:02", "{'state': 'succeeded'}");
-    baton_ok("trigger backup --wait");
-    baton_ok("status");
-}
-
 /* A job may have written the stored turn, so no command is taken from it. */
 SCENARIO(a_turn_fails_if_its_job_is_gone_after_the_boot)
 {

@@ -436,6 +436,7 @@ static void test_the_ledger_tells_what_to_resume(void **state)
         {9, false, JOB_STATE_ATTEMPTED, "start"},   {9, true, JOB_STATE_ATTEMPTED, ""},
         {2, true, JOB_STATE_ATTEMPTED, ""},         {5, false, JOB_STATE_SERVICE_DOWN, "start"},
         {5, true, JOB_STATE_SERVICE_DOWN, "start"}, {9, true, JOB_STATE_SERVICE_DOWN, ""},
+        {5, true, JOB_STATE_REBOOTING, "start"},    {5, false, JOB_STATE_REBOOTING, ""},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         struct scene scene;

@@ -59,6 +59,7 @@ static void assert_firing_equal(const struct firing_image *a, const struct firin
     SAME(is_solo);
     SAME(is_given_up);
     SAME(skip_s);
+    SAME(is_excused);
     SAME(continues_s);
     SAME(state);
     SAME(reason);

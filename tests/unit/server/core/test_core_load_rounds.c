@@ -53,6 +53,8 @@ SOUND(CHANGE_DEFINE)
 #define SINCE_VERSION_7(X)                                                                                             \
     X(joined, image->rolling.joined_wall_ms = 1)                                                                       \
     X(skipped_round, image->rolling.skipped_round_s = T0_S)                                                            \
+    X(rebooted, (image->rolling.last_reboot = (struct wall_span){1, 2}))                                               \
+    X(excused, (record.is_excused = true, record.state = FIRING_MISSED))                                               \
     X(to_be_skipped, record.skip_s = T0_S)
 SINCE_VERSION_7(CHANGE_DEFINE)
 
@@ -76,6 +78,8 @@ SINCE_VERSION_7(CHANGE_DEFINE)
     X(solo_instant, (record.is_solo = true, record.trigger = record.trigger_key = 0))                                  \
     X(given_up_miss, (record.is_given_up = true, record.state = FIRING_MISSED))                                        \
     X(skipped_miss, (record.skip_s = T0_S, record.state = FIRING_MISSED))                                              \
+    X(reversed_reboot, (image->rolling.last_reboot = (struct wall_span){2, 1}))                                        \
+    X(excused_but_open, record.is_excused = true)                                                                      \
     X(early_skip, record.skip_s = -1)                                                                                  \
     X(early_joining, image->rolling.joined_wall_ms = -1)                                                               \
     X(early_round, record.continues_s = -1)

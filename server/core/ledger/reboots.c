@@ -1,0 +1,215 @@
+#include "core/ledger/reboots.h"
+
+#include <sys/param.h>
+
+#include "core/ledger/last_request.h"
+#include "core/model/ledger.h"
+#include "core/store/fleet.h"
+#include "core/store/job.h"
+
+#define DELAY_MOST_MS   3600000 /* that is put down to one reboot */
+#define RETURN_MS       60000   /* after a reboot, for the other agents of its host to start */
+#define OUTAGE_LEAST_MS 1000    /* a shorter one is a failover */
+#define GENERATIONS     4u      /* of parents that are searched; `after` may have cycles */
+
+/* Whose reboots count. */
+enum scope { SCOPE_NONE, SCOPE_OWN_HOSTS, SCOPE_AWAITED_HOSTS };
+
+/* ---- who is held back ---- */
+
+static bool host_has_schedule(const struct lock_table *table, struct slice host, struct slice id)
+{
+    const struct pool_entry *member = pools_find(table, id);
+    if (member != NULL && slice_is_present(member->host)) {
+        return slice_equal(member->host, host);
+    }
+    const struct agent_tally agents = agents_tally(table, host, id, slice_of(NULL));
+    return agents.n_up + agents.n_down + agents.n_stopped > 0 && drains_find(table, host) == NULL;
+}
+
+/* `turn` is the member that rebooted its host. */
+static bool schedule_awaits_host(const struct lock_table *table, struct slice id, const struct pool_entry *turn,
+                                 unsigned generations)
+{
+    static const struct constraints none = {0};
+    const struct pool_entry *entry = pools_find(table, id);
+    const struct slice job = entry != NULL ? entry->job : id;
+    const struct pool_entry *member = pools_find_member(table, job, turn->host);
+    struct constraints in_force = job_constraints(table, job, entry != NULL ? &entry->rolling.constraints : &none);
+    bool is_member = member != NULL && member->rolling.membership != MEMBERSHIP_NONE;
+    bool shares_group =
+        slice_is_present(in_force.group) && slice_equal(in_force.group, turn->rolling.constraints.group);
+    if (is_member || shares_group || host_has_schedule(table, turn->host, id)) {
+        return true;
+    }
+    for (struct slice parent; generations > 0 && lines_next(&in_force.after, &parent);) {
+        if (schedule_awaits_host(table, parent, turn, generations - 1)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool is_in_scope(const struct lock_table *table, enum scope scope, const struct pool_entry *turn)
+{
+    const struct slice id = table->draft.image.id;
+    return scope == SCOPE_OWN_HOSTS ? host_has_schedule(table, turn->host, id)
+                                    : schedule_awaits_host(table, id, turn, GENERATIONS);
+}
+
+static enum scope scope_of(const struct lock_table *table, const struct firing_image *record)
+{
+    switch (record->reason) {
+    case FIRING_REASON_NOBODY_ASKED:
+    case FIRING_REASON_SERVICE_DOWN:
+    case FIRING_REASON_REBOOTING:
+        return SCOPE_OWN_HOSTS;
+    case FIRING_REASON_DECLINED:
+    case FIRING_REASON_SKIPPED:
+    case FIRING_REASON_DRAINED: /* these speak for one host, and an ordinary job may have another */
+        return schedule_has_job(&table->draft.image) ? SCOPE_NONE : SCOPE_OWN_HOSTS;
+    case FIRING_REASON_PREVIOUS_RUNNING:
+    case FIRING_REASON_COOLING_DOWN:
+    case FIRING_REASON_GROUP_FULL:
+    case FIRING_REASON_HOSTS_BUSY:
+    case FIRING_REASON_DEPENDENCY:
+    case FIRING_REASON_STAGE:
+        return SCOPE_AWAITED_HOSTS;
+    default:
+        return SCOPE_NONE;
+    }
+}
+
+/* ---- when ---- */
+
+static struct pool_cursor seek_ended_since(const struct lock_table *table, int64_t wall_ms)
+{
+    return pool_seek(table, pool_of_last_reboots(), (uint64_t)MAX(wall_ms, 0));
+}
+
+static bool overlaps_reboot(const struct lock_table *table, struct wall_span span)
+{
+    struct pool_cursor at = seek_ended_since(table, span.from_ms);
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
+        if (mark->entry->rolling.last_reboot.from_ms <= span.to_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* As hold_end_ms, for outages. After one, agents need time to reconnect. */
+static int64_t outage_end_ms(const struct lock_table *table, struct wall_span span)
+{
+    const struct table_image *numbers = &table->numbers;
+    int64_t end_ms = 0;
+    int64_t offset_ms = numbers->wall_ms - (int64_t)numbers->now_ms;
+    for (size_t i = numbers->downtime.n_outages; i-- > 0;) {
+        const struct outage *outage = &numbers->downtime.outages[i];
+        int64_t to_ms = offset_ms + (int64_t)outage->at_ms;
+        const struct wall_span down = {to_ms - (int64_t)outage->lost_ms, to_ms};
+        offset_ms -= (int64_t)outage->lost_ms;
+        if (outage->lost_ms >= OUTAGE_LEAST_MS && outage->lost_ms <= DELAY_MOST_MS && down.from_ms <= span.to_ms &&
+            to_ms + LIMIT_HEARTBEAT_MS >= span.from_ms && overlaps_reboot(table, down)) {
+            end_ms = MAX(end_ms, to_ms + LIMIT_HEARTBEAT_MS);
+        }
+    }
+    return end_ms;
+}
+
+/* The latest end of the reboots that held the schedule back during `span`; 0: none did. */
+static int64_t hold_end_ms(const struct lock_table *table, enum scope scope, struct wall_span span)
+{
+    if (scope == SCOPE_NONE || pools_are_empty(table)) {
+        return 0;
+    }
+    int64_t end_ms = outage_end_ms(table, span);
+    struct pool_cursor at = seek_ended_since(table, span.from_ms);
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
+        if (mark->entry->rolling.last_reboot.from_ms <= span.to_ms && is_in_scope(table, scope, mark->entry)) {
+            end_ms = MAX(end_ms, (int64_t)mark->value);
+        }
+    }
+    return end_ms;
+}
+
+/* The first time from `wall_ms` on at which no reboot has held the schedule back for `free_ms`. */
+static int64_t postpone(const struct lock_table *table, enum scope scope, int64_t wall_ms, uint64_t free_ms)
+{
+    if (scope == SCOPE_NONE || pools_are_empty(table)) {
+        return wall_ms;
+    }
+    const struct wall_span before = {wall_ms - (int64_t)free_ms, wall_ms};
+    int64_t outage_ms = outage_end_ms(table, before);
+    wall_ms = outage_ms != 0 ? outage_ms + (int64_t)free_ms : wall_ms;
+    struct pool_cursor at = seek_ended_since(table, before.from_ms);
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
+        if (mark->entry->rolling.last_reboot.from_ms <= wall_ms && is_in_scope(table, scope, mark->entry)) {
+            wall_ms = MAX(wall_ms, (int64_t)(mark->value + free_ms));
+        }
+    }
+    return MIN(wall_ms, REBOOT_UNENDED_MS);
+}
+
+/* ---- firings ---- */
+
+/* The time in which its hosts first ask for it. */
+static struct wall_span request_span(const struct lock_table *table, const struct firing_image *record)
+{
+    int64_t last_ms = firing_last_request_wall_ms(&table->draft.image, record);
+    last_ms = last_ms != 0 ? last_ms : record->planned_s * 1000 + DELAY_MOST_MS;
+    return (struct wall_span){record->first_s * 1000, MIN(last_ms, record->window_end_ms)};
+}
+
+bool firing_awaits_reboot(const struct lock_table *table, const struct firing_image *record)
+{
+    if (!firing_is_waiting(record) || scope_of(table, record) != SCOPE_OWN_HOSTS) {
+        return false;
+    }
+    int64_t end_ms = hold_end_ms(table, SCOPE_OWN_HOSTS, request_span(table, record));
+    return end_ms != 0 && table->numbers.wall_ms < end_ms + RETURN_MS;
+}
+
+static bool has_implicit_window(const struct lock_table *table, const struct firing_image *record)
+{
+    return record->trigger == 0 && table->draft.image.timetable.definition.window_ms == 0;
+}
+
+/* Reboots must have held it back both early and late in its window, or they would excuse a daily job that had hours to start. The runs
+ * that a reboot has delayed may still be in the way of the following firing. */
+static bool is_excusable(const struct lock_table *table, const struct firing_image *record)
+{
+    enum scope scope = scope_of(table, record);
+    struct wall_span early = request_span(table, record);
+    struct wall_span late = {MAX(early.from_ms, record->window_end_ms - DELAY_MOST_MS), record->window_end_ms};
+    if (scope == SCOPE_AWAITED_HOSTS) {
+        int64_t period_ms = MIN(record->window_end_ms - record->planned_s * 1000, DELAY_MOST_MS);
+        early.from_ms -= period_ms;
+        late.from_ms -= period_ms;
+    }
+    return has_implicit_window(table, record) && record->reason != FIRING_REASON_SKIPPED &&
+           hold_end_ms(table, scope, early) != 0 && hold_end_ms(table, scope, late) != 0;
+}
+
+void reboots_explain_miss(const struct lock_table *table, struct firing_image *record)
+{
+    record->is_excused = is_excusable(table, record);
+    if (record->is_excused || (record->reason == FIRING_REASON_NOBODY_ASKED &&
+                               hold_end_ms(table, SCOPE_OWN_HOSTS, request_span(table, record)) != 0)) {
+        record->reason = FIRING_REASON_REBOOTING;
+    }
+}
+
+int64_t reboots_postpone_loss(const struct lock_table *table, const struct firing_image *record, int64_t wall_ms)
+{
+    enum scope scope = record->attempts > 0 ? SCOPE_OWN_HOSTS : scope_of(table, record);
+    wall_ms = postpone(table, scope, wall_ms, firing_request_within_ms(&table->draft.image, record));
+    bool follows_late_run = scope == SCOPE_AWAITED_HOSTS && is_excusable(table, record);
+    return follows_late_run ? MAX(wall_ms, record->window_end_ms) : wall_ms;
+}
+
+int64_t reboots_postpone_overdue(const struct lock_table *table, int64_t wall_ms)
+{
+    uint64_t expected_ms = table->draft.image.timetable.info.expected_every_ms;
+    return postpone(table, SCOPE_AWAITED_HOSTS, wall_ms, MIN(expected_ms, DELAY_MOST_MS));
+}

@@ -1,0 +1,128 @@
+/* The firings that planned reboots hold back. From feature version 7 on. */
+#include "contract_model_private.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#define HOUR_MS      3600000
+#define RETURN_MS    60000
+#define RECONNECT_MS 30000
+#define GENERATIONS  4
+
+void model_date_reboot(const struct contract_model *model, struct contract_schedule *member, bool begins)
+{
+    if (begins && model->rules >= 7 && model->wall_ms > 0) {
+        member->rolling.reboot_from_ms = member->rolling.reboot_to_ms = model->wall_ms;
+    }
+    member->rolling.reboot_to_ms = MAX(member->rolling.reboot_to_ms, model->wall_ms);
+}
+
+static bool rebooted_between(const struct contract_schedule *member, int64_t from_ms, int64_t to_ms)
+{
+    bool lasts = member->rolling.reboot_to_ms >= from_ms;
+    for (size_t i = 0; i < member->n_runs; i++) {
+        lasts |= member->runs[i].has_slot && member->runs[i].has_reboot;
+    }
+    return member->id[0] != '\0' && member->rolling.reboot_from_ms != 0 && member->rolling.reboot_from_ms <= to_ms &&
+           lasts;
+}
+
+static bool was_down_between(const struct contract_model *model, const struct contract_schedule *member,
+                             int64_t from_ms, int64_t to_ms)
+{
+    int64_t lost_ms = 0;
+    for (size_t i = model->downtime.n_outages; i-- > 0;) {
+        int64_t length_ms = (int64_t)model->downtime.outages[i].lost_ms;
+        lost_ms += length_ms;
+        int64_t began_ms = model->wall_ms - (int64_t)(model->now_ms - model->downtime.outages[i].at_ms) - lost_ms;
+        if (length_ms >= 1000 && length_ms <= HOUR_MS && began_ms <= to_ms &&
+            began_ms + length_ms + RECONNECT_MS >= from_ms &&
+            rebooted_between(member, began_ms, began_ms + length_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool runs_on(struct contract_model *model, const char *id, const char *host)
+{
+    if (!model_text_equal(model_job_of(model, id), id)) {
+        return model_text_equal(model_host_of(model_schedule(model, id)), host);
+    }
+    const struct contract_agent *agents;
+    for (size_t i = contract_model_agents(model, &agents); i-- > 0;) {
+        if (model_text_equal(agents[i].host, host) && contract_agent_lists(&agents[i], id)) {
+            return model_drain(model, host) == NULL;
+        }
+    }
+    return false;
+}
+
+static bool waits_for(struct contract_model *model, const char *id, const struct contract_schedule *member,
+                      int generations)
+{
+    const struct contract_constraints in_force = contract_model_in_force(model, id);
+    const struct model_schedules members = model_members(model, in_force.job);
+    bool waits = runs_on(model, id, model_host_of(member)) ||
+                 (in_force.group[0] != '\0' && model_text_equal(in_force.group, member->rolling.constraints.group));
+    for (size_t i = 0; i < members.n; i++) {
+        waits |= model_text_equal(model_host_of(members.at[i]), model_host_of(member));
+    }
+    for (const char *line = in_force.after; !waits && generations > 0 && *line != '\0'; line = strchr(line, '\n') + 1) {
+        char parent[CONTRACT_TEXT] = "";
+        memcpy(parent, line, strcspn(line, "\n"));
+        waits = waits_for(model, parent, member, generations - 1);
+    }
+    return waits;
+}
+
+static bool was_held(struct contract_model *model, const char *id, bool by_others, int64_t from_ms, int64_t to_ms)
+{
+    for (const struct contract_schedule *at = model->schedules; at < model->schedules + CONTRACT_SCHEDULES; at++) {
+        if (at->rolling.reboot_from_ms == 0) {
+            continue;
+        }
+        if (was_down_between(model, at, from_ms, to_ms) ||
+            (rebooted_between(at, from_ms, to_ms) &&
+             (by_others ? waits_for(model, id, at, GENERATIONS) : runs_on(model, id, model_host_of(at))))) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static int64_t first_hour_end_ms(const struct contract_firing *firing)
+{
+    return MIN(firing->planned_s * 1000 + HOUR_MS, firing->window_end_ms);
+}
+
+void model_pause_during_reboot(struct contract_model *model, const struct contract_schedule *schedule,
+                               struct contract_firing *firing)
+{
+    int64_t from_ms = MAX(firing->planned_s * 1000, model->wall_ms - RETURN_MS + 1);
+    if (schedule->rolling.constraints.job[0] == '\0' && model_freeze_of(model, schedule->id) != NULL &&
+        was_held(model, schedule->id, false, from_ms, first_hour_end_ms(firing))) {
+        firing->reason = "frozen";
+    }
+}
+
+void model_blame_reboot(struct contract_model *model, const struct contract_schedule *schedule,
+                        struct contract_firing *firing)
+{
+    bool is_ordinary = schedule->rolling.constraints.job[0] == '\0';
+    bool by_others =
+        strstr("previous_running cooling_down group_full hosts_busy dependency stage", firing->reason) != NULL;
+    bool by_own = strstr("nobody_asked service_down rebooting", firing->reason) != NULL ||
+                  (is_ordinary && strstr("declined drained", firing->reason) != NULL);
+    int64_t back_ms = by_others ? MIN(firing->window_end_ms - firing->planned_s * 1000, HOUR_MS) : 0;
+    int64_t last_hour_ms = MAX(firing->first_s * 1000, firing->window_end_ms - HOUR_MS);
+    if (!(by_own || by_others) ||
+        !was_held(model, schedule->id, by_others, firing->first_s * 1000 - back_ms, first_hour_end_ms(firing))) {
+        return;
+    }
+    firing->is_excused = firing->trigger == 0 && schedule->timetable.definition.window_ms == 0 &&
+                         was_held(model, schedule->id, by_others, last_hour_ms - back_ms, firing->window_end_ms);
+    if (firing->is_excused || model_text_equal(firing->reason, "nobody_asked")) {
+        firing->reason = "rebooting";
+    }
+}

@@ -1,0 +1,238 @@
+/* What becomes of the firings of other jobs during a planned reboot. */
+#include "scenario.h"
+
+/* The first host orders its reboot at 03:00:30. */
+#define PATCH                                                                                                          \
+    "jobs:\n- {job: patch, " NIGHTLY ", hosts: each, shell: work 30s, reboot_if: 'true', reboot_command: reboot,"      \
+    " verify: is-up}\n"
+#define SUCCEEDED "{'state': 'succeeded', 'attempts': 1}"
+#define EXCUSED   "{'state': 'missed', 'reason': 'rebooting'}"
+
+static struct agent *start(const char *name, const char *yaml)
+{
+    program_install(name, "reboot", 100, 0);
+    program_install(name, "is-up", 100, 0);
+    return agent_start(name, yaml);
+}
+
+static void start_notifier(void)
+{
+    baton_start("monitor", "notify --webhook-file webhook --settle 0");
+}
+
+static void shut_down(const struct agent *agent)
+{
+    agent_stop(agent);
+    machine_power_off(host(agent->host));
+}
+
+static void boot(struct agent *agent)
+{
+    machine_power_on(host(agent->host));
+    agent_launch(agent);
+}
+
+static void stay_green_for(int64_t ms)
+{
+    json_t *problems = NULL;
+    for (; ms > 0 && json_array_size(problems) == 0; ms -= 5 * SECOND_MS) {
+        advance_by(5 * SECOND_MS);
+        problems = json_object_get(http("GET /status"), "problems");
+    }
+    expect_json(problems, "[]");
+}
+
+/* Host a is off from 03:00:40 to `time`. */
+static void reboot_until(struct agent *a, const char *time)
+{
+    advance_to("03:00:40");
+    shut_down(a);
+    advance_to(time);
+    boot(a);
+}
+
+SCENARIO(firings_of_every_phase_start_after_the_reboot)
+{
+    struct agent *a = start("a", PATCH "- {job: up, cron: '1 3 * * *', shell: work 1s}\n"
+                                       "- {job: down, cron: '3 3 * * *', shell: work 1s}\n"
+                                       "- {job: windowed, cron: '3 3 * * *', window: 1h, shell: work 1s}\n"
+                                       "- {job: rolling, cron: '3 3 * * *', hosts: each, shell: work 1s}\n"
+                                       "- {job: child, cron: '3 3 * * *', after: down, shell: work 1s}\n"
+                                       "- {job: jittery, " NIGHTLY ", jitter: 5m, shell: work 1s}\n"
+                                       "- {job: verifying, cron: '9 3 * * *', only_if: is-up, shell: work 1s}\n"
+                                       "- {job: manual, " MANUAL ", shell: work 1s}\n");
+    start_notifier();
+    advance_to("03:01:05");
+    expect_contains(baton_ok("status up"), "waits for the end of a reboot");
+    expect_firing("jittery", "03:00", "{'pending_reason': 'nobody_asked', 'awaits_reboot': true}");
+    shut_down(a);
+    const char *trigger = trigger_job("manual");
+    stay_green_for(7 * MINUTE_MS);
+    expect_contains(baton_ok("status down"), "waits for the end of a reboot");
+    program_install("a", "is-up", 100, 1);
+    boot(a);
+    stay_green_for(4 * MINUTE_MS);
+    expect_int(execution_count("work"), 1);
+    program_install("a", "is-up", 100, 0);
+    stay_green_for(3 * MINUTE_MS);
+    expect_int(execution_count("work"), 9);
+    expect_firing("manual", trigger, SUCCEEDED);
+    expect_text(webhook_changes(), "");
+}
+
+SCENARIO(of_a_frequent_job_only_the_newest_firing_starts)
+{
+    struct agent *a = start("a", PATCH "- {job: sweep, every: 1m, expected_every: 90s, shell: work 25s}\n"
+                                       "- {job: report, cron: '2 3 * * *', after: sweep, shell: work 1s}\n");
+    start_notifier();
+    reboot_until(a, "03:03:45");
+    stay_green_for(4 * MINUTE_MS);
+    expect_firing("sweep", "03:02", EXCUSED);
+    expect_firing("sweep", "03:03", SUCCEEDED);
+    expect_firing("sweep", "03:04", EXCUSED); /* the late run had not ended */
+    expect_firing("sweep", "03:05", SUCCEEDED);
+    expect_firing("report", "03:02", SUCCEEDED);
+    expect_json(timetable_of("sweep"), "{'last_problem': null}");
+    expect_text(webhook_changes(), "");
+    expect_lacks(warnings_of(a), "firing missed");
+}
+
+static bool has_ordered_reboot(const void *index)
+{
+    return execution_count("reboot") > *(const int *)index;
+}
+
+SCENARIO(a_round_of_reboots_raises_no_alert_on_any_host)
+{
+    const char *yaml = PATCH "- {job: stops, every: 1m, hosts: each, expected_every: 2m, shell: work 10s}\n"
+                             "- {job: continues, every: 1m, hosts: each, on_error: continue, shell: work 10s}\n"
+                             "- {job: staged, every: 1m, hosts: each, stage: %d, shell: work 1s}\n"
+                             "- {job: shared, every: 1m, shell: work 1s}\n"
+                             "- {job: compact, cron: '2 3 * * *', hosts: each, shell: work 1s}\n";
+    struct agent *agents[3];
+    for (int i = 0; i < 3; i++) {
+        agents[i] = start(format("%c", 'a' + i), format(yaml, i));
+    }
+    start("d", "jobs: [{job: child, every: 1m, after: stops, expected_every: 3m, shell: work 1s}]");
+    start_notifier();
+    for (int i = 0; i < 3; i++) {
+        expect(advance_until(has_ordered_reboot, &i, 5 * MINUTE_MS));
+        advance_by(SECOND_MS);
+        struct agent *agent = agents[execution("reboot", i)->host[0] - 'a'];
+        shut_down(agent);
+        stay_green_for(130 * SECOND_MS);
+        boot(agent);
+    }
+    stay_green_for(3 * MINUTE_MS);
+    for (int i = 0; i < 3; i++) {
+        expect_firing(format("compact@%c", 'a' + i), "03:02", SUCCEEDED);
+    }
+    expect_text(webhook_changes(), "");
+}
+
+SCENARIO(the_only_node_reboots_with_its_host)
+{
+    struct agent *a = start("a", PATCH "- {job: backup, cron: '2 3 * * *', shell: work 1s}\n"
+                                       "- {job: sweep, every: 10s, hosts: each, shell: work 1s}\n");
+    start("b", "jobs: [{job: poll, every: 5s, expected_every: 1m, shell: work 1s}]");
+    start_notifier();
+    advance_to("03:00:40");
+    shut_down(a);
+    node_kill(0);
+    advance_to("03:05");
+    node_start(0);
+    advance_to("03:05:20");
+    boot(a);
+    stay_green_for(3 * MINUTE_MS);
+    expect_firing("backup", "03:02", SUCCEEDED);
+    expect_json(timetable_of("poll"), "{'last_problem': null}");
+    expect_text(webhook_changes(), "baton unreachable, baton ok"); /* the notifier is on another host */
+}
+
+SCENARIO(a_firing_that_other_hosts_leave_out_waits_for_the_rebooting_one)
+{
+    const char *jobs = "- {job: declined, cron: '2 3 * * *', only_if: is-primary, shell: work 1s}\n"
+                       "- {job: skipped, cron: '2 3 * * *', skip_if: is-replica, shell: work 1s}\n";
+    program_install("a", "is-primary", 100, 0);
+    program_install("a", "is-replica", 100, 1);
+    program_install("b", "is-primary", 100, 1);
+    program_install("b", "is-replica", 100, 0);
+    start("b", format("jobs:\n%s", jobs));
+    start_notifier();
+    reboot_until(start("a", format(PATCH "%s", jobs)), "03:06");
+    stay_green_for(MINUTE_MS);
+    expect_firing("declined", "03:02", SUCCEEDED);
+    expect_firing("skipped", "03:02", SUCCEEDED);
+    expect_text(webhook_changes(), "");
+}
+
+SCENARIO(a_firing_that_waited_may_be_skipped_after_the_reboot)
+{
+    program_install("a", "is-replica", 100, 1);
+    struct agent *a = start("a", PATCH "- {job: backup, cron: '1 3 * * *', skip_if: is-replica, shell: work 1s}\n");
+    advance_to("03:01:10");
+    shut_down(a);
+    program_install("a", "is-replica", 100, 0);
+    advance_to("03:04");
+    boot(a);
+    stay_green_for(3 * MINUTE_MS);
+    expect_firing("backup", "03:01", "{'pending_reason': 'skipped'}");
+}
+
+SCENARIO(a_reboot_revives_no_firing_that_was_lost_or_paused)
+{
+    struct agent *a = start("a", PATCH "- {job: lost, cron: '58 * * * *', shell: work 1s}\n"
+                                       "- {job: paused, cron: '2 3 * * *', shell: work 1s}\n");
+    agent_stop(a);
+    advance_to("02:59:50");
+    agent_launch(a);
+    pause_job("paused");
+    advance_to("03:00:40");
+    shut_down(a);
+    advance_to("03:04");
+    resume_job("paused");
+    expect_json(http("GET /status"), "{'problems': [{'name': 'lost', 'code': 'nobody_asked'}]}");
+    boot(a);
+    advance_to("03:57");
+    expect_int(execution_count("work"), 1);
+    advance_to("03:59");
+    expect_firing("lost", "02:58", "{'reason': 'nobody_asked'}");
+}
+
+SCENARIO(a_window_that_closes_during_a_reboot_is_a_problem)
+{
+    reboot_until(start("a", PATCH "- {job: backup, cron: '2 3 * * *', window: 2m, shell: work 1s}\n"
+                                  "- {job: long, cron: '2 3 * * *', window: 1h, estimate: 58m, shell: work 1s}\n"),
+                 "03:06");
+    advance_to("03:07");
+    expect_json(http("GET /status"), "{'problems': [{'code': 'rebooting'}, {'code': 'rebooting'}]}");
+    expect_contains(output_of(baton("status backup")), "was missed because its host was rebooting");
+    expect_json(timetable_of("backup"), "{'last_problem': {'reason': 'rebooting'}}");
+    expect_int(execution_count("work"), 1);
+}
+
+SCENARIO(a_firing_waits_for_an_hour_at_most)
+{
+    start("peer", "jobs: [{job: backup, " NIGHTLY ", shell: work 1s}]");
+    json_int_t token = peer_acquire("patch@peer", "'constraints': {'job': 'patch', 'reboots': true}");
+    http("POST /locks/patch@peer/renew {'token': %d, 'phase': 'rebooting'}", (int)token);
+    advance_to("04:01");
+    peer_release("patch@peer", token, "succeeded");
+    advance_to("04:03");
+    expect_no_runs();
+    expect_json(http("GET /status"), "{'problems': [{'name': 'backup', 'code': 'rebooting'}]}");
+}
+
+SCENARIO(the_jobs_of_a_host_that_never_returns_are_problems)
+{
+    struct agent *a = start("a", PATCH "- {job: backup, cron: '2 3 * * *', shell: work 1s}\n"
+                                       "- {job: sweep, every: 1m, hosts: each, shell: work 1s}\n");
+    advance_to("03:00:40");
+    shut_down(a);
+    advance_to("03:15");
+    baton_ok("status");
+    advance_to("03:19");
+    expect_int(baton("status backup")->exit_code, 1);
+    expect_int(baton("status sweep")->exit_code, 1);
+    expect_firing("sweep@a", "03:17", "{'reason': 'nobody_asked'}");
+}
