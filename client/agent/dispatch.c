@@ -266,15 +266,15 @@ static uint64_t flush(struct agent *agent, size_t most)
         }
     }
     link_flush(agent->link, starts < most ? most - starts : 0);
-    if (agent->stops) {
-        link_hurry(agent->link);
-    }
     return starts < most ? UINT64_MAX : wake_ms;
 }
 
 uint64_t dispatch_work(struct agent *agent)
 {
     dispatch_plan(agent); /* first, so that no grant starts what is no longer wanted */
+    if (agent->stops) {
+        link_stop(agent->link);
+    }
     handle_replies(agent);
     slots_assign(agent);
     bool is_throttled = is_overloaded(agent);

@@ -34,6 +34,7 @@ struct link {
     int wake;                    /* eventfd: the thread is to look at what follows */
     int news;                    /* eventfd: `done` is not empty */
     _Atomic uint64_t give_up_ms; /* the end of the batch that is under way; 0: none was set */
+    atomic_bool is_stopping;
 
     pthread_mutex_t mutex; /* guards this group */
     struct queue queued;
@@ -265,11 +266,31 @@ static bool is_waiter_cancelled(void *context)
     return eventfd_read(request->cancel, &count) == 0;
 }
 
+static bool ignore_cancellation(void *context)
+{
+    (void)is_waiter_cancelled(context);
+    return false;
+}
+
+/* The service may have granted the lock just as the connection was closed. A repeat under the same key finds that grant. The least
+ * wait keeps it from overtaking other waiters, and its stage may be outdated. */
+static void fetch_lost_grant(struct link_request *request)
+{
+    request->waiter->timeout_ms = HURRY_MS;
+    request->item.wait_ms = 1;
+    (void)json_object_del(request->item.body, "stage");
+    baton_call_cancel_when(request->waiter, request->cancel, ignore_cancellation, request);
+    acquire_item_send(request->waiter, &request->item);
+}
+
 static void *waiter_run(void *context)
 {
     struct link_request *request = context;
     baton_call_cancel_when(request->waiter, request->cancel, is_waiter_cancelled, request);
     acquire_item_send(request->waiter, &request->item);
+    if (atomic_load(&request->link->is_stopping) && is_outage(&request->item.reply)) {
+        fetch_lost_grant(request);
+    }
     request->has_reply = true;
     finish(request->link, request);
     return NULL;
@@ -372,11 +393,18 @@ void link_close(struct link *link)
     link_free(link);
 }
 
-void link_hurry(struct link *link)
+/* The batch that is under way has one more second. */
+static void link_hurry(struct link *link)
 {
     uint64_t none = 0;
     (void)atomic_compare_exchange_strong(&link->give_up_ms, &none, clock_boot_ms() + HURRY_MS);
     (void)eventfd_write(link->wake, 1);
+}
+
+void link_stop(struct link *link)
+{
+    atomic_store(&link->is_stopping, true);
+    link_hurry(link);
 }
 
 void link_configure(struct link *link, struct baton *client, const struct baton_result *failure)

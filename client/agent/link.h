@@ -47,8 +47,9 @@ void link_flush(struct link *link, size_t room);
 /* Has it returned soon. It may still bring a grant. */
 void link_cancel(struct link *link, struct link_request *request);
 
-/* The batch that is under way has one more second. */
-void link_hurry(struct link *link);
+/* The agent will not ask again. The batch that is under way, and each waiter that is cancelled from now on, has one more second to
+ * learn of a grant. */
+void link_stop(struct link *link);
 
 int link_fd(const struct link *link);              /* readable when there is a request to take */
 struct link_request *link_take(struct link *link); /* NULL: none; never blocks */

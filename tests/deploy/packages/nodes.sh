@@ -253,7 +253,8 @@ left_jobs_finish() {
         ! grep -sx baton-detached /proc/[0-9]*/comm | grep .' && on n1 'systemctl stop baton-agent'
 }
 
-# The copies of 0.4.0 name no signal. The stop meets one job of the previous agent, and one of the present.
+# The copies of 0.4.0 name no signal. The stop meets one job of the previous agent, and one of the present. Both locks are released
+# by its end. A grant for the next firing lapses instead, if the service takes over a second to tell the agent of it.
 old_drop_ins_stop_at_once() {
     head -n 1 "$scratch/n1/etc/baton/crontab" >"$scratch/settings" && cp "$scratch/settings" "$scratch/n1/etc/baton/crontab" || return 1
     on n1 'printf "# baton: job=turn hosts=each\n@every 1s nobody touch /tmp/turn; sleep 1000\n" >>/etc/baton/crontab
@@ -262,7 +263,9 @@ old_drop_ins_stop_at_once() {
         on n1 'printf "# baton: job=endless\n@every 1s nobody touch /tmp/endless; sleep 1000\n" >>/etc/baton/crontab' &&
         replaces_agent 'timeout 30 systemctl restart baton-agent' && within 20 on n1 'ls /tmp/endless' &&
         on n1 'baton list | grep "^turn@n1"; ! journalctl -u baton-agent | grep "job ended.*schedule=turn"' &&
-        on n1 'timeout 60 systemctl stop baton-agent; ! baton list | grep -E "^(turn|endless)"' &&
+        on n1 'baton list | grep -E "^(turn|endless)" | cut -f 1-3 >/tmp/held; [ "$(wc -l </tmp/held)" = 2 ]
+            timeout 60 systemctl stop baton-agent; ! baton list | cut -f 1-3 | grep -Fxf /tmp/held' &&
+        within 20 on n1 '! baton list | grep -E "^(turn|endless)"' &&
         [ "$(property n1 baton-agent Result)" = success ]
 }
 

@@ -87,3 +87,20 @@ SCENARIO(a_stop_does_not_wait_for_a_silent_service)
     agent_stop(a);
     expect_exit(a->process, 0, "03:00:10..03:00:13");
 }
+
+SCENARIO(a_stop_returns_a_grant_that_is_on_its_way)
+{
+    json_int_t token = peer_acquire("backup", "");
+    struct agent *a = agent_start("a", "jobs: [{job: backup, " NIGHTLY ", window: 1h, shell: work 1m}]");
+    advance_to("03:01");
+    host("a")->is_cut_off = true;
+    peer_release("backup", token, "succeeded");
+    advance_by(100);
+    expect_json(lock_of("backup"), "{'holders': [{'holder': 'a', 'provisional': true}]}");
+    host("a")->is_cut_off = false;
+    agent_stop(a);
+    expect_int(json_array_size(json_object_get(http("GET /locks"), "locks")), 0);
+    advance_to("03:02");
+    baton_ok("status");
+    expect_no_runs();
+}
