@@ -1,6 +1,7 @@
 #include "run/ttl.h"
 
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/result.h"
 
@@ -10,10 +11,20 @@ static uint64_t at_least_stoppable(const struct run_options *options, uint64_t t
     return ttl_ms > least_ms ? ttl_ms : least_ms;
 }
 
+/* An upgrade must outlast an outage. A dead host keeps its turn for this long anyway if it dies in its reboot. */
+static uint64_t default_with_reboot_ms(const struct spec *spec)
+{
+    uint64_t usual_ms = spec->estimate_ms != 0 ? spec->estimate_ms + spec->margin_ms : RUN_TTL_MS;
+    return MAX(usual_ms, spec->verify_timeout_ms + spec->margin_ms);
+}
+
 /* A takeover waits for the TTL, so with --attempts a policy's shorter estimate is worth the extra request that it costs to
  * learn that there is none. */
 static uint64_t default_ms(const struct run_options *options)
 {
+    if (options->spec.reboot_if != NULL) {
+        return at_least_stoppable(options, default_with_reboot_ms(&options->spec));
+    }
     if (options->spec.estimate_ms != 0) {
         return options->spec.has_margin
                    ? at_least_stoppable(options, options->spec.estimate_ms + options->spec.margin_ms)

@@ -95,3 +95,50 @@ SCENARIO(a_delayed_declaration_does_not_bring_back_a_job_that_was_removed_during
     advance_by(30 * SECOND_MS);
     expect(timetable_of("old") == NULL);
 }
+
+/* ---- a job that may reboot ---- */
+
+#define UPGRADE "hosts: each, shell: work 7m, reboot_if: 'true', reboot_command: 'true', verify: is-up"
+
+static void interrupt_service_at(const char *time)
+{
+    advance_to(time);
+    node_pause(0, MINUTE_MS);
+}
+
+/* The outages meet the command's start, a renewal, the command's end, the boot, and the end of verify. */
+SCENARIO(outages_of_a_minute_cost_an_upgrade_nothing)
+{
+    program_install("a", "is-up", MINUTE_MS, 0);
+    struct agent *a = agent_start("a", "jobs: [{job: patch, " NIGHTLY ", " UPGRADE "}]");
+    interrupt_service_at("03:00:02");
+    interrupt_service_at("03:05:05");
+    interrupt_service_at("03:06:55");
+    interrupt_service_at("03:09");
+    machine_power_off(host("a"));
+    machine_power_on(host("a"));
+    agent_launch(a);
+    interrupt_service_at("03:10:55");
+    advance_to("03:13");
+    expect_text(attempts_of("patch@a"), "a succeeded");
+    baton_ok("status");
+}
+
+SCENARIO(the_default_ttl_of_an_upgrade_fits_its_estimate_and_policy)
+{
+    baton_ok("schedule set bounded --max-ttl 10m");
+    baton_ok("schedule set slow --estimate 1h");
+    program_install("a", "is-up", 100, 0);
+    agent_start("a", "defaults: {" UPGRADE "}\njobs:\n"
+                     "- {job: short, " NIGHTLY ", estimate: 1m, attempts: 2}\n"
+                     "- {job: long, " NIGHTLY ", estimate: 2h}\n"
+                     "- {job: explicit, " NIGHTLY ", ttl: 2m}\n"
+                     "- {job: bounded, " NIGHTLY "}\n"
+                     "- {job: slow, " NIGHTLY "}\n");
+    advance_to("03:00:10");
+    expect_json(lock_of("short@a"), "{'holders': [{'ttl_ms': 930000}]}");
+    expect_json(lock_of("long@a"), "{'holders': [{'ttl_ms': 7230000}]}");
+    expect_json(lock_of("explicit@a"), "{'holders': [{'ttl_ms': 120000}]}");
+    expect_json(lock_of("bounded@a"), "{'holders': [{'ttl_ms': 600000}]}");
+    expect_json(lock_of("slow@a"), "{'holders': [{'ttl_ms': 3630000}]}");
+}
