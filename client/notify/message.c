@@ -292,6 +292,10 @@ static char *paragraph_of(const struct change *change, const json_t *details, bo
     }
     write_list(out, "Affects: ", json_object_get(details, "affects"), ", ", is_slack);
     write_list(out, "Next: ", json_object_get(details, "next"), " && ", is_slack);
+    if (json_object_get(details, "alternative") != NULL) {
+        write_harmless(out, result_string(details, "alternative"), is_slack, "");
+        (void)fputc('\n', out);
+    }
     if (json_object_get(details, "url") != NULL) {
         (void)fprintf(out, "%s\n", result_string(details, "url"));
     }

@@ -86,6 +86,7 @@ static void subject_add_advice(struct subject *subject, const json_t *problem, j
     json_t *details = subject->details != NULL ? json_loads(subject->details, 0, NULL) : NULL;
     if (details != NULL) {
         json_object_set(details, "next", json_object_get(problem, "next"));
+        json_object_set(details, "alternative", json_object_get(problem, "alternative"));
         json_object_set(details, "affects", json_array_size(affected) > 0 ? affected : NULL);
         free(subject->details);
         subject->details = allocated(json_dumps(details, JSON_COMPACT));

@@ -77,6 +77,7 @@ baton_room(core
         status/notes.c
         status/notifiers.c
         status/overdue.c
+        status/retry.c
         status/rolling_state.c
         status/rolling_summary.c
         status/rounds.c

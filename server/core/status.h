@@ -56,6 +56,22 @@ struct ancestors {
     size_t count;
 };
 
+/* What has become of a new run since the problem. */
+enum retry_state { RETRY_NONE, RETRY_WAITING, RETRY_RUNNING, RETRY_SKIPPED };
+
+/* What decides whether to advise a trigger. A job that is not rolling has only `state` and `job`. */
+struct retry_facts {
+    enum retry_state state;
+    struct slice job;
+    struct slice host;
+    bool has_agent; /* that takes a trigger of JOB@HOST while it is up */
+    bool is_away;   /* that agent is down or has stopped, and the host is not rebooting */
+    bool is_drained;
+    struct slice freeze_scope;    /* absent: it is not paused */
+    bool is_unfinished;           /* the host's last turn has failed, or still has its lock */
+    bool is_unfinished_elsewhere; /* the same in another job, if the host is away */
+};
+
 struct job_cause {
     enum job_cause_kind kind;
     struct slice holder;  /* absent: none */
@@ -68,10 +84,9 @@ struct job_cause {
     int64_t absent_wall_ms;        /* HOST_DOWN, MEMBER_DOWN: since when `holder` is; else 0 */
     /* Only status_of_job fills these. */
     enum agent_state agent; /* of `holder` in a rolling job; AGENT_UP also if it has none */
-    bool can_retry;         /* that host would run a trigger */
-    bool is_drained;        /* that host */
-    bool is_unlisted;       /* that host has agents, and none lists the job */
-    struct slice message;   /* CANNOT_START: what that host reports */
+    struct retry_facts retry;
+    bool is_unlisted;     /* that host has agents, and none lists the job */
+    struct slice message; /* CANNOT_START: what that host reports */
     /* The service adds these after a miss as `dependency`. There may be none by now. */
     struct ancestors ancestors;
 };
@@ -119,7 +134,7 @@ struct halt_status {
     enum firing_reason reason; /* NONE: the host is absent */
     int64_t since_wall_ms;
     enum agent_state agent; /* as in a cause */
-    bool can_retry;         /* that host has failed, and would run a trigger */
+    struct retry_facts retry;
 };
 
 struct job_host {

@@ -177,8 +177,7 @@ void advice_close(struct advice *advice)
 
 /* ---- the actions of several problems in one list ---- */
 
-/* No action can end the problem, so the advice ends by showing where to look. */
-static bool advice_only_reads(const struct advice *advice)
+bool advice_only_reads(const struct advice *advice)
 {
     size_t size = advice_size(advice);
     return size > 0 && verbs[advice_at(advice, size - 1)->verb].only_reads;
@@ -208,13 +207,13 @@ static void advice_merge_action(struct advice *advice, const struct advised_acti
 
 void advice_merge(struct advice *advice, const struct advice *effect)
 {
-    if (advice_only_reads(effect) || advice->awaits_start) {
+    if (advice_only_reads(effect) || advice->bars_triggers) {
         return;
     }
     if (advice_only_reads(advice)) {
         buffer_clear(&advice->actions);
     }
-    for (size_t i = effect->begins_with_root ? 1 : 0; i < advice_size(effect); i++) {
+    for (size_t i = effect->n_root_actions; i < advice_size(effect); i++) {
         advice_merge_action(advice, advice_at(effect, i));
     }
 }

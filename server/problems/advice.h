@@ -56,14 +56,17 @@ struct advice {
     struct buffer actions; /* to be taken in this order */
     struct advised_action alternative;
     const char *purpose;   /* of the alternative, a literal; NULL: there is none */
-    bool awaits_start;     /* the job starts by itself, so the actions of its effects must not trigger it */
-    bool begins_with_root; /* the first action is about another job, which has its own if it has a problem */
+    bool bars_triggers;    /* the actions of its effects must not trigger the job either */
+    size_t n_root_actions; /* the first ones are about another job, which has its own if it has a problem */
     struct arena texts;
 };
 void advice_add(struct advice *advice, struct advised_action action);
 void advice_set_alternative(struct advice *advice, const char *purpose, struct advised_action action);
 size_t advice_size(const struct advice *advice);
 struct advised_action *advice_at(const struct advice *advice, size_t position);
+
+/* No action can end the problem, so the advice ends by showing where to look. */
+bool advice_only_reads(const struct advice *advice);
 
 /* Appends the actions of a problem that this one has caused. */
 void advice_merge(struct advice *advice, const struct advice *effect);

@@ -32,69 +32,115 @@ static struct advised_action trigger_of_remaining(const struct job_status *job)
     return (struct advised_action){ADVISE_TRIGGER, .job = job->id, .remaining = true};
 }
 
-static bool job_runs_on(const struct job_status *job, struct slice host)
+static struct advised_action action_on_retry(enum advice_verb verb, const struct retry_facts *retry)
 {
-    for (size_t i = 0; i < job->n_holders; i++) {
-        if (slice_equal(job->holders[i].holder, host)) {
-            return true;
-        }
-    }
-    return false;
+    return (struct advised_action){verb, .job = retry->job, .host = retry->host};
 }
 
-/* Of several failed or absent hosts, the operator repairs the one that the cause names. */
+/* Another trigger would be skipped too, or run the job twice. */
+static void advise_looking(struct advice *advice, struct advised_action action)
+{
+    advice_add(advice, action);
+    advice->bars_triggers = true;
+}
+
+static void advise_for_skipped(struct advice *advice, struct advised_action trigger)
+{
+    advise_looking(advice, (struct advised_action){ADVISE_HISTORY, .job = trigger.job, .host = trigger.host});
+    advice_set_alternative(advice, "Once skip_if lets it run", trigger);
+}
+
+static void advise_readmission(struct advice *advice, const struct retry_facts *retry)
+{
+    if (retry->is_drained) {
+        advice_add(advice, (struct advised_action){ADVISE_UNDRAIN, .host = retry->host});
+    }
+    if (slice_is_present(retry->freeze_scope)) {
+        advice_add(advice, advised_end_of_freeze(retry->freeze_scope));
+    }
+}
+
+/* A job may have killed the host, and must not get to the next one. A drain applies to all jobs, so no other job advises one either. */
+static void advise_for_absence(struct advice *advice, const struct retry_facts *retry, bool halts)
+{
+    const struct advised_action look = {ADVISE_HOSTS, .host = retry->host};
+    const struct advised_action drain = {ADVISE_DRAIN, .host = retry->host};
+    const struct advised_action waiver = {ADVISE_RESUME, .job = retry->job, .without = retry->host};
+    if (retry->is_unfinished && retry->has_agent) {
+        advise_readmission(advice, retry);
+        if (retry->state == RETRY_WAITING) {
+            advise_looking(advice, look);
+        } else {
+            advice_add(advice, action_on_retry(ADVISE_TRIGGER, retry));
+        }
+        advice_set_alternative(advice, "To go on without that host, so that the other hosts run the job", waiver);
+    } else if (retry->is_unfinished_elsewhere) {
+        advice_add(advice, look);
+        advice_set_alternative(advice, "If it stays away", drain);
+    } else {
+        advice_add(advice, halts ? waiver : drain);
+    }
+}
+
+/* Of several failed hosts, the operator repairs the one that the cause names. */
 static struct halt_status halt_to_end(const struct job_status *job)
 {
-    const struct job_cause *cause = &job->cause;
     struct halt_status halt = job->halt;
-    bool is_failure = cause->kind == CAUSE_HALT;
-    if ((is_failure || cause->kind == CAUSE_MEMBER_DOWN) && slice_equal(halt.job, job->id) &&
-        !job->is_caused_by_plain) {
-        halt.host = cause->holder;
-        halt.reason = is_failure ? job->history.problem.view.record.reason : FIRING_REASON_NONE;
-        halt.agent = cause->agent;
-        halt.can_retry = is_failure && cause->can_retry;
+    if (job->cause.kind == CAUSE_HALT && slice_equal(halt.job, job->id) && !job->is_caused_by_plain) {
+        halt.host = job->cause.holder;
+        halt.reason = job->history.problem.view.record.reason;
+        halt.retry = job->cause.retry;
     }
     return halt;
 }
 
-/* Lets the other hosts go on without a success of the one that halts them. */
-static struct advised_action waiver_of_halt(const struct halt_status *halt)
+/* Lets the other hosts go on without a success of the one that halts them. Other failures stay. */
+static struct advised_action waiver_of_halt(const struct job_status *job, const struct halt_status *halt)
 {
-    if (halt->agent != AGENT_UP) {
-        return (struct advised_action){ADVISE_RESUME, .job = halt->job, .without = halt->host};
+    struct advised_action waiver = {ADVISE_RESUME, .job = halt->job, .halt = true};
+    if (!slice_equal(halt->host, job->halt.host)) {
+        waiver.host = halt->host;
     }
-    if (halt->reason == FIRING_REASON_NONE) { /* of another team's job */
-        return (struct advised_action){ADVISE_DRAIN, .host = halt->host};
-    }
-    return (struct advised_action){ADVISE_RESUME, .job = halt->job, .halt = true};
+    return waiver;
 }
 
-/* A success on the failed host is the safer way to end the halt, so it comes first if that host can retry. */
-static void advise_for_halt(struct advice *advice, const struct job_status *job, const struct halt_status *halt)
+/* If the window has closed, one trigger serves the failed host and those that it has held back. They still wait for its success. */
+static void advise_retry(struct advice *advice, const struct job_status *job, const struct halt_status *halt)
 {
-    const struct advised_action retry = {ADVISE_TRIGGER, .job = halt->job, .host = halt->host};
-    bool is_own = slice_equal(halt->job, job->id);
-    if (!halt->can_retry) {
-        struct advised_action waiver = waiver_of_halt(halt);
-        if (waiver.halt && !slice_equal(halt->host, job->halt.host)) { /* other failures stay */
-            waiver.host = halt->host;
-        }
-        advice_add(advice, waiver);
-        if (is_own && halt->reason != FIRING_REASON_NONE) {
-            advice_set_alternative(
-                advice, halt->agent != AGENT_UP ? "To retry it once it is back" : "To retry it first", retry);
-        }
-        return;
-    }
     const size_t *counts = job->round->counts;
-    bool has_closed_round = is_own && counts[ROUND_MISSED] > 0 && counts[ROUND_WAITING] + counts[ROUND_RUNNING] == 0;
-    bool is_retrying = is_own && job_runs_on(job, halt->host);
-    advice_add(advice, has_closed_round || is_retrying ? trigger_of_remaining(job) : retry);
+    bool has_closed_round = slice_equal(halt->job, job->id) && counts[ROUND_MISSED] > 0 &&
+                            counts[ROUND_WAITING] + counts[ROUND_RUNNING] == 0;
+    if (halt->retry.state == RETRY_RUNNING) {
+        advise_looking(advice, action_on_retry(ADVISE_HISTORY, &halt->retry));
+    } else {
+        advise_readmission(advice, &halt->retry);
+        advice_add(advice,
+                   has_closed_round ? trigger_of_remaining(job) : action_on_retry(ADVISE_TRIGGER, &halt->retry));
+    }
     advice_set_alternative(advice,
                            has_closed_round ? "To let later rounds go on without a success there"
                                             : "To go on without a success there",
-                           waiver_of_halt(halt));
+                           waiver_of_halt(job, halt));
+}
+
+/* A success on the failed host is the safer way to end the halt, so it comes first if that host has an agent. */
+static void advise_for_halt(struct advice *advice, const struct job_status *job, const struct halt_status *halt)
+{
+    const struct advised_action retry = action_on_retry(ADVISE_TRIGGER, &halt->retry);
+    if (halt->retry.is_away) {
+        advise_for_absence(advice, &halt->retry, true);
+    } else if (halt->reason == FIRING_REASON_NONE) { /* an absence in another team's job */
+        advice_add(advice, (struct advised_action){ADVISE_DRAIN, .host = halt->host});
+    } else if (halt->retry.state == RETRY_SKIPPED) {
+        advise_for_skipped(advice, retry);
+    } else if (halt->retry.has_agent) {
+        advise_retry(advice, job, halt);
+    } else {
+        advice_add(advice, waiver_of_halt(job, halt));
+        if (slice_equal(halt->job, job->id)) {
+            advice_set_alternative(advice, "To retry it first", retry);
+        }
+    }
 }
 
 /* The token keeps the action from revoking a later run. Only --force ends a revoked lock sooner, which is not safe. */
@@ -112,15 +158,14 @@ static void advise_for_stuck(struct advice *advice, const struct job_status *job
     }
 }
 
-/* Whether the job's problem is a host that is gone, and has failed or counts as absent. */
+/* Whether the cause names a host that is away, and still counts. A drain does not excuse a failure that halts. */
 static bool job_has_lost_host(const struct job_status *job)
 {
-    if (job->cause.agent == AGENT_UP || job->is_member || (JOB_STATE_BIT(job->state) & JOB_STATES_PROBLEM) == 0) {
-        return false;
-    }
-    return job->cause.kind == CAUSE_HOST_DOWN || job->cause.kind == CAUSE_MEMBER_DOWN
-               ? job->constraints.halts
-               : job->history.problem.view.record.state == FIRING_FAILED;
+    const struct job_cause *cause = &job->cause;
+    bool names_halt = job_missed_for(job, FIRING_REASON_HALTED) && slice_is_present(job->halt.host);
+    bool outlives_agent = cause->kind == CAUSE_OVERRUN && cause->agent == AGENT_STOPPED;
+    return cause->retry.is_away && !names_halt && !outlives_agent &&
+           (!cause->retry.is_drained || cause->kind == CAUSE_HALT);
 }
 
 /* Whether the job's problem is a turn that was missed in the newest round for all hosts, which a retry may have followed. */
@@ -197,23 +242,24 @@ static void advise_for_unlisted(struct advice *advice, const struct job_status *
 /* A trigger would run the job a second time. */
 static void advise_awaiting_start(struct advice *advice, const struct job_status *job)
 {
-    advice_add(advice, action_on_job(ADVISE_HISTORY, job));
-    advice->awaits_start = true;
+    advise_looking(advice, action_on_job(ADVISE_HISTORY, job));
     advice_set_alternative(advice, "If it has not started a minute after the repair",
                            action_on_job(ADVISE_TRIGGER, job));
 }
 
 static void advise_for_failure(struct advice *advice, const struct job_status *job)
 {
-    if (job->cause.kind == CAUSE_OVERDUE && job->has_timetable && job->has_agent) {
+    const struct retry_facts *retry = &job->cause.retry;
+    if (retry->state == RETRY_SKIPPED) {
+        advise_for_skipped(advice, action_on_culprit(ADVISE_TRIGGER, job));
+    } else if (job->cause.kind == CAUSE_HALT && retry->state == RETRY_RUNNING) {
+        advise_looking(advice, action_on_culprit(ADVISE_HISTORY, job));
+    } else if (job->cause.kind == CAUSE_OVERDUE && job->has_timetable && job->has_agent) {
         advise_for_overdue(advice, job);
-    } else if (job->cause.kind == CAUSE_HALT && !job->cause.can_retry && !job_runs_on(job, job->cause.holder) &&
-               (job->has_agent || !job->has_timetable)) {
+    } else if (job->cause.kind == CAUSE_HALT && !retry->has_agent && (job->has_agent || !job->has_timetable)) {
         /* The failure is within max_failures, or no host has the job any more. */
         const struct slice whole_job = job->is_member ? job->constraints.job : job->id;
         advice_add(advice, (struct advised_action){ADVISE_RESUME, .job = whole_job, .halt = true});
-    } else if (job->cause.kind == CAUSE_MEMBER_DOWN) {
-        advice_add(advice, action_on_host(ADVISE_DRAIN, job));
     } else if (job->cause.kind == CAUSE_LAST_PROBLEM && job->cause.is_unlisted && job->has_agent &&
                !job->is_caused_by_plain) {
         advise_for_unlisted(advice, job);
@@ -236,14 +282,9 @@ static void advise_for_failure(struct advice *advice, const struct job_status *j
     }
 }
 
-/* The host that has to run again would take no trigger. */
+/* The host that has to run again is drained and away. */
 static void advise_for_drained(struct advice *advice, const struct job_status *job)
 {
-    if (job->cause.agent == AGENT_UP) {
-        advice_add(advice, action_on_host(ADVISE_UNDRAIN, job));
-        advise_for_failure(advice, job);
-        return;
-    }
     advice_add(advice, action_on_host(ADVISE_HOSTS, job));
     advice_set_alternative(advice, "If it stays away", action_on_host(ADVISE_HOST_RM, job));
 }
@@ -259,22 +300,26 @@ struct advice job_advice(const struct job_status *job)
         }
     } else if (job->state == JOB_NO_HOST && job->absent_host.is_drained) {
         advice_add(&advice, (struct advised_action){ADVISE_UNDRAIN, .host = job->absent_host.name});
-    } else if (job_has_lost_host(job) && !(job->state == JOB_FAILING && has_halt)) {
-        advice_add(&advice, (struct advised_action){ADVISE_RESUME, .job = job->id, .without = job->cause.holder});
+    } else if (job_has_lost_host(job)) {
+        advise_for_absence(&advice, &job->cause.retry, job->constraints.halts);
     } else if (job->state == JOB_STUCK) {
         advise_for_stuck(&advice, job);
     } else if (has_halt && job->state != JOB_NO_HOST) {
         const struct halt_status halt = halt_to_end(job);
         advise_for_halt(&advice, job, &halt);
-        if (job_missed_for(job, FIRING_REASON_HALTED) && !slice_equal(job->halt.job, job->id) && job->has_agent) {
-            advice.begins_with_root = true;
+        if (job_missed_for(job, FIRING_REASON_HALTED) && !slice_equal(job->halt.job, job->id) && job->has_agent &&
+            !advice_only_reads(&advice)) {
+            advice.n_root_actions = advice_size(&advice);
             advise_rerun(&advice, job);
         }
     } else if (job->state == JOB_NO_HOST || job->cause.kind == CAUSE_CANNOT_START) {
         advice_add(&advice, (struct advised_action){ADVISE_HOSTS, .prefix = job->id});
-    } else if (job->state == JOB_FAILING && job->cause.kind == CAUSE_LAST_PROBLEM && job->cause.is_drained) {
+    } else if (job->state == JOB_FAILING && job->cause.retry.is_away) {
         advise_for_drained(&advice, job);
     } else if (job->state == JOB_FAILING) {
+        if (job->cause.retry.has_agent || job->cause.kind == CAUSE_LAST_PROBLEM) {
+            advise_readmission(&advice, &job->cause.retry);
+        }
         advise_for_failure(&advice, job);
     }
     return advice;

@@ -186,9 +186,22 @@ static const char *describe_cause(const struct job_status *job, struct buffer *t
     return job_firing_code(&job->history.problem);
 }
 
+static void describe_retry(const struct job_cause *cause, struct buffer *text)
+{
+    const struct retry_facts *retry = &cause->retry;
+    if (retry->is_away && retry->is_unfinished && retry->state == RETRY_WAITING) {
+        buffer_printf(text, " A retry waits for that host.");
+    } else if (!retry->is_away && retry->state == RETRY_SKIPPED) {
+        buffer_printf(text, " A retry was skipped by skip_if.");
+    } else if (!retry->is_away && retry->state == RETRY_RUNNING && cause->kind == CAUSE_HALT) {
+        buffer_printf(text, " A retry is running.");
+    }
+}
+
 const char *job_describe_cause(const struct job_status *job, struct buffer *text)
 {
     const char *code = describe_cause(job, text);
+    describe_retry(&job->cause, text);
     if (job->cause.is_revoked) {
         buffer_printf(text, " The lock is revoked, and ends when that host releases it or at its deadline.");
     }

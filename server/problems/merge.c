@@ -27,6 +27,10 @@ static void problem_merge(struct problem *root, struct problem *effect)
         problem_add_affected_host(root, host);
     }
     advice_merge(&root->advice, &effect->advice);
+    if (root->is_absence &&
+        slice_is_present(effect->advice.alternative.without)) { /* a drain alone would leave a halt */
+        advice_set_alternative(&root->advice, effect->advice.purpose, effect->advice.alternative);
+    }
 }
 
 /* A host's problem is shown as the cause of its jobs' problems, so it is acknowledged once all of those are. A job has one

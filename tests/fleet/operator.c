@@ -275,6 +275,32 @@ static bool advice_is_under_way(const struct finding *finding)
     return false;
 }
 
+/* "Next:" is for after the repair, which a retired host never gets. And once skip_if is repaired, its retry has to be repeated.
+ * Returns whether the operator has chosen the alternative for one of these reasons. */
+static bool alternative_follow(const struct finding *finding)
+{
+    if (strstr(finding->cause, "skipped by skip_if") != NULL &&
+        strstr(finding->next, "baton history") == finding->next) {
+        operator_type("baton trigger %s", strrchr(finding->next, ' ') + 1);
+        return true;
+    }
+    bool is_job = strcmp(finding->kind, "job") == 0;
+    bool is_followed = false;
+    for (char *rest = text_of(finding->next), *line; (line = strsep(&rest, "&")) != NULL;) {
+        if (strstr(line, "baton trigger") == NULL && !(is_job && strstr(line, "baton hosts") != NULL)) {
+            continue;
+        }
+        const struct action *action = &command_parse(line)->action;
+        if (action->machine != NONE && fleet.hosts[action->machine].is_retired) {
+            operator_type("baton resume %s --without %s",
+                          action->job != NONE ? fleet.journal.jobs[action->job] : finding->name,
+                          fleet.hosts[action->machine].machine.host);
+            is_followed = true;
+        }
+    }
+    return is_followed;
+}
+
 /* Jobs of one group may advise the same command. */
 static void advice_follow(void *arg)
 {
@@ -285,7 +311,8 @@ static void advice_follow(void *arg)
         while (first < finding && (!is_problem(first) || strcmp(first->next, finding->next) != 0)) {
             first++;
         }
-        if (first == finding && is_problem(finding) && finding->next[0] != 0 && !advice_is_under_way(finding)) {
+        if (first == finding && is_problem(finding) && finding->next[0] != 0 && !advice_is_under_way(finding) &&
+            !alternative_follow(finding)) {
             advice_enqueue(finding->next, finding->name);
         }
     }

@@ -114,6 +114,11 @@ bool job_is_listed(const struct lock_table *table, struct slice id);
 struct job_host job_host_named(const struct lock_table *table, struct slice id, struct slice host);
 size_t job_list_hosts(const struct lock_table *table, struct slice id, struct job_host hosts[STATUS_DETAILS]);
 
+/* ---- retry.c ---- */
+
+/* Of a schedule, and in a rolling job of the host `name`; otherwise that is absent. Overwrites table->other. */
+struct retry_facts retry_find_facts(struct lock_table *table, struct slice id, struct slice name);
+
 /* ---- notes.c ---- */
 
 /* Adds the draft's slow run and closed firing to those of other members. */

@@ -130,13 +130,7 @@ static enum agent_state agent_state_of(const struct lock_table *table, struct sl
     return agent == NULL || host_is_rebooting(table, host) ? AGENT_UP : agent->state;
 }
 
-static bool member_can_retry(const struct lock_table *table, struct slice id, struct slice name)
-{
-    const struct job_host host = job_host_named(table, id, name);
-    return host.has_agent && host.state == AGENT_UP && !host.is_drained && freezes_find_over(table, id) == NULL;
-}
-
-static void describe_halt(const struct lock_table *table, const struct permit *permit, struct job_status *status)
+static void describe_halt(struct lock_table *table, const struct permit *permit, struct job_status *status)
 {
     const struct slice job = schedule_job(&table->draft.image);
     struct constraints in_force = status->constraints;
@@ -163,8 +157,8 @@ static void describe_halt(const struct lock_table *table, const struct permit *p
         status->halt.host = slice_of("another-host"); /* as in a refusal */
         status->halt.job = slice_of("*");
         status->halt.agent = AGENT_UP;
-    } else if (halt.code != OUTCOME_HOST_DOWN) {
-        status->halt.can_retry = member_can_retry(table, halt.entry->id, halt.host);
+    } else {
+        status->halt.retry = retry_find_facts(table, halt.entry->id, halt.host);
     }
 }
 
@@ -176,10 +170,19 @@ static void describe_cause(struct lock_table *table, const struct job_summary *s
         const struct slice id = summary->is_rolling ? name_copy_get(&summary->worst) : status->id;
         const struct job_host host = job_host_named(table, id, cause->holder);
         cause->agent = agent_state_of(table, id, cause->holder);
-        cause->can_retry = member_can_retry(table, id, cause->holder);
-        cause->is_drained = host.is_drained;
         cause->is_unlisted = !host.has_agent && agents_count_of(table, cause->holder) > 0;
     }
+}
+
+static struct retry_facts find_retry(struct lock_table *table, const struct job_summary *summary,
+                                     const struct job_status *status)
+{
+    const struct job_cause *cause = &status->cause;
+    if (!summary->is_rolling || !slice_is_present(cause->holder)) {
+        return retry_find_facts(table, status->id, status->is_member ? cause->holder : slice_of(NULL));
+    }
+    const struct name_copy *id = cause->kind == CAUSE_OVERDUE ? &overdue_hosts_of(summary)->id : &summary->worst;
+    return retry_find_facts(table, name_copy_get(id), cause->holder);
 }
 
 static void describe_constraints(const struct lock_table *table, struct job_status *status)
@@ -283,6 +286,9 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
     }
     if (status->overdue.since_wall_ms != 0 && !state_is_problem(status->state)) {
         describe_overdue(table, summary, status);
+    }
+    if (status->state == JOB_FAILING || status->state == JOB_STUCK) {
+        status->cause.retry = find_retry(table, summary, status);
     }
     status->absent_host = status->state == JOB_NO_HOST ? find_absent_host(table, summary) : (struct job_host){0};
     status->ack = job_find_ack(&derivation, summary, status);

@@ -10,6 +10,7 @@ import { jobLink, readLocal, unlessAbsent } from "./status.js";
  * @property {string} text
  * @property {string[]} jobs
  * @property {string[]} next
+ * @property {string} [alternative]
  * @property {boolean} acknowledged
  */
 
@@ -45,6 +46,7 @@ function describe(entry) {
         others.length > SHOWN && ` and ${others.length - SHOWN} more`,
         others.length > 0 && ".",
         ...entry.next.slice(0, SHOWN).flatMap((command, position) => [position === 0 ? " Next: " : ", then ", el("code", {}, command)]),
+        entry.alternative !== undefined && `${entry.next.length > 0 ? "." : ""} ${entry.alternative}`,
     ];
 }
 

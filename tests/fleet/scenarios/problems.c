@@ -163,7 +163,7 @@ SCENARIO(the_advice_for_a_halt_succeeds_while_its_host_is_retried_beside_another
     advance_to("03:05");
     program_install("b", "patch", 5 * MINUTE_MS, 0);
     follow_advice("patch");
-    expect_json(entry_of("problems", "patch"), "{'next': ['baton trigger patch --remaining']}");
+    expect_json(entry_of("problems", "patch"), "{'next': ['baton history patch@b']}");
     follow_advice("patch");
     advance_to("03:35");
     expect_int(execution_count("patch"), 3);
@@ -357,9 +357,9 @@ SCENARIO(the_advice_clears_a_missed_trigger_of_a_host_that_has_succeeded_in_the_
 SCENARIO(the_advice_for_a_failed_host_that_cannot_retry_waives_no_other_failure)
 {
     agent_start("a", "jobs: [{job: patch, " NIGHTLY ", hosts: each, parallel: 2, shell: fail 1m}]");
-    agent_start("b", "jobs: [{job: patch, " NIGHTLY ", hosts: each, parallel: 2, shell: fail 2m}]");
+    struct agent *b = agent_start("b", "jobs: [{job: patch, " NIGHTLY ", hosts: each, parallel: 2, shell: fail 2m}]");
     advance_to("03:05");
-    baton_ok("drain b");
+    agent_reload(b, "jobs: []");
     expect_json(entry_of("problems", "patch"), "{'host': 'b', 'next': ['baton resume patch@b --halt']}");
     follow_advice("patch");
     expect_json(entry_of("problems", "patch"), "{'host': 'a', 'next': ['baton trigger patch@a']}");

@@ -105,7 +105,8 @@ SCENARIO_WITH_NODES(one_message_names_a_host_that_does_not_return, 3)
     const char *text = json_text(webhook_message("patch", "failing"), "text");
     expect_contains(text, "n2 did not return from its reboot");
     expect_contains(text, "n2/member_unreachable");
-    follow_advice("patch", "resume patch --without n2");
+    expect_contains(text, "Next: baton trigger patch@n2\nTo go on without that host");
+    baton_ok("resume patch --without n2");
     pass_minutes(1);
     expect_json(http("GET /status/patch"), "{'halt': null, 'cause': null}");
     text = json_text(webhook_message("patch", "ok"), "text");

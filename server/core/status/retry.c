@@ -1,0 +1,75 @@
+/* Whether a trigger can end a problem, and what has become of the last one. */
+#include "core/model/ledger.h"
+#include "core/status/derive.h"
+#include "core/store/freezes.h"
+#include "core/store/pools.h"
+#include "core/store/slab.h"
+
+static bool last_turn_is_unfinished(const struct schedule_image *image)
+{
+    for (size_t i = image->n_runs; i-- > 0;) {
+        const struct run_image *run = &image->runs[i];
+        if (run_counts(run) && !run->is_unconfirmed) {
+            return !run_closes_occurrence(run);
+        }
+    }
+    return image->rolling.halt.token != 0;
+}
+
+/* Each job of the host asks this, so the walk has a bound. */
+static bool host_has_unfinished_turn(struct lock_table *table, struct slice host)
+{
+    struct pool_cursor at = pool_seek(table, pool_of(POOL_HOST, host), 0);
+    const struct pool_mark *mark;
+    for (size_t n = 0; n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL; n++) {
+        schedule_unpack(table_schedule_at(table, mark->entry->slot), &table->other);
+        if (last_turn_is_unfinished(&table->other.image)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* By the newest trigger, unless a later firing has run or was missed. */
+static enum retry_state retry_state_of(struct schedule_draft *draft)
+{
+    for (size_t i = 0; ledger_reach(draft, i); i++) {
+        const struct firing_image *record = &draft->firings[i];
+        if (record->trigger != 0 && record->reason == FIRING_REASON_SKIPPED && draft->image.n_grants == 0) {
+            return RETRY_SKIPPED;
+        }
+        bool is_untried = firing_is_to_come(record) && !firing_is_granted(record);
+        if (record->is_solo && is_untried) {
+            return RETRY_WAITING;
+        }
+        if (!is_untried && !record->is_ahead && !reason_is_excused(record->reason, schedule_has_job(&draft->image))) {
+            break;
+        }
+    }
+    return draft->image.n_grants > 0 ? RETRY_RUNNING : RETRY_NONE;
+}
+
+struct retry_facts retry_find_facts(struct lock_table *table, struct slice id, struct slice name)
+{
+    struct retry_facts facts = {.host = name};
+    const struct table_node *node = table_find(table, id);
+    if (node == NULL) {
+        return facts;
+    }
+    const struct schedule_image *image = &table->other.image;
+    schedule_unpack(table_schedule(table, node), &table->other);
+    facts.state = retry_state_of(&table->other);
+    facts.job = schedule_job(image);
+    if (!slice_is_present(name)) {
+        return facts;
+    }
+    const struct job_host host = job_host_named(table, id, name);
+    const struct table_freeze *freeze = freezes_find_over(table, id);
+    facts.is_away = host.has_agent && host.state != AGENT_UP && !host.is_rebooting;
+    facts.has_agent = host.has_agent && (schedule_has_job(image) || !facts.is_away);
+    facts.is_drained = host.is_drained;
+    facts.freeze_scope = freeze != NULL ? freeze_view_of(table, freeze).scope : slice_of(NULL);
+    facts.is_unfinished = last_turn_is_unfinished(image);
+    facts.is_unfinished_elsewhere = facts.is_away && !facts.is_unfinished && host_has_unfinished_turn(table, name);
+    return facts;
+}
