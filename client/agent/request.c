@@ -193,14 +193,24 @@ static bool draw_key(struct agent *agent, struct pending *pending)
     return true;
 }
 
+/* A turn that may reboot names its agent, which then recognizes it even without its record (sync/orphans.c). */
+static bool add_agent_fields(const struct pending *pending, json_t *body)
+{
+    int64_t within_ms = pending_start_within_ms(pending, pending->job);
+    if (within_ms > 0 && json_object_set_new(body, "start_within_ms", json_integer(within_ms)) != 0) {
+        return false;
+    }
+    return pending->job->spec.reboot_if == NULL ||
+           json_object_set_new(body, "metadata", json_pack("{s:s}", "agent", pending->config->name)) == 0;
+}
+
 /* NULL: `failure` says why. */
 static json_t *body_of(const struct pending *pending, struct baton_result *failure)
 {
     struct request_parts parts;
     const struct baton_request request = request_of(pending, &parts);
     json_t *body = acquire_body_make(pending->config->holder, &request, failure);
-    int64_t within_ms = pending_start_within_ms(pending, pending->job);
-    if (body != NULL && within_ms > 0 && json_object_set_new(body, "start_within_ms", json_integer(within_ms)) != 0) {
+    if (body != NULL && !add_agent_fields(pending, body)) {
         (void)result_set(failure, BATON_INVALID, "no memory for the request");
         json_decref(body);
         return NULL;
@@ -354,7 +364,7 @@ static bool is_same_request(const struct pending *pending, const struct config *
     const struct config_job *old = pending->job;
     const struct baton_timetable before = request_timetable(old);
     const struct baton_timetable after = request_timetable(job);
-    return text_is_same(pending->config->holder, config->holder) &&
+    return text_is_same(pending->config->holder, config->holder) && text_is_same(pending->config->name, config->name) &&
            text_is_same(pending->config->endpoints, config->endpoints) &&
            text_is_same(pending->config->token_file, config->token_file) &&
            text_is_same(pending->config->ca_file, config->ca_file) && text_is_same(before.cron, after.cron) &&

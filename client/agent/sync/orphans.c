@@ -1,7 +1,7 @@
 /* Locks that have no process any more: an earlier agent started their jobs, or their `baton run` was killed or has given up.
  *
  * Once such a job is provably gone (run/record/record.h), its lock is released, with the reason that its expiry would give. A
- * success is reported instead, however late, and a stored turn goes to the loop. */
+ * success is reported instead, however late, and a stored turn goes to the loop. A turn whose record is lost fails. */
 #include <dirent.h>
 #include <inttypes.h>
 #include <stdio.h>
@@ -22,6 +22,7 @@ static void find_records(struct sync *sync)
     json_decref(sync->orphans);
     sync->orphans = json_array();
     sync->orphans_due_ms = 0;
+    sync->may_have_lost_turns = true;
     if (directory == NULL) {
         return;
     }
@@ -44,24 +45,51 @@ static enum baton_status send_release(struct sync *sync, char *path, int plain_l
     return result->status;
 }
 
+/* Why a lock is released. */
+struct loss {
+    const char *reason;
+    const char *message; /* URL-encoded */
+    const char *warning;
+};
+
+static const struct loss lost_processes = {"holder_lost", "its+processes+are+gone",
+                                           "the processes of its job are gone"};
+static const struct loss lost_turn = {
+    "unverified", "the+agent+is+back+without+its+stored+turn:+STATE_DIRECTORY+must+survive+a+reboot+and+be+writable",
+    "its stored turn is missing, damaged or read-only: check STATE_DIRECTORY"};
+
+static void report_loss(struct sync *sync, const struct record_lock *lock, const struct loss *loss,
+                        struct baton_result *result)
+{
+    char path[BATON_NAME_MAX + 256];
+    int len = snprintf(path, sizeof path, "/locks/%s?token=%" PRIu64 "&outcome=failed", lock->schedule, lock->token);
+    (void)snprintf(path + len, sizeof path - (size_t)len, "&reason=%s&message=%s", loss->reason, loss->message);
+    if (send_release(sync, path, len, result) == BATON_OK) {
+        sync_warn(sync, "lock released", lock->schedule, loss->warning);
+    }
+}
+
+/* To be decref'd. It has no holders if the request has failed. */
+static json_t *get_lock(struct sync *sync, const char *schedule, struct baton_result *result)
+{
+    char path[sizeof "/locks/" + BATON_NAME_MAX];
+    json_t *status = NULL;
+    (void)snprintf(path, sizeof path, "/locks/%s", schedule);
+    (void)sync_get(sync, path, &status, result);
+    return status;
+}
+
 /* False: the service did not respond. */
 static bool release(struct sync *sync, const struct record_lock *lock, struct baton_result *result)
 {
-    char path[BATON_NAME_MAX + 192];
-    json_t *status = NULL;
-    int len = snprintf(path, sizeof path, "/locks/%s", lock->schedule);
-    /* The token alone could be another cluster's. */
-    bool is_ours = sync_get(sync, path, &status, result) == BATON_OK &&
-                   result_has_string(result_find_holder(status, lock->token), "holder", lock->holder);
+    json_t *status = get_lock(sync, lock->schedule, result);
+    const json_t *grant = result_find_holder(status, lock->token);
+    if (result_has_string(grant, "holder", lock->holder)) { /* the token alone could be another cluster's */
+        bool was_stored =
+            result_has_string(grant, "phase", "rebooting") || result_has_string(grant, "phase", "waiting_to_reboot");
+        report_loss(sync, lock, was_stored ? &lost_turn : &lost_processes, result);
+    }
     json_decref(status);
-    if (!is_ours) {
-        return result->status != BATON_UNAVAILABLE;
-    }
-    len += snprintf(path + len, sizeof path - (size_t)len, "?token=%" PRIu64 "&outcome=failed", lock->token);
-    (void)snprintf(path + len, sizeof path - (size_t)len, "&reason=holder_lost&message=its+processes+are+gone");
-    if (send_release(sync, path, len, result) == BATON_OK) {
-        sync_warn(sync, "lock released", lock->schedule, "the processes of its job are gone");
-    }
     return result->status != BATON_UNAVAILABLE;
 }
 
@@ -151,6 +179,49 @@ static bool settle(struct sync *sync, const char *path, struct baton_result *res
     return is_settled;
 }
 
+/* Scripts and other agents may use the same holder. Without a phase, the command may have left processes that nothing can find. */
+static bool is_own_turn(const struct sync *sync, const json_t *grant)
+{
+    return json_is_string(json_object_get(grant, "phase")) &&
+           result_has_string(grant, "holder", baton_holder(sync->client)) &&
+           result_has_string(json_object_get(grant, "metadata"), "agent", sync->listing.agent) &&
+           !sync->news.has_namesake;
+}
+
+/* False: it is to be tried again. */
+static bool fail_lost_turn(struct sync *sync, const char *schedule, struct baton_result *result)
+{
+    struct record_lock lock = {0};
+    json_t *status = get_lock(sync, schedule, result);
+    const json_t *grant = json_array_get(json_object_get(status, "holders"), 0);
+    result_clean(lock.schedule, sizeof lock.schedule, schedule);
+    result_clean(lock.holder, sizeof lock.holder, baton_holder(sync->client));
+    (void)result_number(grant, "token", &lock.token);
+    bool is_lost = is_own_turn(sync, grant) && (sync->records == NULL || !record_is_usable(sync->records, &lock));
+    json_decref(status);
+    if (is_lost && record_may_have_process(&lock)) {
+        return false;
+    }
+    if (is_lost) {
+        report_loss(sync, &lock, &lost_turn, result);
+    }
+    return result->status != BATON_UNAVAILABLE;
+}
+
+/* Like a stored turn, they wait for the first heartbeat. False: it is to be tried again. */
+static bool fail_lost_turns(struct sync *sync, struct baton_result *result)
+{
+    bool is_done = true;
+    for (size_t i = 0; i < sync->declarations.count; i++) {
+        const struct declaration *job = &sync->declarations.list[i];
+        if (json_is_true(json_object_get(json_object_get(job->body, "constraints"), "reboots"))) {
+            is_done &= sync->news.has_response && result->status != BATON_UNAVAILABLE &&
+                       fail_lost_turn(sync, job->schedule, result);
+        }
+    }
+    return is_done;
+}
+
 uint64_t orphans_work(struct sync *sync)
 {
     struct baton_result result = {0};
@@ -166,7 +237,8 @@ uint64_t orphans_work(struct sync *sync)
             (void)json_array_remove(sync->orphans, i);
         }
     }
-    is_done = is_done && json_array_size(sync->orphans) == 0;
+    sync->may_have_lost_turns = sync->may_have_lost_turns && !fail_lost_turns(sync, &result);
+    is_done = is_done && !sync->may_have_lost_turns && json_array_size(sync->orphans) == 0;
     sync->orphans_due_ms =
         is_done ? SYNC_NEVER
                 : clock_boot_ms() + RECHECK_MS + (result.status == BATON_UNAVAILABLE ? result.remaining_ms : 0);

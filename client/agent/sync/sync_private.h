@@ -92,6 +92,7 @@ struct sync {
     json_t *orphans;   /* an array: the paths of the records to watch */
     json_t *successes; /* to report, as in `next_successes` */
     uint64_t orphans_due_ms;
+    bool may_have_lost_turns;
     atomic_bool may_have_orphans; /* set by the loop */
 };
 

@@ -276,3 +276,39 @@ enum record_state record_inspect(const char *path, struct record_content *conten
     return !has_ended && !content->has_rebooted && has_survivor(content->group, &content->lock) ? RECORD_ALIVE
                                                                                                 : RECORD_GONE;
 }
+
+/* ---- a lock without a record ---- */
+
+bool record_is_usable(const char *directory, const struct record_lock *lock)
+{
+    char path[PATH_MAX];
+    struct record_content content = {0};
+    (void)snprintf(path, sizeof path, "%s/%" PRIu64, directory, lock->token);
+    FILE *file = fopen(path, "r+e");
+    if (file == NULL) {
+        return false;
+    }
+    read_content(file, &content);
+    (void)fclose(file);
+    json_decref(content.notes);
+    return content.lock.token == lock->token && strcmp(content.lock.schedule, lock->schedule) == 0 &&
+           strcmp(content.lock.holder, lock->holder) == 0;
+}
+
+struct run_search {
+    const char *schedule;
+    bool is_found;
+};
+
+static void inspect_arguments(void *context, int pid)
+{
+    struct run_search *search = context;
+    search->is_found = search->is_found || (has_entry(pid, "cmdline", "--handover", false) &&
+                                            has_entry(pid, "cmdline", search->schedule, false));
+}
+
+bool record_may_have_process(const struct record_lock *lock)
+{
+    struct run_search search = {.schedule = lock->schedule};
+    return !tree_each_number("/proc", inspect_arguments, &search) || search.is_found;
+}

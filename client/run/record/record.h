@@ -75,4 +75,10 @@ enum record_state {
 /* Also does what record_read does. */
 enum record_state record_inspect(const char *path, struct record_content *content);
 
+/* False: the lock's file is missing, is not about this lock, or can't be written. */
+bool record_is_usable(const char *directory, const struct record_lock *lock);
+
+/* Without a file: whether any agent's `baton run` for this schedule is alive. */
+bool record_may_have_process(const struct record_lock *lock);
+
 #endif
