@@ -4,6 +4,7 @@
 #include <string.h>
 #include <strings.h>
 
+#include "auth/scoped_jobs.h"
 #include "base/check.h"
 #include "core/model/feature_version.h"
 #include "service/acquire_batch.h"
@@ -185,6 +186,42 @@ static bool command_bind_quota(struct request *request)
     }
 }
 
+/* Whether the host has agents, and none of them lists a job that the permit covers. */
+static bool host_is_foreign(const struct lock_table *table, const struct permit *permit, struct slice name)
+{
+    struct host_view host;
+    struct job_scope scope;
+    if (!lock_table_host(table, name, &host)) {
+        return false;
+    }
+    job_scope_init(&scope, permit, slice_of(NULL));
+    for (size_t i = 0; i < host.n_agents; i++) {
+        if (job_scope_count(&scope, host.agents[i].jobs) > 0) {
+            return false;
+        }
+    }
+    return host.n_agents > 0;
+}
+
+/* A reboot holds back all jobs of its host. Both parts of JOB@HOST may contain an @, and this node may not have the lock yet. */
+static bool request_reboots_foreign_host(const struct request *request, const struct permit *permit)
+{
+    const struct command *command = &request->parsed.command;
+    struct replica *replica = request->service->replica;
+    if (command->kind != COMMAND_RENEW || command->renew.phase != PHASE_REBOOTING || permit_covers_all(permit) ||
+        replica == NULL || replica_table(replica) == NULL) {
+        return false;
+    }
+    const struct slice id = command->renew.schedule_id;
+    for (size_t len = 1; len < id.len; len++) {
+        const struct slice host = member_host(id, (struct slice){.base = id.base, .len = len});
+        if (slice_is_present(host) && host_is_foreign(replica_table(replica), permit, host)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static const char *request_refuse_permit(struct request *request, const struct permit *permit)
 {
     struct api_request *parsed = &request->parsed;
@@ -209,7 +246,12 @@ static const char *request_refuse_permit(struct request *request, const struct p
     if (!command_bind_quota(request)) {
         return "The request is too large for a token with a quota. Send a smaller request.";
     }
-    return permit_refuse(permit, &parsed->command);
+    const char *refused = permit_refuse(permit, &parsed->command);
+    if (refused == NULL && request_reboots_foreign_host(request, permit)) {
+        return "The token's prefixes cover no job of this host's agents, so it can't reboot the host. Use a token that "
+               "covers one.";
+    }
+    return refused;
 }
 
 bool request_check_permit(struct request *request)

@@ -116,6 +116,22 @@ def test_one_host_reboots_at_a_time_and_gets_no_new_lock() -> None:
         equal(done(enter(node, firmware, "rebooting"))["phase"], "rebooting", "once the first reboot is over")
 
 
+def test_a_token_reboots_no_host_whose_agents_have_only_other_jobs() -> None:
+    tokens = TokenFile()
+    web = bearer(tokens.add("web", "lock", "web.*"))
+    with Guarded(tokens) as cluster:
+        node = cluster.start().followers()[0]
+        for host, jobs, status in (("db", ["db.dump"], 403), ("both", ["db.dump", "web.sync"], 200), ("bare", None, 200)):
+            if jobs is not None:
+                done(beat(node, host, jobs=jobs))
+            job = f"web.patch-{host}"
+            join(node, job, host)
+            lock = granted(ask(node, job, host))
+            done(node.status(f"{job}@{host}"))  # so that this node has applied the heartbeat
+            answer = node.request("POST", f"/locks/{job}@{host}/renew", {"token": lock["token"], "phase": "rebooting"}, web)
+            equal(answer.status, status, host)
+
+
 def test_a_round_goes_on_without_a_host_and_is_completed_by_a_trigger() -> None:
     node, job = both()[1], unique("tolerant")
     join(node, job, "a", "b", "c", "d", parallel="50%", max_failures=1)
