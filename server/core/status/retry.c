@@ -42,7 +42,7 @@ static enum retry_state retry_state_of(struct schedule_draft *draft)
         if (record->is_solo && is_untried) {
             return RETRY_WAITING;
         }
-        if (!is_untried && !record->is_ahead && !reason_is_excused(record->reason, schedule_has_job(&draft->image))) {
+        if (!is_untried && !record->is_ahead && !firing_is_excused(record, schedule_has_job(&draft->image))) {
             break;
         }
     }
