@@ -6803,7 +6803,7 @@ components:
       required: [verb, options]
       properties:
         verb:
-          description: The subcommand, such as `trigger`, `resume` or `host rm`.
+          description: The subcommand, such as `trigger`, `resume` or `host rm`. `start node` stands for starting `batond`.
           type: string
           maxLength: 256
         job:
@@ -6816,8 +6816,8 @@ components:
           maxLength: 256
         options:
           description: >-
-            The subcommand's options, such as `remaining` or `firing`, and its other arguments: `token` of `revoke`, and `group` of
-            `group get`.
+            The subcommand's options, such as `remaining` or `firing`, and its other arguments: `token` of `revoke`, `group` of
+            `group get`, and `node` of `member rm` and `start node`.
           type: array
           maxItems: 32
           items:

@@ -81,6 +81,10 @@ void member_health_read(struct reader *reader, const json_t *page, const json_t 
         if (status_page_lists_health(page, name)) {
             continue;
         }
+        if (json_is_true(json_object_get(member, "rebooting"))) {
+            member_keep_problems(reader, name);
+            continue;
+        }
         json_t *response =
             result_has_string(nearest, "node", name) ? json_incref(nearest) : health_get_member(reader, member);
         const json_t *health = result_has_string(response, "node", name) ? response : NULL;

@@ -23,7 +23,8 @@ static void cluster_problem_add(struct observation *observation, const json_t *p
                               .problem = PROBLEM_DOWN,
                               .grace_ms = legacy_alert_after_ms(problem),
                               .in_a_row = NOT_COUNTED};
-    if (node != NULL && json_object_get(observation->unreturned, node) != NULL &&
+    const char *host = result_nonempty(result_string(problem, "host"));
+    if (node != NULL && json_object_get(observation->unreturned, host != NULL ? host : node) != NULL &&
         strcmp(code, "member_unreachable") == 0) {
         subject.grace_ms = 0; /* so that one message has both the failed reboot and its node */
     }

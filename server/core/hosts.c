@@ -73,6 +73,11 @@ struct slice lock_table_node_host(const struct lock_table *table, struct slice n
     return image != NULL && nodes_find(table, image->host) == NULL ? image->host : (struct slice){0};
 }
 
+struct slice lock_table_node_at(const struct lock_table *table, size_t position)
+{
+    return position < table->fleet.nodes.n ? table->fleet.nodes.list[position]->image.name : (struct slice){0};
+}
+
 bool lock_table_node_is_rebooting(const struct lock_table *table, struct slice node)
 {
     const struct slice host = lock_table_node_host(table, node);

@@ -35,6 +35,8 @@ void lock_table_visit_hosts(const struct lock_table *table, struct slice after,
  * name of another node. Absent: none. It may be `node` itself. */
 struct slice lock_table_node_host(const struct lock_table *table, struct slice node);
 bool lock_table_node_is_rebooting(const struct lock_table *table, struct slice node); /* with its host, for a job */
+struct slice lock_table_node_at(const struct lock_table *table,
+                                size_t position); /* of those with a boot id; absent: no more */
 bool lock_table_node_needs_update(const struct lock_table *table, const struct put_node_command *command);
 /* Up to `max` of the agents that list the job, in no particular order. Returns how many. */
 size_t lock_table_job_agents(const struct lock_table *table, struct slice schedule_id, size_t max,

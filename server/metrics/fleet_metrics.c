@@ -89,6 +89,7 @@ static void gather_acks(struct fleet_metrics *metrics, struct lock_table *table,
 }
 
 struct host_step {
+    const struct lock_table *table;
     struct fleet_metrics *metrics;
     struct job_scope scope;
     size_t n_seen; /* agents, and hosts */
@@ -104,6 +105,21 @@ static void count_agent(struct fleet_metrics *metrics, const struct host_view *h
         labels_add_slice(&labels, "host", agent->host);
         labels_add_slice(&labels, "agent", agent->name);
         exposition_number(&metrics->agent_samples, agent_family, &labels, 1);
+    }
+}
+
+/* Alert rules, also those of 0.6.0, look for the name of a node in the label `host`. */
+static void put_rebooting_nodes(const struct host_step *step, struct slice host)
+{
+    struct slice node;
+    for (size_t i = 0; slice_is_present(node = lock_table_node_at(step->table, i)); i++) {
+        if (!slice_equal(node, host) && slice_equal(lock_table_node_host(step->table, node), host)) {
+            struct labels labels;
+            labels_clear(&labels);
+            labels_add_slice(&labels, "host", node);
+            labels_add_slice(&labels, "runs_on", host);
+            exposition_number(&step->metrics->reboot_samples, reboot_family, &labels, 1);
+        }
     }
 }
 
@@ -128,6 +144,7 @@ static bool count_host(void *arg, const struct host_view *host)
         labels_clear(&labels);
         labels_add_slice(&labels, "host", host->name);
         exposition_number(&metrics->reboot_samples, reboot_family, &labels, 1);
+        put_rebooting_nodes(step, host->name);
     }
     metrics->n_drained += host->is_drained && (sees_all || deciding != NULL) ? 1 : 0;
     step->n_seen += 1 + host->n_agents;
@@ -149,7 +166,7 @@ void fleet_metrics_gather(struct fleet_metrics *metrics, struct lock_table *tabl
         gather_acks(metrics, table, permit, now);
         return;
     }
-    struct host_step step = {.metrics = metrics};
+    struct host_step step = {.table = table, .metrics = metrics};
     job_scope_init(&step.scope, permit, slice_of(NULL));
     lock_table_visit_hosts(table, metrics->last_host.len > 0 ? buffer_slice(&metrics->last_host) : slice_of(NULL),
                            count_host, &step);
@@ -194,7 +211,8 @@ void fleet_metrics_render(const struct fleet_metrics *metrics, struct buffer *te
     exposition_family(text, agent_family, "gauge",
                       "1 for each agent that is down on a host that is neither drained nor rebooting.");
     buffer_append_slice(text, buffer_slice(&metrics->agent_samples));
-    exposition_family(text, reboot_family, "gauge",
-                      "1 for each host that reboots for a rolling job and is not yet verified.");
+    exposition_family(
+        text, reboot_family, "gauge",
+        "1 for each host that reboots for a rolling job and is not yet verified, and with runs_on for its nodes.");
     buffer_append_slice(text, buffer_slice(&metrics->reboot_samples));
 }

@@ -16,6 +16,8 @@ static const struct {
     [ADVISE_UNDRAIN] = {.name = "undrain"},
     [ADVISE_HOST_RM] = {.name = "host rm"},
     [ADVISE_SCHEDULE_RM] = {.name = "schedule rm"},
+    [ADVISE_MEMBER_RM] = {.name = "member rm"},
+    [ADVISE_START_NODE] = {.name = "start node"},
     [ADVISE_CLUSTER] = {.name = "cluster", .only_reads = true},
     [ADVISE_FIRINGS] = {.name = "firings", .only_reads = true},
     [ADVISE_GROUP_GET] = {.name = "group get", .only_reads = true},
@@ -29,6 +31,17 @@ static const struct {
 const char *advice_verb_name(enum advice_verb verb)
 {
     return verbs[verb].name;
+}
+
+bool advice_verb_parse(struct slice name, enum advice_verb *verb)
+{
+    for (size_t i = 0; i < sizeof verbs / sizeof verbs[0]; i++) {
+        if (slice_equal(name, slice_of(verbs[i].name))) {
+            *verb = (enum advice_verb)i;
+            return true;
+        }
+    }
+    return false;
 }
 
 /* ---- one action ---- */
@@ -72,10 +85,11 @@ void advised_action_visit_options(const struct advised_action *action,
 static bool actions_equal(const struct advised_action *a, const struct advised_action *b)
 {
     return a->verb == b->verb && slice_equal(a->job, b->job) && slice_equal(a->host, b->host) &&
-           slice_equal(a->group, b->group) && a->token == b->token && slice_equal(a->without, b->without) &&
-           slice_equal(a->prefix, b->prefix) && slice_equal(a->reason, b->reason) && a->firing_s == b->firing_s &&
-           a->remaining == b->remaining && a->halt == b->halt && a->force == b->force && a->timetable == b->timetable &&
-           a->purge == b->purge && a->wait == b->wait;
+           slice_equal(a->group, b->group) && slice_equal(a->node, b->node) && a->token == b->token &&
+           slice_equal(a->without, b->without) && slice_equal(a->prefix, b->prefix) &&
+           slice_equal(a->reason, b->reason) && a->firing_s == b->firing_s && a->remaining == b->remaining &&
+           a->halt == b->halt && a->force == b->force && a->timetable == b->timetable && a->purge == b->purge &&
+           a->wait == b->wait;
 }
 
 /* ---- its command line ---- */
@@ -109,7 +123,7 @@ static void append_option(void *line, const char *name, struct slice value)
     }
 }
 
-/* JOB, JOB@HOST, HOST, GROUP or nothing. */
+/* JOB, JOB@HOST, HOST, GROUP, NODE or nothing. */
 static void append_argument(struct buffer *line, const struct advised_action *action)
 {
     struct buffer word = {0};
@@ -119,6 +133,7 @@ static void append_argument(struct buffer *line, const struct advised_action *ac
     }
     buffer_append_slice(&word, action->host);
     buffer_append_slice(&word, action->group);
+    buffer_append_slice(&word, action->node);
     if (word.len > 0) {
         buffer_printf(line, looks_like_option(buffer_slice(&word)) ? " -- " : " ");
         append_quoted(line, buffer_slice(&word));
@@ -128,6 +143,10 @@ static void append_argument(struct buffer *line, const struct advised_action *ac
 
 void advised_action_render(const struct advised_action *action, struct buffer *line)
 {
+    if (action->verb == ADVISE_START_NODE) {
+        buffer_printf(line, "systemctl start batond # on the host of %.*s", SLICE_PRINT(action->node));
+        return;
+    }
     buffer_printf(line, "baton %s", verbs[action->verb].name);
     append_argument(line, action);
     if (action->token != 0) {
@@ -140,7 +159,8 @@ void advised_action_render(const struct advised_action *action, struct buffer *l
 
 static struct advised_action advice_copy_action(struct advice *advice, struct advised_action action)
 {
-    struct slice *texts[] = {&action.job, &action.host, &action.group, &action.without, &action.prefix, &action.reason};
+    struct slice *texts[] = {&action.job,     &action.host,   &action.group, &action.node,
+                             &action.without, &action.prefix, &action.reason};
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; i++) {
         *texts[i] = arena_copy(&advice->texts, *texts[i]);
     }

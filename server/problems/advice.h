@@ -14,6 +14,8 @@ enum advice_verb {
     ADVISE_UNDRAIN,
     ADVISE_HOST_RM,
     ADVISE_SCHEDULE_RM,
+    ADVISE_MEMBER_RM,
+    ADVISE_START_NODE, /* the exception: a command for the node's machine */
     ADVISE_CLUSTER,
     ADVISE_FIRINGS,
     ADVISE_GROUP_GET,
@@ -23,7 +25,8 @@ enum advice_verb {
     ADVISE_SCHEDULE_GET,
     ADVISE_SHOW,
 };
-const char *advice_verb_name(enum advice_verb verb); /* "trigger", "host rm", … */
+const char *advice_verb_name(enum advice_verb verb);               /* "trigger", "host rm", … */
+bool advice_verb_parse(struct slice name, enum advice_verb *verb); /* false: it is unknown */
 
 /* Unused members are absent or 0. */
 struct advised_action {
@@ -32,6 +35,7 @@ struct advised_action {
     struct slice job; /* or the scope of a freeze */
     struct slice host;
     struct slice group;
+    struct slice node;
     uint64_t token;
     /* The subcommand's options of the same names. */
     struct slice without;

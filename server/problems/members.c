@@ -4,6 +4,27 @@
 
 #include "core/hosts.h"
 
+static struct frame_health_reason reason_of(const struct problem *problem)
+{
+    struct frame_health_reason reason = {.code = slice_of(problem->code),
+                                         .node = problem_name(problem),
+                                         .text = buffer_slice(&problem->text),
+                                         .alert_after_ms = problem->alert_after_ms,
+                                         .is_note = problem->is_note,
+                                         .since_wall_ms = problem->since_wall_ms};
+    if (problem->host.len > 0) {
+        reason.host = buffer_slice(&problem->host);
+    }
+    if (advice_size(&problem->advice) > 0) {
+        const struct advised_action *action = advice_at(&problem->advice, 0);
+        reason.verb = slice_of(advice_verb_name(action->verb));
+        reason.action_job = action->job;
+        reason.action_host = action->host;
+        reason.action_node = action->node;
+    }
+    return reason;
+}
+
 void own_health_collect(const struct health_facts *facts, enum health_audience audience, struct own_health *own)
 {
     own->problems = (struct problem_list){0};
@@ -12,48 +33,58 @@ void own_health_collect(const struct health_facts *facts, enum health_audience a
     for (size_t i = 0; i < problem_list_size(&own->problems); i++) {
         const struct problem *problem = problem_list_at(&own->problems, i);
         if (audience == FOR_THIS_NODE || !problem->is_local) {
-            own->reasons[own->report.n_reasons++] =
-                (struct frame_health_reason){.code = slice_of(problem->code),
-                                             .node = problem_name(problem),
-                                             .text = buffer_slice(&problem->text),
-                                             .alert_after_ms = problem->alert_after_ms,
-                                             .is_note = problem->is_note};
+            own->reasons[own->report.n_reasons++] = reason_of(problem);
         }
     }
 }
 
-static bool node_is_rebooting(const struct lock_table *table, struct slice node)
+static bool node_is_rebooting(struct node_hosts hosts, struct slice node)
 {
-    struct host_view host;
-    const struct slice name = table != NULL ? lock_table_node_host(table, node) : (struct slice){0};
-    return slice_is_present(name) && lock_table_host(table, name, &host) && host.phase != PHASE_NONE;
+    return hosts.table != NULL && lock_table_node_is_rebooting(hosts.table, node);
 }
 
-static void list_reason(struct problem_list *list, struct slice name, const struct frame_health_reason *reason)
+/* `node` is the one with the fault. */
+static void problem_set_defaults(struct problem *problem, struct node_hosts hosts, struct slice node)
+{
+    if (problem->host.len == 0 && hosts.table != NULL && hosts.are_visible) {
+        problem_set_host(problem, lock_table_node_host(hosts.table, node));
+    }
+    if (advice_size(&problem->advice) == 0) {
+        advice_add(&problem->advice, (struct advised_action){.verb = ADVISE_CLUSTER});
+    }
+}
+
+static struct problem *list_reason(struct problem_list *list, struct slice name,
+                                   const struct frame_health_reason *reason)
 {
     char code[LIMIT_PROBLEM_CODE_BYTES + 1];
     (void)snprintf(code, sizeof code, "%.*s", SLICE_PRINT(reason->code));
-    struct problem *problem = node_add_problem(list, name, code, reason->text);
+    struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, name, code);
+    buffer_append_slice(&problem->text, reason->text);
     problem->alert_after_ms = reason->alert_after_ms;
     problem->is_note = reason->is_note;
+    problem->since_wall_ms = reason->since_wall_ms;
+    problem_set_host(problem, reason->host);
+    struct advised_action action = {
+        .job = reason->action_job, .host = reason->action_host, .node = reason->action_node};
+    if (advice_verb_parse(reason->verb, &action.verb)) {
+        advice_add(&problem->advice, action);
+    }
+    return problem;
 }
 
-static void list_own_report(struct problem_list *list, const struct lock_table *table,
-                            const struct frame_health *report)
+void members_add_own_health(const struct health_facts *facts, struct node_hosts hosts, struct problem_list *list)
 {
-    for (size_t i = 0; i < report->n_reasons; i++) {
-        if (!node_is_rebooting(table, report->reasons[i].node)) {
-            list_reason(list, report->reasons[i].node, &report->reasons[i]);
+    struct problem_list own = {0};
+    (void)node_check_health(facts, &own);
+    for (size_t i = 0; i < problem_list_size(&own); i++) {
+        struct problem *problem = problem_list_at(&own, i);
+        if (!node_is_rebooting(hosts, problem_name(problem))) {
+            problem_set_defaults(problem, hosts, problem_name(problem));
+            problem_list_move(list, problem);
         }
     }
-}
-
-void members_add_own_health(const struct health_facts *facts, const struct lock_table *table, struct problem_list *list)
-{
-    struct own_health own;
-    own_health_collect(facts, FOR_THIS_NODE, &own);
-    list_own_report(list, table, &own.report);
-    problem_list_close(&own.problems);
+    problem_list_close(&own);
 }
 
 /* This node's comes first. */
@@ -89,32 +120,32 @@ static bool reason_is_listed(const struct listed_reports *listed, const struct f
 }
 
 /* The reasons get the name of the member that reports them, which their texts call "this node". */
-static void list_member_report(struct problem_list *list, const struct lock_table *table,
+static void list_member_report(struct problem_list *list, struct node_hosts hosts,
                                const struct replica_member_status *member, struct listed_reports *listed)
 {
     for (size_t i = 0; i < member->health->n_reasons; i++) {
         const struct frame_health_reason *reason = &member->health->reasons[i];
-        if (!reason_is_listed(listed, reason) && !node_is_rebooting(table, reason->node)) {
-            list_reason(list, slice_of(member->name), reason);
+        if (!reason_is_listed(listed, reason) && !node_is_rebooting(hosts, reason->node)) {
+            problem_set_defaults(list_reason(list, slice_of(member->name), reason), hosts, reason->node);
         }
     }
     CHECK(listed->n <= LIMIT_MEMBERS);
     listed->reports[listed->n++] = member->health;
 }
 
-void members_add_all_health(const struct health_facts *facts, const struct lock_table *table, struct problem_list *list)
+void members_add_all_health(const struct health_facts *facts, struct node_hosts hosts, struct problem_list *list)
 {
     struct own_health own;
     own_health_collect(facts, FOR_THIS_NODE, &own);
-    list_own_report(list, table, &own.report);
+    members_add_own_health(facts, hosts, list);
     struct listed_reports listed = {{&own.report}, 1};
     for (size_t i = 0; i < facts->status->n_members; i++) {
         const struct replica_member_status *member = &facts->status->members[i];
         bool is_known = member->is_self || member->health != NULL;
-        bool is_listed = is_known && !node_is_rebooting(table, slice_of(member->name));
+        bool is_listed = is_known && !node_is_rebooting(hosts, slice_of(member->name));
         buffer_printf(is_listed ? &list->listed_members : &list->missing_members, "%s\n", member->name);
         if (is_listed && !member->is_self) {
-            list_member_report(list, table, member, &listed);
+            list_member_report(list, hosts, member, &listed);
         }
     }
     problem_list_close(&own.problems);

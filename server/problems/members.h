@@ -16,11 +16,15 @@ enum health_audience { FOR_THIS_NODE, FOR_OTHER_NODES };
 /* The caller closes `problems`. */
 void own_health_collect(const struct health_facts *facts, enum health_audience audience, struct own_health *own);
 
-/* Leaves out a node whose host reboots for a job. `table` and the facts' status may be NULL. */
-void members_add_own_health(const struct health_facts *facts, const struct lock_table *table,
-                            struct problem_list *list);
+/* What is known of the nodes' hosts. */
+struct node_hosts {
+    const struct lock_table *table; /* NULL: nothing */
+    bool are_visible;               /* the client may see their names */
+};
+
+/* Leaves out a node whose host reboots for a job. The facts' status may be NULL. */
+void members_add_own_health(const struct health_facts *facts, struct node_hosts hosts, struct problem_list *list);
 /* The same with the reports of the other members, each under its sender's name. The facts have a status. */
-void members_add_all_health(const struct health_facts *facts, const struct lock_table *table,
-                            struct problem_list *list);
+void members_add_all_health(const struct health_facts *facts, struct node_hosts hosts, struct problem_list *list);
 
 #endif

@@ -12,14 +12,6 @@
 /* A node remembers a slow moment for a while, so only a repeated one is worth an alert. */
 #define SLOW_ALERT_AFTER_MS 300000u
 
-struct problem *node_add_problem(struct problem_list *list, struct slice node, const char *code, struct slice text)
-{
-    struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, node, code);
-    buffer_append_slice(&problem->text, text);
-    advice_add(&problem->advice, (struct advised_action){.verb = ADVISE_CLUSTER});
-    return problem;
-}
-
 /* `node` is the one that it is about; NULL: the whole cluster. */
 static struct problem *reason_add(struct problem_list *list, const char *node, const char *code, const char *format,
                                   ...) PRINTF_LIKE(4, 5);
@@ -33,7 +25,9 @@ static struct problem *reason_add(struct problem_list *list, const char *node, c
     va_start(arguments, format);
     (void)vsnprintf(text, sizeof text, format, arguments);
     va_end(arguments);
-    return node_add_problem(list, slice_of(node), code, slice_of(text));
+    struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(node), code);
+    buffer_append_slice(&problem->text, slice_of(text));
+    return problem;
 }
 
 /* Why this node can't serve. */
@@ -150,6 +144,7 @@ static void reasons_collect_certificates(const struct health_facts *facts, struc
                        names[role], left_s < 0 ? "expired" : "expires", until,
                        left_s < 0 ? ", so new connections fail" : ", and new connections will then fail");
         expiry->alert_after_ms = 0;
+        expiry->since_wall_ms = left_s < 0 ? period->until_s * 1000 : 0;
         expiry->is_note = 4 * left_s >= period->until_s - period->from_s;
     }
 }

@@ -40,7 +40,4 @@ struct health_facts {
 /* Into an empty list, at most LIMIT_HEALTH_REASONS. False: one of them keeps the node from serving. */
 bool node_check_health(const struct health_facts *facts, struct problem_list *list);
 
-/* One that this node or another has found. An absent `node` is the whole cluster. */
-struct problem *node_add_problem(struct problem_list *list, struct slice node, const char *code, struct slice text);
-
 #endif

@@ -69,6 +69,12 @@ struct problem *problem_list_add_note(struct problem_list *list, enum problem_ki
     return note;
 }
 
+void problem_list_move(struct problem_list *list, struct problem *problem)
+{
+    buffer_append(&list->entries, problem, sizeof *problem);
+    *problem = (struct problem){0};
+}
+
 void problem_list_close(struct problem_list *list)
 {
     for (size_t i = 0; i < problem_list_size(list); i++) {

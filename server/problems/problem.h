@@ -52,6 +52,8 @@ struct problem *problem_list_add(struct problem_list *list, enum problem_kind ki
                                  const char *code);
 struct problem *problem_list_add_note(struct problem_list *list, enum problem_kind kind, struct slice name,
                                       const char *code);
+/* Takes over an entry of another list, which is left empty. */
+void problem_list_move(struct problem_list *list, struct problem *problem);
 size_t problem_list_size(const struct problem_list *list);
 struct problem *problem_list_at(const struct problem_list *list, size_t position);
 void problem_list_close(struct problem_list *list);

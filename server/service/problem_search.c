@@ -96,10 +96,11 @@ static void search_members(const struct problem_search *search, const struct loc
 {
     struct replica_status status;
     const struct health_facts facts = service_health_facts(search->service, &status);
+    const struct node_hosts hosts = {table, permit_covers_all(search->permit)};
     if (search->wants_all_members) {
-        members_add_all_health(&facts, table, search->list);
+        members_add_all_health(&facts, hosts, search->list);
     } else {
-        members_add_own_health(&facts, table, search->list);
+        members_add_own_health(&facts, hosts, search->list);
     }
 }
 

@@ -58,7 +58,7 @@ static void scrape_put_problems(const struct service *service, const struct prob
     if (search == NULL || !search->is_done || table_to_tell(service) == NULL) {
         struct replica_status status;
         const struct health_facts facts = service_health_facts(service, &status);
-        members_add_own_health(&facts, service_table(service), &own);
+        members_add_own_health(&facts, (struct node_hosts){.table = service_table(service)}, &own);
         search = NULL;
     }
     problems_render_metrics(search != NULL ? search->list : &own, text);

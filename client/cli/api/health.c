@@ -163,10 +163,26 @@ json_t *health_of_cluster(struct request *request, bool *can_serve)
     return cluster;
 }
 
+/* In a response to GET /cluster. NULL: none. */
+static const json_t *find_member(const json_t *view, const char *node)
+{
+    const json_t *members = json_object_get(view, "nodes");
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        if (result_has_string(json_array_get(members, i), "name", node)) {
+            return json_array_get(members, i);
+        }
+    }
+    return NULL;
+}
+
+/* Nodes up to 0.6.0 don't mark the member, and know its host only by name. */
 bool health_node_is_rebooting(struct baton *client, const char *node)
 {
+    json_t *view = request_peek(client, request_path("/cluster", "", ""));
     json_t *host = node[0] != 0 ? request_peek(client, request_path("/hosts/", node, "")) : NULL;
-    bool is_rebooting = result_string(host, "phase")[0] != 0;
+    bool is_rebooting = json_is_true(json_object_get(find_member(view, node), "rebooting")) ||
+                        result_has_string(host, "phase", "rebooting") || result_has_string(host, "phase", "verifying");
+    json_decref(view);
     json_decref(host);
     return is_rebooting;
 }

@@ -14,7 +14,7 @@ enum baton_status health_ask(struct baton *client, json_t **answer, struct baton
  * it is NULL, says whether one of them can. */
 json_t *health_of_cluster(struct request *request, bool *can_serve);
 
-/* Whether the host with the node's name is rebooting for a job, which excuses the node. False also if that cannot be read. */
+/* Whether the node's host is rebooting for a job, which excuses the node. False also if that cannot be read. */
 bool health_node_is_rebooting(struct baton *client, const char *node);
 
 #endif

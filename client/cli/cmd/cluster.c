@@ -92,11 +92,9 @@ static json_t *member_row(const json_t *view, const json_t *member)
 
 /* Adds the members that no endpoint stands for, as behind a load balancer. Their addresses are not asked: they may be private,
  * and the token is only meant for the endpoints. */
-static void cluster_add_other_members(struct request *request, json_t *cluster)
+static void cluster_add_other_members(json_t *cluster, const json_t *view)
 {
     const json_t *nodes = json_object_get(cluster, "nodes");
-    health_limit_timeout(&request->common);
-    json_t *view = request_connect(request) ? request_peek(request->client, request_path("/cluster", "", "")) : NULL;
     const json_t *members = json_object_get(view, "nodes");
     json_t *others = json_array();
     for (size_t i = 0; i < json_array_size(members); i++) {
@@ -108,7 +106,41 @@ static void cluster_add_other_members(struct request *request, json_t *cluster)
         (void)json_object_set(cluster, "other_members", others);
     }
     json_decref(others);
-    json_decref(view);
+}
+
+/* The members whose hosts are known. */
+static void cluster_add_hosts(json_t *cluster, const json_t *view)
+{
+    const json_t *members = json_object_get(view, "nodes");
+    json_t *hosts = json_array();
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        const json_t *member = json_array_get(members, i);
+        if (json_is_string(json_object_get(member, "host"))) {
+            (void)json_array_append_new(hosts, json_pack("{s:s, s:s, s:b}", "node", result_string(member, "name"),
+                                                         "host", result_string(member, "host"), "rebooting",
+                                                         json_is_true(json_object_get(member, "rebooting"))));
+        }
+    }
+    if (json_array_size(hosts) > 0) {
+        (void)json_object_set(cluster, "hosts", hosts);
+    }
+    json_decref(hosts);
+}
+
+static void hosts_print(struct request *request, const json_t *hosts)
+{
+    static const struct show_field fields[] = {
+        {"NODE", "node", SHOW_TEXT, false},
+        {"HOST", "host", SHOW_TEXT, false},
+        {"REBOOTING", "rebooting", SHOW_FLAG, false},
+        {NULL, NULL, SHOW_TEXT, false},
+    };
+    (void)fputc('\n', request->output.file);
+    struct table *table = show_table(&request->output, fields);
+    for (size_t i = 0; i < json_array_size(hosts); i++) {
+        show_row(table, &request->output, fields, json_array_get(hosts, i));
+    }
+    table_close(table);
 }
 
 static void cluster_print(struct request *request, const json_t *cluster)
@@ -149,6 +181,9 @@ static void cluster_print(struct request *request, const json_t *cluster)
         show_row(table, &request->output, fields, json_array_get(others, i));
     }
     table_close(table);
+    if (request->output.is_terminal && json_object_get(cluster, "hosts") != NULL) {
+        hosts_print(request, json_object_get(cluster, "hosts"));
+    }
 }
 
 int command_cluster(int argc, char **argv)
@@ -168,7 +203,12 @@ int command_cluster(int argc, char **argv)
     bool can_serve = false;
     json_t *cluster = health_of_cluster(&request, &can_serve);
     if (cluster != NULL && json_array_size(json_object_get(cluster, "members")) > 1) {
-        cluster_add_other_members(&request, cluster);
+        health_limit_timeout(&request.common);
+        json_t *view =
+            request_connect(&request) ? request_peek(request.client, request_path("/cluster", "", "")) : NULL;
+        cluster_add_other_members(cluster, view);
+        cluster_add_hosts(cluster, view);
+        json_decref(view);
     }
     if (cluster != NULL && !request.common.json) {
         cluster_print(&request, cluster);

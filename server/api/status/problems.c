@@ -54,6 +54,9 @@ static void put_options(struct json_writer *json, const struct advised_action *a
     if (slice_is_present(action->group)) {
         put_option(json, "group", action->group);
     }
+    if (slice_is_present(action->node)) {
+        put_option(json, "node", action->node);
+    }
     if (action->token != 0) {
         char token[24];
         (void)snprintf(token, sizeof token, "%" PRIu64, action->token);

@@ -4,7 +4,7 @@ import { el, put } from "./dom.js";
 
 function lag(node, leaderIndex, isLeader) {
     if (!node.reachable) {
-        return ["Unreachable", "bad"];
+        return node.rebooting ? ["Rebooting", "warn"] : ["Unreachable", "bad"];
     }
     if (isLeader) {
         return ["Leader", "good"];
@@ -69,6 +69,6 @@ export class Cluster {
         return el("li", { class: kind },
             el("strong", {}, node.name),
             el("span", { class: `chip ${kind}` }, state),
-            el("small", {}, [node.role, node.version, isHere && "this page’s node"].filter(Boolean).join(" · ")));
+            el("small", {}, [node.role, node.version, node.host && `on ${node.host}`, isHere && "this page’s node"].filter(Boolean).join(" · ")));
     }
 }

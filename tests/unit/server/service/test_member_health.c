@@ -51,12 +51,19 @@ static void a_report_is_listed_whatever_its_codes(void **state)
     (void)state;
     struct frame_health_reason reasons[] = {reason("novel", "n2", "A problem."), reason("minor", NULL, "A note.")};
     reasons[0].alert_after_ms = 1234;
+    reasons[0].since_wall_ms = 86400000;
+    reasons[0].host = reasons[0].action_host = slice_of("db-2");
+    reasons[0].verb = slice_of("drain");
+    reasons[1].verb = slice_of("unknown");
     reasons[1].is_note = true;
     const struct frame_health report = {.reasons = reasons, .n_reasons = 2};
     members[1].health = &report;
     assert_true(
         status_has("\"problems\":[{\"kind\":\"cluster\",\"name\":\"n2\",\"code\":\"novel\",\"text\":\"A problem.\""));
     assert_true(status_has("\"alert_after_ms\":1234,"));
+    assert_true(status_has("\"since\":\"1970-01-02T") &&
+                status_has("\"hosts\":[\"db-2\"],\"next\":[\"baton drain db-2\"]"));
+    assert_true(status_has("\"next\":[\"baton cluster\"]"));
     assert_true(status_has("\"notes\":[{\"kind\":\"cluster\",\"name\":\"n2\",\"code\":\"minor\""));
     assert_true(status_has("\"member_health\":{\"listed\":[\"n1\",\"n2\"],\"missing\":[\"n3\"]}"));
 }
