@@ -41,6 +41,8 @@ add_library(baton_agent STATIC
     sync/presence.c
     sync/state_file.c
     sync/sync.c
+    warnings/commands.c
+    warnings/reboot_checks.c
     watch.c)
 target_include_directories(baton_agent PUBLIC ${PROJECT_SOURCE_DIR}/client)
 target_link_libraries(baton_agent PUBLIC baton_adopt baton_agent_config baton_agent_monitor baton_run PkgConfig::JANSSON)

@@ -154,7 +154,7 @@ static int begin(struct agent *agent, struct config *config)
     process_raise_file_limit();
     agent->sync = sync_start(config);
     agent->link = link_open();
-    agent->obstacles = obstacles_open();
+    agent->obstacles = obstacles_open(config->name);
     config = agent->sync != NULL ? legacy_ids_restore(agent, config) : config;
     if (agent->signals < 0 || agent->clock < 0 || agent->channels < 0 || agent->checks < 0 || agent->sync == NULL ||
         agent->link == NULL || agent->obstacles == NULL || !agent_take_config(agent, config)) {

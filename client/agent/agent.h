@@ -131,6 +131,16 @@ void condition_decline_as_busy(struct agent *agent, struct pending *pending);
  * stored one instead. False: errno says why. */
 bool launch_start(const struct agent *agent, struct pending *pending, json_t *turn);
 
+/* obstacles.c */
+struct obstacles *obstacles_open(const char *agent_name); /* NULL: errno says why */
+void obstacles_close(struct obstacles *obstacles);        /* NULL is allowed */
+int obstacles_fd(const struct obstacles *obstacles);      /* readable when a check has ended */
+void obstacles_reset(struct obstacles *obstacles);        /* after a load: forgets failed starts, and checks at once */
+json_t *obstacles_report(const struct agent *agent);      /* a heartbeat's `cannot_start` and `warnings` */
+void obstacles_record_reboot_check(struct agent *agent, const struct config_job *job, int exit_code);
+void obstacles_record_attempt(struct agent *agent, const char *schedule, const struct outcome *attempt);
+uint64_t obstacles_work(struct agent *agent); /* returns the time until the next check */
+
 /* child.c */
 bool child_start(struct agent *agent, struct pending *pending, json_t *turn); /* false: the error was logged */
 void children_read(struct agent *agent);
@@ -138,15 +148,6 @@ void child_drain(struct pending *pending);
 /* After the process has ended: forgets it, and returns what follows for its firing. */
 enum firing_event child_end(struct agent *agent, struct pending *pending, int wait_status);
 void child_forget(struct agent *agent, struct pending *pending);
-
-/* obstacles.c */
-struct obstacles *obstacles_open(void);              /* NULL: errno says why */
-void obstacles_close(struct obstacles *obstacles);   /* NULL is allowed */
-int obstacles_fd(const struct obstacles *obstacles); /* readable when a check has ended */
-void obstacles_reset(struct obstacles *obstacles);   /* after a load: forgets failed starts, and checks at once */
-json_t *obstacles_list(const struct agent *agent);   /* a heartbeat's `cannot_start` */
-void obstacles_record_attempt(struct agent *agent, const char *schedule, const struct outcome *attempt);
-uint64_t obstacles_work(struct agent *agent); /* returns the time until the next check */
 
 /* request.c */
 struct baton_timetable request_timetable(const struct config_job *job);                    /* borrows from `job` */

@@ -167,10 +167,11 @@ static json_t *heartbeat_render(struct agent *agent, json_t *timetables)
                        "Only %zu of its %zu jobs fit into a heartbeat. Split them between several agents.",
                        json_array_size(ids), json_object_size(timetables));
     }
-    json_t *body = json_pack("{s:s, s:s, s:s, s:I, s:o, s:o, s:I, s:o*}", "host", config->holder, "agent", config->name,
-                             "version", BATON_VERSION, "forget_after_ms", (json_int_t)config->forget_after_ms, "jobs",
-                             ids, "cannot_start", obstacles_list(agent), "instance", (json_int_t)agent->instance,
-                             "definitions", definitions_render(agent, ids));
+    json_t *body =
+        json_pack("{s:s, s:s, s:s, s:I, s:o, s:I, s:o*}", "host", config->holder, "agent", config->name, "version",
+                  BATON_VERSION, "forget_after_ms", (json_int_t)config->forget_after_ms, "jobs", ids, "instance",
+                  (json_int_t)agent->instance, "definitions", definitions_render(agent, ids));
+    (void)json_object_update_new(body, obstacles_report(agent));
     (void)json_object_update_new(body, rejection_choose(agent, limit));
     char boot_id[BOOT_ID_BYTES];
     record_read_boot_id(boot_id);

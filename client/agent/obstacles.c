@@ -1,8 +1,10 @@
-/* The jobs that this host cannot start, for the heartbeat's `cannot_start`.
+/* The jobs that this host cannot start, and what is likely to fail in the others, for the heartbeat's `cannot_start` and
+ * `warnings`.
  *
  * A check looks for each job's user, directory and program, after a load and then periodically. It runs on a thread of its own,
  * since a network file system or a directory service can hang. What it cannot see, such as a missing interpreter, shows when a
  * start fails. */
+#include <errno.h>
 #include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -14,6 +16,8 @@
 #include "agent/agent.h"
 #include "agent/config/program.h"
 #include "agent/config/reboot.h"
+#include "agent/warnings/commands.h"
+#include "agent/warnings/reboot_checks.h"
 #include "lib/client.h"
 #include "lib/result.h"
 #include "shared/system/text.h"
@@ -28,14 +32,17 @@ enum {
 
 /* `found` and `failed` are objects of messages by schedule. */
 struct obstacles {
-    json_t *found;  /* by the last check */
-    json_t *failed; /* the job's last start on this host */
+    json_t *found;    /* by the last check */
+    json_t *failed;   /* the job's last start on this host */
+    json_t *warnings; /* of the last check: an array for each schedule */
+    struct reboot_checks reboot_checks;
     uint64_t due_ms;
 
     pthread_t thread;
     int done;              /* eventfd: the thread is about to end */
     struct config *config; /* retained while the thread reads it; NULL: there is no thread */
     json_t *result;        /* the thread's `found` */
+    json_t *new_warnings;
 };
 
 static json_t *message_of(const char *text)
@@ -60,11 +67,7 @@ static bool check_files(const struct config_job *job, const struct user *user, c
         return false;
     }
     const struct program program = program_of(job);
-    bool is_there = program_check(&program, user, why);
-    if (!is_there && strchr(program.name, ' ') != NULL) { /* probably a whole command line, which stays on this host */
-        (void)snprintf(why, PROGRAM_WHY_BYTES, "its program is missing or not executable, and has a space in its name");
-    }
-    return is_there;
+    return program_check_for_service(&program, user, why);
 }
 
 static void *check_jobs(void *context)
@@ -82,6 +85,9 @@ static void *check_jobs(void *context)
         if ((job->spec.user != NULL && user == NULL) ||
             (job->checks_expiry && user_has_expired(user, why, sizeof why)) || !check_files(job, user, why)) {
             (void)json_object_set_new(obstacles->result, job->schedule, message_of(why));
+        } else if (job->problem == NULL) {
+            (void)json_object_set_new(obstacles->new_warnings, job->schedule,
+                                      commands_find_warnings(config, job, user));
         }
     }
     user_close(user);
@@ -91,7 +97,7 @@ static void *check_jobs(void *context)
 
 /* ---- the loop's side ---- */
 
-struct obstacles *obstacles_open(void)
+struct obstacles *obstacles_open(const char *agent_name)
 {
     struct obstacles *obstacles = calloc(1, sizeof *obstacles);
     if (obstacles == NULL || (obstacles->done = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) < 0) {
@@ -99,6 +105,7 @@ struct obstacles *obstacles_open(void)
         return NULL;
     }
     obstacles->failed = json_object();
+    reboot_checks_open(&obstacles->reboot_checks, agent_name);
     return obstacles;
 }
 
@@ -106,8 +113,9 @@ static void check_forget(struct obstacles *obstacles)
 {
     config_close(obstacles->config);
     json_decref(obstacles->result);
+    json_decref(obstacles->new_warnings);
     obstacles->config = NULL;
-    obstacles->result = NULL;
+    obstacles->result = obstacles->new_warnings = NULL;
 }
 
 void obstacles_close(struct obstacles *obstacles)
@@ -124,6 +132,8 @@ void obstacles_close(struct obstacles *obstacles)
     }
     json_decref(obstacles->found);
     json_decref(obstacles->failed);
+    json_decref(obstacles->warnings);
+    reboot_checks_close(&obstacles->reboot_checks);
     (void)close(obstacles->done);
     free(obstacles);
 }
@@ -139,7 +149,16 @@ void obstacles_reset(struct obstacles *obstacles)
     obstacles->due_ms = 0;
 }
 
-/* Appends the jobs that have an error in their file, or the others. The service takes only jobs that the heartbeat lists. */
+/* `message` may be NULL. The service takes only jobs that the heartbeat lists. */
+static void list_add(const struct agent *agent, int job_index, const char *message, json_t *list)
+{
+    if (message != NULL && json_array_size(list) < REPORTED_MAX && !agent->job_states[job_index]->is_unlisted) {
+        (void)json_array_append_new(list, json_pack("{s:s, s:o}", "id", agent->config->jobs[job_index].schedule,
+                                                    "message", message_of(message)));
+    }
+}
+
+/* Appends the jobs that have an error in their file, or the others. */
 static void list_append(const struct agent *agent, bool wants_errors, json_t *list)
 {
     for (int i = 0; i < agent->config->job_count && json_array_size(list) < REPORTED_MAX; i++) {
@@ -148,19 +167,45 @@ static void list_append(const struct agent *agent, bool wants_errors, json_t *li
         const char *message =
             json_string_value(found != NULL ? found : json_object_get(agent->obstacles->failed, job->schedule));
         message = job->problem != NULL ? job->problem : message;
-        if (message != NULL && (job->problem != NULL) == wants_errors && !agent->job_states[i]->is_unlisted) {
-            (void)json_array_append_new(list,
-                                        json_pack("{s:s, s:o}", "id", job->schedule, "message", message_of(message)));
+        if ((job->problem != NULL) == wants_errors) {
+            list_add(agent, i, message, list);
         }
     }
 }
 
-json_t *obstacles_list(const struct agent *agent)
+static json_t *warnings_list(const struct agent *agent)
+{
+    json_t *list = json_array();
+    for (int i = 0; i < agent->config->job_count; i++) {
+        json_t *warning = reboot_checks_warning(&agent->obstacles->reboot_checks, &agent->config->jobs[i]);
+        list_add(agent, i, json_string_value(warning), list);
+        json_decref(warning);
+    }
+    for (int i = 0; i < agent->config->job_count; i++) {
+        const json_t *warnings = json_object_get(agent->obstacles->warnings, agent->config->jobs[i].schedule);
+        for (size_t k = 0; k < json_array_size(warnings); k++) {
+            list_add(agent, i, json_string_value(json_array_get(warnings, k)), list);
+        }
+    }
+    return list;
+}
+
+json_t *obstacles_report(const struct agent *agent)
 {
     json_t *list = json_array();
     list_append(agent, true, list);
     list_append(agent, false, list);
-    return list;
+    return json_pack("{s:o, s:o}", "cannot_start", list, "warnings", warnings_list(agent));
+}
+
+void obstacles_record_reboot_check(struct agent *agent, const struct config_job *job, int exit_code)
+{
+    struct reboot_checks *checks = &agent->obstacles->reboot_checks;
+    if (!reboot_checks_record(checks, job, exit_code)) {
+        log_event(&agent->log, LOG_WARNING, "state file not written", "file", checks->path, "reason", strerror(errno),
+                  NULL);
+    }
+    sync_amend_heartbeat(agent->sync, obstacles_report(agent));
 }
 
 void obstacles_record_attempt(struct agent *agent, const char *schedule, const struct outcome *attempt)
@@ -173,7 +218,7 @@ void obstacles_record_attempt(struct agent *agent, const char *schedule, const s
     } else if (!was_failed) {
         return;
     }
-    sync_amend_heartbeat(agent->sync, json_pack("{s:o}", "cannot_start", obstacles_list(agent)));
+    sync_amend_heartbeat(agent->sync, obstacles_report(agent));
 }
 
 /* A start that failed for a cause that the last check saw is over when that cause is. */
@@ -189,7 +234,9 @@ static void apply_result(struct agent *agent)
     }
     json_decref(obstacles->found);
     obstacles->found = json_incref(obstacles->result);
-    sync_amend_heartbeat(agent->sync, json_pack("{s:o}", "cannot_start", obstacles_list(agent)));
+    json_decref(obstacles->warnings);
+    obstacles->warnings = json_incref(obstacles->new_warnings);
+    sync_amend_heartbeat(agent->sync, obstacles_report(agent));
 }
 
 uint64_t obstacles_work(struct agent *agent)
@@ -208,6 +255,7 @@ uint64_t obstacles_work(struct agent *agent)
         obstacles->due_ms = now_ms + CHECK_MS + (uint64_t)agent->config->job_count * CHECK_PER_JOB_MS;
         obstacles->config = config_retain(agent->config);
         obstacles->result = json_object();
+        obstacles->new_warnings = json_object();
         if (!client_start_thread(&obstacles->thread, check_jobs, obstacles)) {
             check_forget(obstacles);
         }

@@ -5,6 +5,7 @@
  * its status. When the agent shuts down its side, or dies, the process drains.
  * A "settled" event follows the attempt to confirm the grant, whatever its result.
  * A "phase" event tells of each step after the command, and an "output" event of what a check has printed.
+ * A "reboot_if" event has the exit code of that check, unless it fails the turn.
  * With --report-output, the "ended" event of a failure carries a file with the end of the output. */
 #ifndef BATON_RUN_HANDOVER_H
 #define BATON_RUN_HANDOVER_H

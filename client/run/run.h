@@ -180,7 +180,8 @@ void run_log(void *context, const char *level, const char *text);
 void run_progress_refused(struct run *run, const struct baton_result *result, bool stands_by);
 void run_progress_settled(struct run *run); /* only to the agent */
 void run_progress_started(struct run *run);
-void run_progress_phase(struct run *run, const char *phase); /* only to the agent */
+void run_progress_reboot_check(struct run *run, int exit_code); /* only to the agent */
+void run_progress_phase(struct run *run, const char *phase);    /* only to the agent */
 /* Logs the end of what `check` has printed: on standard error, if `level` is logged, or through the agent. */
 void run_progress_output(struct run *run, enum baton_level level, const char *check, const char *output);
 void run_progress_ended(struct run *run, const char *reason);

@@ -103,6 +103,61 @@ static void add_wrong_clock(struct problem_list *list, const struct host_facts *
     }
 }
 
+struct job_message {
+    struct slice job;
+    struct slice text;
+};
+
+/* The lines "ID MESSAGE" of an agent's report that the client may see. Returns how many. */
+static size_t read_job_messages(const struct host_facts *host, struct slice lines,
+                                struct job_message messages[LIMIT_CANNOT_START])
+{
+    size_t n = 0;
+    for (struct slice id, text; job_messages_next(&lines, &id, &text);) {
+        const struct slice job = {.base = id.base, .len = id.len > host->name.len ? id.len - host->name.len - 1 : 0};
+        bool is_member = slice_equal(member_host(id, job), host->name);
+        if (host->shows_job(host->scope, id)) {
+            messages[n++] = (struct job_message){is_member ? job : id, text};
+        }
+    }
+    return n;
+}
+
+static void add_unstartable_jobs(struct problem_list *list, const struct host_facts *host, struct slice lines)
+{
+    struct job_message messages[LIMIT_CANNOT_START];
+    size_t n = read_job_messages(host, lines, messages);
+    for (const struct job_message *message = messages; message < messages + n; message++) {
+        struct problem *note = problem_list_add_note(list, PROBLEM_OF_HOST, host->name, "cannot_start");
+        buffer_printf(&note->jobs, "%.*s\n", SLICE_PRINT(message->job));
+        buffer_printf(&note->text, "It cannot start %.*s: %.*s", SLICE_PRINT(message->job), SLICE_PRINT(message->text));
+        note->root_kind = PROBLEM_OF_JOB;
+        buffer_append_slice(&note->root_name, message->job);
+    }
+}
+
+/* Jobs with the same warning, as from a default in their file, share a note. */
+static void add_warnings(struct problem_list *list, const struct host_facts *host, struct slice lines)
+{
+    struct job_message messages[LIMIT_CANNOT_START];
+    bool is_listed[LIMIT_CANNOT_START] = {false};
+    size_t n = read_job_messages(host, lines, messages);
+    for (size_t first = 0; first < n; first++) {
+        if (is_listed[first]) {
+            continue;
+        }
+        struct problem *note = problem_list_add_note(list, PROBLEM_OF_HOST, host->name, "agent_warning");
+        for (size_t i = first; i < n; i++) {
+            if (slice_equal(messages[i].text, messages[first].text)) {
+                is_listed[i] = true;
+                buffer_printf(&note->jobs, "%.*s\n", SLICE_PRINT(messages[i].job));
+                buffer_printf(&note->text, "%s%.*s", i == first ? "In " : ", ", SLICE_PRINT(messages[i].job));
+            }
+        }
+        buffer_printf(&note->text, ": %.*s", SLICE_PRINT(messages[first].text));
+    }
+}
+
 void host_add_problems(const struct host_facts *host, struct problem_list *list)
 {
     add_down_host(list, host);
@@ -115,6 +170,10 @@ void host_add_problems(const struct host_facts *host, struct problem_list *list)
         }
         if (agent->image->state == AGENT_UP && agent_has_clone(agent->image, host->wall_ms)) {
             add_clone(list, agent->image);
+        }
+        if (agent->image->state == AGENT_UP) {
+            add_unstartable_jobs(list, host, agent->image->cannot_start);
+            add_warnings(list, host, agent->image->warnings);
         }
     }
 }

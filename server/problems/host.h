@@ -19,6 +19,8 @@ struct host_facts {
     struct agent_facts agents[LIMIT_HOST_AGENTS]; /* those that the client may see */
     size_t n_agents;
     int64_t wall_ms;
+    bool (*shows_job)(const void *scope, struct slice id);
+    const void *scope;
 };
 
 /* For an undrained host that is not rebooting. */

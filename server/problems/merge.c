@@ -5,13 +5,18 @@
 
 #define ROOTS_MAX 8 /* in a chain; parents may form a cycle */
 
+static bool is_root_of(const struct problem *cause, const struct problem *effect)
+{
+    return cause != effect && cause->kind == effect->root_kind && !cause->is_note &&
+           slice_equal(buffer_slice(&cause->name), buffer_slice(&effect->root_name));
+}
+
 /* NULL: the list has none. An acknowledgement covers only what was shown, so it ends a chain. */
 static struct problem *find_cause(const struct problem_list *list, const struct problem *effect)
 {
     for (size_t i = 0; effect->root_name.len > 0 && !effect->is_acknowledged && i < problem_list_size(list); i++) {
         struct problem *cause = problem_list_at(list, i);
-        if (cause != effect && cause->kind == effect->root_kind && !cause->is_note && !cause->is_acknowledged &&
-            slice_equal(buffer_slice(&cause->name), buffer_slice(&effect->root_name))) {
+        if (is_root_of(cause, effect) && !cause->is_acknowledged) {
             return cause;
         }
     }
@@ -53,6 +58,17 @@ static bool host_is_acknowledged(const struct problem_list *list, const struct p
     return has_effect;
 }
 
+/* A note that predicts a problem says nothing new once the problem is there, acknowledged or not. */
+static bool note_has_come_true(const struct problem_list *list, const struct problem *note)
+{
+    for (size_t i = 0; note->root_name.len > 0 && i < problem_list_size(list); i++) {
+        if (is_root_of(problem_list_at(list, i), note)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void problem_list_merge(struct problem_list *list)
 {
     for (size_t i = 0; i < problem_list_size(list); i++) {
@@ -63,6 +79,10 @@ void problem_list_merge(struct problem_list *list)
     }
     for (size_t i = 0; i < problem_list_size(list); i++) {
         struct problem *effect = problem_list_at(list, i);
+        if (effect->is_note) {
+            effect->is_merged = note_has_come_true(list, effect);
+            continue;
+        }
         struct problem *root = effect;
         struct problem *cause = find_cause(list, root);
         for (int n = 0; cause != NULL && n < ROOTS_MAX; n++) {

@@ -36,7 +36,7 @@ struct problem {
     bool is_absence;          /* of a host, or of one of its agents */
     struct buffer ack_causes; /* the hashes of a job's acknowledgement */
     enum problem_kind root_kind;
-    struct buffer root_name; /* the subject that has caused it; empty: none */
+    struct buffer root_name; /* the subject that has caused it, or whose problem a note predicts; empty: none */
     bool is_merged;          /* into the problem of that subject */
 };
 

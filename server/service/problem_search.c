@@ -51,10 +51,19 @@ static void search_pauses(struct problem_search *search, struct lock_table *tabl
 
 /* ---- hosts ---- */
 
+static bool scope_has_job(const void *scope, struct slice id)
+{
+    return job_scope_covers(scope, id);
+}
+
 /* `host` has only the agents within the search's scope. */
 static void search_host(const struct problem_search *search, const struct host_view *host)
 {
-    struct host_facts facts = {.name = host->name, .n_agents = host->n_agents, .wall_ms = search->wall_ms};
+    struct host_facts facts = {.name = host->name,
+                               .n_agents = host->n_agents,
+                               .wall_ms = search->wall_ms,
+                               .shows_job = scope_has_job,
+                               .scope = &search->scope};
     for (size_t i = 0; i < host->n_agents; i++) {
         const struct agent_image *image = host->agents[i].image;
         struct agent_facts *agent = &facts.agents[i];

@@ -1,4 +1,4 @@
-"""What --check says of setuid programs. tests/deploy/packages/mail.sh has the real unit and real mail servers."""
+"""What --check and the status say of setuid programs. tests/deploy/packages/mail.sh has the real unit and real mail servers."""
 
 import json
 import pathlib
@@ -6,8 +6,11 @@ import re
 import subprocess
 
 import harness
-from harness import ROOT, equal, free_port, unique
+import marks
+from harness import ROOT, equal, free_port, unique, wait_for
 from program import Client
+from test_client_agent import Agent, fresh, job
+from test_client_agent_firings import new_path, stop
 
 COMMANDS = {
     'shell: df | /usr/bin/mailx -s "disk space" ops': "mailx",
@@ -32,3 +35,21 @@ def test_check_names_the_programs_that_a_sandbox_blocks() -> None:
 
     equal(warnings(INVOCATION_ID="1"), sorted(["mail", *filter(None, COMMANDS.values())]), "in a unit")
     equal(warnings("--portable", INVOCATION_ID="1"), [], "for another host")
+
+
+@marks.root
+def test_the_sandbox_and_a_missing_right_to_reboot_are_notes() -> None:
+    program, state, patch = new_path("baton"), new_path("state"), fresh()
+    program.write_text(f'#!/bin/sh\nexec setpriv --no-new-privs "{harness.BATON}" "$@"\n')
+    program.chmod(0o755)
+    state.mkdir()
+    jobs = [job(patch, "sudo true", cron="@manual", hosts="each", user="nobody", reboot_if="false")]
+    agent = Agent(jobs, holder=unique("host"), binary=str(program), env={"INVOCATION_ID": "1", "STATE_DIRECTORY": str(state)})
+
+    def has_both_notes() -> bool:
+        command = [harness.BATON, "status", "--prefix", patch, "--endpoint", agent.endpoints[0]]
+        status = subprocess.run(command, env=Client().environment, capture_output=True, text=True, check=False).stdout
+        return "sudo is likely to fail" in status and "may not run systemctl reboot" in status
+
+    wait_for(has_both_notes, "both notes")
+    stop(agent)

@@ -63,3 +63,12 @@ bool program_check(const struct program *program, const struct user *user, char 
     }
     return false;
 }
+
+bool program_check_for_service(const struct program *program, const struct user *user, char why[PROGRAM_WHY_BYTES])
+{
+    bool is_there = program_check(program, user, why);
+    if (!is_there && strchr(program->name, ' ') != NULL) {
+        (void)snprintf(why, PROGRAM_WHY_BYTES, "its program is missing or not executable, and has a space in its name");
+    }
+    return is_there;
+}

@@ -17,5 +17,7 @@ struct program program_of(const struct config_job *job); /* borrows from `job` *
 
 /* False: `user` (NULL: the agent's own) can't execute it, and `why` says why. */
 bool program_check(const struct program *program, const struct user *user, char why[PROGRAM_WHY_BYTES]);
+/* The same, but `why` does not quote what may be a whole command line. */
+bool program_check_for_service(const struct program *program, const struct user *user, char why[PROGRAM_WHY_BYTES]);
 
 #endif

@@ -34,6 +34,23 @@ bool reboot_can_store(char why[PROGRAM_WHY_BYTES])
     return true;
 }
 
+bool reboot_is_permitted(const struct config *config, const struct config_job *job, const struct user *user,
+                         char why[PROGRAM_WHY_BYTES])
+{
+    static const char remedy[] =
+        "as root (the packaged unit needs as-root.conf from share/doc/baton/examples), or set reboot_command";
+    if (job->spec.reboot_if == NULL || strcmp(job->spec.reboot_command[0], "systemctl") != 0) {
+        return true;
+    }
+    if (user != NULL && user->uid != 0) {
+        (void)snprintf(why, PROGRAM_WHY_BYTES, "reboot_if: \"%.60s\" may not run systemctl reboot: run the job %s",
+                       user->name, remedy);
+        return false;
+    }
+    (void)snprintf(why, PROGRAM_WHY_BYTES, "reboot_if: only root may run systemctl reboot: run the agent %s", remedy);
+    return unit_is_elsewhere(config) ? unit_is_root() : geteuid() == 0;
+}
+
 void reboot_check_job(struct loader *loader, const struct value *mapping, const struct value *defaults,
                       const struct config_job *job, const struct user *user)
 {
@@ -53,21 +70,10 @@ void reboot_check_job(struct loader *loader, const struct value *mapping, const 
         return;
     }
     const struct place place = value_or_default(mapping, defaults, "reboot_if")->place;
-    bool is_outside = unit_is_elsewhere(loader->config);
-    if (!is_outside && !reboot_can_store(why)) {
+    if (!unit_is_elsewhere(loader->config) && !reboot_can_store(why)) {
         loader_warn(loader, place, "%s", why);
     }
-    if (strcmp(job->spec.reboot_command[0], "systemctl") != 0) {
-        return;
-    }
-    if (user != NULL && user->uid != 0) {
-        loader_warn(loader, place,
-                    "reboot_if: \"%.60s\" may not run systemctl reboot: run the job as root (the packaged unit needs "
-                    "as-root.conf from share/doc/baton/examples), or set reboot_command",
-                    user->name);
-    } else if (is_outside ? !unit_is_root() : geteuid() != 0) {
-        loader_warn(loader, place,
-                    "reboot_if: only root may run systemctl reboot: run the agent as root (the packaged unit needs "
-                    "as-root.conf from share/doc/baton/examples), or set reboot_command");
+    if (!reboot_is_permitted(loader->config, job, user, why)) {
+        loader_warn(loader, place, "%s", why);
     }
 }

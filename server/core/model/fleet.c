@@ -56,6 +56,11 @@ bool definitions_are_sound(struct slice definitions, size_t n_jobs)
     return !slice_is_present(definitions) || (n_jobs > 0 && definitions.len == n_jobs * DEFINITION_DIGITS);
 }
 
+bool job_messages_next(struct slice *lines, struct slice *id, struct slice *message)
+{
+    return lines_next(lines, message) && split_off(message, ' ', id);
+}
+
 static bool job_messages_are_sound(struct slice lines)
 {
     size_t n = 0;

@@ -22,6 +22,8 @@ const char *agent_state_name(enum agent_state state); /* "up", … */
 
 /* Takes the next line off `lines`, without its '\n'. False: none is left. */
 bool lines_next(struct slice *lines, struct slice *line);
+/* The same for the lines "ID MESSAGE" of a sound report. */
+bool job_messages_next(struct slice *lines, struct slice *id, struct slice *message);
 /* Takes the next prefix off `prefixes` ("db.*web.*"), without its '*'. False: none is left. */
 bool prefixes_next(struct slice *prefixes, struct slice *prefix);
 

@@ -22,9 +22,9 @@ static const struct table_agent *job_agents_next(struct job_agents *at)
 static struct slice cannot_start_message(const struct agent_image *agent, struct slice id)
 {
     struct slice lines = agent->cannot_start;
-    for (struct slice line; lines_next(&lines, &line);) {
-        if (line.len > id.len && line.base[id.len] == ' ' && slice_begins(line, id)) {
-            return (struct slice){.base = line.base + id.len + 1, .len = line.len - id.len - 1};
+    for (struct slice listed, message; job_messages_next(&lines, &listed, &message);) {
+        if (slice_equal(listed, id)) {
+            return message;
         }
     }
     return slice_of(NULL);

@@ -110,7 +110,7 @@ SCENARIO(a_tag_on_a_command_stops_only_its_job)
     }
     struct agent *a = agent_start("a", yaml);
     const char *status = output_of(baton("status"));
-    expect_int(count_of(status, "YAML drops a leading !"), KEYS);
+    expect_int(count_of(status, "YAML drops a leading !"), KEYS + KEYS); /* a row and a note each */
     for (int i = 0; i < KEYS; i++) {
         expect_contains(status, format("%s:%d: ", a->path, i + 3));
     }
