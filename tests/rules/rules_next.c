@@ -20,6 +20,8 @@ uint32_t rules_version_needed(const struct command *command)
         return command->rules.version;
     case COMMAND_PUT_SCHEDULE:
         return 8;
+    case COMMAND_PUT_NODE:
+        return RULES_VERSION_HOST_FACTS;
     case COMMAND_RENEW_BATCH:
     case COMMAND_PUT_GROUP:
     case COMMAND_DELETE_GROUP:
