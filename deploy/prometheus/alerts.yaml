@@ -68,9 +68,13 @@ groups:
           summary: "The leader of cluster {{ $labels.cluster }} has had no contact with {{ $labels.peer }} for {{ $value | humanizeDuration }}"
           runbook_url: docs/operations/monitoring.md#batonmemberunreachable
 
-      # An upgrade of three nodes, one after the other, is three changes at most.
+      # An upgrade of three nodes, one after the other, is three changes at most. A round of reboots may pass through more nodes.
       - alert: BatonLeaderFlapping
-        expr: max by (cluster) (increase(baton_raft_leader_changes_total[15m])) > 4
+        expr: |
+          max by (cluster) (increase(baton_raft_leader_changes_total[15m])) > 4 unless on (cluster) (
+            baton_raft_peer_last_contact_seconds
+              and on (cluster, peer) label_replace(max_over_time(baton_host_rebooting[15m]), "peer", "$1", "host", "(.*)")
+          )
         labels:
           severity: warning
         annotations:

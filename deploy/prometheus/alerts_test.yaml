@@ -180,6 +180,12 @@ tests:
         values: "1x20 2 3 4x10"
       - series: baton_raft_leader_changes_total{cluster="flapping", instance="b1"}
         values: "1x20 2+1x10"
+      - series: baton_raft_leader_changes_total{cluster="patched", instance="c1"}
+        values: "1x20 2+1x10"
+      - series: baton_raft_peer_last_contact_seconds{cluster="patched", instance="c1", peer="c2"}
+        values: "0x30"
+      - series: baton_host_rebooting{cluster="patched", instance="c1", host="c2", runs_on="db-2"}
+        values: "_x22 1 stale"
     alert_rule_test:
       - eval_time: 28m
         alertname: BatonLeaderFlapping

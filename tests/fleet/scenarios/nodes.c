@@ -52,6 +52,7 @@ SCENARIO_WITH_NODES(a_round_of_reboots_raises_no_alert_also_on_the_notifiers_hos
     for (int turn = 0; turn < HOSTS; turn++) {
         int i = shut_down_in_turn(turn);
         expect_no_problem_for(6 * MINUTE_MS);
+        expect_contains(leader_metrics(), format("baton_host_rebooting{host=\"n%d\",runs_on=", i + 1));
         expect_json(json_array_get(json_object_get(http("GET /cluster"), "nodes"), (size_t)i),
                     format("{'host': '%s', 'rebooting': true}", agents[i]->host));
         machine_power_on(host(agents[i]->host));

@@ -133,6 +133,7 @@ json_t *health_of(const struct agent *agent, const char *schedule); /* NULL: the
 
 json_t *http(const char *format, ...) PRINTF_LIKE(1, 2); /* requires 2xx; NULL for a GET with 404 */
 unsigned http_status(const char *format, ...) PRINTF_LIKE(1, 2);
+const char *leader_metrics(void);
 json_t *timetable_of(const char *schedule);
 json_t *lock_of(const char *schedule);
 json_t *firing_of(const char *schedule, const char *firing); /* its record in the ledger, or NULL */

@@ -56,6 +56,13 @@ unsigned http_status(const char *text, ...)
 
 /* ---- reads ---- */
 
+const char *leader_metrics(void)
+{
+    struct os_response response;
+    request_send("GET /metrics", &response);
+    return text_of(&response.body);
+}
+
 json_t *timetable_of(const char *schedule)
 {
     return http("GET /schedules/%s/timetable", schedule);
