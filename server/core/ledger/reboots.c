@@ -1,7 +1,6 @@
 #include "core/ledger/reboots.h"
 
-#include <sys/param.h>
-
+#include "base/min_max.h"
 #include "core/ledger/last_request.h"
 #include "core/model/ledger.h"
 #include "core/store/fleet.h"

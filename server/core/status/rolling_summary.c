@@ -1,14 +1,12 @@
 /* A rolling job as one job. The first walk over its parts finds the state and the rounds to show; the second counts these rounds
  * and the conflicts, and collects the causes for an acknowledgement. */
+#include "base/min_max.h"
 #include "core/ledger/declarers.h"
 #include "core/status/derive.h"
 #include "core/store/actions.h"
 #include "core/store/fleet.h"
 #include "core/store/job.h"
 #include "core/store/view.h"
-
-#define MIN(a, b) ((a) < (b) ? (a) : (b))
-#define MAX(a, b) ((a) > (b) ? (a) : (b))
 
 static void summary_add_differing(struct job_summary *summary, const struct lock_table *table, size_t n)
 {
