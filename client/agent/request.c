@@ -193,7 +193,6 @@ static bool draw_key(struct agent *agent, struct pending *pending)
     return true;
 }
 
-/* A turn that may reboot names its agent, which then recognizes it even without its record (sync/orphans.c). */
 static bool add_agent_fields(const struct pending *pending, json_t *body)
 {
     int64_t within_ms = pending_start_within_ms(pending, pending->job);
@@ -201,7 +200,7 @@ static bool add_agent_fields(const struct pending *pending, json_t *body)
         return false;
     }
     return pending->job->spec.reboot_if == NULL ||
-           json_object_set_new(body, "metadata", json_pack("{s:s}", "agent", pending->config->name)) == 0;
+           json_object_set_new(body, "metadata", sync_turn_owner(pending->config->name)) == 0;
 }
 
 /* NULL: `failure` says why. */

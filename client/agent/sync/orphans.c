@@ -12,6 +12,7 @@
 #include "lib/call.h"
 #include "lib/result.h"
 #include "run/firing/refusal.h"
+#include "run/firing/times.h"
 #include "run/record/record.h"
 
 enum { RECHECK_MS = 2000 };
@@ -179,13 +180,41 @@ static bool settle(struct sync *sync, const char *path, struct baton_result *res
     return is_settled;
 }
 
-/* Scripts and other agents may use the same holder. Without a phase, the command may have left processes that nothing can find. */
+/* Both ids are confidential. A copy of a virtual machine differs at least in the second. */
+static uint32_t hash_machine_ids(void)
+{
+    static const char *const paths[] = {"/etc/machine-id", "/sys/class/dmi/id/product_uuid"};
+    uint64_t hash = 0;
+    for (size_t i = 0; i < sizeof paths / sizeof paths[0]; i++) {
+        FILE *file = fopen(paths[i], "re");
+        if (file == NULL) {
+            continue;
+        }
+        for (int byte; (byte = fgetc(file)) != EOF;) {
+            hash = firing_times_mix(hash + (uint64_t)byte);
+        }
+        (void)fclose(file);
+    }
+    return (uint32_t)hash;
+}
+
+json_t *sync_turn_owner(const char *agent)
+{
+    return json_pack("{s:s, s:o}", "agent", agent, "machine", json_sprintf("%08" PRIx32, hash_machine_ids()));
+}
+
+/* Scripts, other agents and cloned machines may use the same holder. Without a phase, the command may have left processes that nothing can
+ * find. */
 static bool is_own_turn(const struct sync *sync, const json_t *grant)
 {
-    return json_is_string(json_object_get(grant, "phase")) &&
-           result_has_string(grant, "holder", baton_holder(sync->client)) &&
-           result_has_string(json_object_get(grant, "metadata"), "agent", sync->listing.agent) &&
-           !sync->news.has_namesake;
+    if (!json_is_string(json_object_get(grant, "phase")) ||
+        !result_has_string(grant, "holder", baton_holder(sync->client))) {
+        return false;
+    }
+    json_t *owner = sync_turn_owner(sync->listing.agent);
+    bool is_own = json_equal(json_object_get(grant, "metadata"), owner);
+    json_decref(owner);
+    return is_own;
 }
 
 /* False: it is to be tried again. */

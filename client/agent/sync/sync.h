@@ -69,6 +69,9 @@ void sync_find_orphans(struct sync *sync);
 /* After a `baton run` has ended without having reported its success. */
 void sync_report_success(struct sync *sync, const char *schedule, const char *holder, uint64_t token, int exit_code);
 
+/* The `metadata` by which the agent of this name, on this machine, recognizes a turn whose record is lost. NULL: no memory. */
+json_t *sync_turn_owner(const char *agent);
+
 /* The directory for run/record/record.h; NULL: there is none. */
 const char *sync_records(const struct sync *sync);
 

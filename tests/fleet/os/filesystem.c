@@ -1,4 +1,4 @@
-/* Regular files are real. The exceptions are the entries of /proc that describe a machine and its processes, and OS_PROGRAMS. */
+/* Regular files are real. The exceptions are the files that describe a machine and its processes, and OS_PROGRAMS. */
 #include <errno.h>
 #include <stdarg.h>
 #include <stdlib.h>
@@ -60,25 +60,34 @@ int os_fstat(int fd, struct stat *status)
     return fd < SIMULATED_FDS ? 0 : give_to_root(fstat(fd, status), status);
 }
 
+/* NULL: that file has no id of the machine. */
+static const char *machine_id_in(const char *path)
+{
+    if (strcmp(path, "/etc/machine-id") == 0 || strcmp(path, "/sys/class/dmi/id/product_uuid") == 0) {
+        return os.process->machine->name;
+    }
+    return strcmp(path, "/proc/sys/kernel/random/boot_id") == 0 ? os.process->machine->boot_id : NULL;
+}
+
 FILE *os_fopen(const char *path, const char *mode)
 {
     enum { TEXT_BYTES = 4096 };
     const struct os_process *process;
     char *rest;
-    bool is_boot_id = strcmp(path, "/proc/sys/kernel/random/boot_id") == 0;
-    if (!is_boot_id && !is_process_path(path, &process, &rest)) {
+    const char *id = machine_id_in(path);
+    if (id == NULL && !is_process_path(path, &process, &rest)) {
         return fopen(path, mode);
     }
-    if (!is_boot_id && (process == NULL || strcmp(rest, "/cmdline") != 0)) {
+    if (id == NULL && (process == NULL || strcmp(rest, "/cmdline") != 0)) {
         errno = ENOENT;
         return NULL;
     }
     FILE *file = fmemopen(NULL, TEXT_BYTES, "w+");
     CHECK(file != NULL);
-    if (is_boot_id) {
-        (void)fprintf(file, "%s\n", os.process->machine->boot_id);
+    if (id != NULL) {
+        (void)fprintf(file, "%s\n", id);
     }
-    for (char **word = is_boot_id ? NULL : process->arguments; word != NULL && *word != NULL; word++) {
+    for (char **word = id != NULL ? NULL : process->arguments; word != NULL && *word != NULL; word++) {
         (void)fwrite(*word, 1, strlen(*word) + 1, file);
     }
     rewind(file);

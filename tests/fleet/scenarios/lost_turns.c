@@ -80,6 +80,15 @@ SCENARIO(the_turn_of_another_agent_is_left_alone)
     expect_json(lock_of("patch@a"), "{'holders': [{'phase': 'rebooting'}]}");
 }
 
+SCENARIO(the_turn_of_a_cloned_machine_is_left_alone)
+{
+    struct agent *clone = agent_create("clone", PATCH);
+    clone->path = start_turn(true)->path;
+    clone->variables = "BATON_HOLDER=a";
+    agent_launch(clone);
+    expect_json(lock_of("patch@a"), "{'holders': [{'phase': 'rebooting'}]}");
+}
+
 SCENARIO(the_turn_of_a_script_is_left_alone)
 {
     http("POST /locks/patch@a {'holder': 'a', 'ttl_ms': 60000, 'constraints': {'job': 'patch'}}");
