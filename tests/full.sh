@@ -50,8 +50,8 @@ steps() {
     step archive-container containers - 'the archive, built in a Debian container' tests/deploy/containers/run.sh --archive
     step archive-setup packages - 'setup from the archive, and its upgrade, on Debian 11 under systemd' tests/deploy/packages/setup.sh
     step arm64 release release "a cluster of that release's amd64 and arm64 archives, the foreign one under qemu" tests/deploy/arm64/run.sh
-    step reboots packages build 'three hosts under systemd are patched and rebooted in turn, with failures' tests/deploy/packages/reboots.sh
-    step recipes packages build "the manual's recipes with etcd, PostgreSQL, restic, par2 and nginx" tests/deploy/packages/recipes.sh
+    step reboots packages - 'three hosts under systemd are patched and rebooted in turn, with failures' tests/deploy/packages/reboots.sh
+    step recipes packages - "the manual's recipes with apt, dnf, haproxy, etcd, PostgreSQL, restic, par2 and nginx" tests/deploy/packages/recipes.sh
     step fleet e2e build '10,000 firings under faults and edits, with equal clocks and with skewed ones' \
         tests/e2e/run.sh "$batond" --jobs 1 test_10000_firings
     step tsan-build unit - 'the tsan preset: ThreadSanitizer' build tsan

@@ -1,6 +1,6 @@
 #!/bin/sh
 # The jobs of docs/guides/recipes.md, taken from that page, on four packaged hosts under systemd with the real programs.
-# Triggers replace the timetables, and each call of `recipe` lists what else differs. "Patch and reboot" is in reboots.sh.
+# Triggers replace the timetables, and each call of `recipe` lists what else differs. reboots.sh has whole rounds of patches.
 #
 #   tests/deploy/packages/recipes.sh        ends with a line `N passed, N failed`
 #
@@ -28,8 +28,8 @@ case ${1:-} in
     mount_scratch && "$root/deploy/packages.sh" >/dev/null && stock_system "$suite" || exit 1
     in_system "$suite" 'apt-get -q update
         apt-get -q install --no-install-recommends /packages/batond_*.deb /packages/baton_*.deb \
-            etcd-server etcd-client postgresql restic par2 nginx git curl
-        systemctl disable etcd postgresql nginx' >"$scratch/log" 2>&1 || { tail "$scratch/log" && exit 1; }
+            etcd-server etcd-client postgresql restic par2 nginx git curl haproxy socat openssh-server dnf dnf-plugins-core rpm createrepo-c
+        systemctl disable etcd postgresql nginx haproxy ssh' >"$scratch/log" 2>&1 || { tail "$scratch/log" && exit 1; }
     exec unshare --net "$here/recipes.sh" --hosts
     ;;
 *)
@@ -113,6 +113,11 @@ calls_are() {
 # history_says JOB PATTERN
 history_says() {
     within 120 prints "$2" admin "history $1"
+}
+
+# agent_logs HOST PATTERN
+agent_logs() {
+    within 120 prints "$2" on "$1" 'journalctl -u baton-agent'
 }
 
 # fails JOB: a trigger of it runs, and fails.
@@ -325,6 +330,134 @@ zones_follow_the_fix() {
         within 60 admin 'status rollout'
 }
 
+# ---- Take a host out of haproxy: n1 balances over n2 and n3, and requests their page all the time ----
+
+balancer_is_set_up() {
+    cat >>"$scratch/n1/etc/haproxy/haproxy.cfg" <<END
+listen web
+    bind 127.0.0.1:8000
+    retries 0
+    server n2 10.0.0.2:80 check inter 500 fall 1 rise 6
+    server n3 10.0.0.3:80 check inter 500 fall 1 rise 6
+    timeout check 10s
+END
+    on n1 'useradd -m -G haproxy deploy; ssh-keygen -q -t ed25519 -N "" -f /shared/key
+        install -D -m 644 /shared/key.pub /home/deploy/.ssh/authorized_keys; systemctl start ssh haproxy' &&
+        saved_block docs/guides/recipes.md balancer >"$shared/balancer" &&
+        each 'n2 n3' on 'install /shared/balancer /usr/local/bin; echo 10.0.0.1 lb >>/etc/hosts
+            install -D -m 600 /shared/key .ssh/id_ed25519; ssh-keyscan -T 60 lb >.ssh/known_hosts
+            printf "[Service]\nExecStartPre=sleep 2\n" | install -D -m 644 /dev/stdin /etc/systemd/system/nginx.service.d/slow.conf
+            systemctl daemon-reload' && add 'n2 n3' restart haproxy.yaml &&
+        on n1 'systemd-run --unit visitor sh -c "while sleep 0.2; do curl -fsS -m 30 localhost:8000/health; echo; done >/shared/visits 2>&1"'
+}
+
+# server_is HOST PATTERN: of haproxy's operational and administrative state. 2 0 is up and ready, and an 8 is drained.
+server_is() {
+    within 60 prints " $1 [0-9.]+ $2 " on n1 'echo show servers state | socat - /run/haproxy/admin.sock'
+}
+
+servers_restart() {
+    admin 'trigger restart --wait' && each 'n2 n3' server_is '2 0'
+}
+
+healthy_host_goes_back() {
+    on n2 'printf "[Unit]\nRefuseManualStop=yes\n" >/etc/systemd/system/nginx.service.d/refuse.conf; systemctl daemon-reload' &&
+        fails restart@n2 && server_is n2 '2 0' && on n2 'rm /etc/systemd/system/nginx.service.d/refuse.conf; systemctl daemon-reload'
+}
+
+broken_host_stays_out() {
+    on n2 'echo nonsense >/etc/nginx/conf.d/broken.conf' && fails restart@n2 && agent_logs n2 'on_failure failed' && server_is n2 '0 8' &&
+        on n2 'rm /etc/nginx/conf.d/broken.conf' && admin 'trigger restart@n2 --wait' && server_is n2 '2 0'
+}
+
+no_request_failed() {
+    on n1 'systemctl stop visitor' && [ "$(sort -u "$shared/visits" | tee /dev/stderr)" = new ]
+}
+
+# ---- Patch and reboot: what apt does on n3 ----
+
+# publish VERSION: a kernel, and a program with a configuration file that needs its library in the same version.
+publish() {
+    echo "version $1" | install -D -m 644 /dev/stdin "$scratch/deb/shop/etc/shop.conf" &&
+        echo /etc/shop.conf | install -D -m 644 /dev/stdin "$scratch/deb/shop/DEBIAN/conffiles" &&
+        printf '#!/bin/sh\n[ -z "$KILL_DPKG" ] || kill -9 $PPID\n' | install /dev/stdin "$scratch/deb/shop/DEBIAN/preinst" &&
+        cp "$scratch/deb/shop/DEBIAN/preinst" "$scratch/deb/shop/DEBIAN/postinst" &&
+        publish_deb "$shared/debs" libshop "$1" && publish_deb "$shared/debs" shop "$1" "Depends: libshop (= $1)" &&
+        publish_deb "$shared/debs" "linux-image-1.0.0-$1-test" "$1" &&
+        publish_deb "$shared/debs" linux-image-test "$1" "Depends: linux-image-1.0.0-$1-test"
+}
+
+# is_patched VERSION: and the edited file is kept.
+is_patched() {
+    prints "^ii +shop +$1 " on n3 'dpkg -l shop' && on n3 '[ -z "$(dpkg --audit)" ]; grep -x edited /etc/shop.conf'
+}
+
+apt_is_set_up() {
+    publish 1 && use_repository n3 /shared/debs &&
+        on n3 'apt-get -q install shop linux-image-test; echo edited >/etc/shop.conf; echo 1 >/etc/baton/stage
+            sed -i /Assume-Yes/d /etc/apt/apt.conf.d/*' && add n3 patch patch.yaml pg_isready true 'retry_delay: 30s' 'retry_delay: 3s'
+}
+
+# The upgrade restarts the agent.
+baton_upgrades_itself() {
+    newer_packages "$shared/debs" && publish 2 && admin 'trigger patch --wait' && is_patched 2 &&
+        on n3 'dpkg-query -W baton batond | grep -c "\.1$" | grep -x 2' && agent_logs n3 'msg=stopping signal=SIGUSR1 running=1' &&
+        [ "$(admin 'runs patch@n3' | tee /dev/stderr | grep -cw n3)" = 1 ]
+}
+
+# apt_waits VERSION LOCK
+apt_waits() {
+    publish "$1" && hold_lock n3 "$2" && begin "patch-$1" admin 'trigger patch --wait' && agent_logs n3 "Could not get lock $2" &&
+        on n3 'systemctl stop other-apt' && end "patch-$1" && is_patched "$1"
+}
+
+# upgrade_is_finished VERSION SCRIPT: the script leaves dpkg interrupted.
+upgrade_is_finished() {
+    publish "$1" && ! on n3 "cd /shared/debs; $2" && prints 'dpkg was interrupted' on n3 '! apt-get -y upgrade' &&
+        admin 'trigger patch --wait' && is_patched "$1"
+}
+
+broken_package_fails() {
+    printf '#!/bin/sh\nexit 1\n' >"$scratch/deb/shop/DEBIAN/postinst" && publish_deb "$shared/debs" shop 7.1 && fails patch@n3 &&
+        publish 8 && admin 'trigger patch@n3 --wait' && is_patched 8
+}
+
+two_kernels_are_left() {
+    [ "$(on n3 'dpkg -l "linux-image-1*"' | awk '$1 == "ii" { print $3 }' | xargs | tee /dev/stderr)" = '7 8' ]
+}
+
+# ---- With dnf: on n4 ----
+
+# publish_rpm NAME VERSION
+publish_rpm() {
+    printf '%s\n' "Name: $1" "Version: $2" 'Release: 1' 'Summary: test' 'License: none' 'BuildArch: noarch' %description %files >"$shared/spec" &&
+        on n4 'rpmbuild --quiet -bb --define "_rpmdir /shared/rpms" /shared/spec; createrepo_c -q /shared/rpms'
+}
+
+# Debian's dnf-plugins-core also enables the plugin `local`, whose repository doesn't exist.
+dnf_is_set_up() {
+    publish_rpm shop 1 && on n4 'echo 1 >/etc/baton/stage; mkdir -p /etc/yum.repos.d; sed -i "s/^enabled.*/enabled = false/" /etc/dnf/plugins/local.conf
+        printf "[test]\nname=test\nbaseurl=file:///shared/rpms\ngpgcheck=0\n" >/etc/yum.repos.d/test.repo; dnf install -y shop' &&
+        add n4 dnf dnf.yaml 'job: patch' 'job: dnf' pg_isready true
+}
+
+# n4 would stay off after a reboot.
+dnf_upgrades() {
+    publish_rpm shop 2 && admin 'trigger dnf --wait' && on n4 'dnf list --installed shop-2'
+}
+
+# dnf_fails_without PATH REASON
+dnf_fails_without() {
+    on n4 "mv $1 $1.away" && fails dnf@n4 && history_says dnf@n4 "$2" && on n4 "mv $1.away $1"
+}
+
+dnf_reboots() {
+    nspawn=$(ps -o ppid= "$(cat "$scratch/n4.leader")" | xargs)
+    publish_rpm glibc 1 && on n4 'dnf install -y --refresh glibc' && publish_rpm glibc 2 && begin dnf admin 'trigger dnf@n4 --wait' &&
+        within 120 test ! -e "/proc/$nspawn/exe" && power_on n4 && end dnf &&
+        admin 'trigger dnf --wait' && on n4 'dnf list --installed glibc-2'
+}
+
 step 'four hosts run a sandboxed agent' cluster_is_set_up
 step 'etcd: three members have free space in their files' etcd_is_fragmented
 step 'etcd: no host starts while a member is down' defrag_waits_for_a_member
@@ -344,6 +477,26 @@ step 'restic: old data is gone, and a file restores' repository_is_pruned
 step 'canary: four hosts serve a site' sites_are_set_up
 step 'canary: a bad change reaches no other host' canary_stops_a_bad_change
 step 'canary: after the fix, each zone goes together, one after the other' zones_follow_the_fix
+step 'haproxy: two hosts serve a visitor' balancer_is_set_up
+step 'haproxy: both restart, and are back' servers_restart
+step 'haproxy: after a failure, a healthy host goes back' healthy_host_goes_back
+step 'haproxy: a broken host stays out until it is repaired' broken_host_stays_out
+step 'haproxy: no request has failed' no_request_failed
+step 'apt: a host has a kernel and an edited configuration file' apt_is_set_up
+step "apt: the job upgrades baton's own packages, and runs once" baton_upgrades_itself
+step 'apt: it waits for the lock of the lists' apt_waits 3 /var/lib/apt/lists/lock
+step 'apt: it waits for the lock of the downloads' apt_waits 4 /var/cache/apt/archives/lock
+step "apt: it waits for dpkg's lock" apt_waits 5 /var/lib/dpkg/lock-frontend
+step 'apt: it finishes after dpkg was killed while unpacking' upgrade_is_finished 6 'KILL_DPKG=1 dpkg --unpack libshop.deb shop.deb'
+step 'apt: it finishes after dpkg was killed while configuring' upgrade_is_finished 7 \
+    'dpkg --unpack libshop.deb shop.deb; KILL_DPKG=1 dpkg --force-confold --configure -a'
+step 'apt: a broken package fails the turn, and its next version installs' broken_package_fails
+step 'apt: two of eight kernels are left' two_kernels_are_left
+step 'dnf: a host has an RPM' dnf_is_set_up
+step 'dnf: its upgrade causes no reboot' dnf_upgrades
+step 'dnf: a missing repository fails the turn' dnf_fails_without /shared/rpms 'exit.code'
+step 'dnf: a missing plugin fails the turn without a reboot' dnf_fails_without /usr/lib/python3/dist-packages/dnf-plugins/needs_restarting.py unverified
+step 'dnf: a new glibc causes one reboot' dnf_reboots
 if [ "$failed" -gt 0 ]; then
     admin status 2>&1
     for host in $hosts; do

@@ -80,9 +80,14 @@ summary() {
     [ "$failed" -eq 0 ]
 }
 
+# saved_block PAGE FILE: the code block that the page marks as this file.
+saved_block() {
+    sed -n "/^<!-- saved as $2 -->\$/,/^\`\`\`\$/p" "$root/$1" | sed '1,2d; $d' | grep .
+}
+
 # recipe FILE [OLD NEW]…: the jobs of that block of the manual's recipes, to append to an agent.yaml. Each text OLD has to occur there.
 recipe() (
-    text=$(sed -n "/^<!-- saved as $1 -->\$/,/^\`\`\`\$/s/^  /&/p" "$root/docs/guides/recipes.md" | grep .) || return 1
+    text=$(saved_block docs/guides/recipes.md "$1" | grep '^  ') || return 1
     shift
     while [ $# -gt 0 ]; do
         case $text in

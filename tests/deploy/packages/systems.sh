@@ -48,6 +48,15 @@ newer_packages() {
     done
 }
 
+# publish_deb REPOSITORY NAME VERSION [FIELD…]: packs the files in $scratch/deb/NAME, if any, and replaces the previous version.
+publish_deb() (
+    repository=$1 name=$2 version=$3
+    shift 3
+    printf '%s\n' "Package: $name" "Version: $version" 'Architecture: all' 'Maintainer: tests' "Description: $name" "$@" |
+        install -D -m 644 /dev/stdin "$scratch/deb/$name/DEBIAN/control" && mkdir -p "$repository" && cd "$repository" &&
+        dpkg-deb -Znone -b "$scratch/deb/$name" "$name.deb" && dpkg-scanpackages . >Packages
+)
+
 # In a network namespace of its own.
 make_network() {
     ip link set lo up && ip link add hosts type bridge && ip link set hosts up
@@ -119,6 +128,18 @@ enter() (
 # copy HOST FILE HOST: into the second host's /root, as scp would.
 copy() {
     enter "$1" tar -C "$(dirname "$2")" -c "$(basename "$2")" | enter "$3" tar -x
+}
+
+# use_repository HOST FOLDER: as apt's only source.
+use_repository() {
+    enter "$1" sh -euc "rm -f /etc/apt/sources.list.d/*; echo 'deb [trusted=yes] copy:$2 ./' >/etc/apt/sources.list; apt-get -q update"
+}
+
+# hold_lock HOST FILE: as apt does, until the unit other-apt is stopped.
+hold_lock() {
+    enter "$1" systemd-run --unit other-apt perl -MFcntl -e \
+        'open(F, ">>", shift) && fcntl(F, F_SETLKW, my $lock = pack("sx30", F_WRLCK)) && sleep' "$2" &&
+        within 30 prints '^perl' enter "$1" lslocks
 }
 
 # property HOST UNIT NAME
