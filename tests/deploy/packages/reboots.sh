@@ -1,7 +1,7 @@
 #!/bin/sh
-# Patches and reboots three hosts under systemd, with the job of docs/guides/recipes.md. They are installed from the packages, and also
-# run baton's three nodes and notifiers. There are three rounds: a clean one that upgrades baton itself, one in which a host never
-# returns, and one in which a host returns without its service.
+# Patches and reboots three hosts under systemd, with the job of the README and docs/guides/recipes.md. They are installed from the archive
+# by the README's commands, and also run the nodes n1 to n3. Only the job's `verify` is replaced. Triggers start four rounds: a clean
+# one, one with obstacles, one in which the canary doesn't boot, and one in which a host returns without its service.
 #
 #   tests/deploy/packages/reboots.sh        ends with a line `N passed, N failed`
 #
@@ -11,9 +11,9 @@ set -u
 here=$(cd "$(dirname "$0")" && pwd)
 root=$(cd "$here/../../.." && pwd)
 scratch=$root/build/packages-test/reboots
-debs=$root/build/packages
+debs=$scratch/repository
 suite=$(. /etc/os-release && printf %s "$VERSION_CODENAME")
-hosts='n1 n2 n3'
+hosts='db-1 db-2 db-3'
 DEADLINE_SECONDS=2400
 # shellcheck source=tests/deploy/packages/support.sh
 . "$here/support.sh"
@@ -24,23 +24,25 @@ DEADLINE_SECONDS=2400
 case ${1:-} in
 --hosts) make_network || exit 1 ;;
 --systems)
-    mount_scratch && "$root/deploy/packages.sh" >/dev/null && newer_packages "$scratch/repository" >/dev/null || exit 1
+    mount_scratch && mkdir "$debs" && cp "$2" "$scratch" || exit 1
     for each in $(printf '%s\n' "$suite" trixie | sort -u); do
-        stock_system "$each" && download "$each" >/dev/null || exit 1
+        stock_system "$each" && in_system "$each" 'apt-get -q update; apt-get -q install dbus tzdata' >/dev/null 2>&1 || exit 1
     done
     exec unshare --net "$here/reboots.sh" --hosts
     ;;
 *)
     [ "$(id -u)" -eq 0 ] || { echo "packages are tested as root only" && exit 77; }
     mkdir -p "$scratch"
-    exec timeout -k 5 "$DEADLINE_SECONDS" unshare --mount --pid --fork --kill-child --mount-proc "$here/reboots.sh" --systems
+    "$root/deploy/archive.sh" >"$scratch.build" || { tail -n 40 "$scratch.build" && exit 1; }
+    archive=$(tail -n 1 "$scratch.build").tar.gz
+    exec timeout -k 5 "$DEADLINE_SECONDS" unshare --mount --pid --fork --kill-child --mount-proc "$here/reboots.sh" --systems "$archive"
     ;;
 esac
 
-# on HOST SCRIPT: as root. The HOST `admin` is an ordinary user on n1.
+# on HOST SCRIPT: as root. The HOST `admin` is an ordinary user on a fourth machine, desk.
 on() {
     case $1 in
-    admin) enter n1 runuser -l admin -c "set -eu; $2" ;;
+    admin) enter desk runuser -l admin -c "set -eu; $2" ;;
     *) enter "$1" sh -euc "$2" ;;
     esac </dev/null
 }
@@ -78,9 +80,9 @@ rebooted() {
 
 # ---- the patches ----
 
-# publish VERSION: the package of a small server that takes a while to start. Each upgrade asks for a reboot.
+# publish VERSION: the package of a small server that takes a while to start. Each upgrade lasts while /run/hold exists, and asks for a reboot.
 publish() {
-    package=$scratch/shop
+    package=$scratch/deb/shop
     install -D /dev/stdin "$package/usr/bin/shop" <<'END'
 #!/usr/bin/perl
 use IO::Socket::INET;
@@ -101,28 +103,32 @@ WantedBy=multi-user.target
 END
     install -D /dev/stdin "$package/DEBIAN/postinst" <<'END'
 #!/bin/sh
+while [ -e /run/hold ]; do sleep 0.2; done
 if [ -z "$2" ]; then systemctl enable --now shop; else touch /run/reboot-required; fi
 END
-    printf '%s\n' 'Package: shop' "Version: $1" 'Architecture: all' 'Maintainer: tests' 'Description: shop' >"$package/DEBIAN/control"
-    dpkg-deb -Znone -b "$package" "$scratch/repository/shop.deb" && (cd "$scratch/repository" && dpkg-scanpackages . >Packages) &&
-        each "$hosts" mirror_repository
-}
-
-mirror_repository() {
-    on "$1" 'rm -rf /srv/repository' && tar -C "$scratch" -c repository | enter "$1" tar -C /srv -x
+    publish_deb "$debs" shop "$1"
 }
 
 # ---- what the operator sees ----
 
+start_chat() {
+    ip address add 10.0.0.254/24 dev hosts || return 1
+    python3 "$here/chat.py" 10.0.0.254 8000 >>"$scratch/messages" 2>"$scratch/chat.log" &
+}
+
 messages() {
-    cat "$scratch"/n?/var/lib/baton-notify/messages 2>/dev/null
-    return 0
+    cat "$scratch/messages"
 }
 
 begin_round() {
     : >"$scratch/reboots"
-    rm -f "$scratch"/n?/var/lib/baton-notify/messages
+    : >"$scratch/messages"
     publish "$1"
+}
+
+# job_says PATTERN: whether or not that is a problem.
+job_says() {
+    on admin 'baton status patch' | tee /dev/stderr | grep -E "$1"
 }
 
 # status_says PATTERN: on a terminal, and that there is a problem.
@@ -154,75 +160,94 @@ is_green() {
 # ---- installation ----
 
 hosts_boot() {
-    create n1 10.0.0.1 "$scratch/$suite" && create n2 10.0.0.2 "$scratch/trixie" && create n3 10.0.0.3 "$scratch/$suite" &&
-        each "$hosts" switch_on
+    publish 1 && create db-1 10.0.0.1 "$scratch/$suite" && create db-2 10.0.0.2 "$scratch/trixie" && create db-3 10.0.0.3 "$scratch/$suite" &&
+        boot desk 10.0.0.4 "$scratch/$suite" && each "$hosts" start_shop && start_chat
 }
 
-# By default, a job's recovery would be reported only after 5 minutes.
-packages_install() {
-    publish 1 && each "$hosts" on 'apt-get -q install ./batond_*.deb ./baton_*.deb /srv/repository/shop.deb
-        rm -f /etc/apt/sources.list.d/*; echo "deb [trusted=yes] file:/srv/repository ./" >/etc/apt/sources.list
-        install -D -m 644 /usr/share/doc/baton/examples/as-root.conf /etc/systemd/system/baton-agent.service.d/as-root.conf
-        printf "[Service]\nEnvironment=BATON_NOTIFY_SETTLE=10s\n" |
-            install -D -m 644 /dev/stdin /etc/systemd/system/baton-notify.service.d/settle.conf
-        systemctl daemon-reload'
+start_shop() {
+    mount --bind "$debs" "$scratch/$1/srv" && switch_on "$1" && use_repository "$1" /srv && on "$1" 'apt-get -q install shop'
+}
+
+# install_archive HOST PROGRAM
+install_archive() {
+    cp "$scratch"/baton-*.tar.gz "$scratch/$1/root" && on "$1" "tar -xzf baton-*-linux-*.tar.gz && cd baton-*-linux-*/; ./$2 setup"
+}
+
+# readme BEGINNING: the README's command that begins so.
+readme() {
+    grep "^$1" "$root/README.md" || echo "echo 'the README no longer has: $1'; false"
 }
 
 set_up_node() {
-    copy n1 "/home/admin/cluster/$1.bundle" "$1" && on "$1" "batond setup $1.bundle"
+    node=n${1#db-}
+    install_archive "$1" batond && copy desk "/home/admin/cluster/$node.bundle" "$1" && on "$1" "$(readme 'batond setup' | sed "s/n1/$node/")"
 }
 
 set_up_agent() {
-    copy n1 /home/admin/cluster/hosts.bundle "$1" && on "$1" 'baton setup hosts.bundle; echo 2 >/etc/baton/stage'
+    copy desk /home/admin/cluster/hosts.bundle "$1" && on "$1" "$(readme 'baton setup hosts')"
 }
 
 cluster_is_set_up() {
-    on n1 'useradd -m admin' &&
-        on admin "baton init cluster n1=10.0.0.1 n2=10.0.0.2 n3=10.0.0.3 --notify-command 'cat >>/var/lib/baton-notify/messages'" &&
-        each "$hosts" set_up_node && each "$hosts" set_up_agent && on admin 'baton setup cluster/admin.bundle' &&
-        on n1 'echo 1 >/etc/baton/stage' && is_green
+    install_archive desk baton && on desk 'useradd -m admin' && on admin "echo http://10.0.0.254:8000/ >slack.url; $(readme 'baton init')" &&
+        each "$hosts" set_up_node && each "$hosts" set_up_agent && on admin "cd cluster; $(readme 'baton setup admin')" && is_green &&
+        on db-1 'baton service notify --test' && messages | grep .
 }
 
-# ---- round 1: started by the timetable ----
+# set_default 'KEY: VALUE': for all jobs of all hosts.
+set_default() {
+    each "$hosts" on "sed -i '/^defaults:/a\\  $1' /etc/baton/agent.yaml; grep '$1' /etc/baton/agent.yaml; systemctl restart baton-agent"
+}
 
+# job_words PAGE: the patch job without comments and line breaks.
+job_words() {
+    saved_block "$1" patch.yaml | sed 's/ #.*//' | xargs | tee /dev/stderr
+}
+
+readme_has_the_recipe() {
+    [ "$(job_words README.md)" = "$(job_words docs/guides/recipes.md)" ]
+}
+
+# The time zone keeps the job's own firing, on Sunday night, out of the test.
 job_is_added() {
-    begin_round 2 || return 1
-    cron=$(date -u -d '+80 seconds' '+%-M %-H * * *')
+    each "$hosts" on 'install -D -m 644 -t /etc/systemd/system/baton-agent.service.d /usr/local/share/doc/baton/examples/as-root.conf
+        systemctl daemon-reload && systemctl restart baton-agent
+        echo 2 >/etc/baton/stage' && on db-1 'echo 1 >/etc/baton/stage' || return 1
+    case $(date -u +%u%H) in 6* | 70*) set_default 'timezone: Etc/GMT+12' || return 1 ;; esac
     for host in $hosts; do
-        recipe patch.yaml '0 1 * * sun' "$cron" pg_isready shop-ready 'verify_timeout: 20m' 'verify_timeout: 2m' 'ttl: 30m' 'ttl: 1m' \
-            >>"$scratch/$host/etc/baton/agent.yaml" || return 1
-        on "$host" 'baton agent --config /etc/baton/agent.yaml --check' || return 1
+        recipe patch.yaml pg_isready shop-ready >>"$scratch/$host/etc/baton/agent.yaml" &&
+            echo '  - {job: tidy, cron: "* * * * *", hosts: each, shell: "true"}' >>"$scratch/$host/etc/baton/agent.yaml" &&
+            on "$host" 'baton agent --config /etc/baton/agent.yaml --check --strict' && within 60 job_says "$host, up" || return 1
     done
 }
 
-# n2 stays away for longer than the 30 s after which a missing agent or node is reported. Status does show the missing node.
+# inhibit HOST MODE: until the unit inhibitor is stopped.
+inhibit() {
+    on "$1" "systemd-run --unit inhibitor systemd-inhibit --what=shutdown --mode=$2 --who=archiver --why=copying sleep infinity" &&
+        within 30 prints archiver on "$1" 'systemd-inhibit --list'
+}
+
+# ---- round 1: clean ----
+
+# db-2 stays away for a firing of tidy, and for longer than the 30 s after which a missing agent or node is reported.
 round_is_clean() {
-    echo 50 >"$scratch/n2.delay"
-    within 600 watch_round >/dev/null && rm "$scratch/n2.delay" || return 1
-    grep -E '^(job|host|agent)' "$scratch/seen" | uniq | tee "$scratch/states"
-    ! grep -vE '^job\s+patch\s+(new|ok)\s' "$scratch/states" && grep -q 'n2 rebooting' "$scratch/states" &&
+    echo 65 >"$scratch/db-2.delay"
+    each "$hosts" inhibit delay && begin_round 2 && on admin 'baton trigger patch' && within 600 watch_round >/dev/null &&
+        rm "$scratch/db-2.delay" || return 1
+    grep -E '^(job|host|agent)' "$scratch/seen" | sort -u | tee "$scratch/states"
+    ! grep -vE '^job\s+\w+\s+(new|ok)\s' "$scratch/states" && grep -q 'db-2 rebooting' "$scratch/states" &&
         grep -q 'waits for stage 1' "$scratch/states" && is_green && each "$hosts" is_patched 2
 }
 
 watch_round() {
     sleep 1
-    on n3 'baton status' >>"$scratch/seen" || on n1 'baton status' >>"$scratch/seen"
+    on admin 'baton status' >>"$scratch/seen"
     [ "$(wc -l <"$scratch/reboots")" -ge 3 ] && each "$hosts" has_succeeded 1
 }
 
+# The hosts of a stage keep this order in later rounds.
 rebooted_in_turn() {
-    rebooted n1 n2 n3 || rebooted n1 n3 n2 || return 1
+    rebooted db-1 db-2 db-3 || rebooted db-1 db-3 db-2 || return 1
     second=$(sed -n 2p "$scratch/reboots") third=$(sed -n 3p "$scratch/reboots")
-}
-
-# The job that upgraded baton restarted the agent, and ran once.
-baton_is_upgraded() {
-    each "$hosts" on 'dpkg-query -W baton batond | grep -c "\.1$" | grep -x 2
-        journalctl -u baton-agent | grep "msg=stopping signal=SIGUSR1 running=1"
-        [ "$(grep -c "^Commandline: apt-get -y .* upgrade$" /var/log/apt/history.log)" = 1 ]' &&
-        for host in $hosts; do
-            [ "$(on admin "baton runs patch@$host" | tee /dev/stderr | grep -cw "$host")" = 1 ] || return 1
-        done
 }
 
 # A notifier reports within 10 s, and a stopped agent or a missing node counts after 30 s.
@@ -231,12 +256,47 @@ stays_silent() {
     each "$hosts" on 'systemctl is-active baton-notify' && ! messages | grep .
 }
 
-# ---- round 2: the hosts of a stage keep their order, so $second is the second again ----
+# ---- round 2: one obstacle after another ----
 
-host_stays_away() {
-    touch "$scratch/$second.dies"
-    begin_round 3 && on admin 'baton trigger patch' && within 600 rebooted n1 "$second" &&
-        within 300 status_says "$second did not return"
+apt_waits_for_its_lock() {
+    each "$hosts" on 'sed -i "/job: tidy/d" /etc/baton/agent.yaml' && each 'db-1 db-2' inhibit block && on db-1 'touch /run/hold' &&
+        hold_lock db-1 /var/lib/dpkg/lock-frontend && begin_round 3 && on admin 'baton trigger patch' &&
+        within 120 prints 'Waiting for cache lock' on db-1 'journalctl -b -u baton-agent' && on db-1 'systemctl stop other-apt' &&
+        within 120 prints half-configured on db-1 'dpkg -s shop'
+}
+
+dpkg_survives_an_outage() {
+    dpkg=$(pgrep -x dpkg) && each "$hosts" on 'systemctl stop batond' && sleep 60 && each "$hosts" on 'systemctl start --no-block batond' &&
+        is_green && kill -0 "$dpkg" && on db-1 'rm /run/hold'
+}
+
+# reboot_waits HOST PATTERN: status gives this reason, and ten of the agent's polls later the host is still up.
+reboot_waits() {
+    within 300 job_says "$1.*$2" && sleep 10 && job_says "$1.*$2" && ! grep "^$1" "$scratch/reboots"
+}
+
+majority_is_kept() {
+    on db-3 'systemctl stop batond' && within 120 status_says n3 && on db-1 'systemctl stop inhibitor' && reboot_waits db-1 majority &&
+        status_says 'Next:.*(n3|batond)' && rebooted && on db-3 'systemctl start batond'
+}
+
+obstacles_cost_nothing() {
+    on db-2 'systemctl stop inhibitor' && within 600 each "$hosts" has_succeeded 2 && rebooted db-1 "$second" "$third" &&
+        each "$hosts" is_patched 3 && is_green && ! messages | grep 'Job patch'
+}
+
+# ---- round 3: the canary doesn't boot ----
+
+# By default, each failure would show after 15 minutes, and each recovery be reported after 5.
+shorten_waits() {
+    set_default 'verify_timeout: 90s' && each "$hosts" on 'printf "[Service]\nEnvironment=BATON_NOTIFY_SETTLE=10s\n" |
+            install -D -m 644 /dev/stdin /etc/systemd/system/baton-notify.service.d/settle.conf
+        systemctl daemon-reload; systemctl restart baton-notify' && is_green
+}
+
+canary_stays_away() {
+    touch "$scratch/db-1.dies"
+    shorten_waits && begin_round 4 && on admin 'baton trigger patch' && within 600 rebooted db-1 && within 300 status_says 'db-1 did not return'
 }
 
 # count_messages PATTERN: each begins with its subject.
@@ -245,63 +305,57 @@ count_messages() {
 }
 
 one_message_names_it() {
-    within 120 prints "$second" messages && within 120 prints 'patch' messages && sleep 45 && [ "$(count_messages "$second")" = 1 ]
+    within 120 prints 'db-1 did not return' messages && sleep 45 && [ "$(count_messages db-1)" = 1 ]
 }
 
-others_stay_up() {
-    rebooted n1 "$second" && is_patched n1 3 && is_patched "$third" 2 && status_says "$second"
+# The command is meant for after the repair, so it may be refused now.
+next_patches_no_other_host() {
+    status_says 'Next: baton trigger patch@db-1' || return 1
+    follow_next
+    sleep 20
+    [ "$next" = 'baton trigger patch@db-1' ] && rebooted db-1 && each 'db-2 db-3' is_patched 3
 }
 
-# With one node gone, this reboot takes the cluster's majority away.
-next_finishes_without_it() {
-    follow_next && within 300 has_succeeded "$third" 2 && rebooted n1 "$second" "$third(without-$second)" && is_patched "$third" 3 &&
-        within 60 on admin 'baton status patch' && within 120 prints "patch goes on without $second" messages
-}
-
-host_returns() {
-    switch_on "$second" && within 60 prints "^$second\s+up" on admin 'baton hosts' && on admin "baton undrain $second"
-}
-
-next_verifies_it() {
-    within 60 status_says "not verified on $second" && within 120 prints "not verified on $second" messages && follow_next &&
-        within 120 has_succeeded "$second" 2 && is_patched "$second" 3 &&
+round_goes_on_after_repair() {
+    switch_on db-1 && within 600 each "$hosts" has_succeeded 3 && rebooted db-1 "$second" "$third" && each "$hosts" is_patched 4 &&
         is_green && within 120 prints 'patch has recovered' messages
 }
 
-# ---- round 3: the host that came back has the newest start, so it now goes last ----
+# ---- round 4: a host returns without its service ----
 
 service_stays_away() {
-    set -- "$third" "$second"
-    second=$1 third=$2
-    on "$second" 'touch /var/lib/shop-corrupt' && begin_round 4 && on admin 'baton trigger patch' && within 600 rebooted n1 "$second" &&
+    on "$second" 'touch /var/lib/shop-corrupt' && begin_round 5 && on admin 'baton trigger patch' && within 600 rebooted db-1 "$second" &&
         within 300 status_says 'shop: no response on port 8080'
 }
 
 round_is_halted() {
     status_says 'halted' && prints unverified on admin "baton firings patch@$second" &&
-        within 120 prints '> shop: no response on port 8080' messages && rebooted n1 "$second" && is_patched "$third" 3
+        within 120 prints 'shop: no response on port 8080' messages && rebooted db-1 "$second" && is_patched "$third" 4
 }
 
 next_finishes_after_repair() {
     on "$second" 'rm /var/lib/shop-corrupt; systemctl restart shop' && within 30 on "$second" shop-ready && follow_next &&
-        within 300 has_succeeded "$third" 3 && rebooted n1 "$second" "$third" && each "$hosts" is_patched 4 && is_green
+        within 300 has_succeeded "$third" 4 && rebooted db-1 "$second" "$third" && each "$hosts" is_patched 5 && is_green
 }
 
+step "the README's job is the recipe" readme_has_the_recipe
 step 'three hosts boot' hosts_boot
-step 'the packages install' packages_install
-step 'each host runs a node, a notifier and an agent' cluster_is_set_up
-step 'each host gets the same job' job_is_added
-step 'round 1 patches all hosts, and status never has a problem with the job or a host' round_is_clean
+step "the README's commands give each host a node, a notifier and an agent" cluster_is_set_up
+step 'each host gets the recipe, and a job that runs every minute' job_is_added
+step 'round 1 patches all hosts despite inhibitors in mode delay, and no job or host ever has a problem' round_is_clean
 step 'the canary rebooted first, and no host while another was away' rebooted_in_turn
-step "the job upgraded baton's packages, and ran once on each host" baton_is_upgraded
 step 'no message is sent' stays_silent
-step 'in round 2 a host never returns' host_stays_away
+step "in round 2 the canary waits for apt's lock" apt_waits_for_its_lock
+step 'dpkg goes on through an outage of 60 s' dpkg_survives_an_outage
+step 'an inhibitor in mode block holds the reboot back, and status says so' reboot_waits db-1 inhibit
+step "while n3 is down, n1's host does not reboot" majority_is_kept
+step 'an inhibitor also holds back Debian 13' reboot_waits db-2 inhibit
+step 'the round succeeds, with no message about the job' obstacles_cost_nothing
+step 'in round 3 the canary does not boot' canary_stays_away
 step 'one message names it' one_message_names_it
-step 'the others stay up' others_stay_up
-step 'the command after "Next:" finishes the round, through a loss of quorum' next_finishes_without_it
-step 'the host is repaired and undrained' host_returns
-step 'the command after "Next:" verifies it' next_verifies_it
-step 'in round 3 a host returns without its service' service_stays_away
+step 'the command after "Next:" patches no other host' next_patches_no_other_host
+step 'the round goes on when the canary is repaired' round_goes_on_after_repair
+step 'in round 4 a host returns without its service' service_stays_away
 step "it is unverified, the round halts, and the message has the check's last lines" round_is_halted
 step 'after the repair, the command after "Next:" finishes the round' next_finishes_after_repair
 if [ "$failed" -gt 0 ]; then
