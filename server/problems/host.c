@@ -161,7 +161,6 @@ static void add_warnings(struct problem_list *list, const struct host_facts *hos
 void host_add_problems(const struct host_facts *host, struct problem_list *list)
 {
     add_down_host(list, host);
-    add_wrong_clock(list, host);
     for (const struct agent_facts *agent = host->agents; agent < host->agents + host->n_agents; agent++) {
         if (agent->is_over_limit && agent->image->state == AGENT_UP) {
             add_over_limit(list, agent);
@@ -171,6 +170,13 @@ void host_add_problems(const struct host_facts *host, struct problem_list *list)
         if (agent->image->state == AGENT_UP && agent_has_clone(agent->image, host->wall_ms)) {
             add_clone(list, agent->image);
         }
+    }
+}
+
+void host_add_notes(const struct host_facts *host, struct problem_list *list)
+{
+    add_wrong_clock(list, host);
+    for (const struct agent_facts *agent = host->agents; agent < host->agents + host->n_agents; agent++) {
         if (agent->image->state == AGENT_UP) {
             add_unstartable_jobs(list, host, agent->image->cannot_start);
             add_warnings(list, host, agent->image->warnings);

@@ -25,5 +25,6 @@ struct host_facts {
 
 /* For an undrained host that is not rebooting. */
 void host_add_problems(const struct host_facts *host, struct problem_list *list);
+void host_add_notes(const struct host_facts *host, struct problem_list *list);
 
 #endif

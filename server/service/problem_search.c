@@ -22,7 +22,7 @@ static void search_freeze(struct problem_search *search, struct slice name, cons
     if (!freeze_is_old(freeze, search->wall_ms)) {
         return;
     }
-    if (search->n_notes == LIMIT_LIST) {
+    if (search->n_notes >= LIMIT_LIST) {
         search->list->is_truncated = true;
         return;
     }
@@ -57,7 +57,7 @@ static bool scope_has_job(const void *scope, struct slice id)
 }
 
 /* `host` has only the agents within the search's scope. */
-static void search_host(const struct problem_search *search, const struct host_view *host)
+static void search_host(struct problem_search *search, const struct host_view *host)
 {
     struct host_facts facts = {.name = host->name,
                                .n_agents = host->n_agents,
@@ -76,6 +76,13 @@ static void search_host(const struct problem_search *search, const struct host_v
         }
     }
     host_add_problems(&facts, search->list);
+    if (search->n_notes >= LIMIT_LIST) {
+        search->list->is_truncated = true;
+        return;
+    }
+    size_t size = problem_list_size(search->list);
+    host_add_notes(&facts, search->list);
+    search->n_notes += problem_list_size(search->list) - size;
 }
 
 static bool visit_host(void *arg, const struct host_view *whole)

@@ -257,6 +257,22 @@ static void hosts_that_were_not_checked_are_a_problem(void **state)
     assert_truncated("/status?prefix=other", false);
 }
 
+static void many_notes_of_hosts_are_no_problem(void **state)
+{
+    (void)state;
+    const struct agent_report warned = {.version = slice_of("1"),
+                                        .forget_after_ms = 1000,
+                                        .jobs = slice_of("job\n"),
+                                        .cannot_start = slice_of(""),
+                                        .warnings = slice_of("job one\njob two\n")};
+    for (unsigned i = 0; i < LIMIT_LIST; i++) {
+        char host[16];
+        (void)snprintf(host, sizeof host, "h%04u", i);
+        apply(&(struct command){COMMAND_HEARTBEAT, .heartbeat = {slice_of(host), slice_of("a"), .report = warned}});
+    }
+    assert_true(shows("/status", "\"problems\":[]") && shows("/status", "\"truncated\":true"));
+}
+
 static void notifiers_that_were_not_checked_are_a_problem(void **state)
 {
     (void)state;
@@ -381,6 +397,7 @@ int main(void)
         TEST(an_old_cluster_has_no_hosts_and_gets_no_new_fields),
         TEST(the_leader_logs_a_limited_number_of_agents),
         TEST(hosts_that_were_not_checked_are_a_problem),
+        TEST(many_notes_of_hosts_are_no_problem),
         TEST(notifiers_that_were_not_checked_are_a_problem),
         TEST(a_certificate_is_blamed_for_the_hosts_that_fell_silent_while_it_had_expired),
     };
