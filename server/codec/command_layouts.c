@@ -193,15 +193,38 @@ const struct layout acquire_layout = {&wire__acquire__descriptor, sizeof(struct 
 
 /* ---- renew, release and revoke ---- */
 
+static const struct field voter_fact_fields[] = {
+    {"node", .value = MEMBER(voter_fact, node), .rule = &name_rule},
+    {"is_up", .value = MEMBER(voter_fact, is_up)},
+};
+static const struct layout voter_fact_layout = {&wire__voter_fact__descriptor, sizeof(struct voter_fact),
+                                                FIELDS(voter_fact_fields)};
+
+static bool renew_is_valid(const void *record)
+{
+    const struct renew_command *renewal = record;
+    const struct reboot_request *reboot = &renewal->reboot;
+    if (reboot->sequence == 0 && (reboot->ttl_ms != 0 || slice_is_present(reboot->inhibitor))) {
+        return false;
+    }
+    return renewal->phase == PHASE_REBOOTING || (reboot->sequence == 0 && reboot->n_voters == 0);
+}
+
+static const struct rule stated_phase_rule = {.most = PHASE_REBOOTING};
 static const struct field renew_fields[] = {
     {"schedule_id", .value = MEMBER(renew_command, schedule_id), .rule = &name_rule},
     {"token", .value = MEMBER(renew_command, token)},
     {"ttl_ms", .value = MEMBER(renew_command, ttl_ms), .flag = MEMBER(renew_command, has_ttl), .rule = &ttl_rule},
     {"bound_holder", .value = MEMBER(renew_command, bound_holder), .rule = &holder_rule},
-    {"phase", .value = MEMBER(renew_command, phase), .rule = &phase_rule},
+    {"phase", .value = MEMBER(renew_command, phase), .rule = &stated_phase_rule},
+    {"sequence", .value = MEMBER(renew_command, reboot.sequence)},
+    {"reboot_ttl_ms", .value = MEMBER(renew_command, reboot.ttl_ms), .rule = &ttl_rule},
+    {"inhibitor", .value = MEMBER(renew_command, reboot.inhibitor), .rule = &obstacle_name_rule},
+    {"voters", .value = MEMBER(renew_command, reboot.voters), .is_pointer = true,
+     .count = MEMBER(renew_command, reboot.n_voters), .most_items = LIMIT_MEMBERS, .layout = &voter_fact_layout},
 };
-static const struct layout renew_layout = {&wire__renew__descriptor, sizeof(struct renew_command),
-                                           FIELDS(renew_fields)};
+static const struct layout renew_layout = {&wire__renew__descriptor, sizeof(struct renew_command), FIELDS(renew_fields),
+                                           .is_valid = renew_is_valid};
 
 static bool renew_batch_is_valid(const void *record)
 {

@@ -115,8 +115,10 @@ static bool grants_are_equal(const struct grant_view *a, const struct grant_view
            a->acquired_wall_ms == b->acquired_wall_ms && a->expires_wall_ms == b->expires_wall_ms &&
            a->attempt == b->attempt && a->is_revoking == b->is_revoking && a->is_provisional == b->is_provisional &&
            a->phase == b->phase && a->phase_wall_ms == b->phase_wall_ms && a->awaits_locks == b->awaits_locks &&
-           slice_equal(a->holder, b->holder) && slice_equal(a->schedule_id, b->schedule_id) &&
-           slice_equal(a->occurrence, b->occurrence) && slice_equal(a->metadata, b->metadata);
+           a->reboot_obstacle.kind == b->reboot_obstacle.kind &&
+           slice_equal(a->reboot_obstacle.name, b->reboot_obstacle.name) && slice_equal(a->holder, b->holder) &&
+           slice_equal(a->schedule_id, b->schedule_id) && slice_equal(a->occurrence, b->occurrence) &&
+           slice_equal(a->metadata, b->metadata);
 }
 
 bool outcomes_show_same_holders(const struct outcome *a, const struct outcome *b)

@@ -47,7 +47,8 @@ const struct rule group_slots_rule = {.most = LIMIT_GROUP_SLOTS};
 const struct rule seconds_rule = {.least = -SECONDS_MAX, .most = SECONDS_MAX};
 const struct rule run_outcome_rule = {.least = RUN_RUNNING, .most = RUN_ENDED};
 const struct rule firing_reason_rule = {.most = FIRING_REASONS - 1};
-const struct rule phase_rule = {.most = PHASE_REBOOTING};
+const struct rule phase_rule = {.most = PHASE_WAITING_TO_REBOOT};
+const struct rule obstacle_name_rule = {1, LIMIT_NAME_BYTES, text_is_utf8};
 const struct rule gap_count_rule = {.most = SECONDS_MAX};
 const struct rule job_list_rule = {0, INT64_MAX, is_job_list}; /* core limits this text and the next */
 const struct rule cannot_start_rule = {0, INT64_MAX, text_is_utf8};

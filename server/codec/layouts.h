@@ -25,6 +25,7 @@ extern const struct rule gap_count_rule; /* of a tick */
 extern const struct rule run_outcome_rule;
 extern const struct rule firing_reason_rule;
 extern const struct rule phase_rule;
+extern const struct rule obstacle_name_rule;
 extern const struct rule job_list_rule;
 extern const struct rule agent_version_rule;
 extern const struct rule cannot_start_rule;
@@ -36,7 +37,7 @@ bool quota_is_valid(struct slice prefixes, uint64_t most);
 /* ---- part_layouts.c: parts that commands, outcomes and snapshots share ---- */
 
 extern const struct layout policy_layout, constraints_layout, report_layout, definition_layout, job_info_layout,
-    declaration_layout, firing_layout;
+    declaration_layout, firing_layout, reboot_obstacle_layout;
 
 /* What holds for a timetable that the lock table has accepted, in an outcome or a snapshot. */
 bool stored_timetable_is_valid(const struct timetable_definition *definition, struct slice unplanned_occurrence,

@@ -47,6 +47,7 @@ static const struct field grant_fields[] = {
     {"phase", .value = MEMBER(grant_view, phase), .rule = &phase_rule},
     {"phase_wall_ms", .value = MEMBER(grant_view, phase_wall_ms)},
     {"awaits_locks", .value = MEMBER(grant_view, awaits_locks)},
+    {"reboot_obstacle", .value = MEMBER(grant_view, reboot_obstacle), .layout = &reboot_obstacle_layout},
 };
 const struct layout grant_layout = {&wire__grant__descriptor, sizeof(struct grant_view), FIELDS(grant_fields)};
 

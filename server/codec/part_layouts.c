@@ -95,6 +95,22 @@ static const struct field constraints_fields[] = {
 const struct layout constraints_layout = {&wire__constraints__descriptor, sizeof(struct constraints),
                                           FIELDS(constraints_fields), .is_empty = has_no_constraints};
 
+/* ---- what a reboot waits for ---- */
+
+static bool reboot_awaits_nothing(const void *record)
+{
+    const struct reboot_obstacle *obstacle = record;
+    return obstacle->kind == REBOOT_AWAITS_NOTHING;
+}
+
+static const struct rule obstacle_kind_rule = {.least = 1, .most = REBOOT_OBSTACLE_KINDS - 1};
+static const struct field reboot_obstacle_fields[] = {
+    {"kind", .value = MEMBER(reboot_obstacle, kind), .rule = &obstacle_kind_rule},
+    {"name", .value = MEMBER(reboot_obstacle, name), .rule = &obstacle_name_rule},
+};
+const struct layout reboot_obstacle_layout = {&wire__reboot_obstacle__descriptor, sizeof(struct reboot_obstacle),
+                                              FIELDS(reboot_obstacle_fields), .is_empty = reboot_awaits_nothing};
+
 /* ---- the report of a release ---- */
 
 static bool report_is_empty(const void *report)

@@ -160,6 +160,9 @@ static const struct field grant_image_fields[] = {
     {"phase", .value = MEMBER(grant_image, phase), .rule = &phase_rule},
     {"phase_wall_ms", .value = MEMBER(grant_image, phase_wall_ms)},
     {"has_reboot", .value = MEMBER(grant_image, has_reboot)},
+    {"reboot_sequence", .value = MEMBER(grant_image, reboot.sequence)},
+    {"reboot_next_token", .value = MEMBER(grant_image, reboot.next_token)},
+    {"reboot_obstacle", .value = MEMBER(grant_image, reboot.obstacle), .layout = &reboot_obstacle_layout},
 };
 static const struct layout grant_image_layout = {&wire__grant_image__descriptor, sizeof(struct grant_image),
                                                  FIELDS(grant_image_fields)};

@@ -112,6 +112,12 @@ static void add_grant(struct buffer *bytes, const struct lock_table *table, cons
         add_number(bytes, grant->has_reboot);
         add_number(bytes, (uint64_t)grant->phase_wall_ms);
     }
+    if (grant->reboot.sequence != 0 || grant->reboot.obstacle.kind != REBOOT_AWAITS_NOTHING) {
+        add_number(bytes, grant->reboot.sequence);
+        add_number(bytes, grant->reboot.next_token);
+        add_number(bytes, grant->reboot.obstacle.kind);
+        add_slice(bytes, grant->reboot.obstacle.name);
+    }
 }
 
 static void add_run(struct buffer *bytes, const struct lock_table *table, const struct run_image *run)

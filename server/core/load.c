@@ -55,7 +55,7 @@ static bool terms_are_sound(const struct grant_image *grant, bool is_provisional
 {
     if (grant->ttl_ms > grant->max_ttl_ms || grant->granted_ttl_ms > grant->max_ttl_ms ||
         grant->estimate_ms > grant->granted_ttl_ms || grant->margin_ms > grant->granted_ttl_ms - grant->estimate_ms ||
-        grant->ttl_ms < grant->margin_ms) {
+        (grant->ttl_ms < grant->margin_ms && grant->reboot.sequence == 0)) {
         return false;
     }
     uint64_t ttl_ms = is_provisional && grant->ttl_ms > LIMIT_PROVISIONAL_MS ? LIMIT_PROVISIONAL_MS : grant->ttl_ms;
@@ -69,9 +69,24 @@ static bool phase_is_sound(const struct schedule_image *image, const struct gran
     if (grant->phase == PHASE_NONE) {
         return !grant->has_reboot && grant->phase_wall_ms == 0;
     }
-    return numbers->rules_version >= RULES_VERSION_ROUNDS && table_wall_is_sound(grant->phase_wall_ms) &&
-           (grant->has_reboot ? grant->phase <= PHASE_REBOOTING && slice_is_present(image->rolling.constraints.job)
-                              : grant->phase == PHASE_VERIFYING);
+    if (numbers->rules_version < RULES_VERSION_ROUNDS || !table_wall_is_sound(grant->phase_wall_ms)) {
+        return false;
+    }
+    bool has_job = slice_is_present(image->rolling.constraints.job);
+    if (grant->phase == PHASE_WAITING_TO_REBOOT) {
+        return has_job && !grant->has_reboot && grant->reboot.obstacle.kind != REBOOT_AWAITS_NOTHING;
+    }
+    return grant->has_reboot ? grant->phase <= PHASE_REBOOTING && has_job : grant->phase == PHASE_VERIFYING;
+}
+
+static bool reboot_is_sound(const struct grant_image *grant, const struct table_image *numbers)
+{
+    const struct reboot_image *reboot = &grant->reboot;
+    if (reboot->sequence == 0 && reboot->obstacle.kind == REBOOT_AWAITS_NOTHING) {
+        return reboot->next_token == 0 && !slice_is_present(reboot->obstacle.name);
+    }
+    return numbers->rules_version >= RULES_VERSION_REBOOT_WAIT && grant->phase != PHASE_NONE &&
+           reboot->obstacle.kind < REBOOT_OBSTACLE_KINDS && reboot->obstacle.name.len <= LIMIT_NAME_BYTES;
 }
 
 static bool grant_is_sound(const struct schedule_image *image, const struct grant_image *grant,
@@ -87,7 +102,7 @@ static bool grant_is_sound(const struct schedule_image *image, const struct gran
            (has_end ? terms_are_sound(grant, run->is_unconfirmed, numbers)
                     : !run->is_unconfirmed && endless_is_sound(grant, numbers)) &&
            grant->metadata.len <= LIMIT_METADATA_BYTES && group_is_sound(grant->group, numbers) &&
-           phase_is_sound(image, grant, numbers);
+           phase_is_sound(image, grant, numbers) && reboot_is_sound(grant, numbers);
 }
 
 /* What can have been reported after the end of a run: anything while a revoked one still had its slot, later on, before rules 4,

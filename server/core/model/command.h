@@ -12,6 +12,7 @@
 #include "base/checksum.h"
 #include "base/slice.h"
 #include "core/model/fleet.h"
+#include "core/model/reboot.h"
 #include "core/model/timetable.h"
 
 enum run_outcome {
@@ -139,9 +140,9 @@ struct acquire_command {
     uint64_t start_within_ms;
 };
 
-/* What the holder of a grant does after its command has succeeded. Since rules 6. */
-enum grant_phase { PHASE_NONE, PHASE_VERIFYING, PHASE_REBOOTING };
-const char *grant_phase_name(enum grant_phase phase); /* "verifying", "rebooting"; NULL for NONE */
+/* What the holder of a grant does after its command has succeeded. Since rules 6; the last one, which no renewal can state, since 7. */
+enum grant_phase { PHASE_NONE, PHASE_VERIFYING, PHASE_REBOOTING, PHASE_WAITING_TO_REBOOT };
+const char *grant_phase_name(enum grant_phase phase); /* "verifying", …; NULL for NONE */
 
 /* `bound_holder`, here and below: whoever asks may do so for runs of this holder only, another's is FORBIDDEN; absent: for
  * any. Since rules 2. */
@@ -152,6 +153,7 @@ struct renew_command {
     uint64_t ttl_ms;
     struct slice bound_holder; /* absent in a batch, which has its own */
     enum grant_phase phase;    /* NONE: it stays; always so in a batch. See commands/phase.c */
+    struct reboot_request reboot;
 };
 
 struct release_command {

@@ -98,6 +98,14 @@ static uint32_t version_needed_by_acquire(const struct acquire_command *acquire)
     return acquire->is_endless || acquire->needs_policy ? RULES_VERSION_ENDLESS : RULES_VERSION_FIRST;
 }
 
+static uint32_t version_needed_by_renewal(const struct renew_command *renewal)
+{
+    if (renewal->reboot.sequence != 0 || renewal->reboot.n_voters > 0) {
+        return RULES_VERSION_REBOOT_WAIT;
+    }
+    return renewal->phase != PHASE_NONE ? RULES_VERSION_ROUNDS : version_needed_by_holder(renewal->bound_holder);
+}
+
 static uint32_t version_needed_by_release(const struct release_command *release)
 {
     if (release->report.failure == FIRING_REASON_RETURNED) {
@@ -163,8 +171,7 @@ uint32_t rules_version_needed(const struct command *command)
     case COMMAND_DELETE_ACK:
         return RULES_VERSION_ACTIONS;
     case COMMAND_RENEW:
-        return command->renew.phase != PHASE_NONE ? RULES_VERSION_ROUNDS
-                                                  : version_needed_by_holder(command->renew.bound_holder);
+        return version_needed_by_renewal(&command->renew);
     case COMMAND_RELEASE:
         return version_needed_by_release(&command->release);
     case COMMAND_ACQUIRE:

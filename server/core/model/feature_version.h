@@ -72,6 +72,8 @@
 #define RULES_VERSION_OWN_ROUND          7u
 /* A member has the time at which it joined, and a new job with stages waits briefly for its other hosts. */
 #define RULES_VERSION_ROLLOUT            7u
+/* A reboot waits for the majority, a pause, earlier jobs and inhibitors, and has its own deadline. */
+#define RULES_VERSION_REBOOT_WAIT        7u
 /* An agent that fails to start changes only its rejection. */
 #define RULES_VERSION_FAILED_START       7u
 

@@ -70,9 +70,10 @@ struct grant_image { /* belongs to the run with the same token */
     bool is_revoking;   /* its run's outcome is RUN_REVOKED already */
     struct slice group; /* it takes a slot of this one, whatever the policy says since; absent: none */
     /* Since rules 6. */
-    bool has_reboot; /* it has had PHASE_REBOOTING, so its host counts as rebooting until the grant ends */
+    bool has_reboot; /* it has PHASE_REBOOTING, or verifies after that, so its host counts as rebooting */
     enum grant_phase phase;
     int64_t phase_wall_ms;
+    struct reboot_image reboot; /* only with a phase */
 };
 struct run_image {
     uint64_t token;

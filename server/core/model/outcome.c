@@ -170,7 +170,7 @@ bool outcome_answers(const struct outcome *outcome, const struct command *comman
 
 const char *grant_phase_name(enum grant_phase phase)
 {
-    static const char *const names[] = {NULL, "verifying", "rebooting"};
+    static const char *const names[] = {NULL, "verifying", "rebooting", "waiting_to_reboot"};
     CHECK((size_t)phase < sizeof names / sizeof names[0]);
     return names[phase];
 }

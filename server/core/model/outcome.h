@@ -77,9 +77,10 @@ struct grant_view {
     uint32_t attempt;        /* 1 …; 0 when the grant has no occurrence */
     bool is_revoking;        /* revoked, but its slot stays taken until its holder releases or its deadline passes */
     bool is_provisional;     /* not confirmed yet: ttl_ms is what it will have, remaining_ms what it has */
-    bool awaits_locks; /* only in the outcome of a renewal to PHASE_REBOOTING: the host has other work to finish */
+    bool awaits_locks;       /* only in the outcome of a renewal to PHASE_REBOOTING: the host must not reboot yet */
     enum grant_phase phase;
-    int64_t phase_wall_ms; /* since when; 0 with PHASE_NONE */
+    int64_t phase_wall_ms;                  /* since when; 0 with PHASE_NONE */
+    struct reboot_obstacle reboot_obstacle; /* why, with awaits_locks; since rules 7 */
 };
 #define GRANT_ENDLESS_MS (UINT64_MAX / 2) /* longer than any time, and no sum of it and an instant overflows */
 

@@ -60,6 +60,10 @@ static void pack_grant(struct packing *out, struct grant_image *grant)
     if ((flags & GRANT_HAS_PHASE) != 0) {
         put_number(out, (uint64_t)grant->phase << 1 | (grant->has_reboot ? 1u : 0u));
         put_signed(out, grant->phase_wall_ms);
+        put_number(out, grant->reboot.sequence);
+        put_number(out, grant->reboot.next_token);
+        put_number(out, grant->reboot.obstacle.kind);
+        put_slice(out, &grant->reboot.obstacle.name);
     }
 }
 
@@ -293,7 +297,7 @@ static void pack_rest(struct packing *out, struct schedule_draft *draft)
 /* More than the fields of one item of a schedule can take, but for its strings: at most thirteen numbers of at
  * most ten bytes, a fingerprint, and the lengths. */
 #define PACKED_ITEM_BYTES    160u
-#define UNCOUNTED_TEXT_BYTES ((size_t)3 * LIMIT_NAME_BYTES) /* of a halt and a pause */
+#define UNCOUNTED_TEXT_BYTES ((size_t)(3 + LIMIT_SLOTS) * LIMIT_NAME_BYTES) /* of a halt, a pause and reboots */
 
 struct schedule *schedule_pack(struct schedule_draft *draft, uint32_t epoch, struct buffer *scratch)
 {
@@ -335,7 +339,15 @@ static void unpack_grant(struct packed *in, struct grant_image *grant)
     uint64_t phase = (flags & GRANT_HAS_PHASE) != 0 ? take_number(in) : 0;
     grant->phase = (enum grant_phase)(phase >> 1);
     grant->has_reboot = (phase & 1) != 0;
-    grant->phase_wall_ms = phase != 0 ? take_signed(in) : 0;
+    grant->phase_wall_ms = 0;
+    grant->reboot = (struct reboot_image){0};
+    if (phase != 0) {
+        grant->phase_wall_ms = take_signed(in);
+        grant->reboot.sequence = take_number(in);
+        grant->reboot.next_token = take_number(in);
+        grant->reboot.obstacle.kind = (enum reboot_obstacle_kind)take_number(in);
+        grant->reboot.obstacle.name = take_slice(in);
+    }
     grant->granted_ms = 0;
     grant->is_revoking = false;
 }
