@@ -18,6 +18,7 @@ baton_room(core
         commands/notifier.c
         commands/phase.c
         commands/policy.c
+        commands/reboot_obstacles.c
         commands/renew_batch.c
         commands/renew_release.c
         commands/revoke.c

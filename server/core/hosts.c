@@ -84,6 +84,12 @@ bool lock_table_node_is_rebooting(const struct lock_table *table, struct slice n
     return slice_is_present(host) && host_is_rebooting(table, host);
 }
 
+struct slice lock_table_host_awaiting_majority(const struct lock_table *table)
+{
+    const struct pool_mark *mark = pools_first_from(table, pool_of(POOL_HOST_MAJORITY, slice_of("")), false);
+    return mark != NULL ? mark->entry->host : slice_of(NULL);
+}
+
 size_t lock_table_job_agents(const struct lock_table *table, struct slice schedule_id, size_t max,
                              struct agent_view *agents)
 {

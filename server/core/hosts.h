@@ -38,6 +38,8 @@ bool lock_table_node_is_rebooting(const struct lock_table *table, struct slice n
 struct slice lock_table_node_at(const struct lock_table *table,
                                 size_t position); /* of those with a boot id; absent: no more */
 bool lock_table_node_needs_update(const struct lock_table *table, const struct put_node_command *command);
+/* A host whose reboot waits for a missing node; absent: none. */
+struct slice lock_table_host_awaiting_majority(const struct lock_table *table);
 /* Up to `max` of the agents that list the job, in no particular order. Returns how many. */
 size_t lock_table_job_agents(const struct lock_table *table, struct slice schedule_id, size_t max,
                              struct agent_view *agents);

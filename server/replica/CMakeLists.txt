@@ -11,6 +11,7 @@ baton_room(replica
         cluster/reconfigure.c
         cluster/rollback.c
         cluster/unknown_peers.c
+        cluster/voter_facts.c
         dispatch.c
         libraft/deferred_free.c
         libraft/workarounds.c

@@ -1,4 +1,4 @@
-/* The phases of a grant, and hosts that reboot. From feature version 6 on. */
+/* The phases of a grant, and hosts that reboot. From feature version 6 on. The requests have no sequence numbers, and no node is on a host. */
 #include "contract_model_private.h"
 
 static bool host_has(const struct contract_model *model, const char *host,
@@ -28,11 +28,17 @@ static bool is_rebooting_phase(const char *phase)
     return phase != NULL && model_text_equal(phase, "rebooting");
 }
 
+static bool is_waiting(const struct contract_run *run)
+{
+    return run->phase != NULL && model_text_equal(run->phase, "waiting_to_reboot");
+}
+
 /* A lock that a reboot would cut short, and that ends by itself. */
 static bool is_work(const struct contract_model *model, const struct contract_schedule *schedule,
                     const struct contract_run *run)
 {
-    return !is_rebooting_phase(run->phase) && !run->body.is_endless && !model_is_notifier(model, schedule);
+    return !is_rebooting_phase(run->phase) && !is_waiting(run) && !run->body.is_endless &&
+           !model_is_notifier(model, schedule);
 }
 
 bool model_is_rebooting(const struct contract_model *model, const char *host)
@@ -52,6 +58,18 @@ size_t model_count_reboots(const struct contract_model *model, const char *job)
     return n;
 }
 
+static bool has_reboot_slot(const struct contract_model *model, const struct contract_run *run,
+                            struct contract_group_answer *reboots)
+{
+    const struct model_schedules members = model_members(model, model_job_of(model, run->schedule));
+    *reboots = (struct contract_group_answer){
+        .group = {.slots = contract_model_in_force(model, run->schedule).parallel}, .schedules = members.n};
+    for (size_t i = 0; i < members.n; i++) {
+        reboots->held += model_is_rebooting(model, model_host_of(members.at[i]));
+    }
+    return reboots->held < reboots->group.slots || model_is_rebooting(model, run->body.holder);
+}
+
 static bool may_reboot(const struct contract_model *model, const struct contract_run *run,
                        struct contract_answer *answer)
 {
@@ -61,13 +79,8 @@ static bool may_reboot(const struct contract_model *model, const struct contract
         answer->field = "phase";
         return false;
     }
-    const struct model_schedules members = model_members(model, rolling.constraints.job);
-    struct contract_group_answer reboots = {.group = {.slots = contract_model_in_force(model, run->schedule).parallel},
-                                            .schedules = members.n};
-    for (size_t i = 0; i < members.n; i++) {
-        reboots.held += model_is_rebooting(model, model_host_of(members.at[i]));
-    }
-    if (reboots.held < reboots.group.slots || model_is_rebooting(model, run->body.holder)) {
+    struct contract_group_answer reboots;
+    if (has_reboot_slot(model, run, &reboots)) {
         return true;
     }
     model_text(reboots.group.name, rolling.constraints.job);
@@ -78,20 +91,41 @@ static bool may_reboot(const struct contract_model *model, const struct contract
     return false;
 }
 
-bool model_enter_phase(struct contract_model *model, struct contract_run *run, const char *phase,
-                       struct contract_answer *answer)
+static bool is_paused(struct contract_model *model, const struct contract_run *run)
 {
-    if (is_rebooting_phase(phase) && !may_reboot(model, run, answer)) {
-        return false;
-    }
+    const struct contract_firing *trigger =
+        model_trigger_named(model_schedule(model, run->schedule), run->body.occurrence);
+    return model->rules >= 7 && (trigger == NULL || !trigger->is_forced) &&
+           model_freeze_of(model, run->schedule) != NULL;
+}
+
+static void set_phase(const struct contract_model *model, struct contract_run *run, const char *phase)
+{
     if (phase != NULL && (run->phase == NULL || !model_text_equal(run->phase, phase))) {
         run->phase = phase;
         run->phase_wall_ms = model->wall_ms;
     }
-    if (is_rebooting_phase(phase)) {
+}
+
+bool model_enter_phase(struct contract_model *model, struct contract_run *run, const char *phase,
+                       struct contract_answer *answer)
+{
+    if (!is_rebooting_phase(phase)) {
+        set_phase(model, run, phase);
+        return true;
+    }
+    if (!is_waiting(run) && !may_reboot(model, run, answer)) {
+        return false;
+    }
+    struct contract_group_answer reboots;
+    bool must_wait = is_paused(model, run) || !has_reboot_slot(model, run, &reboots);
+    if (must_wait && !run->has_reboot) {
+        set_phase(model, run, "waiting_to_reboot");
+    } else {
+        set_phase(model, run, phase);
         model->counts.reboots += !run->has_reboot;
         run->has_reboot = true;
-        answer->awaits_locks = host_has(model, run->body.holder, is_work);
     }
+    answer->awaits_locks = must_wait || host_has(model, run->body.holder, is_work);
     return true;
 }

@@ -23,11 +23,6 @@ void revoke_all(struct lock_table *table, struct table_node *node, const struct 
 void apply_stop(struct lock_table *table, const struct revoke_command *command, struct outcome *outcome);
 void apply_resume(struct lock_table *table, const struct resume_command *command, struct outcome *outcome);
 
-/* Parts of a renewal with a phase. The first is about the open draft, and returns whether it has refused. The second returns whether the
- * grant has changed. The third overwrites table->other. */
-bool phase_is_refused(struct lock_table *table, enum grant_phase phase, struct outcome *outcome);
-bool phase_enter(const struct lock_table *table, struct grant_image *grant, enum grant_phase phase);
-bool reboot_awaits_locks(struct lock_table *table, struct slice host);
 void apply_renew_batch(struct lock_table *table, const struct renew_batch_command *command, struct outcome *outcome);
 void apply_put_group(struct lock_table *table, bool no_growth, const struct put_group_command *command,
                      struct outcome *outcome);

@@ -1,6 +1,7 @@
 /* renew and release: what is done with a lock by the token that it was granted under. Both are idempotent by that token,
  * so neither has a key. Neither is ever refused for want of room. */
 #include "core/commands/apply.h"
+#include "core/commands/phase.h"
 #include "core/ledger/halt.h"
 #include "core/ledger/settle.h"
 #include "core/model/feature_version.h"
@@ -34,9 +35,14 @@ static bool renewal_moves_deadline(const struct table_image *numbers, const stru
 }
 
 /* False: nothing changes. */
-static bool extend_grant(struct lock_table *table, struct grant_image *grant, struct run_image *run, uint64_t ttl_ms)
+static bool extend_grant(struct lock_table *table, struct grant_image *grant, struct run_image *run, uint64_t ttl_ms,
+                         const struct reboot_request *reboot)
 {
     bool moves_deadline = renewal_moves_deadline(&table->numbers, grant, ttl_ms);
+    if (phase_fixes_deadline(grant)) {
+        moves_deadline = reboot->sequence != 0;
+        ttl_ms = reboot->ttl_ms != 0 && reboot->ttl_ms < ttl_ms ? reboot->ttl_ms : ttl_ms;
+    }
     bool confirms = run->is_unconfirmed;
     if (moves_deadline) {
         grant->ttl_ms = ttl_ms;
@@ -49,6 +55,14 @@ static bool extend_grant(struct lock_table *table, struct grant_image *grant, st
         firing_follow(table, run->occurrence);
     }
     return moves_deadline || confirms;
+}
+
+static void outcome_add_reboot_wait(struct outcome *outcome, const struct grant_image *grant, bool must_wait)
+{
+    if (must_wait) {
+        outcome->grant.awaits_locks = true;
+        outcome->grant.reboot_obstacle = grant->reboot.obstacle;
+    }
 }
 
 void apply_renew(struct lock_table *table, const struct renew_command *command, struct outcome *outcome)
@@ -69,9 +83,14 @@ void apply_renew(struct lock_table *table, const struct renew_command *command, 
         outcome_set_grant(outcome, table, draft, grant);
         return;
     }
+    if (phase_request_is_outdated(grant, command)) {
+        outcome_set_grant(outcome, table, draft, grant);
+        outcome_add_reboot_wait(outcome, grant, grant->reboot.obstacle.kind != REBOOT_AWAITS_NOTHING);
+        return;
+    }
     uint64_t ttl_ms = command->has_ttl ? command->ttl_ms : grant->granted_ttl_ms;
     ttl_ms = notifier_limit_ttl_ms(table, ttl_ms, grant->estimate_ms + grant->margin_ms);
-    uint64_t minimum_ms = renewal_minimum_ms(grant, table->numbers.now_ms);
+    uint64_t minimum_ms = phase_fixes_deadline(grant) ? 0 : renewal_minimum_ms(grant, table->numbers.now_ms);
     if (ttl_ms < minimum_ms || ttl_ms > grant->max_ttl_ms) {
         outcome->code = ttl_ms < minimum_ms ? OUTCOME_TTL_TOO_SHORT : OUTCOME_TTL_TOO_LONG;
         outcome->minimum_ms = minimum_ms;
@@ -80,22 +99,18 @@ void apply_renew(struct lock_table *table, const struct renew_command *command, 
         outcome->margin_ms = grant->margin_ms;
         return;
     }
-    if (phase_is_refused(table, command->phase, outcome)) {
+    if (phase_is_refused(table, grant, command, outcome)) {
         return;
     }
-    bool had_reboot = grant->has_reboot;
-    bool has_new_phase = phase_enter(table, grant, command->phase);
-    if (grant->has_reboot != had_reboot) {
-        table_date_reboot(table, draft, grant->has_reboot);
-    }
-    if (extend_grant(table, grant, run, ttl_ms) || has_new_phase) {
+    bool has_phase = command->phase != PHASE_NONE;
+    bool must_wait = has_phase && phase_enter(table, grant, command);
+    if (extend_grant(table, grant, run, ttl_ms, &command->reboot) || has_phase) {
         table_keep(table, node, draft);
         grant = draft_find_grant(draft, command->token);
     }
     outcome_set_grant(outcome, table, draft, grant);
     event_tell_grant(table, EVENT_RENEWED, &outcome->grant, grant->group);
-    outcome->grant.awaits_locks =
-        command->phase == PHASE_REBOOTING && reboot_awaits_locks(table, outcome->grant.holder);
+    outcome_add_reboot_wait(outcome, grant, must_wait);
 }
 
 /* ---- release ---- */

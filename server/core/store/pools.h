@@ -54,8 +54,9 @@ enum pool_kind {
     /* One for the table. */
     POOL_LAST_REBOOT, /* the end of last_reboot, or REBOOT_UNENDED_MS */
     /* By host. */
-    POOL_HOST_REBOOT, /* schedules whose grant has a reboot */
-    POOL_HOST,        /* members */
+    POOL_HOST_REBOOT,   /* schedules whose grant has a reboot */
+    POOL_HOST_MAJORITY, /* schedules whose reboot waits for a missing node */
+    POOL_HOST,          /* members */
 };
 #define POOL_KINDS (POOL_HOST + 1)
 

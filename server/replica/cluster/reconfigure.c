@@ -20,9 +20,8 @@
 #include "replica/state/member.h"
 #include "replica/state/state.h"
 
-#define CAUGHT_UP_ENTRIES 1000u /* a stand-by that lacks no more is promoted: libraft waits for the rest */
-#define VOTERS_TO_KEEP    3u    /* once there are as many */
-#define NAME_KEPT_MS      10000u
+#define VOTERS_TO_KEEP 3u /* once there are as many */
+#define NAME_KEPT_MS   10000u
 
 /* ---- who can be counted on ---- */
 
@@ -256,14 +255,11 @@ static bool can_follow(const struct replica *replica, const struct member *membe
 
 static bool can_vote(struct replica *replica, const struct raft_server *server)
 {
-    raft_index match;
     const struct member *member = member_by_id(replica, server->id);
     struct voters voters = count_voters_without(replica, server->id);
     voters.n++;
     voters.reachable++;
-    return can_follow(replica, member) && is_quorum(voters) &&
-           raft_match_index(&replica->raft, server->id, &match) == 0 && match > 0 &&
-           match + CAUGHT_UP_ENTRIES >= raft_last_index(&replica->raft);
+    return can_follow(replica, member) && is_quorum(voters) && member_has_caught_up(replica, member);
 }
 
 /* True when it is no member any more. */

@@ -12,6 +12,7 @@
 
 #include "core/model/feature_version.h"
 #include "replica/cluster/reconfigure.h"
+#include "replica/cluster/voter_facts.h"
 #include "replica/presence/boot_ids.h"
 #include "replica/presence/timeouts.h"
 #include "replica/requests/forward.h"
@@ -83,6 +84,10 @@ static bool packing_add(struct replica *replica, struct packing *packing, const 
     struct command command = *asked;
     feature_version_fit_origin(feature_version_in_force(replica), &command);
     reconfigure_complete(replica, &command);
+    struct voter_fact voters[LIMIT_MEMBERS];
+    if (command.kind == COMMAND_RENEW && command.renew.phase == PHASE_REBOOTING) {
+        voter_facts_resolve(replica, &command.renew.reboot, voters);
+    }
     if (item->waiter != NULL) {
         facts_refresh(replica, packing->stamp.wall, &command.acquire);
         command.acquire.wait_age = waiter_age(item->waiter, replica_now_ns(replica));

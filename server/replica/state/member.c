@@ -3,8 +3,9 @@
 #include "replica/state/state.h"
 
 /* A follower that says nothing for so many election time-outs counts as gone. A busy machine may pause for some. */
-#define SILENT_TIMEOUTS 10u
-#define ANSWER_TIMEOUTS 2u
+#define SILENT_TIMEOUTS   10u
+#define ANSWER_TIMEOUTS   2u
+#define CAUGHT_UP_ENTRIES 1000u
 
 struct member *member_by_id(struct replica *replica, uint64_t id)
 {
@@ -33,6 +34,13 @@ bool member_answers(const struct replica *replica, const struct member *member)
     uint64_t since_ns = replica->leader_since_ns; /* before that nobody was asked */
     since_ns = member->heard && member->heard_ns > since_ns ? member->heard_ns : since_ns;
     return member->is_self || (member_reachable(member) && replica_now_ns(replica) - since_ns < patience_ns);
+}
+
+bool member_has_caught_up(struct replica *replica, const struct member *member)
+{
+    raft_index match;
+    return member->is_self || (raft_match_index(&replica->raft, member->id, &match) == 0 && match > 0 &&
+                               match + CAUGHT_UP_ENTRIES >= raft_last_index(&replica->raft));
 }
 
 bool members_have_majority(struct replica *replica)

@@ -98,6 +98,8 @@ bool member_reachable(const struct member *member); /* both streams are up */
 bool member_is_silent(const struct replica *replica, const struct member *member);
 /* At the leader: it answered a heartbeat just now, so that it can be counted on. Not for spares, which are sent none. */
 bool member_answers(const struct replica *replica, const struct member *member);
+/* At the leader: it lacks so few entries that a commit could wait for it. */
+bool member_has_caught_up(struct replica *replica, const struct member *member);
 /* At the leader: a majority of the voters is connected, and was heard within an election timeout. */
 bool members_have_majority(struct replica *replica);
 const char *member_http(struct replica *replica, const struct member *member);

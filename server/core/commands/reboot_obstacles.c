@@ -1,0 +1,163 @@
+/* What a host waits for before it reboots. The open draft is the member that asks. */
+#include "core/commands/phase.h"
+#include "core/hosts.h"
+#include "core/model/ledger.h"
+#include "core/store/draft.h"
+#include "core/store/freezes.h"
+#include "core/store/index.h"
+#include "core/store/job.h"
+#include "core/store/slab.h"
+
+static const struct reboot_obstacle no_obstacle = {.kind = REBOOT_AWAITS_NOTHING};
+
+/* ---- other jobs of the host ---- */
+
+/* The holder of a lock without an end keeps it for good. */
+static bool grant_is_running_job(const struct grant_image *grant)
+{
+    return grant->phase != PHASE_WAITING_TO_REBOOT && grant->phase != PHASE_REBOOTING &&
+           grant->deadline_ms != SCHEDULE_NEVER_MS;
+}
+
+struct reboot_obstacle reboot_find_job(struct lock_table *table, const struct grant_image *grant, uint64_t token_limit)
+{
+    const struct slice host = draft_find_run(&table->draft, grant->token)->holder;
+    struct schedule_draft *other = &table->other;
+    struct table_cursor at;
+    table_seek_held_by(table, host, slice_of(""), &at);
+    for (const struct table_node *node; (node = table_next(&at)) != NULL;) {
+        schedule_unpack(table_schedule(table, node), other);
+        for (size_t i = 0; i < other->image.n_grants && !schedule_is_notifier(table, &other->image); i++) {
+            uint64_t token = other->grants[i].token;
+            if (token != grant->token && token < token_limit && grant_is_running_job(&other->grants[i]) &&
+                slice_equal(draft_find_run(other, token)->holder, host)) {
+                return (struct reboot_obstacle){REBOOT_AWAITS_JOB, other->image.id};
+            }
+        }
+    }
+    return no_obstacle;
+}
+
+/* ---- other hosts of the job ---- */
+
+bool reboot_lacks_slot(const struct lock_table *table, struct group_view *reboots)
+{
+    const struct schedule_image *image = &table->draft.image;
+    const struct slice job = image->rolling.constraints.job;
+    const struct constraints in_force = job_constraints(table, job, &image->rolling.constraints);
+    *reboots = (struct group_view){.name = job,
+                                   .slots = job_parallel(table, &in_force),
+                                   .held = pool_count(table, pool_of(POOL_REBOOTING, job), 0),
+                                   .schedules = pool_count(table, pool_of(POOL_MEMBER, job), 0)};
+    return reboots->held >= reboots->slots && !host_is_rebooting(table, member_host(image->id, job));
+}
+
+/* ---- the majority ---- */
+
+/* A host that reboots by script has no agent, so only its name is known. */
+static struct slice host_of_node(const struct lock_table *table, struct slice node)
+{
+    const struct slice host = lock_table_node_host(table, node);
+    return slice_is_present(host) ? host : node;
+}
+
+/* A host that verifies is back already. */
+static bool host_may_go_down(const struct lock_table *table, struct slice host)
+{
+    struct pool_cursor at = pool_seek(table, pool_of(POOL_HOST_REBOOT, host), 0);
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
+        if (mark->entry->phase == PHASE_REBOOTING) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct voter_tally {
+    size_t count;
+    struct slice last;
+};
+
+/* The voters that are not on the host that asks. */
+struct other_voters {
+    struct voter_tally staying;
+    struct voter_tally rebooting;
+    struct voter_tally missing;
+};
+
+static struct other_voters count_other_voters(const struct lock_table *table, struct slice own_host,
+                                              const struct reboot_request *request)
+{
+    struct other_voters others = {0};
+    for (size_t i = 0; i < request->n_voters; i++) {
+        const struct voter_fact *voter = &request->voters[i];
+        const struct slice host = host_of_node(table, voter->node);
+        if (slice_equal(host, own_host)) {
+            continue;
+        }
+        struct voter_tally *tally = &others.missing;
+        if (voter->is_up && !host_may_go_down(table, host)) {
+            tally = &others.staying;
+        } else if (host_is_rebooting(table, host)) {
+            tally = &others.rebooting;
+        }
+        tally->count++;
+        tally->last = voter->node;
+    }
+    return others;
+}
+
+static struct reboot_obstacle find_needed_node(const struct lock_table *table, struct slice host,
+                                               const struct reboot_request *request)
+{
+    const struct other_voters others = count_other_voters(table, host, request);
+    size_t n_others = others.staying.count + others.rebooting.count + others.missing.count;
+    size_t majority = request->n_voters / 2 + 1;
+    bool has_voter = n_others < request->n_voters;
+    bool can_keep_majority = n_others >= majority;
+    if (!has_voter || !can_keep_majority || others.staying.count >= majority) {
+        return no_obstacle;
+    }
+    if (others.staying.count + others.rebooting.count >= majority) {
+        return (struct reboot_obstacle){REBOOT_AWAITS_REBOOTING_NODE, others.rebooting.last};
+    }
+    return (struct reboot_obstacle){REBOOT_AWAITS_MISSING_NODE, others.missing.last};
+}
+
+/* ---- a pause ---- */
+
+static bool run_is_forced(struct schedule_draft *draft, const struct run_image *run)
+{
+    if (!slice_begins(run->occurrence, slice_of(FIRING_TRIGGER_PREFIX))) {
+        return false;
+    }
+    size_t position = ledger_find(draft, &(struct occurrence_key){.name = run->occurrence});
+    return position != LEDGER_NONE && draft->firings[position].is_forced;
+}
+
+/* ---- all of them: those that need an operator come first ---- */
+
+struct reboot_obstacle reboot_find_obstacle(struct lock_table *table, const struct grant_image *grant,
+                                            const struct reboot_request *request)
+{
+    struct schedule_draft *draft = &table->draft;
+    const struct run_image *run = draft_find_run(draft, grant->token);
+    const struct table_freeze *pause =
+        run_is_forced(draft, run) ? freezes_find_of_restore(table) : freezes_find_over(table, draft->image.id);
+    if (pause != NULL) {
+        return (struct reboot_obstacle){REBOOT_AWAITS_PAUSE, freeze_image_of(pause).scope};
+    }
+    const struct reboot_obstacle node = find_needed_node(table, run->holder, request);
+    if (node.kind != REBOOT_AWAITS_NOTHING) {
+        return node;
+    }
+    if (slice_is_present(request->inhibitor)) {
+        return (struct reboot_obstacle){REBOOT_AWAITS_INHIBITOR, request->inhibitor};
+    }
+    struct group_view reboots;
+    if (reboot_lacks_slot(table, &reboots)) {
+        const struct pool_mark *other = pool_first(table, pool_of(POOL_REBOOTING, reboots.name), 0);
+        return (struct reboot_obstacle){REBOOT_AWAITS_REBOOTING_HOST, other->entry->host};
+    }
+    return reboot_find_job(table, grant, grant->reboot.next_token);
+}

@@ -1,0 +1,151 @@
+/* What the table decides on a request to reboot: the majority, and delayed requests. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+#include <stdio.h>
+
+#include "core/hosts.h"
+#include "firings.h"
+
+#define TURN_TTL_MS HOUR_MS
+
+/* Each host has a job of its own, and the name of a node. */
+struct turn {
+    char id[32];
+    uint64_t token;
+};
+
+static struct turn begin_turn(struct fixture *f, const char *host)
+{
+    struct turn turn;
+    (void)snprintf(turn.id, sizeof turn.id, "%s@%s", host, host);
+    const struct acquire_command acquire = {.schedule_id = slice_of(turn.id),
+                                            .holder = slice_of(host),
+                                            .idempotency_key = slice_of("k"),
+                                            .has_ttl = true,
+                                            .ttl_ms = TURN_TTL_MS,
+                                            .has_constraints = true,
+                                            .constraints = {.job = slice_of(host), .parallel = 1}};
+    const struct outcome *outcome = fixture_apply(f, &(struct command){COMMAND_ACQUIRE, .acquire = acquire});
+    expect_code(outcome, OUTCOME_DONE);
+    turn.token = outcome->grant.token;
+    return turn;
+}
+
+/* Also takes the table through a snapshot first. */
+static struct grant_view renew(struct fixture *f, const struct turn *turn, enum grant_phase phase,
+                               struct reboot_request reboot)
+{
+    struct lock_table *loaded = table_copy(f->table);
+    expect_equal_digests(f->table, loaded);
+    lock_table_close(f->table);
+    f->table = loaded;
+    const struct renew_command renewal = {slice_of(turn->id), turn->token, .phase = phase, .reboot = reboot};
+    const struct outcome *outcome = fixture_apply(f, &(struct command){COMMAND_RENEW, .renew = renewal});
+    expect_code(outcome, OUTCOME_DONE);
+    return outcome->grant;
+}
+
+/* `states` has '+' for each of the nodes a, b, … that is up, and '-' for one that is not. */
+static struct grant_view ask(struct fixture *f, const struct turn *turn, uint64_t sequence, const char *states)
+{
+    static const char *const nodes[] = {"a", "b", "c", "d", "e"};
+    struct voter_fact voters[5];
+    size_t n = 0;
+    for (; states[n] != 0; n++) {
+        voters[n] = (struct voter_fact){slice_of(nodes[n]), states[n] == '+'};
+    }
+    return renew(
+        f, turn, PHASE_REBOOTING,
+        (struct reboot_request){sequence, .ttl_ms = sequence != 0 ? MINUTE_MS : 0, .voters = voters, .n_voters = n});
+}
+
+static void expect_wait(struct grant_view grant, enum reboot_obstacle_kind kind, const char *name)
+{
+    assert_true(grant.awaits_locks);
+    assert_int_equal(grant.phase, PHASE_WAITING_TO_REBOOT);
+    assert_int_equal(grant.reboot_obstacle.kind, kind);
+    expect_text(grant.reboot_obstacle.name, name);
+}
+
+static void a_host_waits_only_if_that_keeps_the_majority(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *host;
+        const char *states;
+        bool waits;
+    } cases[] = {{"a", "+", false},   {"a", "++", false},    {"a", "+++", false},
+                 {"a", "++-", true},  {"c", "++-", false},   {"web", "++-", false},
+                 {"a", "+++-", true}, {"a", "++++-", false}, {"a", "+++--", true}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        for (uint64_t sequence = 0; sequence <= 1; sequence++) {
+            struct fixture f;
+            firings_open(&f);
+            const struct turn turn = begin_turn(&f, cases[i].host);
+            assert_int_equal(ask(&f, &turn, sequence, cases[i].states).awaits_locks, cases[i].waits);
+            assert_int_equal(slice_is_present(lock_table_host_awaiting_majority(f.table)), cases[i].waits);
+            fixture_close(&f);
+        }
+    }
+}
+
+static void a_node_counts_as_gone_from_the_permission_until_it_is_back(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    const struct turn a = begin_turn(&f, "a");
+    const struct turn b = begin_turn(&f, "b");
+    assert_false(ask(&f, &a, 1, "+++").awaits_locks);
+    expect_wait(ask(&f, &b, 1, "+++"), REBOOT_AWAITS_REBOOTING_NODE, "a");
+    (void)renew(&f, &a, PHASE_VERIFYING, (struct reboot_request){0});
+    expect_wait(ask(&f, &b, 2, "-++"), REBOOT_AWAITS_REBOOTING_NODE, "a");
+    expect_wait(ask(&f, &b, 3, "++-"), REBOOT_AWAITS_MISSING_NODE, "c");
+    assert_false(ask(&f, &b, 4, "+++").awaits_locks);
+    fixture_close(&f);
+}
+
+static void only_a_newer_request_changes_a_permitted_reboot(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    const struct turn a = begin_turn(&f, "a");
+    assert_int_equal(ask(&f, &a, 2, "+++").remaining_ms, MINUTE_MS);
+    assert_int_equal(ask(&f, &a, 1, "++-").phase, PHASE_REBOOTING);
+    assert_false(ask(&f, &a, 2, "++-").awaits_locks);
+    assert_int_equal(renew(&f, &a, PHASE_NONE, (struct reboot_request){0}).ttl_ms, MINUTE_MS);
+    expect_wait(ask(&f, &a, 3, "++-"), REBOOT_AWAITS_MISSING_NODE, "c");
+    const struct grant_view late = ask(&f, &a, 2, "+++");
+    expect_wait(late, REBOOT_AWAITS_MISSING_NODE, "c");
+    assert_int_equal(late.ttl_ms, TURN_TTL_MS);
+    fixture_close(&f);
+}
+
+static void without_a_sequence_a_grant_neither_shrinks_nor_goes_back(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    const struct turn a = begin_turn(&f, "a");
+    assert_int_equal(ask(&f, &a, 0, "+++").remaining_ms, TURN_TTL_MS);
+    const struct grant_view repeated = ask(&f, &a, 0, "++-");
+    assert_true(repeated.awaits_locks);
+    assert_int_equal(repeated.phase, PHASE_REBOOTING);
+    fixture_close(&f);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(a_host_waits_only_if_that_keeps_the_majority),
+        cmocka_unit_test(a_node_counts_as_gone_from_the_permission_until_it_is_back),
+        cmocka_unit_test(only_a_newer_request_changes_a_permitted_reboot),
+        cmocka_unit_test(without_a_sequence_a_grant_neither_shrinks_nor_goes_back),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
