@@ -510,7 +510,7 @@ paths:
       security: [{token: [lock]}, {}]
       summary: Renew a lock
       description: >-
-        Extends the lock to `ttl_ms` from now. A renewal never moves the deadline earlier: if the lock already expires later,
+        Extends the lock to `ttl_ms` from now. Without `sequence`, a renewal never moves the deadline earlier: if the lock already expires later,
         the renewal succeeds and the response describes that deadline (before cluster feature version 4 it shortens the lock).
         The minimum TTL is the remainder of the grant's estimate plus its margin; the maximum is the one that applied when the
         lock was granted. At the deadline the lock is lost, even if no other client has acquired it. A lock that is being
@@ -4939,13 +4939,32 @@ components:
         phase:
           description: >-
             What the holder does now; if omitted, the phase stays. `verifying` only informs. `rebooting` is for a member of a
-            rolling job, and is refused with `group_full` while `parallel` other members are rebooting, for whatever job. Once it is
-            granted, the host gets no new locks until this grant ends, and its other rolling jobs wait for it. Repeat the request
-            until the response has no `awaits_locks`, then reboot. If the grant then expires, its run fails as `unverified`. Returns
-            503 below cluster feature version 6.
+            rolling job. Repeat the request until the response has no `awaits_locks`, then reboot. The lock's phase is
+            `waiting_to_reboot` during a pause of the job, and while the cluster needs the host's node for its majority. In phase
+            `rebooting`, the host gets no new locks, its other rolling jobs wait for it, and a grant that expires fails as
+            `unverified`. Without `sequence`, the first request is refused with `group_full` while `parallel` other members are
+            rebooting, for whatever job. Returns 503 below cluster feature version 6.
           type: [string, "null"]
           enum: [verifying, rebooting, null]
           examples: [verifying]
+        sequence:
+          description: >-
+            Requires `"phase": "rebooting"`, and must be higher in each new request; otherwise the request changes nothing. With it,
+            the lock also stays in `waiting_to_reboot` for the jobs that were running at the first request, and can return to that phase.
+            Once the host may reboot, only such a request moves the deadline. Refused as `unknown_field` below cluster feature version 7.
+          type: [integer, "null"]
+          minimum: 1
+          maximum: 9007199254740991
+        reboot_ttl_ms:
+          description: >-
+            Requires `sequence`. If the response lets the host reboot, the lock expires after at most this time, even if that shortens it.
+          type: [integer, "null"]
+          minimum: 1
+          maximum: 9007199254740991
+        inhibitor:
+          description: Requires `sequence`. What blocks a shutdown on the host, in at most 256 bytes. The reboot waits for it.
+          type: [string, "null"]
+          maxLength: 256
     RenewBatchRequest:
       type: object
       additionalProperties: false
@@ -5361,16 +5380,32 @@ components:
         phase: &lock_phase
           description: Only after a renewal with `phase`.
           type: string
-          enum: [verifying, rebooting]
+          enum: [verifying, rebooting, waiting_to_reboot]
         phase_since: &lock_phase_since
           description: Only with `phase`. When that phase began.
           $ref: "#/components/schemas/Instant"
         awaits_locks:
           description: >-
-            Only in the response to `"phase": "rebooting"`, while the host holds other locks that expire and are not in that phase.
-            Don't reboot yet.
+            Only in the response to `"phase": "rebooting"`, while the host must not reboot yet, for whatever reason.
           type: boolean
           const: true
+        waits_for: &reboot_waits_for
+          description: Only while a reboot has to wait. One of the reasons.
+          type: object
+          additionalProperties: false
+          required: [kind, name, text]
+          properties:
+            kind:
+              type: string
+              enum: [job, pause, inhibitor, missing_node, rebooting_node, rebooting_host]
+            name:
+              description: The schedule, the pause's scope, the inhibitor, the node or the host. Null if the token doesn't cover it.
+              type: [string, "null"]
+              maxLength: 256
+            text:
+              description: For people.
+              type: string
+              maxLength: 512
     Grant:
       description: >-
         The response to an acquire. The optional fields other than `planned_at`, `rerun_of`, `start_left_ms` and the phase require a
@@ -6650,6 +6685,7 @@ components:
           description: Only in a round, if there is more to say than the state. For people, such as `waits for stage 1`.
           type: string
           maxLength: 512
+        waits_for: *reboot_waits_for
     Round:
       description: One firing of a rolling job on all of its hosts.
       type: object

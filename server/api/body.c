@@ -109,6 +109,19 @@ static bool complete_acquire(struct api_request *request, struct api_answer *ans
     return check_constraints(&acquire->constraints, acquire->schedule_id, acquire->holder, answer);
 }
 
+static bool check_renewal(const struct renew_command *renewal, struct api_answer *answer)
+{
+    const struct reboot_request *reboot = &renewal->reboot;
+    if (reboot->sequence == 0 && (reboot->ttl_ms != 0 || slice_is_present(reboot->inhibitor))) {
+        return refuse(
+            answer, API_INVALID_FIELD, slice_of("sequence"),
+            "The fields reboot_ttl_ms and inhibitor require sequence. Send a higher number with each request.");
+    }
+    return reboot->sequence == 0 || renewal->phase == PHASE_REBOOTING ||
+           refuse(answer, API_INVALID_FIELD, slice_of("sequence"),
+                  "The field sequence requires \"phase\": \"rebooting\". Leave it out of other renewals.");
+}
+
 bool complete_command(struct api_request *request, struct api_answer *answer)
 {
     struct api_inline_timetable *timetable = &request->timetable;
@@ -125,6 +138,8 @@ bool complete_command(struct api_request *request, struct api_answer *answer)
                                  command->put_timetable.holder, answer);
     case COMMAND_ACQUIRE:
         return complete_acquire(request, answer);
+    case COMMAND_RENEW:
+        return check_renewal(&command->renew, answer);
     case COMMAND_REVOKE:
         command->revoke.is_stop = request->route == API_STOP;
         return true;

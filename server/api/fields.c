@@ -121,7 +121,14 @@ static const struct field_row acquire_batch_item_fields[] = {
         "ttl_ms", FIELD_NUMBER, .min = 1, .max = LIMIT_NUMBER_MAX, .at = AT(command.renew.ttl_ms),                     \
                                 .given_at = AT(command.renew.has_ttl)                                                  \
     }
-static const struct field_row renew_fields[] = {TOKEN, TTL, {"phase", FIELD_PHASE, .at = AT(command.renew.phase)}};
+static const struct field_row renew_fields[] = {
+    TOKEN,
+    TTL,
+    {"phase", FIELD_PHASE, .at = AT(command.renew.phase)},
+    {"sequence", FIELD_NUMBER, .min = 1, .max = LIMIT_NUMBER_MAX, .at = AT(command.renew.reboot.sequence)},
+    {"reboot_ttl_ms", FIELD_NUMBER, .min = 1, .max = LIMIT_NUMBER_MAX, .at = AT(command.renew.reboot.ttl_ms)},
+    {"inhibitor", FIELD_TEXT, .max = LIMIT_NAME_BYTES, .at = AT(command.renew.reboot.inhibitor)},
+};
 
 static const struct field_row renew_batch_fields[] = {
     {"locks", FIELD_RENEWALS, .required = true, .min = 1, .max = LIMIT_RENEWALS, .at = AT(command.renew_batch)},

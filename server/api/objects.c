@@ -9,6 +9,41 @@ void render_phase(struct json_writer *json, enum grant_phase phase, int64_t sinc
     }
 }
 
+static const struct {
+    const char *kind;
+    const char *before_name;
+    const char *after_name;
+} reboot_obstacles[REBOOT_OBSTACLE_KINDS] = {
+    [REBOOT_AWAITS_JOB] = {"job", "job ", " is still running"},
+    [REBOOT_AWAITS_PAUSE] = {"pause", "", " is paused"},
+    [REBOOT_AWAITS_INHIBITOR] = {"inhibitor", "", " holds a shutdown inhibitor"},
+    [REBOOT_AWAITS_MISSING_NODE] = {"missing_node", "baton's majority needs node ", ", which is down"},
+    [REBOOT_AWAITS_REBOOTING_NODE] = {"rebooting_node", "baton's majority needs node ", ", whose host is rebooting"},
+    [REBOOT_AWAITS_REBOOTING_HOST] = {"rebooting_host", "", " is still rebooting"},
+};
+
+void describe_reboot_obstacle(struct reboot_obstacle obstacle, struct buffer *text)
+{
+    if (slice_is_present(obstacle.name)) {
+        buffer_printf(text, "%s%.*s%s", reboot_obstacles[obstacle.kind].before_name, SLICE_PRINT(obstacle.name),
+                      reboot_obstacles[obstacle.kind].after_name);
+    } else {
+        buffer_printf(text, "another job is still running");
+    }
+}
+
+void render_reboot_obstacle(struct json_writer *json, struct reboot_obstacle obstacle)
+{
+    struct buffer text = {0};
+    describe_reboot_obstacle(obstacle, &text);
+    json_begin(json, "waits_for", '{');
+    json_put_word(json, "kind", reboot_obstacles[obstacle.kind].kind);
+    json_put_text_or_null(json, "name", obstacle.name);
+    json_put_text(json, "text", buffer_slice(&text));
+    json_end(json, '}');
+    buffer_close(&text);
+}
+
 void render_lock_members(struct json_writer *json, const struct grant_view *grant, enum lock_form form)
 {
     json_put_text(json, "schedule_id", grant->schedule_id);
@@ -28,6 +63,9 @@ void render_lock_members(struct json_writer *json, const struct grant_view *gran
     json_put_flag_if_set(json, "provisional", grant->is_provisional);
     render_phase(json, grant->phase, grant->phase_wall_ms);
     json_put_flag_if_set(json, "awaits_locks", grant->awaits_locks);
+    if (grant->reboot_obstacle.kind != REBOOT_AWAITS_NOTHING) {
+        render_reboot_obstacle(json, grant->reboot_obstacle);
+    }
     if (form == LOCK_WITHOUT_METADATA) {
         return;
     }

@@ -34,6 +34,8 @@ void render_timetable(struct json_writer *json, const char *key, const struct ti
 /* What the response to an acquire says about its firing, granted or not. */
 void render_acquire_notes(struct json_writer *json, const struct api_request *request, const struct outcome *outcome);
 void render_phase(struct json_writer *json, enum grant_phase phase, int64_t since_wall_ms); /* nothing without one */
+void describe_reboot_obstacle(struct reboot_obstacle obstacle, struct buffer *text); /* "job backup is running" */
+void render_reboot_obstacle(struct json_writer *json, struct reboot_obstacle obstacle);
 
 /* ---- constraints.c ---- */
 

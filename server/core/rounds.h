@@ -6,6 +6,7 @@
 #define BATON_CORE_ROUNDS_H
 
 #include "core/lock_table.h"
+#include "core/model/permit.h"
 
 #define ROUND_NOTES 3u /* hosts that a round's text names */
 
@@ -54,6 +55,7 @@ enum round_result { ROUND_SUCCEEDED, ROUND_SKIPPED, ROUND_WAITING, ROUND_RUNNING
 enum turn_step {
     TURN_PLAIN,
     TURN_VERIFYING,
+    TURN_WAITING_TO_REBOOT,
     TURN_REBOOTING,
     TURN_UNRETURNED, /* from its reboot */
     TURN_OWES_REPORT,
@@ -72,9 +74,10 @@ struct round_note {
     bool has_stage;
     uint32_t stage;
     enum turn_step step;
-    int64_t step_wall_ms;          /* VERIFYING, REBOOTING: since when */
-    uint32_t awaited_stage;        /* AWAITS_STAGE */
-    struct name_copy awaited_host; /* AWAITS_REPORT, AWAITS_REBOOT */
+    int64_t step_wall_ms;               /* VERIFYING, WAITING_TO_REBOOT, REBOOTING: since when */
+    enum reboot_obstacle_kind obstacle; /* WAITING_TO_REBOOT, REBOOTING */
+    uint32_t awaited_stage;             /* AWAITS_STAGE */
+    struct name_copy awaited;           /* AWAITS_REPORT, AWAITS_REBOOT: a host. Otherwise the obstacle's name */
 };
 
 struct round {
@@ -96,9 +99,10 @@ struct round {
 };
 enum firing_state round_state(const struct round *round);
 
-/* Reads rounds from the newest to the oldest. Set `walk.job` and the next four members, and zero the rest. */
+/* Reads rounds from the newest to the oldest. Set `walk.job` and the next five members, and zero the rest. */
 struct round_reader {
     struct member_walk walk;
+    const struct permit *permit;
     struct slice occurrence; /* only this round; absent: all */
     bool counts_retries;
     void (*on_host)(void *arg, struct slice host, const struct firing_view *firing);

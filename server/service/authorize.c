@@ -361,6 +361,9 @@ void request_render_outcome(struct request *request, const struct outcome *outco
     struct outcome shown = *outcome;
     struct outcome *widened = NULL;
     halt_narrow(request, &shown);
+    if (shown.grant.awaits_locks) {
+        shown.grant.reboot_obstacle = permit_view_obstacle(token_permit(request->token), shown.grant.reboot_obstacle);
+    }
     bool shows_other_schedules = outcome->code == OUTCOME_GROUP_FULL || outcome_awaits_turn(outcome->code);
     if (shows_other_schedules && !permit_covers_all(token_permit(request->token))) {
         holders_narrow(request, &shown);

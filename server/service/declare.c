@@ -191,7 +191,7 @@ static void prepare_release(struct request *request)
     }
 }
 
-/* As from an older node, so that the agent sends its report again without the field. */
+/* As from an older node, so that the agent sends its request again without the field. */
 static bool refuse_as_unknown(struct request *request, const char *field, const char *detail)
 {
     struct api_answer answer;
@@ -223,6 +223,16 @@ static bool prepare_heartbeat(struct request *request)
     return true;
 }
 
+static bool prepare_renewal(struct request *request)
+{
+    if (request->parsed.command.renew.reboot.sequence != 0 &&
+        replica_rules_wait_for(request->service->replica, RULES_VERSION_REBOOT_WAIT) != NULL) {
+        return refuse_as_unknown(request, "sequence",
+                                 "Upgrade all nodes to use sequence, reboot_ttl_ms and inhibitor, or leave them out.");
+    }
+    return true;
+}
+
 bool request_prepare_declaration(struct request *request)
 {
     switch (request->parsed.command.kind) {
@@ -236,8 +246,9 @@ bool request_prepare_declaration(struct request *request)
     case COMMAND_ACQUIRE:
         prepare_acquire(request);
         return check_feature_version(request);
-    case COMMAND_TRIGGER:
     case COMMAND_RENEW:
+        return prepare_renewal(request) && check_feature_version(request);
+    case COMMAND_TRIGGER:
         return check_feature_version(request);
     case COMMAND_RESUME: /* the host lies in the query too */
         request->parsed.command.resume.host = request_copy(request, request->parsed.command.resume.host);

@@ -159,9 +159,11 @@ static void rounds_add_host(void *arg, struct slice host, const struct firing_vi
     api_render_rounds_host(&page->rounds.round, host, &shown, &page->answer);
 }
 
-static void rounds_begin(struct job_page *page, const struct api_request *parsed)
+static void rounds_begin(struct job_page *page, const struct request *request)
 {
-    page->rounds = (struct round_reader){.occurrence = parsed->filter.occurrence,
+    const struct api_request *parsed = &request->parsed;
+    page->rounds = (struct round_reader){.permit = token_permit(request->token),
+                                         .occurrence = parsed->filter.occurrence,
                                          .counts_retries = parsed->filter.wants_retries,
                                          .on_host = rounds_add_host,
                                          .arg = page};
@@ -304,7 +306,7 @@ static void response_begin(struct job_page *page, const struct request *request,
     if (request->parsed.route == API_JOB_LIST) {
         page_begin(page, request, now.wall_ms);
     } else if (request->parsed.route == API_ROUNDS) {
-        rounds_begin(page, &request->parsed);
+        rounds_begin(page, request);
     } else {
         job_summary_begin(&page->summary, table, token_permit(request->token), request->parsed.schedule_id);
         if (request->parsed.route == API_ACK_PUT) {

@@ -87,6 +87,7 @@ class Players:
     def mend_renewLock(self, request):  # noqa: N802
         if request.body.get("phase") == "rebooting":  # only for a member of a rolling job
             request.body["phase"] = "verifying"
+        request.body.update(sequence=None, reboot_ttl_ms=None, inhibitor=None)  # these go only with that phase
 
     def mend_acquireLocks(self, request):  # noqa: N802
         items = request.body["locks"]

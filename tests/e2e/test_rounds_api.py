@@ -89,6 +89,7 @@ def test_a_lock_shows_its_phase() -> None:
 def test_one_host_reboots_at_a_time_and_gets_no_new_lock() -> None:
     tokens = TokenFile()
     bound, foreign = bearer(tokens.add("b", "lock", "*", "b")), bearer(tokens.add("web", "lock", "web.*"))
+    narrow = bearer(tokens.add("patcher", "lock", "patch*"))
     with Guarded(tokens, flags=["--fleetlock"]) as cluster:
         node = cluster.start().followers()[0]
         done(node.request("PUT", "/schedules/reboot.default", {"slots": 1}))
@@ -100,6 +101,11 @@ def test_one_host_reboots_at_a_time_and_gets_no_new_lock() -> None:
             problem(answer, 403, "forbidden")
         problem(node.request("DELETE", "/schedules/patch/halt?holder=b", None, bound), 403, "forbidden")
 
+        renew, ordered = "/locks/patch@a/renew", {"token": patch["token"], "phase": "rebooting", "sequence": 1}
+        for wrong in ({"phase": "verifying"}, {"sequence": None, "inhibitor": "x"}, {"sequence": None, "reboot_ttl_ms": 1}):
+            equal(problem(node.request("POST", renew, ordered | wrong), 400, "invalid_field")["field"], "sequence", str(wrong))
+        for token, name in ((narrow, None), (None, "dump")):
+            equal(done(node.request("POST", renew, {**ordered, "sequence": None}, token))["waits_for"]["name"], name, "the awaited job")
         equal(done(enter(node, patch, "rebooting"))["awaits_locks"], True, "while the host has another lock")
         done(release(node, other))
         check("awaits_locks" not in done(enter(node, patch, "rebooting")), "it may reboot now")

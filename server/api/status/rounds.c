@@ -5,15 +5,33 @@
 static const char *const result_names[ROUND_RESULTS] = {"succeeded", "skipped", "waiting",
                                                         "running",   "missed",  "failed"};
 
-/* "rebooting since 01:12 UTC". */
-static void describe_step(const struct round_note *note, struct buffer *text)
+static struct reboot_obstacle obstacle_of(const struct round_note *note)
+{
+    return (struct reboot_obstacle){note->obstacle, name_copy_get(&note->awaited)};
+}
+
+/* "waiting to reboot since 01:12 UTC: job backup is still running". */
+static void describe_phase(const struct round_note *note, const char *phase, struct buffer *text)
 {
     int minute = (int)(note->step_wall_ms % 86400000 / 60000);
+    buffer_printf(text, "%s since %02d:%02d UTC", phase, minute / 60, minute % 60);
+    if (note->obstacle != REBOOT_AWAITS_NOTHING) {
+        buffer_printf(text, ": ");
+        describe_reboot_obstacle(obstacle_of(note), text);
+    }
+}
+
+static void describe_step(const struct round_note *note, struct buffer *text)
+{
     switch (note->step) {
     case TURN_VERIFYING:
+        describe_phase(note, "verifying", text);
+        break;
+    case TURN_WAITING_TO_REBOOT:
+        describe_phase(note, "waiting to reboot", text);
+        break;
     case TURN_REBOOTING:
-        buffer_printf(text, "%s since %02d:%02d UTC", note->step == TURN_REBOOTING ? "rebooting" : "verifying",
-                      minute / 60, minute % 60);
+        describe_phase(note, "rebooting", text);
         break;
     case TURN_UNRETURNED:
         buffer_printf(text, "did not return from its reboot");
@@ -25,10 +43,10 @@ static void describe_step(const struct round_note *note, struct buffer *text)
         buffer_printf(text, "waits for stage %u", note->awaited_stage);
         break;
     case TURN_AWAITS_REPORT:
-        buffer_printf(text, "waits for %.*s to report its stage", SLICE_PRINT(name_copy_get(&note->awaited_host)));
+        buffer_printf(text, "waits for %.*s to report its stage", SLICE_PRINT(name_copy_get(&note->awaited)));
         break;
     case TURN_AWAITS_REBOOT:
-        buffer_printf(text, "waits for the reboot of %.*s", SLICE_PRINT(name_copy_get(&note->awaited_host)));
+        buffer_printf(text, "waits for the reboot of %.*s", SLICE_PRINT(name_copy_get(&note->awaited)));
         break;
     case TURN_PLAIN:
         break;
@@ -175,6 +193,9 @@ void api_render_rounds_host(const struct round *round, struct slice host, const 
         describe_step(&round->latest, &text);
         json_put_text(&json, "progress", buffer_slice(&text));
         buffer_close(&text);
+    }
+    if (round->latest.obstacle != REBOOT_AWAITS_NOTHING) {
+        render_reboot_obstacle(&json, obstacle_of(&round->latest));
     }
     json_end(&json, '}');
 }

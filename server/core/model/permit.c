@@ -29,6 +29,14 @@ bool permit_covers(const struct permit *permit, struct slice name)
     return permit == NULL;
 }
 
+struct reboot_obstacle permit_view_obstacle(const struct permit *permit, struct reboot_obstacle obstacle)
+{
+    if (obstacle.kind == REBOOT_AWAITS_JOB && !permit_covers(permit, obstacle.name)) {
+        obstacle.name = slice_of(NULL);
+    }
+    return obstacle;
+}
+
 bool permit_meets(const struct permit *permit, struct slice scope)
 {
     bool is_prefix = scope.len > 0 && scope.base[scope.len - 1] == '*';

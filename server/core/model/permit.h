@@ -32,6 +32,8 @@ bool permit_covers_all(const struct permit *permit);
 bool permit_covers(const struct permit *permit, struct slice name);
 /* Whether a freeze of this scope may keep a covered schedule from being locked. */
 bool permit_meets(const struct permit *permit, struct slice scope);
+/* Without the name of a job that the permit does not cover. */
+struct reboot_obstacle permit_view_obstacle(const struct permit *permit, struct reboot_obstacle obstacle);
 
 /* NULL: this command may be proposed. Else why not, as a sentence. Of the runs that it is about only the state knows the
  * holders: there the command's `bound_holder` is compared, which must be the permit's. */

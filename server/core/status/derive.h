@@ -208,6 +208,7 @@ void round_find_newest(struct schedule_draft *draft, struct round_key before, st
 void round_find_running(const struct schedule_draft *draft, struct round_key *key);
 void round_find_whole(struct schedule_draft *draft, struct round_choice *choice);
 /* Counts the draft's record, and returns its host. Absent: it has no part in this round. */
-struct slice round_add_host(struct round *round, struct lock_table *table, struct firing_view *view);
+struct slice round_add_host(struct round *round, struct lock_table *table, const struct permit *permit,
+                            struct firing_view *view);
 
 #endif

@@ -264,9 +264,9 @@ static void summary_visit_second(void *arg, struct derivation *derivation, uint3
     if (!member_walk_open(&summary->walk, table, slot)) {
         return;
     }
-    (void)round_add_host(&summary->round, table, &view);
-    (void)round_add_host(&summary->whole_round, table, &view);
-    (void)round_add_host(&summary->problem_round, table, &view);
+    (void)round_add_host(&summary->round, table, summary->permit, &view);
+    (void)round_add_host(&summary->whole_round, table, summary->permit, &view);
+    (void)round_add_host(&summary->problem_round, table, summary->permit, &view);
     if (summary->wants_causes) {
         summary_add_causes(summary, derivation);
     }

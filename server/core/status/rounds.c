@@ -79,16 +79,22 @@ static bool round_find_turn(struct round *round, struct schedule_draft *draft, s
     return true;
 }
 
-static void note_add_run(struct round_note *note, const struct schedule_image *image, uint64_t token)
+static void note_add_run(struct round_note *note, const struct schedule_image *image, const struct permit *permit,
+                         uint64_t token)
 {
+    static const enum turn_step steps[] = {[PHASE_VERIFYING] = TURN_VERIFYING,
+                                           [PHASE_REBOOTING] = TURN_REBOOTING,
+                                           [PHASE_WAITING_TO_REBOOT] = TURN_WAITING_TO_REBOOT};
     const struct run_image *run = schedule_image_find_run(image, token);
     if (note->reason == FIRING_REASON_UNVERIFIED && run != NULL && run_is_unreturned(run)) {
         note->step = TURN_UNRETURNED;
     }
     for (const struct grant_image *grant = image->grants; grant < image->grants + image->n_grants; grant++) {
         if (grant->token == token && grant->phase != PHASE_NONE) {
-            note->step = grant->phase == PHASE_REBOOTING ? TURN_REBOOTING : TURN_VERIFYING;
+            note->step = steps[grant->phase];
             note->step_wall_ms = grant->phase_wall_ms;
+            note->obstacle = grant->reboot.obstacle.kind;
+            name_copy_set(&note->awaited, permit_view_obstacle(permit, grant->reboot.obstacle).name);
         }
     }
 }
@@ -135,11 +141,12 @@ static void note_add_hold(struct round_note *note, const struct lock_table *tabl
         note->awaited_stage = hold.stage;
     } else if (hold.kind == HOLD_REPORT) {
         note->step = TURN_AWAITS_REPORT;
-        name_copy_set(&note->awaited_host, hold.host);
+        name_copy_set(&note->awaited, hold.host);
     }
 }
 
-static struct round_note note_of(const struct lock_table *table, struct slice host, const struct firing_image *record)
+static struct round_note note_of(const struct lock_table *table, const struct permit *permit, struct slice host,
+                                 const struct firing_image *record)
 {
     static const enum round_result results[] = {[FIRING_OPEN] = ROUND_WAITING,
                                                 [FIRING_RUNNING] = ROUND_RUNNING,
@@ -166,11 +173,11 @@ static struct round_note note_of(const struct lock_table *table, struct slice ho
     const struct slice rebooting = may_await_reboot ? find_awaited_reboot(table, host) : slice_of(NULL);
     if (slice_is_present(rebooting)) {
         note.step = TURN_AWAITS_REBOOT;
-        name_copy_set(&note.awaited_host, rebooting);
+        name_copy_set(&note.awaited, rebooting);
     } else if (is_unstarted && note_awaits_turn(&note)) {
         note_add_hold(&note, table, record);
     } else if (record->token != 0) {
-        note_add_run(&note, &table->draft.image, record->token);
+        note_add_run(&note, &table->draft.image, permit, record->token);
     }
     return note;
 }
@@ -218,7 +225,8 @@ static void round_add_latecomer(struct round *round, const struct lock_table *ta
     round->n_late++;
 }
 
-struct slice round_add_host(struct round *round, struct lock_table *table, struct firing_view *view)
+struct slice round_add_host(struct round *round, struct lock_table *table, const struct permit *permit,
+                            struct firing_view *view)
 {
     const struct schedule_image *image = &table->draft.image;
     const struct firing_image *record = &view->record;
@@ -238,7 +246,7 @@ struct slice round_add_host(struct round *round, struct lock_table *table, struc
     }
     const struct slice host =
         slice_is_present(record->holder) && !schedule_has_job(image) ? record->holder : part_host(table);
-    round->latest = note_of(table, host, record);
+    round->latest = note_of(table, permit, host, record);
     round->rerun_of_s = record->trigger == round->key.trigger ? record->rerun_of_s : round->rerun_of_s;
     round->n_hosts++;
     round->counts[round->latest.result]++;
@@ -326,7 +334,7 @@ static void reader_visit(void *arg, struct derivation *derivation, uint32_t slot
     if (!member_walk_open(&reader->walk, table, slot)) {
         return;
     }
-    const struct slice host = round_add_host(&reader->round, table, &view);
+    const struct slice host = round_add_host(&reader->round, table, reader->permit, &view);
     if (slice_is_present(host)) {
         reader->on_host(reader->arg, host, &view);
     }

@@ -269,7 +269,7 @@ export class JobPage {
         };
         return [
             ...fact("Running on", holderName(lock.holder), ` since ${moment(lock.acquired_at)} `,
-                lock.phase && el("span", { class: "chip" }, `${lock.phase} since ${moment(lock.phase_since)}`),
+                lock.phase && el("span", { class: "chip" }, `${lock.phase.replaceAll("_", " ")} since ${moment(lock.phase_since)}`),
                 lock.revoking && el("span", { class: "chip warn" }, "revoked, not yet free"), " ",
                 this.button("Revoke…", revoke, { value: lock.token, "aria-label": `Revoke the lock of ${lock.holder}` })),
             ...fact("Metadata", lock.metadata && el("code", {}, JSON.stringify(lock.metadata))),

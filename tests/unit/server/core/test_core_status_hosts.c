@@ -115,7 +115,7 @@ static void a_turn_awaits_a_reboot_exactly_if_that_keeps_it_from_starting(void *
         assert_int_equal(job.round->n_notable, cases[i].h2_waits ? 2 : 1);
         for (size_t n = 0; n < job.round->n_notable; n++) {
             assert_int_equal(job.round->notes[n].step, TURN_AWAITS_REBOOT);
-            expect_text(name_copy_get(&job.round->notes[n].awaited_host), "h1");
+            expect_text(name_copy_get(&job.round->notes[n].awaited), "h1");
         }
         assert_int_equal(member_ask(&f, "h2", FIRING_REASON_NONE)->code != OUTCOME_DONE, cases[i].h2_waits);
         fixture_close(&f);
