@@ -134,14 +134,17 @@ static pid_t start(const struct pending *pending, const json_t *turn, int channe
     return pid;
 }
 
-/* Checks under the grant and `retry` end with the cluster's window, if this host's clock is late or it learned late of a trigger. */
-static bool send_grant(int channel, const struct agent *agent, const struct pending *pending,
-                       const struct handover *handover)
+/* Checks under the grant, `retry` and the wait for a reboot end with the cluster's window, if this host's clock is late or it learned late of a trigger. */
+static bool send_grant(int channel, const struct agent *agent, const struct pending *pending, struct handover *handover)
 {
     struct firing firing = pending->firing;
     int64_t left_ms = json_integer_value(json_object_get(handover->grant, "start_left_ms"));
     if (left_ms > 0) {
         firing.last_start_ms = MIN(firing.last_start_ms, agent->now.wall_ms + left_ms);
+    }
+    if (pending->job->spec.window_ms != 0) {
+        int64_t end_ms = firing.window_end_ms - (pending->firing.last_start_ms - firing.last_start_ms);
+        handover->window_until_ms = agent->now.boot_ms + (uint64_t)MAX(end_ms - agent->now.wall_ms, 0);
     }
     return handover_send(channel, handover, &firing, &pending->job->spec);
 }
@@ -149,17 +152,17 @@ static bool send_grant(int channel, const struct agent *agent, const struct pend
 static bool send_handover(int channel, const struct agent *agent, const struct pending *pending, json_t *turn)
 {
     const struct acquire_item *item = &pending->request.item;
-    const struct handover handover = {.grant = item->reply.response,
-                                      .timetable = json_object_get(item->body, "timetable"),
-                                      .sent_ns = item->sent_ns,
-                                      .endpoint = item->endpoint,
-                                      .is_directory_optional = pending->job->is_directory_optional,
-                                      .checks_expiry = pending->job->checks_expiry,
-                                      .has_yielded = pending->has_yielded,
-                                      .records = sync_records(agent->sync),
-                                      .agent = pending->config->name,
-                                      .margin_ms = pending->job->spec.margin_ms,
-                                      .agent_began_ms = agent->began.boot_ms};
+    struct handover handover = {.grant = item->reply.response,
+                                .timetable = json_object_get(item->body, "timetable"),
+                                .sent_ns = item->sent_ns,
+                                .endpoint = item->endpoint,
+                                .is_directory_optional = pending->job->is_directory_optional,
+                                .checks_expiry = pending->job->checks_expiry,
+                                .has_yielded = pending->has_yielded,
+                                .records = sync_records(agent->sync),
+                                .agent = pending->config->name,
+                                .margin_ms = pending->job->spec.margin_ms,
+                                .agent_began_ms = agent->began.boot_ms};
     return turn != NULL ? handover_send_stored(channel, &handover, turn, &pending->job->spec)
                         : send_grant(channel, agent, pending, &handover);
 }

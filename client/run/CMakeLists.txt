@@ -13,6 +13,7 @@ add_library(baton_run STATIC
     cron_zone.c
     environment.c
     handover.c
+    inhibitor.c
     kubernetes_job.c
     loop.c
     naming.c
@@ -23,6 +24,7 @@ add_library(baton_run STATIC
     prepare.c
     progress.c
     reboot.c
+    reboot_wait.c
     refusal.c
     status.c
     ttl.c

@@ -159,32 +159,50 @@ static struct job_result execute(struct attempt *attempt)
     return result;
 }
 
-/* A check gets no time between the stop signal and SIGKILL, so it never outlasts its limit. */
-struct job_result attempt_run_check(struct attempt *attempt, char *const *command, uint64_t limit_ms,
-                                    bool keeps_children)
+/* A check gets no time between the stop signal and SIGKILL, so it never outlasts its limit. It opens `relay` for its output. */
+static struct job_result run_check(struct attempt *attempt, struct job_options job, int archive, struct relay *relay)
 {
-    struct run *run = attempt->run;
-    struct relay relay = {0};
+    const struct run *run = attempt->run;
     const struct relay_options silent = {
-        .is_silent = true, .archive = run->archive, .schedule = run->options.schedule, .user = run->user};
-    int nothing = open("/dev/null", O_RDONLY | O_CLOEXEC);
+        .is_silent = true, .archive = archive, .schedule = run->options.schedule, .user = run->user};
     struct job_result result = {.end = JOB_NO_PROCESS, .exit_code = -1};
-    if (nothing >= 0 && relay_open(&relay, &silent)) {
-        result = run_job(attempt, (struct job_options){.command = command,
-                                                       .max_runtime_ms = MAX(limit_ms, 1),
-                                                       .keeps_children = keeps_children,
-                                                       .output_fds = relay.fds,
-                                                       .input_fd = nothing});
-        run_capture_check(run, &relay);
+    job.input_fd = open("/dev/null", O_RDONLY | O_CLOEXEC);
+    job.output_fds = relay->fds;
+    if (job.input_fd >= 0 && relay_open(relay, &silent)) {
+        result = run_job(attempt, job);
     } else {
         result.error = errno;
     }
-    if (nothing >= 0) {
-        (void)close(nothing);
+    if (job.input_fd >= 0) {
+        (void)close(job.input_fd);
     }
+    return result;
+}
+
+struct job_result attempt_run_check(struct attempt *attempt, char *const *command, uint64_t limit_ms,
+                                    bool keeps_children)
+{
+    struct relay relay = {0};
+    const struct job_options job = {
+        .command = command, .max_runtime_ms = MAX(limit_ms, 1), .keeps_children = keeps_children};
+    const struct job_result result = run_check(attempt, job, attempt->run->archive, &relay);
+    run_capture_check(attempt->run, &relay);
     attempt->result.survivors += result.survivors;
     attempt->result.end = result.end == JOB_UNGUARDED ? JOB_UNGUARDED : attempt->result.end;
     return result;
+}
+
+char *attempt_run_query(struct attempt *attempt, char *const *command, uint64_t limit_ms)
+{
+    struct run *run = attempt->run;
+    struct relay relay = {0};
+    const struct job_result result =
+        run_check(attempt, (struct job_options){.command = command, .max_runtime_ms = limit_ms}, 0, &relay);
+    run_capture_check(run, &relay);
+    bool has_output = result.end == JOB_EXITED && result.exit_code == 0 && run->check_output.len > 0;
+    char *output = has_output ? strndup(run->check_output.bytes, run->check_output.len) : NULL;
+    run->check_output.len = 0;
+    return output;
 }
 
 /* ---- retries ---- */

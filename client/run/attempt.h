@@ -34,6 +34,9 @@ void attempt_rely_on(struct attempt *attempt, const json_t *lock, uint64_t sent_
 struct job_result attempt_run_check(struct attempt *attempt, char *const *command, uint64_t limit_ms,
                                     bool keeps_children);
 
+/* Runs a command of baton's own, which is no part of the job's output. Returns what it printed, malloc'd, or NULL if it failed. */
+char *attempt_run_query(struct attempt *attempt, char *const *command, uint64_t limit_ms);
+
 /* ---- verify.c ---- */
 
 /* Starts a step after the command. `step` is static, and names it in messages. */
@@ -52,14 +55,16 @@ enum { CHECK_END_BYTES = 160 };
 /* "exited with 3", "timed out", … */
 const char *attempt_describe_check(const struct job_result *result, char text[CHECK_END_BYTES]);
 
-/* A renewal that states the phase. It leaves the lock's local deadline alone. `response` may be NULL. */
-enum baton_status attempt_send_phase(struct attempt *attempt, const char *phase, uint64_t ttl_ms, json_t **response,
-                                     struct baton_result *result);
+/* A renewal with `fields`, which it takes and which state the phase. It leaves the lock's local deadline alone. `response` may be NULL. */
+enum baton_status attempt_renew(struct attempt *attempt, json_t *fields, uint64_t ttl_ms, json_t **response,
+                                struct baton_result *result);
 
 /* Runs `verify`, if the job has it, until it succeeds or the attempt has failed. */
 void attempt_verify(struct attempt *attempt);
 
 /* ---- reboot.c ---- */
+
+enum { REBOOT_POLL_MS = 1000 };
 
 enum reboot_end {
     REBOOT_DONE,   /* or not needed: `verify` is next */
@@ -72,5 +77,17 @@ enum reboot_end reboot_if_needed(struct attempt *attempt);
 
 /* In place of the command, for the turn that an earlier process has stored in `attempt->record`. */
 enum reboot_end reboot_resume(struct attempt *attempt);
+
+/* ---- reboot_wait.c ---- */
+
+/* Asks until `until_ms`. Returns the lock, to be decref'd, as of the request at `sent_ms` that was permitted. NULL: `end` says what follows. */
+json_t *reboot_await_permission(struct attempt *attempt, uint64_t *sent_ms, enum reboot_end *end);
+
+/* ---- inhibitor.c ---- */
+
+enum { INHIBITOR_BYTES = 256 };
+
+/* Sets `inhibitor` to what blocks a shutdown, or to "". It stays as it is if logind can't be asked, as on a host without it. */
+void inhibitor_update(struct attempt *attempt, char inhibitor[INHIBITOR_BYTES]);
 
 #endif

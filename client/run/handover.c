@@ -66,13 +66,13 @@ static bool send_with_job(int channel, const struct handover *handover, json_t *
 
 bool handover_send(int channel, const struct handover *handover, const struct firing *firing, const struct spec *spec)
 {
-    json_t *message =
-        json_pack("{s:O, s:O*, s:I, s:s, s:I, s:I, s:I, s:I, s:b, s:b, s:I}", "grant", handover->grant, "timetable",
-                  handover->timetable, "sent_ns", (json_int_t)handover->sent_ns, "endpoint", handover->endpoint,
-                  "planned_ms", (json_int_t)firing->planned_ms, "window_end_ms", (json_int_t)firing->window_end_ms,
-                  "last_start_ms", (json_int_t)firing->last_start_ms, "jitter_ms", (json_int_t)firing->rules.jitter_ms,
-                  "has_yielded", handover->has_yielded, "is_member", firing->rules.is_member, "fresh_until_ms",
-                  (json_int_t)firing->fresh_until_ms);
+    json_t *message = json_pack(
+        "{s:O, s:O*, s:I, s:s, s:I, s:I, s:I, s:I, s:b, s:b, s:I, s:I}", "grant", handover->grant, "timetable",
+        handover->timetable, "sent_ns", (json_int_t)handover->sent_ns, "endpoint", handover->endpoint, "planned_ms",
+        (json_int_t)firing->planned_ms, "window_end_ms", (json_int_t)firing->window_end_ms, "last_start_ms",
+        (json_int_t)firing->last_start_ms, "jitter_ms", (json_int_t)firing->rules.jitter_ms, "has_yielded",
+        handover->has_yielded, "is_member", firing->rules.is_member, "fresh_until_ms",
+        (json_int_t)firing->fresh_until_ms, "window_until_ms", (json_int_t)handover->window_until_ms);
     errno = ENOMEM;
     bool is_sent = put_stage(message, &firing->stage) && send_with_job(channel, handover, message, spec);
     json_decref(message);
@@ -106,6 +106,7 @@ bool handover_receive(int channel, struct handover *handover, struct firing *fir
         .is_directory_optional = json_is_true(json_object_get(message, "is_directory_optional")),
         .checks_expiry = json_is_true(json_object_get(message, "checks_expiry")),
         .margin_ms = (uint64_t)integer_of(message, "margin_ms"),
+        .window_until_ms = (uint64_t)integer_of(message, "window_until_ms"),
         .is_stored = json_is_true(json_object_get(message, "is_stored")),
         .agent_began_ms = (uint64_t)integer_of(message, "agent_began_ms"),
         .message = message,

@@ -31,9 +31,10 @@ struct handover {
     const char *records;                       /* the directory for record.h; NULL: none */
     const char *agent;                         /* its name; only for sending */
     uint64_t margin_ms;
-    bool is_stored;          /* the message is that of an earlier process, whose turn this one resumes … */
-    uint64_t agent_began_ms; /* … for an agent that started then, on CLOCK_BOOTTIME */
-    json_t *message;         /* owns the texts of all of these, after handover_receive */
+    uint64_t window_until_ms; /* the end of an explicit window, on CLOCK_BOOTTIME; 0: there is none */
+    bool is_stored;           /* the message is that of an earlier process, whose turn this one resumes … */
+    uint64_t agent_began_ms;  /* … for an agent that started then, on CLOCK_BOOTTIME */
+    json_t *message;          /* owns the texts of all of these, after handover_receive */
 };
 
 bool handover_send(int channel, const struct handover *handover, const struct firing *firing, const struct spec *spec);

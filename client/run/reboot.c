@@ -1,8 +1,8 @@
 /* A turn that goes on after a reboot of its host.
  *
  *  1. The turn is stored in the lock's record, before the service hears of it: another job of this host may order the reboot as soon
- *     as this lock is in phase `rebooting`.
- *  2. The phase is requested once a second, with a TTL that covers verify_timeout, until the host has no other lock at work.
+ *     as this lock has a phase.
+ *  2. The host waits for the permission (reboot_wait.c), which sets the lock to expire soon after verify_timeout.
  *  3. One job of the host runs its reboot_command. Nothing renews the lock from then on, so its deadline tells how much time is left,
  *     whatever becomes of this host's clocks.
  *  4. A stop leaves the lock and the record alone, unless the service says that no reboot can be under way.
@@ -15,7 +15,6 @@
 
 #include "base/log/log_queue.h"
 #include "lib/call.h"
-#include "lib/deadline.h"
 #include "lib/result.h"
 #include "run/attempt.h"
 #include "run/check.h"
@@ -23,17 +22,9 @@
 #include "shared/time/datetime.h"
 #include "shared/time/duration.h"
 
-enum { POLL_MS = 1000 };
-
 static json_int_t integer_of(const json_t *object, const char *key)
 {
     return json_integer_value(json_object_get(object, key));
-}
-
-/* A renewal cannot shorten a lock, so the grant's TTL is the least. */
-static uint64_t extension_ms(const struct run *run)
-{
-    return MAX(run->options.spec.verify_timeout_ms + run->handover.margin_ms, run->grant.ttl_ms);
 }
 
 /* The service's wall clock at the time of a response, rounded down to a second at most. */
@@ -78,7 +69,7 @@ static enum reboot_end await_shutdown(struct attempt *attempt, bool is_own)
         } else if (!is_own && !record_has_other_order(&attempt->record)) {
             attempt_fail(attempt, "the host did not reboot: the job that was to reboot it has failed");
         } else {
-            attempt_hear(attempt, (int)MIN(attempt_left_ms(attempt), POLL_MS));
+            attempt_hear(attempt, (int)MIN(attempt_left_ms(attempt), REBOOT_POLL_MS));
             continue;
         }
         return REBOOT_FAILED;
@@ -117,85 +108,16 @@ static enum reboot_end order(struct attempt *attempt, const json_t *lock, uint64
 
 /* ---- step 2 ---- */
 
-enum answer {
-    ANSWER_NONE,
-    ANSWER_NOT_YET, /* so no job of this host has ordered a reboot */
-    ANSWER_NOW,
-    ANSWER_NEVER, /* the attempt is over */
-};
-
-/* `why` gets what the reboot waits for. *response is to be decref'd. */
-static enum answer poll_service(struct attempt *attempt, json_t **response, char why[RUN_TEXT_BYTES])
-{
-    struct run *run = attempt->run;
-    struct baton_result result;
-    uint64_t sent_ns = deadline_now_ns();
-    if (attempt_send_phase(attempt, "rebooting", extension_ms(run), response, &result) == BATON_OK) {
-        attempt_rely_on(attempt, *response, sent_ns);
-        bool awaits_locks = json_is_true(json_object_get(*response, "awaits_locks"));
-        (void)snprintf(why, RUN_TEXT_BYTES, "%s",
-                       awaits_locks ? "other jobs of this host were still running"
-                                    : "its turn to reboot came too late");
-        return awaits_locks ? ANSWER_NOT_YET : ANSWER_NOW;
-    }
-    if (strcmp(result.code, "group_full") == 0) {
-        (void)snprintf(why, RUN_TEXT_BYTES, "other hosts of the job were still rebooting");
-        return ANSWER_NOT_YET;
-    }
-    if (refusal_may_pass(&result)) {
-        (void)snprintf(why, RUN_TEXT_BYTES, "the service was unavailable: %.900s", result.text);
-        return ANSWER_NONE;
-    }
-    if (strcmp(result.code, "lock_lost") == 0) {
-        run->grant.is_revoked = result_has_string(json_object_get(*response, "run"), "outcome", "revoked");
-        run->grant.is_lost = !run->grant.is_revoked;
-    } else if (strcmp(result.code, "ttl_too_long") == 0) {
-        attempt_fail(attempt,
-                     "the host was not rebooted, because the job's policy allows no TTL of %s: raise it with baton "
-                     "schedule set --max-ttl, or shorten verify_timeout",
-                     DURATION_TEXT(extension_ms(run)));
-    } else {
-        attempt_fail(attempt, "the host was not rebooted: %s", result.text);
-    }
-    return ANSWER_NEVER;
-}
-
-/* A stop is judged by a poll that was sent after it. */
 static enum reboot_end await_permission(struct attempt *attempt)
 {
-    struct run *run = attempt->run;
-    char why[RUN_TEXT_BYTES];
-    attempt_begin_step(attempt, "the wait for the reboot");
-    run_progress_phase(run, "awaiting_reboot");
-    for (;;) {
-        json_t *response = NULL;
-        bool was_stopping = control_poll(&run->control);
-        bool was_signalled = run->control.stop_signal != 0;
-        uint64_t sent_ms = clock_boot_ms();
-        enum answer answer = poll_service(attempt, &response, why);
-        attempt_hear(attempt, 0);
-        bool is_held = !run->grant.is_revoked && !run->grant.is_lost;
-        bool is_in_time = attempt_left_ms(attempt) > 0;
-        if (answer == ANSWER_NOW && is_held && is_in_time && !control_is_stopping(&run->control)) {
-            enum reboot_end end = order(attempt, response, sent_ms);
-            json_decref(response);
-            return end;
-        }
-        json_decref(response);
-        if (answer == ANSWER_NEVER || !is_held || (answer == ANSWER_NOT_YET && was_signalled)) {
-            (void)attempt_is_interrupted(attempt);
-            return REBOOT_FAILED;
-        }
-        if (answer != ANSWER_NOT_YET && (was_stopping || (answer == ANSWER_NOW && is_in_time))) {
-            return REBOOT_LEFT;
-        }
-        if (!is_in_time) {
-            attempt_fail(attempt, "the host was not rebooted within %s, because %s",
-                         DURATION_TEXT(run->options.spec.verify_timeout_ms), why);
-            return REBOOT_FAILED;
-        }
-        attempt_hear(attempt, run->control.stop_signal != 0 ? 0 : (int)MIN(attempt_left_ms(attempt), POLL_MS));
+    enum reboot_end end;
+    uint64_t sent_ms = 0;
+    json_t *lock = reboot_await_permission(attempt, &sent_ms, &end);
+    if (lock != NULL) {
+        end = order(attempt, lock, sent_ms);
+        json_decref(lock);
     }
+    return end;
 }
 
 /* ---- step 1 ---- */
@@ -228,6 +150,7 @@ enum reboot_end reboot_if_needed(struct attempt *attempt)
     relay_finish(&run->relay);
     relay_flush(&run->relay, LOG_QUEUE_EXIT_MS);
     relay_close(&run->relay);
+    attempt->until_ms = MAX(clock_boot_ms() + spec->verify_timeout_ms, run->handover.window_until_ms);
     json_t *turn = json_pack("{s:O, s:I, s:I, s:i, s:i}", "turn", run->handover.message, "until_ms",
                              (json_int_t)attempt->until_ms, "duration_ms", (json_int_t)run->report.duration_ms,
                              "starts", (int)run->report.attempts, "exit_code", attempt->result.exit_code);
@@ -249,7 +172,7 @@ static json_t *find_lock(struct attempt *attempt, uint64_t *sent_ns, enum reboot
         struct baton_call call = {.method = "GET", .path = path, .may_repeat = true, .is_for_held_lock = true};
         json_decref(status);
         if (baton_call(run->client, &call, &status, &result) != BATON_OK) {
-            control_sleep(&run->control, POLL_MS);
+            control_sleep(&run->control, REBOOT_POLL_MS);
         }
         *sent_ns = call.last_sent_ns;
     }
@@ -270,7 +193,7 @@ static json_t *find_lock(struct attempt *attempt, uint64_t *sent_ns, enum reboot
 static uint64_t time_left_ms(const struct run *run, const json_t *lock, const json_t *notes)
 {
     int64_t timeout_ms = (int64_t)run->options.spec.verify_timeout_ms;
-    int64_t gone_ms = (int64_t)extension_ms(run) - integer_of(lock, "remaining_ms");
+    int64_t gone_ms = integer_of(lock, "ttl_ms") - integer_of(lock, "remaining_ms");
     if (json_object_get(notes, "ordered_at_ms") != NULL) {
         int64_t back_at_ms = service_time_ms(lock) - (int64_t)(clock_boot_ms() - run->handover.agent_began_ms);
         gone_ms = MAX(gone_ms, back_at_ms - integer_of(notes, "ordered_at_ms") - CLOCK_SECOND_MS);

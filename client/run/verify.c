@@ -1,6 +1,7 @@
 /* `verify`, and what it shares with the reboot: both come after the command has succeeded, and can still fail the attempt. */
 #include <stdarg.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
@@ -63,14 +64,16 @@ const char *attempt_describe_check(const struct job_result *result, char text[CH
     return text;
 }
 
-enum baton_status attempt_send_phase(struct attempt *attempt, const char *phase, uint64_t ttl_ms, json_t **response,
-                                     struct baton_result *result)
+enum baton_status attempt_renew(struct attempt *attempt, json_t *fields, uint64_t ttl_ms, json_t **response,
+                                struct baton_result *result)
 {
     struct run *run = attempt->run;
     char path[sizeof "/locks//renew" + BATON_NAME_MAX];
     (void)snprintf(path, sizeof path, "/locks/%s/renew", run->options.schedule);
-    json_t *body = json_pack("{s:I, s:I, s:s}", "token", (json_int_t)run->report.token, "ttl_ms", (json_int_t)ttl_ms,
-                             "phase", phase);
+    json_t *body = json_pack("{s:I, s:I}", "token", (json_int_t)run->report.token, "ttl_ms", (json_int_t)ttl_ms);
+    if (json_object_update_new(body, fields) != 0) {
+        abort(); /* the response to a plain renewal would pass for the permission to reboot */
+    }
     struct baton_call call = {.method = "POST",
                               .path = path,
                               .body = body,
@@ -93,7 +96,7 @@ static bool announce(struct attempt *attempt)
     const struct grant *grant = &attempt->run->grant;
     struct baton_result result;
     uint64_t ttl_ms = attempt->is_extended ? baton_lock_left_ms(grant->lock) : grant->ttl_ms;
-    return attempt_send_phase(attempt, "verifying", ttl_ms, NULL, &result) != BATON_UNAVAILABLE;
+    return attempt_renew(attempt, json_pack("{s:s}", "phase", "verifying"), ttl_ms, NULL, &result) != BATON_UNAVAILABLE;
 }
 
 static void pause_until(struct attempt *attempt, uint64_t until_ms)

@@ -1,5 +1,6 @@
 /* baton drain and undrain: no new locks for one holder. */
 #include <stdlib.h>
+#include <string.h>
 
 #include "cli/api/actor.h"
 #include "cli/fleet/fleet.h"
@@ -47,6 +48,36 @@ static void locks_await(struct request *request, json_t *host)
     json_decref(host);
 }
 
+/* "will" or "may"; NULL: the lock leads to no reboot. */
+static const char *reboot_certainty(const struct request *request, const json_t *lock)
+{
+    const char *id = result_string(lock, "schedule_id");
+    if (result_has_string(lock, "phase", "verifying") || strchr(id, '@') == NULL) {
+        return NULL;
+    }
+    if (result_string(lock, "phase")[0] != 0) {
+        return "will";
+    }
+    json_t *job = lookup_peek_job(request, id);
+    bool may_reboot = field_flag(json_object_get(job, "constraints"), "reboots");
+    json_decref(job);
+    return may_reboot ? "may" : NULL;
+}
+
+static void reboots_announce(const struct request *request, const json_t *host)
+{
+    const json_t *locks = json_object_get(host, "running");
+    for (size_t i = 0; i < json_array_size(locks); i++) {
+        const char *id = result_string(json_array_get(locks, i), "schedule_id");
+        const char *certainty = reboot_certainty(request, json_array_get(locks, i));
+        if (certainty != NULL) {
+            command_complain(
+                "%s %s still reboot for %s; to hold back a reboot that has not begun, run baton pause %s --for 1h",
+                request->arguments.list[0], certainty, id, id);
+        }
+    }
+}
+
 static void drain_print(struct request *request, json_t *response)
 {
     static const struct show_field fields[] = {
@@ -86,6 +117,7 @@ static void drain_start(struct request *request, const struct drain *drain)
                        request->arguments.list[0]);
         lookup_suggest(request, &collection_hosts, sentence);
     }
+    reboots_announce(request, host);
     if (drain->waits) {
         locks_await(request, json_incref(host));
     }
@@ -108,8 +140,9 @@ int fleet_drain(int argc, char **argv)
     const struct usage usage = {
         .name = "drain",
         .arguments = "HOST",
-        .about = "Refuses new locks to HOST, so that other hosts run its jobs. Running jobs finish.\n"
-                 "HOST is any holder name, with or without an agent. A new drain replaces the old one.",
+        .about =
+            "Refuses new locks to HOST, so that other hosts run its jobs. Running jobs finish, with their reboots.\n"
+            "HOST is any holder name, with or without an agent. A new drain replaces the old one.",
         .example = "baton drain db-1 --wait --reason \"kernel update\"",
         .exits = "1    the request was refused, or the drain ended during --wait",
         .options = options};

@@ -103,7 +103,8 @@ int fleet_pause(int argc, char **argv)
     const struct usage usage = {
         .name = "pause",
         .arguments = "JOB...",
-        .about = "Keeps jobs from starting until the given time, or until baton resume. Running jobs finish.\n"
+        .about = "Keeps jobs from starting until the given time, or until baton resume. Running jobs finish, but don't "
+                 "reboot.\n"
                  "JOB is an id, JOB@HOST for one host of a rolling job, or a quoted prefix followed by *.\n"
                  "If one of the jobs is unknown, none is paused.",
         .example = "baton pause backup report --until 'monday 06:00'",

@@ -202,6 +202,17 @@ static bool cannot_start(const json_t *job)
     return result_has_string(json_object_get(job, "cause"), "code", "could_not_start");
 }
 
+static bool waits_to_reboot(const json_t *job)
+{
+    const json_t *holders = json_object_get(job, "holders");
+    for (size_t i = 0; i < json_array_size(holders); i++) {
+        if (result_has_string(json_array_get(holders, i), "phase", "waiting_to_reboot")) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static void other_add(struct table *table, const struct output *output, json_t *job, const struct show_field *fields)
 {
     static const struct part holder[] = {
@@ -210,8 +221,9 @@ static void other_add(struct table *table, const struct output *output, json_t *
                                          {"by ", "actor", SHOW_TEXT, ""},
                                          {"until ", "expires_at", SHOW_INSTANT, ""},
                                          {NULL, NULL, SHOW_TEXT, NULL}};
-    /* A job that is halted or that no host can start is about to fail. Its paragraph comes before the table, which is printed last. */
-    if (!output->is_terminal || cannot_start(job) ||
+    /* A job that is halted or that no host can start is about to fail, and the reason for a wait needs more room than a cell.
+     * Such a paragraph comes before the table, which is printed last. */
+    if (!output->is_terminal || cannot_start(job) || waits_to_reboot(job) ||
         (json_is_object(json_object_get(job, "halt")) && !result_has_string(job, "state", "paused"))) {
         struct status_item item;
         status_item_of_job(&item, output, job);
@@ -249,7 +261,7 @@ static void others_print(const struct overview *overview)
         (void)lookup_list(&pages, overview->request, &collection_jobs, states[i], overview->prefix);
         json_t *job;
         for (size_t seen = 0; (shown < most || seen < SEARCHED) && (job = pages_peek(&pages)) != NULL; seen++) {
-            if (shown < most || (cannot_start(job) && shown - most < SHOWN)) {
+            if (shown < most || ((cannot_start(job) || waits_to_reboot(job)) && shown - most < SHOWN)) {
                 other_add(table, output, job, fields);
                 shown++;
             }

@@ -20,6 +20,12 @@ bool spec_has_checks(const struct spec *spec)
     return spec->only_if != NULL || spec->skip_if != NULL || spec->stage != NULL;
 }
 
+bool spec_has_default_reboot(const struct spec *spec)
+{
+    char *const *words = spec->reboot_command;
+    return words != NULL && text_is_same(words[0], "systemctl") && text_is_same(words[1], "reboot") && words[2] == NULL;
+}
+
 bool spec_is_success(const struct spec *spec, int exit_code)
 {
     char *const *code = spec->success_codes;

@@ -110,7 +110,10 @@ struct job *os_job_start(const struct job_options *options, struct job_result *r
         job->has_ended = true;
         job->result = (struct job_result){.end = JOB_NOT_FOUND, .exit_code = 127, .error = ENOENT};
     }
-    if (job->command.output != NULL && options->output_fds != NULL) {
+    bool is_relayed = options->output_fds == NULL || options->output_fds[0] == 0;
+    if (is_relayed) {
+        os.process->relayed = job->command.output;
+    } else if (job->command.output != NULL) {
         CHECK(os_write(options->output_fds[0], job->command.output, strlen(job->command.output)) >= 0);
     }
     job->exit_ns = job->began_ns + job->command.duration_ms * SIM_MS;
@@ -187,7 +190,7 @@ void jobs_kill(struct os_process *process)
     }
 }
 
-/* ---- run/output/relay.h: the relay stays closed, and every command has printed one line ---- */
+/* ---- run/output/relay.h: the relay stays closed, and a command without an output of its own has printed one line ---- */
 
 bool os_relay_open(struct relay *relay, const struct relay_options *options)
 {
@@ -198,5 +201,6 @@ bool os_relay_open(struct relay *relay, const struct relay_options *options)
 size_t os_relay_copy_tail(const struct relay *relay, char tail[RELAY_TAIL_BYTES])
 {
     (void)relay;
-    return (size_t)snprintf(tail, RELAY_TAIL_BYTES, "the command's last line\n");
+    const char *output = os.process->relayed != NULL ? os.process->relayed : "the command's last line\n";
+    return (size_t)snprintf(tail, RELAY_TAIL_BYTES, "%s", output);
 }

@@ -27,6 +27,7 @@ struct os_process {
     struct os_program program;
     struct os_thread *threads;
     struct job *jobs;
+    const char *relayed; /* the output of its last command with a relay; NULL: the usual line */
     struct transfer *transfers;
     struct web *web;
     void *globals;

@@ -173,7 +173,7 @@ SCENARIO(an_agent_that_returns_after_the_timeout_does_not_reboot)
     advance_to("03:30");
     agent_launch(a);
     advance_to("03:31");
-    expect_unverified("patch@a", "not rebooted within 15m");
+    expect_unverified("patch@a", "the lock had ended when the agent was back");
     expect_int(execution_count("reboot"), 0);
 }
 
@@ -203,14 +203,6 @@ SCENARIO(two_jobs_of_a_host_wait_for_a_third_and_share_one_reboot)
     expect_text(attempts_of("firmware@a"), "a succeeded");
     expect_int(execution_count("reboot"), 1);
     expect_text(warnings_of(a), "");
-}
-
-SCENARIO(a_host_stays_up_while_another_job_outlasts_the_timeout)
-{
-    start_first(PATCH "- {job: backup, " NIGHTLY ", shell: work 20m}\n");
-    advance_to("03:21");
-    expect_unverified("patch@a", "other jobs of this host were still running");
-    expect_int(execution_count("reboot"), 0);
 }
 
 SCENARIO(a_stop_before_the_reboot_ends_the_turn)

@@ -1,4 +1,5 @@
 /* Plays the commands that baton starts, and keeps the journal of them. A command's `id` is its place there, from 1. */
+#include <ctype.h>
 #include <stdlib.h>
 
 #include "harness.h"
@@ -103,8 +104,9 @@ static bool command_begin(struct machine *machine, char *const *words, char *con
         return false;
     }
     CHECK(journal_count < EXECUTIONS_MAX);
-    *command = (struct os_command){.duration_ms =
-                                       (uint64_t)(argument != NULL ? duration_parse(argument) : program.duration_ms),
+    *command = (struct os_command){.duration_ms = (uint64_t)(argument != NULL && isdigit((unsigned char)argument[0])
+                                                                 ? duration_parse(argument)
+                                                                 : program.duration_ms),
                                    .exit_code = program.exit_code,
                                    .output = program.output,
                                    .id = (uint64_t)journal_count + 1};

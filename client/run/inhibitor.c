@@ -1,0 +1,62 @@
+/* systemd's shutdown inhibitors. Up to systemd 256, `systemctl reboot` ignores them for root. Later versions fail instead of waiting. */
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "lib/result.h"
+#include "run/attempt.h"
+
+enum { QUERY_LIMIT_MS = 10000 };
+
+/* Cuts the next quoted string out of `*rest`. Its escapes stay. NULL: there is none. */
+static const char *next_string(char **rest)
+{
+    char *begin = strchr(*rest, '"');
+    if (begin == NULL) {
+        return NULL;
+    }
+    for (char *at = begin + 1; *at != 0; at++) {
+        if (*at == '"') {
+            *at = 0;
+            *rest = at + 1;
+            return begin + 1;
+        }
+        if (*at == '\\' && at[1] != 0) {
+            at++;
+        }
+    }
+    return NULL;
+}
+
+/* busctl prints the reply as in: a(ssssuu) 1 "shutdown:sleep" "WHO" "WHY" "block" UID PID. Its JSON needs systemd 240. */
+static void find_in_reply(char *reply, char inhibitor[INHIBITOR_BYTES])
+{
+    for (;;) {
+        const char *what = next_string(&reply);
+        const char *who = next_string(&reply);
+        const char *why = next_string(&reply);
+        const char *mode = next_string(&reply);
+        if (what == NULL || who == NULL || why == NULL || mode == NULL) {
+            return;
+        }
+        if (strstr(what, "shutdown") != NULL && strcmp(mode, "block") == 0) {
+            (void)snprintf(inhibitor, INHIBITOR_BYTES, "%.100s (%.100s)", who, why);
+            result_make_utf8(inhibitor);
+            return;
+        }
+    }
+}
+
+void inhibitor_update(struct attempt *attempt, char inhibitor[INHIBITOR_BYTES])
+{
+    static const char *const query[] = {
+        "busctl",         "call", "org.freedesktop.login1", "/org/freedesktop/login1", "org.freedesktop.login1.Manager",
+        "ListInhibitors", NULL};
+    char *output = attempt_run_query(attempt, (char *const *)query, QUERY_LIMIT_MS);
+    char *reply = output != NULL ? strstr(output, "a(ssssuu)") : NULL;
+    if (reply != NULL) {
+        inhibitor[0] = 0;
+        find_in_reply(reply, inhibitor);
+    }
+    free(output);
+}
