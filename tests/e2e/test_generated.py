@@ -162,14 +162,14 @@ class Players:
 
     def mend_sendHeartbeat(self, request):  # noqa: N802
         body = request.body
-        body["definitions"] = body["warnings"] = None  # both depend on the jobs
+        body["definitions"] = None  # it depends on the jobs
         if body.get("revision") is not None:
-            body.update(rejected=None, instance=None, displaced=None, clock_error_ms=None, boot_id=None)
+            body.update(rejected=None, instance=None, displaced=None, clock_error_ms=None, boot_id=None, warnings=None)
         if body.get("revision") is not None and not any(body.get(name) for name in ("cannot_start", "version", "forget_after_ms")):
             body.update(jobs=None, cannot_start=None, version=None)
             return
         body["revision"] = None
-        body["jobs"] = (body.get("jobs") or [])[:1000] + [item["id"] for item in body.get("cannot_start") or []]
+        body["jobs"] = (body.get("jobs") or [])[:1000] + [item["id"] for item in (body.get("cannot_start") or []) + (body.get("warnings") or [])]
 
     def mend_putNotifier(self, request):  # noqa: N802
         if request.body.get("token") is None and request.body.get("state") is not None:
