@@ -54,13 +54,6 @@ bool reboot_lacks_slot(const struct lock_table *table, struct group_view *reboot
 
 /* ---- the majority ---- */
 
-/* A host that reboots by script has no agent, so only its name is known. */
-static struct slice host_of_node(const struct lock_table *table, struct slice node)
-{
-    const struct slice host = lock_table_node_host(table, node);
-    return slice_is_present(host) ? host : node;
-}
-
 /* A host that verifies is back already. */
 static bool host_may_go_down(const struct lock_table *table, struct slice host)
 {
@@ -91,7 +84,7 @@ static struct other_voters count_other_voters(const struct lock_table *table, st
     struct other_voters others = {0};
     for (size_t i = 0; i < request->n_voters; i++) {
         const struct voter_fact *voter = &request->voters[i];
-        const struct slice host = host_of_node(table, voter->node);
+        const struct slice host = lock_table_node_host(table, voter->node);
         if (slice_equal(host, own_host)) {
             continue;
         }
