@@ -73,12 +73,41 @@ static struct problem *list_reason(struct problem_list *list, struct slice name,
     return problem;
 }
 
+static bool is_about_missing_voter(const struct problem *problem, const struct replica_status *status)
+{
+    for (size_t i = 0; strcmp(problem->code, "member_unreachable") == 0 && i < status->n_members; i++) {
+        if (slice_equal(slice_of(status->members[i].name), problem_name(problem))) {
+            return strcmp(status->members[i].role, "voter") == 0;
+        }
+    }
+    return false;
+}
+
+static void explain_waiting_reboot(struct problem *problem, struct node_hosts hosts)
+{
+    const struct slice waiting = hosts.table != NULL ? lock_table_host_awaiting_majority(hosts.table) : slice_of(NULL);
+    if (!slice_is_present(waiting)) {
+        return;
+    }
+    const struct slice node = problem_name(problem);
+    const struct slice shown = hosts.are_visible ? waiting : slice_of("a host");
+    buffer_printf(&problem->text,
+                  " Until it is started or removed, %.*s waits to reboot, so that baton keeps its majority.",
+                  SLICE_PRINT(shown));
+    advice_add(&problem->advice, (struct advised_action){ADVISE_START_NODE, .node = node});
+    advice_set_alternative(&problem->advice, "If it is gone for good, add a new node, then remove this one",
+                           (struct advised_action){ADVISE_MEMBER_RM, .node = node});
+}
+
 void members_add_own_health(const struct health_facts *facts, struct node_hosts hosts, struct problem_list *list)
 {
     struct problem_list own = {0};
     (void)node_check_health(facts, &own);
     for (size_t i = 0; i < problem_list_size(&own); i++) {
         struct problem *problem = problem_list_at(&own, i);
+        if (is_about_missing_voter(problem, facts->status)) {
+            explain_waiting_reboot(problem, hosts);
+        }
         if (!node_is_rebooting(hosts, problem_name(problem))) {
             problem_set_defaults(problem, hosts, problem_name(problem));
             problem_list_move(list, problem);

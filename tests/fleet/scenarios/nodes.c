@@ -78,7 +78,7 @@ SCENARIO_WITH_NODES(a_node_that_boots_with_a_wrong_clock_before_its_agent_raises
     expect_int(webhook_attempts(), 0);
 }
 
-SCENARIO_WITH_NODES(a_node_that_stays_down_is_a_problem_after_the_turn, 3)
+SCENARIO_WITH_NODES(a_node_that_stays_down_is_a_problem_and_holds_back_the_next_reboot, 3)
 {
     start_fleet();
     int i = shut_down_in_turn(0);
@@ -89,4 +89,13 @@ SCENARIO_WITH_NODES(a_node_that_stays_down_is_a_problem_after_the_turn, 3)
     expect_json(http("GET /status"),
                 format("{'problems': [{'code': 'member_unreachable', 'host': '%s', 'next': ['baton cluster']}]}",
                        agents[i]->host));
+    advance_by(2 * MINUTE_MS);
+    const char *status = output_of(baton("status"));
+    expect_contains(status, "waits to reboot, so that baton keeps its majority");
+    expect_contains(status, format("systemctl start batond # on the host of n%d", i + 1));
+    expect_contains(output_of(baton("status --json")), format("baton member rm n%d", i + 1));
+    expect_int(execution_count("reboot"), 1);
+    node_start(i);
+    advance_by(10 * SECOND_MS);
+    expect_int(execution_count("reboot"), 2);
 }
