@@ -139,10 +139,12 @@ enum reboot_end reboot_if_needed(struct attempt *attempt)
     if (attempt_is_interrupted(attempt)) {
         return REBOOT_FAILED;
     }
-    if (check.end != JOB_EXITED || check.exit_code == 126 || check.exit_code == 127) {
+    bool is_signal = check.exit_code > 128 && check.exit_code < 128 + NSIG; /* as a shell reports it */
+    if (check.end != JOB_EXITED || check.exit_code == 126 || check.exit_code == 127 || is_signal) {
         attempt_fail(attempt, "reboot_if %s", attempt_describe_check(&check, end));
         return REBOOT_FAILED;
     }
+    run_progress_reboot_check(attempt->run, check.exit_code);
     if (check.exit_code != 0) {
         return REBOOT_DONE;
     }
