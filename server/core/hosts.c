@@ -62,28 +62,6 @@ void lock_table_visit_hosts(const struct lock_table *table, struct slice after,
     }
 }
 
-/* A host that runs scripts has no agent, but is a member of its jobs. */
-struct slice lock_table_node_host(const struct lock_table *table, struct slice node)
-{
-    if (!slice_is_present(node) || agents_count_of(table, node) > 0 ||
-        pool_first(table, pool_of(POOL_HOST, node), 0) != NULL) {
-        return node;
-    }
-    const struct node_image *image = nodes_find(table, node);
-    return image != NULL && nodes_find(table, image->host) == NULL ? image->host : (struct slice){0};
-}
-
-struct slice lock_table_node_at(const struct lock_table *table, size_t position)
-{
-    return position < table->fleet.nodes.n ? table->fleet.nodes.list[position]->image.name : (struct slice){0};
-}
-
-bool lock_table_node_is_rebooting(const struct lock_table *table, struct slice node)
-{
-    const struct slice host = lock_table_node_host(table, node);
-    return slice_is_present(host) && host_is_rebooting(table, host);
-}
-
 struct slice lock_table_host_awaiting_majority(const struct lock_table *table)
 {
     const struct pool_mark *mark = pools_first_from(table, pool_of(POOL_HOST_MAJORITY, slice_of("")), false);

@@ -1,5 +1,6 @@
 /* The boot id and the host of each node. They are few, so they don't count as state bytes, and a full table takes them too. */
 #include "core/store/fleet.h"
+#include "core/store/pools.h"
 #include "core/store/slab.h"
 #include "core/store/view.h"
 
@@ -58,4 +59,26 @@ void nodes_clear(struct lock_table *table)
     while (table->fleet.nodes.n > 0) {
         table_block_discard(table, &table->fleet.nodes.list[--table->fleet.nodes.n]->block);
     }
+}
+
+/* A host that runs scripts has no agent, but is a member of its jobs. */
+struct slice lock_table_node_host(const struct lock_table *table, struct slice node)
+{
+    if (!slice_is_present(node) || agents_count_of(table, node) > 0 ||
+        pool_first(table, pool_of(POOL_HOST, node), 0) != NULL) {
+        return node;
+    }
+    const struct node_image *image = nodes_find(table, node);
+    return image != NULL && nodes_find(table, image->host) == NULL ? image->host : (struct slice){0};
+}
+
+struct slice lock_table_node_at(const struct lock_table *table, size_t position)
+{
+    return position < table->fleet.nodes.n ? table->fleet.nodes.list[position]->image.name : (struct slice){0};
+}
+
+bool lock_table_node_is_rebooting(const struct lock_table *table, struct slice node)
+{
+    const struct slice host = lock_table_node_host(table, node);
+    return slice_is_present(host) && host_is_rebooting(table, host);
 }
