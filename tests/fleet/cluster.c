@@ -3,6 +3,7 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <string.h>
 
 #include "os/network.h"
 #include "replica/state/state.h"
@@ -164,6 +165,12 @@ static void node_report(int index, bool is_on)
     }
 }
 
+/* A node with its host's name has none, so that the name alone must do. */
+static const char *node_boot_id(const struct node *node)
+{
+    return node->host != NULL && strcmp(node->host->host, node->machine->name) != 0 ? node->host->boot_id : NULL;
+}
+
 static void node_open_replica(struct node *node)
 {
     struct error_text error;
@@ -180,7 +187,7 @@ static void node_open_replica(struct node *node)
                                             .listen_port = HTTP_PORT + 1,
                                             .advertise_http = address,
                                             .version = BATON_VERSION,
-                                            .boot_id = node->host != NULL ? node->host->boot_id : NULL,
+                                            .boot_id = node_boot_id(node),
                                             .election_timeout_ms = ELECTION_TIMEOUT_MS,
                                             .heartbeat_ms = HEARTBEAT_MS,
                                             .commit_timeout_ms = 5000,
