@@ -142,7 +142,10 @@ static bool entry_describe(const struct focus *focus, size_t index, struct buffe
         buffer_printf(text, "the service is %s", state);
         return true;
     case ENTRY_NODE:
-        buffer_printf(text, "n%d is %s", entry->node + 1, state);
+        buffer_printf(text, "node n%d is %s", entry->node + 1, state);
+        if (entry->node < focus->journal->node_count && focus->journal->node_machines[entry->node] != NONE) {
+            buffer_printf(text, " on %s", machine_name(focus->journal, focus->journal->node_machines[entry->node]));
+        }
         return true;
     case ENTRY_NOTIFIER:
         buffer_printf(text, "notifier %d is %s", entry->node + 1, state);
@@ -155,6 +158,10 @@ static bool entry_describe(const struct focus *focus, size_t index, struct buffe
     case ENTRY_CLOCK:
         buffer_printf(text, "%s: its clock is off by %+" PRId64 "s", machine_name(focus->journal, entry->machine),
                       entry->ahead_ms / SECOND_MS);
+        return true;
+    case ENTRY_POSTPONED:
+        buffer_printf(text, "%s: waits to reboot for %s again", machine_name(focus->journal, entry->machine),
+                      focus->journal->jobs[entry->job]);
         return true;
     case ENTRY_STAGE:
         buffer_printf(text, "%s: %s has stage %d", machine_name(focus->journal, entry->machine),

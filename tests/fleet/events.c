@@ -134,9 +134,23 @@ static void events_draw_next(void *arg)
     after(draw(0, 2 * events.gap_ms), events_draw_next, NULL);
 }
 
+/* A reason to wait that is there when the command ends. */
+static void events_delay_reboot(int machine, int job, int64_t duration_ms)
+{
+    bool is_pause = fleet.options.nodes == 1 || chance(50);
+    const struct event_kind *kind = &event_kinds[event_kind_find(is_pause ? "pause" : "nodes killed")];
+    struct incident *incident = incident_draw(kind, &fleet.hosts[machine], job);
+    incident->is_everywhere &= is_pause;
+    incident->duration_ms = duration_ms + draw_span(MINUTE_MS, 40 * MINUTE_MS);
+    after(draw(0, duration_ms), incident_begin, incident);
+}
+
 /* Most often the event hits the host that runs, and sometimes one that waits for its turn. */
 void events_notice_run(int machine, int job, int64_t duration_ms)
 {
+    if (fleet.jobs[job].spec.has_reboot_if && chance(25)) {
+        events_delay_reboot(machine, job, duration_ms);
+    }
     struct incident *incident = events.ambush;
     if (incident == NULL || chance(50)) {
         return;

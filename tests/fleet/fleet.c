@@ -88,6 +88,13 @@ static void options_draw(struct fleet_options *options)
     drawn.hosts = (int)draw(2, is_long ? 3 : 6);
     drawn.jobs = (int)draw(3, is_long ? 6 : 20);
     drawn.nodes = !is_long && chance(15) ? 3 : 1;
+    options->is_patching |= chance(25);
+    if (options->is_patching) {
+        drawn.hours = (int)draw(2, 6);
+        drawn.hosts = (int)draw(3, 4);
+        drawn.jobs = (int)draw(3, 6);
+        drawn.nodes = chance(80) ? 3 : 1;
+    }
     options->hours = options->hours != 0 ? options->hours : drawn.hours;
     options->hosts = options->hosts != 0 ? options->hosts : drawn.hosts;
     options->jobs = options->jobs != 0 ? options->jobs : drawn.jobs;
@@ -104,12 +111,30 @@ static void service_record(bool is_on)
     record((struct journal_entry){.kind = ENTRY_SERVICE, .is_on = is_on});
 }
 
+/* Now and then two nodes share a host, or one has a machine of its own. A single node's host stops the service with each power cut,
+ * so it is rare. */
+static void nodes_place(void)
+{
+    bool are_on_hosts = fleet.options.is_patching || chance(fleet.options.nodes > 1 ? 80 : 15);
+    fleet.journal.node_count = fleet.options.nodes;
+    for (int node = 0; node < fleet.options.nodes; node++) {
+        int machine = fleet.has_node_names || chance(85) ? node : (int)draw(0, fleet.options.hosts);
+        bool is_placed = (are_on_hosts || fleet.has_node_names) && machine < fleet.options.hosts;
+        fleet.journal.node_machines[node] = is_placed ? machine : NONE;
+        if (is_placed) {
+            node_place(node, &fleet.hosts[machine].machine);
+        }
+    }
+}
+
 static void hosts_begin(void *arg)
 {
     (void)arg;
+    fleet.has_node_names = fleet.options.nodes > 1 && fleet.options.hosts >= fleet.options.nodes && chance(30);
     for (int i = 0; i < fleet.options.hosts; i++) {
         host_boot(&fleet.hosts[host_add(NULL)]);
     }
+    nodes_place();
     alerts_open();
     probes_begin();
     operator_begin();

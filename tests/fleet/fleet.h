@@ -22,6 +22,7 @@ struct fleet_options {
     int jobs;
     int nodes;
     const char *event; /* the name of the only kind, apart from those aimed at checks, reboots and repairs */
+    bool is_patching;  /* a short seed with hourly reboots, beside a long job and a frequent one on each host */
     bool is_verbose;
 };
 
@@ -62,6 +63,7 @@ struct fleet {
     int64_t calm_ms; /* when faults stop */
     struct host hosts[MACHINES_MAX];
     struct job_plan jobs[JOBS_MAX];
+    bool has_node_names; /* the hosts are called n1, n2 and so on */
     int limit;
     int64_t forget_after_ms;
     struct machine office; /* the operator's, which never fails */
@@ -87,6 +89,7 @@ void file_write(const char *path, struct slice text);
 
 void jobs_draw(void);
 int job_add(void);                /* no host lists it yet. NONE: there are too many */
+bool job_is_fixed(int job);       /* a patching fleet needs it, with its times */
 void job_redraw(int job);         /* changes its timetable or its times */
 void job_redraw_turns(int job);   /* changes `parallel` or `on_error` of a rolling job */
 void job_swap_stages(void *plan); /* of two hosts, as when a leader moves */
@@ -101,7 +104,8 @@ void job_file_render(struct buffer *text, const struct job_file *file);
 int host_add(const struct host *original); /* a clone of it, unless NULL. NONE: there are too many */
 int host_find(const char *name);
 int host_index(const struct host *host);
-void host_deploy(void *host); /* writes its file as planned, and reloads its agent */
+bool host_may_leave(const struct host *host); /* for good */
+void host_deploy(void *host);                 /* writes its file as planned, and reloads its agent */
 void host_boot(struct host *host);
 void host_power_off(struct host *host);
 void host_reboot(struct host *host); /* as reboot_command does */

@@ -25,6 +25,17 @@ int host_find(const char *name)
     return NONE;
 }
 
+/* The first host has every job, and the operator replaces no node. */
+bool host_may_leave(const struct host *host)
+{
+    for (int node = 0; node < fleet.journal.node_count; node++) {
+        if (fleet.journal.node_machines[node] == host_index(host)) {
+            return false;
+        }
+    }
+    return host_index(host) != 0;
+}
+
 static void host_record(const struct host *host, enum entry_kind kind, bool is_on)
 {
     record((struct journal_entry){.kind = kind, .machine = host_index(host), .is_on = is_on, .file = host->file});
@@ -144,8 +155,12 @@ int host_add(const struct host *original)
     }
     struct host *host = &fleet.hosts[fleet.journal.machine_count++];
     struct machine *machine = &host->machine;
-    (void)snprintf(machine->host, sizeof machine->host, "db-%c",
-                   'a' + (original != NULL ? host_index(original) : index));
+    int number = original != NULL ? host_index(original) : index;
+    if (fleet.has_node_names) {
+        (void)snprintf(machine->host, sizeof machine->host, "n%d", number + 1);
+    } else {
+        (void)snprintf(machine->host, sizeof machine->host, "db-%c", 'a' + number);
+    }
     (void)snprintf(machine->name, sizeof machine->name, original != NULL ? "%.4s-clone%d" : "%.4s", machine->host,
                    index);
     memcpy(fleet.journal.hosts[index], machine->host, NAME_BYTES);
@@ -195,7 +210,9 @@ static void reboot_end(void *arg)
 static void reboot_power_off(void *arg)
 {
     struct host *host = arg;
-    if (host->is_shutting_down) {
+    if (operator_is_typing()) { /* the loss of a node would leave the command's outcome unknown */
+        after(100, reboot_power_off, host);
+    } else if (host->is_shutting_down) {
         host_power_off(host);
         host->awaits_boot = true;
         host->is_retired |= host->dies_in_reboot && os_now_ms() < fleet.calm_ms;

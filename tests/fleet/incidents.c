@@ -46,7 +46,7 @@ static bool power_cut(struct incident *incident)
 static void shutdown_complete(void *arg)
 {
     struct incident *incident = arg;
-    if (incident->host->agent != 0 && !incident->has_ended) {
+    if ((incident->host->agent != 0 || operator_is_typing()) && !incident->has_ended) {
         after(SECOND_MS, shutdown_complete, incident);
     } else if (!incident->has_ended) {
         host_power_off(incident->host);
@@ -107,10 +107,9 @@ static bool host_join(struct incident *incident)
     return index != NONE;
 }
 
-/* The first host has every job, and stays. */
 static bool host_die(struct incident *incident)
 {
-    if (host_index(incident->host) == 0) {
+    if (!host_may_leave(incident->host)) {
         return false;
     }
     incident->host->is_retired = true;
@@ -120,7 +119,7 @@ static bool host_die(struct incident *incident)
 
 static bool reboot_doom(struct incident *incident)
 {
-    incident->host->dies_in_reboot = host_index(incident->host) != 0;
+    incident->host->dies_in_reboot = host_may_leave(incident->host);
     return incident->host->dies_in_reboot;
 }
 
@@ -159,7 +158,7 @@ static void retirement_go_on(void *arg)
 
 static bool host_retire(struct incident *incident)
 {
-    if (host_index(incident->host) == 0 || fleet.calm_ms - os_now_ms() < 2 * HOUR_MS) {
+    if (!host_may_leave(incident->host) || fleet.calm_ms - os_now_ms() < 2 * HOUR_MS) {
         return false;
     }
     incident->host->is_retired = true;
@@ -319,6 +318,9 @@ static bool edit_roll_out(void)
 
 static bool edit_change(struct incident *incident)
 {
+    if (job_is_fixed(incident->job)) {
+        return false;
+    }
     job_redraw(incident->job);
     return edit_roll_out();
 }
@@ -350,7 +352,7 @@ static bool is_parent(int job)
 
 static bool edit_remove(struct incident *incident)
 {
-    if (is_parent(incident->job)) {
+    if (is_parent(incident->job) || job_is_fixed(incident->job)) {
         return false;
     }
     fleet.jobs[incident->job].spec.is_listed = false;

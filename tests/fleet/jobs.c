@@ -9,7 +9,7 @@
 #define WEEK_MS           (7 * DAY_MS)
 #define VERIFY_TIMEOUT_MS (15 * MINUTE_MS) /* the default */
 
-enum { GROUPS = 2 };
+enum { GROUPS = 2, PATCHING_JOBS = 4 };
 
 static int64_t whole_seconds(int64_t ms)
 {
@@ -52,12 +52,18 @@ static void times_draw(struct job_plan *plan)
     spec->expected_every_ms = draw_optional(20, 2 * gap_ms, 4 * gap_ms);
 }
 
+/* times_draw() has no windows and estimates that fit such a period. */
+static bool spec_is_frequent(const struct job_spec *spec)
+{
+    return spec->period_ms != 0 && spec->period_ms < HOUR_MS;
+}
+
 static void parents_draw(struct job_spec *spec, int job)
 {
     for (int tries = job > 0 && chance(35) ? (int)draw(1, 4) / 4 + 1 : 0; tries > 0; tries--) {
         int parent = (int)draw(0, job - 1);
         const struct job_spec *other = &fleet.jobs[parent].spec;
-        if (!other->is_listed || (spec->parent_count > 0 && spec->parents[0] == parent)) {
+        if (!other->is_listed || spec_is_frequent(other) || (spec->parent_count > 0 && spec->parents[0] == parent)) {
             continue;
         }
         if (spec->parent_count == 0 && other->offset_ms > (other->period_ms == 0 ? os_now_ms() : -1) && chance(60)) {
@@ -113,14 +119,9 @@ static void rolling_draw(struct job_plan *plan)
     }
 }
 
-int job_add(void)
+static void job_draw(int job)
 {
-    int job = fleet.journal.job_count;
-    if (job == JOBS_MAX) {
-        return NONE;
-    }
     struct job_spec *spec = &fleet.jobs[job].spec;
-    *spec = (struct job_spec){.is_listed = true, .parallel.amount = 1};
     timetable_draw(spec);
     parents_draw(spec, job);
     times_draw(&fleet.jobs[job]);
@@ -135,6 +136,69 @@ int job_add(void)
     spec->has_limit = chance(20);
     spec->has_verify = chance(spec->has_reboot_if ? 70 : 20);
     spec->verify_timeout_ms = chance(60) ? whole_seconds(draw(2 * MINUTE_MS, 20 * MINUTE_MS)) : VERIFY_TIMEOUT_MS;
+}
+
+/* ---- the first jobs of a patching fleet, which have few keys that could cost a firing ---- */
+
+static void patch_draw(struct job_plan *plan)
+{
+    struct job_spec *spec = &plan->spec;
+    plan->usual_ms = draw_span(20 * SECOND_MS, 3 * MINUTE_MS);
+    spec->period_ms = HOUR_MS;
+    spec->window_ms = chance(70) ? 55 * MINUTE_MS : 0;
+    spec->estimate_ms = draw_optional(40, 4 * MINUTE_MS, 20 * MINUTE_MS);
+    spec->parallel.amount = (int)draw(1, 2);
+    spec->has_reboot_if = true;
+    spec->has_verify = chance(70);
+    spec->verify_timeout_ms = draw(6, 15) * MINUTE_MS;
+}
+
+/* It runs when the reboots begin, or comes due among them. */
+static void backup_draw(struct job_plan *plan)
+{
+    plan->usual_ms = draw(3, 25) * MINUTE_MS;
+    plan->spec.period_ms = draw(1, 2) * HOUR_MS;
+    plan->spec.offset_ms = draw(57, 66) * MINUTE_MS % HOUR_MS;
+    plan->spec.is_rolling = chance(80);
+}
+
+static void frequent_draw(struct job_plan *plan)
+{
+    plan->usual_ms = draw(2, 30) * SECOND_MS;
+    plan->spec.period_ms = draw(1, 4) * MINUTE_MS;
+}
+
+static void patching_job_draw(int job)
+{
+    static void (*const draws[PATCHING_JOBS])(struct job_plan *) = {patch_draw, backup_draw, frequent_draw, patch_draw};
+    struct job_spec *spec = &fleet.jobs[job].spec;
+    spec->attempts = 1;
+    spec->is_rolling = true;
+    spec->parallel.amount = PARALLEL_ALL;
+    draws[job](&fleet.jobs[job]);
+    spec->stops_on_error = spec->is_rolling && chance(60);
+}
+
+/* ---- the fleet's jobs ---- */
+
+bool job_is_fixed(int job)
+{
+    return fleet.options.is_patching && job < PATCHING_JOBS;
+}
+
+int job_add(void)
+{
+    int job = fleet.journal.job_count;
+    if (job == JOBS_MAX) {
+        return NONE;
+    }
+    struct job_spec *spec = &fleet.jobs[job].spec;
+    *spec = (struct job_spec){.is_listed = true, .parallel.amount = 1};
+    if (job_is_fixed(job)) {
+        patching_job_draw(job);
+    } else {
+        job_draw(job);
+    }
     (void)snprintf(fleet.journal.jobs[job], NAME_BYTES, "%s-%02d", spec->is_rolling ? "each" : "once", job % 100);
     fleet.journal.job_count++;
     return job;
@@ -211,6 +275,8 @@ static void cron_render(struct buffer *text, const struct job_spec *spec)
         buffer_printf(text, "%d %d * * %d", at.tm_min, at.tm_hour, at.tm_wday);
     } else if (spec->period_ms == DAY_MS) {
         buffer_printf(text, "%d %d * * *", at.tm_min, at.tm_hour);
+    } else if (spec_is_frequent(spec)) {
+        buffer_printf(text, "*/%d * * * *", (int)(spec->period_ms / MINUTE_MS));
     } else {
         buffer_printf(text, "%d %d-23/%d * * *", at.tm_min, at.tm_hour, (int)(spec->period_ms / HOUR_MS));
     }

@@ -32,6 +32,7 @@ struct run *journal_add_run(struct journal *journal, uint64_t token, int64_t gra
                         .granted_ms = granted_ms,
                         .started_ms = NEVER,
                         .ended_ms = NEVER,
+                        .reboot_asked_ms = NEVER,
                         .reboot_granted_ms = NEVER,
                         .rebooted_ms = NEVER,
                         .verified_ms = NEVER,

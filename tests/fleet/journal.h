@@ -22,6 +22,7 @@
 enum {
     NONE = -1, /* in place of the index of a machine or job */
     MACHINES_MAX = 12,
+    NODES_MAX = 3,
     JOBS_MAX = 32,
     PARENTS_MAX = 2,
     NAME_BYTES = 16,
@@ -120,7 +121,8 @@ struct run {
     int64_t ended_ms;   /* a frozen command ends only after the thaw */
     enum command_end command_end;
     bool needs_reboot;         /* reboot_if exited with 0 */
-    int64_t reboot_granted_ms; /* when the service made the host rebooting for this run */
+    int64_t reboot_asked_ms;   /* when the service learned of that */
+    int64_t reboot_granted_ms; /* when the service made the host rebooting for this run, unless it was postponed */
     int64_t rebooted_ms;       /* when its reboot_command began, if that worked. Turns may share one */
     int64_t verified_ms;       /* when `verify` last exited with 0 */
     int64_t revoked_ms;        /* the slot stays taken until `unlocked_ms` */
@@ -230,6 +232,7 @@ enum entry_kind {
     ENTRY_CUT_OFF,        /* machine, is_on: it cannot reach the service */
     ENTRY_CLOCK,     /* machine, ahead_ms: its wall clock is set so far ahead of the true time. 0: it is right again */
     ENTRY_CONDITION, /* machine, job, condition, is_on */
+    ENTRY_POSTPONED, /* machine, job, since_ms: the host was rebooting for that job since then, and waits again */
     ENTRY_SERVICE,   /* is_on: a leader serves requests. It is off at first, and during an election */
     ENTRY_NODE,      /* node, is_on: one batond runs */
     ENTRY_ACTION,    /* action, at its end */
@@ -263,6 +266,7 @@ struct journal_entry {
         const struct message *message;
         const char *text;
         int64_t ahead_ms;
+        int64_t since_ms;
     };
 };
 
@@ -272,6 +276,8 @@ struct journal {
     int machine_count;
     char hosts[MACHINES_MAX]
               [NAME_BYTES]; /* the holder of each machine. Clones have the same, and the same agent name */
+    int node_count;
+    int node_machines[NODES_MAX]; /* NONE: a machine without an agent */
     int job_count;
     char jobs[JOBS_MAX][NAME_BYTES];
     struct journal_entry *entries; /* in order of time */

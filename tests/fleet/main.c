@@ -25,19 +25,20 @@ enum {
     COVERING_SEEDS = 16, /* so many must show every kind of event */
 };
 
-static const char usage[] = "usage: fleet_sim [OPTION...]\n"
-                            "  --seeds N        how many seeds to simulate (1)\n"
-                            "  --from SEED      the first one (1); --fresh draws it\n"
-                            "  --workers N      seeds at a time (1)\n"
-                            "  --fail-fast      start no further seed after a failure\n"
-                            "  --known FILE     the list of known breaches; /dev/null reports all\n"
-                            "  --rule PREFIX    report only the breaches of these rules, also the known ones\n"
-                            "  --lines N        the length of an account (40)\n"
-                            "  --verbose        print the journal and the logs of all processes\n"
-                            "  --save DIR       store the journals there\n"
-                            "  --replay DIR     judge the stored journals of these seeds instead of simulating\n"
-                            "  --hours N, --hosts N, --jobs N, --nodes 1|3, --event NAME (see incidents.c)\n"
-                            "                   set what a seed would draw. Five calm hours follow --hours\n";
+static const char usage[] =
+    "usage: fleet_sim [OPTION...]\n"
+    "  --seeds N        how many seeds to simulate (1)\n"
+    "  --from SEED      the first one (1); --fresh draws it\n"
+    "  --workers N      seeds at a time (1)\n"
+    "  --fail-fast      start no further seed after a failure\n"
+    "  --known FILE     the list of known breaches; /dev/null reports all\n"
+    "  --rule PREFIX    report only the breaches of these rules, also the known ones\n"
+    "  --lines N        the length of an account (40)\n"
+    "  --verbose        print the journal and the logs of all processes\n"
+    "  --save DIR       store the journals there\n"
+    "  --replay DIR     judge the stored journals of these seeds instead of simulating\n"
+    "  --hours N, --hosts N, --jobs N, --nodes 1|3, --patching, --event NAME (see incidents.c)\n"
+    "                   set what a seed would draw. Five calm hours follow --hours\n";
 
 struct options {
     struct fleet_options fleet;
@@ -215,7 +216,7 @@ static bool workers_wait(struct worker *workers, const struct fleet_options *giv
         if (given->event != NULL) {
             printf(" --event '%s'", given->event);
         }
-        putchar('\n');
+        puts(given->is_patching ? " --patching" : "");
     }
     return status == 0;
 }
@@ -310,6 +311,8 @@ static bool option_apply(struct options *options, int letter)
         return options->fails_fast = true;
     case 'v':
         return drawn->is_verbose = true;
+    case 'p':
+        return drawn->is_patching = true;
     case 'k':
         return (options->known_path = optarg) != NULL;
     case 'r':
@@ -325,7 +328,7 @@ static bool option_apply(struct options *options, int letter)
     case 'j':
         return count_parse(optarg, JOBS_MAX, &drawn->jobs);
     case 'n':
-        return count_parse(optarg, 3, &drawn->nodes) && drawn->nodes != 2;
+        return count_parse(optarg, NODES_MAX, &drawn->nodes) && drawn->nodes != 2;
     case 'e':
         drawn->event = optarg;
         return event_kind_find(optarg) != NONE;
@@ -337,11 +340,11 @@ static bool option_apply(struct options *options, int letter)
 int main(int argc, char **argv)
 {
     static const struct option names[] = {
-        {"seeds", 1, NULL, 's'}, {"from", 1, NULL, 'f'},      {"fresh", 0, NULL, 'F'},   {"workers", 1, NULL, 'w'},
-        {"lines", 1, NULL, 'l'}, {"fail-fast", 0, NULL, 'x'}, {"verbose", 0, NULL, 'v'}, {"known", 1, NULL, 'k'},
-        {"rule", 1, NULL, 'r'},  {"hours", 1, NULL, 'H'},     {"hosts", 1, NULL, 'h'},   {"jobs", 1, NULL, 'j'},
-        {"nodes", 1, NULL, 'n'}, {"save", 1, NULL, 'S'},      {"replay", 1, NULL, 'R'},  {"event", 1, NULL, 'e'},
-        {NULL, 0, NULL, 0}};
+        {"seeds", 1, NULL, 's'},    {"from", 1, NULL, 'f'},      {"fresh", 0, NULL, 'F'},   {"workers", 1, NULL, 'w'},
+        {"lines", 1, NULL, 'l'},    {"fail-fast", 0, NULL, 'x'}, {"verbose", 0, NULL, 'v'}, {"known", 1, NULL, 'k'},
+        {"rule", 1, NULL, 'r'},     {"hours", 1, NULL, 'H'},     {"hosts", 1, NULL, 'h'},   {"jobs", 1, NULL, 'j'},
+        {"nodes", 1, NULL, 'n'},    {"save", 1, NULL, 'S'},      {"replay", 1, NULL, 'R'},  {"event", 1, NULL, 'e'},
+        {"patching", 0, NULL, 'p'}, {NULL, 0, NULL, 0}};
     static struct options options = {
         .fleet.seed = 1, .seeds = 1, .workers = 1, .lines = 40, .known_path = KNOWN_BREACHES};
     bool is_valid = true;

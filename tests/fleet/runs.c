@@ -1,6 +1,7 @@
 /* Plays the commands of jobs and their checks, and records each grant with what ran under it. */
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 #include <time.h>
 
 #include "fleet.h"
@@ -80,6 +81,22 @@ static void end_observe(const struct event *event, struct run *run)
     }
 }
 
+static void phase_observe(const struct grant_view *grant)
+{
+    if (grant->phase != PHASE_WAITING_TO_REBOOT && grant->phase != PHASE_REBOOTING) {
+        return;
+    }
+    struct run *run = run_find(grant->token);
+    run->reboot_asked_ms = MIN(run->reboot_asked_ms, os_now_ms());
+    if (grant->phase == PHASE_REBOOTING) {
+        run->reboot_granted_ms = MIN(run->reboot_granted_ms, os_now_ms());
+    } else if (run->reboot_granted_ms != NEVER) {
+        record((struct journal_entry){
+            .kind = ENTRY_POSTPONED, .machine = run->machine, .job = run->job, .since_ms = run->reboot_granted_ms});
+        run->reboot_granted_ms = NEVER;
+    }
+}
+
 void runs_observe(const struct event *event)
 {
     bool is_end = event->kind == EVENT_RELEASED || event->kind == EVENT_EXPIRED || event->kind == EVENT_REVOKED;
@@ -88,9 +105,8 @@ void runs_observe(const struct event *event)
         end_observe(event, run);
     } else if (event->kind == EVENT_GRANTED) {
         grant_observe(&event->grant);
-    } else if (event->kind == EVENT_RENEWED && event->grant.phase == PHASE_REBOOTING) {
-        run = run_find(event->grant.token);
-        run->reboot_granted_ms = run->reboot_granted_ms != NEVER ? run->reboot_granted_ms : os_now_ms();
+    } else if (event->kind == EVENT_RENEWED) {
+        phase_observe(&event->grant);
     }
 }
 

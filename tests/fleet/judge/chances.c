@@ -56,7 +56,7 @@ static unsigned firing_find_final_holds(const struct firing *firing)
         return holds;
     }
     return holds | HOLD_BIT(HOLD_PAUSE) | HOLD_BIT(HOLD_DRAIN) | HOLD_BIT(HOLD_HALT) | HOLD_BIT(HOLD_OWN_RUN) |
-           HOLD_BIT(HOLD_GROUP) | HOLD_BIT(HOLD_OWN_REBOOT);
+           HOLD_BIT(HOLD_GROUP);
 }
 
 /* Whether some host surely asked for the firing when it came due. */
@@ -95,14 +95,14 @@ static int64_t firing_find_catch_up(const struct history *history, const struct 
     return spec->is_rolling || spec->runs_misfire ? firing->due_ms + spec->period_ms : 0;
 }
 
-/* Without a window, a firing that comes due during a drain waits for an hour. NEVER: no such drain has lasted that long.
+/* Without a window, a firing that comes due during a drain or reboot waits for an hour. NEVER: none has lasted that long.
  * Excuse: no-window. */
-static int64_t firing_find_drain_limit(const struct firing *firing, struct spans drain)
+static int64_t firing_find_wait_limit(const struct firing *firing, struct spans hold)
 {
-    int64_t began_ms = spans_find_next(drain, firing->due_ms - EDGE_MS);
+    int64_t began_ms = spans_find_next(hold, firing->due_ms - EDGE_MS);
     int64_t limit_ms = firing->due_ms + HOUR_MS - NOTICE_MS;
     bool applies = firing->spec->window_ms == 0 && firing->id.trigger == 0 && began_ms <= firing->due_ms + NOTICE_MS;
-    return applies && spans_find_end(drain, began_ms) >= limit_ms ? limit_ms : NEVER;
+    return applies && spans_find_end(hold, began_ms) >= limit_ms ? limit_ms : NEVER;
 }
 
 /* When a machine of the host possibly skips its turn in a round, which clones share. Excuse: left-out. */
@@ -132,9 +132,11 @@ int64_t firing_find_patience(const struct history *history, const struct firing 
         return 0; /* a member waits only for a pause that begins during its wait */
     }
     int64_t listed_until_ms = spans_find_end(job->members[history->machines[machine].host].listed.surely, from_ms);
-    int64_t awake_until_ms = holds_find_first(holds, HOLD_BIT(HOLD_AGENT_AWAY) | HOLD_BIT(HOLD_FROZEN), from_ms);
+    struct spans away = spans_subtract(history->arena, holds[HOLD_AGENT_AWAY], history->machines[machine].restarting);
+    int64_t awake_until_ms = time_min(spans_find_next(away, from_ms), spans_find_next(holds[HOLD_FROZEN], from_ms));
     int64_t until_ms = time_min(listed_until_ms, time_max(awake_until_ms, firing_find_catch_up(history, firing)));
-    until_ms = time_min(until_ms, firing_find_drain_limit(firing, holds[HOLD_DRAIN]));
+    until_ms = time_min(until_ms, firing_find_wait_limit(firing, holds[HOLD_DRAIN]));
+    until_ms = time_min(until_ms, firing_find_wait_limit(firing, holds[HOLD_OWN_REBOOT]));
     until_ms = time_min(until_ms, round_find_skip(history, firing, history->machines[machine].host));
     return time_min(until_ms, holds_find_first(holds, firing_find_final_holds(firing), from_ms));
 }

@@ -1,6 +1,8 @@
 /* Each run with its definition, its host, its true result, and the time for which it counts as running. And the hosts' reboots. */
 #include "history.h"
 
+#define AGENT_START_MS (10 * SECOND_MS) /* after a boot */
+
 bool run_is_attempt(const struct run *run)
 {
     return run->started_ms != NEVER || (run->lock_end != LOCK_RETURNED && run->command_end != COMMAND_NOT_FOUND);
@@ -60,15 +62,54 @@ static int64_t grant_find_running_end(const struct history *history, const struc
     return end_ms;
 }
 
-static void host_add_reboot(struct history *history, const struct grant *grant)
+int64_t grant_find_reboot(const struct history *history, const struct grant *grant)
 {
     const struct run *run = grant->run;
+    int64_t rebooted_ms = NEVER;
+    for (const struct grant *other = &history->grants[grant->oldest_live];
+         other < history->grants + history->journal->run_count && other->run->granted_ms < run->unlocked_ms; other++) {
+        if (other->run->machine == run->machine && other->run->rebooted_ms >= run->reboot_asked_ms) {
+            rebooted_ms = time_min(rebooted_ms, other->run->rebooted_ms);
+        }
+    }
+    return rebooted_ms < time_min(run->unlocked_ms, grant->booted_ms) ? rebooted_ms : NEVER;
+}
+
+/* The service may count it until `latest_ms`. */
+static void host_add_reboot(struct history *history, int host, int job, struct span span, int64_t latest_ms)
+{
     struct arena *arena = history->arena;
-    struct fact *rebooting = &history->hosts[grant->host].rebooting;
-    int64_t until_ms = time_min(grant->running_until_ms, run->revoked_ms);
-    rebooting->surely = spans_unite(arena, rebooting->surely, spans_make(arena, run->reboot_granted_ms + 1, until_ms));
-    until_ms = time_add(time_max(until_ms, run->unlocked_ms), EDGE_MS);
-    rebooting->possibly = spans_unite(arena, rebooting->possibly, spans_make(arena, run->reboot_granted_ms, until_ms));
+    struct fact *rebooting = &history->hosts[host].rebooting;
+    latest_ms = time_add(time_max(span.to_ms, latest_ms), EDGE_MS);
+    spans_add(arena, &rebooting->surely, span.from_ms + 1, span.to_ms);
+    spans_add(arena, &rebooting->possibly, span.from_ms, latest_ms);
+    spans_add(arena, &history->jobs[job].members[host].reboots, span.from_ms, latest_ms);
+    spans_add(arena, &history->reboots, span.from_ms, latest_ms);
+}
+
+static void reboots_derive(struct history *history)
+{
+    const struct journal *journal = history->journal;
+    for (const struct grant *grant = history->grants; grant < history->grants + journal->run_count; grant++) {
+        const struct run *run = grant->run;
+        if (run->reboot_granted_ms != NEVER) {
+            struct span span = {run->reboot_granted_ms, time_min(grant->running_until_ms, run->revoked_ms)};
+            host_add_reboot(history, grant->host, run->job, span, run->unlocked_ms);
+        }
+        if (run->rebooted_ms != NEVER) {
+            int64_t until_ms =
+                time_min(time_add(grant->booted_ms, AGENT_START_MS), time_min(run->unlocked_ms, run->revoked_ms));
+            until_ms = time_min(until_ms, run->rebooted_ms + grant->spec->verify_timeout_ms);
+            spans_add(history->arena, &history->machines[run->machine].restarting, run->rebooted_ms, until_ms);
+        }
+    }
+    for (const struct journal_entry *entry = journal->entries; entry < journal->entries + journal->entry_count;
+         entry++) {
+        if (entry->kind == ENTRY_POSTPONED) {
+            host_add_reboot(history, history->machines[entry->machine].host, entry->job,
+                            (struct span){entry->since_ms, entry->at_ms}, entry->at_ms);
+        }
+    }
 }
 
 /* An edit applies to firings that have not started, but the agent may have asked just before it. */
@@ -111,11 +152,9 @@ void grants_derive(struct history *history)
                                 .oldest_live = oldest_live};
         grant->succeeded_ms = grant_find_success(grant);
         grant->running_until_ms = grant_find_running_end(history, grant);
-        if (run->reboot_granted_ms != NEVER) {
-            host_add_reboot(history, grant);
-        }
         struct job *job = &history->jobs[run->job];
         job->grants = arena_grow(history->arena, job->grants, job->grant_count, sizeof *job->grants);
         job->grants[job->grant_count++] = grant;
     }
+    reboots_derive(history);
 }

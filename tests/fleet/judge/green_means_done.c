@@ -150,17 +150,17 @@ static int64_t turn_find_successor(const struct history *history, const struct f
 }
 
 /* When it is plain that no host will ask again: every host that might was connected, and either its keys let it give up, or it
- * let 2 free minutes pass. Excuse: not-yet-lost. */
+ * let 2 free minutes pass. Excuse: not-yet-lost, planned-reboot. */
 static int64_t turn_find_abandonment(const struct history *history, const struct firing *firing, int turn)
 {
     const struct job_spec *spec = firing->spec;
     bool may_wait =
         spec->window_ms > 0 || spec->is_rolling || spec->parent_count > 0 || spec->has_limit || firing->id.trigger != 0;
-    for (int i = 0; spec->group != 0 && i < history->journal->machine_count; i++) {
+    for (int i = 0; i < history->journal->machine_count; i++) {
         const struct spans *holds = history->jobs[firing->job].holds[i];
         int64_t asked_ms = firing->due_ms + spec->jitter_ms + EDGE_MS;
-        may_wait |= spans_touch(holds[HOLD_HALT], firing->due_ms, asked_ms) ||
-                    spans_touch(holds[HOLD_GROUP], firing->due_ms, asked_ms);
+        unsigned waits = HOLD_BIT(HOLD_HALT) | HOLD_BIT(HOLD_GROUP) | HOLD_BIT(HOLD_OWN_REBOOT);
+        may_wait |= holds_find_first(holds, waits, firing->due_ms) <= asked_ms;
     }
     int64_t at_ms =
         may_wait ? turn_find_chance(history, firing, turn, false).at_ms : firing->due_ms + spec->jitter_ms + ON_TIME_MS;
@@ -246,6 +246,17 @@ static void job_judge_problem(const struct verdict *verdict, int job, int host, 
     problem_judge(verdict, &problem);
 }
 
+/* While a host that is not back in time still has its lock. Excuse: never-returns. */
+static struct spans grant_find_lateness(const struct history *history, const struct grant *grant)
+{
+    const struct run *run = grant->run;
+    if (run->rebooted_ms == NEVER) {
+        return (struct spans){0};
+    }
+    int64_t late_ms = spans_advance(history->service, run->rebooted_ms, grant->spec->verify_timeout_ms);
+    return spans_make(history->arena, late_ms, time_min(grant->booted_ms, time_min(run->unlocked_ms, run->revoked_ms)));
+}
+
 static void job_judge_problems(const struct verdict *verdict, int index)
 {
     const struct history *history = verdict->history;
@@ -258,6 +269,11 @@ static void job_judge_problems(const struct verdict *verdict, int index)
     for (size_t i = 0; i < job->grant_count; i++) {
         int host = job->grants[i]->host;
         struct spans overrun = grant_find_overrun(history, job, i).surely;
+        struct spans late = grant_find_lateness(history, job->grants[i]);
+        if (late.count > 0) {
+            job_judge_problem(verdict, index, host, "unreturned",
+                              spans_subtract(history->arena, late, history->hosts[host].drained.possibly));
+        }
         if (overrun.count > 0) {
             job_judge_problem(verdict, index, host, "overrun",
                               spans_subtract(history->arena, overrun, history->hosts[host].drained.possibly));

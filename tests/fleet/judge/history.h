@@ -40,6 +40,7 @@ struct machine {
     struct spans rejecting; /* it is alive, and the last file that it read was invalid */
     struct spans stopped;   /* it has exited cleanly */
     struct spans powered;
+    struct spans restarting; /* from the order of a reboot until its agent is due back, or it is late */
     struct spans run_kills;
     struct spans mistimed; /* its clock is wrong, or shows a time that it has shown before */
     struct spans conditions[JOBS_MAX][CONDITION_COUNT];
@@ -118,6 +119,7 @@ struct member {
     struct spans stages[STAGE_UNDECLARED + 1]; /* when the service possibly has this stage for it */
     bool has_stage_command;
     struct spans reports; /* the instants at which that ran */
+    struct spans reboots; /* its host is possibly rebooting for this job */
 };
 
 /* What can keep a machine from starting a job, apart from parents. */
@@ -181,6 +183,8 @@ struct history {
     struct arena *arena;
     int64_t calm_ms;
     struct spans service;
+    struct spans nodes_down[NODES_MAX];
+    struct spans reboots;   /* any host is possibly rebooting */
     struct spans notifying; /* a notifier runs */
     struct spans refusing;  /* the receiver */
     struct machine machines[MACHINES_MAX];
@@ -214,6 +218,9 @@ bool action_covers_host(const struct history *history, const struct action *acti
 /* Whether the host's last agent has exited cleanly, as opposed to being killed, frozen or cut off. */
 bool host_is_stopped(const struct history *history, int host, int64_t at_ms);
 
+/* Whether the nodes on the other machines are no majority, even if all are up. */
+bool machine_is_indispensable(const struct journal *journal, int machine);
+
 /* The file in force, also while the agent is down. NULL before the first. */
 const struct job_file *machine_find_file(const struct machine *machine, int64_t at_ms);
 
@@ -246,6 +253,9 @@ struct stage_range member_find_stages(const struct member *member, int64_t from_
 
 /* Whether the grant used up one of its firing's attempts. */
 bool run_is_attempt(const struct run *run);
+
+/* When the reboot that the turn awaited was ordered, possibly by another job. */
+int64_t grant_find_reboot(const struct history *history, const struct grant *grant);
 
 /* The window of a firing, with the defaults. */
 int64_t spec_find_window(const struct job_spec *spec, struct firing_id id);

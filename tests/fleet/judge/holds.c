@@ -74,14 +74,11 @@ static struct spans job_find_foreign_reboots(const struct history *history, int 
 {
     struct arena *arena = history->arena;
     struct spans reboots = {0};
-    for (size_t i = 0; i < history->journal->run_count && spec->is_rolling && spec->stops_on_error; i++) {
-        const struct grant *grant = &history->grants[i];
-        if (grant->run->job != index && grant->run->reboot_granted_ms != NEVER) {
-            struct spans reboot =
-                spans_make(arena, grant->run->reboot_granted_ms, time_add(grant->run->unlocked_ms, EDGE_MS));
-            reboots = spans_unite(
-                arena, reboots,
-                spans_intersect(arena, reboot, member_find_reboots(history, &history->jobs[index], grant->host)));
+    for (int job = 0; job < history->journal->job_count && spec->is_rolling && spec->stops_on_error; job++) {
+        for (int host = 0; host < history->journal->machine_count && job != index; host++) {
+            reboots = spans_unite(arena, reboots,
+                                  spans_intersect(arena, history->jobs[job].members[host].reboots,
+                                                  history->jobs[index].members[host].listed.possibly));
         }
     }
     return reboots;

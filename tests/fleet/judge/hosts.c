@@ -3,8 +3,6 @@
 
 #include "history.h"
 
-enum { NODES_MAX = 16 };
-
 const struct action *entry_find_action(const struct journal_entry *entry, enum verb verb)
 {
     bool is_match = entry->kind == ENTRY_ACTION && entry->action->verb == verb && entry->action->exit_code == 0;
@@ -50,6 +48,15 @@ const struct job_file *machine_find_file(const struct machine *machine, int64_t 
         }
     }
     return NULL;
+}
+
+bool machine_is_indispensable(const struct journal *journal, int machine)
+{
+    int own = 0;
+    for (int node = 0; node < journal->node_count; node++) {
+        own += journal->node_machines[node] == machine;
+    }
+    return own > 0 && 2 * own >= journal->node_count;
 }
 
 struct spans machine_find_listing(struct arena *arena, const struct machine *machine, int job)
@@ -270,6 +277,8 @@ static void fleet_derive(struct history *history)
         const struct journal_entry *entry = &history->journal->entries[i];
         if (entry->kind == ENTRY_SERVICE) {
             spans_switch(arena, &history->service, entry->at_ms, entry->is_on);
+        } else if (entry->kind == ENTRY_NODE) {
+            spans_switch(arena, &history->nodes_down[entry->node], entry->at_ms, !entry->is_on);
         } else if (entry->kind == ENTRY_RECEIVER) {
             spans_switch(arena, &history->refusing, entry->at_ms, !entry->is_on);
         } else if (entry->kind == ENTRY_NOTIFIER) {

@@ -23,11 +23,13 @@ void judge_journal(const struct journal *journal, void (*report)(void *context, 
     late_starts_judge(&verdict);
     one_at_a_time_judge(&verdict);
     reboots_judge(&verdict);
+    reboot_waits_judge(&verdict);
     in_order_judge(&verdict);
     stage_order_judge(&verdict);
     nothing_lost_judge(&verdict);
     green_means_done_judge(&verdict);
     false_alarms_judge(&verdict);
+    reboot_alerts_judge(&verdict);
     named_hosts_judge(&verdict);
     advice_judge(&verdict);
     somebody_is_told_judge(&verdict);

@@ -193,20 +193,6 @@ static void grant_judge_record(const struct verdict *verdict, const struct grant
                    verdict_name_job(verdict, run->job), verdict_name_host(verdict, run->machine));
 }
 
-/* When the reboot that the turn awaited was ordered, possibly by another job. */
-static int64_t grant_find_reboot(const struct history *history, const struct grant *grant)
-{
-    const struct run *run = grant->run;
-    int64_t rebooted_ms = NEVER;
-    for (const struct grant *other = &history->grants[grant->oldest_live];
-         other < history->grants + history->journal->run_count && other->run->granted_ms < run->unlocked_ms; other++) {
-        if (other->run->machine == run->machine && other->run->rebooted_ms >= run->reboot_granted_ms) {
-            rebooted_ms = time_min(rebooted_ms, other->run->rebooted_ms);
-        }
-    }
-    return rebooted_ms < time_min(run->unlocked_ms, grant->booted_ms) ? rebooted_ms : NEVER;
-}
-
 /* When the rest of the turn is up to the agent: at the command's end, or once the first agent after the boot has started. */
 static int64_t grant_find_check_begin(const struct history *history, const struct grant *grant, int64_t ordered_ms)
 {
@@ -249,6 +235,25 @@ static void grant_judge_check(const struct verdict *verdict, const struct grant 
     breach_tag_faults(&breach, history, run->machine);
     verdict_report(verdict, &breach, "%s was healthy in time after %s, but no success was recorded.",
                    verdict_name_host(verdict, run->machine), verdict_name_job(verdict, run->job));
+}
+
+/* With `reboot_if` and the default TTL, no outage stops a command within `verify_timeout`. */
+static void grant_judge_upgrade(const struct verdict *verdict, const struct grant *grant)
+{
+    const struct history *history = verdict->history;
+    const struct run *run = grant->run;
+    const struct job_spec *spec = job_find_spec(&history->jobs[run->job], run->granted_ms, run->ended_ms);
+    if (spec == NULL || run->is_one_off || !spec->has_reboot_if || spec->ttl_ms > 0 || spec->max_runtime_ms > 0 ||
+        run->command_end != COMMAND_STOPPED || run->revoked_ms != NEVER ||
+        run->ended_ms > run->granted_ms + spec->verify_timeout_ms - NOTICE_MS ||
+        !spans_cover(history->machines[run->machine].active, run->granted_ms, run->ended_ms)) {
+        return;
+    }
+    struct breach breach = breach_make_for_grant("4.upgrade-stopped", grant, run->granted_ms);
+    breach.at_ms = run->ended_ms;
+    breach_tag_faults(&breach, history, run->machine);
+    verdict_report(verdict, &breach, "%s was stopped on %s before its default TTL could have run out.",
+                   verdict_name_job(verdict, run->job), verdict_name_host(verdict, run->machine));
 }
 
 /* ---- the calm ---- */
@@ -324,5 +329,6 @@ void nothing_lost_judge(const struct verdict *verdict)
         grant_judge_retry(verdict, &history->grants[i]);
         grant_judge_record(verdict, &history->grants[i]);
         grant_judge_check(verdict, &history->grants[i]);
+        grant_judge_upgrade(verdict, &history->grants[i]);
     }
 }

@@ -57,7 +57,7 @@ static void reboot_judge_other_runs(const struct verdict *verdict, const struct 
     int64_t at_ms = grant->run->rebooted_ms;
     for (const struct grant *other = &history->grants[grant->oldest_live];
          other < history->grants + history->journal->run_count && other->run->granted_ms < at_ms; other++) {
-        if (other->host == grant->host && other->run->reboot_granted_ms > at_ms &&
+        if (other->host == grant->host && other->run->reboot_asked_ms > at_ms &&
             time_min(other->running_until_ms, other->run->unlocked_ms) > at_ms) {
             struct breach breach = breach_make_for_grant("2.reboot-during-run", grant, other->run->granted_ms);
             breach.at_ms = at_ms;

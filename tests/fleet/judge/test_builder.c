@@ -105,6 +105,7 @@ void add_message(struct builder *builder, int at, const char *state, bool is_mea
     *message->changes = (struct change){.type = builder_copy_text(builder, "job"),
                                         .name = builder_copy_text(builder, "job"),
                                         .state = builder_copy_text(builder, state),
+                                        .reason = builder_copy_text(builder, ""),
                                         .is_meanwhile = is_meanwhile};
     add_entry(builder, at, (struct journal_entry){.kind = ENTRY_MESSAGE, .machine = NONE, .message = message});
 }
@@ -164,11 +165,34 @@ struct run *add_reboot(struct builder *builder, int job, int machine, int from, 
     make_rolling(&builder->file.jobs[job]);
     builder->file.jobs[job].is_listed = true;
     run->needs_reboot = true;
-    run->ended_ms = run->reboot_granted_ms = run->rebooted_ms = minute(from + 1);
+    run->ended_ms = run->reboot_asked_ms = run->reboot_granted_ms = run->rebooted_ms = minute(from + 1);
     add_event(builder, from + 2, ENTRY_POWER, machine, false);
     add_event(builder, back, ENTRY_POWER, machine, true);
     add_event(builder, back, ENTRY_AGENT_STARTED, machine, true);
     return run;
+}
+
+void add_vain_wait(struct builder *builder, int machine, int until)
+{
+    struct run *run = add_run(builder, JOB, machine, DUE, until, COMMAND_SUCCEEDED);
+    make_rolling(builder->job);
+    run->needs_reboot = true;
+    run->ended_ms = run->reboot_asked_ms = minute(DUE + 1);
+    run->recorded_success_ms = NEVER;
+}
+
+void place_nodes(struct builder *builder, int count)
+{
+    builder->journal.node_count = count;
+    for (int node = 0; node < count; node++) {
+        builder->journal.node_machines[node] = A + node;
+    }
+}
+
+void add_node_outage(struct builder *builder, int node, int from, int to)
+{
+    add_entry(builder, from, (struct journal_entry){.kind = ENTRY_NODE, .node = node, .is_on = false});
+    add_entry(builder, to, (struct journal_entry){.kind = ENTRY_NODE, .node = node, .is_on = true});
 }
 
 void builder_init(struct builder *builder)

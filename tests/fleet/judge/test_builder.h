@@ -60,4 +60,11 @@ struct run *add_staged_run(struct builder *builder, int machine, int stage, int 
 /* A run of one minute, and a reboot that ends in a success when the host is back. */
 struct run *add_reboot(struct builder *builder, int job, int machine, int from, int back);
 
+/* A run from minute 60 to 61 that needs a reboot, and gives up waiting for it. */
+void add_vain_wait(struct builder *builder, int machine, int until);
+
+/* So many nodes, on a, b and c. */
+void place_nodes(struct builder *builder, int count);
+void add_node_outage(struct builder *builder, int node, int from, int to);
+
 #endif

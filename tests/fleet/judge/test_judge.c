@@ -207,6 +207,43 @@ static void reboot_cuts_run_short(struct builder *builder, bool is_broken)
     add_reboot(builder, JOB, A, 60, 70);
 }
 
+static void another_node_is_down(struct builder *builder, bool is_broken)
+{
+    place_nodes(builder, 3);
+    add_node_outage(builder, is_broken ? B : A, 50, 80);
+    add_reboot(builder, JOB, A, 60, 70);
+}
+
+static void two_nodes_reboot(struct builder *builder, bool is_broken)
+{
+    place_nodes(builder, 3);
+    add_reboot(builder, OTHER, A, 60, is_broken ? 70 : 64);
+    add_reboot(builder, JOB, B, 65, 75);
+}
+
+static void host_has_two_nodes(struct builder *builder, bool is_broken)
+{
+    place_nodes(builder, 3);
+    builder->journal.node_machines[1] = is_broken ? NONE : A;
+    add_node_outage(builder, C, 50, 80);
+    add_reboot(builder, JOB, A, 60, 70);
+}
+
+static void paused_host_reboots(struct builder *builder, bool is_broken)
+{
+    add_action(builder, 60, VERB_PAUSE, JOB, is_broken ? A : B);
+    add_reboot(builder, JOB, A, 60, 70);
+}
+
+static void trigger_reboots_during_pause(struct builder *builder, bool is_broken)
+{
+    struct action *trigger = add_action(builder, 200, VERB_TRIGGER, JOB, NONE);
+    trigger->trigger = 1;
+    trigger->is_forced = !is_broken;
+    add_action(builder, 200, VERB_PAUSE, JOB, NONE);
+    add_reboot(builder, JOB, A, 200, 210)->firing = (struct firing_id){.trigger = 1};
+}
+
 static void rebooting_host_starts(struct builder *builder, bool is_broken)
 {
     add_reboot(builder, OTHER, A, 60, 70)->rebooted_ms = minute(61) + SECOND_MS;
@@ -508,6 +545,34 @@ static void remaining_omits_newcomer(struct builder *builder, bool is_broken)
     add_remaining(builder, 200);
 }
 
+static void wait_ends_inside_window(struct builder *builder, bool is_broken)
+{
+    builder->job->window_ms = is_broken ? HOUR_MS : 0;
+    add_action(builder, 60, VERB_PAUSE, JOB, NONE);
+    add_vain_wait(builder, A, 76);
+}
+
+static void wait_outlasts_window(struct builder *builder, bool is_broken)
+{
+    add_action(builder, 60, VERB_PAUSE, JOB, NONE);
+    add_vain_wait(builder, A, is_broken ? 125 : 120);
+}
+
+static void host_without_node_waits(struct builder *builder, bool is_broken)
+{
+    place_nodes(builder, 3);
+    builder->journal.node_machines[0] = is_broken ? NONE : A;
+    add_node_outage(builder, B, 50, 130);
+    add_vain_wait(builder, A, 120);
+}
+
+static void outage_stops_upgrade(struct builder *builder, bool is_broken)
+{
+    builder->job->has_reboot_if = true;
+    add_event(builder, 61, ENTRY_SERVICE, NONE, false);
+    add_run(builder, JOB, A, 60, is_broken ? 62 : 75, COMMAND_STOPPED);
+}
+
 static void turn_ends_at_boot(struct builder *builder, bool is_broken)
 {
     builder->job->has_verify = true;
@@ -718,6 +783,35 @@ static void drained_host_is_down(struct builder *builder, bool is_broken)
     add_probes(builder, 21, 30, "down", "");
 }
 
+static void late_host_keeps_its_lock(struct builder *builder, bool is_broken)
+{
+    add_reboot(builder, JOB, A, 60, 180);
+    add_probes(builder, 62, is_broken ? 80 : 77, "ok", "");
+}
+
+static void node_of_rebooting_host_is_missed(struct builder *builder, bool is_broken)
+{
+    place_nodes(builder, 3);
+    add_reboot(builder, JOB, A, 60, 70);
+    add_node_outage(builder, A, 62, is_broken ? 70 : 80);
+    struct finding *finding = add_probes(builder, 71, 73, "degraded", "")->findings;
+    finding->kind = builder_copy_text(builder, "cluster");
+    finding->name = builder_copy_text(builder, "n1");
+}
+
+static void reboot_costs_a_firing(struct builder *builder, bool is_broken)
+{
+    builder->job->window_ms = is_broken ? 0 : 5 * MINUTE_MS;
+    add_reboot(builder, OTHER, A, 55, 70);
+    add_message(builder, 66, "failing", false);
+}
+
+static void waiting_host_is_a_problem(struct builder *builder, bool is_broken)
+{
+    add_vain_wait(builder, A, 120);
+    add_probes(builder, is_broken ? 100 : 121, 125, "failing", "unverified");
+}
+
 static void rebooting_host_is_down(struct builder *builder, bool is_broken)
 {
     add_reboot(builder, JOB, A, 60, 90)->unlocked_ms = minute(76);
@@ -881,6 +975,11 @@ static const struct test_case cases[] = {
     CASE(two_jobs_reboot, "2.too-many-reboots", "rolling"),
     CASE(reboot_precedes_consent, "2.reboot-without-consent", "rolling"),
     CASE(reboot_cuts_run_short, "2.reboot-during-run", "rolling"),
+    CASE(another_node_is_down, "2.reboot-costs-majority", "node-down"),
+    CASE(two_nodes_reboot, "2.reboot-costs-majority", "other-reboot"),
+    CASE(host_has_two_nodes, "2.reboot-costs-majority", "node-down"),
+    CASE(paused_host_reboots, "2.reboot-during-pause", "rolling"),
+    CASE(trigger_reboots_during_pause, "2.reboot-during-pause", "rolling"),
     CASE(rebooting_host_starts, "2.start-while-rebooting", "own-host"),
     CASE(slot_passes_on_beside_reboot, "2.start-while-rebooting", "other-member"),
     CASE(member_reboots_for_other_job, "2.start-while-rebooting", "other-member"),
@@ -912,6 +1011,10 @@ static const struct test_case cases[] = {
     CASE(remaining_host_never_starts, "4.firing-not-started", "remaining"),
     CASE(remaining_meets_later_round, "4.firing-not-started", "remaining"),
     CASE(remaining_omits_newcomer, "4.firing-not-started", "remaining"),
+    CASE(wait_ends_inside_window, "4.wrong-wait-for-reboot", "given-up-early"),
+    CASE(wait_outlasts_window, "4.wrong-wait-for-reboot", "past-limit"),
+    CASE(host_without_node_waits, "4.wrong-wait-for-reboot", "no-reason"),
+    CASE(outage_stops_upgrade, "4.upgrade-stopped", "outage"),
     CASE(turn_ends_at_boot, "4.healthy-host-failed", "rebooted"),
     CASE(calm_without_a_run, "4.job-never-runs-again", "single"),
     CASE(group_is_busy_in_calm, "4.job-never-runs-again", "single"),
@@ -937,6 +1040,10 @@ static const struct test_case cases[] = {
     CASE(lost_firing_is_taken_up, "5.false-cause", "cause-nobody_asked"),
     CASE(canary_waits_for_group, "5.false-cause", "cause-stage"),
     CASE(drained_host_is_down, "5.drained-host-is-problem", "host"),
+    CASE(late_host_keeps_its_lock, "5.problem-not-shown", "unreturned"),
+    CASE(node_of_rebooting_host_is_missed, "5.reboot-raises-alert", "cluster"),
+    CASE(reboot_costs_a_firing, "5.reboot-raises-alert", "message"),
+    CASE(waiting_host_is_a_problem, "5.reboot-raises-alert", "status"),
     CASE(rebooting_host_is_down, "5.false-cause", "rebooting"),
     CASE(advice_changes_nothing, "5.advice-does-not-clear", "cause-exit_code"),
     CASE(advice_changes_cause, "5.advice-does-not-clear", "changed"),

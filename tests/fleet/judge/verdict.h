@@ -52,11 +52,13 @@ void nothing_lost_judge(const struct verdict *verdict);
 void green_means_done_judge(const struct verdict *verdict);
 void somebody_is_told_judge(const struct verdict *verdict);
 
-/* Further parts of promises 1, 2, 3 and 5. */
+/* Further parts of promises 1 to 5. */
 void late_starts_judge(const struct verdict *verdict);
 void reboots_judge(const struct verdict *verdict);
+void reboot_waits_judge(const struct verdict *verdict);
 void stage_order_judge(const struct verdict *verdict);
 void false_alarms_judge(const struct verdict *verdict);
+void reboot_alerts_judge(const struct verdict *verdict);
 void named_hosts_judge(const struct verdict *verdict);
 void advice_judge(const struct verdict *verdict);
 
