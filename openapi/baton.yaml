@@ -4949,15 +4949,15 @@ components:
           examples: [verifying]
         sequence:
           description: >-
-            Requires `"phase": "rebooting"`, and must be higher in each new request; otherwise the request changes nothing. With it,
+            Requires `"phase": "rebooting"` and `reboot_ttl_ms`. A request changes nothing unless this is higher than in the last. With it,
             the lock also stays in `waiting_to_reboot` for the jobs that were running at the first request, and can return to that phase.
-            Once the host may reboot, only such a request moves the deadline. Refused as `unknown_field` below cluster feature version 7.
+            From phase `rebooting` on, only such a request moves the deadline. Refused as `unknown_field` below cluster feature version 7.
           type: [integer, "null"]
           minimum: 1
           maximum: 9007199254740991
         reboot_ttl_ms:
           description: >-
-            Requires `sequence`. If the response lets the host reboot, the lock expires after at most this time, even if that shortens it.
+            Requires `sequence`. In phase `rebooting`, the lock expires after at most this time, even if that shortens it.
           type: [integer, "null"]
           minimum: 1
           maximum: 9007199254740991

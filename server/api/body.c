@@ -112,10 +112,10 @@ static bool complete_acquire(struct api_request *request, struct api_answer *ans
 static bool check_renewal(const struct renew_command *renewal, struct api_answer *answer)
 {
     const struct reboot_request *reboot = &renewal->reboot;
-    if (reboot->sequence == 0 && (reboot->ttl_ms != 0 || slice_is_present(reboot->inhibitor))) {
-        return refuse(
-            answer, API_INVALID_FIELD, slice_of("sequence"),
-            "The fields reboot_ttl_ms and inhibitor require sequence. Send a higher number with each request.");
+    bool has_any = reboot->sequence != 0 || reboot->ttl_ms != 0 || slice_is_present(reboot->inhibitor);
+    if (has_any && (reboot->sequence == 0 || reboot->ttl_ms == 0)) {
+        return refuse(answer, API_INVALID_FIELD, slice_of("sequence"),
+                      "Send sequence and reboot_ttl_ms together. The field inhibitor requires both.");
     }
     return reboot->sequence == 0 || renewal->phase == PHASE_REBOOTING ||
            refuse(answer, API_INVALID_FIELD, slice_of("sequence"),

@@ -101,11 +101,12 @@ def test_one_host_reboots_at_a_time_and_gets_no_new_lock() -> None:
             problem(answer, 403, "forbidden")
         problem(node.request("DELETE", "/schedules/patch/halt?holder=b", None, bound), 403, "forbidden")
 
-        renew, ordered = "/locks/patch@a/renew", {"token": patch["token"], "phase": "rebooting", "sequence": 1}
-        for wrong in ({"phase": "verifying"}, {"sequence": None, "inhibitor": "x"}, {"sequence": None, "reboot_ttl_ms": 1}):
+        renew, ordered = "/locks/patch@a/renew", {"token": patch["token"], "phase": "rebooting", "sequence": 1, "reboot_ttl_ms": 1}
+        plain = {"sequence": None, "reboot_ttl_ms": None}
+        for wrong in ({"phase": "verifying"}, plain | {"inhibitor": "x"}, {"sequence": None}, {"reboot_ttl_ms": None}):
             equal(problem(node.request("POST", renew, ordered | wrong), 400, "invalid_field")["field"], "sequence", str(wrong))
         for token, name in ((narrow, None), (None, "dump")):
-            equal(done(node.request("POST", renew, {**ordered, "sequence": None}, token))["waits_for"]["name"], name, "the awaited job")
+            equal(done(node.request("POST", renew, ordered | plain, token))["waits_for"]["name"], name, "the awaited job")
         equal(done(enter(node, patch, "rebooting"))["awaits_locks"], True, "while the host has another lock")
         done(release(node, other))
         check("awaits_locks" not in done(enter(node, patch, "rebooting")), "it may reboot now")

@@ -20,9 +20,15 @@ bool phase_request_is_outdated(const struct grant_image *grant, const struct ren
     return command->reboot.sequence != 0 && command->reboot.sequence <= grant->reboot.sequence;
 }
 
+bool phase_has_permitted(const struct grant_image *grant, const struct renew_command *command)
+{
+    return command->reboot.sequence == grant->reboot.sequence && grant->phase == PHASE_REBOOTING &&
+           grant->reboot.obstacle.kind == REBOOT_AWAITS_NOTHING;
+}
+
 bool phase_fixes_deadline(const struct grant_image *grant)
 {
-    return grant->has_reboot && grant->reboot.sequence != 0 && grant->reboot.obstacle.kind == REBOOT_AWAITS_NOTHING;
+    return grant->has_reboot && grant->reboot.sequence != 0;
 }
 
 /* A client without sequence numbers expects a refusal for a missing slot, but only until a request has succeeded. */

@@ -8,7 +8,9 @@
 
 /* The grant has had this request for a reboot, or a later one. */
 bool phase_request_is_outdated(const struct grant_image *grant, const struct renew_command *command);
-/* The holder has been told to reboot, so only another such request moves the deadline. */
+/* It is a repeat of the newest one, which has let the host reboot. */
+bool phase_has_permitted(const struct grant_image *grant, const struct renew_command *command);
+/* The grant has the reboot's deadline, which only another request with a sequence number moves. */
 bool phase_fixes_deadline(const struct grant_image *grant);
 bool phase_is_refused(struct lock_table *table, const struct grant_image *grant, const struct renew_command *command,
                       struct outcome *outcome);

@@ -85,7 +85,7 @@ void apply_renew(struct lock_table *table, const struct renew_command *command, 
     }
     if (phase_request_is_outdated(grant, command)) {
         outcome_set_grant(outcome, table, draft, grant);
-        outcome_add_reboot_wait(outcome, grant, grant->reboot.obstacle.kind != REBOOT_AWAITS_NOTHING);
+        outcome_add_reboot_wait(outcome, grant, !phase_has_permitted(grant, command));
         return;
     }
     uint64_t ttl_ms = command->has_ttl ? command->ttl_ms : grant->granted_ttl_ms;

@@ -29,7 +29,7 @@ struct voter_fact {
 /* The part of a renewal to PHASE_REBOOTING. */
 struct reboot_request {
     uint64_t sequence;      /* orders the holder's requests; 0: it sends none, nor the next two */
-    uint64_t ttl_ms;        /* limits the TTL once nothing is awaited; 0: no limit */
+    uint64_t ttl_ms;        /* limits the TTL while the host is rebooting */
     struct slice inhibitor; /* what blocks a shutdown on the host; absent: nothing */
     /* The leader overwrites these. */
     const struct voter_fact *voters;

@@ -28,12 +28,13 @@ static void expect_given_up(const char *why)
 
 SCENARIO(jobs_start_as_usual_until_the_earlier_ones_have_ended)
 {
-    start_with("window: 5h", BACKUP "- {job: report, cron: '15 3 * * *', shell: work 10m}\n");
+    start_with("window: 5h, estimate: 2h", BACKUP "- {job: report, cron: '15 3 * * *', shell: work 10m}\n");
     advance_to("03:19");
     expect_phase("waiting_to_reboot");
     expect_contains(baton_ok("status"), "a waiting to reboot since 03:01 UTC: job backup is still running");
     advance_to("03:21");
     expect_contains(baton_ok("status"), "a rebooting since 03:20 UTC: job report is still running");
+    expect_json(lock_of("patch@a"), "{'holders': [{'ttl_ms': 930000}]}");
     advance_to("03:26");
     expect_time(execution("systemctl", 0)->started_ms, "03:25..03:25:03");
 }

@@ -117,6 +117,7 @@ static void only_a_newer_request_changes_a_permitted_reboot(void **state)
     const struct turn a = begin_turn(&f, "a");
     assert_int_equal(ask(&f, &a, 2, "+++").remaining_ms, MINUTE_MS);
     assert_int_equal(ask(&f, &a, 1, "++-").phase, PHASE_REBOOTING);
+    assert_true(ask(&f, &a, 1, "+++").awaits_locks);
     assert_false(ask(&f, &a, 2, "++-").awaits_locks);
     assert_int_equal(renew(&f, &a, PHASE_NONE, (struct reboot_request){0}).ttl_ms, MINUTE_MS);
     expect_wait(ask(&f, &a, 3, "++-"), REBOOT_AWAITS_MISSING_NODE, "c");
