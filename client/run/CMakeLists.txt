@@ -10,14 +10,12 @@ add_library(baton_run STATIC
     check.c
     conditions.c
     control.c
-    cron_zone.c
     environment.c
     handover.c
     inhibitor.c
     kubernetes_job.c
     loop.c
     naming.c
-    occurrence.c
     options.c
     outcome.c
     peers.c
@@ -30,5 +28,7 @@ add_library(baton_run STATIC
     ttl.c
     verify.c
     zone_change.c
+    occurrence/cron_zone.c
+    occurrence/occurrence.c
     record/record.c)
 target_link_libraries(baton_run PUBLIC baton_common baton_firing baton_job baton_output baton_spec)

@@ -7,8 +7,8 @@
 #include <sys/param.h>
 
 #include "lib/random.h"
-#include "run/cron_zone.h"
-#include "run/occurrence.h"
+#include "run/occurrence/cron_zone.h"
+#include "run/occurrence/occurrence.h"
 #include "shared/system/errors.h"
 #include "shared/time/datetime.h"
 

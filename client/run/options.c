@@ -11,7 +11,7 @@
 #include "base/run_defaults.h"
 #include "run/job/job.h"
 #include "run/kubernetes_job.h"
-#include "run/occurrence.h"
+#include "run/occurrence/occurrence.h"
 #include "shared/system/errors.h"
 #include "shared/system/text.h"
 #include "shared/time/duration.h"

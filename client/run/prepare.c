@@ -8,7 +8,7 @@
 #include "lib/call.h"
 #include "lib/result.h"
 #include "run/firing/times.h"
-#include "run/occurrence.h"
+#include "run/occurrence/occurrence.h"
 #include "run/run.h"
 #include "shared/system/errors.h"
 #include "shared/time/duration.h"

@@ -5,7 +5,7 @@
 #include "base/format/explain.h"
 #include "lib/result.h"
 #include "run/firing/refusal.h"
-#include "run/occurrence.h"
+#include "run/occurrence/occurrence.h"
 #include "run/run.h"
 #include "shared/system/errors.h"
 

@@ -8,7 +8,7 @@
 #include "cli/cmd/command.h"
 #include "lib/acquire.h"
 #include "lib/random.h"
-#include "run/occurrence.h"
+#include "run/occurrence/occurrence.h"
 
 struct wanted {
     uint64_t ttl_ms;

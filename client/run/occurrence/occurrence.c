@@ -1,4 +1,4 @@
-#include "run/occurrence.h"
+#include "run/occurrence/occurrence.h"
 
 #include <stdio.h>
 #include <string.h>

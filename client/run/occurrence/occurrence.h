@@ -1,6 +1,6 @@
 /* occurrence: the words of --occurrence, and the mistakes that make a job run less often than it was meant to. */
-#ifndef BATON_RUN_OCCURRENCE_H
-#define BATON_RUN_OCCURRENCE_H
+#ifndef BATON_RUN_OCCURRENCE_OCCURRENCE_H
+#define BATON_RUN_OCCURRENCE_OCCURRENCE_H
 
 #include <jansson.h>
 

@@ -1,6 +1,6 @@
 /* A crontab's variables always reach its jobs, but few of them move the firings: Debian's and BusyBox's cron schedule by
  * neither CRON_TZ nor TZ, and cronie by CRON_TZ alone. All of them obey the TZ that the daemon itself was started with. */
-#include "run/cron_zone.h"
+#include "run/occurrence/cron_zone.h"
 
 #include <limits.h>
 #include <stdio.h>

@@ -1,7 +1,7 @@
 /* cron_zone: the time zone in which this host's cron reads the line that started this process, and what it does when that
  * zone changes its clocks. */
-#ifndef BATON_RUN_CRON_ZONE_H
-#define BATON_RUN_CRON_ZONE_H
+#ifndef BATON_RUN_OCCURRENCE_CRON_ZONE_H
+#define BATON_RUN_OCCURRENCE_CRON_ZONE_H
 
 #include "shared/time/timetable.h"
 #include "shared/time/zone.h"
