@@ -6,12 +6,15 @@
 
 #define HOUR_MS      3600000
 #define RETURN_MS    60000
+#define GAP_MS       60000
 #define RECONNECT_MS 30000
 #define GENERATIONS  4
 
 void model_date_reboot(const struct contract_model *model, struct contract_schedule *member, bool begins)
 {
-    if (begins && model->rules >= 7 && model->wall_ms > 0) {
+    int64_t gap_ms = model->wall_ms - member->rolling.reboot_to_ms;
+    bool is_new = member->rolling.reboot_from_ms == 0 || gap_ms < 0 || gap_ms > GAP_MS;
+    if (begins && is_new && model->rules >= 7 && model->wall_ms > 0) {
         member->rolling.reboot_from_ms = member->rolling.reboot_to_ms = model->wall_ms;
     }
     member->rolling.reboot_to_ms = MAX(member->rolling.reboot_to_ms, model->wall_ms);
@@ -114,14 +117,15 @@ void model_blame_reboot(struct contract_model *model, const struct contract_sche
         strstr("previous_running cooling_down group_full hosts_busy dependency stage", firing->reason) != NULL;
     bool by_own = strstr("nobody_asked service_down rebooting", firing->reason) != NULL ||
                   (is_ordinary && strstr("declined drained", firing->reason) != NULL);
-    int64_t back_ms = by_others ? MIN(firing->window_end_ms - firing->planned_s * 1000, HOUR_MS) : 0;
-    int64_t last_hour_ms = MAX(firing->first_s * 1000, firing->window_end_ms - HOUR_MS);
+    int64_t period_ms = firing->window_end_ms - firing->planned_s * 1000;
+    int64_t back_ms = by_others ? period_ms : 0;
     if (!(by_own || by_others) ||
         !was_held(model, schedule->id, by_others, firing->first_s * 1000 - back_ms, first_hour_end_ms(firing))) {
         return;
     }
-    firing->is_excused = firing->trigger == 0 && schedule->timetable.definition.window_ms == 0 &&
-                         was_held(model, schedule->id, by_others, last_hour_ms - back_ms, firing->window_end_ms);
+    firing->is_excused =
+        firing->trigger == 0 && schedule->timetable.definition.window_ms == 0 && period_ms <= HOUR_MS &&
+        (by_others || was_held(model, schedule->id, false, firing->window_end_ms - RETURN_MS, firing->window_end_ms));
     if (firing->is_excused || model_text_equal(firing->reason, "nobody_asked")) {
         firing->reason = "rebooting";
     }

@@ -132,7 +132,8 @@ static int64_t hold_end_ms(const struct lock_table *table, enum scope scope, str
     return end_ms;
 }
 
-/* The first time from `wall_ms` on at which no reboot has held the schedule back for `free_ms`. */
+/* The first time from `wall_ms` on at which no reboot has held the schedule back for `free_ms`. Only reboots that begin soon
+ * count, since a round of a large fleet lasts for days. */
 static int64_t postpone(const struct lock_table *table, enum scope scope, int64_t wall_ms, uint64_t free_ms)
 {
     if (scope == SCOPE_NONE || pools_are_empty(table)) {
@@ -143,7 +144,8 @@ static int64_t postpone(const struct lock_table *table, enum scope scope, int64_
     wall_ms = outage_ms != 0 ? outage_ms + (int64_t)free_ms : wall_ms;
     struct pool_cursor at = seek_ended_since(table, before.from_ms);
     for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
-        if (mark->entry->rolling.last_reboot.from_ms <= wall_ms && is_in_scope(table, scope, mark->entry)) {
+        if (mark->entry->rolling.last_reboot.from_ms <= MIN(wall_ms, before.to_ms + DELAY_MOST_MS) &&
+            is_in_scope(table, scope, mark->entry)) {
             wall_ms = MAX(wall_ms, (int64_t)(mark->value + free_ms));
         }
     }
@@ -169,25 +171,27 @@ bool firing_awaits_reboot(const struct lock_table *table, const struct firing_im
     return end_ms != 0 && table->numbers.wall_ms < end_ms + RETURN_MS;
 }
 
-static bool has_implicit_window(const struct lock_table *table, const struct firing_image *record)
+/* Whether its window ends only because the next firing is due, and sooner than an agent would stop waiting for a reboot. */
+static bool is_soon_superseded(const struct lock_table *table, const struct firing_image *record)
 {
-    return record->trigger == 0 && table->draft.image.timetable.definition.window_ms == 0;
+    return record->trigger == 0 && table->draft.image.timetable.definition.window_ms == 0 &&
+           record->window_end_ms - record->planned_s * 1000 <= DELAY_MOST_MS;
 }
 
-/* Reboots must have held it back both early and late in its window, or they would excuse a daily job that had hours to start. The runs
- * that a reboot has delayed may still be in the way of the following firing. */
 static bool is_excusable(const struct lock_table *table, const struct firing_image *record)
 {
+    if (!is_soon_superseded(table, record) || record->reason == FIRING_REASON_SKIPPED) {
+        return false;
+    }
     enum scope scope = scope_of(table, record);
     struct wall_span early = request_span(table, record);
-    struct wall_span late = {MAX(early.from_ms, record->window_end_ms - DELAY_MOST_MS), record->window_end_ms};
-    if (scope == SCOPE_AWAITED_HOSTS) {
-        int64_t period_ms = MIN(record->window_end_ms - record->planned_s * 1000, DELAY_MOST_MS);
-        early.from_ms -= period_ms;
-        late.from_ms -= period_ms;
+    if (scope == SCOPE_AWAITED_HOSTS) { /* runs that a reboot delayed in the previous period may still be in its way */
+        early.from_ms -= record->window_end_ms - record->planned_s * 1000;
+        return hold_end_ms(table, scope, early) != 0;
     }
-    return has_implicit_window(table, record) && record->reason != FIRING_REASON_SKIPPED &&
-           hold_end_ms(table, scope, early) != 0 && hold_end_ms(table, scope, late) != 0;
+    /* A host that was back earlier could have started it. */
+    const struct wall_span late = {record->window_end_ms - RETURN_MS, record->window_end_ms};
+    return hold_end_ms(table, scope, early) != 0 && hold_end_ms(table, scope, late) != 0;
 }
 
 void reboots_explain_miss(const struct lock_table *table, struct firing_image *record)

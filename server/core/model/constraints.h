@@ -109,7 +109,7 @@ struct rolling_image {
     /* Since rules 7. */
     int64_t joined_wall_ms;       /* when it last became a member; 0: unknown */
     int64_t skipped_round_s;      /* its newest firing that a pause of the whole job has skipped; 0: none */
-    struct wall_span last_reboot; /* of its host, in its turn. Zero: none. Until it ends, both times are equal */
+    struct wall_span last_reboot; /* of its host, in its turn. Zero: none. Ignore its end while it lasts */
 };
 
 /* An initializer with the addresses of all its slices. */

@@ -93,11 +93,15 @@ void table_end_run(struct lock_table *table, struct schedule_draft *draft, struc
     table_record_outcome(table, draft, run, ended, true);
 }
 
+/* Reboots this close count as one, since the firings that the first held back may not have started. */
+#define REBOOT_GAP_MS 60000
+
 void table_date_reboot(const struct lock_table *table, struct schedule_draft *draft, bool begins)
 {
     struct wall_span *reboot = &draft->image.rolling.last_reboot;
     int64_t wall_ms = table->numbers.wall_ms;
-    if (begins && wall_ms > 0 && table->numbers.rules_version >= RULES_VERSION_REBOOT_DELAYS) {
+    bool continues = reboot->from_ms != 0 && wall_ms >= reboot->to_ms && wall_ms - reboot->to_ms <= REBOOT_GAP_MS;
+    if (begins && !continues && wall_ms > 0 && table->numbers.rules_version >= RULES_VERSION_REBOOT_DELAYS) {
         *reboot = (struct wall_span){wall_ms, wall_ms};
     } else if (reboot->from_ms != 0 && wall_ms > reboot->to_ms) {
         reboot->to_ms = wall_ms;

@@ -236,3 +236,65 @@ SCENARIO(the_jobs_of_a_host_that_never_returns_are_problems)
     expect_int(baton("status sweep")->exit_code, 1);
     expect_firing("sweep@a", "03:17", "{'reason': 'nobody_asked'}");
 }
+
+SCENARIO(a_firing_still_waits_after_its_host_briefly_went_back_to_waiting)
+{
+    program_install("a", "is-primary", 20 * SECOND_MS, 0);
+    struct agent *a = start("a", PATCH "- {job: first, " NIGHTLY ", shell: work 90s}\n"
+                                       "- {job: second, cron: '1 3 * * *', shell: work 6m}\n"
+                                       "- {job: backup, cron: '2 3 * * *', only_if: is-primary, shell: work 1s}\n");
+    start_notifier();
+    advance_to("03:05");
+    pause_job("patch");
+    advance_to("03:05:02");
+    resume_job("patch");
+    stay_green_for(3 * MINUTE_MS);
+    expect_firing("backup", "03:02", "{'awaits_reboot': true}");
+    shut_down(a);
+    boot(a);
+    stay_green_for(2 * MINUTE_MS);
+    expect_firing("backup", "03:02", SUCCEEDED);
+    expect_text(webhook_changes(), "");
+}
+
+SCENARIO(a_firing_that_is_declined_after_the_reboot_keeps_that_cause)
+{
+    program_install("a", "is-primary", 100, 1);
+    reboot_until(start("a", PATCH "- {job: backup, cron: '2,12 3 * * *', only_if: is-primary, shell: work 1s}\n"),
+                 "03:04");
+    advance_to("03:08");
+    expect_json(http("GET /status"), "{'problems': [{'name': 'backup', 'code': 'declined'}]}");
+    advance_to("03:13");
+    expect_firing("backup", "03:02", "{'state': 'missed', 'reason': 'declined'}");
+}
+
+/* A script reboots the host `peer` for a job of its own. */
+static void reboot_peer(const char *job, const char *until)
+{
+    const char *id = format("%s@peer", job);
+    json_int_t token = peer_acquire(id, format("'constraints': {'job': '%s', 'reboots': true}", job));
+    http("POST /locks/%s/renew {'token': %d, 'phase': 'rebooting'}", id, (int)token);
+    advance_to(until);
+    peer_release(id, token, "succeeded");
+}
+
+SCENARIO(short_reboots_do_not_excuse_a_firing_that_had_hours)
+{
+    start("peer", "jobs: [{job: backup, cron: '0 3,5 * * *', after: dump, shell: work 1s},"
+                  " {job: dump, " NIGHTLY ", shell: fail 1s}]");
+    reboot_peer("patch", "03:01");
+    advance_to("04:30");
+    reboot_peer("firmware", "04:31");
+    advance_to("05:01");
+    expect_firing("backup", "03:00", "{'state': 'missed', 'reason': 'dependency'}");
+}
+
+SCENARIO(a_long_series_of_reboots_does_not_hide_an_overdue_job)
+{
+    start("peer", "jobs: [{job: backup, every: 10m, expected_every: 20m, skip_if: 'true', shell: work 1s}]");
+    for (int i = 0; i < 8; i++) {
+        advance_to(format("%02d:%02d", 3 + i / 4, i % 4 * 15 + 1));
+        reboot_peer(format("patch%d", i), format("%02d:%02d", 3 + i / 4, i % 4 * 15 + 2));
+    }
+    expect_json(http("GET /status"), "{'problems': [{'name': 'backup', 'code': 'overdue'}]}");
+}
