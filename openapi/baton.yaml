@@ -2539,6 +2539,61 @@ paths:
         "429": {$ref: "#/components/responses/TooManyFailures"}
         "503": {$ref: "#/components/responses/Unavailable"}
 
+  /report:
+    get:
+      operationId: getReport
+      tags: [status]
+      security: [{token: [read]}, {}]
+      summary: List each host's last success, result and reboot
+      description: >-
+        One row for each host of each rolling job that the token covers, ordered by `JOB@HOST` (bytewise). A host that has left
+        a job is listed only while it halts it.
+      parameters:
+        - name: schedule
+          in: query
+          description: Only this job. One that is unknown or not rolling has no rows.
+          schema: {$ref: "#/components/schemas/ScheduleId"}
+          example: patch
+        - $ref: "#/components/parameters/Limit"
+        - name: after
+          in: query
+          description: The previous page's `next`.
+          schema: {$ref: "#/components/schemas/ScheduleId"}
+          example: patch@db-0
+        - $ref: "#/components/parameters/Consistency"
+      responses:
+        "200":
+          description: A page of rows.
+          headers:
+            Baton-Node: {$ref: "#/components/headers/Baton-Node"}
+            Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
+          content:
+            application/json:
+              schema: {$ref: "#/components/schemas/Report"}
+              examples:
+                patched:
+                  summary: The only host was patched and rebooted
+                  value:
+                    now: "2026-03-01T07:30:00.000Z"
+                    rows:
+                      - job: patch
+                        host: db-1
+                        last_success_at: "2026-03-01T01:06:10.000Z"
+                        last_result: {state: succeeded, at: "2026-03-01T01:06:10.000Z", reason: null, exit_code: 0, rebooted: true}
+                        last_reboot_at: "2026-03-01T01:06:00.000Z"
+                        agent: up
+                        rebooting: false
+                        drained: false
+                        paused: false
+                        halts: false
+                    next: null
+        "400": {$ref: "#/components/responses/BadQuery"}
+        "401": {$ref: "#/components/responses/Unauthenticated"}
+        "403": {$ref: "#/components/responses/Forbidden"}
+        "413": {$ref: "#/components/responses/BodyTooLarge"}
+        "429": {$ref: "#/components/responses/TooManyFailures"}
+        "503": {$ref: "#/components/responses/Unavailable"}
+
   /cluster/backup:
     get:
       operationId: getBackup
@@ -6247,6 +6302,12 @@ components:
             [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped, unverified,
              nobody_asked, previous_running, frozen, group_full, cooling_down, could_not_start, service_down, drained,
              halted, declined, skipped, hosts_busy, dependency, cancelled, stage, rebooting]
+        rebooted:
+          description: >-
+            Only if an attempt included a reboot: after asking for the phase `rebooting`, its holder sent `verifying` or succeeded,
+            or got the permission and never released the lock. Recorded from cluster feature version 7 on.
+          type: boolean
+          const: true
         awaits_reboot:
           description: >-
             Only in a list of firings, for an open one that a host of the job could not ask for because of a planned reboot. It stays for
@@ -6668,6 +6729,7 @@ components:
         count: {$ref: "#/components/schemas/Firing/properties/count"}
         first_planned_at: {$ref: "#/components/schemas/Firing/properties/first_planned_at"}
         pending_reason: {$ref: "#/components/schemas/Firing/properties/pending_reason"}
+        rebooted: {$ref: "#/components/schemas/Firing/properties/rebooted"}
         awaits_reboot: {$ref: "#/components/schemas/Firing/properties/awaits_reboot"}
         trigger: {$ref: "#/components/schemas/Firing/properties/trigger"}
         ahead: {$ref: "#/components/schemas/Firing/properties/ahead"}
@@ -6709,6 +6771,10 @@ components:
           minimum: 0
         late:
           description: Only if there are any. Hosts that got the job after the round had begun. They are not in `total`; `text` names them.
+          type: integer
+          minimum: 1
+        rebooted:
+          description: Only if there are any. Hosts whose turn included a reboot.
           type: integer
           minimum: 1
         retried:
@@ -6764,6 +6830,71 @@ components:
           items: {$ref: "#/components/schemas/Round"}
         more:
           description: Whether older rounds were left out.
+          type: boolean
+    Report:
+      description: A page of the report.
+      type: object
+      additionalProperties: false
+      required: [now, rows, next]
+      properties:
+        now:
+          description: The cluster's time, from which ages are counted.
+          $ref: "#/components/schemas/Instant"
+        rows:
+          description: At most `limit` rows.
+          type: array
+          maxItems: 1000
+          items: {$ref: "#/components/schemas/ReportRow"}
+        next:
+          description: The `after` of the next page; null on the last one.
+          type: [string, "null"]
+          maxLength: 256
+    ReportRow:
+      description: One host of one rolling job. Its last success and last reboot outlive its runs and firings.
+      type: object
+      additionalProperties: false
+      required: [job, host, last_success_at, last_result, last_reboot_at, agent, rebooting, drained, paused, halts]
+      properties:
+        job: {$ref: "#/components/schemas/ScheduleId"}
+        host: {$ref: "#/components/schemas/Holder"}
+        last_success_at:
+          description: When its last successful run ended, or null.
+          $ref: "#/components/schemas/Job/properties/since"
+        last_result:
+          description: Its running turn, or else its newest one; null before the first.
+          type: [object, "null"]
+          additionalProperties: false
+          required: [state, at, reason]
+          properties:
+            state:
+              description: As a round counts it.
+              type: string
+              enum: [succeeded, skipped, waiting, running, missed, failed]
+            at:
+              description: When it ended, or else started, or else was due.
+              $ref: "#/components/schemas/Instant"
+            reason: {$ref: "#/components/schemas/Firing/properties/reason"}
+            exit_code: {$ref: "#/components/schemas/Firing/properties/exit_code"}
+            rebooted: {$ref: "#/components/schemas/Firing/properties/rebooted"}
+            progress: {$ref: "#/components/schemas/RecentFiring/properties/progress"}
+        last_reboot_at:
+          description: When it last returned from a reboot in a turn of this job, or began one that it did not return from; or null.
+          $ref: "#/components/schemas/Job/properties/since"
+        agent:
+          description: The state of the host's agent that has the job; null without one, as under `baton run`.
+          type: [string, "null"]
+          enum: [up, stopped, down, null]
+        rebooting:
+          description: Whether the host is rebooting now, for any job.
+          type: boolean
+        drained:
+          description: Whether the host is drained.
+          type: boolean
+        paused:
+          description: Whether a pause covers the job on this host.
+          type: boolean
+        halts:
+          description: Whether the job is halted, and this host's failure or absence counts towards that.
           type: boolean
     StatusEntry:
       description: A problem or a note.

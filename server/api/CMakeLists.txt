@@ -27,6 +27,7 @@ baton_room(api
         status/actions.c
         status/jobs.c
         status/problems.c
+        status/report.c
         status/rounds.c
         text/names.c
         text/suggest.c

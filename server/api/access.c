@@ -31,6 +31,7 @@ enum api_access api_route_access(enum api_route route)
     case API_JOB_LIST:
     case API_JOB_GET:
     case API_ROUNDS:
+    case API_REPORT:
     case API_ACTION_LIST:
     case API_EVENTS:
     case API_METRICS:

@@ -96,6 +96,7 @@ enum api_route {
     API_JOB_LIST,
     API_JOB_GET,
     API_ROUNDS,
+    API_REPORT,
     API_STOP,
     API_HALT_DELETE,
     API_ACTION_LIST,

@@ -117,7 +117,7 @@ static bool parse_schedule(const struct api_pair *pair, struct api_request *requ
     return schedule_id_is_valid(pair->value) ||
            refuse(answer, API_INVALID_FIELD, pair->name,
                   "The query parameter schedule must be a schedule id; omit it for the %s of all schedules.",
-                  request->route == API_EVENTS ? "events" : "actions");
+                  request->route == API_EVENTS ? "events" : "entries");
 }
 
 static bool parse_flag(const struct api_pair *pair, bool *flag, struct api_answer *answer)

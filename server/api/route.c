@@ -66,6 +66,7 @@ static const struct api_route_row rows[] = {
     {"GET", NOTIFIER_PATH, API_NOTIFIER_GET, API_KIND_READ, "consistency"},
     {"GET", "/status", API_JOB_LIST, API_KIND_READ, "state prefix search changed_since detail limit after consistency"},
     {"GET", "/status/{schedule_id}", API_JOB_GET, API_KIND_READ, "consistency"},
+    {"GET", "/report", API_REPORT, API_KIND_READ, "schedule limit after consistency"},
     {"GET", "/events", API_EVENTS, API_KIND_STREAM, "schedule prefix renewals recent types background"},
     {"GET", "/cluster", API_CLUSTER, API_KIND_LOCAL, ""},
     {"POST", MEMBERS_PATH, API_MEMBER_ADD, API_KIND_WRITE, ""},

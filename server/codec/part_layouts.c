@@ -257,6 +257,7 @@ static const struct field firing_fields[] = {
     {"is_given_up", .value = MEMBER(firing_image, is_given_up)},
     {"skip_s", .value = MEMBER(firing_image, skip_s), .rule = &seconds_rule},
     {"is_excused", .value = MEMBER(firing_image, is_excused)},
+    {"has_rebooted", .value = MEMBER(firing_image, has_rebooted)},
 };
 const struct layout firing_layout = {&wire__firing__descriptor, sizeof(struct firing_image),
                                      FIELDS(firing_fields),     .is_valid = firing_is_valid,

@@ -315,6 +315,7 @@ static const struct field rolling_image_fields[] = {
     {"skipped_round_s", .value = MEMBER(rolling_image, skipped_round_s)},
     {"reboot_from_wall_ms", .value = MEMBER(rolling_image, last_reboot.from_ms)},
     {"reboot_to_wall_ms", .value = MEMBER(rolling_image, last_reboot.to_ms)},
+    {"rebooted_wall_ms", .value = MEMBER(rolling_image, rebooted_wall_ms)},
 };
 static const struct layout rolling_image_layout = {&wire__rolling_image__descriptor, sizeof(struct rolling_image),
                                                    FIELDS(rolling_image_fields), .is_empty = rolling_image_is_empty,

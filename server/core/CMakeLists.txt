@@ -39,6 +39,7 @@ baton_room(core
         ledger/members.c
         ledger/parents.c
         ledger/precedence.c
+        ledger/reboot_history.c
         ledger/reboots.c
         ledger/rollout.c
         ledger/settle.c
@@ -78,6 +79,7 @@ baton_room(core
         status/notes.c
         status/notifiers.c
         status/overdue.c
+        status/report.c
         status/retry.c
         status/rolling_state.c
         status/rolling_summary.c

@@ -195,7 +195,8 @@ static void add_firing(struct buffer *bytes, const struct firing_image *record)
     add_number(bytes, record->state);
     add_number(bytes, record->reason);
     add_number(bytes, record->attempts);
-    add_number(bytes, (record->is_ahead ? 1u : 0u) | (record->is_given_up ? 2u : 0u) | (record->is_excused ? 4u : 0u));
+    add_number(bytes, (record->is_ahead ? 1u : 0u) | (record->is_given_up ? 2u : 0u) | (record->is_excused ? 4u : 0u) |
+                          (record->has_rebooted ? 8u : 0u));
     add_number(bytes,
                (record->is_unplanned ? 1u : 0u) | (record->is_forced ? 2u : 0u) | (uint64_t)record->rerun_of_s << 2);
     add_number(bytes, (record->is_claimed ? 1u : 0u) | (record->was_missed ? 2u : 0u) | (uint64_t)record->local_s << 2);
@@ -305,6 +306,9 @@ static void add_rolling(struct buffer *bytes, const struct rolling_image *rollin
     if (rolling->last_reboot.from_ms != 0) {
         add_number(bytes, (uint64_t)rolling->last_reboot.from_ms);
         add_number(bytes, (uint64_t)rolling->last_reboot.to_ms);
+    }
+    if (rolling->rebooted_wall_ms != 0) {
+        add_number(bytes, (uint64_t)rolling->rebooted_wall_ms);
     }
 }
 

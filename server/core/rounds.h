@@ -88,6 +88,7 @@ struct round {
     int64_t rerun_of_s; /* 0: none */
     size_t n_hosts;     /* 0: there is no such round */
     size_t counts[ROUND_RESULTS];
+    size_t n_rebooted;
     size_t n_notable;                     /* hosts that neither have succeeded nor just wait for their turn */
     struct round_note notes[ROUND_NOTES]; /* the worst of them, worst first */
     /* Members that joined after it began, and have no part in it. */

@@ -280,7 +280,8 @@ static void request_show(struct request *request)
         return;
     }
     if (request->parsed.route == API_JOB_LIST || request->parsed.route == API_JOB_GET ||
-        request->parsed.route == API_ROUNDS || request->parsed.route == API_ACK_PUT) {
+        request->parsed.route == API_ROUNDS || request->parsed.route == API_REPORT ||
+        request->parsed.route == API_ACK_PUT) {
         request_show_status(request);
         return;
     }

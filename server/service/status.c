@@ -1,9 +1,10 @@
-/* GET /status, GET /status/{schedule_id}, a job's rounds, and the causes for an acknowledgement. The counts need a scan of all jobs, and a rolling job one of its
+/* GET /status, GET /status/{schedule_id}, GET /report, a job's rounds, and the causes for an acknowledgement. The counts need a scan of all jobs, and a rolling job one of its
  * members. So these requests wait in a queue, and each iteration of the loop works on it for a short while. */
 #include "api/status/jobs.h"
 
 #include <stdlib.h>
 
+#include "api/status/report.h"
 #include "api/status/rounds.h"
 #include "cron/definition.h"
 #include "problems/job.h"
@@ -26,6 +27,7 @@ struct job_page {
     size_t problem_room; /* in jobs */
     size_t note_room;
     struct round_reader rounds;
+    struct report_reader report;
     struct api_answer answer;
     int64_t wall_ms; /* when it began: no problem that was recorded before is left out */
     size_t room;
@@ -186,6 +188,29 @@ static bool rounds_step(struct job_page *page, struct lock_table *table)
     return is_full || page->rounds.is_done;
 }
 
+/* ---- the report ---- */
+
+static void report_begin(struct job_page *page, const struct request *request, int64_t wall_ms)
+{
+    const struct api_request *parsed = &request->parsed;
+    page->report = (struct report_reader){
+        .permit = token_permit(request->token), .job = parsed->schedule_id, .room = parsed->list.limit};
+    name_copy_set(&page->report.last, parsed->list.after_id);
+    api_render_report_begin(wall_ms, &page->answer);
+}
+
+static bool report_step(struct job_page *page, struct lock_table *table)
+{
+    struct report_row row;
+    if (report_reader_step(table, &page->report, &row)) {
+        api_render_report_row(&row, &page->answer);
+    }
+    if (page->report.is_done) {
+        api_render_report_end(&page->report, &page->answer);
+    }
+    return page->report.is_done;
+}
+
 /* ---- a page of jobs ---- */
 
 static void page_begin(struct job_page *page, const struct request *request, int64_t wall_ms)
@@ -307,6 +332,8 @@ static void response_begin(struct job_page *page, const struct request *request,
         page_begin(page, request, now.wall_ms);
     } else if (request->parsed.route == API_ROUNDS) {
         rounds_begin(page, request);
+    } else if (request->parsed.route == API_REPORT) {
+        report_begin(page, request, now.wall_ms);
     } else {
         job_summary_begin(&page->summary, table, token_permit(request->token), request->parsed.schedule_id);
         if (request->parsed.route == API_ACK_PUT) {
@@ -319,6 +346,9 @@ static void response_begin(struct job_page *page, const struct request *request,
 static bool response_step(struct job_page *page, struct request *request, struct lock_table *table,
                           struct status_time now)
 {
+    if (request->parsed.route == API_REPORT) {
+        return report_step(page, table);
+    }
     if (request->parsed.route == API_ROUNDS || request->parsed.route == API_JOB_LIST) {
         return request->parsed.route == API_ROUNDS ? rounds_step(page, table) : page_step(page, request, table, now);
     }

@@ -2,8 +2,8 @@
 
 #include "api/render.h"
 
-static const char *const result_names[ROUND_RESULTS] = {"succeeded", "skipped", "waiting",
-                                                        "running",   "missed",  "failed"};
+const char *const round_result_names[ROUND_RESULTS] = {"succeeded", "skipped", "waiting",
+                                                       "running",   "missed",  "failed"};
 
 static struct reboot_obstacle obstacle_of(const struct round_note *note)
 {
@@ -53,6 +53,16 @@ static void describe_step(const struct round_note *note, struct buffer *text)
     }
 }
 
+void render_turn_progress(struct json_writer *json, const struct round_note *note)
+{
+    if (note->step != TURN_PLAIN) {
+        struct buffer text = {0};
+        describe_step(note, &text);
+        json_put_text(json, "progress", buffer_slice(&text));
+        buffer_close(&text);
+    }
+}
+
 static const char *const reason_words[FIRING_REASONS] = {[FIRING_REASON_GROUP_FULL] = "window closed",
                                                          [FIRING_REASON_FROZEN] = "paused",
                                                          [FIRING_REASON_UNVERIFIED] = "not verified",
@@ -69,7 +79,7 @@ static void describe_note(const struct round_note *note, struct buffer *text)
         describe_step(note, text);
         return;
     }
-    buffer_printf(text, "%s", note->result == ROUND_SKIPPED ? reason : result_names[note->result]);
+    buffer_printf(text, "%s", note->result == ROUND_SKIPPED ? reason : round_result_names[note->result]);
     if (note->reason == FIRING_REASON_EXIT_CODE) {
         if (note->has_exit_code) {
             buffer_printf(text, ": exit code %d", (int)note->exit_code);
@@ -143,7 +153,10 @@ static void put_round_members(struct json_writer *json, const struct round *roun
     json_put_word(json, "state", firing_state_name(round_state(round)));
     json_put_number(json, "total", round->n_hosts);
     for (size_t result = 0; result < ROUND_RESULTS; result++) {
-        json_put_number(json, result_names[result], round->counts[result]);
+        json_put_number(json, round_result_names[result], round->counts[result]);
+    }
+    if (round->n_rebooted > 0) {
+        json_put_number(json, "rebooted", round->n_rebooted);
     }
     if (round->n_retried > 0) {
         json_put_number(json, "retried", round->n_retried);
@@ -188,12 +201,7 @@ void api_render_rounds_host(const struct round *round, struct slice host, const 
     if (round->latest.has_stage) {
         json_put_number(&json, "stage", round->latest.stage);
     }
-    if (round->latest.step != TURN_PLAIN) {
-        struct buffer text = {0};
-        describe_step(&round->latest, &text);
-        json_put_text(&json, "progress", buffer_slice(&text));
-        buffer_close(&text);
-    }
+    render_turn_progress(&json, &round->latest);
     if (round->latest.obstacle != REBOOT_AWAITS_NOTHING) {
         render_reboot_obstacle(&json, obstacle_of(&round->latest));
     }

@@ -5,7 +5,10 @@
 #include "api/api.h"
 #include "core/rounds.h"
 
+extern const char *const round_result_names[ROUND_RESULTS];
+
 struct json_writer;
+void render_turn_progress(struct json_writer *json, const struct round_note *note); /* if there is any */
 /* Both put null if there is no such round. */
 void render_round(struct json_writer *json, const char *key, const struct round *round);
 void render_round_text(struct json_writer *json, const char *key, const struct round *round);

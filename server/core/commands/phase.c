@@ -11,6 +11,7 @@
  * to the reboot's deadline. Requests without one, as of 0.6.0, also wait for no job in the first step. */
 #include "core/commands/phase.h"
 
+#include "core/ledger/reboot_history.h"
 #include "core/model/feature_version.h"
 #include "core/store/draft.h"
 #include "core/store/view.h"
@@ -85,6 +86,7 @@ static void decide_reboot(struct lock_table *table, struct grant_image *grant, c
 bool phase_enter(struct lock_table *table, struct grant_image *grant, const struct renew_command *command)
 {
     if (command->phase == PHASE_VERIFYING) {
+        (void)reboot_history_note_return(table, grant);
         move_to(table, grant, PHASE_VERIFYING);
         grant->reboot.obstacle = (struct reboot_obstacle){0};
         return false;

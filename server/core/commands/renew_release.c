@@ -3,6 +3,7 @@
 #include "core/commands/apply.h"
 #include "core/commands/phase.h"
 #include "core/ledger/halt.h"
+#include "core/ledger/reboot_history.h"
 #include "core/ledger/settle.h"
 #include "core/model/feature_version.h"
 #include "core/store/draft.h"
@@ -76,7 +77,10 @@ void apply_renew(struct lock_table *table, const struct renew_command *command, 
         return;
     }
     if (grant == NULL || grant->is_revoking) {
-        outcome_refuse_lost(outcome, table, draft, run);
+        if (grant != NULL && command->phase == PHASE_VERIFYING && reboot_history_note_return(table, grant)) {
+            table_keep(table, node, draft);
+        }
+        outcome_refuse_lost(outcome, table, draft, draft_find_run(draft, command->token));
         return;
     }
     if (grant->deadline_ms == SCHEDULE_NEVER_MS) { /* whatever TTL is asked for, it stays as it is */

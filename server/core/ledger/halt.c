@@ -2,6 +2,7 @@
 
 #include <stdio.h>
 
+#include "core/ledger/reboot_history.h"
 #include "core/ledger/settle.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
@@ -70,6 +71,7 @@ void halt_free_slot(struct lock_table *table, struct grant_image *grant)
     if (!pools_are_empty(table) && run_counts(run)) {
         end_attempt(table, run, grant->group);
     }
+    reboot_history_note_end(table, grant);
     table_free_slot(table, &table->draft, grant);
 }
 

@@ -80,6 +80,7 @@ static void show_run(struct firing_image *record, const struct run_image *run)
     record->ended_wall_ms = run->ended_wall_ms;
     record->has_exit_code = run->report.has_exit_code;
     record->exit_code = run->report.exit_code;
+    record->has_rebooted &= run->token != 0;
 }
 
 enum firing_reason firing_reason_of_failure(const struct run_image *run)

@@ -117,6 +117,9 @@ static bool reason_is_sound(const struct firing_image *record, const struct tabl
     if (record->is_given_up && (!firing_is_waiting(record) || numbers->rules_version < RULES_VERSION_ROUNDS)) {
         return false;
     }
+    if (record->has_rebooted && (record->token == 0 || numbers->rules_version < RULES_VERSION_REBOOT_HISTORY)) {
+        return false;
+    }
     if (record->is_excused &&
         (record->state != FIRING_MISSED || numbers->rules_version < RULES_VERSION_REBOOT_DELAYS)) {
         return false;
@@ -246,13 +249,15 @@ static bool report_is_sound(const struct rolling_image *rolling)
 static bool member_times_are_sound(const struct rolling_image *rolling, const struct table_image *numbers)
 {
     const struct wall_span reboot = rolling->last_reboot;
-    if (rolling->joined_wall_ms == 0 && rolling->skipped_round_s == 0 && reboot.from_ms == 0 && reboot.to_ms == 0) {
+    if (rolling->joined_wall_ms == 0 && rolling->skipped_round_s == 0 && reboot.from_ms == 0 && reboot.to_ms == 0 &&
+        rolling->rebooted_wall_ms == 0) {
         return true;
     }
     return numbers->rules_version >= RULES_VERSION_ROLLOUT && slice_is_present(rolling->constraints.job) &&
            rolling->joined_wall_ms >= 0 && table_wall_is_sound(rolling->joined_wall_ms) &&
            is_instant(rolling->skipped_round_s) && reboot.from_ms >= 0 && reboot.from_ms <= reboot.to_ms &&
-           table_wall_is_sound(reboot.to_ms);
+           table_wall_is_sound(reboot.to_ms) && rolling->rebooted_wall_ms >= 0 &&
+           table_wall_is_sound(rolling->rebooted_wall_ms);
 }
 
 bool rolling_is_sound(const struct schedule_image *image, const struct table_image *numbers)

@@ -76,6 +76,8 @@
 #define RULES_VERSION_REBOOT_WAIT        7u
 /* An agent that fails to start changes only its rejection. */
 #define RULES_VERSION_FAILED_START       7u
+/* A member and its firings record the reboots that took place. */
+#define RULES_VERSION_REBOOT_HISTORY     7u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -136,6 +136,7 @@ void pack_rolling(struct packing *out, struct rolling_image *rolling)
     put_signed(out, rolling->skipped_round_s);
     put_signed(out, rolling->last_reboot.from_ms);
     put_signed(out, rolling->last_reboot.to_ms);
+    put_signed(out, rolling->rebooted_wall_ms);
 }
 
 void unpack_rolling(struct packed *in, struct rolling_image *rolling)
@@ -166,6 +167,7 @@ void unpack_rolling(struct packed *in, struct rolling_image *rolling)
     rolling->skipped_round_s = take_signed(in);
     rolling->last_reboot.from_ms = take_signed(in);
     rolling->last_reboot.to_ms = take_signed(in);
+    rolling->rebooted_wall_ms = take_signed(in);
 }
 
 /* ---- records ---- */
@@ -182,6 +184,7 @@ void unpack_rolling(struct packed *in, struct rolling_image *rolling)
 #define RECORD_IS_GIVEN_UP   512u
 #define RECORD_HAS_SKIP      1024u
 #define RECORD_IS_EXCUSED    2048u
+#define RECORD_HAS_REBOOTED  4096u
 #define RECORD_STATE_BITS    3u
 #define RECORD_LENGTH_BYTES  2u
 
@@ -192,7 +195,8 @@ static unsigned record_flags(const struct firing_image *record)
            (record->is_ahead ? RECORD_IS_AHEAD : 0) | (record->is_unplanned ? RECORD_IS_UNPLANNED : 0) |
            (record->is_claimed ? RECORD_IS_CLAIMED : 0) | (record->was_missed ? RECORD_WAS_MISSED : 0) |
            (record->local_s != 0 ? RECORD_HAS_LOCAL : 0) | (record->is_given_up ? RECORD_IS_GIVEN_UP : 0) |
-           (record->skip_s != 0 ? RECORD_HAS_SKIP : 0) | (record->is_excused ? RECORD_IS_EXCUSED : 0);
+           (record->skip_s != 0 ? RECORD_HAS_SKIP : 0) | (record->is_excused ? RECORD_IS_EXCUSED : 0) |
+           (record->has_rebooted ? RECORD_HAS_REBOOTED : 0);
 }
 
 static void pack_record(struct packing *out, struct firing_image *record)
@@ -247,6 +251,7 @@ static void unpack_record(struct packed *in, struct firing_image *record)
                                     .was_missed = (flags & RECORD_WAS_MISSED) != 0,
                                     .is_given_up = (flags & RECORD_IS_GIVEN_UP) != 0,
                                     .is_excused = (flags & RECORD_IS_EXCUSED) != 0,
+                                    .has_rebooted = (flags & RECORD_HAS_REBOOTED) != 0,
                                     .has_exit_code = (flags & RECORD_HAS_EXIT_CODE) != 0};
     record->planned_s = take_signed(in);
     record->first_s = record->planned_s;

@@ -207,6 +207,8 @@ static inline struct round_key round_key_of(const struct firing_image *record)
 void round_find_newest(struct schedule_draft *draft, struct round_key before, struct round_key *key);
 void round_find_running(const struct schedule_draft *draft, struct round_key *key);
 void round_find_whole(struct schedule_draft *draft, struct round_choice *choice);
+struct round_note round_note_of(const struct lock_table *table, const struct permit *permit, struct slice host,
+                                const struct firing_image *record);
 /* Counts the draft's record, and returns its host. Absent: it has no part in this round. */
 struct slice round_add_host(struct round *round, struct lock_table *table, const struct permit *permit,
                             struct firing_view *view);

@@ -145,8 +145,8 @@ static void note_add_hold(struct round_note *note, const struct lock_table *tabl
     }
 }
 
-static struct round_note note_of(const struct lock_table *table, const struct permit *permit, struct slice host,
-                                 const struct firing_image *record)
+struct round_note round_note_of(const struct lock_table *table, const struct permit *permit, struct slice host,
+                                const struct firing_image *record)
 {
     static const enum round_result results[] = {[FIRING_OPEN] = ROUND_WAITING,
                                                 [FIRING_RUNNING] = ROUND_RUNNING,
@@ -246,9 +246,10 @@ struct slice round_add_host(struct round *round, struct lock_table *table, const
     }
     const struct slice host =
         slice_is_present(record->holder) && !schedule_has_job(image) ? record->holder : part_host(table);
-    round->latest = note_of(table, permit, host, record);
+    round->latest = round_note_of(table, permit, host, record);
     round->rerun_of_s = record->trigger == round->key.trigger ? record->rerun_of_s : round->rerun_of_s;
     round->n_hosts++;
+    round->n_rebooted += record->has_rebooted;
     round->counts[round->latest.result]++;
     if (note_rank(&round->latest) > 0) {
         round_add_note(round, &round->latest);

@@ -186,6 +186,17 @@ const struct pool_entry *pools_find(const struct lock_table *table, struct slice
     return entry_find(table, schedule_id);
 }
 
+const struct pool_entry *pools_find_after(const struct lock_table *table, struct slice schedule_id)
+{
+    struct ordered_cursor at = ordered_seek(&table->pools.entries, &schedule_id);
+    for (uint64_t address; ordered_next(&at, &address);) {
+        if (!slice_equal(entry_at(address)->id, schedule_id)) {
+            return entry_at(address);
+        }
+    }
+    return NULL;
+}
+
 const struct pool_entry *pools_find_member(const struct lock_table *table, struct slice job, struct slice host)
 {
     char id[2 * LIMIT_NAME_BYTES + 2];

@@ -137,6 +137,8 @@ void pools_check(const struct lock_table *table);
 /* ---- reading: results are valid until the table's next change ---- */
 
 const struct pool_entry *pools_find(const struct lock_table *table, struct slice schedule_id); /* NULL: it has none */
+/* The entry with the next higher id; NULL: none. */
+const struct pool_entry *pools_find_after(const struct lock_table *table, struct slice schedule_id);
 /* Also finds a former member. */
 const struct pool_entry *pools_find_member(const struct lock_table *table, struct slice job, struct slice host);
 bool host_is_rebooting(const struct lock_table *table, struct slice host);

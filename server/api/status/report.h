@@ -1,0 +1,12 @@
+/* report: the response of GET /report, which is rendered over several iterations of the loop. */
+#ifndef BATON_API_STATUS_REPORT_H
+#define BATON_API_STATUS_REPORT_H
+
+#include "api/api.h"
+#include "core/report.h"
+
+void api_render_report_begin(int64_t wall_ms, struct api_answer *answer);
+void api_render_report_row(const struct report_row *row, struct api_answer *answer);
+void api_render_report_end(const struct report_reader *reader, struct api_answer *answer);
+
+#endif

@@ -1,0 +1,34 @@
+/* report: one row for each host of each rolling job, in the order of the ids JOB@HOST. The table may change between two steps. */
+#ifndef BATON_CORE_REPORT_H
+#define BATON_CORE_REPORT_H
+
+#include "core/status.h"
+
+/* Its slices are valid until the table is used again. */
+struct report_row {
+    struct slice job;
+    struct job_host host;
+    bool is_paused;
+    bool halts_job;
+    int64_t success_wall_ms; /* 0: none */
+    int64_t reboot_wall_ms;  /* 0: none */
+    bool has_turn;
+    struct firing_image turn; /* the running one, or else the newest */
+    struct round_note note;   /* how a round counts that turn */
+};
+
+/* Set the first four members, and zero the rest. */
+struct report_reader {
+    const struct permit *permit;
+    struct slice job;         /* only this one; absent: all */
+    struct name_copy last;    /* the rows up to this id have been read */
+    size_t room;              /* in rows */
+    struct name_copy visited; /* unlike `last`, it may be an id that the permit does not cover */
+    bool is_done;
+    bool has_more;
+};
+
+/* Looks at one schedule. True: it has filled `row`. */
+bool report_reader_step(struct lock_table *table, struct report_reader *reader, struct report_row *row);
+
+#endif

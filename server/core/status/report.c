@@ -1,0 +1,88 @@
+#include "core/report.h"
+
+#include "core/status/derive.h"
+#include "core/store/draft.h"
+#include "core/store/freezes.h"
+#include "core/store/job.h"
+#include "core/store/job_halt.h"
+
+static bool member_halts_job(const struct lock_table *table, const struct pool_entry *member)
+{
+    bool is_out = member->rolling.halt.token != 0 ||
+                  (member->is_absent && job_constraints(table, member->job, &member->rolling.constraints).halts);
+    return is_out && job_is_halted(table, member->job);
+}
+
+/* False: the draft has neither a firing nor a run. */
+static bool find_last_turn(struct lock_table *table, struct firing_image *turn)
+{
+    const struct schedule_draft *draft = &table->draft;
+    for (size_t i = 0; i < draft->image.n_firings; i++) {
+        if (draft->firings[i].state == FIRING_RUNNING) {
+            *turn = draft->firings[i];
+            return true;
+        }
+    }
+    struct job_firing newest;
+    if (job_recent_firings(table, 1, &newest) == 0) {
+        return false;
+    }
+    *turn = newest.view.record;
+    return true;
+}
+
+static void row_fill(struct report_row *row, struct lock_table *table, const struct permit *permit,
+                     const struct pool_entry *member)
+{
+    (void)table_open_draft(table, member->id);
+    *row = (struct report_row){.job = member->job,
+                               .host = job_host_named(table, member->id, member->host),
+                               .is_paused = freezes_find_over(table, member->id) != NULL,
+                               .halts_job = member_halts_job(table, member),
+                               .success_wall_ms = table->draft.image.last_success_wall_ms,
+                               .reboot_wall_ms = member->rolling.rebooted_wall_ms};
+    row->has_turn = find_last_turn(table, &row->turn);
+    if (row->has_turn) {
+        row->note = round_note_of(table, permit, member->host, &row->turn);
+    }
+}
+
+/* NULL: no more. */
+static const struct pool_entry *reader_next(const struct lock_table *table, const struct report_reader *reader)
+{
+    const struct name_copy *after = reader->visited.len > 0 ? &reader->visited : &reader->last;
+    if (!slice_is_present(reader->job)) {
+        return pools_find_after(table, name_copy_get(after));
+    }
+    struct pool_walk walk = {.pool = pool_of(POOL_NAMED, reader->job), .last_len = after->len};
+    memcpy(walk.last, after->bytes, after->len);
+    return pool_walk_next(table, &walk);
+}
+
+/* A host that has left its job stays in the report while it halts the others. */
+static bool entry_has_row(const struct lock_table *table, const struct pool_entry *entry)
+{
+    return entry->rolling.membership == MEMBERSHIP_ACTIVE ||
+           (slice_is_present(entry->host) && member_halts_job(table, entry));
+}
+
+bool report_reader_step(struct lock_table *table, struct report_reader *reader, struct report_row *row)
+{
+    const struct pool_entry *entry = reader_next(table, reader);
+    if (entry == NULL) {
+        reader->is_done = true;
+        return false;
+    }
+    name_copy_set(&reader->visited, entry->id);
+    if (!permit_covers(reader->permit, entry->id) || !entry_has_row(table, entry)) {
+        return false;
+    }
+    if (reader->room == 0) {
+        reader->is_done = reader->has_more = true;
+        return false;
+    }
+    reader->room--;
+    reader->last = reader->visited;
+    row_fill(row, table, reader->permit, entry);
+    return true;
+}
