@@ -2546,8 +2546,8 @@ paths:
       security: [{token: [read]}, {}]
       summary: List each host's last success, result and reboot
       description: >-
-        One row for each host of each rolling job that the token covers, ordered by `JOB@HOST` (bytewise). A host that has left
-        a job is listed only while it halts it.
+        One row for each host of each rolling job that the token covers, ordered by `JOB@HOST` (bytewise). A host that was
+        removed from a job is listed only while it halts it.
       parameters:
         - name: schedule
           in: query
@@ -6881,9 +6881,11 @@ components:
           description: When it last returned from a reboot in a turn of this job, or began one that it did not return from; or null.
           $ref: "#/components/schemas/Job/properties/since"
         agent:
-          description: The state of the host's agent that has the job; null without one, as under `baton run`.
+          description: >-
+            The state of the host's agent that has the job; null without one, as under `baton run`. `forgotten`: it was gone for its
+            `forget_after_ms`. Unless that is below a day, the row stays for 40 more days.
           type: [string, "null"]
-          enum: [up, stopped, down, null]
+          enum: [up, stopped, down, forgotten, null]
         rebooting:
           description: Whether the host is rebooting now, for any job.
           type: boolean
@@ -7633,6 +7635,7 @@ components:
         trigger: {$ref: "#/components/schemas/Firing/properties/trigger"}
         ahead: *firing_ahead
         unplanned: *firing_unplanned
+        rebooted: {$ref: "#/components/schemas/Firing/properties/rebooted"}
         forced: {$ref: "#/components/schemas/Firing/properties/forced"}
         rerun_of: {$ref: "#/components/schemas/Firing/properties/rerun_of"}
         job: *event_job

@@ -316,6 +316,7 @@ static const struct field rolling_image_fields[] = {
     {"reboot_from_wall_ms", .value = MEMBER(rolling_image, last_reboot.from_ms)},
     {"reboot_to_wall_ms", .value = MEMBER(rolling_image, last_reboot.to_ms)},
     {"rebooted_wall_ms", .value = MEMBER(rolling_image, rebooted_wall_ms)},
+    {"has_vanished", .value = MEMBER(rolling_image, has_vanished)},
 };
 static const struct layout rolling_image_layout = {&wire__rolling_image__descriptor, sizeof(struct rolling_image),
                                                    FIELDS(rolling_image_fields), .is_empty = rolling_image_is_empty,

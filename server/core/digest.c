@@ -307,8 +307,9 @@ static void add_rolling(struct buffer *bytes, const struct rolling_image *rollin
         add_number(bytes, (uint64_t)rolling->last_reboot.from_ms);
         add_number(bytes, (uint64_t)rolling->last_reboot.to_ms);
     }
-    if (rolling->rebooted_wall_ms != 0) {
+    if (rolling->rebooted_wall_ms != 0 || rolling->has_vanished) {
         add_number(bytes, (uint64_t)rolling->rebooted_wall_ms);
+        add_number(bytes, rolling->has_vanished);
     }
 }
 

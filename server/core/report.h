@@ -9,6 +9,7 @@ struct report_row {
     struct slice job;
     struct job_host host;
     bool is_paused;
+    bool has_vanished;
     bool halts_job;
     int64_t success_wall_ms; /* 0: none */
     int64_t reboot_wall_ms;  /* 0: none */

@@ -11,6 +11,14 @@ static int64_t turn_wall_ms(const struct firing_image *turn)
     return turn->ended_wall_ms != 0 ? turn->ended_wall_ms : turn->started_wall_ms;
 }
 
+static const char *agent_word(const struct report_row *row)
+{
+    if (row->host.has_agent) {
+        return agent_state_name(row->host.state);
+    }
+    return row->has_vanished ? "forgotten" : NULL;
+}
+
 static void put_last_result(struct json_writer *json, const struct report_row *row)
 {
     const struct round_note *note = &row->note;
@@ -47,7 +55,7 @@ void api_render_report_row(const struct report_row *row, struct api_answer *answ
     json_put_instant_or_null(&json, "last_success_at", row->success_wall_ms != 0, row->success_wall_ms);
     put_last_result(&json, row);
     json_put_instant_or_null(&json, "last_reboot_at", row->reboot_wall_ms != 0, row->reboot_wall_ms);
-    json_put_text_or_null(&json, "agent", slice_of(row->host.has_agent ? agent_state_name(row->host.state) : NULL));
+    json_put_text_or_null(&json, "agent", slice_of(agent_word(row)));
     json_put_flag(&json, "rebooting", row->host.is_rebooting);
     json_put_flag(&json, "drained", row->host.is_drained);
     json_put_flag(&json, "paused", row->is_paused);

@@ -348,7 +348,7 @@ static void own_members_advance(const struct lock_table *table, const struct tab
 }
 
 /* False: only a portion of its members was forgotten, and the agent stays. */
-static bool forget_agent(struct lock_table *table, struct table_agent *agent)
+static bool forget_agent(struct lock_table *table, struct table_agent *agent, bool has_vanished)
 {
     struct job_sharers sharers;
     struct own_members members = {0};
@@ -356,7 +356,7 @@ static bool forget_agent(struct lock_table *table, struct table_agent *agent)
     own_members_advance(table, agent, &sharers, &members);
     if (forgets_in_portions(table) && members.next < agent->list->n_jobs) {
         for (size_t i = 0; i < members.n; i++) {
-            member_forget(table, members.ids[i]);
+            member_forget(table, members.ids[i], has_vanished);
             withdraw_job(table, agent, members.ids[i], false); /* a placeholder keeps its timetable */
         }
         return false;
@@ -366,7 +366,7 @@ static bool forget_agent(struct lock_table *table, struct table_agent *agent)
     }
     for (; members.n > 0; own_members_advance(table, agent, &sharers, &members)) {
         for (size_t i = 0; i < members.n; i++) {
-            member_forget(table, members.ids[i]);
+            member_forget(table, members.ids[i], has_vanished);
         }
     }
     tell_agent(table, agent, true);
@@ -388,18 +388,22 @@ static uint32_t forget_members(struct lock_table *table, struct slice host, stru
             outcome->fleet.has_more = true;
             break;
         }
-        member_forget(table, member->id);
+        member_forget(table, member->id, false);
         n++;
     }
     return n;
 }
+
+/* A shorter forget_after is for hosts that are meant to come and go, such as containers. */
+#define PERMANENT_HOST_MS (24ull * 3600 * 1000)
 
 void apply_agent_timeout(struct lock_table *table, const struct agent_timeout_command *command, struct outcome *outcome)
 {
     struct table_agent *agent = agents_find(table, command->host, command->agent);
     int64_t wall_ms = table->numbers.wall_ms;
     if (agent != NULL && command->forgets && agent_may_be_forgotten(&agent->image, wall_ms)) {
-        (void)forget_agent(table, agent); /* the leader's next pass forgets any rest */
+        bool has_vanished = agent->image.forget_after_ms >= PERMANENT_HOST_MS;
+        (void)forget_agent(table, agent, has_vanished); /* the leader's next pass forgets any rest */
     } else if (agent != NULL && !command->forgets && agent->image.state == AGENT_UP) {
         struct agent_image image = agent->image;
         image.state = AGENT_DOWN;
@@ -429,7 +433,7 @@ static struct table_agent *first_absent_agent(const struct lock_table *table, st
 void apply_forget_host(struct lock_table *table, struct slice host, struct outcome *outcome)
 {
     for (struct table_agent *agent; (agent = first_absent_agent(table, host)) != NULL;) {
-        if ((forgets_in_portions(table) && outcome->fleet.n_forgotten > 0) || !forget_agent(table, agent)) {
+        if ((forgets_in_portions(table) && outcome->fleet.n_forgotten > 0) || !forget_agent(table, agent, false)) {
             outcome->fleet.has_more = true;
             return;
         }

@@ -68,11 +68,12 @@ static void leave(struct lock_table *table, struct table_node *node)
     table_keep_unless_empty(table, node, &table->draft);
 }
 
-void member_forget(struct lock_table *table, struct slice schedule_id)
+void member_forget(struct lock_table *table, struct slice schedule_id, bool has_vanished)
 {
     struct table_node *node = table_open_draft(table, schedule_id);
     struct schedule_image *image = &table->draft.image;
     const struct slice job = schedule_job(image);
+    image->rolling.has_vanished = has_vanished && table->numbers.rules_version >= RULES_VERSION_VANISHED_HOSTS;
     if (pool_count(table, pool_of(POOL_MEMBER, job), 0) == 1 && job_runs_only_on_members(table, job)) {
         image->rolling.membership = MEMBERSHIP_PLACEHOLDER;
         table_keep(table, node, &table->draft);
@@ -220,6 +221,7 @@ bool statement_apply(struct lock_table *table, bool no_growth, const struct put_
     if (joins && table->numbers.rules_version >= RULES_VERSION_ROLLOUT && table->numbers.wall_ms > 0) {
         rolling->joined_wall_ms = table->numbers.wall_ms;
     }
+    rolling->has_vanished = false;
     rolling->membership = slice_is_present(rolling->constraints.job) ? MEMBERSHIP_ACTIVE : MEMBERSHIP_NONE;
     table_keep_unless_empty(table, node, &table->draft);
     (void)members_drop_placeholder(table, slice_is_present(command->constraints.job) ? command->constraints.job

@@ -42,7 +42,7 @@ void members_follow_timetable(struct lock_table *table, bool no_growth, struct s
 /* The host of this active member is forgotten, so the member leaves and loses its timetable. The job's last member
  * stays as a placeholder unless an agent lists plain JOB: its missed firings raise the alarm that the job has no
  * host. */
-void member_forget(struct lock_table *table, struct slice schedule_id);
+void member_forget(struct lock_table *table, struct slice schedule_id, bool has_vanished);
 /* For when a member or plain JOB states its constraints, or the job is purged. False: the job has no placeholder. */
 bool members_drop_placeholder(struct lock_table *table, struct slice job);
 

@@ -250,7 +250,7 @@ static bool member_times_are_sound(const struct rolling_image *rolling, const st
 {
     const struct wall_span reboot = rolling->last_reboot;
     if (rolling->joined_wall_ms == 0 && rolling->skipped_round_s == 0 && reboot.from_ms == 0 && reboot.to_ms == 0 &&
-        rolling->rebooted_wall_ms == 0) {
+        rolling->rebooted_wall_ms == 0 && !rolling->has_vanished) {
         return true;
     }
     return numbers->rules_version >= RULES_VERSION_ROLLOUT && slice_is_present(rolling->constraints.job) &&

@@ -111,6 +111,7 @@ struct rolling_image {
     int64_t skipped_round_s;      /* its newest firing that a pause of the whole job has skipped; 0: none */
     struct wall_span last_reboot; /* of its host, in its turn. Zero: none. Ignore its end while it lasts */
     int64_t rebooted_wall_ms;     /* of the last one that took place (ledger/reboot_history.h); 0: none */
+    bool has_vanished;            /* it left its job only because its agent was gone for too long */
 };
 
 /* An initializer with the addresses of all its slices. */

@@ -78,6 +78,8 @@
 #define RULES_VERSION_FAILED_START       7u
 /* A member and its firings record the reboots that took place. */
 #define RULES_VERSION_REBOOT_HISTORY     7u
+/* A former member records that its agent timed out. */
+#define RULES_VERSION_VANISHED_HOSTS     7u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

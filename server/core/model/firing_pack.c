@@ -137,6 +137,7 @@ void pack_rolling(struct packing *out, struct rolling_image *rolling)
     put_signed(out, rolling->last_reboot.from_ms);
     put_signed(out, rolling->last_reboot.to_ms);
     put_signed(out, rolling->rebooted_wall_ms);
+    put_number(out, rolling->has_vanished);
 }
 
 void unpack_rolling(struct packed *in, struct rolling_image *rolling)
@@ -168,6 +169,7 @@ void unpack_rolling(struct packed *in, struct rolling_image *rolling)
     rolling->last_reboot.from_ms = take_signed(in);
     rolling->last_reboot.to_ms = take_signed(in);
     rolling->rebooted_wall_ms = take_signed(in);
+    rolling->has_vanished = take_number(in) != 0;
 }
 
 /* ---- records ---- */

@@ -37,6 +37,7 @@ static void row_fill(struct report_row *row, struct lock_table *table, const str
     (void)table_open_draft(table, member->id);
     *row = (struct report_row){.job = member->job,
                                .host = job_host_named(table, member->id, member->host),
+                               .has_vanished = member->rolling.has_vanished,
                                .is_paused = freezes_find_over(table, member->id) != NULL,
                                .halts_job = member_halts_job(table, member),
                                .success_wall_ms = table->draft.image.last_success_wall_ms,
@@ -59,9 +60,12 @@ static const struct pool_entry *reader_next(const struct lock_table *table, cons
     return pool_walk_next(table, &walk);
 }
 
-/* A host that has left its job stays in the report while it halts the others. */
+/* A host that nobody has removed must not pass for up to date by dropping out of the report. */
 static bool entry_has_row(const struct lock_table *table, const struct pool_entry *entry)
 {
+    if (entry->rolling.has_vanished) {
+        return job_is_rolling(table, entry->job);
+    }
     return entry->rolling.membership == MEMBERSHIP_ACTIVE ||
            (slice_is_present(entry->host) && member_halts_job(table, entry));
 }
