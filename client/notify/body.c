@@ -47,24 +47,45 @@ static bool host_is_in(const char *host, size_t len, const char *domain)
            (len == tail || host[len - tail - 1] == '.');
 }
 
+static const char *url_authority(const char *url)
+{
+    return strstr(url, "://") != NULL ? strstr(url, "://") + 3 : url;
+}
+
+static bool url_has_path(const char *url, const char *pattern)
+{
+    const char *begin = url_authority(url) + strcspn(url_authority(url), "/?#");
+    char *path = allocated(strndup(begin, strcspn(begin, "?#")));
+    bool matches = fnmatch(pattern, path, 0) == 0;
+    explicit_bzero(path, strlen(path));
+    free(path);
+    return matches;
+}
+
 enum body_format body_format_of_url(const char *url)
 {
-    const char *host = strstr(url, "://") != NULL ? strstr(url, "://") + 3 : url;
+    const char *host = url_authority(url);
     const char *end = host + strcspn(host, "/?#");
     const char *credentials_end = memrchr(host, '@', (size_t)(end - host));
     host = credentials_end != NULL ? credentials_end + 1 : host;
-    char *path = allocated(strndup(end, strcspn(end, "?#")));
     enum body_format format = BODY_SLACK;
     for (size_t i = 0; i < sizeof services / sizeof *services; i++) {
-        if (host_is_in(host, strcspn(host, ":/?#"), services[i].host) && fnmatch(services[i].path, path, 0) == 0) {
+        if (host_is_in(host, strcspn(host, ":/?#"), services[i].host) && url_has_path(url, services[i].path)) {
             format = services[i].format;
         }
     }
     /* Discord takes Slack's body at this address. */
-    format = fnmatch("*/slack", path, 0) == 0 ? BODY_SLACK : format;
-    explicit_bzero(path, strlen(path));
-    free(path);
-    return format;
+    return url_has_path(url, "*/slack") ? BODY_SLACK : format;
+}
+
+bool body_retry_after_is_ms(const char *url, enum body_format format, const char *response)
+{
+    bool is_discord = format == BODY_DISCORD || body_format_of_url(url) == BODY_DISCORD || url_has_path(url, "*/slack");
+    bool is_before_v8 = url_has_path(url, "*/api/webhooks/*/*") || url_has_path(url, "*/api/v[1-7]/webhooks/*/*");
+    json_t *refusal = json_loads(response, 0, NULL);
+    bool is_from_api = json_is_number(json_object_get(refusal, "retry_after"));
+    json_decref(refusal);
+    return is_discord && is_before_v8 && is_from_api;
 }
 
 size_t body_text_limit(enum body_format format)

@@ -21,6 +21,10 @@ bool body_format_parse(const char *name, enum body_format *format);
 /* BODY_SLACK unless the URL is of a service that can't show that body. */
 enum body_format body_format_of_url(const char *url);
 
+/* Whether the Retry-After of the response with this body is in milliseconds. Discord's is before version 8 of its API, which includes
+ * URLs without a version. The proxy in front of that API uses seconds. */
+bool body_retry_after_is_ms(const char *url, enum body_format format, const char *response);
+
 /* The longest text in bytes. */
 size_t body_text_limit(enum body_format format);
 

@@ -87,17 +87,18 @@ static bool response_says_too_long(const struct response *response)
 
 /* The status decides, even if the rest of the response never comes. libcurl's detailed errors would name the host. */
 static void webhook_judge(CURL *easy, CURLcode code, const char *url, const struct response *response,
-                          struct attempt *attempt)
+                          struct receiver *receiver)
 {
+    struct attempt *attempt = &receiver->attempt;
     long status = 0;
-    curl_off_t retry_after_s = 0;
+    curl_off_t retry_after = 0;
     (void)curl_easy_getinfo(easy, CURLINFO_RESPONSE_CODE, &status);
-    (void)curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &retry_after_s);
+    (void)curl_easy_getinfo(easy, CURLINFO_RETRY_AFTER, &retry_after);
     attempt->is_accepted = status / 100 == 2;
     attempt->is_too_large = status == 400 || status == 413 || status == 422 || response_says_too_long(response);
-    if (retry_after_s > 0) {
-        attempt->retry_after_ms =
-            retry_after_s < RETRY_AFTER_MAX_MS / 1000 ? (uint64_t)retry_after_s * 1000 : RETRY_AFTER_MAX_MS;
+    if (retry_after > 0) {
+        uint64_t unit_ms = body_retry_after_is_ms(url, receiver->format.body, response->bytes) ? 1 : 1000;
+        attempt->retry_after_ms = MIN((uint64_t)retry_after, RETRY_AFTER_MAX_MS / unit_ms) * unit_ms;
     }
     if (trust_lacks_cas(&(struct trust_failure){.easy = easy, .code = code})) {
         (void)snprintf(attempt->error, sizeof attempt->error,
@@ -135,7 +136,7 @@ void webhook_send(struct receiver *receiver)
             (void)curl_easy_setopt(easy, CURLOPT_POSTFIELDS, receiver->message.body);
         }
         trust_system(easy);
-        webhook_judge(easy, curl_easy_perform(easy), url, &response, &receiver->attempt);
+        webhook_judge(easy, curl_easy_perform(easy), url, &response, receiver);
         curl_easy_cleanup(easy);
         curl_slist_free_all(headers);
     }

@@ -151,6 +151,29 @@ static void test_the_url_chooses_the_format(void **state)
     }
 }
 
+static void test_only_discords_old_api_counts_retry_after_in_milliseconds(void **state)
+{
+    (void)state;
+    const struct {
+        const char *url;
+        enum body_format body;
+        bool is_ms;
+    } rows[] = {
+        {"https://discord.com/api/webhooks/1/x", BODY_DISCORD, true},
+        {"https://discordapp.com/api/v6/webhooks/1/x?wait=true", BODY_DISCORD, true},
+        {"https://discord.com/api/webhooks/1/x/slack", BODY_SLACK, true},
+        {"https://proxy.example.org/discord/api/webhooks/1/x", BODY_DISCORD, true},
+        {"https://discord.com/api/v8/webhooks/1/x", BODY_DISCORD, false},
+        {"https://discord.com/api/v10/webhooks/1/x/slack", BODY_SLACK, false},
+        {"https://example.org/api/webhooks/1/x", BODY_SLACK, false},
+        {"https://example.org/hooks/slack", BODY_SLACK, false},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof *rows; i++) {
+        assert_int_equal(body_retry_after_is_ms(rows[i].url, rows[i].body, "{\"retry_after\": 2000}"), rows[i].is_ms);
+        assert_false(body_retry_after_is_ms(rows[i].url, rows[i].body, "error code: 1015"));
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -158,6 +181,7 @@ int main(void)
         cmocka_unit_test(test_output_has_no_markup),
         cmocka_unit_test(test_size_limits),
         cmocka_unit_test(test_each_format_has_its_body_and_limit),
+        cmocka_unit_test(test_only_discords_old_api_counts_retry_after_in_milliseconds),
         cmocka_unit_test(test_the_url_chooses_the_format),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
