@@ -96,6 +96,7 @@ static pid_t start_process(const struct hook *hook, const struct config *config,
     struct relay relay = {0};
     const struct relay_options options = {.is_labelled = job->spec.is_labelled || config->logs_json,
                                           .is_json = config->logs_json,
+                                          .is_detached = true,
                                           .schedule = hook->schedule,
                                           .occurrence = hook->occurrence,
                                           .source = "on_failure",

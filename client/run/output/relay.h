@@ -21,6 +21,7 @@ struct relay_options {
     bool is_labelled; /* each line becomes a log record on standard error; else the bytes stay as they are */
     bool is_json;
     bool is_silent;    /* nothing is passed on, and only the tail is kept */
+    bool is_detached;  /* the command goes on after relay_close, so an incomplete line still waits for its end */
     struct mail *mail; /* sent after relay_finish; NULL: none */
     int archive;       /* a file of archive.h that also gets the output; 0: none */
     const char *schedule;

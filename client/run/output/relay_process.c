@@ -166,7 +166,7 @@ static void finish_if_asked(struct process *process)
 {
     bool is_asked = atomic_load(&process->setup->shared->is_finishing) || getppid() != process->setup->caller;
     if (is_asked && !process->has_finished) {
-        (void)read_round(process, true);
+        (void)read_round(process, !process->setup->options.is_detached);
         archive_add_tail(process);
         process->has_finished = true;
         answer(process, RELAY_HAS_TAIL);
