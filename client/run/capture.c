@@ -55,6 +55,10 @@ void run_archive_begin(struct run *run)
 
 void run_archive_end(struct run *run)
 {
+    if (run->archive > 0 && archive_is_incomplete(run->archive)) {
+        run_warn(run,
+                 "keep_output: the kept output is incomplete, because the disk of STATE_DIRECTORY was full or failed");
+    }
     archive_end(run->archive > 0 ? run->archive : -1);
     run->archive = 0;
 }

@@ -1,6 +1,7 @@
 """`baton logs` with `keep_output`, and checks of a job file for CI."""
 
 import pathlib
+import resource
 import signal
 import stat
 import subprocess
@@ -80,6 +81,16 @@ def test_a_long_output_keeps_its_beginning_and_its_end() -> None:
     marker = f"\n[baton: {2 * MIB + len('first last ') - 65536} bytes left out]\n"
     equal((output[:6], output.find(marker), output[-5:]), ("first\n", 16 * MIB, "last\n"), "the output")
     equal(len(output), 16 * MIB + len(marker) + 65536, "its size")
+    stop(agent)
+
+
+def test_output_that_could_not_be_written_is_reported() -> None:
+    schedule = fresh()
+    agent, state, _ = keeping_agent(schedule, "true", verify=f"head -c {2 * MIB} /dev/zero")
+    resource.prlimit(agent.process.pid, resource.RLIMIT_FSIZE, (MIB, MIB))
+    equal(baton(state, "trigger", schedule, "--wait")[0], 0, "the trigger")
+    code, output, errors = baton(state, "logs", schedule)
+    equal((code, len(output), "incomplete" in errors), (0, MIB, True), errors)
     stop(agent)
 
 

@@ -79,11 +79,13 @@ static void print_file(struct search *search)
     struct output *output = &search->request.output;
     int fd = archive_open(search->directory, &search->run);
     ssize_t len = fd >= 0 ? 0 : -1;
+    bool is_within_line = false;
     for (int idle = 0; len == 0;) {
         char bytes[1 << 16];
         idle = archive_is_running(fd) ? 0 : idle + 1;
         while ((len = read(fd, bytes, sizeof bytes)) > 0) {
             (void)fwrite(bytes, 1, (size_t)len, output->file);
+            is_within_line = bytes[len - 1] != '\n';
         }
         if (!search->follows || idle == 2 || !output_flush(output) || !output_is_read(output)) {
             break;
@@ -93,6 +95,11 @@ static void print_file(struct search *search)
     if (len < 0) {
         command_complain("can't read the output in %s/output: %s", search->directory, strerror(errno));
         request_fail(&search->request, EXIT_OUTPUT);
+    } else if (archive_is_incomplete(fd) && output_flush(output)) {
+        (void)fputs(is_within_line ? "\n" : "", stderr);
+        command_complain(
+            "this output is incomplete, because the disk of %s was full or failed during the run: see the agent's log",
+            search->directory);
     }
     if (fd >= 0) {
         (void)close(fd);
@@ -194,7 +201,7 @@ static void explain_not_kept(const struct search *search)
     if (search->denied == NULL) {
         command_complain("this host has kept no output of %s%s%s in %s%s" AGENT_DIRECTORY " or " CRON_DIRECTORY
                          ": the job needs keep_output: N in the agent's file, and this command the agent's "
-                         "STATE_DIRECTORY (see baton logs --help)",
+                         "STATE_DIRECTORY. Nothing is kept while the disk is full (see baton logs --help)",
                          search->job, search->firing != NULL ? " for " : "",
                          search->firing != NULL ? search->firing : "", search->own_directory, has_own ? ", " : "");
     }

@@ -143,6 +143,11 @@ void archive_end(int fd)
     }
 }
 
+void archive_mark_incomplete(int fd)
+{
+    (void)fchmod(fd, S_ISVTX | 0600);
+}
+
 void archive_sweep(const char *state_directory,
                    enum archive_retention (*retention_of)(const void *context, const char *schedule),
                    const void *context)
@@ -201,4 +206,10 @@ bool archive_is_running(int fd)
 {
     struct flock lock = {.l_type = F_RDLCK};
     return fcntl(fd, F_OFD_GETLK, &lock) == 0 && lock.l_type != F_UNLCK;
+}
+
+bool archive_is_incomplete(int fd)
+{
+    struct stat status;
+    return fstat(fd, &status) == 0 && (status.st_mode & S_ISVTX) != 0;
 }

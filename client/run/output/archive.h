@@ -3,7 +3,9 @@
  *     STATE_DIRECTORY/output/SCHEDULE.d/NUMBER-PLANNED-TOKEN.log
  *
  * NUMBER counts a schedule's runs, and PLANNED is in Unix seconds. Only the agent's user can enter the directories. A file is locked
- * while its run goes on. No symbolic link below STATE_DIRECTORY is followed, since root reads what another user has written. */
+ * while its run goes on. No symbolic link below STATE_DIRECTORY is followed, since root reads what another user has written.
+ *
+ * The sticky bit marks a file that lacks output because a write failed. Unlike a note, it needs no room on a full disk. */
 #ifndef BATON_RUN_OUTPUT_ARCHIVE_H
 #define BATON_RUN_OUTPUT_ARCHIVE_H
 
@@ -30,6 +32,7 @@ struct archive_run {
 /* Opens and locks the file of the run with this token, or creates it. Deletes all but the last `keep`. -1: errno says why. */
 int archive_begin(const char *state_directory, const struct archive_run *run, uint64_t keep);
 void archive_end(int fd); /* unlocks and closes it; -1 is allowed */
+void archive_mark_incomplete(int fd);
 
 enum archive_retention {
     ARCHIVE_KEEP,
@@ -49,5 +52,6 @@ bool archive_visit(const char *state_directory, const char *job,
                    void (*visit)(void *context, const struct archive_run *run), void *context);
 int archive_open(const char *state_directory, const struct archive_run *run); /* -1: errno says why */
 bool archive_is_running(int fd);
+bool archive_is_incomplete(int fd);
 
 #endif

@@ -43,7 +43,8 @@ struct process {
     unsigned first; /* the stream whose bytes are the older ones in this round */
     bool has_finished;
     size_t archived;       /* the size of the archive's file */
-    size_t left_out;       /* of that file, so far */
+    size_t left_out;       /* of that file since its head was complete */
+    size_t dropped;        /* bytes that are missing at its end, without a note yet */
     struct log_line batch; /* whole records that go out in one write */
 };
 
@@ -63,12 +64,32 @@ static void answer(const struct process *process, char what)
 
 /* ---- the archive: what a full disk refuses is dropped ---- */
 
-static void archive_write(struct process *process, const char *bytes, size_t len)
+/* Returns how many bytes were dropped. */
+static size_t archive_append(struct process *process, const char *bytes, size_t len)
 {
     len = MIN(len, ARCHIVE_FILE_BYTES - MIN(process->archived, (size_t)ARCHIVE_FILE_BYTES));
-    process->archived += len;
-    if (len > 0) {
-        (void)!write(process->setup->options.archive, bytes, len);
+    ssize_t result = len > 0 ? write(process->setup->options.archive, bytes, len) : 0;
+    size_t written = (size_t)MAX(result, 0);
+    process->archived += written;
+    if (written < len) {
+        archive_mark_incomplete(process->setup->options.archive);
+    }
+    return len - written;
+}
+
+static bool archive_note_gap(struct process *process, size_t len)
+{
+    char note[64];
+    return archive_append(process, note, (size_t)snprintf(note, sizeof note, "\n[baton: %zu bytes left out]\n", len)) ==
+           0;
+}
+
+static void archive_write(struct process *process, const char *bytes, size_t len)
+{
+    if (process->dropped > 0 && !archive_note_gap(process, process->dropped)) {
+        process->dropped += len;
+    } else {
+        process->dropped = archive_append(process, bytes, len);
     }
 }
 
@@ -86,11 +107,7 @@ static void archive_add_tail(struct process *process)
     size_t len = MIN(process->left_out, (size_t)RELAY_TAIL_BYTES);
     size_t end = atomic_load(&shared->tail_end);
     size_t newer = MIN(len, end);
-    if (process->left_out > len) {
-        char note[64];
-        archive_write(process, note,
-                      (size_t)snprintf(note, sizeof note, "\n[baton: %zu bytes left out]\n", process->left_out - len));
-    }
+    process->dropped += process->left_out - len;
     archive_write(process, shared->tail + RELAY_TAIL_BYTES - (len - newer), len - newer);
     archive_write(process, shared->tail + end - newer, newer);
     process->left_out = 0;
