@@ -2471,7 +2471,7 @@ paths:
       summary: List the rounds of a rolling job
       description: |
         Each firing with its result on every host, newest first. The list ends early after the round that takes it beyond 1 MiB.
-        It is empty for a job that is not rolling.
+        It is empty for a job that is not rolling. A removed job keeps its rounds until they are purged or evicted.
 
         The list also ends once rounds times members reach 40,000. Where every host's misses are merged into a range, only the
         newest of those rounds is listed, and `occurrence` finds the others.
@@ -2481,6 +2481,13 @@ paths:
           description: Only the round of this planned instant, or of `trigger-N`.
           schema: {type: string, minLength: 1, maxLength: 128, pattern: "^[!-~]+$"}
           example: "2026-03-01T01:00:00Z"
+        - name: before
+          in: query
+          description: |
+            For the next page, the `occurrence` of the previous page's last round. The list is empty if that round is not
+            retained. It has no effect together with `occurrence`.
+          schema: {type: string, minLength: 1, maxLength: 128, pattern: "^[!-~]+$"}
+          example: trigger-7
         - name: retries
           in: query
           description: |
@@ -6829,7 +6836,7 @@ components:
           maxItems: 1000
           items: {$ref: "#/components/schemas/Round"}
         more:
-          description: Whether older rounds were left out.
+          description: Whether older rounds were left out. `before` lists them.
           type: boolean
     Report:
       description: A page of the report.

@@ -11,6 +11,7 @@ add_library(baton_command STATIC
     api/listing.c
     api/request.c
     api/rolling.c
+    api/round_pages.c
     api/statefulset.c
     api/suggest.c
     cmd/acquire.c

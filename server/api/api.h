@@ -171,7 +171,8 @@ struct api_filter {
     int64_t changed_since_wall_ms;
     struct slice search; /* these two of jobs only */
     bool wants_detail;
-    struct slice occurrence; /* these two of rounds only */
+    struct slice occurrence; /* these three of rounds only */
+    struct slice before;
     bool wants_retries;
 };
 

@@ -219,11 +219,13 @@ static bool parse_retries(const struct api_pair *pair, struct api_request *reque
 
 static bool parse_occurrence(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
-    request->filter.occurrence = pair->value;
+    bool is_before = slice_equal(pair->name, slice_of("before"));
+    *(is_before ? &request->filter.before : &request->filter.occurrence) = pair->value;
     return text_is_visible(pair->value, LIMIT_OCCURRENCE_BYTES) ||
            refuse(answer, API_INVALID_FIELD, pair->name,
-                  "The query parameter occurrence must name a firing, such as 2026-03-01T02:00:00Z or trigger-7. "
-                  "Write a + as %%2B.");
+                  "The query parameter %.*s must name a firing, such as 2026-03-01T02:00:00Z or trigger-7. "
+                  "Write a + as %%2B.",
+                  SLICE_PRINT(pair->name));
 }
 
 static bool parse_changed_since(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
@@ -342,6 +344,7 @@ static const struct parameter parameters[] = {
     {"agent", false, parse_agent},
     {"state", false, parse_state},
     {"occurrence", false, parse_occurrence},
+    {"before", false, parse_occurrence},
     {"retries", false, parse_retries},
     {"changed_since", false, parse_changed_since},
 };

@@ -38,7 +38,7 @@ static const struct api_route_row rows[] = {
     {"DELETE", TIMETABLE_PATH, API_TIMETABLE_DELETE, API_KIND_WRITE, "holder agent"},
     {"GET", "/timetables", API_TIMETABLE_LIST, API_KIND_READ, "prefix triggered limit after consistency"},
     {"GET", SCHEDULE_PATH "/firings", API_FIRINGS, API_KIND_READ, "limit consistency"},
-    {"GET", SCHEDULE_PATH "/rounds", API_ROUNDS, API_KIND_READ, "occurrence retries limit consistency"},
+    {"GET", SCHEDULE_PATH "/rounds", API_ROUNDS, API_KIND_READ, "occurrence before retries limit consistency"},
     {"POST", SCHEDULE_PATH "/trigger", API_TRIGGER, API_KIND_WRITE, ""},
     {"POST", SCHEDULE_PATH "/stop", API_STOP, API_KIND_WRITE, ""},
     {"DELETE", SCHEDULE_PATH "/halt", API_HALT_DELETE, API_KIND_WRITE, "holder"},

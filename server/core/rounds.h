@@ -100,17 +100,19 @@ struct round {
 };
 enum firing_state round_state(const struct round *round);
 
-/* Reads rounds from the newest to the oldest. Set `walk.job` and the next five members, and zero the rest. */
+/* Reads rounds from the newest to the oldest. Set `walk.job` and the next six members, and zero the rest. */
 struct round_reader {
     struct member_walk walk;
     const struct permit *permit;
     struct slice occurrence; /* only this round; absent: all */
+    struct slice before;     /* otherwise only those older than this one; absent: all */
     bool counts_retries;
     void (*on_host)(void *arg, struct slice host, const struct firing_view *firing);
     void *arg;
     struct round round;
     struct round_key next;
-    size_t n_read; /* schedules */
+    struct round_key bound; /* of `before`, once a walk has found it */
+    size_t n_read;          /* schedules */
     bool is_done;
 };
 /* Reads up to about a hundred schedules. True: `round` is complete, and `on_host` has been called for each of its hosts. */

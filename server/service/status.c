@@ -166,6 +166,7 @@ static void rounds_begin(struct job_page *page, const struct request *request)
     const struct api_request *parsed = &request->parsed;
     page->rounds = (struct round_reader){.permit = token_permit(request->token),
                                          .occurrence = parsed->filter.occurrence,
+                                         .before = parsed->filter.before,
                                          .counts_retries = parsed->filter.wants_retries,
                                          .on_host = rounds_add_host,
                                          .arg = page};

@@ -1,6 +1,7 @@
 #include "cli/api/rolling.h"
 
 #include "cli/api/listing.h"
+#include "cli/api/round_pages.h"
 #include "lib/result.h"
 
 bool rolling_is_job(const json_t *job)
@@ -24,6 +25,20 @@ json_t *rolling_members(struct request *request, const char *id)
     }
     pages_close(&pages);
     return members;
+}
+
+void rolling_add_former_members(struct request *request, const char *id, json_t *members)
+{
+    struct round_pages pages = {.request = request, .job = id};
+    while (round_pages_next(&pages) != NULL) {
+    }
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        (void)json_object_del(pages.members, result_string(json_array_get(members, i), "schedule_id"));
+    }
+    for (void *at = json_object_iter(pages.members); at != NULL; at = json_object_iter_next(pages.members, at)) {
+        (void)json_array_append_new(members, json_pack("{s:s}", "schedule_id", json_object_iter_key(at)));
+    }
+    round_pages_close(&pages);
 }
 
 char *rolling_round_path(const char *id, const json_t *round)
@@ -75,16 +90,23 @@ json_t *rolling_firings(struct request *request, const char *id, uint64_t limit)
 {
     json_t *response = request_fetch(
         request, "GET", request_query_number(request_path("/schedules/", id, "/firings"), "limit", limit), NULL);
-    json_t *rolling =
-        request_try(request, "GET", request_query_number(request_path("/schedules/", id, "/rounds"), "limit", limit));
-    json_t *rounds = json_object_get(rolling, "rounds");
-    for (size_t i = 0; i < json_array_size(rounds); i++) {
-        rolling_explain_round(json_array_get(rounds, i));
+    json_t *rounds = json_array();
+    struct round_pages pages = {.request = request, .job = id, .limit = limit};
+    for (const json_t *page; json_array_size(rounds) < limit && (page = round_pages_next(&pages)) != NULL;) {
+        for (size_t i = 0; i < json_array_size(page) && json_array_size(rounds) < limit; i++) {
+            json_t *round = json_array_get(page, i);
+            rolling_explain_round(round);
+            if (!request->common.json) {
+                (void)json_object_del(round, "hosts");
+            }
+            (void)json_array_append(rounds, round);
+        }
     }
+    round_pages_close(&pages);
     if (json_array_size(rounds) > 0) {
         json_object_set(response, "firings", rounds);
     }
-    json_decref(rolling);
+    json_decref(rounds);
     if (request->code != 0) {
         json_decref(response);
         return NULL;

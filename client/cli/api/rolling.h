@@ -10,7 +10,11 @@ bool rolling_is_job(const json_t *job);
 /* The timetables of the job's members, as a new array. It is empty for any other job. An error sets request->code. */
 json_t *rolling_members(struct request *request, const char *id);
 
-/* The response to GET /firings. For a rolling job, "firings" has its rounds. NULL: the error was reported. */
+/* Appends the other hosts that have a part in a retained round. These have only "schedule_id". */
+void rolling_add_former_members(struct request *request, const char *id, json_t *members);
+
+/* The response to GET /firings. For a rolling job, "firings" has its rounds, with their hosts only for --json.
+ * NULL: the error was reported. */
 json_t *rolling_firings(struct request *request, const char *id, uint64_t limit);
 
 /* Gives a round the reason, holder, exit code and message of the host that explains its result best. */

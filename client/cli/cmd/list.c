@@ -192,6 +192,9 @@ static void runs_print(struct request *request, const char *id, uint64_t limit, 
     json_t *response = runs_read(request, id, limit);
     json_t *runs = json_object_get(response, "runs");
     json_t *members = rolling_members(request, id);
+    if (json_array_size(members) == 0 && json_array_size(runs) == 0) { /* it may be a removed rolling job */
+        rolling_add_former_members(request, id, members);
+    }
     for (size_t i = 0; i < json_array_size(members) && request->code == 0; i++) {
         json_t *more = runs_read(request, result_string(json_array_get(members, i), "schedule_id"), limit);
         runs_merge(runs, json_object_get(more, "runs"), limit);

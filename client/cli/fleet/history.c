@@ -110,7 +110,7 @@ static void history_print(struct request *request, const struct selection *selec
     }
     size_t n_actions = json_array_size(rows);
     if (!selection->only_actions) {
-        history_add_firings(request, id, job, rows);
+        history_add_firings(request, id, job, (struct history_range){selection->since_ms, selection->limit}, rows);
         history_add_runs(request, id, rows);
     }
     if (request->code == 0 && !is_known && json_array_size(rows) == n_actions) {

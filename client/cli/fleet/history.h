@@ -7,10 +7,16 @@
 
 #include "cli/api/request.h"
 
+struct history_range {
+    int64_t since_ms;
+    uint64_t limit; /* the newest rows; OPTION_ABSENT: all */
+};
+
 /* ---- history_rows.c: each appends to the array `rows`; an error sets request->code ---- */
 
-/* `job` is its status, or NULL. A rolling job has a row for each host of a round. */
-void history_add_firings(struct request *request, const char *id, const json_t *job, json_t *rows);
+/* `job` is its status, or NULL. A rolling job has a row for each host of a round. It may add more than `range`. */
+void history_add_firings(struct request *request, const char *id, const json_t *job, struct history_range range,
+                         json_t *rows);
 void history_add_runs(struct request *request, const char *id, json_t *rows);    /* those that `rows` lack */
 void history_add_actions(struct request *request, const char *id, json_t *rows); /* `id` NULL: all */
 

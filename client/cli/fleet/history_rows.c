@@ -4,9 +4,9 @@
 #include <string.h>
 
 #include "cli/api/rolling.h"
+#include "cli/api/round_pages.h"
 #include "cli/fleet/lookup.h"
 #include "lib/result.h"
-#include "shared/system/errors.h"
 #include "shared/system/text.h"
 #include "shared/time/datetime.h"
 
@@ -102,24 +102,44 @@ static void firings_add(json_t *rows, const json_t *firings, const struct output
     }
 }
 
-void history_add_firings(struct request *request, const char *id, const json_t *job, json_t *rows)
+static bool rows_are_before(const json_t *rows, size_t first, int64_t at_ms)
 {
-    json_t *response =
-        rolling_is_job(job) ? request_try(request, "GET", request_path("/schedules/", id, "/rounds")) : NULL;
-    const json_t *rounds = json_object_get(response, "rounds");
-    for (size_t i = 0; i < json_array_size(rounds); i++) {
-        firings_add(rows, json_object_get(json_array_get(rounds, i), "hosts"), &request->output);
+    for (size_t i = first; i < json_array_size(rows); i++) {
+        if (history_instant_ms(json_array_get(rows, i), "at") >= at_ms) {
+            return false;
+        }
     }
-    if (field_flag(response, "more")) {
-        command_complain("only the newest %zu rounds are shown: baton history %s@HOST has a host's older firings",
-                         json_array_size(rounds), id);
+    return true;
+}
+
+/* Rounds can overlap, so it reads one page beyond the range. False: the job has no rounds. */
+static bool rounds_add(struct request *request, const char *id, struct history_range range, json_t *rows)
+{
+    struct round_pages pages = {.request = request, .job = id};
+    size_t n_others = json_array_size(rows);
+    for (const json_t *rounds; (rounds = round_pages_next(&pages)) != NULL;) {
+        size_t first = json_array_size(rows);
+        for (size_t i = 0; i < json_array_size(rounds); i++) {
+            firings_add(rows, json_object_get(json_array_get(rounds, i), "hosts"), &request->output);
+        }
+        if (first - n_others >= range.limit || rows_are_before(rows, first, range.since_ms)) {
+            break;
+        }
     }
-    if (json_array_size(rounds) == 0) {
-        json_decref(response);
-        response = request_try(request, "GET", request_path("/schedules/", id, "/firings"));
+    round_pages_close(&pages);
+    return json_array_size(rows) > n_others;
+}
+
+void history_add_firings(struct request *request, const char *id, const json_t *job, struct history_range range,
+                         json_t *rows)
+{
+    bool has_timetable = result_string(job, "cron")[0] != 0 || field_number(job, "every_ms") != 0;
+    bool may_have_rounds = rolling_is_job(job) || !has_timetable; /* it may have been removed */
+    if (!may_have_rounds || !rounds_add(request, id, range, rows)) {
+        json_t *response = request_try(request, "GET", request_path("/schedules/", id, "/firings"));
         firings_add(rows, json_object_get(response, "firings"), &request->output);
+        json_decref(response);
     }
-    json_decref(response);
 }
 
 static bool rows_have_run(const json_t *rows, const json_t *run)

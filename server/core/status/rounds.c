@@ -5,6 +5,7 @@
 #include "core/status/derive.h"
 #include "core/store/fleet.h"
 #include "core/store/freezes.h"
+#include "core/store/index.h"
 #include "core/store/job.h"
 
 /* ---- one host ---- */
@@ -326,6 +327,18 @@ static void find_named(struct lock_table *table, struct slice occurrence, struct
 
 /* ---- the reader ---- */
 
+/* A removed job keeps its rounds, unless it has become a plain job. */
+static bool job_has_rounds(const struct lock_table *table, struct slice job)
+{
+    return job_is_rolling(table, job) ||
+           (pool_first(table, pool_of(POOL_NAMED, job), 0) != NULL && table_find_timetable(table, job) == NULL);
+}
+
+static bool reader_seeks_bound(const struct round_reader *reader)
+{
+    return slice_is_present(reader->before) && !slice_is_present(reader->occurrence) && reader->bound.planned_s == 0;
+}
+
 static void reader_visit(void *arg, struct derivation *derivation, uint32_t slot)
 {
     struct round_reader *reader = arg;
@@ -342,8 +355,11 @@ static void reader_visit(void *arg, struct derivation *derivation, uint32_t slot
     if (!schedule_has_job(&table->draft.image)) {
         return;
     }
-    if (!slice_is_present(reader->occurrence)) {
-        round_find_newest(&table->draft, reader->round.key, &reader->next);
+    if (reader_seeks_bound(reader)) {
+        find_named(table, reader->before, &reader->next);
+    } else if (!slice_is_present(reader->occurrence)) {
+        round_find_newest(&table->draft, reader->round.key.planned_s != 0 ? reader->round.key : reader->bound,
+                          &reader->next);
     } else if (reader->round.key.planned_s == 0) {
         find_named(table, reader->occurrence, &reader->next);
     }
@@ -351,15 +367,20 @@ static void reader_visit(void *arg, struct derivation *derivation, uint32_t slot
 
 bool round_reader_step(struct lock_table *table, struct round_reader *reader)
 {
-    if (reader->n_read == 0 && !job_is_rolling(table, name_copy_get(&reader->walk.job))) {
+    if (reader->n_read == 0 && !job_has_rounds(table, name_copy_get(&reader->walk.job))) {
         reader->is_done = true;
         return false;
     }
     if (reader->walk.is_done) {
         member_walk_rewind(&reader->walk);
-        int64_t superseded_s = reader->round.is_whole ? reader->round.key.planned_s : reader->round.superseded_s;
-        reader->round =
-            (struct round){.key = reader->next, .counts_retries = reader->counts_retries, .superseded_s = superseded_s};
+        if (reader_seeks_bound(reader)) {
+            reader->bound = reader->next;
+            reader->round.superseded_s = reader->bound.planned_s;
+        } else {
+            int64_t superseded_s = reader->round.is_whole ? reader->round.key.planned_s : reader->round.superseded_s;
+            reader->round = (struct round){
+                .key = reader->next, .counts_retries = reader->counts_retries, .superseded_s = superseded_s};
+        }
         reader->next = (struct round_key){0};
     }
     member_walk_step(&reader->walk, &(struct derivation){.table = table}, reader_visit, reader);

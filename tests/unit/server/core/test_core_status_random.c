@@ -123,9 +123,12 @@ static void check_rounds(struct lock_table *table)
     int64_t newer_s = INT64_MAX;
     for (int i = 0; i < 4 && next_round(table, &all); i++) {
         const struct round *round = &all.round;
-        expect(summary.is_rolling && round->key.planned_s <= newer_s);
+        struct timetable_plan plan;
+        expect(summary.is_rolling || !lock_table_plan(table, job.id, &plan)); /* a removed job keeps its rounds */
+        expect(round->key.planned_s <= newer_s);
         newer_s = round->key.planned_s;
-        expect(memcmp(&round->key, &job.round->key, sizeof round->key) != 0 || rounds_agree(round, job.round));
+        expect(!summary.is_rolling || memcmp(&round->key, &job.round->key, sizeof round->key) != 0 ||
+               rounds_agree(round, job.round));
         expect(round_state(round) != FIRING_SUCCEEDED ||
                round->counts[ROUND_SUCCEEDED] + round->counts[ROUND_SKIPPED] == round->n_hosts);
 
@@ -133,6 +136,12 @@ static void check_rounds(struct lock_table *table)
         const struct firing_image record = {.planned_s = round->key.planned_s, .trigger = round->key.trigger};
         struct round_reader one = {.walk.job = summary.walk.job, .occurrence = firing_name(&record, name)};
         expect(next_round(table, &one) && rounds_agree(round, &one.round));
+
+        struct round_reader rest = all;
+        struct round_reader older = {.walk.job = summary.walk.job, .before = one.occurrence};
+        bool has_older = next_round(table, &rest);
+        expect(next_round(table, &older) == has_older);
+        expect(!has_older || memcmp(&older.round.key, &rest.round.key, sizeof round->key) == 0);
     }
 }
 
