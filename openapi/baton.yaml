@@ -800,7 +800,9 @@ paths:
       parameters:
         - name: purge
           in: query
-          description: Deletes policy, timetable, ledger, runs and occurrences. The lock must be free.
+          description: >-
+            Deletes policy, timetable, ledger, runs and occurrences, and from feature version 7 on also those of a rolling job's
+            present and former hosts. All these locks must be free. A pause stays.
           schema:
             type: boolean
             default: false
@@ -7432,6 +7434,10 @@ components:
       properties:
         schedule_id: {$ref: "#/components/schemas/ScheduleId"}
         purged: {const: true}
+        hosts:
+          description: How many hosts of a rolling job were purged with it. Absent if none.
+          type: integer
+          minimum: 1
 
     # ---- events ----
     GrantEvent:

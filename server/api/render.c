@@ -104,6 +104,9 @@ static void render_done(const struct api_request *request, const struct outcome 
     case COMMAND_PURGE_SCHEDULE:
         json_put_text(json, "schedule_id", request->schedule_id);
         json_put_flag(json, request->purges ? "purged" : "cleared", true);
+        if (outcome->n_affected > 0) {
+            json_put_number(json, "hosts", outcome->n_affected);
+        }
         return;
     case COMMAND_PUT_DRAIN:
     case COMMAND_DELETE_DRAIN:

@@ -346,8 +346,22 @@ void model_purge_schedule(struct contract_model *model, const struct contract_co
                           struct contract_answer *answer)
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
+    const struct model_schedules all = model_schedules_of(model, command->name);
+    for (size_t i = 0; model->rules >= 7 && i < all.n; i++) {
+        if (model_live(all.at[i]) > 0) {
+            answer->code = "lock_held";
+            answer->n_holders = contract_model_holders(model, all.at[i]->id, answer->holders);
+            return;
+        }
+    }
+    for (size_t i = 0; model->rules >= 7 && i < all.n; i++) {
+        if (all.at[i] != schedule) {
+            model_purge(model, all.at[i]);
+            answer->n_affected++;
+        }
+    }
     if (schedule == NULL) {
-        answer->code = model_drop_placeholder(model, command->name) ? "done" : "not_found";
+        answer->code = answer->n_affected > 0 || model_drop_placeholder(model, command->name) ? "done" : "not_found";
     } else if (model_live(schedule) > 0) {
         answer->code = "lock_held";
         answer->n_holders = contract_model_holders(model, command->name, answer->holders);

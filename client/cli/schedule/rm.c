@@ -4,6 +4,8 @@
 #include "lib/result.h"
 #include "shared/system/errors.h"
 
+#define PURGE_ROUTE "?purge=true"
+
 struct removal {
     bool timetable;
     bool occurrences;
@@ -11,23 +13,25 @@ struct removal {
 };
 
 /* Removes the part from each host of a rolling job. Returns the last response; NULL: there was none. */
-static json_t *members_remove(struct request *request, const char *job, const char *route, bool is_timetable)
+static json_t *members_remove(struct request *request, const json_t *members, const char *route, bool is_timetable)
 {
-    json_t *members = rolling_members(request, job);
     json_t *last = NULL;
     for (size_t i = 0; i < json_array_size(members); i++) {
         const json_t *member = json_array_get(members, i);
         if (is_timetable && json_is_true(json_object_get(member, "enforced"))) {
             continue; /* removing the job's own timetable hands this one back to its host */
         }
-        json_decref(last);
-        last = request_try(request, "DELETE", request_path("/schedules/", result_string(member, "schedule_id"), route));
+        json_t *response =
+            request_try(request, "DELETE", request_path("/schedules/", result_string(member, "schedule_id"), route));
+        if (response != NULL) {
+            json_decref(last);
+            last = response;
+        }
     }
-    json_decref(members);
     return last;
 }
 
-/* Otherwise a purge would remove some hosts before it is refused for the one that runs. */
+/* Before feature version 7, a purge would otherwise remove some hosts before it is refused for the one that runs. */
 static void idle_require(struct request *request, const char *id)
 {
     json_t *job = request_try(request, "GET", request_path("/status/", id, ""));
@@ -36,6 +40,23 @@ static void idle_require(struct request *request, const char *id)
         request_fail(request, EXIT_REFUSED);
     }
     json_decref(job);
+}
+
+/* Before feature version 7, the service purges one schedule at a time. Returns the last response; NULL: there was none. */
+static json_t *job_purge(struct request *request, const char *job, json_t *members)
+{
+    json_t *response = request_try(request, "DELETE", request_path("/schedules/", job, PURGE_ROUTE));
+    if (json_object_get(response, "hosts") != NULL) {
+        return response;
+    }
+    rolling_add_former_members(request, job, members);
+    json_t *last = members_remove(request, members, PURGE_ROUTE, false);
+    if (last == NULL) {
+        return response;
+    }
+    json_decref(request_try(request, "DELETE", request_path("/schedules/", job, "/ack")));
+    json_decref(response);
+    return last;
 }
 
 static void remove_part(struct request *request, const char *schedule, const struct removal *removal)
@@ -50,7 +71,7 @@ static void remove_part(struct request *request, const char *schedule, const str
         request->what = "schedule";
         request->feature = "clearing the occurrence memory";
     } else if (removal->purge) {
-        route = "?purge=true";
+        route = PURGE_ROUTE;
         request->what = "schedule";
         request->feature = "--purge";
         idle_require(request, schedule);
@@ -58,9 +79,14 @@ static void remove_part(struct request *request, const char *schedule, const str
         request->what = "policy for schedule";
     }
     request->names_job = true;
-    json_t *response = route[0] != 0 ? members_remove(request, schedule, route, removal->timetable) : NULL;
+    json_t *members = route[0] != 0 ? rolling_members(request, schedule) : NULL;
+    json_t *response = removal->purge ? job_purge(request, schedule, members)
+                                      : members_remove(request, members, route, removal->timetable);
+    json_decref(members);
     if (response != NULL) {
-        json_decref(request_try(request, "DELETE", request_path("/schedules/", schedule, route)));
+        if (!removal->purge) {
+            json_decref(request_try(request, "DELETE", request_path("/schedules/", schedule, route)));
+        }
         json_object_set_new(response, "schedule_id", json_string(schedule));
         request_print(request, request->code == 0 ? json_incref(response) : NULL, NULL);
     } else if (request->code == 0) {

@@ -1,9 +1,11 @@
-/* An admin's repairs: clearing a schedule's occurrence memory, and purging all of a schedule. */
+/* An admin's repairs: clearing a schedule's occurrence memory, and purging all of a schedule or rolling job. */
 #include "core/commands/apply.h"
 #include "core/ledger/members.h"
 #include "core/ledger/view.h"
+#include "core/model/feature_version.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
+#include "core/store/job.h"
 #include "core/store/retention.h"
 #include "core/store/view.h"
 
@@ -29,19 +31,19 @@ void apply_clear_occurrences(struct lock_table *table, struct slice schedule_id,
     table_keep(table, node, draft);
 }
 
-void apply_purge_schedule(struct lock_table *table, struct slice schedule_id, struct outcome *outcome)
+static bool refuse_if_held(struct lock_table *table, struct outcome *outcome)
+{
+    if (table->draft.image.n_grants == 0) {
+        return false;
+    }
+    outcome->code = OUTCOME_LOCK_HELD;
+    outcome_set_holders(outcome, table, &table->draft);
+    return true;
+}
+
+static void purge_draft(struct lock_table *table, struct table_node *node)
 {
     struct schedule_draft *draft = &table->draft;
-    struct table_node *node = table_open_draft(table, schedule_id);
-    if (node == NULL) {
-        outcome->code = members_drop_placeholder(table, schedule_id) ? OUTCOME_DONE : OUTCOME_NOT_FOUND;
-        return;
-    }
-    if (draft->image.n_grants > 0) {
-        outcome->code = OUTCOME_LOCK_HELD;
-        outcome_set_holders(outcome, table, draft);
-        return;
-    }
     if (draft->image.has_policy) {
         const struct policy_view policy = policy_view_of(table, draft);
         event_tell_policy(table, &policy, true);
@@ -53,8 +55,44 @@ void apply_purge_schedule(struct lock_table *table, struct slice schedule_id, st
     if (draft->image.rolling.halt.token != 0) {
         event_tell_halt(table, true);
     }
-    bool was_enforced = draft->image.timetable.definition.is_enforced;
     table_drop(table, node);
+}
+
+/* Also those that have left the job. False: a lock of the job is held, and nothing has changed. */
+static bool purge_members(struct lock_table *table, struct slice job, struct outcome *outcome)
+{
+    for (struct job_walk walk = job_walk_begin(job); job_walk_next(table, &walk) != NULL;) {
+        if (refuse_if_held(table, outcome)) {
+            return false;
+        }
+    }
+    struct job_walk walk = job_walk_begin(job);
+    for (struct table_node *node; (node = job_walk_next(table, &walk)) != NULL;) {
+        if (!slice_equal(table->draft.image.id, job)) {
+            purge_draft(table, node);
+            outcome->n_affected++;
+        }
+    }
+    return true;
+}
+
+void apply_purge_schedule(struct lock_table *table, struct slice schedule_id, struct outcome *outcome)
+{
+    if (table->numbers.rules_version >= RULES_VERSION_JOB_PURGE && !purge_members(table, schedule_id, outcome)) {
+        return;
+    }
+    struct schedule_draft *draft = &table->draft;
+    struct table_node *node = table_open_draft(table, schedule_id);
+    if (node == NULL) {
+        bool is_found = outcome->n_affected > 0 || members_drop_placeholder(table, schedule_id);
+        outcome->code = is_found ? OUTCOME_DONE : OUTCOME_NOT_FOUND;
+        return;
+    }
+    if (refuse_if_held(table, outcome)) {
+        return;
+    }
+    bool was_enforced = draft->image.timetable.definition.is_enforced;
+    purge_draft(table, node);
     (void)members_drop_placeholder(table, schedule_id);
     if (was_enforced) {
         members_follow_timetable(table, true, schedule_id);

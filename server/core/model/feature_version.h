@@ -68,6 +68,8 @@
 #define RULES_VERSION_SKIPPED_TURNS      7u
 /* A member has the times of its last reboot, which explain and excuse missed firings. */
 #define RULES_VERSION_REBOOT_DELAYS      7u
+/* A purge of a rolling job includes its present and former members. */
+#define RULES_VERSION_JOB_PURGE          7u
 /* A turn is held back only by its own round and its own group. */
 #define RULES_VERSION_OWN_ROUND          7u
 /* A member has the time at which it joined, and a new job with stages waits briefly for its other hosts. */

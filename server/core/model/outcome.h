@@ -249,7 +249,8 @@ struct outcome {
     size_t n_results;
 
     uint64_t remaining_ms; /* with outcome_is_delay */
-    /* DONE: the firings that a stop has ended, the halts that RESUME has ended, the schedules of a rolling job's trigger. */
+    /* DONE: the firings that a stop has ended, the halts that RESUME has ended, the schedules of a rolling job's trigger,
+     * the members that a purge has removed. */
     uint32_t n_affected;
 
     struct acquire_notes notes;

@@ -43,3 +43,41 @@ SCENARIO(history_has_all_pages_of_rounds)
     proxy_refuse("before=", 400, "{\"code\": \"unknown_field\"}"); /* like 0.6.0 */
     expect_text(baton_ok("firings patch"), rounds);
 }
+
+SCENARIO(a_purge_removes_a_halted_job_with_its_former_hosts)
+{
+    run_and_remove_patch(3);
+    expect_contains(baton_ok("history patch"), "failed");
+    peer_release("patch@eu", peer_acquire("patch@eu", ""), "succeeded");
+    baton_ok("ack patch --reason retired");
+    baton_ok("schedule rm patch --purge");
+    expect(http("GET /status/patch") == NULL);
+    expect_int(http_status("DELETE /schedules/patch/ack"), 404);
+    expect_int(count_of(baton_ok("history --actions"), "purged"), 1);
+    expect_lacks(baton_ok("history patch"), "failed");
+    expect_contains(baton_ok("runs patch@eu"), "succeeded");
+}
+
+SCENARIO(hosts_are_purged_one_by_one_if_the_service_does_not_find_the_job)
+{
+    run_and_remove_patch(0);
+    proxy_refuse("/patch?purge", 404, "{\"code\": \"not_found\"}"); /* like feature version 6 */
+    baton_ok("schedule rm patch --purge");
+    expect_text(baton_ok("runs patch"), "");
+}
+
+SCENARIO(a_running_job_is_not_purged_and_a_declared_one_returns)
+{
+    const char *yaml = "jobs: [{job: patch, cron: '0,20 3 * * *', hosts: each, window: 10m, shell: work 1m}]";
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    advance_to("03:01:30");
+    expect_int(http_status("DELETE /schedules/patch?purge=true"), 409);
+    expect_contains(baton_ok("history patch"), "succeeded");
+    advance_to("03:15");
+    pause_job("patch");
+    expect_json(http("DELETE /schedules/patch?purge=true"), "{'hosts': 2}");
+    advance_to("03:25");
+    expect_json(http("GET /status/patch"), "{'state': 'paused'}");
+    expect_int(execution_count("work"), 2);
+}
