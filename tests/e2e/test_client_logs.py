@@ -1,5 +1,6 @@
 """`baton logs` with `keep_output`, and checks of a job file for CI."""
 
+import json
 import pathlib
 import resource
 import signal
@@ -56,6 +57,21 @@ def test_the_last_runs_are_kept_private_and_found_from_elsewhere() -> None:
     agent.signal(signal.SIGHUP)
     wait_for(lambda: list(state.glob("output/*")) == [other], "keep_output: 0 deletes the output")
     equal(baton(state, "logs", schedule)[:2], (1, ""), "without output of its own")
+    stop(agent)
+
+
+def test_each_start_in_the_history_selects_its_attempt() -> None:
+    schedule = fresh()
+    agent, state, _ = keeping_agent(schedule, 'echo "$BATON_ATTEMPT"; [ "$BATON_ATTEMPT" = 2 ]', attempts=2, retry_delay="1s")
+    equal(baton(state, "trigger", schedule, "--wait")[0], 0, "the trigger")
+    rows = json.loads(baton(state, "history", schedule, "--json")[1])["history"]
+    second, first = (row for row in rows if row["kind"] != "action")
+    listed = baton(state, "logs", schedule, "--firing", "2001-01-01")[2]
+    for row, output in (first, "1\n"), (second, "2\n"):
+        equal(baton(state, "logs", schedule, "--firing", row["at"]), (0, output, ""), "as in a pipe")
+        local = listed.partition(f"--firing {row['at']}  (")[2].partition(" here")[0]
+        equal(baton(state, "logs", schedule, "--firing", local)[1], output, f"as on a terminal, from {listed}")
+    equal(baton(state, "logs", schedule, "--firing", second["planned_at"].replace(".000", ""))[1], "2\n", "the planned time")
     stop(agent)
 
 

@@ -8,8 +8,10 @@
 #include <unistd.h>
 
 #include "cli/api/request.h"
+#include "cli/api/round_pages.h"
 #include "cli/api/suggest.h"
 #include "cli/cmd/command.h"
+#include "cli/cmd/logs_time.h"
 #include "cli/fleet/lookup.h"
 #include "lib/result.h"
 #include "run/output/archive.h"
@@ -18,16 +20,16 @@
 #define AGENT_DIRECTORY "/var/lib/baton-agent"
 #define CRON_DIRECTORY  "/var/lib/baton-cron"
 
-enum { FOLLOW_MS = 100, START_POLL_MS = 250, START_POLLS = 20, DIRECTORIES = 3, HOSTS_NAMED = 20 };
+enum { FOLLOW_MS = 100, START_POLL_MS = 250, START_POLLS = 20, DIRECTORIES = 3, HOSTS_NAMED = 20, RUNS_LISTED = 20 };
 
 struct search {
     struct request request;
     const char *job;
-    const char *firing; /* the value of --firing; NULL: none */
-    struct datetime_span span;
+    struct logs_time time; /* of --firing */
     bool follows;
     bool is_exact; /* a schedule JOB@NAME is another job, not a member of this one */
     char own_directory[PATH_MAX];
+    const char *kept_in; /* the state directory with the job's newest output; NULL: none */
     /* Of the last look at the archives. */
     uint64_t token;        /* the run that is wanted; 0: the newest within the span */
     const char *visited;   /* the state directory that is being read */
@@ -38,18 +40,14 @@ struct search {
 
 /* ---- this host's files ---- */
 
-static bool is_within(const struct search *search, int64_t at_s)
-{
-    return at_s >= search->span.first_s && at_s <= search->span.last_s;
-}
-
 static void consider(void *context, const struct archive_run *run)
 {
     struct search *search = context;
     if (search->is_exact && strcmp(run->schedule, search->job) != 0) {
         return;
     }
-    bool is_wanted = search->token != 0 ? run->token == search->token : is_within(search, run->planned_s);
+    bool is_wanted =
+        search->token != 0 ? run->token == search->token : logs_time_contains(&search->time, run->planned_s);
     bool is_of_same = search->directory == search->visited && strcmp(run->schedule, search->run.schedule) == 0;
     if (is_wanted && (search->directory == NULL ||
                       (is_of_same ? run->number > search->run.number : run->token > search->run.token))) {
@@ -108,42 +106,15 @@ static void print_file(struct search *search)
 
 /* ---- the service's records ---- */
 
-/* A rerun also counts as the firing that it repeats. */
-static bool firing_is_wanted(const struct search *search, const json_t *firing)
-{
-    int64_t at_s;
-    return (datetime_parse(result_string(firing, "planned_at"), &at_s) && is_within(search, at_s)) ||
-           (datetime_parse(result_string(firing, "rerun_of"), &at_s) && is_within(search, at_s));
-}
-
-static uint64_t token_of(const json_t *firing)
-{
-    return (uint64_t)json_integer_value(json_object_get(firing, "token"));
-}
-
-/* The wanted firing that started last, on `host` unless that is NULL. NULL: none. */
-static const json_t *last_started(const struct search *search, const json_t *firings, const char *host)
-{
-    const json_t *last = NULL;
-    for (size_t i = 0; i < json_array_size(firings); i++) {
-        const json_t *firing = json_array_get(firings, i);
-        if (firing_is_wanted(search, firing) && json_is_string(json_object_get(firing, "started_at")) &&
-            token_of(firing) > token_of(last) && (host == NULL || result_has_string(firing, "holder", host))) {
-            last = firing;
-        }
-    }
-    return last;
-}
-
 /* Right after a trigger, the run to follow has yet to start, or to create its file. */
 static bool is_about_to_start(struct search *search, const json_t *firings)
 {
     const json_t *newest = json_array_get(firings, 0);
-    return firing_is_wanted(search, newest) &&
+    return logs_time_match(&search->time, newest) != MATCH_NONE &&
            (result_has_string(newest, "state", "open") ||
             (result_has_string(newest, "state", "running") &&
              result_has_string(newest, "holder", baton_holder(search->request.client)) &&
-             !find_file(search, token_of(newest))));
+             !find_file(search, logs_token_of(newest))));
 }
 
 /* The ledger of the job, or of this host's part in a rolling one. */
@@ -184,10 +155,12 @@ static void print_ssh(const struct search *search, const json_t *firing)
     } else {
         command_complain("%s ran on %s (%s):", search->job, host, result_string(firing, "state"));
     }
+    bool is_planned = logs_time_match(&search->time, firing) == MATCH_PLANNED;
     /* Not wrapped, so that it can be copied. */
     (void)fprintf(stderr, "  ssh %s %sbaton logs %s --firing %s%s\n", as_word(host, "HOST"),
                   geteuid() != 0 ? "sudo " : "", as_word(search->job, "JOB"),
-                  as_word(result_string(firing, "planned_at"), "TIME"), search->follows ? " -f" : "");
+                  as_word(result_string(firing, is_planned ? "planned_at" : "started_at"), "TIME"),
+                  search->follows ? " -f" : "");
 }
 
 static bool is_elsewhere(const struct search *search, const json_t *firing)
@@ -198,49 +171,145 @@ static bool is_elsewhere(const struct search *search, const json_t *firing)
 static void explain_not_kept(const struct search *search)
 {
     bool has_own = search->own_directory[0] != 0;
-    if (search->denied == NULL) {
+    if (search->kept_in != NULL) {
+        command_complain(
+            "this host has no output of %s for %s: it has not run it, keep_output has deleted it, or the disk was full",
+            search->job, search->time.text != NULL ? search->time.text : "the last firing");
+    } else if (search->denied == NULL) {
         command_complain("this host has kept no output of %s%s%s in %s%s" AGENT_DIRECTORY " or " CRON_DIRECTORY
                          ": the job needs keep_output: N in the agent's file, and this command the agent's "
                          "STATE_DIRECTORY. Nothing is kept while the disk is full (see baton logs --help)",
-                         search->job, search->firing != NULL ? " for " : "",
-                         search->firing != NULL ? search->firing : "", search->own_directory, has_own ? ", " : "");
+                         search->job, search->time.text != NULL ? " for " : "",
+                         search->time.text != NULL ? search->time.text : "", search->own_directory,
+                         has_own ? ", " : "");
     }
 }
 
-/* Names the other hosts of a rolling job that have run a wanted firing, and returns their number. Without --firing, those are the
- * hosts that have started in the current round, if any has. None is named if this host has run one, since it then has the same job. */
-static size_t print_members(const struct search *search)
+/* The wanted turns of a rolling job, from the newest page of rounds that has any. Without --firing, from the newest such round. */
+static json_t *read_turns(struct search *search)
 {
-    json_t *job = request_peek(search->request.client, request_path("/status/", search->job, ""));
-    const json_t *firings = json_object_get(job, "recent");
-    const char *since = result_string(json_object_get(job, "round"), "planned_at");
-    if (search->firing != NULL || strcmp(result_string(last_started(search, firings, NULL), "planned_at"), since) < 0) {
-        since = "";
+    json_t *wanted = json_array();
+    struct round_pages pages = {.request = &search->request, .job = search->job};
+    for (const json_t *rounds; json_array_size(wanted) == 0 && (rounds = round_pages_next(&pages)) != NULL;) {
+        for (size_t i = 0; i < json_array_size(rounds) && (search->time.text != NULL || json_array_size(wanted) == 0);
+             i++) {
+            const json_t *turns = json_object_get(json_array_get(rounds, i), "hosts");
+            for (size_t k = 0; k < json_array_size(turns); k++) {
+                json_t *turn = json_array_get(turns, k);
+                if (json_is_string(json_object_get(turn, "started_at")) &&
+                    logs_time_match(&search->time, turn) != MATCH_NONE) {
+                    (void)json_array_append(wanted, turn);
+                }
+            }
+        }
     }
-    bool has_run_here = last_started(search, firings, baton_holder(search->request.client)) != NULL;
+    round_pages_close(&pages);
+    return wanted;
+}
+
+/* Names the hosts of a rolling job's wanted firings, and returns their number. None is named if this host is among them, since it
+ * then has the same job. */
+static size_t print_members(const struct search *search, const json_t *firings)
+{
+    bool has_run_here = logs_time_select(&search->time, firings, baton_holder(search->request.client)) != NULL;
     size_t count = 0;
     for (size_t i = 0; !has_run_here && i < json_array_size(firings) && count < HOSTS_NAMED; i++) {
         const json_t *firing = json_array_get(firings, i);
-        if (firing == last_started(search, firings, result_string(firing, "holder")) &&
-            strcmp(result_string(firing, "planned_at"), since) >= 0) {
+        if (firing == logs_time_select(&search->time, firings, result_string(firing, "holder"))) {
             print_ssh(search, firing);
             count++;
         }
     }
-    json_decref(job);
     return count;
 }
 
-/* `firing` is the wanted one in the job's own ledger, or NULL. The service does not know whether a job keeps its output. */
-static void explain_absence(const struct search *search, const json_t *firing)
+/* False: that was reported, with similar names. */
+static bool job_is_known(struct search *search)
 {
+    json_decref(lookup_call(&search->request, &collection_jobs, "GET", "", NULL));
+    return search->request.code == 0;
+}
+
+/* `firing` is the wanted one in the job's own ledger, or NULL. The service does not know whether a job keeps its output. */
+static void explain_absence(struct search *search, const json_t *firing, bool has_answer)
+{
+    json_t *turns = firing == NULL && has_answer ? read_turns(search) : NULL;
+    bool has_trace = firing != NULL || json_array_size(turns) > 0 || search->kept_in != NULL;
     if (is_elsewhere(search, firing)) {
         print_ssh(search, firing);
-    } else if (firing != NULL || print_members(search) == 0) {
+    }
+    if (is_elsewhere(search, firing) || print_members(search, turns) > 0) {
+        command_complain("a host has the output only if the job sets keep_output: N");
+    } else if (has_trace || !has_answer || job_is_known(search)) {
         explain_not_kept(search);
+    }
+    json_decref(turns);
+}
+
+/* ---- other runs ---- */
+
+static void print_choice(const char *instant, const json_t *record)
+{
+    char local[32] = "";
+    int64_t at_s;
+    if (datetime_parse(instant, &at_s)) {
+        datetime_format_local(at_s, local, sizeof local);
+    }
+    (void)fprintf(stderr, "  --firing %s  (%s here, %s)\n", as_word(instant, "TIME"), local,
+                  as_word(result_string(record, "state"), "planned"));
+}
+
+/* A start may be in the same second as another one, or as the planned time of a later attempt. */
+static void name_other_runs(const struct search *search, const json_t *records, const json_t *shown)
+{
+    if (logs_time_match(&search->time, shown) != MATCH_COPIED ||
+        result_has_string(shown, "started_at", search->time.text)) {
         return;
     }
-    command_complain("a host has the output only if the job sets keep_output: N");
+    for (size_t i = 0; i < json_array_size(records); i++) {
+        const json_t *record = json_array_get(records, i);
+        if (record != shown && logs_token_of(record) != 0 && logs_time_match(&search->time, record) >= MATCH_PLANNED) {
+            command_complain("another run also has this time:");
+            print_choice(result_string(record, "started_at"), record);
+        }
+    }
+}
+
+struct kept_runs {
+    const char *schedule;
+    size_t count;
+    struct archive_run newest[RUNS_LISTED + 1]; /* sorted; the last place takes those that drop out */
+};
+
+static void kept_runs_add(void *context, const struct archive_run *run)
+{
+    struct kept_runs *kept = context;
+    if (strcmp(run->schedule, kept->schedule) != 0) {
+        return;
+    }
+    size_t place = kept->count < RUNS_LISTED ? kept->count : RUNS_LISTED;
+    for (; place > 0 && kept->newest[place - 1].number < run->number; place--) {
+        kept->newest[place] = kept->newest[place - 1];
+    }
+    kept->newest[place] = *run;
+    kept->count++;
+}
+
+/* By its start if the service has a record of the run, and else by its planned time. */
+static void list_kept(const struct search *search, const char *schedule, const json_t *records)
+{
+    struct kept_runs kept = {.schedule = schedule};
+    (void)archive_visit(search->kept_in, schedule, kept_runs_add, &kept);
+    command_complain("this host has the output of these runs:");
+    for (size_t i = 0; i < kept.count && i < RUNS_LISTED; i++) {
+        const json_t *record = logs_find_token(records, kept.newest[i].token);
+        json_t *planned = field_instant_new(kept.newest[i].planned_s);
+        print_choice(record != NULL ? result_string(record, "started_at") : json_string_value(planned), record);
+        json_decref(planned);
+    }
+    if (kept.count > RUNS_LISTED) {
+        (void)fprintf(stderr, "  and %zu older ones\n", kept.count - RUNS_LISTED);
+    }
 }
 
 /* ---- the command ---- */
@@ -258,45 +327,49 @@ static void choose_schedules(struct search *search)
     json_decref(job);
 }
 
-/* False: that was reported, with similar names. */
-static bool job_is_known(struct search *search)
-{
-    json_decref(lookup_call(&search->request, &collection_jobs, "GET", "", NULL));
-    return search->request.code == 0;
-}
-
 static void show(struct search *search)
 {
     char schedule[BATON_NAME_MAX + 1];
-    const struct datetime_span span = search->span;
-    search->span = (struct datetime_span){INT64_MIN, INT64_MAX};
+    const struct logs_time wanted = search->time;
+    search->time = (struct logs_time){0};
     if (find_file(search, 0)) {
         choose_schedules(search);
     }
     bool has_any = find_file(search, 0);
-    search->span = span;
+    search->time = wanted;
+    search->kept_in = search->directory;
     (void)snprintf(schedule, sizeof schedule, "%s", has_any ? search->run.schedule : search->job);
     struct baton_result result;
     json_t *ledger = read_ledger(search, schedule, &result);
     bool has_answer = (result.status == BATON_OK && json_is_array(json_object_get(ledger, "firings"))) ||
                       request_is_not_found(&result);
-    const json_t *firing = last_started(search, json_object_get(ledger, "firings"), NULL);
-    if (find_file(search, token_of(firing))) {
+    json_t *records = json_object_get(ledger, "firings");
+    if (records != NULL && wanted.text != NULL) {
+        json_t *runs = request_peek(search->request.client, request_path("/schedules/", schedule, "/runs"));
+        logs_add_attempts(records, json_object_get(runs, "runs"));
+        json_decref(runs);
+    }
+    const json_t *firing = logs_time_select(&search->time, records, NULL);
+    if (find_file(search, logs_token_of(firing))) {
         if (!has_answer) {
             command_complain("the service did not say which run was the last, so this is the last one on this host");
         }
         print_file(search);
+        name_other_runs(search, records, firing);
     } else if (!has_answer && search->denied == NULL && result.status == BATON_OK) {
         command_complain("the response has no firings: check that the endpoint is a baton node");
         request_fail(&search->request, EXIT_UNAVAILABLE);
     } else if (!has_answer && search->denied == NULL) {
         request_report_error(&search->request, &result, ledger);
-    } else if (firing != NULL || !has_answer || job_is_known(search)) {
-        explain_absence(search, firing);
+    } else {
+        explain_absence(search, firing, has_answer);
         if (search->denied != NULL) {
             command_complain("only the agent's user and root can read %s/output: use sudo", search->denied);
         }
         request_fail(&search->request, EXIT_REFUSED);
+    }
+    if (has_any && search->directory == NULL) {
+        list_kept(search, schedule, records);
     }
     json_decref(ledger);
 }
@@ -308,19 +381,21 @@ static bool read_arguments(struct search *search)
         (void)snprintf(search->own_directory, sizeof search->own_directory, "%.*s", (int)strcspn(list, ":"), list);
     }
     search->job = search->request.arguments.list[0];
-    if (search->firing == NULL || datetime_parse_past(search->firing, time(NULL), &search->span)) {
+    if (search->time.text == NULL || datetime_parse_past(search->time.text, time(NULL), &search->time.span)) {
         return true;
     }
-    command_complain("--firing: \"%.100s\" is not a day or time such as tuesday, " DATETIME_FORMS, search->firing);
+    command_complain("--firing: \"%.100s\" is not a day or time such as tuesday, " DATETIME_FORMS, search->time.text);
     request_fail(&search->request, EXIT_USAGE);
     return false;
 }
 
 int command_logs(int argc, char **argv)
 {
-    struct search search = {.span = {INT64_MIN, INT64_MAX}};
+    struct search search = {0};
     const struct option_entry options[] = {
-        {"firing", 0, "TIME", "the last run of the firing at this time, or on this day", .text = &search.firing},
+        {"firing", 0, "TIME",
+         "the run with this START in baton history, or the last one\nthat was planned for this time or day",
+         .text = &search.time.text},
         {"follow", 'f', NULL, "go on printing until the run ends", .flag = &search.follows},
         {0},
     };

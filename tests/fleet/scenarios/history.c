@@ -81,3 +81,10 @@ SCENARIO(a_running_job_is_not_purged_and_a_declared_one_returns)
     expect_json(http("GET /status/patch"), "{'state': 'paused'}");
     expect_int(execution_count("work"), 2);
 }
+
+SCENARIO(logs_names_the_host_that_has_a_start_of_the_history)
+{
+    run_and_remove_patch(0);
+    const char *start = json_text(firing_of("patch@b", "03:00"), "started_at");
+    expect_contains(errors_of(baton("logs patch --firing %s", start)), "  ssh b ");
+}
