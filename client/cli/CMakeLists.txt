@@ -42,7 +42,7 @@ add_library(baton_command STATIC
     fleet/forecast.c
     fleet/halt.c
     fleet/history.c
-    fleet/history_report.c
+    fleet/history_summary.c
     fleet/history_rows.c
     fleet/hosts.c
     fleet/job.c
@@ -52,6 +52,7 @@ add_library(baton_command STATIC
     fleet/pause.c
     fleet/period.c
     fleet/problems.c
+    fleet/report.c
     fleet/status.c
     fleet/status_item.c
     fleet/trigger.c

@@ -17,7 +17,8 @@
 static const struct command commands[] = {
     {"", "everyday commands", NULL},
     {"status", "show the problems of jobs, hosts and the cluster, or one job", fleet_status},
-    {"history", "list a job's firings and who changed it, or report on all jobs", fleet_history},
+    {"history", "list a job's firings and who changed it, or summarize all jobs", fleet_history},
+    {"report", "list each host's last success and reboot in rolling jobs", fleet_report},
     {"logs", "print or follow the output of a job's run", command_logs},
     {"next", "list the coming firings of all jobs", fleet_next},
     {"trigger", "run a job now, or rerun a past firing", fleet_trigger},

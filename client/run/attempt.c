@@ -314,6 +314,9 @@ static enum firing_event conclude(struct attempt *attempt)
         (attempt->result.signal == SIGINT || (run->report.step != NULL && !is_success))) {
         run->dies_of = SIGINT;
     }
+    if (attempt->has_rebooted && !is_success) {
+        attempt_announce_boot(attempt);
+    }
     enum firing_event event = run_conclude(run, &attempt->result);
     (run->report.is_unreported ? record_leave : record_close)(&attempt->record);
     relay_flush(&run->relay, LOG_QUEUE_EXIT_MS);
@@ -384,6 +387,10 @@ static enum firing_event resume(struct attempt *attempt)
         return end_turn(attempt, REBOOT_LEFT, began_ms);
     }
     run_progress_started(run);
+    struct record_content stored;
+    record_read(attempt->record.path, &stored);
+    attempt->has_rebooted = stored.has_rebooted;
+    json_decref(stored.notes);
     if (refusal.outcome != NULL || run->options.spec.reboot_if == NULL ||
         !run_options_stop_times(&run->options, run->grant.ttl_ms, &run->grant.stop_times)) {
         attempt_begin_step(attempt, "the reboot");

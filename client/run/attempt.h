@@ -20,6 +20,7 @@ struct attempt {
     struct job_result result; /* the command's. Its `end` changes if a later step is stopped */
     uint64_t until_ms;        /* the present step after the command fails at this time */
     bool is_extended;         /* the lock lasts beyond `until_ms`, and is no longer renewed in the background */
+    bool has_rebooted;        /* the turn was stored in an earlier boot */
 };
 
 /* ---- attempt.c ---- */
@@ -58,6 +59,9 @@ const char *attempt_describe_check(const struct job_result *result, char text[CH
 /* A renewal with `fields`, which it takes and which state the phase. It leaves the lock's local deadline alone. `response` may be NULL. */
 enum baton_status attempt_renew(struct attempt *attempt, json_t *fields, uint64_t ttl_ms, json_t **response,
                                 struct baton_result *result);
+
+/* Tells the service that the host has rebooted, which the release of a failed turn does not show. */
+void attempt_announce_boot(struct attempt *attempt);
 
 /* Runs `verify`, if the job has it, until it succeeds or the attempt has failed. */
 void attempt_verify(struct attempt *attempt);

@@ -99,6 +99,12 @@ static bool announce(struct attempt *attempt)
     return attempt_renew(attempt, json_pack("{s:s}", "phase", "verifying"), ttl_ms, NULL, &result) != BATON_UNAVAILABLE;
 }
 
+void attempt_announce_boot(struct attempt *attempt)
+{
+    struct baton_result result;
+    (void)attempt_renew(attempt, json_pack("{s:s}", "phase", "verifying"), attempt->run->grant.ttl_ms, NULL, &result);
+}
+
 static void pause_until(struct attempt *attempt, uint64_t until_ms)
 {
     for (uint64_t now_ms; (now_ms = clock_boot_ms()) < until_ms && !attempt_is_interrupted(attempt);) {

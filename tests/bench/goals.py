@@ -127,9 +127,14 @@ def of_rolling(results: dict[str, dict[str, list[float]]]) -> Iterator[Goal]:
         yield Goal(f"a slot passes to the next of {case}, ms", "≤", 100, figures["handover_ms"])
 
 
+def of_host_report(results: dict[str, dict[str, list[float]]]) -> Iterator[Goal]:
+    for figure, who in (("node_ms", "node"), ("command_ms", "command")):
+        yield Goal(f"CPU of the {who} for a report, 500 hosts ÷ 50", "≤", 15, ratios(results["500 hosts"][figure], results["50 hosts"][figure]))
+
+
 def judge(results):
     parts = {"compare": of_comparison, "closed-loop": of_comparison, "growth": of_growth, "memory": of_memory, "renewals": of_renewals,
              "agent-starts": of_agent_starts, "agent-skips": of_agent_skips, "run-skips": of_run_skips, "job-output": of_job_output,
-             "idle-agents": of_idle_agents, "status": of_status, "rolling": of_rolling,
+             "idle-agents": of_idle_agents, "status": of_status, "rolling": of_rolling, "report": of_host_report,
              "stalls": of_stalls, "timetables": of_timetables, "worst-requests": of_worst_requests, **dict.fromkeys(storm.SCENES, of_storm)}  # fmt: skip
     return [goal for part, of in parts.items() if part in results for goal in of(results[part])]

@@ -16,6 +16,7 @@ import compare
 import counts
 import growth
 import harness
+import host_report
 import idle_agents
 import job_output
 import report
@@ -30,7 +31,7 @@ import timetables
 import worst_requests
 
 PARTS = ("compare", "growth", "memory", "renewals", "stalls", "timetables", "worst-requests", "profile", "agent-starts", "agent-skips", "agent-skips-10x",
-         "run-skips", "idle-agents", "status", "job-output", "rolling", *storm.SCENES)
+         "run-skips", "idle-agents", "status", "job-output", "rolling", "report", *storm.SCENES)
 
 
 def parse():
@@ -87,6 +88,7 @@ def main():
         "idle-agents": lambda: idle_agents.measure(options.rounds),
         "status": lambda: status.measure(options.rounds, options.against),
         "rolling": lambda: rolling.measure(options.rounds, options.against),
+        "report": lambda: host_report.measure(options.rounds),
         "run-skips": lambda: skips.measure(options.rounds),
         **{scene: functools.partial(storm.measure, scene, options.rounds, not options.no_peers, options.against) for scene in storm.SCENES},
     }

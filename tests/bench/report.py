@@ -133,11 +133,16 @@ def of_rolling(results: dict[str, dict[str, list[float]]]) -> Iterator[str]:
                 ([case, *map(spread, figures.values())] for case, figures in results.items()))  # fmt: skip
 
 
+def of_host_report(results: dict[str, dict[str, list[float]]]) -> Iterator[str]:
+    yield table("baton report on 30 rolling jobs", ["", "CPU of the node, ms", "CPU of the command, ms", "both per row, µs"],
+                ([case, *map(spread, figures.values())] for case, figures in results.items()))  # fmt: skip
+
+
 def text(results):
     parts = {"compare": of_comparison, "closed-loop": of_closed_loop, "growth": of_growth, "memory": of_memory, "renewals": of_renewals,
              "agent-starts": of_agent_starts, "agent-skips": of_agent_skips, "run-skips": of_run_skips, "job-output": of_job_output,
              "agent-skips-10x": of_agent_skips, "worst-requests": of_worst_requests,
-             "idle-agents": of_idle_agents, "status": of_status, "rolling": of_rolling,
+             "idle-agents": of_idle_agents, "status": of_status, "rolling": of_rolling, "report": of_host_report,
              "stalls": of_stalls, "timetables": of_stalls, "profile": of_profile, **dict.fromkeys(storm.SCENES, of_storm)}  # fmt: skip
     head = "# Benchmark results\n\n" + "".join(f"- {name}: {value}\n" for name, value in results["run"].items())
     head += "\nThree numbers are the least, the median and the most of the rounds. CPU and flushes are those for one request.\n"

@@ -28,7 +28,7 @@ def test_logs_says_where_the_output_is_or_where_it_has_looked() -> None:
     stop(agent)
 
 
-def test_the_history_and_the_report_are_readable() -> None:
+def test_the_history_and_its_summary_are_readable() -> None:
     job, client = fresh(), operator()
     agent, _, _ = keeping_agent(job, "echo one; echo two; exit 3", report_output=True)
     client.run("trigger", job, "--wait")
@@ -38,7 +38,6 @@ def test_the_history_and_the_report_are_readable() -> None:
     report = client.on_terminal("history", "--since", "7d", columns=200)
     check("DATA SINCE" in report and re.search(rf"^{job} .*\d  [-\d]+ [:\d]+$|^{job} .*-  [-\d]+ [:\d]+$", report, re.MULTILINE), report)
     check("a week is 7d" in client.refused("history", "--since", "1w", code=USAGE), "weeks")
-    check("baton history --since 7d?" in client.refused("report", code=USAGE), "there is no command report")
     stop(agent)
 
 

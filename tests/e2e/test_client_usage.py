@@ -29,6 +29,7 @@ COMMANDS = {
     "ack": ["x", "--reason", "r"],
     "unack": ["x"],
     "history": ["x"],
+    "report": [],
     "watch": [],
     "schedule set": ["x"],
     "schedule get": ["x"],
@@ -86,7 +87,7 @@ def test_help_and_usage():
         for part in (f"usage: baton {command} ", "example:\n  ", f"baton {command}", "exit codes:\n  0 ", "\n  64 "):
             check(part in text, f"{part!r} in the help of {command}")
         check(f"baton {command} --help" in client.refused(*words, *arguments, "--nonsense", code=USAGE), command)
-        client.refused(*words, *arguments, *["more"] * (200 if command == "pause" else 3), code=USAGE)
+        client.refused(*words, *arguments, *["more"] * (200 if command in ("pause", "report") else 3), code=USAGE)
         client.refused(*words, *arguments, "--timeout", "10", code=USAGE)
         if arguments:
             client.refused(*words, code=USAGE)

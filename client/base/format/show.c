@@ -103,6 +103,9 @@ enum table_colour show_value(const struct output *output, const struct show_fiel
             (void)snprintf(text, size, "%s", string);
         }
         break;
+    case SHOW_KEY:
+        (void)snprintf(text, size, "%s", json_is_true(value) ? field->key : "");
+        break;
     case SHOW_WORDS:
         words_value(value, text, size);
         break;

@@ -20,6 +20,7 @@ enum show_kind {
     SHOW_OUTCOME, /* how a run ended, coloured */
     SHOW_YES,     /* a boolean: "yes" and "no" */
     SHOW_FLAG,    /* a boolean: "yes" and nothing */
+    SHOW_KEY,     /* a boolean: its key and nothing */
     SHOW_WORDS,   /* an array of texts, with blanks between them */
 };
 

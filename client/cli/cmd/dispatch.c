@@ -39,8 +39,7 @@ static int complain_unknown(const char *program, const struct command *table, co
             names[n++] = table->name;
         }
     }
-    bool wants_report = strchr(program, ' ') == NULL && strcmp(name, "report") == 0;
-    const char *nearest = wants_report ? "history --since 7d" : options_nearest(name, names);
+    const char *nearest = options_nearest(name, names);
     const char *what = name[0] == '-' ? "option" : "command";
     if (nearest != NULL) {
         command_complain("there is no %s \"%.200s\": did you mean %s %s? (see %s --help)", what, name, program, nearest,

@@ -16,5 +16,6 @@ int fleet_trigger(int argc, char **argv);
 int fleet_ack(int argc, char **argv);
 int fleet_unack(int argc, char **argv);
 int fleet_history(int argc, char **argv);
+int fleet_report(int argc, char **argv);
 
 #endif

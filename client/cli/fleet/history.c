@@ -3,14 +3,13 @@
 
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 
+#include "base/clock.h"
 #include "cli/fleet/fleet.h"
 #include "cli/fleet/lookup.h"
+#include "cli/fleet/period.h"
 #include "lib/result.h"
 #include "shared/system/errors.h"
-#include "shared/time/datetime.h"
-#include "shared/time/duration.h"
 
 struct selection {
     const char *id; /* NULL: all jobs, hosts and settings */
@@ -34,7 +33,7 @@ static const char about[] =
     "for each host of a round. The same table shows who triggered, stopped, paused, resumed or acknowledged the job,\n"
     "and why.\n"
     "\n"
-    "With --since and no JOB, it prints a report with one row for each job: successes, problems, and the median and\n"
+    "With --since and no JOB, it prints a summary with one row for each job: successes, problems, and the median and\n"
     "longest duration of the successes. DATA SINCE says where the retained records do not reach back that far.";
 
 struct dated_row {
@@ -125,27 +124,6 @@ static void history_print(struct request *request, const struct selection *selec
     json_decref(rows);
 }
 
-/* False: the error was reported. */
-static bool since_parse(const char *text, int64_t *since_ms)
-{
-    struct timespec now;
-    struct datetime_span span;
-    uint64_t ago_ms;
-    (void)clock_gettime(CLOCK_REALTIME, &now);
-    if (duration_parse(text, &ago_ms)) {
-        int64_t now_ms = now.tv_sec * 1000 + now.tv_nsec / 1000000;
-        *since_ms = ago_ms < (uint64_t)now_ms ? now_ms - (int64_t)ago_ms : 0;
-    } else if (datetime_parse_past(text, now.tv_sec, &span)) {
-        *since_ms = span.first_s * 1000;
-    } else {
-        command_complain("--since: \"%.100s\" is neither a duration in d, h, m or s (a week is 7d), nor a time such "
-                         "as " DATETIME_FORMS,
-                         text);
-        return false;
-    }
-    return true;
-}
-
 int fleet_history(int argc, char **argv)
 {
     struct request request;
@@ -169,14 +147,14 @@ int fleet_history(int argc, char **argv)
         return request_close(&request);
     }
     selection.id = request.arguments.list[0];
-    if (since != NULL && !since_parse(since, &selection.since_ms)) {
+    if (since != NULL && !period_parse_since("--since", since, (int64_t)clock_wall_ms(), &selection.since_ms)) {
         request_fail(&request, EXIT_USAGE);
     } else if (selection.id != NULL || selection.only_actions) {
         history_print(&request, &selection);
     } else if (since != NULL) {
-        history_report(&request, selection.since_ms);
+        history_summary(&request, selection.since_ms);
     } else {
-        command_complain("name a job, or give --since 7d for a report on all jobs (see baton history --help)");
+        command_complain("name a job, or give --since 7d for a summary of all jobs (see baton history --help)");
         request_fail(&request, EXIT_USAGE);
     }
     return request_close(&request);

@@ -22,8 +22,8 @@ void history_add_actions(struct request *request, const char *id, json_t *rows);
 
 int64_t history_instant_ms(const json_t *row, const char *key); /* 0: it has none */
 
-/* ---- history_report.c ---- */
+/* ---- history_summary.c ---- */
 
-void history_report(struct request *request, int64_t since_ms);
+void history_summary(struct request *request, int64_t since_ms);
 
 #endif

@@ -81,6 +81,7 @@ static void round_add(struct table *table, const struct output *output, const js
                                        {"", "reason", SHOW_TEXT, ""},
                                        {"so far ", "pending_reason", SHOW_TEXT, ""},
                                        {"", "progress", SHOW_TEXT, ""},
+                                       {"", "rebooted", SHOW_KEY, ""},
                                        {"in stage ", "stage", SHOW_NUMBER, ""},
                                        {"exit code ", "exit_code", SHOW_NUMBER, ""},
                                        {"started ", "started_at", SHOW_INSTANT, ""},

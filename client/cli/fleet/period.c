@@ -5,6 +5,7 @@
 #include "base/options.h"
 #include "shared/system/errors.h"
 #include "shared/time/datetime.h"
+#include "shared/time/duration.h"
 
 enum { MAX_DAYS = 365 };
 
@@ -28,6 +29,23 @@ bool period_resolve(struct period *period, const char *command)
         command_complain("%s: %s %s must end in the future, within %dd (see baton %s --help)",
                          period->until != NULL ? "--until" : "--for", command[0] == 'a' ? "an" : "a", command, MAX_DAYS,
                          command);
+        return false;
+    }
+    return true;
+}
+
+bool period_parse_since(const char *option, const char *text, int64_t now_ms, int64_t *since_ms)
+{
+    struct datetime_span span;
+    uint64_t ago_ms;
+    if (duration_parse(text, &ago_ms)) {
+        *since_ms = ago_ms < (uint64_t)now_ms ? now_ms - (int64_t)ago_ms : 0;
+    } else if (datetime_parse_past(text, now_ms / 1000, &span)) {
+        *since_ms = span.first_s * 1000;
+    } else {
+        command_complain("%s: \"%.100s\" is neither a duration in d, h, m or s (a week is 7d), nor a time such "
+                         "as " DATETIME_FORMS,
+                         option, text);
         return false;
     }
     return true;

@@ -1,4 +1,4 @@
-/* period: how long a drain, a pause or an acknowledgement lasts, from --for or --until. */
+/* period: how long a drain, a pause or an acknowledgement lasts, from --for or --until, and how far a list looks back. */
 #ifndef BATON_CLI_FLEET_PERIOD_H
 #define BATON_CLI_FLEET_PERIOD_H
 
@@ -15,5 +15,8 @@ struct period {
 
 /* Turns `until` into `ttl_ms`, and checks the range. False: the error was reported. */
 bool period_resolve(struct period *period, const char *command);
+
+/* `text` is a duration before `now_ms`, or a local time. False: the error was reported. */
+bool period_parse_since(const char *option, const char *text, int64_t now_ms, int64_t *since_ms);
 
 #endif

@@ -1,9 +1,8 @@
 #include "core/ledger/reboot_history.h"
 
-#include <sys/param.h>
-
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
+#include "core/store/fleet.h"
 
 static bool has_asked_to_reboot(const struct lock_table *table, const struct grant_image *grant)
 {
@@ -13,7 +12,7 @@ static bool has_asked_to_reboot(const struct lock_table *table, const struct gra
 
 static void record_reboot(struct schedule_draft *draft, const struct run_image *run, int64_t wall_ms)
 {
-    draft->image.rolling.rebooted_wall_ms = MAX(wall_ms, 0);
+    draft->image.rolling.rebooted_wall_ms = wall_ms > 0 ? wall_ms : 0;
     if (!slice_is_present(run->occurrence)) {
         return;
     }
@@ -33,17 +32,36 @@ bool reboot_history_note_return(struct lock_table *table, const struct grant_ima
     return true;
 }
 
+/* A turn that has outlived its agent still gets the permission, but leaves the order to the next agent. */
+static bool was_ordered(const struct lock_table *table, const struct grant_image *grant, struct slice host)
+{
+    if (grant->phase != PHASE_REBOOTING || grant->reboot.obstacle.kind != REBOOT_AWAITS_NOTHING) {
+        return false;
+    }
+    bool has_agent = false;
+    struct ordered_cursor at = agents_seek(table, host);
+    for (const struct table_agent *agent; (agent = agents_next_of(&at, host)) != NULL;) {
+        if (!job_list_has(agent->list, table->draft.image.id)) {
+            continue;
+        }
+        if (agent->image.state != AGENT_STOPPED || agent->image.since_wall_ms >= grant->phase_wall_ms) {
+            return true;
+        }
+        has_agent = true;
+    }
+    return !has_agent;
+}
+
 void reboot_history_note_end(struct lock_table *table, const struct grant_image *grant)
 {
     if (!has_asked_to_reboot(table, grant)) {
         return;
     }
     const struct run_image *run = draft_find_run(&table->draft, grant->token);
-    bool was_permitted = grant->phase == PHASE_REBOOTING && grant->reboot.obstacle.kind == REBOOT_AWAITS_NOTHING;
     bool is_silent = run->outcome == RUN_EXPIRED || (run->outcome == RUN_REVOKED && !run->is_released);
     if (run_closes_occurrence(run)) {
         record_reboot(&table->draft, run, table->numbers.wall_ms);
-    } else if (was_permitted && is_silent) {
+    } else if (is_silent && was_ordered(table, grant, run->holder)) {
         record_reboot(&table->draft, run, grant->phase_wall_ms);
     }
 }

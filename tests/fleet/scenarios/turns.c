@@ -38,6 +38,11 @@ static void expect_unverified(const char *schedule, const char *message)
     expect_contains(json_text(firing_of(schedule, "03:00"), "message"), message);
 }
 
+static bool has_recorded_reboot(const char *job)
+{
+    return json_is_true(json_object_get(firing_of(format("%s@a", job), "03:00"), "rebooted"));
+}
+
 /* ---- verify ---- */
 
 SCENARIO(the_next_host_waits_until_verify_succeeds)
@@ -135,6 +140,7 @@ SCENARIO(a_turn_goes_on_after_the_boot_whatever_has_changed)
     expect_text(attempts_of("patch@a"), "a succeeded");
     expect_contains(log_of(a), "outcome=succeeded");
     expect_time(execution("work", 1)->started_ms, "03:13..03:13:07");
+    expect(has_recorded_reboot("patch"));
 }
 
 SCENARIO(another_rolling_job_waits_for_the_reboot_and_says_so)
@@ -162,6 +168,7 @@ SCENARIO(a_turn_fails_if_its_job_is_gone_after_the_boot)
     expect_text(attempts_of("patch@a"), "a failed");
     expect_contains(log_of(a), "the job was removed");
     expect_int(execution_count("is-up"), 0);
+    expect(has_recorded_reboot("patch"));
 }
 
 SCENARIO(an_agent_that_returns_after_the_timeout_does_not_reboot)
@@ -175,6 +182,7 @@ SCENARIO(an_agent_that_returns_after_the_timeout_does_not_reboot)
     advance_to("03:31");
     expect_unverified("patch@a", "the lock had ended when the agent was back");
     expect_int(execution_count("reboot"), 0);
+    expect(!has_recorded_reboot("patch"));
 }
 
 SCENARIO(a_restart_of_the_agent_leaves_a_turn_its_retries)
@@ -203,6 +211,8 @@ SCENARIO(two_jobs_of_a_host_wait_for_a_third_and_share_one_reboot)
     expect_text(attempts_of("firmware@a"), "a succeeded");
     expect_int(execution_count("reboot"), 1);
     expect_text(warnings_of(a), "");
+    expect(has_recorded_reboot("patch"));
+    expect(has_recorded_reboot("firmware"));
 }
 
 SCENARIO(a_stop_before_the_reboot_ends_the_turn)
@@ -216,6 +226,8 @@ SCENARIO(a_stop_before_the_reboot_ends_the_turn)
     agent_stop(a);
     expect_firing("patch@a", "03:00", "{'state': 'failed', 'reason': 'interrupted'}");
     expect_int(execution_count("reboot"), 0);
+    expect(!has_recorded_reboot("patch"));
+    expect(!has_recorded_reboot("firmware"));
 }
 
 SCENARIO(a_restart_of_the_agent_is_no_reboot)
@@ -231,6 +243,7 @@ SCENARIO(a_restart_of_the_agent_is_no_reboot)
     expect_int(execution_count("reboot"), 1);
     expect_int(execution_count("is-up"), 0);
     expect_int(execution_count("alert"), 1);
+    expect(!has_recorded_reboot("patch"));
 }
 
 SCENARIO(the_next_agent_reboots_for_a_command_that_outlived_its_own)
@@ -256,6 +269,24 @@ SCENARIO(a_late_host_fails_although_its_lock_is_left)
     boot(a);
     advance_to("03:17");
     expect_unverified("patch@a", "the host was not back within 15m");
+    expect(has_recorded_reboot("patch"));
+}
+
+SCENARIO(a_reboot_is_recorded_if_its_host_never_returns_or_its_turn_was_stopped)
+{
+    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", parallel: all, " PATCH_KEYS "}]";
+    struct agent *b = agent_start("b", yaml);
+    struct agent *a = start_first(yaml);
+    advance_to("03:01:10");
+    shut_down(a);
+    shut_down(b);
+    http("POST /schedules/patch@a/stop {}");
+    boot(a);
+    advance_to("03:02");
+    expect(has_recorded_reboot("patch"));
+    advance_to("03:20");
+    expect_contains(baton_ok("report"), "b\t-\tfailed\t2027-03-01T03:01:0");
+    expect_contains(baton_ok("report"), "did not return from its reboot");
 }
 
 /* Cluster time stands still without a leader. */
@@ -288,6 +319,7 @@ SCENARIO(a_reboot_that_was_not_granted_does_not_count)
     advance_to("03:05:10");
     expect_unverified("patch@a", "the host rebooted before the service had granted that");
     expect_int(execution_count("reboot"), 0);
+    expect(!has_recorded_reboot("patch"));
 }
 
 SCENARIO(what_keeps_a_host_from_rebooting_fails_its_turn)
@@ -309,6 +341,8 @@ SCENARIO(what_keeps_a_host_from_rebooting_fails_its_turn)
     expect_unverified("bounded@a", "policy allows no TTL of 15m30s");
     expect_unverified("denied@a", "reboot_command exited with 1");
     expect_int(execution_count("reboot"), 0);
+    expect(!has_recorded_reboot("needless"));
+    expect(!has_recorded_reboot("denied"));
 }
 
 SCENARIO(a_host_that_boots_with_an_early_clock_keeps_its_second_attempt)

@@ -124,6 +124,7 @@ static void allow_names_exactly_the_methods_that_work(void **state)
         {"/schedules/a/timetable", "PUT, GET, HEAD, DELETE"},
         {"/schedules/a/firings", "GET, HEAD"},
         {"/schedules/a/rounds", "GET, HEAD"},
+        {"/report", "GET, HEAD"},
         {"/schedules/a/trigger", "POST"},
         {"/schedules/a/occurrences", "DELETE"},
         {"/timetables", "GET, HEAD"},

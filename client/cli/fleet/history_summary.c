@@ -95,7 +95,7 @@ static json_t *summary_shorten(const struct output *output, json_t *summary)
     return row;
 }
 
-void history_report(struct request *request, int64_t since_ms)
+void history_summary(struct request *request, int64_t since_ms)
 {
     json_t *summaries = json_array();
     struct pages pages;
