@@ -6876,7 +6876,7 @@ components:
           required: [state, at, reason]
           properties:
             state:
-              description: As a round counts it.
+              description: As a round counts it, but `failed` also between two attempts.
               type: string
               enum: [succeeded, skipped, waiting, running, missed, failed]
             at:

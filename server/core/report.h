@@ -15,7 +15,7 @@ struct report_row {
     int64_t reboot_wall_ms;  /* 0: none */
     bool has_turn;
     struct firing_image turn; /* the running one, or else the newest */
-    struct round_note note;   /* how a round counts that turn */
+    struct round_note note;   /* its result */
 };
 
 /* Set the first four members, and zero the rest. */

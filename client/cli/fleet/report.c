@@ -193,7 +193,10 @@ static void report_show(struct report *report)
         report_read(report, NULL);
     }
     for (int i = 0; i < request->arguments.count && request->code == 0; i++) {
-        if (!is_repeated(&request->arguments, i)) {
+        if (!name_is_schedule(request->arguments.list[i])) {
+            command_complain("\"%.200s\" is not a job's name (see baton report --help)", request->arguments.list[i]);
+            request_fail(request, EXIT_USAGE);
+        } else if (!is_repeated(&request->arguments, i)) {
             report_read(report, request->arguments.list[i]);
         }
     }

@@ -46,6 +46,9 @@ static void row_fill(struct report_row *row, struct lock_table *table, const str
     if (row->has_turn) {
         row->note = round_note_of(table, permit, member->host, &row->turn);
     }
+    if (row->note.result == ROUND_WAITING && firing_reason_is_failure(row->note.reason)) {
+        row->note.result = ROUND_FAILED; /* although it may try again */
+    }
 }
 
 /* NULL: no more. */

@@ -37,6 +37,15 @@ SCENARIO(a_host_without_a_recent_success_is_listed_whatever_the_reason)
     expect_int(count_of(baton_ok("report patch patch"), "\n"), 7);
 }
 
+SCENARIO(a_failed_attempt_is_the_last_result_until_the_next_one_starts)
+{
+    program_install(EVERY_HOST, "upgrade", SECOND_MS, 3);
+    agent_start("a", PATCH("attempts: 2, retry_delay: 10m"));
+    advance_to("03:00:05");
+    expect_firing("patch@a", "03:00", "{'state': 'open'}");
+    expect_contains(stale_hosts("1d"), "\tfailed\t");
+}
+
 SCENARIO(a_success_and_a_reboot_outlive_their_records_and_restarts)
 {
     program_install(EVERY_HOST, "upgrade", MINUTE_MS, 0);
@@ -106,6 +115,7 @@ SCENARIO(the_report_has_hosts_without_an_agent_and_explains_other_names)
     expect_contains(errors_of(baton("report backup")), "backup is not a rolling job");
     expect_contains(errors_of(baton("report patch@a")), "see baton history patch@a");
     expect_int(baton("report --rebooted-since soon")->exit_code, 64);
+    expect_contains(errors_of(baton("report patch*")), "is not a job's name");
     proxy_refuse("/report", 404, "{\"code\": \"not_found\"}");
     expect_contains(errors_of(baton("report")), "upgrade all nodes");
 }
