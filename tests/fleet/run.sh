@@ -18,4 +18,6 @@ if [ -z "$first" ] || [ "$first" != "$(summary --verbose)" ]; then
 fi
 # Among the other events, a command rarely hangs for long enough to overrun.
 "$program" --from 17 --seeds 2 --hours 24 --hosts 2 --jobs 8 --nodes 1 --event 'command hangs' "$@" || exit
+# The first seeds have few reboots of hosts with nodes.
+"$program" --from 4 --patching "$@" || exit
 exec "$program" --from 1 --seeds "${BATON_FLEET_SEEDS:-16}" --workers "$(nproc)" "$@"
