@@ -120,10 +120,6 @@ unsigned turn_find_miss_causes(const struct history *history, const struct firin
         !spans_cover(parents_find_success(history, firing), firing->due_ms, until_ms - 1)) {
         causes |= CAUSE_BIT(CAUSE_DEPENDENCY);
     }
-    unsigned waits = CAUSE_BIT(CAUSE_GROUP_FULL) | CAUSE_BIT(CAUSE_STAGE) | CAUSE_BIT(CAUSE_DEPENDENCY);
-    if ((causes & waits) != 0 && spans_touch(history->reboots, firing->due_ms - EDGE_MS, until_ms)) {
-        causes |= CAUSE_BIT(CAUSE_REBOOTING);
-    }
     if ((causes & CAUSE_BIT(CAUSE_STAGE)) != 0) {
         causes |= CAUSE_BIT(CAUSE_GROUP_FULL); /* that the window closed before its turn is true as well */
     }
@@ -186,7 +182,7 @@ struct fact grant_find_overrun(const struct history *history, const struct job *
     return overrun;
 }
 
-/* Excuse: planned-reboot. */
+/* Excuse: postponed. */
 struct fact member_find_overdue(const struct history *history, const struct job *job, int host)
 {
     struct arena *arena = history->arena;
@@ -210,8 +206,8 @@ struct fact member_find_overdue(const struct history *history, const struct job 
         watched = spans_intersect(arena, spans_subtract(arena, watched, successes), history->service);
         watched = spans_subtract(arena, watched, history->hosts[host].drained.possibly);
         struct spans late = spans_delay(arena, watched, every_ms);
-        struct spans undelayed = spans_delay(arena, spans_subtract(arena, watched, history->reboots), every_ms);
-        overdue.surely = spans_unite(arena, overdue.surely, spans_latch(arena, undelayed, spans_invert(arena, late)));
+        late = spans_subtract(arena, late, spans_prolong(arena, history->reboots, time_min(every_ms, HOUR_MS)));
+        overdue.surely = spans_unite(arena, overdue.surely, late);
         struct spans claimed = spans_intersect(arena, version->claimed, member->listed.possibly);
         claimed = spans_latch(arena, claimed, job->settled);
         overdue.possibly = spans_unite(arena, overdue.possibly, spans_subtract(arena, claimed, fresh));

@@ -142,7 +142,7 @@ static bool job_explains_alert(const struct history *history, const struct reboo
 
 /* ---- alerts ---- */
 
-/* Excuse: indispensable. */
+/* Excuse: planned-outage. */
 static void alert_judge(const struct verdict *verdict, const struct reboots *reboots, struct alert alert)
 {
     const struct history *history = verdict->history;
