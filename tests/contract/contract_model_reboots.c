@@ -99,6 +99,18 @@ static int64_t first_hour_end_ms(const struct contract_firing *firing)
     return MIN(firing->planned_s * 1000 + HOUR_MS, firing->window_end_ms);
 }
 
+static bool own_host_rebooted(struct contract_model *model, const char *id, const struct contract_firing *firing)
+{
+    for (const struct contract_schedule *at = model->schedules; at < model->schedules + CONTRACT_SCHEDULES; at++) {
+        if (at->rolling.reboot_from_ms != 0 &&
+            rebooted_between(at, firing->first_s * 1000, first_hour_end_ms(firing)) &&
+            runs_on(model, id, model_host_of(at))) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void model_pause_during_reboot(struct contract_model *model, const struct contract_schedule *schedule,
                                struct contract_firing *firing)
 {
@@ -126,7 +138,8 @@ void model_blame_reboot(struct contract_model *model, const struct contract_sche
     firing->is_excused =
         firing->trigger == 0 && schedule->timetable.definition.window_ms == 0 && period_ms <= HOUR_MS &&
         (by_others || was_held(model, schedule->id, false, firing->window_end_ms - RETURN_MS, firing->window_end_ms));
-    if (firing->is_excused || model_text_equal(firing->reason, "nobody_asked")) {
+    if (firing->is_excused ||
+        (model_text_equal(firing->reason, "nobody_asked") && own_host_rebooted(model, schedule->id, firing))) {
         firing->reason = "rebooting";
     }
 }

@@ -116,13 +116,10 @@ static int64_t outage_end_ms(const struct lock_table *table, struct wall_span sp
     return end_ms;
 }
 
-/* The latest end of the reboots that held the schedule back during `span`; 0: none did. */
-static int64_t hold_end_ms(const struct lock_table *table, enum scope scope, struct wall_span span)
+/* As hold_end_ms, without outages. */
+static int64_t reboot_end_ms(const struct lock_table *table, enum scope scope, struct wall_span span)
 {
-    if (scope == SCOPE_NONE || pools_are_empty(table)) {
-        return 0;
-    }
-    int64_t end_ms = outage_end_ms(table, span);
+    int64_t end_ms = 0;
     struct pool_cursor at = seek_ended_since(table, span.from_ms);
     for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
         if (mark->entry->rolling.last_reboot.from_ms <= span.to_ms && is_in_scope(table, scope, mark->entry)) {
@@ -130,6 +127,17 @@ static int64_t hold_end_ms(const struct lock_table *table, enum scope scope, str
         }
     }
     return end_ms;
+}
+
+/* The latest end of the reboots that held the schedule back during `span`; 0: none did. */
+static int64_t hold_end_ms(const struct lock_table *table, enum scope scope, struct wall_span span)
+{
+    if (scope == SCOPE_NONE || pools_are_empty(table)) {
+        return 0;
+    }
+    int64_t outage_ms = outage_end_ms(table, span);
+    int64_t reboot_ms = reboot_end_ms(table, scope, span);
+    return MAX(outage_ms, reboot_ms);
 }
 
 /* The first time from `wall_ms` on at which no reboot has held the schedule back for `free_ms`. Only reboots that begin soon
@@ -198,7 +206,7 @@ void reboots_explain_miss(const struct lock_table *table, struct firing_image *r
 {
     record->is_excused = is_excusable(table, record);
     if (record->is_excused || (record->reason == FIRING_REASON_NOBODY_ASKED &&
-                               hold_end_ms(table, SCOPE_OWN_HOSTS, request_span(table, record)) != 0)) {
+                               reboot_end_ms(table, SCOPE_OWN_HOSTS, request_span(table, record)) != 0)) {
         record->reason = FIRING_REASON_REBOOTING;
     }
 }

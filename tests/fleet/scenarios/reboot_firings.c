@@ -149,6 +149,18 @@ SCENARIO(the_only_node_reboots_with_its_host)
     expect_text(webhook_changes(), "baton unreachable, baton ok"); /* the notifier is on another host */
 }
 
+SCENARIO(the_miss_of_a_stopped_agent_is_not_blamed_on_the_reboot_of_the_only_node)
+{
+    node_place(0, host("a"));
+    struct agent *a = start("a", PATCH);
+    struct agent *b = start("b", "jobs: [{job: sweep, " NIGHTLY ", hosts: each, window: 10m, shell: work 1s}]");
+    advance_to("02:59");
+    agent_stop(b);
+    reboot_until(a, "03:03");
+    advance_to("03:11");
+    expect_firing("sweep@b", "03:00", "{'state': 'missed', 'reason': 'nobody_asked'}");
+}
+
 SCENARIO(a_firing_that_other_hosts_leave_out_waits_for_the_rebooting_one)
 {
     const char *jobs = "- {job: declined, cron: '2 3 * * *', only_if: is-primary, shell: work 1s}\n"
