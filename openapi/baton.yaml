@@ -797,6 +797,7 @@ paths:
       description: >-
         Deletes only the policy: locks, runs, occurrences and the timetable are kept, and new grants use the defaults. A
         schedule with no policy, timetable or lock is evicted, with its occurrences, 40 days after its last run.
+        It also ends the note `job_removed`; if that job has no policy, the response shows the defaults.
       parameters:
         - name: purge
           in: query
@@ -6937,7 +6938,7 @@ components:
         jobs:
           description: The jobs that it affects.
           type: array
-          maxItems: 2048
+          maxItems: 10000
           items: {type: string, maxLength: 256}
         hosts:
           description: The hosts that it affects.
@@ -7095,6 +7096,11 @@ components:
               type: array
               maxItems: 31
               items: {type: string, maxLength: 256}
+        lists_removals:
+          description: >-
+            Only if true, on the first page, from feature version 7 on. `notes` has the jobs that were removed from all hosts
+            in the last week, in up to 1,000 entries `job_removed`, newest first. More than 50 jobs within 10 s may share one.
+          type: boolean
         quiet_since:
           description: >-
             Only on the first page, and not from a node up to 0.6.0. The instants from which on `changed_since` would select nothing.

@@ -16,6 +16,7 @@ add_library(baton_notify STATIC
     receiver.c
     record.c
     record_text.c
+    removals.c
     report.c
     shell.c
     term.c

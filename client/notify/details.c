@@ -142,7 +142,7 @@ void observation_add_job(struct observation *observation, const json_t *job)
         .problem_ms = instant_of(json_object_get(job, "last_problem"), "at"),
         .success_ms = instant_of(job, "last_success_at"),
         .in_a_row = NOT_COUNTED,
-        .has_timetable = result_string(job, "cron")[0] != 0 || json_is_integer(json_object_get(job, "every_ms")),
+        .is_in_use = result_string(job, "cron")[0] != 0 || json_is_integer(json_object_get(job, "every_ms")),
     };
     if (present == PROBLEM_FAILING && status_cause_is_last_problem(job)) {
         (void)result_number(job, "consecutive_problems", &subject.in_a_row);
@@ -208,6 +208,7 @@ void observation_add_host(struct observation *observation, const json_t *host)
     const json_t *agents = json_object_get(host, "agents");
     bool is_rebooting = text_of(host, "phase") != NULL;
     struct subject whole = presence_of(host, is_rebooting);
+    whole.is_in_use = json_integer_value(json_object_get(host, "job_count")) > 0;
     bool was_host_down = agents_went_down_together(agents, whole.problem_ms);
     for (size_t i = 0; i < json_array_size(agents); i++) {
         const json_t *agent = json_array_get(agents, i);

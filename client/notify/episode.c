@@ -110,18 +110,24 @@ static void episode_observe_clear(struct episode *episode, const struct rules *r
     }
 }
 
+static bool problem_is_removal(enum problem problem, const char *key)
+{
+    return problem == PROBLEM_UNUSED || (problem == PROBLEM_DOWN && key[0] == SUBJECT_JOB);
+}
+
 static bool episode_is_removal(const struct episode *episode)
 {
-    return episode->problem == PROBLEM_UNUSED || (episode->problem == PROBLEM_DOWN && episode->key[0] == SUBJECT_JOB);
+    return problem_is_removal(episode->problem, episode->key);
 }
 
 /* The episode goes on with a problem that it had before, if there was one. */
 static void episode_cancel_removal(struct episode *episode)
 {
-    static const enum problem removals[] = {PROBLEM_DOWN, PROBLEM_UNUSED};
-    for (size_t i = 0; i < sizeof removals / sizeof *removals; i++) {
-        episode_move(episode, removals[i], NEWS_OWED, NEWS_NONE);
-        episode_move(episode, removals[i], NEWS_OUTDATED, NEWS_TOLD);
+    for (enum problem problem = PROBLEM_FAILING; problem < PROBLEMS; problem++) {
+        if (problem_is_removal(problem, episode->key)) {
+            episode_move(episode, problem, NEWS_OWED, NEWS_NONE);
+            episode_move(episode, problem, NEWS_OUTDATED, NEWS_TOLD);
+        }
     }
     episode->problem = episode_first_problem(episode);
 }
@@ -129,7 +135,7 @@ static void episode_cancel_removal(struct episode *episode)
 static void episode_observe(struct episode *episode, const struct rules *rules, const struct episode_input *input)
 {
     const struct subject *subject = input->subject;
-    if (subject->has_timetable && episode_is_removal(episode)) {
+    if (subject->is_in_use && episode_is_removal(episode)) {
         episode_cancel_removal(episode);
     }
     bool lacks_success_since_stuck = episode->problem == PROBLEM_STUCK && subject->success_ms < episode->stuck_ms;
@@ -171,7 +177,7 @@ void episode_update(struct episode *episode, const struct rules *rules, const st
         episode_observe_absence(episode, input->observation);
     }
     if (episode_is_removal(episode)) {
-        /* The event of a removal may be out of date, so the next observation, which looks the job up, decides. */
+        /* The event of a removal may be out of date, so the next observation, which looks the subject up, decides. */
         bool is_event = input->subject != NULL && input->subject->state == STATE_GONE;
         episode->state = is_event ? STATE_SILENT : STATE_GONE;
     }

@@ -29,9 +29,11 @@ struct lapses {
     json_t *removals;
     int64_t removed_ms;
     bool has_several_jobs;
+    json_t *leaving; /* its keys are the hosts of the members among them */
     /* Under `mutex`. */
     pthread_mutex_t mutex;
     json_t *events;
+    json_t *retired; /* the time by host */
 };
 
 /* The members JOB@HOST of a rolling job count as one. */
@@ -42,13 +44,35 @@ static bool is_same_job(const json_t *a, const json_t *b)
     return strcspn(first, "@") == strcspn(second, "@") && strncmp(first, second, strcspn(first, "@")) == 0;
 }
 
+/* A host may be retired if it has just left a rolling job, and now leaves another or is forgotten. Its episode looks it up. */
+static void lapses_check_host(struct lapses *lapses, const char *host, int64_t at_ms)
+{
+    if (json_object_get(lapses->leaving, host) != NULL && at_ms - lapses->removed_ms <= TOGETHER_MS) {
+        json_object_set_new(lapses->retired, host, json_integer(at_ms));
+    }
+}
+
+/* NULL: the event is not about a member JOB@HOST. */
+static const char *member_host_of(const json_t *event)
+{
+    const char *id = result_string(event, "schedule_id");
+    size_t job_len = strlen(result_string(event, "job"));
+    return job_len > 0 && job_len < strlen(id) ? id + job_len + 1 : NULL;
+}
+
 static void lapses_add_removal(struct lapses *lapses, json_t *event)
 {
     if (instant_of(event, "at") - lapses->removed_ms > TOGETHER_MS) {
         json_array_clear(lapses->removals);
         lapses->has_several_jobs = false;
+        json_object_clear(lapses->leaving);
     }
     lapses->removed_ms = instant_of(event, "at");
+    const char *host = member_host_of(event);
+    if (host != NULL) {
+        lapses_check_host(lapses, host, lapses->removed_ms);
+        json_object_set_new(lapses->leaving, host, json_null());
+    }
     json_array_append_new(lapses->removals, event);
     if (lapses->has_several_jobs || !is_same_job(json_array_get(lapses->removals, 0), event)) {
         lapses->has_several_jobs = true;
@@ -62,14 +86,20 @@ static bool lapses_on_event(void *context, const char *kind, const char *id, con
     (void)kind;
     (void)id;
     struct lapses *lapses = context;
-    json_t *event = strstr(data, "\"deleted\":true") != NULL ? json_loads(data, 0, NULL) : NULL;
-    if (!json_is_true(json_object_get(event, "deleted")) || instant_of(event, "at") <= lapses->since_ms) {
+    bool may_matter = strstr(data, "\"deleted\":true") != NULL || strstr(data, "\"forgotten\"") != NULL;
+    json_t *event = may_matter ? json_loads(data, 0, NULL) : NULL;
+    bool is_of_host = result_has_string(event, "state", "forgotten");
+    bool is_deletion = is_of_host || json_is_true(json_object_get(event, "deleted"));
+    if (!is_deletion || instant_of(event, "at") <= lapses->since_ms) {
         json_decref(event);
         return true;
     }
     lapses->newest_ms = MAX(lapses->newest_ms, instant_of(event, "at"));
     (void)pthread_mutex_lock(&lapses->mutex);
-    if (json_is_true(json_object_get(event, "unused"))) {
+    if (is_of_host) {
+        lapses_check_host(lapses, result_string(event, "host"), instant_of(event, "at"));
+        json_decref(event);
+    } else if (json_is_true(json_object_get(event, "unused"))) {
         json_array_append_new(lapses->events, event);
     } else {
         lapses_add_removal(lapses, event);
@@ -106,13 +136,15 @@ struct lapses *lapses_open(const struct baton *client, const char *prefix, int64
     *lapses = (struct lapses){
         .stop_fd = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK),
         .client = allocated(client_copy(client)),
-        .path = request_query(allocated(strdup("/events?types=timetable&recent=65536")), "prefix", prefix),
+        .path = request_query(allocated(strdup("/events?types=timetable,host&recent=65536")), "prefix", prefix),
         .stream = {.take = lapses_on_event, .context = lapses},
         .since_ms = since_ms,
         .newest_ms = since_ms,
         .removals = allocated(json_array()),
+        .leaving = allocated(json_object()),
         .mutex = PTHREAD_MUTEX_INITIALIZER,
         .events = allocated(json_array()),
+        .retired = allocated(json_object()),
     };
     baton_call_cancel_when(lapses->client, lapses->stop_fd, lapses_is_stopping, lapses);
     if (!client_start_thread(&lapses->thread, lapses_follow, lapses)) {
@@ -130,8 +162,17 @@ void lapses_drain(struct lapses *lapses, struct observation *observation)
                                   .problem =
                                       json_is_true(json_object_get(event, "unused")) ? PROBLEM_UNUSED : PROBLEM_DOWN,
                                   .since_ms = instant_of(event, "at")};
-        observation_add(observation, SUBJECT_JOB, result_string(event, "schedule_id"), subject, NULL);
+        if (subject.problem == PROBLEM_UNUSED || !observation->lists_removals) {
+            observation_add(observation, SUBJECT_JOB, result_string(event, "schedule_id"), subject, NULL);
+        }
     }
+    for (void *at = json_object_iter(lapses->retired); observation->lists_removals && at != NULL;
+         at = json_object_iter_next(lapses->retired, at)) {
+        struct subject subject = {
+            .state = STATE_GONE, .problem = PROBLEM_UNUSED, .since_ms = json_integer_value(json_object_iter_value(at))};
+        observation_add(observation, SUBJECT_HOST, json_object_iter_key(at), subject, NULL);
+    }
+    json_object_clear(lapses->retired);
     json_array_clear(lapses->events);
     (void)pthread_mutex_unlock(&lapses->mutex);
 }
@@ -148,6 +189,8 @@ void lapses_close(struct lapses *lapses)
     (void)close(lapses->stop_fd);
     json_decref(lapses->events);
     json_decref(lapses->removals);
+    json_decref(lapses->leaving);
+    json_decref(lapses->retired);
     free(lapses->path);
     free(lapses);
 }

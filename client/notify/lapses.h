@@ -1,4 +1,5 @@
-/* lapses: the jobs that the service deletes as unused, and those that are removed together, as when a host's file is emptied.
+/* lapses: the jobs that the service deletes as unused, and the hosts that leave their rolling jobs. Before feature version 7,
+ * which has notes for removed jobs, the latter are replaced by the schedules that are removed together.
  * No list shows them afterwards, so a thread follows the events. */
 #ifndef BATON_NOTIFY_LAPSES_H
 #define BATON_NOTIFY_LAPSES_H

@@ -134,19 +134,25 @@ static const char *state_name(const struct change *change)
     return change->kind == CHANGE_DELETED ? "deleted" : problem_name(change);
 }
 
+static const char *deletion_predicate(const struct change *change)
+{
+    if (change->key[0] != SUBJECT_JOB) {
+        return change->problem == PROBLEM_UNUSED ? "was removed from its rolling jobs" : "was forgotten";
+    }
+    if (change->problem == PROBLEM_UNUSED) {
+        return "was deleted as unused";
+    }
+    return change->problem == PROBLEM_DOWN ? "was removed, and is no longer planned" : "was deleted";
+}
+
 /* "is stuck", "has recovered". */
 static void write_predicate(FILE *out, const struct change *change)
 {
     const char *problem = change->problem == PROBLEM_NO_HOST ? "without a host (no_host)" : problem_name(change);
-    bool is_job = change->key[0] == SUBJECT_JOB;
     if (change->kind == CHANGE_BROKEN || change->kind == CHANGE_REMINDER) {
         (void)fprintf(out, "is %s%s", change->kind == CHANGE_REMINDER ? "still " : "", problem);
     } else if (change->kind == CHANGE_DELETED) {
-        (void)fputs(change->problem == PROBLEM_UNUSED ? "was deleted as unused"
-                    : !is_job                         ? "was forgotten"
-                    : change->problem == PROBLEM_DOWN ? "was removed together with other jobs, and is no longer planned"
-                                                      : "was deleted",
-                    out);
+        (void)fputs(deletion_predicate(change), out);
     } else if (change->kind == CHANGE_CONTINUED) {
         (void)fprintf(out, "is no longer %s, but has not succeeded since", problem);
     } else if (change->kind == CHANGE_RECOVERED) {

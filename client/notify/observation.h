@@ -38,8 +38,8 @@ enum problem {
     PROBLEM_FAILING,
     PROBLEM_STUCK,
     PROBLEM_NO_HOST,
-    PROBLEM_DOWN, /* the only one of a subject that is no job. Of a job: it was removed together with others */
-    PROBLEM_UNUSED,
+    PROBLEM_DOWN,   /* of a job: it was removed from its hosts */
+    PROBLEM_UNUSED, /* of a host: it was retired */
     PROBLEMS,
 };
 
@@ -65,7 +65,7 @@ struct subject {
     char *root;           /* the key of the subject whose problem has caused this one, or NULL */
     bool shows_problem;   /* its details are those of a present problem. It is silent until the list confirms that */
     bool is_acknowledged;
-    bool has_timetable;
+    bool is_in_use;     /* a job has a timetable, or a host has a job */
     bool lacks_success; /* STATE_CLEAR, but not by a success */
     bool is_left_out;   /* the job goes on without the culprit of its episode */
     char *details;      /* a JSON object of facts such as reason, text, host and source, or NULL */
@@ -79,6 +79,7 @@ struct observation {
     int64_t hosts_quiet_ms; /* the same of hosts */
     bool has_list;          /* of problems, which a node of 0.5.0 lacks */
     bool has_whole_list;    /* it was not truncated */
+    bool lists_removals;    /* as notes, which needs feature version 7 */
     bool follows_gap;       /* the service did not respond, or this notifier was not active, before this one */
     json_t *unreturned;     /* an object whose keys are the hosts that did not return from a reboot, or NULL */
     struct subject *list;

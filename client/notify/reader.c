@@ -11,6 +11,7 @@
 #include "lib/result.h"
 #include "notify/legacy.h"
 #include "notify/member_health.h"
+#include "notify/removals.h"
 
 enum {
     ROWS_PER_REQUEST = 20, /* cost about the same as one more request */
@@ -291,6 +292,7 @@ static json_t *read_problems(struct reader *reader)
     observation->now_ms = instant_of(page, "now");
     observation->has_list = json_object_get(page, "problems") != NULL;
     observation->has_whole_list = observation->has_list && !reader->is_truncated;
+    observation->lists_removals = json_is_true(json_object_get(page, "lists_removals"));
     const json_t *quiet_since = json_object_get(page, "quiet_since");
     reader->has_quiet_since = quiet_since != NULL;
     observation->jobs_quiet_ms = instant_of(quiet_since, "jobs");
@@ -310,6 +312,7 @@ bool reader_run(struct reader *reader)
     if (is_read) {
         observation_apply_problems(reader->observation, reader->problems, reader->name);
         is_read = read_host_faults(reader);
+        removals_observe(reader->observation, reader->record, json_object_get(page, "notes"));
     }
     json_decref(page);
     json_decref(reader->problems);

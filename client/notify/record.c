@@ -30,6 +30,10 @@ static void record_start_watermarks(struct record *record, int64_t now_ms)
             record->is_changed = true;
         }
     }
+    if (record->removed_ms > now_ms + CLOCK_STEP_MS) {
+        record->removed_ms = now_ms;
+        record->is_changed = true;
+    }
 }
 
 static void record_move_watermarks(struct record *record, const struct observation *observation)
@@ -41,6 +45,9 @@ static void record_move_watermarks(struct record *record, const struct observati
         const struct subject *subject = &observation->list[i];
         if (subject->state == STATE_GONE) {
             record->unused_ms = MAX(record->unused_ms, subject->since_ms);
+            if (subject->problem == PROBLEM_DOWN) {
+                record->removed_ms = MAX(record->removed_ms, subject->since_ms);
+            }
         } else if (subject->key[0] == SUBJECT_JOB) {
             record->jobs_ms = MAX(record->jobs_ms, MIN(subject->problem_ms, now_ms - LATE_RECORD_MS));
         } else {

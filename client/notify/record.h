@@ -24,6 +24,7 @@ struct record {
     int64_t jobs_ms;
     int64_t hosts_ms;
     int64_t unused_ms;
+    int64_t removed_ms; /* starts at 0, so that the first notifier reports the removals that are still noted */
     struct audience audiences[RECEIVERS];
     struct episode *episodes; /* in order of key */
     size_t count;

@@ -1,9 +1,10 @@
 /* The record as the service stores it: words separated by blanks, with numbers in hexadecimal.
  *
- *     FORMAT  (SHARED KEY PROBLEMS CLEAR [STUCK])…  .  OMITTED JOBS HOSTS UNUSED (SENT REMINDED UNNAMED)…  (KEY CULPRIT)…
+ *     FORMAT  (SHARED KEY PROBLEMS CLEAR [STUCK])…  .  OMITTED JOBS HOSTS UNUSED (SENT REMINDED UNNAMED)…  [removed REMOVED]  (KEY CULPRIT)…
  *
  * A key leaves out the SHARED bytes that it has in common with the previous one. Culprits get
- * the room that is left, and 0.5.0 ignores them, like the report that follows on a line of its own. */
+ * the room that is left, and 0.5.0 ignores them, like the report that follows on a line of its own.
+ * REMOVED defaults to UNUSED, and 0.6.0 skips it as the culprit of an unknown key. */
 #include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -11,6 +12,8 @@
 #include <sys/param.h>
 
 #include "notify/record.h"
+
+#define REMOVED_LABEL "removed "
 
 enum { FORMAT = 1, KEY_BYTES = 600, RESERVE_BYTES = KEY_BYTES + 256 };
 
@@ -103,6 +106,10 @@ char *record_encode(const struct record *record)
         number_write(out, (uint64_t)record->audiences[r].reminded_ms);
         number_write(out, record->audiences[r].unnamed);
     }
+    if (record->removed_ms != record->unused_ms) {
+        (void)fputs(REMOVED_LABEL, out);
+        number_write(out, (uint64_t)MIN(record->removed_ms, rewind_ms));
+    }
     for (const struct episode *episode = record->episodes; episode < record->episodes + record->count; episode++) {
         if (episode->culprit != NULL && ftell(out) < RECORD_BYTES_MAX - RESERVE_BYTES) {
             (void)fprintf(out, "%s %s ", episode->key, episode->culprit);
@@ -180,6 +187,11 @@ bool record_decode(struct record *record, const char *text)
         record->audiences[r].sent_ms = number_read(&parser);
         record->audiences[r].reminded_ms = number_read(&parser);
         record->audiences[r].unnamed = (size_t)number_read(&parser);
+    }
+    record->removed_ms = record->unused_ms;
+    if (strncmp(parser.at, REMOVED_LABEL, strlen(REMOVED_LABEL)) == 0) {
+        parser.at += strlen(REMOVED_LABEL);
+        record->removed_ms = number_read(&parser);
     }
     if (parser.is_bad) {
         record_clear(record);

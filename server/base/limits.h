@@ -217,6 +217,8 @@
 #define LIMIT_ACK_CAUSES          1000u
 /* Milliseconds of an acknowledgement that waits for a success, a week. Past it: it ends. */
 #define LIMIT_ACK_MS              (7ull * 24u * 3600u * 1000u)
+/* Remembered jobs that were removed from all hosts. Past it: the oldest is dropped. */
+#define LIMIT_REMOVALS            10000u
 /* Members of one rolling job. Past it: 507 `capacity` for a new one. */
 #define LIMIT_JOB_HOSTS           10000u
 /* The highest stage of a member. Past it: 400 `invalid_field`. */

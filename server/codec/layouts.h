@@ -78,6 +78,7 @@ bool notes_are_empty(const struct outcome *outcome); /* on the wire, where they 
 /* ---- snapshot_layouts.c ---- */
 
 extern const struct layout schedule_image_layout, group_image_layout, freeze_image_layout, drain_image_layout,
-    job_list_image_layout, agent_image_layout, action_image_layout, node_image_layout, downtime_layout;
+    job_list_image_layout, agent_image_layout, action_image_layout, node_image_layout, removal_image_layout,
+    downtime_layout;
 
 #endif

@@ -176,6 +176,9 @@ static enum error fleet_item_from_wire(struct snapshot_decoder *decoder, const W
     case WIRE__FLEET_ITEM__KIND_NODE:
         item->kind = FLEET_NODE;
         return decode_image(decoder, &node_image_layout, wire->node, &item->node);
+    case WIRE__FLEET_ITEM__KIND_REMOVAL:
+        item->kind = FLEET_REMOVAL;
+        return decode_image(decoder, &removal_image_layout, wire->removal, &item->removal);
     default:
         return ERROR_CORRUPT;
     }

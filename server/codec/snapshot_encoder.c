@@ -185,6 +185,9 @@ static bool read_fleet_item(struct snapshot_encoder *encoder, struct buffer *ite
     } else if (fleet_item.kind == FLEET_NODE) {
         wire.kind_case = WIRE__FLEET_ITEM__KIND_NODE;
         wire.node = encode_image(encoder, &node_image_layout, &fleet_item.node);
+    } else if (fleet_item.kind == FLEET_REMOVAL) {
+        wire.kind_case = WIRE__FLEET_ITEM__KIND_REMOVAL;
+        wire.removal = encode_image(encoder, &removal_image_layout, &fleet_item.removal);
     } else {
         wire.kind_case = WIRE__FLEET_ITEM__KIND_AGENT;
         wire.agent = encode_image(encoder, &agent_image_layout, &fleet_item.agent);

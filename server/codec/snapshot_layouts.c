@@ -143,6 +143,14 @@ static const struct field node_image_fields[] = {
 const struct layout node_image_layout = {&wire__node_image__descriptor, sizeof(struct node_image),
                                          FIELDS(node_image_fields)};
 
+static const struct field removal_image_fields[] = {
+    {"job", .value = MEMBER(removal_image, job), .rule = &name_rule},
+    {"host", .value = MEMBER(removal_image, host), .rule = &holder_rule},
+    {"wall_ms", .value = MEMBER(removal_image, wall_ms)},
+};
+const struct layout removal_image_layout = {&wire__removal_image__descriptor, sizeof(struct removal_image),
+                                            FIELDS(removal_image_fields)};
+
 /* ---- a schedule's grants, runs and occurrences ---- */
 
 static const struct field grant_image_fields[] = {

@@ -55,6 +55,7 @@ baton_room(core
         model/firing.c
         model/firing_pack.c
         model/fleet.c
+        model/generated_id.c
         model/image.c
         model/instant.c
         model/ledger.c
@@ -80,6 +81,7 @@ baton_room(core
         status/notifiers.c
         status/overdue.c
         status/report.c
+        status/removed_jobs.c
         status/retry.c
         status/rolling_state.c
         status/rolling_summary.c
@@ -105,6 +107,7 @@ baton_room(core
         store/paging.c
         store/pool_marks.c
         store/pools.c
+        store/removals.c
         store/retention.c
         store/slab.c
         store/view.c

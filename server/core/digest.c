@@ -458,6 +458,10 @@ static void chain_fleet_item(void *arg, const struct fleet_item *item)
         add_slice(bytes, item->node.name);
         add_slice(bytes, item->node.boot_id);
         add_slice(bytes, item->node.host);
+    } else if (item->kind == FLEET_REMOVAL) {
+        add_slice(bytes, item->removal.job);
+        add_slice(bytes, item->removal.host);
+        add_number(bytes, (uint64_t)item->removal.wall_ms);
     } else {
         add_action(bytes, &item->action);
     }

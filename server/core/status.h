@@ -155,6 +155,7 @@ struct overdue {
 struct overdue_hosts {
     size_t n;
     struct overdue longest;
+    int64_t all_since_wall_ms; /* since when all of them have been */
     struct name_copy id;
     struct name_copy host;
 };
@@ -170,6 +171,7 @@ struct job_notes {
     size_t n_differing;                   /* hosts with a conflict, or whose definition is not that of the majority */
     struct slice differing[STATUS_NAMED]; /* the first of them; the rest are absent */
     struct slice reference;               /* a host whose definition they differ from; may be absent */
+    const struct overdue_hosts *skipping; /* while others succeed, in the summary; NULL: none */
     struct slow_run slow_run;             /* the newest success; of a rolling job the slowest of these */
     int64_t closed_s;                     /* the first coming firing that is already closed; 0: none */
 };
@@ -354,6 +356,15 @@ size_t status_job_hosts(struct lock_table *table, const struct job_summary *summ
                         struct job_host hosts[STATUS_DETAILS]);
 
 bool status_is_restored(const struct lock_table *table); /* the freeze after a restore is in force */
+
+/* ---- jobs that were removed from all hosts ---- */
+
+#define STATUS_REMOVAL_MS (7 * 86400000LL)
+
+bool status_has_removals(const struct lock_table *table); /* the feature version records them */
+/* Those of the last STATUS_REMOVAL_MS, oldest first. */
+void status_visit_removals(const struct lock_table *table, int64_t wall_ms,
+                           void (*visit)(void *arg, const struct removal_image *removal), void *arg);
 
 /* ---- notifiers ---- */
 

@@ -10,5 +10,6 @@ baton_room(problems
         merge.c
         node.c
         problem.c
+        removal.c
         text.c
     LINK baton_core baton_base)

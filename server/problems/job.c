@@ -115,6 +115,22 @@ static void note_closed_firing(const struct job_status *job, struct problem_list
     advice_add(&note->advice, (struct advised_action){ADVISE_FIRINGS, .job = job->id});
 }
 
+static void note_skipping_hosts(const struct job_status *job, struct problem_list *list)
+{
+    const struct overdue_hosts *hosts = job->notes.skipping;
+    struct problem *note = problem_list_add_note(list, PROBLEM_OF_JOB, job->id, "host_skipping");
+    note->since_wall_ms = hosts->longest.since_wall_ms;
+    problem_set_host(note, name_copy_get(&hosts->host));
+    buffer_printf(&note->text, "It is being skipped on %.*s", SLICE_PRINT(name_copy_get(&hosts->host)));
+    if (hosts->n > 1) {
+        buffer_printf(&note->text, " and %zu more", hosts->n - 1);
+    }
+    buffer_printf(&note->text, ", and has not succeeded there for over ");
+    append_duration(&note->text, hosts->longest.expected_ms);
+    buffer_printf(&note->text, ". Check its skip_if.");
+    advice_add(&note->advice, (struct advised_action){ADVISE_HISTORY, .job = job->id});
+}
+
 void job_add_notes(const struct job_status *job, struct problem_list *list)
 {
     if (job->notes.n_differing > 0) {
@@ -122,6 +138,9 @@ void job_add_notes(const struct job_status *job, struct problem_list *list)
     }
     if (job->notes.slow_run.duration_ms != 0) {
         note_slow_run(job, list);
+    }
+    if (job->notes.skipping != NULL) {
+        note_skipping_hosts(job, list);
     }
     if (job->notes.closed_s != 0) {
         note_closed_firing(job, list);

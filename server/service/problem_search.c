@@ -10,6 +10,7 @@
 #include "problems/cluster.h"
 #include "problems/host.h"
 #include "problems/members.h"
+#include "problems/removal.h"
 #include "service/routes.h"
 #include "service/service_private.h"
 
@@ -151,6 +152,29 @@ void problem_search_step(struct problem_search *search, struct lock_table *table
         }
         search_pauses(search, table);
     }
+}
+
+/* ---- removed jobs ---- */
+
+struct scoped_removals {
+    const struct job_scope *scope;
+    struct buffer images;
+};
+
+static void visit_removal(void *arg, const struct removal_image *removal)
+{
+    struct scoped_removals *found = arg;
+    if (job_scope_covers(found->scope, removal->job)) {
+        buffer_append(&found->images, removal, sizeof *removal);
+    }
+}
+
+void problem_search_removals(const struct problem_search *search, const struct lock_table *table)
+{
+    struct scoped_removals found = {.scope = &search->scope};
+    status_visit_removals(table, search->wall_ms, visit_removal, &found);
+    removals_add_notes((const void *)found.images.base, found.images.len / sizeof(struct removal_image), search->list);
+    buffer_close(&found.images);
 }
 
 /* ---- metrics ---- */

@@ -23,6 +23,8 @@ struct problem_search {
     bool is_done;
 };
 void problem_search_step(struct problem_search *search, struct lock_table *table);
+/* Call it after the scan of the jobs, so that one that is removed meanwhile is in at least one of the two. */
+void problem_search_removals(const struct problem_search *search, const struct lock_table *table);
 
 void problems_render_metrics(const struct problem_list *list, struct buffer *text);
 

@@ -18,8 +18,8 @@ struct terms {
     struct model_turn turn;
 };
 
-static struct contract_policy policy_in_force(const struct contract_model *model,
-                                              const struct contract_schedule *schedule)
+struct contract_policy model_policy_in_force(const struct contract_model *model,
+                                             const struct contract_schedule *schedule)
 {
     const struct contract_policy *policy = model_policy_of(model, schedule);
     if (policy != NULL) {
@@ -673,7 +673,7 @@ static const char *decide(struct contract_model *model, const struct contract_co
                           struct contract_answer *answer)
 {
     struct contract_schedule *schedule = model_schedule(model, command->name);
-    *terms = (struct terms){.policy = policy_in_force(model, schedule)}; /* no occurrence until it is looked at */
+    *terms = (struct terms){.policy = model_policy_in_force(model, schedule)}; /* no occurrence until it is looked at */
     terms->turn = model_turn_begin(model, command);
     const char *again = answer_endless(model, schedule, command, answer);
     if (again != NULL) {

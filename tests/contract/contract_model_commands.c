@@ -366,6 +366,12 @@ void model_delete_schedule(struct contract_model *model, const struct contract_c
                            struct contract_answer *answer)
 {
     answer->has_policy = contract_model_policy(model, command->name, &answer->policy);
+    if (model_drop_removal(model, command->name) && !answer->has_policy) {
+        answer->has_policy = true;
+        answer->policy =
+            (struct contract_policy_answer){.policy = model_policy_in_force(model, NULL), .overdue_ms = UINT64_MAX};
+        return;
+    }
     if (!answer->has_policy) {
         answer->code = "not_found";
         return;

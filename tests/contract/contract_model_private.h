@@ -131,6 +131,8 @@ struct contract_model {
     size_t n_lists;
     struct contract_freeze drains[CONTRACT_DRAINS];
     size_t n_drains;
+    char removals[2 * CONTRACT_SCHEDULES][CONTRACT_TEXT]; /* jobs that their last agent has withdrawn */
+    size_t n_removals;
     struct contract_event events[CONTRACT_EVENTS];
     size_t n_events;
     struct contract_counts counts; /* only those of what happened so far */
@@ -306,6 +308,9 @@ bool model_is_idle_job(const struct contract_model *model, const char *id);
 bool model_is_skip_in_stage(const struct contract_schedule *schedule, const char *reason);
 bool model_ledger_skip_closes(const struct contract_schedule *schedule, const struct contract_firing *firing);
 bool model_is_drained_member(const struct contract_model *model, const struct contract_schedule *schedule);
+/* With the defaults in place of none. `schedule` may be NULL. */
+struct contract_policy model_policy_in_force(const struct contract_model *model,
+                                             const struct contract_schedule *schedule);
 /* That of its job, or else its own. `schedule` may be NULL. NULL: none. */
 const struct contract_policy *model_policy_of(const struct contract_model *model,
                                               const struct contract_schedule *schedule);
@@ -322,6 +327,7 @@ bool model_record_statement(struct contract_model *model, const struct contract_
 /* Copies the job's timetable if that is enforced. False: nothing changed. */
 bool model_follow(struct contract_model *model, struct contract_schedule *member);
 void model_forget_member(struct contract_model *model, struct contract_schedule *member);
+bool model_drop_removal(struct contract_model *model, const char *job);     /* false: it has none */
 bool model_drop_placeholder(struct contract_model *model, const char *job); /* false: it has none */
 void model_provide_group(struct contract_model *model, const char *name);   /* "": none */
 void model_drop_unused_groups(struct contract_model *model);

@@ -122,6 +122,7 @@ static void install(struct contract_model *model, struct contract_schedule *sche
         model_ledger_drop_unasked(model, schedule);
     }
     schedule->has_timetable = true;
+    (void)model_drop_removal(model, model_job_of(model, schedule->id));
     timetable->definition = *wanted;
     timetable->definition.is_enforced = wanted->is_enforced && command->declaration.is_admin;
     if (moves_cursor && command->facts.declared_next_s != 0) {
@@ -305,6 +306,28 @@ void model_remove_timetable(struct contract_model *model, struct contract_schedu
     model_forget_if_empty(schedule);
 }
 
+bool model_drop_removal(struct contract_model *model, const char *job)
+{
+    for (size_t i = 0; i < model->n_removals; i++) {
+        if (model_text_equal(model->removals[i], job)) {
+            memmove(model->removals[i], model->removals[--model->n_removals], CONTRACT_TEXT);
+            return true;
+        }
+    }
+    return false;
+}
+
+/* No test draws a generated id or `@at`, which are exempt. */
+static void record_removal(struct contract_model *model, const struct contract_command *command, const char *job)
+{
+    const struct contract_schedule *plain = model_schedule(model, job);
+    bool remains = (plain != NULL && plain->has_timetable) || model_members(model, job).n > 0;
+    if (model->rules >= 7 && command->body.holder[0] != '\0' && command->presence.agent[0] != '\0' && !remains) {
+        (void)model_drop_removal(model, job);
+        model_text(model->removals[model->n_removals++], job);
+    }
+}
+
 void model_delete_timetable(struct contract_model *model, const struct contract_command *command,
                             struct contract_answer *answer)
 {
@@ -324,7 +347,10 @@ void model_delete_timetable(struct contract_model *model, const struct contract_
     }
     answer->has_timetable = contract_model_timetable(model, command->name, &answer->timetable);
     if (answer->is_timetable_gone) {
+        char job[CONTRACT_TEXT];
+        model_text(job, model_job_of(model, schedule->id));
         model_remove_timetable(model, schedule);
+        record_removal(model, command, job);
     }
 }
 
@@ -361,13 +387,15 @@ void model_purge_schedule(struct contract_model *model, const struct contract_co
         }
     }
     if (schedule == NULL) {
-        answer->code = answer->n_affected > 0 || model_drop_placeholder(model, command->name) ? "done" : "not_found";
+        bool is_found = model_drop_removal(model, command->name) || answer->n_affected > 0;
+        answer->code = is_found || model_drop_placeholder(model, command->name) ? "done" : "not_found";
     } else if (model_live(schedule) > 0) {
         answer->code = "lock_held";
         answer->n_holders = contract_model_holders(model, command->name, answer->holders);
     } else {
         bool was_enforced = schedule->timetable.definition.is_enforced;
         model_purge(model, schedule);
+        (void)model_drop_removal(model, command->name);
         (void)model_drop_placeholder(model, command->name);
         update_copies(model, command->name, was_enforced);
     }

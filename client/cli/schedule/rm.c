@@ -114,6 +114,7 @@ int schedule_rm(int argc, char **argv)
         .records_actor = true,
         .arguments = "SCHEDULE",
         .about = "Removes the policy of a schedule, so that the defaults apply. Locks, runs and the timetable remain.\n"
+                 "It also ends the note about a job that was removed from all hosts.\n"
                  "The options cover all hosts of a rolling job. baton schedule delete is an alias.",
         .example = "baton schedule rm nightly\nbaton schedule rm nightly --purge",
         .options = options};

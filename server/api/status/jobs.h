@@ -27,6 +27,7 @@ struct api_jobs_summary {
     int64_t wall_ms;
     int64_t jobs_quiet_wall_ms; /* since when none has had a new problem; 0: ever */
     int64_t hosts_quiet_wall_ms;
+    bool lists_removals;
     bool is_restored;
     bool is_first; /* only that page has the hosts and the cluster */
     struct problem_list *problems;

@@ -6,6 +6,7 @@
 #include "core/store/draft.h"
 #include "core/store/event.h"
 #include "core/store/job.h"
+#include "core/store/removals.h"
 #include "core/store/retention.h"
 #include "core/store/view.h"
 
@@ -84,7 +85,8 @@ void apply_purge_schedule(struct lock_table *table, struct slice schedule_id, st
     struct schedule_draft *draft = &table->draft;
     struct table_node *node = table_open_draft(table, schedule_id);
     if (node == NULL) {
-        bool is_found = outcome->n_affected > 0 || members_drop_placeholder(table, schedule_id);
+        bool is_found = removals_drop(table, schedule_id) || outcome->n_affected > 0 ||
+                        members_drop_placeholder(table, schedule_id);
         outcome->code = is_found ? OUTCOME_DONE : OUTCOME_NOT_FOUND;
         return;
     }
@@ -93,6 +95,7 @@ void apply_purge_schedule(struct lock_table *table, struct slice schedule_id, st
     }
     bool was_enforced = draft->image.timetable.definition.is_enforced;
     purge_draft(table, node);
+    (void)removals_drop(table, schedule_id);
     (void)members_drop_placeholder(table, schedule_id);
     if (was_enforced) {
         members_follow_timetable(table, true, schedule_id);

@@ -1,9 +1,11 @@
 /* Setting and deleting a policy. What was granted keeps the terms that it was granted under, so neither touches a grant:
  * after the number of slots was lowered, more grants than slots may live. */
 #include "core/commands/apply.h"
+#include "core/model/feature_version.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
 #include "core/store/group.h"
+#include "core/store/removals.h"
 #include "core/store/retention.h"
 #include "core/store/table.h"
 #include "core/store/view.h"
@@ -58,6 +60,14 @@ void apply_delete_schedule(struct lock_table *table, const struct delete_schedul
 {
     struct schedule_draft *draft = &table->draft;
     struct table_node *node = table_open_draft(table, command->schedule_id);
+    bool ends_removal = removals_drop(table, command->schedule_id);
+    if (ends_removal && !draft->image.has_policy) { /* the response shows the defaults, which applied */
+        outcome->has_policy = true;
+        outcome->policy = (struct policy_view){.schedule_id = text_keep(table->deleted.id, command->schedule_id),
+                                               .policy = *rules_default_policy(table->numbers.rules_version),
+                                               .overdue_ms = UINT64_MAX};
+        return;
+    }
     if (!draft->image.has_policy) {
         outcome->code = OUTCOME_NOT_FOUND;
         return;

@@ -5,9 +5,13 @@
 #include "core/ledger/members.h"
 #include "core/ledger/rollout.h"
 #include "core/ledger/view.h"
+#include "core/model/feature_version.h"
+#include "core/model/generated_id.h"
 #include "core/store/draft.h"
 #include "core/store/fleet.h"
 #include "core/store/index.h"
+#include "core/store/pools.h"
+#include "core/store/removals.h"
 #include "core/store/retention.h"
 #include "core/store/slab.h"
 #include "core/store/view.h"
@@ -153,6 +157,17 @@ static bool withdraw(struct lock_table *table, const struct delete_timetable_com
            (is_of_agent && timetable_is_abandoned(table, command->holder));
 }
 
+/* Remembers the job if this was its last timetable, and an agent has withdrawn it. */
+static void record_removal(struct lock_table *table, const struct delete_timetable_command *command, struct slice job)
+{
+    bool is_of_agent = slice_is_present(command->holder) && slice_is_present(command->agent);
+    bool remains = table_find_timetable(table, job) != NULL || pool_first(table, pool_of(POOL_MEMBER, job), 0) != NULL;
+    if (table->numbers.rules_version >= RULES_VERSION_REMOVALS && is_of_agent && !remains && !id_is_generated(job)) {
+        removals_put(table,
+                     &(struct removal_image){.job = job, .host = command->holder, .wall_ms = table->numbers.wall_ms});
+    }
+}
+
 void apply_delete_timetable(struct lock_table *table, const struct delete_timetable_command *command,
                             struct outcome *outcome)
 {
@@ -174,6 +189,8 @@ void apply_delete_timetable(struct lock_table *table, const struct delete_timeta
         return;
     }
     bool was_enforced = timetable->definition.is_enforced;
+    bool is_finished = timetable_fires_once(&timetable->definition) && timetable->next_s == FIRING_NEVER_S;
+    const struct slice job = schedule_job(&table->draft.image); /* in the copy */
     outcome->is_timetable_gone = !withdraws || timetable_is_abandoned(table, command->holder);
     if (outcome->is_timetable_gone) {
         timetable_delete(table);
@@ -181,6 +198,9 @@ void apply_delete_timetable(struct lock_table *table, const struct delete_timeta
         declarers_recall(table);
     }
     table_keep_unless_empty(table, node, &table->draft);
+    if (outcome->is_timetable_gone && !is_finished) {
+        record_removal(table, command, job);
+    }
     if (was_enforced && outcome->is_timetable_gone) {
         members_follow_timetable(table, true, command->schedule_id);
     }

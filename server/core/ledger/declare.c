@@ -11,6 +11,7 @@
 #include "core/store/event.h"
 #include "core/store/index.h"
 #include "core/store/job.h"
+#include "core/store/removals.h"
 #include "core/store/retention.h"
 
 /* What the declaration says about the schedule in the draft. */
@@ -194,6 +195,7 @@ bool timetable_install(struct lock_table *table, const struct table_node *node, 
     if ((is_first && table->index.timetables.count >= LIMIT_TIMETABLES) || !table_draft_fits(table, node, no_growth)) {
         return false;
     }
+    (void)removals_drop(table, schedule_job(image));
     if (is_first && ledger_exists(&table->draft) && table->numbers.rules_version >= RULES_VERSION_KEPT_RANGES) {
         image->timetable.changed_wall_ms = table->numbers.wall_ms;
     }

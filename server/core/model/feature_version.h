@@ -76,6 +76,8 @@
 #define RULES_VERSION_ROLLOUT            7u
 /* A reboot waits for the majority, a pause, earlier jobs and inhibitors, and has its own deadline. */
 #define RULES_VERSION_REBOOT_WAIT        7u
+/* A job that its last agent withdraws is remembered. */
+#define RULES_VERSION_REMOVALS           7u
 /* An agent that fails to start changes only its rejection. */
 #define RULES_VERSION_FAILED_START       7u
 /* A member and its firings record the reboots that took place. */

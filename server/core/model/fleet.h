@@ -195,8 +195,15 @@ struct node_image {
     struct slice host; /* the only one that has had this boot id; absent: none, or several */
 };
 
+/* A job that its last agent has withdrawn (store/removals.h). Since rules 7. */
+struct removal_image {
+    struct slice job;
+    struct slice host; /* of that agent */
+    int64_t wall_ms;
+};
+
 /* In the order of a snapshot. */
-enum fleet_item_kind { FLEET_DRAIN, FLEET_JOB_LIST, FLEET_AGENT, FLEET_ACTION, FLEET_NODE };
+enum fleet_item_kind { FLEET_DRAIN, FLEET_JOB_LIST, FLEET_AGENT, FLEET_ACTION, FLEET_NODE, FLEET_REMOVAL };
 struct fleet_item {
     enum fleet_item_kind kind;
     union {
@@ -205,6 +212,7 @@ struct fleet_item {
         struct agent_image agent;
         struct action_image action;
         struct node_image node;
+        struct removal_image removal;
     };
 };
 

@@ -120,8 +120,13 @@ int64_t firing_window_end_ms(const struct timetable_definition *definition, int6
     return definition->window_ms != 0 ? planned_s * 1000 + (int64_t)definition->window_ms : next_s * 1000;
 }
 
+bool timetable_fires_once(const struct timetable_definition *definition)
+{
+    return slice_begins(timetable_without_marker(definition).cron, slice_of("@at "));
+}
+
 bool timetable_repeats(const struct timetable_definition *definition)
 {
     const struct slice cron = timetable_without_marker(definition).cron;
-    return !slice_begins(cron, slice_of("@manual")) && !slice_begins(cron, slice_of("@at "));
+    return !slice_begins(cron, slice_of("@manual")) && !timetable_fires_once(definition);
 }

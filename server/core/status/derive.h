@@ -187,7 +187,8 @@ enum job_state tally_state(const struct part_tally *tally); /* as if no freeze c
 
 /* Returns PART_OVERDUE, PART_OVERDUE_SKIPPING, PART_ON_TIME or 0, also for a job that is not rolling. The first two fill `overdue`. */
 unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue);
-bool flags_are_overdue(unsigned flags); /* of a schedule, or of all undrained parts of a job */
+bool flags_are_overdue(unsigned flags);        /* of a schedule, or of all undrained parts of a job */
+bool flags_have_covered_skips(unsigned flags); /* a host is overdue by skipping, and another is on time */
 enum job_state state_if_overdue(enum job_state state, unsigned flags);
 
 /* ---- acknowledgement.c ---- */

@@ -121,6 +121,11 @@ static bool describe_rolling(struct derivation *derivation, const struct job_sum
     status->notes = summary->notes;
     status->overdue =
         flags_are_overdue(summary->tally.flags) ? overdue_hosts_of(summary)->longest : (struct overdue){0};
+    if (flags_have_covered_skips(summary->tally.flags)) {
+        status->notes.skipping = &summary->overdue_skipping;
+    } else if (summary->overdue.n == 0) { /* skips count from when the last host became overdue */
+        status->overdue.since_wall_ms = summary->overdue_skipping.all_since_wall_ms;
+    }
     return true;
 }
 

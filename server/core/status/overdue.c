@@ -72,6 +72,11 @@ bool flags_are_overdue(unsigned flags)
     return (flags & PART_OVERDUE) != 0 || skips_uncovered;
 }
 
+bool flags_have_covered_skips(unsigned flags)
+{
+    return (flags & PART_OVERDUE_SKIPPING) != 0 && (flags & PART_ON_TIME) != 0;
+}
+
 enum job_state state_if_overdue(enum job_state state, unsigned flags)
 {
     return flags_are_overdue(flags) && !state_is_problem(state) ? JOB_FAILING : state;

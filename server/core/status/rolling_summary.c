@@ -148,6 +148,7 @@ static void summary_add_definition(struct job_summary *summary, uint32_t definit
 
 static void overdue_hosts_add(struct overdue_hosts *hosts, const struct part *part, const struct overdue *overdue)
 {
+    hosts->all_since_wall_ms = MAX(hosts->all_since_wall_ms, overdue->since_wall_ms);
     if (hosts->n++ == 0 || overdue->since_wall_ms < hosts->longest.since_wall_ms) {
         hosts->longest = *overdue;
         name_copy_set(&hosts->id, part->id);

@@ -255,7 +255,7 @@ static bool rolling_step(struct lock_table *table, struct status_scan *scan, str
     scan->counts[match->state]++;
     match->is_selected = (filter->states & JOB_STATE_BIT(match->state)) != 0 &&
                          (filter->problem_wall_ms == 0 || scan->rolling.has_later_problem);
-    match->may_have_notes = scan->rolling.may_have_notes;
+    match->may_have_notes = scan->rolling.may_have_notes || flags_have_covered_skips(scan->rolling.tally.flags);
     return match_complete(match, filter);
 }
 

@@ -1,9 +1,10 @@
-/* Agents, job lists, drains, actions and nodes as a whole: saving, loading and checking them. */
+/* Agents, job lists, drains, actions, nodes and removals as a whole: saving, loading and checking them. */
 #include "core/store/fleet.h"
 
 #include "core/model/feature_version.h"
 #include "core/store/actions.h"
 #include "core/store/draft.h"
+#include "core/store/removals.h"
 
 void fleet_open(struct lock_table *table)
 {
@@ -11,6 +12,7 @@ void fleet_open(struct lock_table *table)
     job_lists_open(table);
     drains_open(table);
     actions_open(table);
+    removals_open(table);
 }
 
 void fleet_close(struct lock_table *table)
@@ -21,6 +23,7 @@ void fleet_close(struct lock_table *table)
     ordered_close_and_free(&table->fleet.lists);
     ordered_close_and_free(&table->fleet.drains);
     actions_close(table);
+    removals_close(table);
     nodes_clear(table);
 }
 
@@ -50,12 +53,16 @@ void fleet_visit(const struct lock_table *table, void (*visit)(void *arg, const 
     for (size_t i = 0; i < table->fleet.nodes.n; i++) {
         visit(arg, &(struct fleet_item){.kind = FLEET_NODE, .node = table->fleet.nodes.list[i]->image});
     }
+    at = ordered_first(&table->fleet.removals);
+    for (const struct table_removal *removal; (removal = removals_next(&at)) != NULL;) {
+        visit(arg, &(struct fleet_item){.kind = FLEET_REMOVAL, .removal = removal->image});
+    }
 }
 
 void fleet_freeze(const struct lock_table *table, struct lock_table_frozen *frozen)
 {
     struct frozen_fleet *fleet = &frozen->fleet;
-    fleet->n_drains = fleet->n_lists = fleet->n_agents = fleet->n_actions = fleet->next = 0;
+    fleet->n_drains = fleet->n_lists = fleet->n_agents = fleet->n_actions = fleet->n_removals = fleet->next = 0;
     fleet->nodes = table->fleet.nodes;
     CHECK(table->fleet.drains.count <= LIMIT_DRAINS && table->fleet.agents.count <= LIMIT_AGENTS &&
           table->fleet.lists.count <= LIMIT_AGENTS);
@@ -78,12 +85,16 @@ void fleet_freeze(const struct lock_table *table, struct lock_table_frozen *froz
             fleet->actions[fleet->n_actions++] = action;
         }
     }
+    at = ordered_first(&table->fleet.removals);
+    for (const struct table_removal *removal; (removal = removals_next(&at)) != NULL;) {
+        fleet->removals[fleet->n_removals++] = removal;
+    }
 }
 
 uint64_t lock_table_frozen_fleet_items(const struct lock_table_frozen *frozen)
 {
     return frozen->fleet.n_drains + frozen->fleet.n_lists + frozen->fleet.n_agents + frozen->fleet.n_actions +
-           frozen->fleet.nodes.n;
+           frozen->fleet.nodes.n + frozen->fleet.n_removals;
 }
 
 bool lock_table_frozen_next_fleet_item(struct lock_table_frozen *frozen, struct fleet_item *item)
@@ -93,19 +104,23 @@ bool lock_table_frozen_next_fleet_item(struct lock_table_frozen *frozen, struct 
         return false;
     }
     size_t i = fleet->next++;
-    if (i < fleet->n_drains) {
+    size_t first_list = fleet->n_drains;
+    size_t first_agent = first_list + fleet->n_lists;
+    size_t first_action = first_agent + fleet->n_agents;
+    size_t first_node = first_action + fleet->n_actions;
+    size_t first_removal = first_node + fleet->nodes.n;
+    if (i < first_list) {
         *item = (struct fleet_item){.kind = FLEET_DRAIN, .drain = fleet->drains[i]->image};
-    } else if (i - fleet->n_drains < fleet->n_lists) {
-        *item = (struct fleet_item){.kind = FLEET_JOB_LIST, .list = fleet->lists[i - fleet->n_drains]};
-    } else if (i - fleet->n_drains - fleet->n_lists < fleet->n_agents) {
-        i -= fleet->n_drains + fleet->n_lists;
-        *item = (struct fleet_item){.kind = FLEET_AGENT, .agent = fleet->agents[i]->image};
-    } else if (i - fleet->n_drains - fleet->n_lists - fleet->n_agents < fleet->n_actions) {
-        i -= fleet->n_drains + fleet->n_lists + fleet->n_agents;
-        *item = (struct fleet_item){.kind = FLEET_ACTION, .action = fleet->actions[i]->image};
+    } else if (i < first_agent) {
+        *item = (struct fleet_item){.kind = FLEET_JOB_LIST, .list = fleet->lists[i - first_list]};
+    } else if (i < first_action) {
+        *item = (struct fleet_item){.kind = FLEET_AGENT, .agent = fleet->agents[i - first_agent]->image};
+    } else if (i < first_node) {
+        *item = (struct fleet_item){.kind = FLEET_ACTION, .action = fleet->actions[i - first_action]->image};
+    } else if (i < first_removal) {
+        *item = (struct fleet_item){.kind = FLEET_NODE, .node = fleet->nodes.list[i - first_node]->image};
     } else {
-        i -= fleet->n_drains + fleet->n_lists + fleet->n_agents + fleet->n_actions;
-        *item = (struct fleet_item){.kind = FLEET_NODE, .node = fleet->nodes.list[i]->image};
+        *item = (struct fleet_item){.kind = FLEET_REMOVAL, .removal = fleet->removals[i - first_removal]->image};
     }
     return true;
 }
@@ -194,6 +209,7 @@ enum error lock_table_load_fleet_item(struct lock_table *table, const struct fle
                       (item->kind == FLEET_JOB_LIST && load_list(table, &item->list)) ||
                       (item->kind == FLEET_AGENT && load_agent(table, &item->agent)) ||
                       (item->kind == FLEET_NODE && load_node(table, &item->node)) ||
+                      (item->kind == FLEET_REMOVAL && removals_load(table, &item->removal)) ||
                       (item->kind == FLEET_ACTION && table->numbers.rules_version >= RULES_VERSION_ACTIONS &&
                        actions_load(table, &item->action)));
     return is_loaded ? ERROR_NONE : ERROR_CORRUPT;

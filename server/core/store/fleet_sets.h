@@ -16,6 +16,8 @@ struct table_fleet {
     struct ordered listings;
     struct ordered drains;
     struct ordered drains_by_deadline;
+    struct ordered removals; /* oldest first */
+    struct ordered removals_by_job;
     struct ordered actions; /* by number */
     struct ordered actions_by_subject;
     struct ordered acks;  /* by job */
@@ -30,11 +32,13 @@ struct frozen_fleet {
     struct job_list_image lists[LIMIT_AGENTS];
     const struct table_agent *agents[LIMIT_AGENTS];
     const struct table_action *actions[2 * LIMIT_ACTIONS + LIMIT_ACKS];
+    const struct table_removal *removals[LIMIT_REMOVALS];
     size_t n_drains;
     size_t n_lists;
     size_t n_agents;
     size_t n_actions;
-    size_t next; /* counts through all four */
+    size_t n_removals;
+    size_t next; /* counts through all items */
     struct table_nodes nodes;
 };
 

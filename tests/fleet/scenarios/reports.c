@@ -281,13 +281,13 @@ SCENARIO(expected_every_spares_a_host_that_is_drained_or_skips_while_others_succ
     agent_start("c", yaml);
     baton_ok("drain c");
     advance_to("05:10");
-    expect_nothing_shown();
+    expect_json(http("GET /status"), "{'problems': [], 'notes': [{'code': 'host_skipping', 'hosts': ['b']}]}");
     program_install("a", "is-idle", 0, 0);
     advance_to("06:40");
     expect_json(http("GET /status"), "{'counts': {'failing': 1}, 'problems': [{'name': 'patch', 'code': 'overdue'}]}");
     program_install("a", "is-idle", 0, 1);
     advance_to("07:10");
-    expect_nothing_shown();
+    expect_json(http("GET /status"), "{'problems': [], 'notes': [{'code': 'host_skipping', 'hosts': ['b']}]}");
     pause_job("patch@a");
     program_install("b", "is-idle", 0, 1);
     advance_to("08:40");

@@ -516,6 +516,7 @@ static void test_every_truncation_of_a_record_is_rejected(void **state)
     JOB("a", .state = "failing", .problem_s = 1);
     JOB("ab", .state = "stuck");
     observe(world, 10);
+    world->record.removed_ms = world->record.unused_ms; /* no optional part, without which it is a record of 0.6.0 */
     char *text = record_encode(&world->record);
     for (size_t len = strlen(text); len-- > 0;) {
         struct record record = {0};

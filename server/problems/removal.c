@@ -1,0 +1,47 @@
+#include "problems/removal.h"
+
+#define ALERT_AFTER_MS 20000u /* for a job that moves to appear on its new host */
+
+/* More than BATCH_NOTES removals in one interval share a note. The interval is over before a notifier reports any of them. */
+#define BATCH_MS    (ALERT_AFTER_MS / 2)
+#define BATCH_NOTES 50u
+
+/* The last of the removals is the subject. */
+static void add_note(const struct removal_image *removals, size_t n, struct problem_list *list)
+{
+    const struct removal_image *last = &removals[n - 1];
+    struct problem *note = problem_list_add_note(list, PROBLEM_OF_JOB, last->job, "job_removed");
+    note->since_wall_ms = last->wall_ms;
+    note->alert_after_ms = ALERT_AFTER_MS;
+    problem_set_host(note, last->host);
+    buffer_printf(&note->text, "No host has this job any more. The last one was %.*s.", SLICE_PRINT(last->host));
+    if (n > 1) {
+        buffer_printf(&note->text, " %zu other jobs were removed with it.", n - 1);
+    }
+    buffer_printf(&note->text, " Check the hosts' files.");
+    for (const struct removal_image *other = removals; other < last; other++) {
+        buffer_printf(&note->jobs, "%.*s\n", SLICE_PRINT(other->job));
+    }
+    advice_set_alternative(&note->advice, "If that was intended",
+                           (struct advised_action){ADVISE_SCHEDULE_RM, .job = last->job});
+}
+
+/* How many at the end lie in the same interval. */
+static size_t count_last_batch(const struct removal_image *removals, size_t n)
+{
+    size_t first = n - 1;
+    while (first > 0 && removals[first - 1].wall_ms / BATCH_MS == removals[n - 1].wall_ms / BATCH_MS) {
+        first--;
+    }
+    return n - first;
+}
+
+void removals_add_notes(const struct removal_image *removals, size_t n, struct problem_list *list)
+{
+    for (size_t n_notes = 0; n > 0 && n_notes < LIMIT_LIST; n_notes++) {
+        size_t n_batch = count_last_batch(removals, n);
+        size_t n_jobs = n_batch > BATCH_NOTES ? n_batch : 1;
+        n -= n_jobs;
+        add_note(&removals[n], n_jobs, list);
+    }
+}

@@ -1,0 +1,11 @@
+/* removal: the notes about jobs that were removed from all hosts. */
+#ifndef BATON_PROBLEMS_REMOVAL_H
+#define BATON_PROBLEMS_REMOVAL_H
+
+#include "core/model/fleet.h"
+#include "problems/problem.h"
+
+/* `removals` are oldest first. Adds the newest LIMIT_LIST notes. */
+void removals_add_notes(const struct removal_image *removals, size_t n, struct problem_list *list);
+
+#endif
