@@ -135,13 +135,22 @@ static void hear_renewal(struct contract_promise *promise, const struct outcome 
     }
 }
 
-static void hear_admin(struct contract_promise *promise, const struct contract_command *command, bool covers_job)
+/* The model no longer knows the job of a purged member. */
+static bool was_purged_with(const struct contract_promise *promise, const struct turn *turn, const char *job)
+{
+    const struct contract_run *runs;
+    size_t len = strlen(job);
+    return strncmp(turn->schedule, job, len) == 0 && turn->schedule[len] == '@' &&
+           contract_model_runs(promise->model, turn->schedule, &runs) == 0;
+}
+
+static void hear_admin(struct contract_promise *promise, const struct contract_command *command)
 {
     for (size_t i = promise->first; i < promise->n_turns; i++) {
         struct turn *turn = &promise->turns[i];
         bool is_resume = command->kind == CONTRACT_RESUME;
-        bool is_named =
-            strcmp(turn->schedule, command->name) == 0 || (covers_job && is_of_job(promise, turn, command->name));
+        bool is_named = strcmp(turn->schedule, command->name) == 0 ||
+                        (is_resume ? is_of_job : was_purged_with)(promise, turn, command->name);
         bool is_of_other_host =
             is_resume && command->body.holder[0] != '\0' && strcmp(command->body.holder, turn->host) != 0;
         turn->halts = turn->halts && (!is_named || is_of_other_host);
@@ -238,7 +247,7 @@ const char *contract_promise_hear(struct contract_promise *promise, const struct
     } else if (command->kind == CONTRACT_RELEASE && outcome->has_run && !outcome->repeated) {
         hear_release(promise, turn_of(promise, outcome->run.token), command->outcome, is_done);
     } else if ((command->kind == CONTRACT_RESUME || command->kind == CONTRACT_PURGE_SCHEDULE) && is_done) {
-        hear_admin(promise, command, command->kind == CONTRACT_RESUME || outcome->n_affected > 0);
+        hear_admin(promise, command);
     }
     for (size_t i = 0; i < outcome->n_results; i++) {
         hear_renewal(promise, &outcome->results[i]);
