@@ -41,6 +41,7 @@
     ASSET(FILE, pace, js, SCRIPT)                                                                                      \
     ASSET(FILE, pager, js, SCRIPT)                                                                                     \
     ASSET(FILE, problems, js, SCRIPT)                                                                                  \
+    ASSET(FILE, remembered, js, SCRIPT)                                                                                \
     ASSET(FILE, rounds, js, SCRIPT)                                                                                    \
     ASSET(FILE, status, js, SCRIPT)                                                                                    \
     ASSET(FILE, stream, js, SCRIPT)                                                                                    \

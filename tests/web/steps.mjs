@@ -1,5 +1,5 @@
 // Steps that the tests of jobs share: what a host does over HTTP, and what an admin does on the page.
-import { equal, request } from "./world.mjs";
+import { equal, lookForBarriers, request, shoot } from "./world.mjs";
 
 /** A cron expression whose only firing of the day was two hours ago, and that firing. */
 export function daily() {
@@ -31,6 +31,17 @@ export async function act(page, button, verb, within = page) {
     }
     await dialog.getByRole("button", { name: verb, exact: true }).click();
     await dialog.waitFor({ state: "detached" });
+}
+
+/** Checks the view on a light desktop and then on a dark phone, where it stays. `sample` selects the parts whose contrast is measured. */
+export async function lookEverywhere(page, name, sample) {
+    for (const [size, width, colorScheme] of [["wide", 1280, "light"], ["phone", 390, "dark"]]) {
+        await page.setViewportSize({ width, height: 844 });
+        await page.emulateMedia({ colorScheme });
+        await shoot(page, `${name}-${size}-${colorScheme}`);
+        await lookForBarriers(page, `${name}, ${size}`, sample);
+        equal(await page.evaluate("document.documentElement.scrollWidth"), width, `the width of ${name}`);
+    }
 }
 
 export const row = (page, schedule) => page.locator(`#jobs li[data-id="${schedule}"]`);

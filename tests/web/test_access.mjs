@@ -1,20 +1,17 @@
-// Tokens: asked for once, kept in the page's memory only.
-import { check, equal, live, lookForBarriers, open, order, request, shoot } from "./world.mjs";
+// Tokens: asked for once, and kept only in the page's memory unless the reader has them remembered.
+import { lookEverywhere } from "./steps.mjs";
+import { check, equal, live, open, order, request, shoot } from "./world.mjs";
 
 async function enter(page, token) {
     await page.locator("dialog").getByLabel("Token", { exact: true }).fill(token);
-    await page.locator("dialog").getByRole("button", { name: "Use token" }).click();
+    await page.locator("dialog").getByRole("button", { name: "Sign in" }).click();
 }
 
 export async function a_token_is_asked_for_and_kept_nowhere() {
     const { nodes, reader, admin } = await order("guarded");
     const page = await open(nodes.n1);
     await page.locator("dialog", { hasText: "requires an API token" }).waitFor();
-    for (const colorScheme of ["light", "dark"]) {
-        await page.emulateMedia({ colorScheme });
-        await lookForBarriers(page, `the question for a token, ${colorScheme}`);
-        await shoot(page, `token-${colorScheme}`);
-    }
+    await lookEverywhere(page, "sign-in", "dialog");
     await page.keyboard.press("Escape"); // later, then
     await page.locator("#token").click();
     await enter(page, "wrong");
@@ -29,7 +26,7 @@ export async function a_token_is_asked_for_and_kept_nowhere() {
     await page.locator("dialog").getByRole("button", { name: "Freeze", exact: true }).click();
     await page.locator("dialog .error", { hasText: /./ }).waitFor(); // a reader may not, and is told so
     await page.keyboard.press("Escape");
-    await page.locator("#token").click();
+    await page.getByRole("button", { name: "Sign out" }).click();
     await enter(page, admin);
     await live(page);
     const kept = await page.evaluate(async () => JSON.stringify([
@@ -42,6 +39,42 @@ export async function a_token_is_asked_for_and_kept_nowhere() {
     await page.locator("dialog", { hasText: "requires an API token" }).waitFor();
     const others = page.faults.filter((fault) => !/status of (401|403)/.test(fault));
     equal(others, [], "faults of the page, but for what was refused");
+}
+
+export async function a_remembered_token_opens_an_alerts_link_until_the_sign_out() {
+    const { nodes: { n1: at }, reader, admin } = await order("guarded");
+    await request("PUT", `${at}/schedules/team:backup`, {}, { Authorization: `Bearer ${admin}` });
+    const link = `${at}/#/jobs/team%3Abackup`;
+    const page = await open(link, { width: 390, scheme: "dark" });
+    const box = page.getByLabel("Remember on this device");
+    const stored = () => page.evaluate(() => Object.values(localStorage));
+    await box.check();
+    await enter(page, "wrong");
+    await page.locator("dialog", { hasText: "Unknown API token" }).waitFor();
+    equal(await stored(), [], "what is stored after a refusal");
+    await box.check();
+    await enter(page, reader);
+    await page.locator("#job header .state").waitFor();
+    await shoot(page, "signed-in-phone-dark");
+
+    const tab = await page.context().newPage();
+    await tab.goto(link);
+    await tab.locator("#job header .state").waitFor();
+    await tab.getByRole("button", { name: "Sign out" }).click();
+    for (const one of [tab, page]) {
+        await one.locator("dialog", { hasText: "requires an API token" }).waitFor();
+        equal([one.url(), await one.locator("#job .state").count()], [link, 0], "the address, and the data that is left");
+    }
+    equal(await stored(), [], "what is stored after the sign-out");
+
+    await page.addInitScript(() => Object.defineProperty(window, "localStorage", { get: () => { throw new DOMException("blocked"); } }));
+    await page.reload();
+    await box.check();
+    await enter(page, reader);
+    await page.locator("dialog .error", { hasText: "does not let the page store" }).waitFor();
+    await box.uncheck();
+    await enter(page, reader);
+    await live(page);
 }
 
 export async function a_reader_with_prefixes_sees_its_jobs_and_their_hosts() {

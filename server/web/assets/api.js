@@ -1,5 +1,6 @@
-// Requests to the node that this page came from. The token is kept in this module's memory only: it is gone with the page.
+// Requests to the node that this page came from. The token is gone with the page, unless the reader has it remembered.
 import { noteDate } from "./clock.js";
+import { forgetToken, onForgotten, rememberedToken, rememberToken } from "./remembered.js";
 
 const TIMEOUT_MS = 12000;
 
@@ -9,7 +10,7 @@ export const ROOT = location.origin + new URL("..", import.meta.url).pathname.sl
 /** Shows batond that a request is the page's own, even if a proxy replaces the Host header. */
 export const OWN_ORIGIN = { "Baton-Origin": location.origin };
 
-let secret = "";
+let secret = rememberedToken();
 let tell = () => {};
 
 /** What the node refused, or that nobody answered (status 0). */
@@ -26,9 +27,22 @@ export function hasToken() {
     return secret !== "";
 }
 
-export function useToken(token) {
+export function useToken(token, remember) {
+    if (remember) {
+        rememberToken(token.trim());
+    } else {
+        forgetToken();
+    }
     secret = token.trim();
 }
+
+/** The reload drops the token, and all that was read with it. */
+export function signOut() {
+    forgetToken();
+    location.reload();
+}
+
+onForgotten((token) => token === secret && location.reload());
 
 /** `listener(problem)` hears that this node wants another token. */
 export function onToken(listener) {
@@ -48,6 +62,9 @@ export function where(path, query = {}) {
 export async function refusal(response) {
     const body = await response.json().catch(() => ({ detail: `Unexpected response: HTTP ${response.status}.` }));
     const problem = new Problem(response.status, body);
+    if (response.status === 401 && secret === rememberedToken()) {
+        forgetToken(); // or every load would count as a failed authentication
+    }
     if (problem.wantsToken) {
         tell(problem);
     }

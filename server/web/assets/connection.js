@@ -18,7 +18,7 @@ export class Connection {
      */
     constructor({ heard, changed, readOnly }) {
         this.isIn = false; // the node answers, and wants no other token: it may be asked for things
-        this.hasTokens = false; // the node wanted one
+        this.wantsToken = false;
         this.isResting = false;
         this.poller = null; // identifies the polling loop that runs while the stream is stalled
         this.changed = changed;
@@ -29,7 +29,7 @@ export class Connection {
         onToken((problem) => {
             this.poller = null;
             this.isIn = false;
-            this.hasTokens = true;
+            this.wantsToken = true;
             changed("An API token is required.");
             this.askToken(hasToken() ? problem.message : null);
         });
@@ -42,6 +42,7 @@ export class Connection {
         try {
             await ask("GET", "/cluster");
             this.isIn = true;
+            this.wantsToken = false;
             this.stream.start();
             this.checkOrigin();
         } catch (problem) {

@@ -1,6 +1,7 @@
 // Puts the page together: which view the URL selects, which view asks again when, and what an event means to each.
 import { Activity } from "./activity.js";
 import { askFreeze } from "./actions.js";
+import { hasToken, signOut } from "./api.js";
 import { Attention } from "./attention.js";
 import { Cluster, linked } from "./cluster.js";
 import { Connection } from "./connection.js";
@@ -136,7 +137,8 @@ function linkChanged(why) {
     setText(place("link"), why === null ? "Live" : connection.isPolling ? "Polling" : "Not live");
     document.body.classList.toggle("gone", why !== null && !connection.isPolling);
     attention.know({ link: why });
-    place("token").hidden = !connection.hasTokens;
+    place("token").hidden = !connection.wantsToken;
+    place("sign-out").hidden = !hasToken();
     if (connection.isIn) {
         all();
     }
@@ -144,6 +146,7 @@ function linkChanged(why) {
 
 const connection = new Connection({ heard, changed: linkChanged, readOnly: (readOnly) => attention.know({ readOnly }) });
 place("token").addEventListener("click", () => connection.askToken());
+place("sign-out").addEventListener("click", signOut);
 place("freeze").addEventListener("click", () => askFreeze(all));
 place("skip").addEventListener("click", (event) => {
     event.preventDefault(); // its fragment would leave a job's page

@@ -1,4 +1,4 @@
-// Asks for the token, when the node wants one. It is never written anywhere.
+// Asks for the token, when the node wants one.
 import { useToken } from "./api.js";
 import { field, question } from "./dialog.js";
 import { el } from "./dom.js";
@@ -13,16 +13,20 @@ export function askToken(why, entered) {
     isOpen = true;
     const secret = el("input", {
         required: true, type: "text", class: "secret", autocomplete: "off", autocapitalize: "off", spellcheck: "false",
+        pattern: "\\s*[!-~]+\\s*", title: "Printable ASCII without spaces",
     });
     const { dialog } = question("This cluster requires an API token", {
         content: [
             why !== null && el("p", { class: "error" }, why),
             el("p", {}, "Viewing requires the read role. Actions such as freezing and revoking require the admin role."),
-            field("Token", "secret", secret, "Kept only in this page’s memory, until you close or reload it."),
+            field("Token", "secret", secret),
+            el("div", { class: "choice" }, el("input", { type: "checkbox", name: "remember", id: "remember", "aria-describedby": "hint-remember" }),
+                el("label", { for: "remember" }, "Remember on this device")),
+            el("small", { id: "hint-remember" }, "Anyone who uses this browser then has the token, until you sign out."),
         ].filter(Boolean),
-        verb: "Use token",
-        act: async ({ secret: given }) => {
-            useToken(given);
+        verb: "Sign in",
+        act: async ({ secret: given, remember }) => {
+            useToken(given, remember !== undefined);
             entered();
         },
     });
