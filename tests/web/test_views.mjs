@@ -1,6 +1,6 @@
 // What is seen: on every size and in both schemes, by everybody, and as text whatever it says.
-import { shared, unique } from "./shared.mjs";
-import { check, close, equal, live, lookForBarriers, open, request, shoot, until } from "./world.mjs";
+import { shared } from "./shared.mjs";
+import { check, close, equal, live, lookForBarriers, open, shoot, until } from "./world.mjs";
 
 const SIZES = { wide: [1280, 900], phone: [360, 740] };
 
@@ -72,38 +72,28 @@ export async function what_operators_need_is_there() {
     check(/missed: .*could_not_start/.test(lane) && /failed on host-b/.test(lane), `the lane in words: ${lane}`);
     equal(await page.locator("#jobs li:has(.state.warn) .name").allInnerTexts(), ["db-dump"], "paused jobs");
     await row("ship-logs").locator(".forgotten").waitFor();
-    equal(await page.locator(".forgotten").count(), 1, "lanes that don't know everything");
-    const colours = (where) => page.locator(`${where} .holder`, { hasText: /^host-b$/ })
-        .evaluateAll((found) => [...new Set(found.map((one) => getComputedStyle(one).backgroundColor))]);
-    const inList = await colours("#overview");
+    equal(await page.locator(".lane .forgotten").count(), 1, "lanes that don't know everything");
     await page.goto(`${at}/#/jobs/compaction`);
-    await page.reload(); // now other hosts are seen first
     await page.locator("#job .chip", { hasText: "too short" }).waitFor();
     await page.locator("#job dd", { hasText: "heavy-io" }).waitFor();
-    check(inList.length === 1, `colours of host-b: ${inList}`);
-    equal(await colours("#job"), inList, "the colour of host-b on another page");
     await close(page);
 }
 
-export async function numbered_hosts_look_different() {
+export async function colour_means_result_and_is_never_the_only_sign() {
     const { at } = await shared();
-    const names = Array.from({ length: 12 }, () => unique("node"));
-    await Promise.all(names.map((name) => request("POST", `${at}/locks/on-${name}`, { holder: name, ttl_ms: 600000 })));
-    for (const scheme of ["light", "dark"]) {
-        const page = await open(at, { scheme });
-        await live(page);
-        const shown = page.locator(".locks .holder", { hasText: /^node-/ });
-        await until(async () => (await shown.count()) === names.length, "all are listed");
-        const looks = await shown.evaluateAll((found) => found.map((one) => {
-            const { backgroundColor, backgroundImage } = getComputedStyle(one);
-            return [one.textContent, backgroundColor + backgroundImage];
-        }));
-        const holders = new Map(looks);
-        equal(new Set(holders.values()).size, holders.size, `looks of ${holders.size} holders`);
-        await shoot(page, `holders-${scheme}`);
-        await close(page);
+    const page = await open(at, { width: 390 });
+    await settled(page);
+    const looks = (selector) => page.locator(selector).evaluateAll((found) => [...new Set(found.map((one) => {
+        const channels = getComputedStyle(one).backgroundColor.match(/\d+/g).map(Number);
+        const hue = channels[3] === 0 ? "none" : ["red", "green", "blue"][channels.indexOf(Math.max(...channels))];
+        return hue + (one.querySelector(".mark")?.textContent ?? "");
+    }))]);
+    for (const colorScheme of ["light", "dark"]) {
+        await page.emulateMedia({ colorScheme });
+        equal(await Promise.all([".run.succeeded", ".run:is(.failed, .expired)", ".run.running", ".holder"].map(looks)),
+            [["green"], ["red✕"], ["blue▸"], ["none"]], `the runs and names of all hosts, ${colorScheme}`);
     }
-    await Promise.all(names.map((name) => request("POST", `${at}/locks/on-${name}/revoke`, { actor: "a", reason: "over", force: true })));
+    await close(page);
 }
 
 /** Names and addresses of nodes may be good only where they run: in a network of containers, or behind a forwarded port. */

@@ -3,7 +3,6 @@ import { Axis } from "./axis.js";
 import { fromNow, moment } from "./clock.js";
 import { el, patch, put, Rows, setText } from "./dom.js";
 import { errorOf } from "./firings.js";
-import { holderName } from "./holders.js";
 import { isPausedAt, lane } from "./lane.js";
 import { Pager } from "./pager.js";
 import { progress } from "./rounds.js";
@@ -13,7 +12,11 @@ import { Totals } from "./totals.js";
 
 /** @typedef {import("./status.js").Job} Job */
 
-const LEGEND_HOSTS = 12;
+/** The CSS class, mark and meaning of what a lane shows. */
+const LEGEND = [
+    ["succeeded", "", "succeeded"], ["failed", "✕", "failed"], ["running", "▸", "running"], ["bad", "▲", "missed"],
+    ["quiet", "○", "skipped or paused"], ["planned", "", "planned"], ["forgotten", "", "not loaded"],
+];
 
 /**
  * Its round, why the job has its state, and the last line of a failing job's error.
@@ -38,15 +41,8 @@ function nextFiring(instant, isPaused) {
 /** @param {number} count */
 const runningChip = (count) => count > 0 && el("span", { class: "chip" }, count === 1 ? "running" : `${count} running`);
 
-/** @param {Job[]} jobs */
-function legend(jobs) {
-    const holders = [...new Set(jobs.flatMap((job) => [...job.holders, ...job.recent]).map((run) => run.holder).filter(Boolean))].sort();
-    return [
-        ...holders.slice(0, LEGEND_HOSTS).map(holderName),
-        holders.length > LEGEND_HOSTS && el("span", {}, `and ${holders.length - LEGEND_HOSTS} more`),
-        el("span", { class: "quiet" }, "✕ failed · ▲ missed · ○ skipped or paused · outlined: planned · hatched: not shown"),
-    ];
-}
+const legend = () => el("p", { class: "legend" },
+    ...LEGEND.map(([style, mark, meaning]) => el("span", {}, el("span", { class: `sample ${style}`, "aria-hidden": "true" }, mark), meaning)));
 
 export class Jobs {
     /**
@@ -70,10 +66,9 @@ export class Jobs {
         this.axis = new Axis(() => this.draw());
         this.span = this.axis.move();
         this.note = el("p", { class: "quiet", role: "status" });
-        this.legend = el("p", { class: "legend" });
         const list = el("ul", { class: "lanes" });
         this.rows = new Rows(list, (/** @type {Job} */ job) => this.makeRow(job));
-        this.table = el("div", { hidden: true }, this.axis.labels, list, this.legend);
+        this.table = el("div", { hidden: true }, this.axis.labels, list, legend());
         put(place, el("div", { class: "controls" }, this.totals.element, this.search, this.axis.control), this.note, this.table, this.pager.element);
         this.place = place;
     }
@@ -112,7 +107,6 @@ export class Jobs {
         this.span = this.axis.move();
         this.table.hidden = this.jobs.length === 0;
         this.rows.show(this.jobs, (/** @type {Job} */ job) => job.id);
-        patch(this.legend, ...legend(this.jobs));
     }
 
     /** @param {Job} first */

@@ -1,13 +1,12 @@
-// One job on a line of time: a bar for each run in its host's colour, a mark for each missed firing, an outline for each planned one.
+// One job on a line of time: a bar for each run in the colour of its result, a mark for each missed firing, an outline for each planned one.
 import { duration, moment } from "./clock.js";
 import { el } from "./dom.js";
 import { isExcused, plannedText, problemText } from "./firings.js";
-import { holderClass } from "./holders.js";
 
 const KEPT = 16; // runs of a schedule that the cluster remembers
 const LISTED = 20; // past and planned firings that a job's status has at most
 const SHARED = 100; // past firings that the hosts of a rolling job have together
-const MARKS = { failed: "✕", expired: "✕", revoked: "!", abandoned: "–" };
+const MARKS = { running: "▸", failed: "✕", expired: "✕", revoked: "!", abandoned: "–" };
 
 function recordText(record) {
     if (record.state === "missed") {
@@ -44,7 +43,7 @@ function bars(runs, span) {
         return { run, time, track };
     });
     return placed.map(({ run, time, track }) => {
-        const bar = el("span", { class: `run ${run.state} ${holderClass(run.holder)}`, title: recordText(run) },
+        const bar = el("span", { class: `run ${run.state}`, title: recordText(run) },
             el("span", { class: "who" }, run.holder), MARKS[run.state] && el("span", { class: "mark" }, MARKS[run.state]));
         bar.style.top = `${(100 * track) / ends.length}%`;
         bar.style.height = `${100 / ends.length}%`;
