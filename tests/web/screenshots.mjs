@@ -34,7 +34,7 @@ await save(page, "docs/quickstart.png", header, page.locator("#jobs"));
 const started = await request("POST", `${AT}/schedules/compact/trigger`, { actor: "ops", reason: "screenshot" });
 check(started.status < 300, `the trigger: ${JSON.stringify(started.json)}`);
 await row(page, "compact").getByText(/1 of 3; web-\d running/).waitFor();
-await save(page, "docs/operations/dashboard.png", header, page.locator("#cluster"));
+await save(page, "docs/operations/dashboard.png", header, page.locator("#hosts"));
 
 await page.setViewportSize({ width: 900, height: 900 });
 await row(page, "compact").getByRole("link", { name: "compact" }).click();

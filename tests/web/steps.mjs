@@ -44,5 +44,6 @@ export async function lookEverywhere(page, name, sample) {
     }
 }
 
+export const go = (page, name) => page.getByRole("navigation", { name: "Page", exact: true }).getByRole("link", { name }).click();
 export const row = (page, schedule) => page.locator(`#jobs li[data-id="${schedule}"]`);
 export const pageState = (page, state) => page.locator("#job header .state", { hasText: state }).waitFor();

@@ -9,7 +9,7 @@ async function enter(page, token) {
 
 export async function a_token_is_asked_for_and_kept_nowhere() {
     const { nodes, reader, admin } = await order("guarded");
-    const page = await open(nodes.n1);
+    const page = await open(`${nodes.n1}/#cluster`);
     await page.locator("dialog", { hasText: "requires an API token" }).waitFor();
     await lookEverywhere(page, "sign-in", "dialog");
     await page.keyboard.press("Escape"); // later, then

@@ -13,7 +13,7 @@ const done = (page) => page.locator("dialog").waitFor({ state: "detached" });
 export async function freezing_and_ending_it_work() {
     const { at } = await shared();
     const schedule = unique("frozen");
-    const page = await open(at);
+    const page = await open(`${at}/#locks`);
     await live(page);
     await page.locator("#freeze").click();
     await fill(page, { Scope: `${schedule}*`, "Your name": "bob" });
@@ -48,7 +48,7 @@ async function revoke(page, schedule, isForced) {
 
 export async function revoking_waits_for_the_job_unless_it_is_forced() {
     const { at } = await shared();
-    const page = await open(at);
+    const page = await open(`${at}/#locks`);
     await live(page);
     for (const isForced of [false, true]) {
         const schedule = unique("revoked");
@@ -68,7 +68,7 @@ export async function revoking_a_lock_without_an_end_says_that_it_is_free_at_onc
     const { at } = await shared();
     const machine = { client_params: { group: unique("g"), id: "h" } };
     const schedule = `reboot.${machine.client_params.group}`;
-    const page = await open(at);
+    const page = await open(`${at}/#locks`);
     await live(page);
     await fetch(`${at}/v1/pre-reboot`, { method: "POST", headers: { "fleet-lock-protocol": "true" }, body: JSON.stringify(machine) });
     await page.getByRole("button", { name: `Revoke ${schedule}, held by h` }).click();

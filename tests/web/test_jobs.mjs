@@ -1,6 +1,6 @@
 // The list of jobs and a job's own page: states, order, search, and what an admin does there.
 import { shared, unique } from "./shared.mjs";
-import { act, daily, declare, occurrenceOf, pageState, row, run } from "./steps.mjs";
+import { act, daily, declare, lookEverywhere, occurrenceOf, pageState, row, run } from "./steps.mjs";
 import { check, close, equal, live, lookForBarriers, noProblems, open, order, request, shoot, until } from "./world.mjs";
 
 const OUTPUT = "dumping orders\n<b>disk full</b><script>document.title = 'hit'</script>";
@@ -22,7 +22,7 @@ export async function problems_come_first_and_end_with_a_success_or_a_purge() {
     const page = await open(at);
     await live(page);
     await run(at, "a-fine", "host-a", undefined, { outcome: "succeeded" });
-    await declare(at, "backup", { cron, source: "/etc/crontab:7", description: "Dump" });
+    await declare(at, "backup", { cron, max_attempts: 1, source: "/etc/crontab:7", description: "Dump" });
     await run(at, "backup", "host-a", occurrenceOf(planned), { outcome: "failed", exit_code: 3, message: OUTPUT });
     await run(at, "export", "host-b", undefined, { outcome: "failed" });
     await shows(page, ["backup", "export", "a-fine"]);
@@ -42,9 +42,9 @@ export async function problems_come_first_and_end_with_a_success_or_a_purge() {
     await error.getByText("failed on host-a: exit code 3").waitFor();
     equal(await error.locator("pre").textContent(), OUTPUT, "the reported output");
     equal(await page.locator("main :is(b, script)").count(), 0, "elements made of a message");
-    await page.getByRole("region", { name: "Firings" }).getByText("exit code 3").waitFor();
-    await lookForBarriers(page, "a job with firings", "#job");
-    await shoot(page, "job-failing");
+    await page.getByRole("region", { name: "History" }).getByText("exit code 3").waitFor();
+    equal([await page.locator("#job tbody tr").count(), await page.locator("#job .run").count()], [1, 1], "the rows and bars of one run");
+    await lookEverywhere(page, "job-failing", "#job");
     await act(page, "Rerun…", "Rerun");
     const { firings } = (await request("GET", `${at}/schedules/backup/firings`)).json;
     await run(at, "backup", "host-b", firings.find(({ trigger }) => trigger).occurrence, { outcome: "succeeded" });
@@ -58,6 +58,20 @@ export async function problems_come_first_and_end_with_a_success_or_a_purge() {
     await shows(page, ["a-fine", "backup"]);
     await noProblems(page);
     equal(await page.title(), "baton", "the title");
+    await close(page);
+}
+
+export async function each_attempt_of_a_firing_is_listed_once() {
+    const { nodes: { n1: at } } = await order("single");
+    const { cron, planned } = daily();
+    await declare(at, "backup", { cron, max_attempts: 3, retry_delay_ms: 0 });
+    const page = await open(`${at}/#/jobs/backup`);
+    const lists = (wanted) => until(async () => String(await page.locator("#job tbody .state").allInnerTexts()) === String(wanted), `the rows ${wanted}`);
+    await run(at, "backup", "host-a", occurrenceOf(planned), { outcome: "failed", exit_code: 3 });
+    await lists(["failed", "open"]);
+    await run(at, "backup", "host-b", occurrenceOf(planned), { outcome: "succeeded" });
+    await lists(["succeeded", "failed"]);
+    check(!/token/i.test(await page.locator("#job").innerText()), "a job's page has no fencing tokens");
     await close(page);
 }
 
@@ -82,7 +96,7 @@ export async function the_timeline_shows_missed_and_planned_firings() {
     await declare(at, split, { cron, holder: "host-b" });
     await declare(at, split, { every_ms: 5400000, holder: "host-a", replace: false });
     await run(at, split, "host-c", occurrenceOf(new Date(planned.getTime() + 7000)), { outcome: "succeeded" });
-    await page.locator(".activity li", { hasText: `${split} was requested for an unplanned time by host-c` }).waitFor();
+    await page.locator(".activity li", { hasText: `${split} was requested for an unplanned time by host-c` }).waitFor({ state: "attached" });
     await row(page, split).locator(".chip", { hasText: "conflict" }).waitFor();
     await row(page, split).getByRole("link").click();
     await page.locator("#job", { hasText: "A different timetable is declared by host-a." }).getByText("host-c requested").waitFor();
@@ -147,7 +161,7 @@ export async function during_an_upgrade_it_lists_schedules_without_states() {
     await shows(page, ids.slice(99));
     await shoot(page, "upgrade");
     await row(page, ids[100]).getByRole("link").click();
-    await page.getByRole("region", { name: "Runs" }).getByText("no space left").waitFor();
+    await page.getByRole("region", { name: "History" }).getByText("no space left").waitFor();
     await request("POST", `${at}/locks/${ids[100]}`, { holder: "host-a", ttl_ms: 600000 });
     await act(page, "Stop…", "Stop");
     await page.locator("#job", { hasText: "revoked, not yet free" }).waitFor();
@@ -166,7 +180,7 @@ export async function a_job_is_acknowledged_and_has_a_history_with_days_at_midni
     await act(page, "End the acknowledgement…", "End the acknowledgement");
     const history = page.getByRole("region", { name: "History" });
     await history.getByRole("row", { name: /unacknowledged by ops: maintenance/ }).waitFor();
-    equal(await history.locator(".outcome").allInnerTexts(), ["unacknowledged", "acknowledged", "failed", "succeeded"], "the history");
+    equal(await history.locator(".state").allInnerTexts(), ["unacknowledged", "acknowledged", "failed", "succeeded"], "the history");
     equal(await page.locator(".durations span").count(), 2, "the bars");
     await page.locator("#job-window").selectOption({ label: "7 days" });
     const days = await page.locator("#job .axis .day").evaluateAll((labels) => labels.map((label) => {

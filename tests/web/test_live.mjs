@@ -1,5 +1,6 @@
 // What is shown while things happen, and when nothing is heard any more.
 import { shared, unique } from "./shared.mjs";
+import { go } from "./steps.mjs";
 import { check, close, equal, live, noProblems, open, order, request, shoot, until } from "./world.mjs";
 
 const row = (page, schedule) => page.locator(".locks [role=rowgroup]:not(.head) [role=row]", { hasText: schedule });
@@ -11,7 +12,7 @@ function seconds(text) {
 export async function a_lock_appears_counts_down_truly_and_goes() {
     const { at } = await shared();
     const schedule = unique("appears");
-    const page = await open(at);
+    const page = await open(`${at}/#locks`);
     await live(page);
     const { json: lock } = await request("POST", `${at}/locks/${schedule}`, { holder: "host-live", ttl_ms: 600000 });
     await row(page, schedule).waitFor();
@@ -23,12 +24,16 @@ export async function a_lock_appears_counts_down_truly_and_goes() {
     const really = status.holders[0].remaining_ms / 1000;
     check(shown > really - 10, `${shown} s are shown, ${really} s are left`);
     await page.locator(".activity li", { hasText: schedule }).waitFor();
+    equal(await row(page, schedule).locator(".token").innerText(), String(lock.token), "the fencing token");
+    await go(page, "Jobs");
     const lane = page.locator("#jobs li", { hasText: schedule });
     await lane.locator(".run.running").waitFor(); // it has no policy, and a lane
+    await go(page, "Cluster");
     await request("POST", `${at}/locks/${schedule}/renew`, { token: lock.token, ttl_ms: 7200000 });
     await until(async () => seconds(await left.innerText()) > 7000, "a renewal is seen");
     await request("DELETE", `${at}/locks/${schedule}?token=${lock.token}&outcome=failed`);
     await row(page, schedule).waitFor({ state: "detached" });
+    await go(page, "Jobs");
     await lane.locator(".run.failed").waitFor();
     await lane.locator(".state", { hasText: "failing" }).waitFor();
     await close(page);
@@ -39,6 +44,7 @@ export async function an_empty_cluster_says_what_to_do_next() {
     const page = await open(nodes[leader]);
     await live(page);
     await noProblems(page);
+    await go(page, "Cluster");
     const command = await page.locator("#locks code").innerText();
     await shoot(page, "empty");
     const body = /-d '([^']*)' (\S+)$/.exec(command);
@@ -51,7 +57,7 @@ export async function an_empty_cluster_says_what_to_do_next() {
 export async function a_node_that_dies_is_missed_and_its_return_seen() {
     const { cluster, nodes, leader } = await order("cluster", { plays: true });
     const follower = Object.keys(nodes).find((name) => name !== leader);
-    const page = await open(nodes[follower]);
+    const page = await open(`${nodes[follower]}/#cluster`);
     const other = await open(nodes[leader]);
     await live(page);
     await live(other);
@@ -84,7 +90,7 @@ async function look(page, isLooking) {
 export async function a_page_that_nobody_looks_at_rests() {
     const { at } = await shared();
     const readers = async () => Number(/^baton_event_readers (\d+)$/m.exec(await (await fetch(`${at}/metrics`)).text())[1]);
-    const page = await open(at);
+    const page = await open(`${at}/#locks`);
     await page.clock.install();
     await page.reload();
     await live(page);
@@ -110,9 +116,10 @@ export async function without_a_leader_it_shows_what_was_known_last() {
     await order("kill", { cluster, name: leader });
     const page = await open(nodes[left]); // it is opened only now
     await page.locator("#attention li", { hasText: "No leader is known" }).waitFor();
+    await page.locator(".lanes .run").first().waitFor();
+    await go(page, "Cluster");
     await row(page, "vacuum").waitFor();
     await page.locator("#locks", { hasText: "There is no leader: this is the node’s last known state." }).waitFor();
-    await page.locator(".lanes .run").first().waitFor();
     await page.locator(".freezes li", { hasText: "db-*" }).waitFor();
     await shoot(page, "no-leader");
     equal(page.faults.filter((fault) => !fault.includes("503")), [], "faults of the page, but for refusals");

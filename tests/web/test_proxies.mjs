@@ -13,7 +13,7 @@ async function freeze(page, scope) {
 const frozen = (page, scope) => page.locator(".freezes li", { hasText: `freezing ${scope}` }).waitFor();
 
 async function worksUnconfigured(port) {
-    const page = await open(`http://127.0.0.1:${port}/`);
+    const page = await open(`http://127.0.0.1:${port}/#locks`);
     await live(page);
     await freeze(page, "bare");
     await frozen(page, "bare");
@@ -34,7 +34,7 @@ async function namesWhatToSet(port, at) {
 }
 
 async function pollsWhenBuffered(port, at) {
-    const page = await open(`http://127.0.0.1:${port}/`);
+    const page = await open(`http://127.0.0.1:${port}/#locks`);
     await page.locator("#link", { hasText: "Polling" }).waitFor();
     await page.locator("#attention li", { hasText: "proxy_buffering off" }).waitFor();
     await request("POST", `${at}/locks/polled`, { holder: "h", ttl_ms: 600000 });
@@ -43,7 +43,7 @@ async function pollsWhenBuffered(port, at) {
 }
 
 async function worksUnderSubPath(port) {
-    const page = await open(`http://127.0.0.1:${port}/baton/`);
+    const page = await open(`http://127.0.0.1:${port}/baton/#freezes`);
     await live(page);
     await freeze(page, "below");
     await frozen(page, "below");

@@ -1,5 +1,5 @@
 // Rolling jobs, halts, stops, reruns and skipped firings. Each test has its own node.
-import { act, daily, declare, occurrenceOf, row, run } from "./steps.mjs";
+import { act, daily, declare, go, occurrenceOf, row, run } from "./steps.mjs";
 import { check, close, equal, live, lookForBarriers, open, order, request, shoot, until } from "./world.mjs";
 
 const SUCCEEDED = { outcome: "succeeded" };
@@ -50,6 +50,7 @@ export async function a_round_is_one_job_that_is_halted_resumed_and_stopped() {
     await row(page, "compact").getByText("1 of 5; db-2 running").waitFor();
     equal(await page.locator("#jobs :is(.name, .timetable)").allInnerTexts(), ["compact", "@manual"], "the only row");
     equal(await row(page, "compact").locator(".run .who").allTextContents(), ["db-1", "db-2"], "the timeline");
+    await go(page, "Cluster");
     await page.locator("#locks").getByRole("link", { name: "compact@db-2" }).click();
     await page.waitForURL(/#\/jobs\/compact$/);
     await showsTurns(page, ["db-2 running", "db-3 waiting", "db-4 waiting", "db-1 succeeded", "db-5 skipped"]);
@@ -78,7 +79,6 @@ export async function a_round_is_one_job_that_is_halted_resumed_and_stopped() {
     check((await request("GET", `${at}/locks/compact@db-3`)).json.holders[0].revoking, "the running host's lock is revoked");
     await page.goBack();
     await page.locator(".activity li.bad", { hasText: "compact is halted by db-2, with the group ring" }).waitFor();
-    await shoot(page, "round-overview-phone");
     await page.locator(".activity li", { hasText: "compact is no longer halted by db-2" }).getByRole("link").click();
     await region(page, "Round").waitFor();
     await close(page);
@@ -146,7 +146,7 @@ export async function a_skipped_rerun_is_no_problem_and_is_linked_to_its_origina
     await region(page, "Details").getByRole("link", { name: "backup" }).waitFor();
     await page.getByRole("button", { name: /^rerun of/ }).click();
     await page.locator("tr:focus", { hasText: "succeeded" }).getByRole("button", { name: /^rerun at/ }).click();
-    await page.locator("tr:focus .outcome", { hasText: "skipped" }).waitFor();
+    await page.locator("tr:focus .state", { hasText: "skipped" }).waitFor();
     await page.locator("#job .firing.excused").waitFor();
     await page.locator(".activity li", { hasText: "report skipped: a condition left it out" }).waitFor({ state: "attached" });
     equal(await page.locator(":is(#job, #activity) :is(.bad, .missed)").count(), 0, "red marks");
@@ -163,5 +163,6 @@ export async function a_repair_is_counted_in_the_round_that_it_repairs() {
     await row(page, "compact").getByText("1 of 2").waitFor();
     await row(page, "compact").getByRole("link", { name: "compact" }).click();
     await showsTurns(page, ["db-2 waiting", "db-1 succeeded"]);
+    equal(await page.locator("#job tbody .state:is(.good, .bad)").allInnerTexts(), ["succeeded", "failed"], "the runs in all tables");
     await close(page);
 }

@@ -1,5 +1,6 @@
 // What is seen: on every size and in both schemes, by everybody, and as text whatever it says.
 import { shared } from "./shared.mjs";
+import { go, lookEverywhere } from "./steps.mjs";
 import { check, close, equal, live, lookForBarriers, open, shoot, until } from "./world.mjs";
 
 const SIZES = { wide: [1280, 900], phone: [360, 740] };
@@ -8,9 +9,14 @@ async function settled(page) {
     await live(page);
     await page.locator("#window").selectOption({ label: "1 hour" }); // the scene may be many minutes old
     await page.locator(".lanes li .run").first().waitFor();
-    await page.locator(".freezes li").first().waitFor();
-    await page.locator(".activity li").first().waitFor();
     await page.locator("#hosts tbody tr").first().waitFor();
+}
+
+async function showLocks(page) {
+    await go(page, "Cluster and locks");
+    for (const part of [".nodes li", ".locks .token", ".freezes li", ".activity li"]) {
+        await page.locator(part).first().waitFor();
+    }
 }
 
 const DIALOGS = {
@@ -39,6 +45,7 @@ export async function every_view_is_open_to_everybody_in_light_and_dark_wide_and
         }
     }
     for (const [name, opener] of Object.entries(DIALOGS)) {
+        await go(page, name === "drain" ? "Hosts" : "Cluster");
         await opener(page).click();
         await page.locator("dialog").waitFor();
         await lookAt(page, `phone-dark-${name}`);
@@ -50,9 +57,31 @@ export async function every_view_is_open_to_everybody_in_light_and_dark_wide_and
         await page.emulateMedia({ colorScheme: "dark" });
         await page.setViewportSize({ width: 360, height: 740 });
     }
+    await go(page, "Jobs");
     await page.locator("#jobs .name", { hasText: "compaction" }).click();
-    await page.getByRole("region", { name: "Runs" }).waitFor();
+    await page.getByRole("region", { name: "History" }).waitFor();
     await lookAt(page, "phone-dark-job");
+    await close(page);
+}
+
+export async function locks_and_events_have_their_own_page_and_old_bookmarks_lead_there() {
+    const { at } = await shared();
+    const page = await open(`${at}/#hosts`, { width: 390, height: 500 });
+    const titles = () => page.locator("main h2:visible:not(.hidden)").allInnerTexts();
+    const isInSight = (name) => page.locator(`#${name}-title`).evaluate((title) => {
+        const { bottom } = title.getBoundingClientRect();
+        return bottom > 0 && bottom < innerHeight;
+    });
+    await page.locator("#jobs li").first().waitFor();
+    await until(() => isInSight("hosts"), "the hosts are in sight after the jobs have loaded");
+    equal(await titles(), ["Jobs", "Hosts"], "the front page");
+    for (const name of ["activity", "freezes", "locks", "cluster"]) {
+        await page.goto(`${at}/#${name}`);
+        await until(() => isInSight(name), `#${name} is in sight`);
+    }
+    await showLocks(page);
+    equal(await titles(), ["Cluster", "Held locks", "Freezes", "Events"], "the other page");
+    await lookEverywhere(page, "locks", "#service");
     await close(page);
 }
 
@@ -60,9 +89,11 @@ export async function what_operators_need_is_there() {
     const { at, leader } = await shared();
     const page = await open(at);
     await settled(page);
+    await showLocks(page);
     equal(await page.locator(".nodes li").count(), 3, "nodes");
     equal(await page.locator(".nodes li", { hasText: /Leader/ }).locator("strong").innerText(), leader, "who leads");
     equal(await page.locator(".nodes li", { hasText: "In sync" }).count(), 2, "who is in step");
+    await go(page, "Jobs");
     const row = (name) => page.locator(`#jobs li[data-id="${name}"]`);
     await row("reports").locator(".state", { hasText: "failing" }).waitFor();
     await row("cleanup").locator(".state", { hasText: "failing" }).waitFor();
@@ -101,7 +132,7 @@ export async function other_nodes_are_linked_only_where_the_links_lead_there() {
     const { nodes, leader } = await shared();
     const at = nodes[Object.keys(nodes).find((name) => name !== leader)];
     for (const [address, links] of [[at, 1], [at.replace("127.0.0.1", "localhost"), 0]]) {
-        const page = await open(address);
+        const page = await open(`${address}/#cluster`);
         await live(page);
         await page.locator("#cluster", { hasText: "Only the leader reports replication lag" }).waitFor();
         equal(await page.locator("#cluster a").count(), links, `links at ${address}`);
@@ -113,8 +144,10 @@ export async function hostile_names_stay_text() {
     const { at } = await shared();
     const page = await open(at);
     await settled(page);
+    await showLocks(page);
     await page.locator(".locks", { hasText: "<img/src=x/onerror=document.title='hit'>" }).waitFor();
     await page.locator(".freezes", { hasText: "</li><script>document.title = 'hit'</script><b>bold</b>" }).waitFor();
+    await go(page, "Jobs");
     for (const name of ["mirror", "reports"]) {
         await page.locator("#jobs .name", { hasText: name }).click();
         await page.locator("#job", { hasText: name === "mirror" ? "<i>1</i>" : "</li><script>" }).waitFor();
@@ -126,11 +159,7 @@ export async function hostile_names_stay_text() {
     await close(page);
 }
 
-export async function the_keyboard_alone_reaches_everything() {
-    const { at } = await shared();
-    const page = await open(at);
-    await settled(page);
-    await until(async () => (await page.locator(".lanes li").count()) >= 7, "all schedules are there");
+async function tabThroughPage(page) {
     const wanted = "a[href], button:enabled, input, select";
     // The page is live: elements may come and go meanwhile, so they are known by identity, and those count that stay.
     const total = await page.locator(wanted).evaluateAll((found) => {
@@ -150,6 +179,17 @@ export async function the_keyboard_alone_reaches_everything() {
     }
     check(total >= 20, `only ${total} elements can have the focus`);
     equal(missed, [], "what wasn't reached, or doesn't show that it has the focus");
+}
+
+export async function the_keyboard_alone_reaches_everything() {
+    const { at } = await shared();
+    const page = await open(at);
+    await showLocks(page);
+    await tabThroughPage(page);
+    await go(page, "Jobs");
+    await settled(page);
+    await until(async () => (await page.locator(".lanes li").count()) >= 7, "all schedules are there");
+    await tabThroughPage(page);
     await page.locator("#jobs .name", { hasText: "vacuum" }).focus();
     await page.keyboard.press("Enter");
     const pause = page.getByRole("button", { name: "Pause…" });

@@ -94,7 +94,8 @@ export class Activity {
     makeRow({ kind, data }) {
         const [mark, about, sentence] = TOLD[kind](data);
         const element = el("li", { class: mark }, el("time", { datetime: data.at }, moment(data.at)), el("span", {},
-            el("strong", {}, data.schedule_id ? jobLink(about) : about), " ", ...sentence.filter(Boolean)));
+            el("strong", {}, data.schedule_id ? jobLink(about) : about), " ", ...sentence.filter(Boolean),
+            data.token > 0 && el("span", { class: "quiet" }, ` · token ${data.token}`)));
         return { element, fill() {} };
     }
 }

@@ -12,7 +12,7 @@ export class Attention {
     constructor(place) {
         Object.assign(this, { place, shown: "" });
         this.facts = { link: null, readOnly: null, others: [], problem: null, reasons: null, freezes: null, status: undefined, hasStatus: true,
-            job: null };
+            job: null, isOverview: true };
         this.draw();
     }
 
@@ -27,7 +27,7 @@ export class Attention {
     }
 
     draw() {
-        const { link, readOnly, others, problem, status, hasStatus, job } = this.facts;
+        const { link, readOnly, others, problem, status, hasStatus, job, isOverview } = this.facts;
         const isKnown = status !== undefined && this.facts.reasons !== null && this.facts.freezes !== null;
         const [reasons, freezes] = [this.facts.reasons ?? [], this.facts.freezes ?? []];
         const isUrgent = ({ code }) => NO_LOCKS.includes(code);
@@ -40,12 +40,12 @@ export class Attention {
             ...reasons.filter((reason) => isUrgent(reason) || !status)
                 .map((reason) => [isUrgent(reason) ? "bad" : "warn", reason.text, reason.code === "no_leader" && LAST_KNOWN]),
             all !== undefined && !status?.restored && ["warn", `All jobs are paused: ${all.reason} (${all.actor}).`],
-            ...(status ? problemItems(status, (entry) => !isShownAbove(entry) && (job === null || entry.kind === "cluster")) : []),
+            ...(status ? problemItems(status, (entry) => !isShownAbove(entry) && (isOverview || !["job", "host"].includes(entry.kind))) : []),
             !hasStatus && ["warn", NO_STATUS],
         ].filter(Boolean);
         const isBad = items.some(([kind]) => kind === "bad");
         document.title = `${isBad ? "✕ " : items.length > 0 ? "! " : ""}${job === null ? "" : `${job} · `}baton`;
         put(this.place, items.length > 0 ? el("ul", {}, ...items.map(([kind, ...content]) => el("li", { class: kind }, ...content)))
-            : job === null && el("p", { class: isKnown ? "good" : "quiet" }, isKnown ? "No problems." : "Loading…"));
+            : isOverview && el("p", { class: isKnown ? "good" : "quiet" }, isKnown ? "No problems." : "Loading…"));
     }
 }

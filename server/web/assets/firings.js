@@ -1,7 +1,6 @@
 // Firings and runs, as text and as tables.
-import { duration, moment } from "./clock.js";
+import { moment } from "./clock.js";
 import { el, table } from "./dom.js";
-import { holderName } from "./holders.js";
 
 /**
  * @typedef {object} Firing
@@ -24,6 +23,7 @@ import { holderName } from "./holders.js";
  * @property {string} [progress] only in a round
  * @property {string} [job] only in the event of a rolling job's member
  * @property {string | null} [rerun_of]
+ * @property {boolean} [rebooted]
  * @property {boolean} [forced]
  * @property {boolean} [ahead]
  * @property {boolean} [unplanned]
@@ -96,7 +96,7 @@ const isProblem = (firing) => firing.state === "missed" || firing.state === "fai
 export const isExcused = (firing) => firing.state === "missed" && ["skipped", "frozen", isOfMember(firing) && "drained"].includes(firing.reason ?? "");
 
 /** @param {Firing} firing */
-const stateText = (firing) => (firing.reason === "skipped" ? "skipped" : firing.state);
+export const stateText = (firing) => (firing.reason === "skipped" ? "skipped" : firing.state);
 
 /**
  * Includes the reason's code, which is what metrics, logs and the manual use.
@@ -148,9 +148,11 @@ export function notesOf(firing) {
     const awaitsTurn = isOfMember(firing) && ["group_full", "nobody_asked", "stage"].includes(pending ?? "");
     return [
         firing.count > 1 && `${firing.count.toLocaleString()} firings`,
+        firing.rebooted && "↻ rebooted",
         firing.progress,
         isProblem(firing) && reasonText(firing),
         pending && !awaitsTurn && `so far ${explained(pending, isOfMember(firing))}`,
+        firing.attempts > 1 && `${firing.attempts} attempts`,
         firing.forced && "forced",
         firing.ahead && "over an hour ahead of the cluster’s clock",
         firing.unplanned && "not in the timetable",
@@ -199,47 +201,12 @@ export function rerunButton(entry, rerun) {
 }
 
 /**
- * @param {Firing} firing
- * @param {Firing[]} all
- * @param {((instant?: string) => void) | null} rerun
- */
-function firingRow(firing, all, rerun) {
-    const links = rerunLinks(firing, all, (occurrence) => document.getElementById(`firing-${occurrence}`)?.focus());
-    return el("tr", links.length > 0 ? { id: `firing-${firing.occurrence}`, tabindex: "-1" } : {},
-        el("td", {}, plannedText(firing)),
-        el("td", {}, el("span", { class: `outcome ${isExcused(firing) ? "quiet" : firing.state}` }, stateText(firing))),
-        el("td", {}, String(firing.attempts)),
-        el("td", {}, firing.holder === null ? "–" : holderName(firing.holder)),
-        detailsCell([...notesOf(firing), ...links], firing.message),
-        rerun && el("td", { class: "do" }, !firing.ahead && rerunButton(firing, rerun)));
-}
-
-/** @param {Run} run */
-function runRow(run) {
-    const ended = run.late_outcome === null ? run.outcome : `${run.outcome}, then reported ${run.late_outcome}`;
-    const cells = [moment(run.acquired_at), holderName(run.holder), el("span", { class: `outcome ${run.outcome}` }, ended),
-        run.duration_ms === null ? "–" : duration(run.duration_ms), run.occurrence ?? "–", String(run.token)];
-    const details = [run.reason !== null && `${run.reason} (${run.actor})`, Number.isInteger(run.exit_code) && `exit code ${run.exit_code}`];
-    return el("tr", {}, ...cells.map((cell) => el("td", {}, cell)), detailsCell(details, run.message));
-}
-
-/**
  * @param {string} title
  * @param {string[]} columns
  * @param {HTMLElement[]} rows
  */
 export const scrolling = (title, columns, rows) =>
-    el("div", { class: "card scroll", tabindex: "0", role: "region", "aria-label": title }, table(columns, rows, title));
-
-/**
- * @param {Firing[]} firings
- * @param {((instant?: string) => void) | null} rerun null if the job cannot be rerun
- */
-export const firingsTable = (firings, rerun) => scrolling("Firings", ["Planned", "State", "Attempts", "Host", "Details", ...(rerun ? ["Actions"] : [])],
-    firings.map((firing) => firingRow(firing, firings, rerun)));
-
-/** @param {Run[]} runs */
-export const runsTable = (runs) => scrolling("Runs", ["Started", "Host", "Outcome", "Duration", "Occurrence", "Token", "Details"], runs.map(runRow));
+    el("div", { class: "card scroll stacked", tabindex: "0", role: "region", "aria-label": title }, table(columns, rows, title));
 
 /** A problem's message without the note about background processes, which is not the error.
  * @param {{message?: string | null} | null | undefined} problem */

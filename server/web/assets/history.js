@@ -1,10 +1,13 @@
-// A job's history, as `baton history` has it: firings and admin actions in one table, and the durations as a chart.
+// A job's history, as `baton history` has it: firings, runs and admin actions in one table, and the durations as a chart.
 import { duration, moment } from "./clock.js";
 import { el } from "./dom.js";
-import { isExcused, notesOf, scrolling } from "./firings.js";
-import { readLocal } from "./status.js";
+import { detailsCell, isExcused, notesOf, plannedText, rerunButton, rerunLinks, scrolling, stateText } from "./firings.js";
+import { holderName } from "./holders.js";
+import { readLocal, stateChip } from "./status.js";
 
 /** @typedef {import("./firings.js").Firing} Firing */
+/** @typedef {import("./firings.js").Run} Run */
+/** @typedef {(instant?: string, host?: string) => void} Rerun */
 /**
  * @typedef {object} Action
  * @property {string} action
@@ -16,8 +19,21 @@ import { readLocal } from "./status.js";
  * @property {string | null} token_name
  * @property {string | null} expires_at
  */
-/** @typedef {{at: string, host: string | null, lateMs: number, tookMs: number, result: string, style: string, note: string}} Row NaN: unknown */
+/**
+ * @typedef {object} Row
+ * @property {string} at
+ * @property {string | null} host
+ * @property {number} lateMs NaN if unknown
+ * @property {number} tookMs NaN if unknown
+ * @property {string} result
+ * @property {unknown[]} notes
+ * @property {string | null} [message]
+ * @property {Firing} [firing]
+ */
 
+/** @type {Record<string, string>} The CSS class of each result that has a colour. */
+const RESULTS = { succeeded: "good", running: "busy", failed: "bad", missed: "bad", expired: "bad", revoked: "bad" };
+const LATE_MS = 1000; // a shorter delay is not shown
 const BARS = 60;
 const ROWS = 300;
 
@@ -37,21 +53,57 @@ export async function listActions(id) {
     return actions;
 }
 
-/** @param {Firing} firing */
-const firingRow = (firing) => ({
+/**
+ * What a firing's record does not say about its run.
+ * @param {Run} run
+ */
+const runNotes = (run) => [run.reason !== null && `${run.reason} (${run.actor})`, run.late_outcome !== null && `later reported ${run.late_outcome}`];
+
+/**
+ * @param {Firing} firing
+ * @param {Run} [run] its last one
+ * @returns {Row}
+ */
+const firingRow = (firing, run) => ({
     at: firing.started_at ?? firing.planned_at,
     host: firing.host ?? firing.holder,
-    lateMs: Math.max(0, Date.parse(firing.started_at ?? "") - Date.parse(firing.planned_at)),
+    lateMs: Date.parse(firing.started_at ?? "") - Date.parse(firing.planned_at),
     tookMs: Date.parse(firing.ended_at ?? "") - Date.parse(firing.started_at ?? ""),
-    result: firing.reason === "skipped" ? "skipped" : firing.state,
-    style: isExcused(firing) ? "quiet" : firing.state,
-    note: notesOf(firing).filter(Boolean).join("; "),
+    result: stateText(firing),
+    notes: [firing.count > 1 && plannedText(firing), ...notesOf(firing), ...(run ? runNotes(run) : [])],
+    message: firing.message ?? run?.message,
+    firing,
 });
 
-/** @param {import("./firings.js").Run} run */
+/**
+ * @param {Run} run
+ * @returns {Row}
+ */
 const runRow = (run) => ({
-    at: run.acquired_at, host: run.holder, lateMs: NaN, tookMs: run.duration_ms ?? NaN, result: run.outcome, style: run.outcome, note: "",
+    at: run.acquired_at, host: run.holder, lateMs: NaN, tookMs: run.duration_ms ?? NaN, result: run.outcome, message: run.message,
+    notes: [run.exit_code && `exit code ${run.exit_code}`, ...runNotes(run), run.occurrence && `occurrence ${run.occurrence}`],
 });
+
+/**
+ * A firing and its last run share a row, unless the run left the firing open or missed.
+ * @param {Firing[]} firings
+ * @param {Run[]} runs
+ */
+function mergedRows(firings, runs) {
+    const rest = new Set(runs);
+    const rows = firings.map((firing) => {
+        const run = runs.find(({ token }) => token === firing.token);
+        if (run === undefined) {
+            return firingRow(firing);
+        }
+        if (firing.state === "open" || firing.state === "missed") {
+            return firingRow({ ...firing, holder: null, started_at: null, message: null });
+        }
+        rest.delete(run);
+        return firingRow(firing, run);
+    });
+    return [...rows, ...[...rest].map(runRow)];
+}
 
 /**
  * @param {Action} action
@@ -61,8 +113,8 @@ function actionRow(action, id) {
     const facts = [action.subject !== id && `for ${action.subject}`, `by ${action.actor}`, action.token_name && `token ${action.token_name}`,
         action.expires_at && `until ${moment(action.expires_at)}`].filter(Boolean).join(", ");
     return {
-        at: action.at, host: action.host, lateMs: NaN, tookMs: NaN, result: action.action.replaceAll("_", " "), style: "quiet",
-        note: action.reason === null ? facts : `${facts}: ${action.reason}`,
+        at: action.at, host: action.host, lateMs: NaN, tookMs: NaN, result: action.action.replaceAll("_", " "),
+        notes: [action.reason === null ? facts : `${facts}: ${action.reason}`],
     };
 }
 
@@ -71,7 +123,7 @@ function chart(rows) {
     const timed = rows.filter((row) => row.tookMs >= 0 && row.result !== "abandoned").slice(0, BARS).reverse();
     const longestMs = Math.max(1, ...timed.map((row) => row.tookMs));
     const bars = timed.map((row) => {
-        const bar = el("span", { class: row.style, title: `${moment(row.at)} on ${row.host}: ${duration(row.tookMs)}, ${row.result}` });
+        const bar = el("span", { class: row.result, title: `${moment(row.at)} on ${row.host}: ${duration(row.tookMs)}, ${row.result}` });
         bar.style.height = `${(100 * row.tookMs) / longestMs}%`;
         return bar;
     });
@@ -85,17 +137,37 @@ function chart(rows) {
 }
 
 /**
- * The chart and the table; each is null if it would be empty.
- * @param {{id: string, firings: Firing[], runs: import("./firings.js").Run[], actions: Action[]}} known
+ * @param {Row} row
+ * @param {Firing[]} linkable the firings among which reruns and their originals are linked
+ * @param {Rerun | null} rerun
  */
-export function historyParts({ id, firings, runs, actions }) {
-    const tokens = new Set(firings.map((firing) => firing.token));
-    /** @type {Row[]} */
-    const rows = [...firings.map(firingRow), ...runs.filter((run) => !tokens.has(run.token) && run.outcome !== "abandoned").map(runRow)];
-    rows.sort((a, b) => b.at.localeCompare(a.at));
-    const shown = [...rows.slice(0, ROWS), ...actions.map((action) => actionRow(action, id)).reverse()].sort((a, b) => b.at.localeCompare(a.at));
-    const span = (/** @type {number} */ ms) => (ms >= 0 ? duration(ms) : "–");
-    return [chart(rows), shown.length === 0 ? null : scrolling("History", ["Start", "Host", "Late", "Duration", "Result", "Note"], shown.map((row) =>
-        el("tr", {}, ...[moment(row.at), row.host ?? "–", span(row.lateMs), span(row.tookMs)].map((cell) => el("td", {}, cell)),
-            el("td", {}, el("span", { class: `outcome ${row.style}` }, row.result)), el("td", { class: "details" }, row.note))))];
+function tableRow({ at, host, result, tookMs, lateMs, notes, message, firing }, linkable, rerun) {
+    const links = firing ? rerunLinks(firing, linkable, (occurrence) => document.getElementById(`firing-${occurrence}`)?.focus()) : [];
+    return el("tr", firing && linkable.includes(firing) && links.length > 0 ? { id: `firing-${firing.occurrence}`, tabindex: "-1" } : {},
+        el("td", { title: firing && `Planned for ${plannedText(firing)}` }, moment(at)),
+        el("td", {}, host && holderName(host)),
+        el("td", {}, stateChip(result, firing && isExcused(firing) ? {} : RESULTS)),
+        el("td", {}, tookMs >= 0 && duration(tookMs)),
+        el("td", { class: "delay quiet" }, lateMs >= LATE_MS && duration(lateMs)),
+        detailsCell([...notes, ...links], message),
+        rerun && el("td", { class: "do" }, firing && !firing.ahead && rerunButton(firing, (instant) => rerun(instant, firing.host))));
+}
+
+/**
+ * The table and the chart; each is left out if it would be empty. The table omits the turns that the round's own table shows.
+ * @param {{id: string, firings: Firing[], runs: Run[], actions: Action[], rounds: import("./rounds.js").History | null}} known
+ * @param {Rerun | null} rerun null if the job cannot be rerun
+ */
+export function historyParts({ id, firings, runs, actions, rounds }, rerun) {
+    const newestFirst = (/** @type {Row} */ a, /** @type {Row} */ b) => b.at.localeCompare(a.at);
+    const keyOf = (/** @type {Firing} */ turn) => turn.token ?? `${turn.host} ${turn.occurrence}`;
+    const inRound = new Set(rounds?.shown?.hosts.map(keyOf));
+    const rows = mergedRows(rounds?.rounds.flatMap((round) => round.hosts) ?? firings, runs).sort(newestFirst);
+    const shown = [
+        ...rows.filter(({ firing }) => !firing || !inRound.has(keyOf(firing))).slice(0, ROWS),
+        ...actions.map((action) => actionRow(action, id)).reverse(),
+    ].sort(newestFirst);
+    const title = inRound.size > 0 ? "History, without the round above" : "History";
+    const columns = ["Start", "Host", "Result", "Duration", "Late", "Details", ...(rerun ? ["Actions"] : [])];
+    return [shown.length > 0 && scrolling(title, columns, shown.map((row) => tableRow(row, rounds ? [] : firings, rerun))), chart(rows)];
 }

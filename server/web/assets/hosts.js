@@ -58,7 +58,7 @@ export class Hosts {
         this.table = table(["Host", "State", "Version", "Jobs", "Running", "Notes", "Actions"], []);
         this.table.hidden = true;
         this.rows = new Rows(this.table.tBodies[0], (/** @type {Host} */ host) => this.makeRow(host));
-        put(place, el("div", { class: "controls" }, this.totals.element), this.note, el("div", { class: "hosts" }, this.table), this.pager.element);
+        put(place, el("div", { class: "controls" }, this.totals.element), this.note, el("div", { class: "hosts stacked" }, this.table), this.pager.element);
     }
 
     async load() {

@@ -4,7 +4,7 @@ import { read } from "./api.js";
 import { Axis } from "./axis.js";
 import { duration, endOf, fromNow, moment } from "./clock.js";
 import { el, patch, put } from "./dom.js";
-import { errorOf, explained, firingsTable, problemText, runsTable } from "./firings.js";
+import { errorOf, explained, problemText } from "./firings.js";
 import { historyParts, listActions } from "./history.js";
 import { holderName } from "./holders.js";
 import { HOST_STATES } from "./hosts.js";
@@ -128,7 +128,7 @@ function facts({ job, policy, timetable, waiting }) {
 }
 
 /**
- * A lane for the whole job, then one for each host that has the job or has run it.
+ * A lane for each host that has the job or has run it, then one for the firings that belong to no host.
  * @param {Job} job
  * @param {Known["runs"]} runs
  * @param {{from: number, now: number, to: number}} span
@@ -145,9 +145,15 @@ function hostLanes(job, runs, span) {
             lane({ recent, holders: [], upcoming: [], hosts: job.hosts }, span),
             host?.cannot_start && el("p", { class: "cause bad" }, `Cannot start: ${host.cannot_start}`));
     });
-    const total = job.round?.total ?? 0;
-    const title = total > rows.length ? `${rows.length} of ${total.toLocaleString()} hosts` : "All hosts";
-    return [el("li", {}, el("span", { class: "what" }, title), lane(job, span)), ...rows];
+    const missed = job.recent.filter((record) => record.state === "missed" && !record.host);
+    const unlisted = (job.round?.total ?? 0) - rows.length;
+    const label = (/** @type {string} */ text) => el("span", { class: "what quiet" }, text);
+    return [
+        ...rows,
+        unlisted > 0 && el("li", {}, label(`and ${unlisted.toLocaleString()} more`)),
+        missed.length + job.upcoming.length > 0 && el("li", {}, label(missed.length > 0 ? "Missed and planned" : "Planned"),
+            lane({ ...job, recent: missed, holders: [] }, span)),
+    ];
 }
 
 export class JobPage {
@@ -206,18 +212,17 @@ export class JobPage {
         if (this.known === null) {
             return;
         }
-        const { job, locks, firings, runs, rounds, timetable } = this.known;
+        const { job, locks, runs, rounds, timetable } = this.known;
         const details = [...locks.flatMap((lock) => this.lockFacts(lock)), ...facts(this.known)];
         patch(this.state, job?.state && stateChip(job.state));
         patch(this.buttons, ...(job === undefined ? [] : this.actions(this.known)));
         patch(this.above, summary(this.known), job && acknowledgement(job), job && this.halt(job), job && lastError(job));
         this.rounds.draw(job, rounds);
         patch(this.details, details.length > 0 && part("Details", el("dl", {}, ...details)));
-        this.timeline.hidden = !job;
+        this.timeline.hidden = !job; // the axis measures its width
         patch(this.lanes, ...(job ? hostLanes(job, runs, this.axis.move()) : []));
-        const turns = rounds?.rounds.flatMap((round) => round.hosts) ?? firings;
-        patch(this.below, ...historyParts({ ...this.known, firings: turns }), rounds?.shown ? this.rounds.list(rounds) : firings.length > 0 && firingsTable(firings, job && timetable ? this.rerun : null),
-            runs.length > 0 && runsTable(runs));
+        this.timeline.hidden = this.lanes.childElementCount === 0;
+        patch(this.below, rounds?.shown && this.rounds.list(rounds), ...historyParts(this.known, job && timetable ? this.rerun : null));
     }
 
     /** @param {Job} job */

@@ -19,7 +19,7 @@ export class Locks {
         this.body = el("div", { role: "rowgroup" });
         this.table = el("div", { class: "table locks", role: "table", "aria-labelledby": "locks-title", hidden: true },
             el("div", { role: "rowgroup", class: "head" }, el("div", { role: "row" },
-                ...["Schedule", "Holder", "Remaining", "Since", ""].map((name) =>
+                ...["Schedule", "Holder", "Fencing token", "Remaining", "Since", ""].map((name) =>
                     el("span", { role: "columnheader" }, name === "" ? el("span", { class: "hidden" }, "Action") : name)))),
             this.body);
         this.rows = new Rows(this.body, (lock) => this.makeRow(lock));
@@ -60,6 +60,7 @@ export class Locks {
         const element = el("div", { role: "row" },
             el("span", { role: "cell" }, jobLink(lock.schedule_id), state),
             el("span", { role: "cell" }, holderName(lock.holder)),
+            el("span", { role: "cell", class: "token" }, String(lock.token)),
             el("span", { role: "cell", class: "remaining" }, left, bar),
             since, el("span", { role: "cell", class: "do" }, revoke));
         const tick = (now) => {
@@ -73,7 +74,7 @@ export class Locks {
             lock = newer;
             state.hidden = !lock.revoking;
             setText(since, moment(lock.acquired_at));
-            since.title = `Token ${lock.token}${lock.occurrence === null ? "" : `, occurrence ${lock.occurrence}`}`;
+            since.title = lock.occurrence === null ? "" : `Occurrence ${lock.occurrence}`;
         };
         return { element, fill, tick };
     }

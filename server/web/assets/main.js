@@ -16,6 +16,7 @@ import { readProblems } from "./problems.js";
 
 const place = (id) => document.getElementById(id);
 const problems = new Map(); // what is asked for to why it didn't come
+const loaded = new Set(); // the views that have loaded since the URL changed
 
 /** A view's own Refresher; a problem is shown until the same job goes well. */
 function keep(name, job, pace, isShown = () => true) {
@@ -26,6 +27,10 @@ function keep(name, job, pace, isShown = () => true) {
         try {
             await job();
             problems.delete(name);
+            if (!loaded.has(name)) { // it may have pushed the URL's section out of sight
+                loaded.add(name);
+                scrollToSection();
+            }
         } catch (problem) {
             problems.set(name, problem);
         }
@@ -34,14 +39,14 @@ function keep(name, job, pace, isShown = () => true) {
     }, pace);
 }
 
-const isOverview = () => jobPage.id === null;
+const isOverview = () => !place("overview").hidden;
 const refreshers = { // a job or a lock also changes with time, of which no event tells
     jobs: keep("jobs", async () => attention.know(await jobs.load()), { every: 5000, least: 1000 }, isOverview),
-    job: keep("job", async () => attention.know(await jobPage.load()), { every: 5000, least: 1000 }, () => !isOverview()),
+    job: keep("job", async () => attention.know(await jobPage.load()), { every: 5000, least: 1000 }, () => jobPage.id !== null),
     problems: keep("problems", loadProblems, { every: 5000, least: 1000 }),
     hosts: keep("hosts", () => hosts.load(), { every: 10000, least: 2000 }, isOverview),
     cluster: keep("cluster", loadCluster, { every: 5000, least: 500 }),
-    locks: keep("locks", () => locks.load(), { every: 5000, least: 1000 }, isOverview),
+    locks: keep("locks", () => locks.load(), { every: 5000, least: 1000 }, () => !place("service").hidden),
     freezes: keep("freezes", async () => attention.know({ freezes: await freezes.load() }), { every: 30000, least: 1000 }),
 };
 const all = () => Object.values(refreshers).forEach((refresher) => refresher.now());
@@ -65,17 +70,30 @@ function jobOfUrl() {
     }
 }
 
-/** Shows a job's page or the overview, which keeps its search and page meanwhile. */
+/** The section that a URL such as #hosts names, if any. */
+const sectionOfUrl = () => place(`${location.hash.slice(1)}-title`)?.parentElement ?? null;
+
+/** The first section of a page is shown with the banner above it. */
+function scrollToSection() {
+    if (sectionOfUrl()?.previousElementSibling) {
+        sectionOfUrl().scrollIntoView();
+    }
+}
+
+/** Shows a job's page, the page of the lock service, or the overview, which keeps its search and page meanwhile. */
 function route() {
     const [left, id] = [jobPage.id, jobOfUrl()];
     jobPage.open(id);
     place("job").hidden = id === null;
-    place("overview").hidden = id !== null;
+    const isService = place("service").contains(sectionOfUrl());
+    place("service").hidden = !isService;
+    place("overview").hidden = id !== null || isService;
+    loaded.clear();
     problems.clear();
-    attention.know({ job: id, problem: null });
-    const section = place(`${location.hash.slice(1)}-title`);
-    if (section !== null) {
-        section.scrollIntoView();
+    attention.know({ job: id, isOverview: isOverview(), problem: null });
+    if (sectionOfUrl() !== null) {
+        scrollTo(0, 0);
+        scrollToSection();
     } else if (id !== null) {
         scrollTo(0, 0);
         jobPage.heading.focus();

@@ -86,7 +86,7 @@ export class Rounds {
         this.totals = new Totals("host", RESULTS, restart);
         this.search = el("input", { type: "search", "aria-label": "Search hosts", placeholder: "Search hosts", on: { input: restart } });
         this.summary = el("div");
-        this.hosts = el("div", { class: "turns" });
+        this.hosts = el("div", { class: "turns stacked" });
         this.element = el("section", { class: "card", "aria-label": "Round", tabindex: "-1" },
             this.summary, el("div", { class: "controls" }, this.totals.element, this.search), this.hosts, this.pager.element);
     }
@@ -140,7 +140,7 @@ export class Rounds {
             el("td", {}, stateChip(result, RESULTS)),
             el("td", {}, turn.started_at && moment(turn.started_at)),
             el("td", {}, turn.started_at && turn.ended_at && duration(Date.parse(turn.ended_at) - Date.parse(turn.started_at))),
-            detailsCell([...notesOf(turn), turn.stage !== undefined && `in stage ${turn.stage}`, turn.attempts > 1 && `${turn.attempts} attempts`], turn.message),
+            detailsCell([...notesOf(turn), turn.stage !== undefined && `in stage ${turn.stage}`], turn.message),
             el("td", { class: "do" }, rerunButton(turn, (instant) => this.rerun(instant, turn.host)))));
         patch(this.hosts, rows.length > 0 ? table(["Host", "Result", "Started", "Duration", "Details", "Actions"], rows)
             : el("p", { class: "quiet" }, "No host matches."));
