@@ -17,6 +17,7 @@
     FILE(openapi, "/openapi.yaml", "application/yaml", "openapi/baton.yaml")                                           \
     ASSET(FILE, actions, js, SCRIPT)                                                                                   \
     ASSET(FILE, activity, js, SCRIPT)                                                                                  \
+    ASSET(FILE, advice, js, SCRIPT)                                                                                    \
     ASSET(FILE, api, js, SCRIPT)                                                                                       \
     ASSET(FILE, attention, js, SCRIPT)                                                                                 \
     ASSET(FILE, axis, js, SCRIPT)                                                                                      \
@@ -49,7 +50,8 @@
     ASSET(FILE, timeline, css, STYLE)                                                                                  \
     ASSET(FILE, timetables, js, SCRIPT)                                                                                \
     ASSET(FILE, token, js, SCRIPT)                                                                                     \
-    ASSET(FILE, totals, js, SCRIPT)
+    ASSET(FILE, totals, js, SCRIPT)                                                                                    \
+    ASSET(FILE, verbs, js, SCRIPT)
 
 #define TAKE_IN(symbol, path, type, file)                                                                              \
     __asm__(".pushsection .rodata\n"                                                                                   \

@@ -1,5 +1,5 @@
 // Steps that the tests of jobs share: what a host does over HTTP, and what an admin does on the page.
-import { equal, lookForBarriers, request, shoot } from "./world.mjs";
+import { equal, lookForBarriers, order, request, shoot } from "./world.mjs";
 
 /** A cron expression whose only firing of the day was two hours ago, and that firing. */
 export function daily() {
@@ -19,6 +19,20 @@ export async function run(at, schedule, holder, occurrence, result, fields = {})
     const { json: lock } = await request("POST", `${at}/locks/${schedule}`, { holder, ttl_ms: 600000, occurrence, ...fields });
     const query = new URLSearchParams({ token: lock.token, ...result });
     equal((await request("DELETE", `${at}/locks/${schedule}?${query}`)).status, 200, `the release of ${schedule}`);
+}
+
+export const firingsOf = async (at, id) => (await request("GET", `${at}/schedules/${id}/firings`)).json.firings;
+export const acquire = (at, host, occurrence, fields = {}) => request("POST", `${at}/locks/compact@${host}`, { holder: host, ttl_ms: 600000, occurrence, ...fields });
+export const trigger = async (at, id) => (await request("POST", `${at}/schedules/${id}/trigger`, { actor: "ops", reason: "test" })).json.occurrence;
+
+/** Starts a node with the rolling job `compact`, and returns its address. */
+export async function rollingJob(hosts, cron, constraints = {}) {
+    const { nodes: { n1: at } } = await order("single");
+    for (let first = 0; first < hosts.length; first += 50) {
+        await Promise.all(hosts.slice(first, first + 50).map((holder) =>
+            declare(at, `compact@${holder}`, { cron, holder, max_attempts: 1, constraints: { job: "compact", ...constraints } })));
+    }
+    return at;
 }
 
 /** Presses a button, and then the one in its dialog. */

@@ -29,7 +29,7 @@ export async function problems_come_first_and_end_with_a_success_or_a_purge() {
     equal(await page.locator("#jobs .totals button").allInnerTexts(), ["3 jobs", "2 failing", "1 ok"], "totals");
     const { json: { cause } } = await request("GET", `${at}/status/backup`);
     equal(await row(page, "backup").locator(".cause > *").allTextContents(), [cause.text, OUTPUT.split("\n")[1], "Defined in /etc/crontab:7: Dump"], "the cause");
-    await page.locator("#attention li.bad", { hasText: "Next: baton " }).first().waitFor();
+    await page.locator("#attention li.bad").getByRole("link", { name: "Show the history of backup" }).waitFor();
     equal(await page.title(), "✕ baton", "the title");
     await page.getByRole("button", { name: "1 ok" }).click();
     await shows(page, ["a-fine"]);

@@ -1,5 +1,5 @@
 // Rolling jobs, halts, stops, reruns and skipped firings. Each test has its own node.
-import { act, daily, declare, go, occurrenceOf, row, run } from "./steps.mjs";
+import { acquire, act, daily, declare, firingsOf, go, occurrenceOf, rollingJob, row, run, trigger } from "./steps.mjs";
 import { check, close, equal, live, lookForBarriers, open, order, request, shoot, until } from "./world.mjs";
 
 const SUCCEEDED = { outcome: "succeeded" };
@@ -9,19 +9,6 @@ const region = (page, name) => page.getByRole("region", { name, exact: true });
 const turn = (page, host) => page.locator(`.turns tr[data-host="${host}"]`);
 const turns = (page) => page.locator(".turns tbody tr").evaluateAll((rows) => rows.map((one) => `${one.dataset.host} ${one.cells[1].textContent}`));
 const showsTurns = (page, wanted) => until(async () => String(await turns(page)) === String(wanted), `the hosts ${wanted}`);
-const firingsOf = async (at, id) => (await request("GET", `${at}/schedules/${id}/firings`)).json.firings;
-const acquire = (at, host, occurrence, fields = {}) => request("POST", `${at}/locks/compact@${host}`, { holder: host, ttl_ms: 600000, occurrence, ...fields });
-const trigger = async (at, id) => (await request("POST", `${at}/schedules/${id}/trigger`, { actor: "ops", reason: "test" })).json.occurrence;
-
-/** Starts a node with the rolling job `compact`, and returns its address. */
-async function rollingJob(hosts, cron, constraints = {}) {
-    const { nodes: { n1: at } } = await order("single");
-    for (let first = 0; first < hosts.length; first += 50) {
-        await Promise.all(hosts.slice(first, first + 50).map((holder) =>
-            declare(at, `compact@${holder}`, { cron, holder, max_attempts: 1, constraints: { job: "compact", ...constraints } })));
-    }
-    return at;
-}
 
 export async function a_rebooting_host_and_a_waiting_stage_are_shown() {
     const at = await rollingJob(["db-1"], "@manual", { stage: 1, max_failures: 1 });
@@ -59,7 +46,7 @@ export async function a_round_is_one_job_that_is_halted_resumed_and_stopped() {
     check(/only a trigger.*each host, 1 at a time.*stop:.*ring/s.test(details), `the constraints: ${details}`);
 
     await request("DELETE", `${at}/locks/compact@db-2?token=${token}&outcome=failed&exit_code=3`);
-    await region(page, "Halt").getByText("By db-2: the job reported a failure").waitFor();
+    await page.locator(".halt").getByText("by db-2: the job reported a failure").waitFor();
     equal((await acquire(at, "db-3", round)).json.blocked_by, "halt", "the next host");
     await lookForBarriers(page, "a halted round", "#job");
     await shoot(page, "round-halted");
@@ -68,10 +55,10 @@ export async function a_round_is_one_job_that_is_halted_resumed_and_stopped() {
     await shoot(page, "round-halted-phone");
     await declare(at, "repair", { cron: "@manual", constraints: { group: "ring" } });
     const other = await open(`${at}/#/jobs/repair`);
-    await region(other, "Halt").getByText("By db-2 in compact of the group ring").waitFor();
+    await other.locator(".halt").getByText("by db-2 in compact of the group ring").waitFor();
     await close(other);
-    await act(page, "Resume the other hosts…", "End the halt");
-    await region(page, "Halt").waitFor({ state: "detached" });
+    await act(page, "End the halt of compact…", "End the halt");
+    await page.locator(".halt").waitFor({ state: "detached" });
     equal((await acquire(at, "db-3", round)).status, 201, "the next host");
 
     await act(page, "Stop…", "Stop");

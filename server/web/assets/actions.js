@@ -1,4 +1,4 @@
-// What admins do here: pause, resume, stop, trigger or acknowledge a job; end a halt; revoke a lock; freeze; drain or forget a host.
+// What admins do here: pause, resume, stop, trigger or acknowledge a job; revoke a lock; freeze; drain or forget a host.
 import { ask, OWN_ORIGIN } from "./api.js";
 import { countdown, duration, moment } from "./clock.js";
 import { field, question, whoAndWhy } from "./dialog.js";
@@ -18,8 +18,12 @@ const lengthField = (...first) => field("Duration", "ttl_ms", el("select", {}, .
 const putFreeze = (scope, { actor, reason, ttl_ms }) =>
     ask("PUT", `/freezes/${encodeURIComponent(scope)}`, { actor, reason, ttl_ms: Number(ttl_ms) });
 
+export const putDrain = (host, body) => ask("PUT", `/hosts/${encodeURIComponent(host)}/drain`, body);
+
+export const postRevoke = (id, body) => ask("POST", `/locks/${encodeURIComponent(id)}/revoke`, body);
+
 /** A DELETE has no body, so headers say who and why. */
-const remove = (path, { actor, reason }) =>
+export const remove = (path, { actor, reason }) =>
     ask("DELETE", path, null, { ...OWN_ORIGIN, "Baton-Actor": encodeURIComponent(actor), "Baton-Reason": encodeURIComponent(reason) });
 
 /** `remaining` is what is left of the lock in milliseconds; without an end there is nothing to wait for, forced or not. */
@@ -44,7 +48,7 @@ export function askRevoke(lock, remaining, done) {
         isDanger: true,
         act: async ({ actor, reason }) => {
             const body = { actor, reason, token: lock.token, force: force.checked };
-            await ask("POST", `/locks/${encodeURIComponent(lock.schedule_id)}/revoke`, body);
+            await postRevoke(lock.schedule_id, body);
             done();
         },
     });
@@ -130,18 +134,6 @@ export function askUnack(id, done) {
     });
 }
 
-export function askEndHalt(halt, done) {
-    question(`Resume ${halt.job}`, {
-        content: [
-            el("p", {}, `Ends every halt that a failure of ${halt.job} caused. Hosts that wait for their turn start within seconds.`),
-            el("p", { class: "warning" }, `First check that ${halt.host} is healthy.`),
-            ...whoAndWhy(false),
-        ],
-        verb: "End the halt",
-        act: (values) => remove(`/schedules/${encodeURIComponent(halt.job)}/halt`, values).then(done),
-    });
-}
-
 /** A cluster without status (`job` is null) has no stop route either, so there it revokes `locks`. */
 export function askStop({ id, job }, locks, done) {
     const name = encodeURIComponent(id);
@@ -158,7 +150,7 @@ export function askStop({ id, job }, locks, done) {
         verb: "Stop",
         isDanger: true,
         act: ({ actor, reason }) => (job !== null ? ask("POST", `/schedules/${name}/stop`, { actor, reason })
-            : Promise.all(locks.map(({ token }) => ask("POST", `/locks/${name}/revoke`, { actor, reason, token })))).then(done),
+            : Promise.all(locks.map(({ token }) => postRevoke(id, { actor, reason, token })))).then(done),
     });
 }
 
@@ -179,11 +171,17 @@ function obstacleOf(job, host) {
     return job?.holders.length > 0 && "The job is running.";
 }
 
+/** Returns a function that sends the trigger. Calling it again after a timeout opens no second firing. */
+export function triggerOnce(id) {
+    const key = crypto.getRandomValues(new Uint32Array(4)).join("-");
+    return (body) => ask("POST", `/schedules/${encodeURIComponent(id)}/trigger`, body, { ...OWN_ORIGIN, "Idempotency-Key": key });
+}
+
 /** `job` is null if the cluster has no status. `instant` names a firing to rerun, and `host` one host of a rolling job. */
 export function askTrigger({ id, job, timetable }, done, instant, host) {
-    const key = crypto.getRandomValues(new Uint32Array(4)).join("-"); // submitting again after a timeout opens no second firing
     const obstacle = obstacleOf(job, host);
     const target = host ? `${id}@${host}` : id;
+    const send = triggerOnce(target);
     const runner = host ?? (isRolling(job) ? "every host of the job" : "one of the job’s agents");
     question(`Rerun ${target}`, {
         content: [
@@ -194,9 +192,7 @@ export function askTrigger({ id, job, timetable }, done, instant, host) {
             ...whoAndWhy(),
         ],
         verb: "Rerun",
-        act: ({ actor, reason }) =>
-            ask("POST", `/schedules/${encodeURIComponent(target)}/trigger`, { actor, reason, rerun_of: instant },
-                { ...OWN_ORIGIN, "Idempotency-Key": key }).then(done),
+        act: ({ actor, reason }) => send({ actor, reason, rerun_of: instant }).then(done),
     });
 }
 
@@ -208,8 +204,7 @@ export function askDrain(host, done) {
             ...whoAndWhy(),
         ],
         verb: "Drain",
-        act: ({ actor, reason, ttl_ms }) =>
-            ask("PUT", `/hosts/${encodeURIComponent(host)}/drain`, { actor, reason, ...(ttl_ms && { ttl_ms: Number(ttl_ms) }) }).then(done),
+        act: ({ actor, reason, ttl_ms }) => putDrain(host, { actor, reason, ...(ttl_ms && { ttl_ms: Number(ttl_ms) }) }).then(done),
     });
 }
 

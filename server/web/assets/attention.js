@@ -1,6 +1,6 @@
 // The banner above the jobs: what is wrong with the connection, and the problems and notes of GET /status; or that there are none.
 import { pageOf } from "./cluster.js";
-import { el, put } from "./dom.js";
+import { el, patch } from "./dom.js";
 import { problemItems } from "./problems.js";
 
 const NO_LOCKS = ["no_leader", "leader_disk"]; // reasons for which nobody gets one
@@ -9,8 +9,8 @@ const NO_STATUS = "Job states and hosts appear when all nodes are upgraded. Unti
     + "policy, and search matches the beginning of a name.";
 
 export class Attention {
-    constructor(place) {
-        Object.assign(this, { place, shown: "" });
+    constructor(place, { changed }) {
+        Object.assign(this, { place, changed, shown: "" });
         this.facts = { link: null, readOnly: null, others: [], problem: null, reasons: null, freezes: null, status: undefined, hasStatus: true,
             job: null, isOverview: true };
         this.draw();
@@ -40,12 +40,12 @@ export class Attention {
             ...reasons.filter((reason) => isUrgent(reason) || !status)
                 .map((reason) => [isUrgent(reason) ? "bad" : "warn", reason.text, reason.code === "no_leader" && LAST_KNOWN]),
             all !== undefined && !status?.restored && ["warn", `All jobs are paused: ${all.reason} (${all.actor}).`],
-            ...(status ? problemItems(status, (entry) => !isShownAbove(entry) && (isOverview || !["job", "host"].includes(entry.kind))) : []),
+            ...(status ? problemItems(status, (entry) => !isShownAbove(entry) && (isOverview || !["job", "host"].includes(entry.kind)), this.changed) : []),
             !hasStatus && ["warn", NO_STATUS],
         ].filter(Boolean);
         const isBad = items.some(([kind]) => kind === "bad");
         document.title = `${isBad ? "✕ " : items.length > 0 ? "! " : ""}${job === null ? "" : `${job} · `}baton`;
-        put(this.place, items.length > 0 ? el("ul", {}, ...items.map(([kind, ...content]) => el("li", { class: kind }, ...content)))
+        patch(this.place, items.length > 0 ? el("ul", {}, ...items.map(([kind, ...content]) => el("li", { class: kind }, ...content)))
             : isOverview && el("p", { class: isKnown ? "good" : "quiet" }, isKnown ? "No problems." : "Loading…"));
     }
 }

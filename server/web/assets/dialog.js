@@ -20,7 +20,7 @@ export function whoAndWhy(required = true) {
         field("Your name", "actor", el("input", {
             required, maxlength: 256, pattern: "[!-~]+", value: actor, autocomplete: "username",
             title: "Printable ASCII without spaces",
-        }), "Without spaces. Recorded with the action."),
+        }), `${required ? "" : "Optional. "}Without spaces. Recorded with the action.`),
         field("Reason", "reason", el("input", { required, maxlength: 256, autocomplete: "off" }),
             required ? "Shown to rejected clients and in the history." : "Optional. Shown in the history."),
     ];
@@ -58,6 +58,6 @@ export function question(title, { content, verb, isDanger = false, act }) {
         button.disabled = false;
     });
     const dialog = show(title, form);
-    ([...form.querySelectorAll("input")].find((input) => input.value === "") ?? cancel).focus();
+    ([...form.querySelectorAll("input")].find((input) => input.required && input.value === "") ?? cancel).focus();
     return { dialog, button };
 }

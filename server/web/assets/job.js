@@ -1,5 +1,6 @@
 // The page of one job, at #/jobs/ID: its state and last error, its hosts, its firings or rounds, and what an admin can do to it.
-import { askAck, askEndHalt, askPause, askResume, askRevoke, askStop, askTrigger, askUnack } from "./actions.js";
+import { askAck, askPause, askResume, askRevoke, askStop, askTrigger, askUnack } from "./actions.js";
+import { advice } from "./advice.js";
 import { read } from "./api.js";
 import { Axis } from "./axis.js";
 import { duration, endOf, fromNow, moment } from "./clock.js";
@@ -61,20 +62,46 @@ const fact = (name, ...value) => (value[0] ? [el("dt", {}, name), el("dd", {}, .
 const part = (title, ...content) => el("section", { class: "card", "aria-label": title }, el("h3", {}, title), ...content);
 
 /** @param {Known} known */
-function summary({ job, runs, locks }) {
-    if (job === undefined) {
-        return el("p", { class: "quiet" }, runs.length + locks.length > 0 ? "This schedule is not a job, so it has no state."
-            : "There is no job with this name. It may have been removed or purged.");
-    }
-    const count = job?.consecutive_problems ?? 0;
-    return job?.cause && el("p", { class: "summary" }, causeText(job),
+const noJob = ({ runs, locks }) => el("p", { class: "quiet" }, runs.length + locks.length > 0 ? "This schedule is not a job, so it has no state."
+    : "There is no job with this name. It may have been removed or purged.");
+
+/** @param {Job} job */
+function summary(job) {
+    const count = job.consecutive_problems ?? 0;
+    return job.cause && el("p", { class: "summary" }, causeText(job),
         el("span", { class: "quiet" }, [job.since && `Since ${moment(job.since)}.`, count > 1 && `${count} problems in a row.`].filter(Boolean).join(" ")));
+}
+
+/** @param {Job} job */
+function haltText({ id, halt }) {
+    if (!halt) {
+        return null;
+    }
+    const isHidden = halt.job === "*"; // outside the token's prefixes
+    return el("p", { class: "halt" }, el("strong", {}, "Halted"), ` since ${moment(halt.since)} by ${isHidden ? "another host" : halt.host}`,
+        halt.job !== id && [" in ", isHidden ? "another job" : jobLink(halt.job), ` of the group ${halt.group}`], `: ${explained(halt.reason)}. `,
+        halt.reason === "host_down" ? "No other host starts until it is up again, drained or forgotten." : "No other host starts until it succeeds or you end the halt.");
 }
 
 /** @param {Job} job */
 function acknowledgement({ acknowledgement: ack }) {
     return ack && el("p", { class: "summary" }, `Acknowledged by ${ack.actor}: “${ack.reason}”.`,
         el("span", { class: "quiet" }, `Until ${ack.until_success ? "the next success, or " : ""}${moment(ack.expires_at)}.`));
+}
+
+/**
+ * Why the job has its state and what to do about it, then its notes.
+ * @param {Job} job
+ * @param {() => void} done called after an action
+ */
+function problemParts(job, done) {
+    const { problems = [], notes = [] } = job;
+    const content = [summary(job), haltText(job), acknowledgement(job), ...problems.map((entry) => advice(entry, done))];
+    const isBad = JOB_STATES[job.state ?? ""] === "bad" || job.halt;
+    return [
+        content.some(Boolean) && el("section", { class: `callout ${isBad ? "bad" : "warn"}`, "aria-label": "State" }, ...content),
+        ...notes.map((entry) => el("div", { class: "callout warn" }, el("p", {}, `Note: ${entry.text}`), advice(entry, done))),
+    ];
 }
 
 /** @param {Job} job */
@@ -216,28 +243,13 @@ export class JobPage {
         const details = [...locks.flatMap((lock) => this.lockFacts(lock)), ...facts(this.known)];
         patch(this.state, job?.state && stateChip(job.state));
         patch(this.buttons, ...(job === undefined ? [] : this.actions(this.known)));
-        patch(this.above, summary(this.known), job && acknowledgement(job), job && this.halt(job), job && lastError(job));
+        patch(this.above, job === undefined && noJob(this.known), job && problemParts(job, this.changed), job && lastError(job));
         this.rounds.draw(job, rounds);
         patch(this.details, details.length > 0 && part("Details", el("dl", {}, ...details)));
         this.timeline.hidden = !job; // the axis measures its width
         patch(this.lanes, ...(job ? hostLanes(job, runs, this.axis.move()) : []));
         this.timeline.hidden = this.lanes.childElementCount === 0;
         patch(this.below, rounds?.shown && this.rounds.list(rounds), ...historyParts(this.known, job && timetable ? this.rerun : null));
-    }
-
-    /** @param {Job} job */
-    halt({ id, halt }) {
-        if (!halt) {
-            return null;
-        }
-        const isDown = halt.reason === "host_down";
-        const isHidden = halt.job === "*"; // outside the token's prefixes
-        return el("section", { class: "card halt", "aria-label": "Halt" }, el("h3", {}, `Halted since ${moment(halt.since)}`),
-            el("p", {}, "By ", isHidden ? "another host" : holderName(halt.host),
-                halt.job !== id && [" in ", isHidden ? "another job" : jobLink(halt.job), ` of the group ${halt.group}`], `: ${explained(halt.reason)}. `,
-                isDown ? "No other host starts until it is up again, drained or forgotten." : "No other host starts until it succeeds or you end the halt."),
-            isDown ? el("a", { href: "#hosts" }, "Show the hosts")
-                : !isHidden && this.button("Resume the other hosts…", (known) => askEndHalt(known.job?.halt ?? halt, this.changed)));
     }
 
     /**

@@ -51,7 +51,7 @@ const refreshers = { // a job or a lock also changes with time, of which no even
 };
 const all = () => Object.values(refreshers).forEach((refresher) => refresher.now());
 
-const attention = new Attention(place("attention"));
+const attention = new Attention(place("attention"), { changed: all });
 const jobs = new Jobs(place("jobs"), { wanted: () => refreshers.jobs.now() });
 const jobPage = new JobPage(place("job"), { changed: all });
 const hosts = new Hosts(place("hosts"), { wanted: () => refreshers.hosts.now() });

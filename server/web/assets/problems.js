@@ -1,4 +1,5 @@
 // The problems and notes of GET /status, as items of the banner.
+import { advice } from "./advice.js";
 import { el } from "./dom.js";
 import { jobLink, readLocal, unlessAbsent } from "./status.js";
 
@@ -11,6 +12,8 @@ import { jobLink, readLocal, unlessAbsent } from "./status.js";
  * @property {string[]} jobs
  * @property {string[]} next
  * @property {string} [alternative]
+ * @property {import("./verbs.js").AdvisedAction[]} [actions] one for each of `next`
+ * @property {import("./verbs.js").AdvisedAction} [alternative_action]
  * @property {boolean} acknowledged
  */
 
@@ -45,8 +48,6 @@ function describe(entry) {
         ...others.slice(0, SHOWN).flatMap((id, position) => [position === 0 ? " Affects " : ", ", jobLink(id)]),
         others.length > SHOWN && ` and ${others.length - SHOWN} more`,
         others.length > 0 && ".",
-        ...entry.next.slice(0, SHOWN).flatMap((command, position) => [position === 0 ? " Next: " : ", then ", el("code", {}, command)]),
-        entry.alternative !== undefined && `${entry.next.length > 0 ? "." : ""} ${entry.alternative}`,
     ];
 }
 
@@ -54,8 +55,9 @@ function describe(entry) {
  * Each item is a CSS class, and then its content.
  * @param {Problems} status
  * @param {(entry: Entry) => boolean} isWanted
+ * @param {() => void} done called after an action
  */
-export function problemItems({ problems, notes, truncated }, isWanted) {
+export function problemItems({ problems, notes, truncated }, isWanted, done) {
     const open = problems.filter((entry) => isWanted(entry) && !entry.acknowledged);
     /** @type {[Entry[], string, string][]} */
     const lists = [
@@ -64,7 +66,7 @@ export function problemItems({ problems, notes, truncated }, isWanted) {
         [problems.filter((entry) => isWanted(entry) && entry.acknowledged), "warn", "Acknowledged: "],
         [notes.filter(isWanted), "warn", "Note: "],
     ];
-    const items = lists.flatMap(([entries, style, lead]) => entries.slice(0, SHOWN).map((entry) => [style, lead, ...describe(entry)]));
+    const items = lists.flatMap(([entries, style, lead]) => entries.slice(0, SHOWN).map((entry) => [style, lead, ...describe(entry), advice(entry, done)]));
     const hasMore = lists.some(([entries]) => entries.length > SHOWN) || (truncated && items.length > 0);
     return hasMore ? [...items, ["warn", "There is more: see ", el("code", {}, "baton status --all"), "."]] : items;
 }

@@ -33,6 +33,8 @@ import { listTimetables } from "./timetables.js";
  * @property {{host: string, job: string, group: string | null, reason: string, since: string} | null} [halt]
  * @property {import("./rounds.js").Round | null} [round]
  * @property {Firing[]} recent newest first
+ * @property {import("./problems.js").Entry[]} [problems]
+ * @property {import("./problems.js").Entry[]} [notes]
  * @property {string[]} upcoming
  * @property {{name: string, state: string | null, drained: boolean, rebooting?: boolean, cannot_start: string | null}[]} [hosts]
  */

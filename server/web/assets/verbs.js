@@ -1,0 +1,178 @@
+// What the page offers for each verb of server/problems/advice.h: a dialog that does what the subcommand does, or a link to what it shows.
+import { askDrain, askForget, askUndrain, postRevoke, putDrain, remove, triggerOnce } from "./actions.js";
+import { where } from "./api.js";
+import { moment } from "./clock.js";
+import { question, whoAndWhy } from "./dialog.js";
+import { el } from "./dom.js";
+import { jobUrl } from "./status.js";
+
+/** @typedef {{verb: string, job?: string, host?: string, options: {name: string, value: string | null}[], purpose?: string}} AdvisedAction */
+/** @typedef {{job: string, host: string, id: string, options: Record<string, string>}} Arguments `id` is JOB or JOB@HOST; a flag's value is "" */
+/** @typedef {{label: string, open: (done: () => void) => void, isRisky?: boolean}} Button */
+/** @typedef {{label: string, href: string, part?: string}} Link `part` selects what to show if that page is open already */
+
+/**
+ * @param {object} dialog
+ * @param {string} dialog.label of the button, and the dialog's title
+ * @param {string} dialog.verb of the button that confirms
+ * @param {(string | false)[]} dialog.text
+ * @param {string | false} [dialog.warning]
+ * @param {boolean} [dialog.needsActor] otherwise the token's name will do, which saves typing on a phone
+ * @param {(who: {actor: string, reason: string}) => Promise<unknown>} dialog.send
+ * @returns {Button}
+ */
+function confirmed({ label, verb, text, warning = false, needsActor = false, send }) {
+    const isRisky = warning !== false;
+    const open = (/** @type {() => void} */ done) => question(label, {
+        content: [el("p", {}, text.filter(Boolean).join(" ")), isRisky && el("p", { class: "warning" }, warning), ...whoAndWhy(needsActor)],
+        verb,
+        isDanger: isRisky,
+        act: (/** @type {{actor: string, reason: string}} */ who) => send(who).then(done),
+    });
+    return { label, open, isRisky };
+}
+
+/** @param {string} id */
+const schedulePath = (id) => `/schedules/${encodeURIComponent(id)}`;
+
+/** @param {Arguments} action */
+function trigger({ job, host, id, options }) {
+    const remaining = "remaining" in options;
+    const hosts = remaining ? "the remaining hosts" : host;
+    const send = triggerOnce(id);
+    return confirmed({
+        label: hosts ? `Rerun ${job} on ${hosts}` : `Rerun ${job}`,
+        verb: "Rerun",
+        text: [
+            "Triggers an extra firing now.",
+            remaining && "Only the hosts that have not succeeded in the newest round run it.",
+            "firing" in options && `It repeats the firing of ${moment(options.firing)}.`,
+            "wait" in options && "Wait until it has succeeded before you take the next step.",
+        ],
+        send: ({ actor, reason }) => send({ actor: actor || null, reason: reason || null, rerun_of: options.firing, remaining }),
+    });
+}
+
+/** @param {Arguments} action */
+const unfreeze = ({ id }) => confirmed({
+    label: id.endsWith("*") ? `End the freeze of ${id}` : `Resume ${id}`,
+    verb: "Resume",
+    text: [id.endsWith("*") ? "Every job in that scope can start immediately." : "Ends the pause. The job can start immediately."],
+    send: (who) => remove(`/freezes/${encodeURIComponent(id)}`, who),
+});
+
+/** @param {Arguments} action */
+const endHalt = ({ id }) => confirmed({
+    label: `End the halt of ${id}`,
+    verb: "End the halt",
+    text: [`Ends every halt that a failure of ${id} caused. Hosts that wait for their turn start within seconds.`],
+    warning: "The job may fail on the next host too. First check that the failed host is healthy.",
+    send: (who) => remove(`${schedulePath(id)}/halt`, who),
+});
+
+/** @param {Arguments} action */
+const leaveOut = ({ job, options: { without: host } }) => confirmed({
+    label: `Resume ${job} without ${host}`,
+    verb: "Drain and resume",
+    text: [`Drains ${host} and ends its halt. It runs no job until you undrain it. A lock that it still holds keeps its slot until it expires.`],
+    warning: `First check that ${job} did not take ${host} down: the other hosts run it next.`,
+    send: async (who) => {
+        await putDrain(host, { actor: who.actor || null, reason: who.reason || `${job} was resumed without it` });
+        await remove(where(`${schedulePath(job)}/halt`, { holder: host }), who);
+    },
+});
+
+/** @param {Arguments} action */
+function resume(action) {
+    if ("without" in action.options) {
+        return leaveOut(action);
+    }
+    return "halt" in action.options ? endHalt(action) : unfreeze(action);
+}
+
+/** @param {Arguments} action */
+function revoke({ id, options }) {
+    const force = "force" in options;
+    return confirmed({
+        label: force ? `Free the lock of ${id} now` : `Revoke the lock of ${id}`,
+        verb: "Revoke",
+        text: [force ? "The lock is freed immediately."
+            : "Its holder can no longer renew, and baton run stops the job. The lock stays held until it is released or expires; one without an expiry is freed at once."],
+        warning: force && "If the job still runs, a second one can run concurrently. First check that its process has exited or the host is off.",
+        needsActor: true,
+        send: (who) => postRevoke(id, { ...who, token: Number(options.token), force }),
+    });
+}
+
+/** @param {Arguments} action */
+function removeSchedule({ id, options }) {
+    if ("purge" in options) {
+        return confirmed({
+            label: `Remove ${id}`,
+            verb: "Remove",
+            text: ["Deletes its policy, timetable and history."],
+            warning: "This cannot be undone.",
+            send: (who) => remove(`${schedulePath(id)}?purge=true`, who),
+        });
+    }
+    return "timetable" in options ? confirmed({
+        label: `Remove the timetable of ${id}`,
+        verb: "Remove",
+        text: ["No more firings are planned until a host declares the timetable again."],
+        warning: "No alert says that it does not run.",
+        send: (who) => remove(`${schedulePath(id)}/timetable`, who),
+    }) : null;
+}
+
+/** @param {Arguments} action */
+const removeNode = ({ options: { node } }) => confirmed({
+    label: `Remove the node ${node}`,
+    verb: "Remove",
+    text: [`${node} leaves the cluster for good.`],
+    warning: "Add its replacement first, or the cluster tolerates fewer failures.",
+    send: (who) => remove(`/cluster/members/${encodeURIComponent(node)}`, who),
+});
+
+/** @type {(verb: string, ask: typeof askDrain) => (action: Arguments) => Button} */
+const onHost = (verb, ask) => ({ host }) => ({ label: `${verb} ${host}`, open: (done) => ask(host, done) });
+
+/** @param {Arguments} action */
+const showHistory = ({ job }) => ({ label: `Show the history of ${job}`, href: jobUrl(job), part: "#job > :not([hidden]) .stacked" });
+
+/** @param {Arguments} action */
+const showDetails = ({ job }) => ({ label: `Show the details of ${job}`, href: jobUrl(job), part: "#job dl" });
+
+/**
+ * Each verb's offer, and the options that it knows. `start node` needs a shell, and no view shows what `group get` does.
+ * @type {Record<string, [(action: Arguments) => Button | Link | null, ...string[]] | undefined>}
+ */
+const VERBS = {
+    trigger: [trigger, "firing", "remaining", "wait"],
+    resume: [resume, "halt", "without"],
+    unfreeze: [unfreeze],
+    revoke: [revoke, "token", "reason", "force"],
+    drain: [onHost("Drain", askDrain)],
+    undrain: [onHost("Undrain", askUndrain)],
+    "host rm": [onHost("Forget", askForget)],
+    "schedule rm": [removeSchedule, "purge", "timetable"],
+    "member rm": [removeNode, "node"],
+    cluster: [() => ({ label: "Show the cluster", href: "#cluster" })],
+    hosts: [() => ({ label: "Show the hosts", href: "#hosts" }), "prefix"],
+    firings: [showHistory],
+    history: [showHistory],
+    runs: [showHistory],
+    "schedule get": [showDetails],
+    show: [showDetails],
+};
+
+/**
+ * Null if the page cannot take the action, also if a newer node has added its verb or one of its options.
+ * @param {AdvisedAction} action
+ */
+export function offerFor({ verb, job = "", host = "", options }) {
+    const [offer, ...known] = VERBS[verb] ?? [];
+    if (offer === undefined || !options.every(({ name }) => known.some((option) => option === name))) {
+        return null;
+    }
+    return offer({ job, host, id: host ? `${job}@${host}` : job, options: Object.fromEntries(options.map(({ name, value }) => [name, value ?? ""])) });
+}

@@ -1,0 +1,108 @@
+// A problem's buttons: which there are, in what order, and what each sends.
+import fs from "node:fs";
+import { acquire, act, firingsOf, lookEverywhere, rollingJob, run, trigger } from "./steps.mjs";
+import { close, equal, live, open, order, request, shoot, until } from "./world.mjs";
+
+const offers = (place, wanted) =>
+    until(async () => String(await place.locator(".advice :is(button, a, code)").allInnerTexts()) === String(wanted), `the advice ${wanted}`);
+const heartbeat = (at, host, fields = {}) => request("POST", `${at}/heartbeats`, { host, agent: "main", jobs: [`compact@${host}`], ...fields });
+
+export async function a_halt_advises_the_retry_first_and_a_lost_host_can_be_left_out() {
+    const at = await rollingJob(["db-1", "db-2", "db-3"], "@manual");
+    await heartbeat(at, "db-2");
+    const agent = setInterval(() => heartbeat(at, "db-2"), 2000);
+    const round = await trigger(at, "compact");
+    await run(at, "compact@db-1", "db-1", round, { outcome: "succeeded" });
+    await run(at, "compact@db-2", "db-2", round, { outcome: "failed", exit_code: 100, message: "E: dpkg was interrupted" });
+    const page = await open(at);
+    try {
+        const wanted = ["Rerun compact on db-2…", "End the halt of compact…"];
+        await offers(page.locator("#attention li", { hasText: "compact" }), wanted);
+        await lookEverywhere(page, "halt-front", "#attention");
+        await page.goto(`${at}/#/jobs/compact`);
+        await offers(page.locator("#job"), wanted);
+        await lookEverywhere(page, "halt-job", ".callout");
+        await page.locator("#job .advice .primary").click();
+        await shoot(page, "halt-dialog-phone-dark");
+        await page.locator("dialog .primary").click(); // without typing anything
+        await page.locator("dialog").waitFor({ state: "detached" });
+    } finally {
+        clearInterval(agent);
+    }
+    equal([(await firingsOf(at, "compact@db-2")).length, (await firingsOf(at, "compact@db-1")).length], [2, 1], "the firings of db-2 and db-1");
+    equal((await acquire(at, "db-3", round)).json.blocked_by, "halt", "the next host");
+
+    await heartbeat(at, "db-2", { stopping: true });
+    await page.getByRole("button", { name: "Resume compact without db-2…" }).click();
+    await page.getByRole("button", { name: "Drain and resume" }).click();
+    await page.locator(".halt").waitFor({ state: "detached" });
+    equal((await acquire(at, "db-3", round)).status, 201, "the next host");
+    await close(page);
+}
+
+const COMMAND = "the command";
+const INSTANT = "2026-03-01T02:00:00Z";
+
+/** Verb, arguments and options; then the link's address, or the button that confirms and the requests without actor and reason. */
+const CASES = [
+    ["trigger", { job: "j", firing: INSTANT }, "Rerun", `POST /schedules/j/trigger {"rerun_of":"${INSTANT}","remaining":false}`],
+    ["trigger", { job: "j", remaining: null, wait: null }, "Rerun", 'POST /schedules/j/trigger {"remaining":true}'],
+    ["resume", { job: "j" }, "Resume", "DELETE /freezes/j {}"],
+    ["resume", { job: "j", host: "h", halt: null }, "End the halt", "DELETE /schedules/j%40h/halt {}"],
+    ["resume", { job: "j", without: "h" }, "Drain and resume", "PUT /hosts/h/drain {}", "DELETE /schedules/j/halt?holder=h {}"],
+    ["unfreeze", { job: "j*" }, "Resume", "DELETE /freezes/j* {}"],
+    ["revoke", { job: "j", token: "7", reason: "stuck" }, "Revoke", 'POST /locks/j/revoke {"token":7,"force":false}'],
+    ["revoke", { job: "j", token: "7", force: null }, "Revoke", 'POST /locks/j/revoke {"token":7,"force":true}'],
+    ["drain", { host: "h" }, "Drain", "PUT /hosts/h/drain {}"],
+    ["undrain", { host: "h" }, "Undrain", "DELETE /hosts/h/drain {}"],
+    ["host rm", { host: "h" }, "Forget", "DELETE /hosts/h {}"],
+    ["schedule rm", { job: "j", purge: null }, "Remove", "DELETE /schedules/j?purge=true {}"],
+    ["schedule rm", { job: "j", host: "h", timetable: null }, "Remove", "DELETE /schedules/j%40h/timetable {}"],
+    ["member rm", { node: "n9" }, "Remove", "DELETE /cluster/members/n9 {}"],
+    ["cluster", {}, "#cluster"],
+    ["hosts", { prefix: "j" }, "#hosts"],
+    ...["firings", "history", "runs", "schedule get", "show"].map((verb) => [verb, { job: "j", host: "h" }, "#/jobs/j"]),
+    ["start node", { node: "n9" }, COMMAND],
+    ["group get", { group: "g" }, COMMAND],
+    ["trigger", { job: "j", "newer-option": null }, COMMAND],
+    ["newer verb", {}, COMMAND],
+];
+
+/** Runs in the page. */
+async function showAdvice(entry) {
+    const { advice } = await import("/assets/advice.js");
+    document.querySelector("#sample").replaceChildren(advice(entry, () => {}));
+}
+
+export async function every_advised_verb_is_a_button_a_link_or_a_command() {
+    const source = fs.readFileSync(new URL("../../server/problems/advice.c", import.meta.url), "utf8");
+    const verbs = [...source.matchAll(/\.name = "(.+?)"/g)].map(([, verb]) => verb);
+    equal([...new Set(CASES.map(([verb]) => verb))].sort(), [...verbs, "newer verb"].sort(), "the verbs with a case");
+    const { nodes: { n1: at } } = await order("single");
+    const page = await open(at);
+    await live(page);
+    const sent = [];
+    await page.route("**", (route) => {
+        const asked = route.request();
+        if (asked.method() === "GET") {
+            return route.continue();
+        }
+        sent.push(`${asked.method()} ${asked.url().slice(at.length)} ${JSON.stringify({ ...asked.postDataJSON(), actor: undefined, reason: undefined })}`);
+        return route.fulfill({ json: {} });
+    });
+    await page.evaluate(() => document.body.prepend(Object.assign(document.createElement("div"), { id: "sample" })));
+    const sample = page.locator("#sample");
+    for (const [verb, { job, host, ...options }, wanted, ...requests] of CASES) {
+        const action = { verb, job, host, options: Object.entries(options).map(([name, value]) => ({ name, value })) };
+        await page.evaluate(showAdvice, { next: [COMMAND], actions: [action] });
+        if (requests.length > 0) {
+            await act(page, /…$/, wanted, sample);
+            equal(sent.splice(0), requests, verb);
+        } else {
+            equal(await sample.locator("a, code").evaluate((one) => one.getAttribute("href") ?? one.textContent), wanted, verb);
+        }
+    }
+    await page.evaluate(showAdvice, { next: ["first", "second"], alternative: "Or: third" });
+    equal((await sample.innerText()).split("\n"), ["first", "then second", "Or: third"], "the advice of an older node");
+    await close(page);
+}
