@@ -30,6 +30,7 @@
     ASSET(FILE, dom, js, SCRIPT)                                                                                       \
     ASSET(FILE, firings, js, SCRIPT)                                                                                   \
     ASSET(FILE, freezes, js, SCRIPT)                                                                                   \
+    ASSET(FILE, grid, js, SCRIPT)                                                                                      \
     ASSET(FILE, history, js, SCRIPT)                                                                                   \
     ASSET(FILE, holders, js, SCRIPT)                                                                                   \
     ASSET(FILE, hosts, js, SCRIPT)                                                                                     \
@@ -43,6 +44,7 @@
     ASSET(FILE, pager, js, SCRIPT)                                                                                     \
     ASSET(FILE, problems, js, SCRIPT)                                                                                  \
     ASSET(FILE, remembered, js, SCRIPT)                                                                                \
+    ASSET(FILE, report, js, SCRIPT)                                                                                    \
     ASSET(FILE, rounds, js, SCRIPT)                                                                                    \
     ASSET(FILE, status, js, SCRIPT)                                                                                    \
     ASSET(FILE, stream, js, SCRIPT)                                                                                    \

@@ -3,6 +3,7 @@ import * as access from "./test_access.mjs";
 import * as actions from "./test_actions.mjs";
 import * as advice from "./test_advice.mjs";
 import * as docs from "./test_docs.mjs";
+import * as grid from "./test_grid.mjs";
 import * as jobs from "./test_jobs.mjs";
 import * as live from "./test_live.mjs";
 import * as many from "./test_many.mjs";
@@ -11,4 +12,4 @@ import * as rounds from "./test_rounds.mjs";
 import * as views from "./test_views.mjs";
 import { runAll } from "./world.mjs";
 
-await runAll({ ...views, ...live, ...actions, ...advice, ...jobs, ...rounds, ...many, ...access, ...docs, ...proxies });
+await runAll({ ...views, ...live, ...actions, ...advice, ...jobs, ...rounds, ...grid, ...many, ...access, ...docs, ...proxies });

@@ -7,6 +7,7 @@ import { Cluster, linked } from "./cluster.js";
 import { Connection } from "./connection.js";
 import { setText } from "./dom.js";
 import { Freezes } from "./freezes.js";
+import { Grid } from "./grid.js";
 import { Hosts } from "./hosts.js";
 import { JobPage } from "./job.js";
 import { Jobs } from "./jobs.js";
@@ -44,6 +45,7 @@ const refreshers = { // a job or a lock also changes with time, of which no even
     jobs: keep("jobs", async () => attention.know(await jobs.load()), { every: 5000, least: 1000 }, isOverview),
     job: keep("job", async () => attention.know(await jobPage.load()), { every: 5000, least: 1000 }, () => jobPage.id !== null),
     problems: keep("problems", loadProblems, { every: 5000, least: 1000 }),
+    grid: keep("grid", () => grid.load(), { every: 10000, least: 2000 }, isOverview),
     hosts: keep("hosts", () => hosts.load(), { every: 10000, least: 2000 }, isOverview),
     cluster: keep("cluster", loadCluster, { every: 5000, least: 500 }),
     locks: keep("locks", () => locks.load(), { every: 5000, least: 1000 }, () => !place("service").hidden),
@@ -54,6 +56,7 @@ const all = () => Object.values(refreshers).forEach((refresher) => refresher.now
 const attention = new Attention(place("attention"), { changed: all });
 const jobs = new Jobs(place("jobs"), { wanted: () => refreshers.jobs.now() });
 const jobPage = new JobPage(place("job"), { changed: all });
+const grid = new Grid(place("report"));
 const hosts = new Hosts(place("hosts"), { wanted: () => refreshers.hosts.now() });
 const cluster = new Cluster(place("cluster"));
 const locks = new Locks(place("locks"), { changed: () => refreshers.locks.soon() });
@@ -129,6 +132,7 @@ async function loadCluster() {
 
 const OF_A_RUN = ["jobs", "job", "problems", "hosts", "locks"];
 const OF_A_JOB = ["jobs", "job", "problems"];
+const OF_ALL_JOBS = ["freeze", "drain", "reset"]; // kinds of event
 
 /** Kind of event to the views that it can change. */
 const CHANGES = {
@@ -141,6 +145,10 @@ const CHANGES = {
 
 function heard(kind, data) {
     activity.add(kind, data);
+    if (data.job ? kind in CHANGES : OF_ALL_JOBS.includes(kind)) { // only the events of a rolling job have `job`
+        grid.report.invalidate(data.job ?? null);
+        refreshers.grid.soon();
+    }
     const isOfPage = kind === "halt" || (data.job ?? data.schedule_id ?? jobPage.id) === jobPage.id; // a halt covers a whole group
     for (const name of data.code === "capacity" ? ["cluster"] : CHANGES[kind] ?? []) {
         if (name !== "job" || isOfPage) {

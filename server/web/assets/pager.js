@@ -26,6 +26,16 @@ export class Pager {
         this.after = "";
     }
 
+    /** The current page of a list that the browser has whole. */
+    slice(items, size) {
+        if (Number(this.after) >= items.length) {
+            this.reset();
+        }
+        const first = Number(this.after);
+        this.found(first + size < items.length ? first + size : null);
+        return items.slice(first, first + size);
+    }
+
     /** The page is there; `next` is what the server says follows. */
     found(next) {
         this.next = next;

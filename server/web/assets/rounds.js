@@ -17,13 +17,13 @@ import { Totals } from "./totals.js";
 /** @typedef {Awaited<ReturnType<typeof readRounds>>} History */
 
 /** @type {Record<Result, string>} In the order of the list, each with its CSS class. */
-const RESULTS = { failed: "bad", running: "busy", missed: "bad", waiting: "plain", succeeded: "good", skipped: "plain" };
+export const RESULTS = { failed: "bad", running: "busy", missed: "bad", waiting: "plain", succeeded: "good", skipped: "plain" };
 /** @type {Result[]} */
 const BAR_ORDER = ["succeeded", "skipped", "failed", "missed", "running", "waiting"];
 const ROUNDS = 20;
 const TURNS = 2000; // about as many are read at each refresh
 const PAGE = 20;
-const NAMES = new Intl.Collator("en", { numeric: true });
+export const NAMES = new Intl.Collator("en", { numeric: true });
 
 /**
  * Reads few rounds of a job with many hosts. The ledger of one member names the older ones, which are read on request.
@@ -130,12 +130,9 @@ export class Rounds {
     drawHosts() {
         const search = this.search.value.trim().toLowerCase();
         const found = this.turns.filter(({ turn, result }) => ["", result].includes(this.totals.selected) && turn.host.toLowerCase().includes(search));
-        if (Number(this.pager.after) >= found.length) {
-            this.pager.reset();
-        }
-        const first = Number(this.pager.after);
-        this.pager.found(first + PAGE < found.length ? first + PAGE : null);
-        const rows = found.slice(first, first + PAGE).map(({ turn, result }) => el("tr", { "data-host": turn.host },
+        /** @type {typeof found} */
+        const page = this.pager.slice(found, PAGE);
+        const rows = page.map(({ turn, result }) => el("tr", { "data-host": turn.host },
             el("th", { scope: "row" }, holderName(turn.host)),
             el("td", {}, stateChip(result, RESULTS)),
             el("td", {}, turn.started_at && moment(turn.started_at)),
