@@ -22,14 +22,14 @@ export async function problems_come_first_and_end_with_a_success_or_a_purge() {
     const page = await open(at);
     await live(page);
     await run(at, "a-fine", "host-a", undefined, { outcome: "succeeded" });
-    await declare(at, "backup", { cron, max_attempts: 1, source: "/etc/crontab:7", description: "Dump" });
+    await declare(at, "backup", { cron, source: "/etc/crontab:7", description: "Dump" });
     await run(at, "backup", "host-a", occurrenceOf(planned), { outcome: "failed", exit_code: 3, message: OUTPUT });
     await run(at, "export", "host-b", undefined, { outcome: "failed" });
     await shows(page, ["backup", "export", "a-fine"]);
     equal(await page.locator("#jobs .totals button").allInnerTexts(), ["3 jobs", "2 failing", "1 ok"], "totals");
     const { json: { cause } } = await request("GET", `${at}/status/backup`);
     equal(await row(page, "backup").locator(".cause > *").allTextContents(), [cause.text, OUTPUT.split("\n")[1], "Defined in /etc/crontab:7: Dump"], "the cause");
-    await page.locator("#attention li.bad").getByRole("link", { name: "Show the history of backup" }).waitFor();
+    await page.locator("#attention li.bad").getByRole("link", { name: "Show the history of export" }).waitFor();
     equal(await page.title(), "✕ baton", "the title");
     await page.getByRole("button", { name: "1 ok" }).click();
     await shows(page, ["a-fine"]);
@@ -43,7 +43,7 @@ export async function problems_come_first_and_end_with_a_success_or_a_purge() {
     equal(await error.locator("pre").textContent(), OUTPUT, "the reported output");
     equal(await page.locator("main :is(b, script)").count(), 0, "elements made of a message");
     await page.getByRole("region", { name: "History" }).getByText("exit code 3").waitFor();
-    equal([await page.locator("#job tbody tr").count(), await page.locator("#job .run").count()], [1, 1], "the rows and bars of one run");
+    equal([await page.locator("#job tbody tr", { hasText: "host-a" }).count(), await page.locator("#job .run").count()], [1, 1], "the rows and bars of one run");
     await lookEverywhere(page, "job-failing", "#job");
     await act(page, "Rerun…", "Rerun");
     const { firings } = (await request("GET", `${at}/schedules/backup/firings`)).json;
@@ -66,7 +66,8 @@ export async function each_attempt_of_a_firing_is_listed_once() {
     const { cron, planned } = daily();
     await declare(at, "backup", { cron, max_attempts: 3, retry_delay_ms: 0 });
     const page = await open(`${at}/#/jobs/backup`);
-    const lists = (wanted) => until(async () => String(await page.locator("#job tbody .state").allInnerTexts()) === String(wanted), `the rows ${wanted}`);
+    const results = page.locator("#job tbody .state", { hasNotText: "timetable set" });
+    const lists = (wanted) => until(async () => String(await results.allInnerTexts()) === String(wanted), `the rows ${wanted}`);
     await run(at, "backup", "host-a", occurrenceOf(planned), { outcome: "failed", exit_code: 3 });
     await lists(["failed", "open"]);
     await run(at, "backup", "host-b", occurrenceOf(planned), { outcome: "succeeded" });

@@ -46,7 +46,7 @@ export async function a_round_is_one_job_that_is_halted_resumed_and_stopped() {
     check(/only a trigger.*each host, 1 at a time.*stop:.*ring/s.test(details), `the constraints: ${details}`);
 
     await request("DELETE", `${at}/locks/compact@db-2?token=${token}&outcome=failed&exit_code=3`);
-    await page.locator(".halt").getByText("by db-2: the job reported a failure").waitFor();
+    await page.locator(".halt").getByText("The other hosts wait until db-2 succeeds").waitFor();
     equal((await acquire(at, "db-3", round)).json.blocked_by, "halt", "the next host");
     await lookForBarriers(page, "a halted round", "#job");
     await shoot(page, "round-halted");

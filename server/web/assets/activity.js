@@ -95,7 +95,7 @@ export class Activity {
         const [mark, about, sentence] = TOLD[kind](data);
         const element = el("li", { class: mark }, el("time", { datetime: data.at }, moment(data.at)), el("span", {},
             el("strong", {}, data.schedule_id ? jobLink(about) : about), " ", ...sentence.filter(Boolean),
-            data.token > 0 && el("span", { class: "quiet" }, ` · token ${data.token}`)));
+            data.token > 0 && el("span", { class: "quiet" }, ` (token\u00a0${data.token})`)));
         return { element, fill() {} };
     }
 }

@@ -40,7 +40,7 @@ export class Attention {
             ...reasons.filter((reason) => isUrgent(reason) || !status)
                 .map((reason) => [isUrgent(reason) ? "bad" : "warn", reason.text, reason.code === "no_leader" && LAST_KNOWN]),
             all !== undefined && !status?.restored && ["warn", `All jobs are paused: ${all.reason} (${all.actor}).`],
-            ...(status ? problemItems(status, (entry) => !isShownAbove(entry) && (isOverview || !["job", "host"].includes(entry.kind)), this.changed) : []),
+            ...(status ? problemItems(status, (entry) => !isShownAbove(entry) && (isOverview || entry.kind === "cluster"), this.changed) : []),
             !hasStatus && ["warn", NO_STATUS],
         ].filter(Boolean);
         const isBad = items.some(([kind]) => kind === "bad");

@@ -167,7 +167,7 @@ export function historyParts({ id, firings, runs, actions, rounds }, rerun) {
         ...rows.filter(({ firing }) => !firing || !inRound.has(keyOf(firing))).slice(0, ROWS),
         ...actions.map((action) => actionRow(action, id)).reverse(),
     ].sort(newestFirst);
-    const title = inRound.size > 0 ? "History, without the round above" : "History";
+    const title = inRound.size > 0 ? "History, without the selected round" : "History";
     const columns = ["Start", "Host", "Result", "Duration", "Late", "Details", ...(rerun ? ["Actions"] : [])];
     return [shown.length > 0 && scrolling(title, columns, shown.map((row) => tableRow(row, rounds ? [] : firings, rerun))), chart(rows)];
 }

@@ -73,14 +73,17 @@ function summary(job) {
 }
 
 /** @param {Job} job */
-function haltText({ id, halt }) {
+function haltText({ id, halt, cause }) {
     if (!halt) {
         return null;
     }
     const isHidden = halt.job === "*"; // outside the token's prefixes
-    return el("p", { class: "halt" }, el("strong", {}, "Halted"), ` since ${moment(halt.since)} by ${isHidden ? "another host" : halt.host}`,
-        halt.job !== id && [" in ", isHidden ? "another job" : jobLink(halt.job), ` of the group ${halt.group}`], `: ${explained(halt.reason)}. `,
-        halt.reason === "host_down" ? "No other host starts until it is up again, drained or forgotten." : "No other host starts until it succeeds or you end the halt.");
+    const host = isHidden ? "another host" : halt.host;
+    const isCause = halt.job === id && cause?.holder === halt.host; // the summary has said it
+    const where = halt.job === id ? [] : [" in ", isHidden ? "another job" : jobLink(halt.job), ` of the group ${halt.group}`];
+    return el("p", { class: "halt" }, !isCause && [`Halted since ${moment(halt.since)} by ${host}`, ...where, `: ${explained(halt.reason)}. `],
+        `The other hosts wait until ${isCause ? host : "it"} `,
+        halt.reason === "host_down" ? "is up again, drained or forgotten." : "succeeds or you end the halt.");
 }
 
 /** @param {Job} job */

@@ -66,7 +66,7 @@ export function problemItems({ problems, notes, truncated }, isWanted, done) {
         [problems.filter((entry) => isWanted(entry) && entry.acknowledged), "warn", "Acknowledged: "],
         [notes.filter(isWanted), "warn", "Note: "],
     ];
-    const items = lists.flatMap(([entries, style, lead]) => entries.slice(0, SHOWN).map((entry) => [style, lead, ...describe(entry), advice(entry, done)]));
+    const items = lists.flatMap(([entries, style, lead]) => entries.slice(0, SHOWN).map((entry) => [style, lead, ...describe(entry), " ", advice(entry, done)]));
     const hasMore = lists.some(([entries]) => entries.length > SHOWN) || (truncated && items.length > 0);
     return hasMore ? [...items, ["warn", "There is more: see ", el("code", {}, "baton status --all"), "."]] : items;
 }
