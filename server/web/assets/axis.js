@@ -34,6 +34,7 @@ export class Axis {
             this.isChosen = true;
             changed();
         });
+        addEventListener("resize", changed); // the width decides how many labels fit
         this.control = el("span", { class: "control" }, el("label", { for: id }, "Last"), this.select);
         this.track = el("div");
         this.labels = el("div", { class: "axis", "aria-hidden": "true" }, this.track);

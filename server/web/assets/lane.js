@@ -47,7 +47,11 @@ function bars(runs, span) {
             el("span", { class: "who" }, run.holder), MARKS[run.state] && el("span", { class: "mark" }, MARKS[run.state]));
         bar.style.top = `${(100 * track) / ends.length}%`;
         bar.style.height = `${100 / ends.length}%`;
-        return position(bar, time, span);
+        const shown = position(bar, time, span);
+        if (shown && MARKS[run.state] && run.state !== "running") { // a mark widens its bar to the left, so the next run stays visible
+            bar.style.left = `calc(${bar.style.left} - max(0px, var(--mark-width) - ${bar.style.width}))`;
+        }
+        return shown;
     });
 }
 
