@@ -56,7 +56,7 @@ export async function the_grid_stays_usable_with_500_hosts_and_30_jobs() {
     const rows = jobs.flatMap((job) => hosts.map((host) => ({
         job, host, last_success_at: daysAgo(3), last_result: { state: "succeeded", at: daysAgo(3) }, last_reboot_at: job === "compact" ? daysAgo(9) : null,
     })));
-    Object.assign(rows.at(-1), { halts: true, last_success_at: daysAgo(45), last_result: { state: "failed", at: daysAgo(3) } });
+    Object.assign(rows.at(-1), { halts: true, agent: "down", last_success_at: daysAgo(45), last_result: { state: "failed", at: daysAgo(3) } });
     const page = await open(`${at}/#cluster`);
     await live(page);
     await page.route(/\/report\?/, (route) => {
@@ -67,6 +67,7 @@ export async function the_grid_stays_usable_with_500_hosts_and_30_jobs() {
     });
     await page.goto(`${at}/#report`);
     await lists(page, ["db-500", ...hosts.slice(0, 9)]);
+    await cell(page, "db-500", /last success 45 d ago.*agent down/).waitFor();
     await lookEverywhere(page, "grid-large", ".grid tr:first-child > :nth-child(-n+2)");
     const { x, width } = await page.locator(".grid .halts").boundingBox();
     check(x + width <= 390, "a phone shows the halt without scrolling sideways");

@@ -45,6 +45,15 @@ function worstFirst(rows, key) {
 /** @param {string} instant */
 const ago = (instant) => el("time", { datetime: instant, title: moment(instant) }, ageMs(instant) < 60000 ? "just now" : fromNow(instant));
 
+/**
+ * What keeps the host from running the job now.
+ * @param {ReportRow} row
+ */
+function obstacles({ agent, rebooting, drained, paused }) {
+    const absence = agent && agent !== "up" && `agent ${agent}`;
+    return [rebooting ? "rebooting" : absence, drained && "drained", paused && "paused"].filter(Boolean);
+}
+
 /** @param {ReportRow | undefined} row undefined if the host does not have the job */
 function cell(row) {
     if (row === undefined) {
@@ -58,7 +67,7 @@ function cell(row) {
         result?.progress && el("small", {}, result.progress),
         result && result.state !== "succeeded" && el("small", {}, success ? ["last success ", ago(success)] : "no success yet"),
         reboot && el("small", {}, "↻ rebooted ", ago(reboot)),
-        ...[row.drained && "drained", row.paused && "paused"].map((state) => state && el("span", { class: "chip warn" }, state)));
+        ...obstacles(row).map((state) => el("span", { class: "chip warn" }, state)));
 }
 
 export class Grid {

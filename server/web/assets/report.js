@@ -8,6 +8,8 @@ import { readLocal } from "./status.js";
  * @property {string | null} last_success_at
  * @property {{state: import("./rounds.js").Result, at: string, reason: string | null, progress?: string} | null} last_result
  * @property {string | null} last_reboot_at
+ * @property {string | null} agent
+ * @property {boolean} rebooting
  * @property {boolean} drained
  * @property {boolean} paused
  * @property {boolean} halts
