@@ -40,6 +40,20 @@ export async function a_halt_advises_the_retry_first_and_a_lost_host_can_be_left
     await close(page);
 }
 
+export async function the_page_of_a_removed_job_has_its_note_and_its_history() {
+    const at = await rollingJob(["db-1"], "@manual");
+    await heartbeat(at, "db-1");
+    await run(at, "compact@db-1", "db-1", await trigger(at, "compact"), { outcome: "succeeded" });
+    await heartbeat(at, "db-1", { jobs: [] });
+    await request("DELETE", `${at}/schedules/compact@db-1/timetable?holder=db-1&agent=main`);
+    const page = await open(`${at}/#/jobs/compact`, { width: 390, scheme: "dark" });
+    await page.getByRole("region", { name: "History" }).getByRole("row", { name: /db-1 succeeded/ }).waitFor();
+    await shoot(page, "job-removed-phone-dark");
+    await act(page, "Remove compact…", "Remove");
+    await page.getByText("No host has this job any more.").waitFor({ state: "detached" });
+    await close(page);
+}
+
 const COMMAND = "the command";
 const INSTANT = "2026-03-01T02:00:00Z";
 
@@ -58,6 +72,7 @@ const CASES = [
     ["host rm", { host: "h" }, "Forget", "DELETE /hosts/h {}"],
     ["schedule rm", { job: "j", purge: null }, "Remove", "DELETE /schedules/j?purge=true {}"],
     ["schedule rm", { job: "j", host: "h", timetable: null }, "Remove", "DELETE /schedules/j%40h/timetable {}"],
+    ["schedule rm", { job: "j" }, "Remove", "DELETE /schedules/j {}"],
     ["member rm", { node: "n9" }, "Remove", "DELETE /cluster/members/n9 {}"],
     ["cluster", {}, "#cluster"],
     ["hosts", { prefix: "j" }, "#hosts"],

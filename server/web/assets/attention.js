@@ -32,6 +32,7 @@ export class Attention {
         const [reasons, freezes] = [this.facts.reasons ?? [], this.facts.freezes ?? []];
         const isUrgent = ({ code }) => NO_LOCKS.includes(code);
         const isShownAbove = (entry) => isUrgent(entry) && reasons.some(({ code }) => code === entry.code);
+        const isOfPage = ({ kind, code, name }) => isOverview || kind === "cluster" || (code === "job_removed" && name === job);
         const all = freezes.find((freeze) => freeze.scope === "*");
         const items = [
             link !== null && ["bad", link, ...others.flatMap((node) => [" ", pageOf(node)])],
@@ -40,7 +41,7 @@ export class Attention {
             ...reasons.filter((reason) => isUrgent(reason) || !status)
                 .map((reason) => [isUrgent(reason) ? "bad" : "warn", reason.text, reason.code === "no_leader" && LAST_KNOWN]),
             all !== undefined && !status?.restored && ["warn", `All jobs are paused: ${all.reason} (${all.actor}).`],
-            ...(status ? problemItems(status, (entry) => !isShownAbove(entry) && (isOverview || entry.kind === "cluster"), this.changed) : []),
+            ...(status ? problemItems(status, (entry) => !isShownAbove(entry) && isOfPage(entry), this.changed) : []),
             !hasStatus && ["warn", NO_STATUS],
         ].filter(Boolean);
         const isBad = items.some(([kind]) => kind === "bad");

@@ -167,7 +167,8 @@ export function historyParts({ id, firings, runs, actions, rounds }, rerun) {
         ...rows.filter(({ firing }) => !firing || !inRound.has(keyOf(firing))).slice(0, ROWS),
         ...actions.map((action) => actionRow(action, id)).reverse(),
     ].sort(newestFirst);
+    const linkable = firings.filter((firing) => !firing.host); // the turns of a round share an occurrence
     const title = inRound.size > 0 ? "History, without the selected round" : "History";
     const columns = ["Start", "Host", "Result", "Duration", "Late", "Details", ...(rerun ? ["Actions"] : [])];
-    return [shown.length > 0 && scrolling(title, columns, shown.map((row) => tableRow(row, rounds ? [] : firings, rerun))), chart(rows)];
+    return [shown.length > 0 && scrolling(title, columns, shown.map((row) => tableRow(row, linkable, rerun))), chart(rows)];
 }

@@ -10,7 +10,7 @@ import { historyParts, listActions } from "./history.js";
 import { holderName } from "./holders.js";
 import { HOST_STATES } from "./hosts.js";
 import { lane } from "./lane.js";
-import { readRounds, Rounds } from "./rounds.js";
+import { readFormerTurns, readRounds, Rounds } from "./rounds.js";
 import { causeText, findJob, findJobOfMember, isRolling, JOB_STATES, jobLink, jobUrl, readLocal, stateChip, unlessAbsent } from "./status.js";
 import { findMemberTimetable, findTimetable, listFirings, timetableFacts } from "./timetables.js";
 
@@ -37,10 +37,11 @@ async function readJob(id, round) {
         findJob(id).catch(unlessAbsent), readLocal(`/schedules/${name}/runs`), findPolicy(id), findTimetable(id), listFirings(id), listActions(id),
     ]);
     const member = isRolling(job) ? await findMemberTimetable(id) : null;
+    const formerTurns = job === undefined ? await readFormerTurns(id) : [];
     return {
         id, job, policy, began, actions,
         timetable: member ?? timetable,
-        firings: job && isRolling(job) ? job.recent : firings,
+        firings: job && isRolling(job) ? job.recent : [...firings, ...formerTurns],
         rounds: job && isRolling(job) ? await readRounds(job, member?.schedule_id, round) : null,
         memberOf: job === undefined ? await findJobOfMember(id) : null,
         locks: /** @type {Lock[]} */ (lock.holders),

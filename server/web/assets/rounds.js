@@ -4,7 +4,7 @@ import { el, patch, table } from "./dom.js";
 import { detailsCell, isExcused, linkButton, notesOf, rerunButton, rerunLinks, scrolling } from "./firings.js";
 import { holderName } from "./holders.js";
 import { Pager } from "./pager.js";
-import { readLocal, stateChip } from "./status.js";
+import { readLocal, stateChip, unlessAbsent } from "./status.js";
 import { listFirings } from "./timetables.js";
 import { Totals } from "./totals.js";
 
@@ -43,6 +43,16 @@ export async function readRounds(job, member, selected) {
     const older = (more && member ? await listFirings(member) : [])
         .filter((firing) => !find(firing.occurrence) && firing.planned_at <= (rounds.at(-1)?.planned_at ?? ""));
     return { rounds, older, shown };
+}
+
+/**
+ * The newest turns of a rolling job that was removed.
+ * @param {string} id
+ */
+export async function readFormerTurns(id) {
+    /** @type {{rounds: FullRound[]} | null} */
+    const page = await readLocal(`/schedules/${encodeURIComponent(id)}/rounds`, { limit: ROUNDS }).catch(unlessAbsent);
+    return page?.rounds.flatMap((round) => round.hosts) ?? [];
 }
 
 /** @param {Round} round */

@@ -108,20 +108,28 @@ function revoke({ id, options }) {
 function removeSchedule({ id, options }) {
     if ("purge" in options) {
         return confirmed({
-            label: `Remove ${id}`,
+            label: `Remove ${id} and its history`,
             verb: "Remove",
             text: ["Deletes its policy, timetable and history."],
             warning: "This cannot be undone.",
             send: (who) => remove(`${schedulePath(id)}?purge=true`, who),
         });
     }
-    return "timetable" in options ? confirmed({
-        label: `Remove the timetable of ${id}`,
+    if ("timetable" in options) {
+        return confirmed({
+            label: `Remove the timetable of ${id}`,
+            verb: "Remove",
+            text: ["No more firings are planned until a host declares the timetable again."],
+            warning: "No alert will say that it does not run.",
+            send: (who) => remove(`${schedulePath(id)}/timetable`, who),
+        });
+    }
+    return confirmed({
+        label: `Remove ${id}`,
         verb: "Remove",
-        text: ["No more firings are planned until a host declares the timetable again."],
-        warning: "No alert says that it does not run.",
-        send: (who) => remove(`${schedulePath(id)}/timetable`, who),
-    }) : null;
+        text: ["Deletes its policy, and the note that no host has the job. Its history stays."],
+        send: (who) => remove(schedulePath(id), who),
+    });
 }
 
 /** @param {Arguments} action */
@@ -144,7 +152,7 @@ const showDetails = ({ job }) => ({ label: `Show the details of ${job}`, href: j
 
 /**
  * Each verb's offer, and the options that it knows. `start node` needs a shell, and no view shows what `group get` does.
- * @type {Record<string, [(action: Arguments) => Button | Link | null, ...string[]] | undefined>}
+ * @type {Record<string, [(action: Arguments) => Button | Link, ...string[]] | undefined>}
  */
 const VERBS = {
     trigger: [trigger, "firing", "remaining", "wait"],
