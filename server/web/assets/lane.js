@@ -29,7 +29,7 @@ function position(element, [began, ended], { from, to }) {
     }
     const percent = (instant) => (100 * (Math.min(Math.max(instant, from), to) - from)) / (to - from);
     element.style.left = `${percent(began).toFixed(2)}%`;
-    element.style.width = `${(percent(ended) - percent(began)).toFixed(2)}%`;
+    element.style.width = `${Math.max(0, percent(ended) - percent(began)).toFixed(2)}%`;
     return element;
 }
 
