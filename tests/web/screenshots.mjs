@@ -33,7 +33,9 @@ await save(page, "docs/quickstart.png", header, page.locator("#jobs"));
 
 const started = await request("POST", `${AT}/schedules/compact/trigger`, { actor: "ops", reason: "screenshot" });
 check(started.status < 300, `the trigger: ${JSON.stringify(started.json)}`);
-await row(page, "compact").getByText(/1 of 3; web-\d running/).waitFor();
+const [host] = /web-\d/.exec(await row(page, "compact").getByText(/1 of 3; web-\d running/).innerText());
+await page.locator(`.grid [data-host="${host}"] .busy`).waitFor(); // each part refreshes at its own pace
+await page.locator("#hosts").getByText(`compact@${host}`).waitFor();
 await save(page, "docs/operations/dashboard.png", header, page.locator("#hosts"));
 
 await page.setViewportSize({ width: 900, height: 900 });
