@@ -114,11 +114,11 @@ export async function colour_means_result_and_is_never_the_only_sign() {
     const { at } = await shared();
     const page = await open(at, { width: 390 });
     await settled(page);
-    const looks = (selector) => page.locator(selector).evaluateAll((found) => [...new Set(found.map((one) => {
+    const looks = (selector) => page.evaluate((wanted) => [...new Set([...document.querySelectorAll(wanted)].map((one) => {
         const channels = getComputedStyle(one).backgroundColor.match(/\d+/g).map(Number);
         const hue = channels[3] === 0 ? "none" : ["red", "green", "blue"][channels.indexOf(Math.max(...channels))];
         return hue + (one.querySelector(".mark")?.textContent ?? "");
-    }))]);
+    }))], selector); // in one step, because a refresh replaces the bars
     for (const colorScheme of ["light", "dark"]) {
         await page.emulateMedia({ colorScheme });
         equal(await Promise.all([".run.succeeded", ".run:is(.failed, .expired)", ".run.running", ".holder"].map(looks)),
