@@ -34,7 +34,7 @@ FOREIGN = [
     (r"libaio\.h", r"server/storage/"),
     (r"raft(/.*)?\.h", r"server/replica/"),
     (r"microhttpd\.h", r"server/http/|client/agent/"),
-    (r"jansson\.h", r"server/api/|client/(lib|shared/(bundle|setup)|base/format|run/(firing|record)|notify|cli(?!/adopt)|agent(?!/(adopt|crontab)))/|client/base/status_entries\.[ch]$|client/run/[a-z_]*\.[ch]$"),
+    (r"jansson\.h", r"server/api/|client/(lib|shared/(bundle|setup)|base/format|run/(firing|occurrence|record)|notify|cli(?!/adopt)|agent(?!/(adopt|crontab)))/|client/base/status_entries\.[ch]$|client/run/[a-z_]*\.[ch]$"),
     (r"gnutls/.*", r".*_tls\.[ch]$"),
     (r"openssl/.*", r"client/shared/bundle/[a-z_]*_tls\.c$"),
     (r"uv\.h", r"server/(storage|peer|sys)/[a-z0-9_]*_uv\.[ch]$|server/(http|tools|batond)/"),
