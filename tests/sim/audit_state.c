@@ -230,6 +230,9 @@ static struct ask *find_ask(struct audit *audit, const struct command *command, 
         asked.acquire.parents = (struct parent_facts){0};
         asked.acquire.wait_age = WAIT_NONE;
     }
+    if (asked.kind == COMMAND_RENEW) {
+        asked.renew.reboot.n_voters = 0;
+    }
     struct declaration declaration;
     bool is_later_try =
         asked.kind == COMMAND_ACQUIRE && asked.acquire.declaration != NULL && asked.acquire.declaration->keeps_existing;
