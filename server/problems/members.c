@@ -77,7 +77,7 @@ static bool is_about_missing_voter(const struct problem *problem, const struct r
 {
     for (size_t i = 0; strcmp(problem->code, "member_unreachable") == 0 && i < status->n_members; i++) {
         if (slice_equal(slice_of(status->members[i].name), problem_name(problem))) {
-            return strcmp(status->members[i].role, "voter") == 0;
+            return slice_equal(slice_of(status->members[i].role), slice_of("voter"));
         }
     }
     return false;
