@@ -5020,16 +5020,19 @@ components:
           type: [integer, "null"]
           minimum: 1
           maximum: 9007199254740991
+          examples: [1]
         reboot_ttl_ms:
           description: >-
             Requires `sequence`. In phase `rebooting`, the lock expires after at most this time, even if that shortens it.
           type: [integer, "null"]
           minimum: 1
           maximum: 9007199254740991
+          examples: [930000]
         inhibitor:
           description: Requires `sequence`. What blocks a shutdown on the host, in at most 256 bytes. The reboot waits for it.
           type: [string, "null"]
           maxLength: 256
+          examples: [restore (copying)]
     RenewBatchRequest:
       type: object
       additionalProperties: false

@@ -30,6 +30,9 @@ OF_MEMBERS = ("addMember", "removeMember", "transferLeadership")
 LARGE = ("acquireLocks", "renewLocks", "sendHeartbeat", "putNotifier")
 # What a field or parameter can't be sent without (None: with).
 COMPANIONS = {
+    ("renewLock", "sequence"): {"phase": "rebooting", "reboot_ttl_ms": 60000},
+    ("renewLock", "reboot_ttl_ms"): {"phase": "rebooting", "sequence": 1},
+    ("renewLock", "inhibitor"): {"phase": "rebooting", "sequence": 1, "reboot_ttl_ms": 60000},
     ("acquireLock", "message"): {"decline": "declined"},
     ("acquireLock", "stage"): {"holder": "host-a", "timetable": {"cron": "@yearly"}, "constraints": {"job": "staged", "stage": "reported"}},
     ("putTimetable", "every_ms"): {"cron": None},
