@@ -62,7 +62,7 @@ static int notify_parse(struct notify_options *given, int argc, char **argv)
          .duration_ms = &given->settle_ms, .variable = "BATON_NOTIFY_SETTLE"},
         {"remind", 0, "DUR", "repeat what is still broken at this interval (default: never)",
          .duration_ms = &given->remind_ms, .variable = "BATON_NOTIFY_REMIND"},
-        {"dashboard-url", 0, "URL", "where links lead (default: the first endpoint)", .text = &given->dashboard,
+        {"dashboard-url", 0, "URL", "where links lead (default: an endpoint that responds)", .text = &given->dashboard,
          .variable = "BATON_NOTIFY_DASHBOARD_URL"},
         {"send-timeout", 0, "DUR", "for one attempt (default: 10s for a URL, 30s for the command)",
          .duration_ms = &given->send_timeout_ms, .variable = "BATON_NOTIFY_SEND_TIMEOUT"},
@@ -132,6 +132,7 @@ static void notify_set_up(struct notifier_setup *setup, const struct notify_opti
     bool has_level = given->common.log_level_text != NULL || given->common.verbose;
     setup->log.level = has_level ? levels[given->common.log_level] : LOG_INFO;
     setup->prefix = given->prefix;
+    setup->has_dashboard_url = given->dashboard != NULL;
     setup->rules = (struct rules){given->after,
                                   (int64_t)given->settle_ms,
                                   (int64_t)given->remind_ms,

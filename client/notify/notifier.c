@@ -12,6 +12,7 @@
 
 #include "base/clock.h"
 #include "lib/call.h"
+#include "lib/client.h"
 #include "lib/result.h"
 #include "notify/lapses.h"
 #include "notify/outage.h"
@@ -249,6 +250,17 @@ static bool notifier_omit_undelivered(const struct notifier *notifier, const str
     return digest_omit(due, key);
 }
 
+/* Links lead to the first endpoint, for which a browser may have remembered the token. But that node may be the one that is down. */
+static struct message_format digest_format(const struct notifier_setup *setup, struct receiver *receiver,
+                                           const struct observation *observation)
+{
+    struct message_format format = *receiver_format(receiver);
+    if (observation->has_unreachable_node && !setup->has_dashboard_url) {
+        format.dashboard = setup->client->endpoints[setup->client->current].url;
+    }
+    return format;
+}
+
 static void notifier_send_digests(struct notifier *notifier, const struct observation *observation)
 {
     for (int r = 0; r < RECEIVERS && term_is_live(&notifier->term); r++) {
@@ -269,8 +281,8 @@ static void notifier_send_digests(struct notifier *notifier, const struct observ
         backlog->since_ms = backlog->since_ms != 0 ? backlog->since_ms : clock_boot_ms();
         if (receiver_is_ready(receiver, clock_boot_ms())) {
             notifier->deliveries[r].digest = due;
-            receiver_start(receiver, message_of_digest(receiver_format(receiver), &due, observation),
-                           notifier->done_fd);
+            const struct message_format format = digest_format(notifier->setup, receiver, observation);
+            receiver_start(receiver, message_of_digest(&format, &due, observation), notifier->done_fd);
         } else {
             digest_close(&due);
         }

@@ -8,6 +8,7 @@
 
 struct notifier_setup {
     struct baton *client;
+    bool has_dashboard_url;
     const char *name;
     const char *prefix; /* NULL: all jobs */
     struct rules rules;

@@ -82,6 +82,7 @@ struct observation {
     bool lists_removals;    /* as notes, which needs feature version 7 */
     bool follows_gap;       /* the service did not respond, or this notifier was not active, before this one */
     json_t *unreturned;     /* an object whose keys are the hosts that did not return from a reboot, or NULL */
+    bool has_unreachable_node;
     struct subject *list;
     size_t count;
     size_t sorted; /* how many are in order of key, without duplicates */

@@ -24,8 +24,10 @@ static void cluster_problem_add(struct observation *observation, const json_t *p
                               .grace_ms = legacy_alert_after_ms(problem),
                               .in_a_row = NOT_COUNTED};
     const char *host = result_nonempty(result_string(problem, "host"));
+    bool is_unreachable = strcmp(code, "member_unreachable") == 0;
+    observation->has_unreachable_node |= is_unreachable;
     if (node != NULL && json_object_get(observation->unreturned, host != NULL ? host : node) != NULL &&
-        strcmp(code, "member_unreachable") == 0) {
+        is_unreachable) {
         subject.grace_ms = 0; /* so that one message has both the failed reboot and its node */
     }
     observation_add(

@@ -13,6 +13,25 @@ static void peer_fails(const char *job)
     peer_runs(job, "failed&exit_code=3&message=broken");
 }
 
+static const char *link_in_message(const char *job)
+{
+    return json_text(json_find(json_object_get(webhook_message(job, "failing"), "changes"), "name", job), "url");
+}
+
+SCENARIO_WITH_NODES(a_link_avoids_a_node_that_is_down, 3)
+{
+    baton_start("a", NOTIFY);
+    peer_fails("before");
+    advance_by(30 * SECOND_MS);
+    node_kill(0);
+    advance_by(10 * SECOND_MS);
+    peer_fails("after");
+    advance_by(2 * MINUTE_MS);
+    expect_contains(link_in_message("before"), "//n1:");
+    expect_contains(link_in_message("after"), "/#/jobs/after");
+    expect_lacks(link_in_message("after"), "//n1:");
+}
+
 /* The second notifier dies with a message that it could not deliver. A freeze does not keep the third from taking over. */
 SCENARIO(a_successor_reports_the_gap_and_repeats_nothing)
 {
