@@ -77,6 +77,9 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
     const char *lead = job->cause.kind == CAUSE_HALT && job->is_halted ? "The job is halted because " : "";
     if (problem->is_unreturned) {
         buffer_printf(text, "%s%.*s did not return from its reboot in time.", lead, SLICE_PRINT(record->holder));
+        if (job->cause.retry.is_away) {
+            buffer_printf(text, " Repair that host first.");
+        }
         return;
     }
     const char *subject = lead[0] != 0                    ? "a run"

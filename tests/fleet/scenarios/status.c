@@ -103,7 +103,7 @@ SCENARIO_WITH_NODES(one_message_names_a_host_that_does_not_return, 3)
     pass_minutes(8);
     expect_int(webhook_attempts(), 1);
     const char *text = json_text(webhook_message("patch", "failing"), "text");
-    expect_contains(text, "n2 did not return from its reboot");
+    expect_contains(text, "n2 did not return from its reboot in time. Repair that host first.");
     expect_contains(text, "n2/member_unreachable");
     expect_contains(text, "Next: baton trigger patch@n2\nTo go on without that host");
     baton_ok("resume patch --without n2");
