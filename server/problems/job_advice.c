@@ -168,6 +168,13 @@ static bool job_has_lost_host(const struct job_status *job)
            (!cause->retry.is_drained || cause->kind == CAUSE_HALT);
 }
 
+/* The cause then only says that no host is left. */
+static bool last_host_died_in_turn(const struct job_status *job)
+{
+    const struct retry_facts *retry = &job->halt.retry;
+    return job->state == JOB_NO_HOST && slice_equal(job->halt.job, job->id) && retry->is_away && retry->is_unfinished;
+}
+
 /* Whether the job's problem is a turn that was missed in the newest round for all hosts, which a retry may have followed. */
 static bool problem_is_missed_turn(const struct job_status *job)
 {
@@ -302,6 +309,8 @@ struct advice job_advice(const struct job_status *job)
         advice_add(&advice, (struct advised_action){ADVISE_UNDRAIN, .host = job->absent_host.name});
     } else if (job_has_lost_host(job)) {
         advise_for_absence(&advice, &job->cause.retry, job->constraints.halts);
+    } else if (last_host_died_in_turn(job)) {
+        advise_for_absence(&advice, &job->halt.retry, true);
     } else if (job->state == JOB_STUCK) {
         advise_for_stuck(&advice, job);
     } else if (has_halt && job->state != JOB_NO_HOST) {

@@ -159,6 +159,8 @@ SCENARIO(a_host_that_is_not_back_is_a_problem_however_long_the_ttl)
     baton_ok("status");
     advance_to("03:06:35");
     expect_contains(output_of(baton("status")), "a did not return from its reboot");
+    expect_contains(output_of(baton("status")), "baton trigger patch@a");
+    baton_ok("trigger patch@a");
 }
 
 SCENARIO(a_host_with_a_long_estimate_verifies_under_the_shorter_lock)
