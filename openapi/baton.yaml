@@ -6896,7 +6896,7 @@ components:
         agent:
           description: >-
             The state of the host's agent that has the job; null without one, as under `baton run`. `forgotten`: it was gone for its
-            `forget_after_ms`. Unless that is below a day, the row stays for 40 more days.
+            `forget_after_ms`. Unless that is below a day, the row stays for 40 more days, or until the host is deleted.
           type: [string, "null"]
           enum: [up, stopped, down, forgotten, null]
         rebooting:

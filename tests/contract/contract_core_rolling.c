@@ -56,6 +56,7 @@ void core_look_at_rolling(struct lock_table *table, const char *id, struct contr
                         .staging = (enum contract_staging)image->constraints.staging},
         .is_member = image->membership != MEMBERSHIP_NONE,
         .is_placeholder = image->membership == MEMBERSHIP_PLACEHOLDER,
+        .has_vanished = image->has_vanished,
         .halt = core_halt(&image->halt),
         .pause_end_ms = image->pause_end_ms,
         .report = {image->report.epoch, image->report.until_s, image->report.stage},

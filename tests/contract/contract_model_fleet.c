@@ -342,7 +342,7 @@ void model_heartbeat(struct contract_model *model, const struct contract_command
 }
 
 /* The host's members that no agent of it lists; with `jobs`, only those among them. Returns how many there were. */
-static size_t forget_members(struct contract_model *model, const char *host, const char *jobs)
+static size_t forget_members(struct contract_model *model, const char *host, const char *jobs, bool has_vanished)
 {
     const char *ids[CONTRACT_SCHEDULES];
     size_t n_ids = contract_model_schedules(model, ids);
@@ -352,6 +352,7 @@ static size_t forget_members(struct contract_model *model, const char *host, con
         if (schedule->rolling.is_member && !schedule->rolling.is_placeholder &&
             model_text_equal(model_host_of(schedule), host) && (jobs == NULL || has_job(jobs, ids[i])) &&
             model_count_agents(model, (struct agent_filter){.job = ids[i], .host = host}) == 0) {
+            schedule->rolling.has_vanished = has_vanished;
             model_forget_member(model, schedule);
             n++;
         }
@@ -359,7 +360,23 @@ static size_t forget_members(struct contract_model *model, const char *host, con
     return n;
 }
 
-static void forget_agent(struct contract_model *model, struct contract_agent *agent)
+/* An admin removes a host without agents. Returns the number of its members, including those that had vanished. */
+static size_t retire_members(struct contract_model *model, const char *host)
+{
+    size_t n = forget_members(model, host, NULL, false);
+    const char *ids[CONTRACT_SCHEDULES];
+    size_t n_ids = contract_model_schedules(model, ids);
+    for (size_t i = 0; i < n_ids; i++) {
+        struct contract_schedule *schedule = model_schedule(model, ids[i]);
+        if (schedule->rolling.has_vanished && model_text_equal(model_host_of(schedule), host)) {
+            schedule->rolling.has_vanished = false;
+            n++;
+        }
+    }
+    return n;
+}
+
+static void forget_agent(struct contract_model *model, struct contract_agent *agent, bool has_vanished)
 {
     const struct contract_agent gone = *agent;
     int64_t lost_wall_ms = find_list(model, &gone.report)->lost_wall_ms;
@@ -378,7 +395,7 @@ static void forget_agent(struct contract_model *model, struct contract_agent *ag
             model_forget_declarer(model, schedule, gone.host);
         }
     }
-    (void)forget_members(model, gone.host, gone.report.jobs);
+    (void)forget_members(model, gone.host, gone.report.jobs, has_vanished);
     tell_of_agent(model, &gone)->is_gone = true;
     model->counts.agents_forgotten++;
 }
@@ -398,7 +415,7 @@ void model_agent_timeout(struct contract_model *model, const struct contract_com
         model->counts.agents_down++;
     } else if (agent != NULL && !is_up && presence->forgets &&
                model->wall_ms - agent->since_wall_ms >= (int64_t)agent->report.forget_after_ms) {
-        forget_agent(model, agent);
+        forget_agent(model, agent, model->rules >= 7 && agent->report.forget_after_ms >= CONTRACT_DAY_MS);
     } else {
         answer->repeated = true;
     }
@@ -481,7 +498,7 @@ void model_forget_host(struct contract_model *model, const struct contract_comma
 {
     struct contract_freeze *drain = model_drain(model, command->name);
     if (drain == NULL && find_agent(model, command->name, NULL) == NULL) {
-        answer->code = forget_members(model, command->name, NULL) == 0 ? "not_found" : "done";
+        answer->code = retire_members(model, command->name) == 0 ? "not_found" : "done";
         return;
     }
     for (size_t i = 0; i < model->n_agents;) {
@@ -491,7 +508,7 @@ void model_forget_host(struct contract_model *model, const struct contract_comma
             if (answer->fleet.has_more) {
                 return;
             }
-            forget_agent(model, agent);
+            forget_agent(model, agent, false);
             answer->fleet.n_forgotten++;
         } else {
             i++;
@@ -501,7 +518,7 @@ void model_forget_host(struct contract_model *model, const struct contract_comma
         answer->code = answer->fleet.n_forgotten == 0 ? "host_is_up" : "done";
         return;
     }
-    (void)forget_members(model, command->name, NULL);
+    (void)retire_members(model, command->name);
     if (drain != NULL) {
         end_drain(model, drain);
     }

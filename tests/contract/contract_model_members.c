@@ -361,6 +361,7 @@ static void store(struct contract_model *model, const char *id, const struct con
     }
     schedule->rolling.is_member = constraints->job[0] != '\0';
     schedule->rolling.is_placeholder = false;
+    schedule->rolling.has_vanished = false;
     bool has_followed = schedule->rolling.is_member && model_follow(model, schedule);
     if (schedule->has_timetable && !has_followed) {
         (void)model_tell(model, CONTRACT_EVENT_TIMETABLE, id);

@@ -56,6 +56,7 @@ struct contract_rolling {
     struct contract_constraints constraints;
     bool is_member;
     bool is_placeholder; /* then it is a member, too */
+    bool has_vanished;   /* its agent timed out, and no admin has removed the host since */
     struct contract_halt halt;
     uint64_t pause_end_ms;
     char pause_group[CONTRACT_TEXT];

@@ -74,6 +74,7 @@ void show_rolling(struct contract_text *text, const struct contract_rolling *rol
     show_constraints(text, &rolling->constraints);
     text_flag(text, "member", rolling->is_member);
     text_flag(text, "placeholder", rolling->is_placeholder);
+    text_flag(text, "vanished", rolling->has_vanished);
     show_halt(text, &rolling->halt);
     text_number(text, "pause_end_ms", rolling->pause_end_ms);
     text_piece(text, "pause_group", piece_of(rolling->pause_group));

@@ -394,6 +394,23 @@ static uint32_t forget_members(struct lock_table *table, struct slice host, stru
     return n;
 }
 
+/* Takes a host whose agents have timed out off the report. Returns the number of its jobs. */
+static uint32_t retire_vanished(struct lock_table *table, struct slice host, struct outcome *outcome)
+{
+    uint32_t n = 0;
+    struct pool_walk walk = {.pool = pool_of(POOL_HOST_VANISHED, host)};
+    for (const struct pool_entry *member; (member = pool_walk_next(table, &walk)) != NULL; n++) {
+        if (n == PORTION_MEMBERS) {
+            outcome->fleet.has_more = true;
+            break;
+        }
+        struct table_node *node = table_open_draft(table, member->id);
+        table->draft.image.rolling.has_vanished = false;
+        table_keep(table, node, &table->draft);
+    }
+    return n;
+}
+
 /* A shorter forget_after is for hosts that are meant to come and go, such as containers. */
 #define PERMANENT_HOST_MS (24ull * 3600 * 1000)
 
@@ -442,6 +459,7 @@ void apply_forget_host(struct lock_table *table, struct slice host, struct outco
     struct table_drain *drain = drains_find(table, host);
     bool is_up = agents_count_of(table, host) > 0;
     uint32_t n_members = is_up ? 0 : forget_members(table, host, outcome);
+    n_members += is_up ? 0 : retire_vanished(table, host, outcome);
     if (drain != NULL && !is_up && !outcome->fleet.has_more) {
         drains_end(table, drain);
     } else if (outcome->fleet.n_forgotten == 0 && n_members == 0) {

@@ -223,6 +223,7 @@ void pool_entry_mark(const struct lock_table *table, struct schedule_draft *draf
     mark_if(entry->has_reboot, &marking, pool_of(POOL_HOST_REBOOT, entry->host), 0);
     mark_if(rolling->last_reboot.from_ms != 0, &marking, pool_of_last_reboots(),
             (uint64_t)(entry->has_reboot ? REBOOT_UNENDED_MS : rolling->last_reboot.to_ms));
+    mark_if(rolling->has_vanished, &marking, pool_of(POOL_HOST_VANISHED, entry->host), 0);
     mark_if(awaits_node, &marking, pool_of(POOL_HOST_MAJORITY, entry->host), 0);
     mark_if(rolling->pause_end_ms != 0, &marking, pool_of(POOL_PAUSE_END, entry->job), rolling->pause_end_ms);
     mark_if(true, &marking, pool_of(POOL_GROUP_PAUSE_END, rolling->pause_group), rolling->pause_end_ms);

@@ -56,6 +56,7 @@ enum pool_kind {
     /* By host. */
     POOL_HOST_REBOOT,   /* schedules whose grant has a reboot */
     POOL_HOST_MAJORITY, /* schedules whose reboot waits for a missing node */
+    POOL_HOST_VANISHED, /* has_vanished */
     POOL_HOST,          /* members */
 };
 #define POOL_KINDS (POOL_HOST + 1)

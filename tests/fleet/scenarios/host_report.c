@@ -94,7 +94,8 @@ SCENARIO(a_dead_host_stays_in_the_report_unless_it_was_meant_to_go)
     expect_json(
         http("GET /report"),
         "{'rows': [{'host': 'alive'}, {'host': 'dead', 'agent': 'forgotten', 'halts': false}, {'host': 'lost'}]}");
-    baton_ok("schedule rm patch@lost --purge");
+    baton_ok("host rm lost");
+    expect_int(baton("host rm lost")->exit_code, 1);
     agent_launch(dead);
     agent_reload(dead, "jobs: []");
     expect_json(http("GET /report"), "{'rows': [{'host': 'alive'}]}");
