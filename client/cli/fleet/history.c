@@ -109,7 +109,9 @@ static void history_print(struct request *request, const struct selection *selec
     }
     size_t n_actions = json_array_size(rows);
     if (!selection->only_actions) {
-        history_add_firings(request, id, job, (struct history_range){selection->since_ms, selection->limit}, rows);
+        const struct history_range range = {selection->since_ms, selection->limit,
+                                            request->common.json ? NULL : fields};
+        history_add_firings(request, id, job, range, rows);
         history_add_runs(request, id, rows);
     }
     if (request->code == 0 && !is_known && json_array_size(rows) == n_actions) {

@@ -5,11 +5,13 @@
 #ifndef BATON_CLI_FLEET_HISTORY_H
 #define BATON_CLI_FLEET_HISTORY_H
 
+#include "base/format/show.h"
 #include "cli/api/request.h"
 
 struct history_range {
     int64_t since_ms;
-    uint64_t limit; /* the newest rows; OPTION_ABSENT: all */
+    uint64_t limit;                   /* the newest rows; OPTION_ABSENT: all */
+    const struct show_field *columns; /* the rows of rounds need only these; NULL: all their members */
 };
 
 /* ---- history_rows.c: each appends to the array `rows`; an error sets request->code ---- */

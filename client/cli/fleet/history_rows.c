@@ -112,6 +112,19 @@ static bool rows_are_before(const json_t *rows, size_t first, int64_t at_ms)
     return true;
 }
 
+/* Saves memory, since a large fleet has over 100,000 rows. The token stays for history_add_runs. */
+static void rows_keep_columns(json_t *rows, size_t first, const struct show_field *columns)
+{
+    for (size_t i = first; i < json_array_size(rows); i++) {
+        const json_t *row = json_array_get(rows, i);
+        json_t *kept = json_pack("{s:O*}", "token", json_object_get(row, "token"));
+        for (const struct show_field *column = columns; column->title != NULL; column++) {
+            (void)json_object_set(kept, column->key, json_object_get(row, column->key));
+        }
+        (void)json_array_set_new(rows, i, kept);
+    }
+}
+
 /* Rounds can overlap, so it reads one page beyond the range. False: the job has no rounds. */
 static bool rounds_add(struct request *request, const char *id, struct history_range range, json_t *rows)
 {
@@ -121,6 +134,9 @@ static bool rounds_add(struct request *request, const char *id, struct history_r
         size_t first = json_array_size(rows);
         for (size_t i = 0; i < json_array_size(rounds); i++) {
             firings_add(rows, json_object_get(json_array_get(rounds, i), "hosts"), &request->output);
+        }
+        if (range.columns != NULL) {
+            rows_keep_columns(rows, first, range.columns);
         }
         if (first - n_others >= range.limit || rows_are_before(rows, first, range.since_ms)) {
             break;

@@ -102,8 +102,8 @@ void history_summary(struct request *request, int64_t since_ms)
     (void)lookup_list(&pages, request, &collection_jobs, NULL, NULL);
     for (const json_t *job; request->code == 0 && (job = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
         json_t *rows = json_array();
-        history_add_firings(request, result_string(job, "id"), job, (struct history_range){since_ms, OPTION_ABSENT},
-                            rows);
+        history_add_firings(request, result_string(job, "id"), job,
+                            (struct history_range){since_ms, OPTION_ABSENT, NULL}, rows);
         if (json_array_size(rows) == 0) {
             history_add_runs(request, result_string(job, "id"), rows);
         }
