@@ -127,7 +127,7 @@ static void note_skipping_hosts(const struct job_status *job, struct problem_lis
     }
     buffer_printf(&note->text, ", and has not succeeded there for over ");
     append_duration(&note->text, hosts->longest.expected_ms);
-    buffer_printf(&note->text, ". Check its skip_if.");
+    buffer_printf(&note->text, ". Check its skip_if, or remove the job from a host that should never run it.");
     advice_add(&note->advice, (struct advised_action){ADVISE_HISTORY, .job = job->id});
 }
 

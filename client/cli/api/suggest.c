@@ -88,9 +88,27 @@ static void suggest(struct baton *client, const struct collection *collection, c
     words_close(&names);
 }
 
+static bool job_was_removed(struct baton *client, const char *id)
+{
+    json_t *page =
+        request_peek(client, request_query(request_path(collection_jobs.path, "", "?limit=1"), "prefix", id));
+    const json_t *notes = json_object_get(page, "notes");
+    bool is_noted = false;
+    for (size_t i = 0; i < json_array_size(notes); i++) {
+        const json_t *note = json_array_get(notes, i);
+        is_noted |= result_has_string(note, "code", "job_removed") && result_has_string(note, "name", id);
+    }
+    json_decref(page);
+    return is_noted;
+}
+
 void suggest_names(struct baton *client, const struct collection *collection, const char *typed,
                    char text[SUGGESTION_BYTES])
 {
+    if (collection == &collection_jobs && job_was_removed(client, typed)) {
+        (void)snprintf(text, SUGGESTION_BYTES, ": it was removed from all hosts (see baton status)");
+        return;
+    }
     suggest(client, collection, typed, false, text);
 }
 

@@ -17,7 +17,7 @@ struct collection {
 extern const struct collection collection_jobs;
 extern const struct collection collection_hosts;
 
-/* Writes ": did you mean A or B?", or "" if no other name is close. */
+/* Writes ": did you mean A or B?", or "" if no other name is close. Of a job that was removed recently, it says that instead. */
 void suggest_names(struct baton *client, const struct collection *collection, const char *typed,
                    char text[SUGGESTION_BYTES]);
 

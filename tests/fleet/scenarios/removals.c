@@ -40,7 +40,10 @@ SCENARIO(jobs_that_leave_their_last_host_are_one_message_and_notes_until_an_admi
     expect_contains(baton_ok("status"), "note\ta\tjob_removed\t");
     expect_int(baton("status --strict")->exit_code, 1);
     expect_int(json_array_size(json_object_get(http("GET /status?prefix=c"), "notes")), 1);
+    expect_contains(errors_of(baton("status a")), "there is no job a: it was removed from all hosts");
+    expect_contains(errors_of(baton("report c")), "there is no job c: it was removed from all hosts");
     baton_ok("schedule rm a");
+    expect_lacks(errors_of(baton("status a")), "removed");
     baton_ok("schedule rm b --purge");
     baton_ok("schedule rm c");
     baton_ok("schedule rm d --purge");
@@ -153,6 +156,8 @@ SCENARIO(many_jobs_share_a_note_and_a_message)
     reload_and_wait(agent, JOBS(""));
     advance_by(MINUTE_MS);
     expect_int(json_array_size(notes()), 1);
+    expect_contains(errors_of(baton("status job-1")), "removed");
+    expect_lacks(errors_of(baton("status job")), "removed");
     expect_int(count_of(webhook_changes(), "deleted"), 60);
     expect_int(webhook_attempts(), 1);
 }
@@ -201,4 +206,20 @@ SCENARIO(a_host_that_skips_for_longer_than_expected_every_is_a_note)
     program_install(EVERY_HOST, "is-held", 0, 1);
     advance_to("03:26");
     baton_ok("status --strict");
+}
+
+SCENARIO(a_host_that_always_skips_can_drop_the_job_without_a_note_or_a_message)
+{
+    const char *yaml =
+        JOBS("{job: compact, every: 5m, hosts: each, expected_every: 12m, skip_if: is-held, shell: work 1s}, ");
+    program_install("db-1", "is-held", 0, 1);
+    program_install("db-2", "is-held", 0, 0);
+    agent_start("db-1", yaml);
+    struct agent *held = agent_start("db-2", yaml);
+    baton_start("alerts", NOTIFY);
+    advance_to("03:13");
+    expect_contains(baton_ok("status"), "remove the job from");
+    reload_and_wait(held, JOBS(""));
+    expect_silence();
+    baton_ok("report --older-than 12m");
 }
