@@ -58,10 +58,10 @@ SCENARIO(a_purge_removes_a_halted_job_with_its_former_hosts)
     expect_contains(baton_ok("runs patch@eu"), "succeeded");
 }
 
-SCENARIO(hosts_are_purged_one_by_one_if_the_service_does_not_find_the_job)
+SCENARIO_WITH_FEATURE_VERSION(hosts_are_purged_one_by_one_if_the_service_does_not_find_the_job, 6)
 {
     run_and_remove_patch(0);
-    proxy_refuse("/patch?purge", 404, "{\"code\": \"not_found\"}"); /* like feature version 6 */
+    expect_int(http_status("DELETE /schedules/patch?purge=true"), 404);
     baton_ok("schedule rm patch --purge");
     expect_text(baton_ok("runs patch"), "");
 }
