@@ -211,6 +211,17 @@ static int serve(struct agent *agent, struct config *loaded)
     return code;
 }
 
+/* Removes the last entry of a list that ends with NULL. NULL: the list is empty. */
+static const char *pop_last(const char **list)
+{
+    while (list[0] != NULL && list[1] != NULL) {
+        list++;
+    }
+    const char *last = *list;
+    *list = NULL;
+    return last;
+}
+
 /* --crontab overrides BATON_CONFIG, but not --config. */
 static int choose_file(struct agent *agent, const char *yaml, bool is_system)
 {
@@ -233,12 +244,12 @@ static int choose_file(struct agent *agent, const char *yaml, bool is_system)
 
 static int parse(int argc, char **argv, struct agent *agent, struct check_flags *checks)
 {
-    const char *yaml = NULL;
     const char *stopped = NULL;
     const char *awaited = NULL;
     bool is_system = false;
     const struct option_entry entries[] = {
-        {"config", 'c', "FILE", "YAML file with this host's jobs", .text = &yaml, .variable = "BATON_CONFIG"},
+        {"config", 'c', "FILE", "YAML file with this host's jobs", .text = agent->options.ignored_paths,
+         .repeats_max = CONFIG_PATHS_MAX, .variable = "BATON_CONFIG"},
         {"crontab", 0, "FILE", "read the jobs from a crontab or a directory of\nthem instead; may be repeated",
          .text = agent->options.paths, .repeats_max = CONFIG_PATHS_MAX},
         {"system", 0, NULL, "the crontab has a user column, as /etc/crontab does", .flag = &is_system},
@@ -267,7 +278,8 @@ static int parse(int argc, char **argv, struct agent *agent, struct check_flags 
             "\n"
             "A host that is refused stands by, and takes over if the job allows more attempts.\n"
             "\n"
-            "SIGHUP and SIGUSR2 reload FILE. A crontab is also reloaded when it changes, as is YAML with watch: true.\n"
+            "SIGHUP and SIGUSR2 reload FILE. A crontab is also reloaded when it changes, as is YAML with include or\n"
+            "watch: true.\n"
             "Running commands are not affected, and an invalid FILE keeps its old jobs. SIGTERM lets\n"
             "running commands finish for their drain time, then stops them. SIGINT or a second SIGTERM stops them at\n"
             "once, and one more signal, a second later, kills them. SIGUSR1 ends the agent and leaves them running.\n"
@@ -290,7 +302,7 @@ static int parse(int argc, char **argv, struct agent *agent, struct check_flags 
     if (code == OPTIONS_GO_ON && (stopped != NULL || awaited != NULL)) {
         return pre_stop(stopped != NULL ? stopped : awaited, stopped != NULL);
     }
-    return code == OPTIONS_GO_ON ? choose_file(agent, yaml, is_system) : code;
+    return code == OPTIONS_GO_ON ? choose_file(agent, pop_last(agent->options.ignored_paths), is_system) : code;
 }
 
 int command_agent(int argc, char **argv)

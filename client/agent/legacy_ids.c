@@ -11,7 +11,7 @@ static struct config *load_again(const struct agent *agent, const struct config 
 {
     struct config_options options = agent->options;
     struct config_verdict verdict;
-    json_t *kept = config_stamps(&options);
+    json_t *kept = config_stamps(&options, config);
     for (int i = 0; i < config->files.count; i++) {
         (void)json_object_set_new_nocheck(kept, config->files.list[i].path, json_true());
     }

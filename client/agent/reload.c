@@ -269,6 +269,17 @@ static void tend_archive(struct agent *agent)
     }
 }
 
+/* The watcher learns of included files only from a load, and must not take them for a change. */
+static void stamp_new_files(struct watch *watch, const struct config_files *files)
+{
+    for (int i = 0; i < files->count; i++) {
+        const struct config_file *file = &files->list[i];
+        if (file->stamp != NULL && json_object_get(watch->stamps, file->path) == NULL) {
+            (void)json_object_set_new_nocheck(watch->stamps, file->path, json_string(file->stamp));
+        }
+    }
+}
+
 bool agent_take_config(struct agent *agent, struct config *config)
 {
     struct job_state **job_states = job_states_gather(agent, config);
@@ -290,6 +301,7 @@ bool agent_take_config(struct agent *agent, struct config *config)
     agent_forget_job_states(agent);
     config_close(agent->config);
     agent->config = config;
+    stamp_new_files(&agent->watch, &config->files);
     agent->loaded_s = agent->now.wall_ms / 1000;
     agent->log.level = config->log_level;
     agent->log.is_json = config->logs_json;

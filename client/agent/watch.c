@@ -31,7 +31,7 @@ void watch_reset(struct agent *agent)
 {
     watch_close(&agent->watch);
     agent->adopted.polls = agent->adopted.due_ms = 0;
-    agent->watch = (struct watch){.stamps = config_stamps(&agent->options), .changing = json_object()};
+    agent->watch = (struct watch){.stamps = config_stamps(&agent->options, agent->config), .changing = json_object()};
 }
 
 static void mark_changes(struct watch *watch, json_t *stamps, const json_t *others)
@@ -70,7 +70,7 @@ uint64_t watch_work(struct agent *agent)
     }
     if (agent->now.boot_ms >= watch->due_ms) {
         watch->due_ms = agent->now.boot_ms + POLL_MS;
-        if (watch_poll(watch, config_stamps(&agent->options)) ||
+        if (watch_poll(watch, config_stamps(&agent->options, agent->config)) ||
             (watch->polls % QUIET_POLLS == 0 && has_user_appeared(agent->config))) {
             dispatch_plan(agent);
             agent->options.changing = watch->changing;

@@ -60,6 +60,32 @@ class Site:
             wait_for(lambda part=part: part in self.status(), f"the status has {part}", pause=0.2)
 
 
+@marks.takes(12)
+def test_included_files_are_watched() -> None:
+    def jobs(name: str) -> str:
+        return f"jobs: [{{job: {name}, cron: '@manual', shell: 'true'}}]\n"
+
+    site = Site()
+    with site.agent(write(site.root / "agent.yaml", "include: jobs.d/*.yaml\n" + jobs("main"))):
+        site.wait_jobs("main")
+        a, b, c = (write(site.root / f"jobs.d/{name}.yaml", jobs(name)) for name in "abc")
+        site.wait_jobs("main", "a", "b", "c")
+        write(a, "jobs: [")
+        write(site.root / "jobs.d/.new", jobs("new")).rename(b)
+        c.unlink()
+        site.wait_status(f"{a}:1: the file is invalid")
+        wait_for(lambda: {job for job in site.jobs() if "error" not in job} == {"main", "a", "new"}, "the others have changed", pause=0.1)
+
+
+def test_a_repeated_config_is_a_warning() -> None:
+    site = Site()
+    path = write(site.root / "agent.yaml", "jobs: []\n")
+    for flags, wanted in (((), 0), (("--strict",), 78)):
+        code, _, errors = Client(*site.nodes).run("agent", "--check", "--config=first.yaml", f"--config={path}", *flags)
+        equal(code, wanted, "the exit code")
+        check("first.yaml: warning" in errors and '"include"' in errors, errors)
+
+
 def test_errors_cost_only_their_file_or_line() -> None:
     site = Site()
     ran = site.root / "ran.txt"

@@ -51,6 +51,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
         file = memfd_create("agent.yaml", MFD_CLOEXEC);
         CHECK(file >= 0 && snprintf(path, sizeof path, "/proc/self/fd/%d", file) > 0);
     }
+    if (len > 0 && memmem(bytes, len, "include", strlen("include")) != NULL) {
+        return 0; /* it would read this machine's files */
+    }
     CHECK(ftruncate(file, 0) == 0 && pwrite(file, bytes, len, 0) == (ssize_t)len);
     for (enum config_format format = CONFIG_YAML; format <= CONFIG_SYSTEM_CRONTAB; format++) {
         struct config *config = config_load(path, format, NOW_S, why);

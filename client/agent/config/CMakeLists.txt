@@ -14,7 +14,6 @@ add_library(baton_agent_config STATIC
     keys.c
     limits.c
     loader.c
-    mailer.c
     parents.c
     program.c
     reboot.c
@@ -24,6 +23,7 @@ add_library(baton_agent_config STATIC
     tags.c
     unit.c
     variables.c
+    yaml_config.c
     yaml_file.c
     yaml_syntax.c)
 target_include_directories(baton_agent_config PUBLIC ${PROJECT_SOURCE_DIR}/client)

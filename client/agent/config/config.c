@@ -19,26 +19,47 @@ struct config *config_load(const char *path, enum config_format format, int64_t 
     return config_load_first(&(struct config_options){.paths = {path}, .format = format}, now_s, why, &verdict);
 }
 
-static bool read_yaml(struct loader *loader, const struct config_file *file)
+/* NULL: the error is in no file. */
+static struct config_file *file_at_fault(const struct loader *loader, const struct config_files *files)
 {
-    loader->source = file;
-    if (file->refusal == NULL) {
-        return yaml_file_read(loader, file->text, file->len);
+    for (int i = 0; i < files->count; i++) {
+        struct config_file *file = &files->list[i];
+        if (file->path == loader->failed.file) {
+            bool is_conflict = loader->has_include && loader->involved != NULL;
+            return is_conflict
+                       ? &files->list[files_blame(loader->options->previous, file, loader->involved) - files->list]
+                       : file;
+        }
     }
-    (void)loader_fail(loader, loader->file, "%s", file->refusal);
-    return rejection_explain(loader, file->refusal);
+    return NULL;
+}
+
+static bool record_error(const struct loader *loader, struct config_files *files, struct config_file *file)
+{
+    char error[2 * CONFIG_WHY_BYTES];
+    char summary[CONFIG_WHY_BYTES];
+    if (file->path == loader->failed.file) {
+        file->error_line = loader->failed.line;
+        (void)snprintf(error, sizeof error, "%s", loader->why);
+        (void)snprintf(summary, sizeof summary, "the file is invalid: %s", loader->cause);
+    } else {
+        (void)snprintf(error, sizeof error, "%.400s: rejected because of %s", file->path, loader->why);
+        (void)snprintf(summary, sizeof summary, "rejected because of %.100s:%d: %s", basename(loader->failed.file),
+                       loader->failed.line, loader->cause);
+    }
+    file->error = client_arena_copy(&files->arena, error);
+    file->summary = file->refusal != NULL ? file->refusal : client_arena_copy(&files->arena, summary);
+    file->refusal = NULL;
+    return file->error != NULL && file->summary != NULL;
 }
 
 /* Gives the file at fault its last valid text, or none. False: the error ends the load. */
 static bool fall_back(const struct loader *loader, struct config_files *files)
 {
     const struct config *previous = loader->options->previous;
-    struct config_file *file = NULL;
-    for (int i = 0; i < files->count; i++) {
-        file = files->list[i].path == loader->failed.file ? &files->list[i] : file;
-    }
-    if (!loader->options->is_tolerant || files->format == CONFIG_YAML || file == NULL ||
-        (files->is_single && previous == NULL) || (file->error != NULL && file->text == NULL)) {
+    struct config_file *file = file_at_fault(loader, files);
+    bool is_essential = files->format == CONFIG_YAML ? file == files->list : files->is_single && previous == NULL;
+    if (!loader->options->is_tolerant || file == NULL || is_essential || (file->error != NULL && file->text == NULL)) {
         return false;
     }
     free(file->text);
@@ -46,24 +67,18 @@ static bool fall_back(const struct loader *loader, struct config_files *files)
     if (file->error != NULL) {
         return true;
     }
-    file->error = client_arena_copy(&files->arena, loader->why);
-    file->error_line = loader->failed.line;
-    char summary[CONFIG_WHY_BYTES];
-    (void)snprintf(summary, sizeof summary, "the file is invalid: %s", loader->cause);
-    file->summary = file->refusal != NULL ? file->refusal : client_arena_copy(&files->arena, summary);
-    file->refusal = NULL;
     const struct config_file *old = previous != NULL ? files_find(&previous->files, file->absolute) : NULL;
     bool keeps_jobs = old != NULL && old->text != NULL && (!file->is_absent || previous->files.is_single);
-    return file->error != NULL && file->summary != NULL && (!keeps_jobs || files_copy_text(files, file, old));
+    return record_error(loader, files, file) && (!keeps_jobs || files_copy_text(files, file, old));
 }
 
 /* Leaves loader->config NULL after an error. */
-static void load_once(struct loader *loader, const struct config_files *files, bool *logs_json)
+static void load_once(struct loader *loader, struct config_files *files, bool *logs_json)
 {
     loader->config = calloc(1, sizeof(struct config));
     (void)loader_fail(loader, loader->file, "out of memory"); /* any other failure replaces the message */
     bool is_valid = loader->config != NULL && settings_check_options(loader) &&
-                    (files->format == CONFIG_YAML ? read_yaml(loader, files->list) : crontabs_read(loader, files));
+                    (files->format == CONFIG_YAML ? yaml_config_read(loader, files) : crontabs_read(loader, files));
     for (struct account *account = loader->accounts; account != NULL; account = account->next) {
         user_close(account->user);
     }

@@ -1,4 +1,4 @@
-/* config: the YAML file or the crontabs of `baton agent`. run/spec/keys.c has the keys of a job, and
+/* config: the YAML files or the crontabs of `baton agent`. run/spec/keys.c has the keys of a job, and
  * keys.c those of the agent. A configuration owns everything that it and its jobs point to. */
 #ifndef BATON_AGENT_CONFIG_H
 #define BATON_AGENT_CONFIG_H
@@ -40,14 +40,18 @@ struct config_file {
     const char *error;   /* for this host only, since it may quote the file; NULL: none */
     const char *summary; /* of the error, for the service */
     int error_line;
-    bool is_in_directory, is_absent;
+    const char *awaited_user; /* the unknown user that is the error of an included file; else NULL */
+    const char *stamp;        /* as in config_stamps, from just before it was read; NULL: it was not read */
+    bool is_in_directory;     /* of crontabs, or matched by `include` */
+    bool is_absent;
 };
 
 struct config_files {
     struct config_file *list;
     int count;
     enum config_format format;
-    bool is_single; /* the command line names one file and no directory */
+    char **patterns; /* of `include`, for glob, ending with NULL; NULL: no such key */
+    bool is_single;  /* the command line names one file and no directory */
     struct client_arena *arena;
 };
 
@@ -57,7 +61,7 @@ struct config_job {
     const struct config_file *file;
     const char *prefix; /* of its file; NULL: none */
     /* Set in a job that never starts, and shows an error in the status: a YAML job whose command has a tag, or the placeholder
-     * of a rejected crontab or line. The service gets only `problem`, which quotes nothing. */
+     * of a rejected file or line. The service gets only `problem`, which quotes nothing. */
     const char *problem, *error, *awaited_user;
 
     const char *schedule; /* what this host locks: the id, or ID@HOST if the job is rolling */
@@ -109,8 +113,9 @@ struct config {
 /* What the command line says about a load. Lists end with NULL. */
 struct config_options {
     const char *paths[CONFIG_PATHS_MAX + 1];
+    const char *ignored_paths[CONFIG_PATHS_MAX + 1]; /* every --config but the last */
     enum config_format format;
-    bool is_tolerant;              /* an error costs only its crontab or line, and a YAML tag only its job */
+    bool is_tolerant;              /* an error costs only its crontab, included file or job */
     const struct config *previous; /* has the last valid texts; NULL at the start */
     const struct json_t *changing; /* its keys are paths that stay as in `previous`, as pipes do; NULL: read all */
     struct json_t *legacy_ids;     /* its keys are the legacy ids that lines are to use; may be NULL */
@@ -131,8 +136,9 @@ struct config_verdict {
 };
 struct config *config_load_first(const struct config_options *options, int64_t now_s, char why[CONFIG_WHY_BYTES],
                                  struct config_verdict *verdict);
-/* A new JSON object with a value for the path of each file, which changes whenever that file does. */
-struct json_t *config_stamps(const struct config_options *options);
+/* A new JSON object with a value for the path of each file, which changes whenever that file does.
+ * `config` supplies the patterns of `include`, and may be NULL. */
+struct json_t *config_stamps(const struct config_options *options, const struct config *config);
 struct config *config_retain(struct config *config); /* it takes one more config_close to free it */
 void config_close(struct config *config);            /* NULL is allowed */
 

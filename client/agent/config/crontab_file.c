@@ -8,6 +8,7 @@
 #include <unistd.h>
 
 #include "agent/config/loader.h"
+#include "agent/config/program.h"
 #include "agent/config/unit.h"
 #include "agent/crontab/crontab.h"
 #include "agent/crontab/host_local.h"
@@ -161,7 +162,8 @@ static void set_mailer(struct reader *reader, const struct crontab_item *item)
     reader->mailer = NULL;
     if (item->value[0] == '-' || strchr(item->value, '|') != NULL) {
         loader_warn(loader, place_of(reader, item), "MAILTO sends no mail: write addresses with commas between them");
-    } else if (item->value[0] != 0 && !loader->options->is_portable && (reader->mailer = mailer_find(loader)) == NULL &&
+    } else if (item->value[0] != 0 && !loader->options->is_portable &&
+               (reader->mailer = program_find_mailer(&loader->config->arena)) == NULL &&
                !loader->has_warned_of_mailer) {
         loader->has_warned_of_mailer = true;
         loader_warn(loader, place_of(reader, item), "MAILTO sends no mail: install sendmail, then reload the agent");

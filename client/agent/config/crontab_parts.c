@@ -57,6 +57,9 @@ bool crontabs_add_problem(struct loader *loader, int line, const char *summary, 
     (void)snprintf(text, sizeof text, line > 0 ? "%s:%d" : "%s", loader->source->absolute, line);
     (void)snprintf(text + strlen(text), sizeof text - strlen(text), ": %s", summary);
     (void)snprintf(id, sizeof id, "cron.error-%08" PRIx32, (uint32_t)crontab_hash(CRONTAB_HASH_START, text));
+    if (job_is_defined(loader, id)) { /* YAML can have several jobs in a line */
+        return true;
+    }
     if (value_add(loader, &keys, "job", id, line) == NULL ||
         value_add(loader, &keys, "description", summary, line) == NULL ||
         value_add(loader, &keys, "cron", "@manual", line) == NULL) {

@@ -1,7 +1,9 @@
-/* Which files the command line names, whether they can be trusted, and their text. Checks use the descriptor that is read. */
+/* Which files the command line and `include` name, whether they can be trusted, and their text. Checks use the descriptor that is read. */
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
+#include <fnmatch.h>
+#include <glob.h>
 #include <jansson.h>
 #include <limits.h>
 #include <pwd.h>
@@ -14,6 +16,8 @@
 #include "agent/config/loader.h"
 
 #define SPOOL "/var/spool/cron/"
+
+enum { STAMP_BYTES = 96 };
 
 typedef bool file_visitor(void *context, const char *path, bool is_in_directory);
 
@@ -56,6 +60,46 @@ static bool files_visit(const struct config_options *options, file_visitor *visi
     return goes_on;
 }
 
+/* Of an editor or a package manager. Wildcards already skip names that begin with a dot. */
+static bool is_leftover(const char *path)
+{
+    static const char *const patterns[] = {"*~",    "#*#",      "*.bak",   "*.old",    "*.orig",    "*.swp",
+                                           "*.tmp", "*.dpkg-*", "*.ucf-*", "*.rpmnew", "*.rpmorig", "*.rpmsave"};
+    for (size_t i = 0; i < sizeof patterns / sizeof patterns[0]; i++) {
+        if (fnmatch(patterns[i], basename(path), 0) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static bool pattern_visit(const char *pattern, file_visitor *visit, void *context)
+{
+    glob_t matches = {0};
+    bool goes_on = glob(pattern, 0, NULL, &matches) != GLOB_NOSPACE;
+    for (size_t i = 0; goes_on && i < matches.gl_pathc; i++) {
+        const char *path = matches.gl_pathv[i];
+        goes_on = is_leftover(path) || is_directory(path) || visit(context, path, true);
+    }
+    globfree(&matches);
+    return goes_on;
+}
+
+static int abort_unless_absent(const char *path, int error)
+{
+    (void)path;
+    return error != ENOENT && error != ENOTDIR;
+}
+
+/* Whether a directory that can't be read may hide matches. */
+static bool pattern_is_unreadable(const char *pattern)
+{
+    glob_t matches = {0};
+    int result = glob(pattern, GLOB_NOSORT, abort_unless_absent, &matches);
+    globfree(&matches);
+    return result == GLOB_ABORTED || (access(pattern, F_OK) != 0 && errno == EACCES);
+}
+
 /* A pipe or a device cannot be read twice. */
 static bool is_stream(const char *path)
 {
@@ -63,21 +107,37 @@ static bool is_stream(const char *path)
     return stat(path, &status) == 0 && !S_ISREG(status.st_mode) && !S_ISDIR(status.st_mode);
 }
 
-static bool stamp_add(void *stamps, const char *path, bool is_in_directory)
+static void stamp_render(const char *path, bool is_in_directory, char text[STAMP_BYTES])
 {
     struct stat status;
-    char text[96] = "";
+    text[0] = 0;
     if ((is_in_directory || !is_stream(path)) && stat(path, &status) == 0) {
-        (void)snprintf(text, sizeof text, "%ju %jd %jd %ld", (uintmax_t)status.st_ino, (intmax_t)status.st_size,
+        (void)snprintf(text, STAMP_BYTES, "%ju %jd %jd %ld", (uintmax_t)status.st_ino, (intmax_t)status.st_size,
                        (intmax_t)status.st_ctim.tv_sec, status.st_ctim.tv_nsec);
     }
+}
+
+static bool stamp_add(void *stamps, const char *path, bool is_in_directory)
+{
+    char text[STAMP_BYTES];
+    stamp_render(path, is_in_directory, text);
     return json_object_set_new_nocheck(stamps, path, json_string(text)) == 0;
 }
 
-json_t *config_stamps(const struct config_options *options)
+json_t *config_stamps(const struct config_options *options, const struct config *config)
 {
     json_t *stamps = json_object();
     (void)files_visit(options, stamp_add, stamps);
+    char *const *patterns = config != NULL ? config->files.patterns : NULL;
+    for (; patterns != NULL && *patterns != NULL; patterns++) {
+        (void)pattern_visit(*patterns, stamp_add, stamps);
+        if (pattern_is_unreadable(*patterns)) {
+            (void)stamp_add(stamps, *patterns, true);
+            for (int i = 1; i < config->files.count; i++) { /* they include its former matches */
+                (void)stamp_add(stamps, config->files.list[i].path, true);
+            }
+        }
+    }
     char client_file[PATH_MAX];
     if (client_file_find(client_file)) {
         (void)stamp_add(stamps, client_file, false);
@@ -279,7 +339,12 @@ static bool file_add(void *context, const char *path, bool is_in_directory)
     if (list == NULL) {
         return false;
     }
-    file.refusal = is_kept ? NULL : file_read(files, &file, reading->options->is_portable);
+    if (!is_kept) {
+        char stamp[STAMP_BYTES];
+        stamp_render(path, is_in_directory, stamp);
+        file.stamp = client_arena_copy(&files->arena, stamp);
+        file.refusal = file_read(files, &file, reading->options->is_portable);
+    }
     files->list = list;
     list[files->count++] = file;
     return !is_kept || file_keep(files, &list[files->count - 1], old);
@@ -298,6 +363,78 @@ bool files_read(const struct config_options *options, struct config_files *files
                   file_add(&reading, old->path, old->is_in_directory);
     }
     return is_read;
+}
+
+/* Prepends the main file's directory, in which no character is a wildcard. */
+static char *pattern_resolve(struct config_files *files, const char *pattern)
+{
+    const char *path = files->list[0].path;
+    char *resolved = client_arena_alloc(&files->arena, 2 * strlen(path) + strlen(pattern) + 1);
+    if (resolved == NULL) {
+        return NULL;
+    }
+    char *end = resolved;
+    for (const char *at = path; pattern[0] != '/' && at < basename(path); at++) {
+        if (strchr("*?[\\", *at) != NULL) {
+            *end++ = '\\';
+        }
+        *end++ = *at;
+    }
+    memcpy(end, pattern, strlen(pattern) + 1);
+    return resolved;
+}
+
+/* The pattern is listed as a refused file. Its former matches stay listed, so that they keep their jobs. */
+static bool pattern_refuse(struct reading *reading, const char *pattern)
+{
+    struct config_files *files = reading->files;
+    const struct config *previous = reading->options->previous;
+    int index = files->count;
+    bool is_added = file_add(reading, pattern, true);
+    if (files->count > index) {
+        files->list[index].refusal = "its directory can't be read: give the agent's user access to it";
+    }
+    for (int i = 1; is_added && previous != NULL && i < previous->files.count; i++) {
+        const char *path = previous->files.list[i].path;
+        is_added = fnmatch(pattern, path, FNM_PATHNAME) != 0 || file_add(reading, path, true);
+    }
+    return is_added;
+}
+
+bool files_include(const struct config_options *options, struct config_files *files, char *const *patterns)
+{
+    if (files->patterns != NULL) {
+        return true;
+    }
+    size_t count = 0;
+    while (patterns[count] != NULL) {
+        count++;
+    }
+    struct reading reading = {options, files};
+    files->patterns = (char **)client_arena_alloc(&files->arena, (count + 1) * sizeof(char *));
+    bool is_read = files->patterns != NULL;
+    for (size_t i = 0; is_read && i < count; i++) {
+        const char *pattern = files->patterns[i] = pattern_resolve(files, patterns[i]);
+        is_read = pattern != NULL && pattern_visit(pattern, file_add, &reading) &&
+                  (!pattern_is_unreadable(pattern) || pattern_refuse(&reading, pattern));
+    }
+    return is_read;
+}
+
+static bool has_changed(const struct config *previous, const struct config_file *file)
+{
+    const struct config_file *old = previous != NULL ? files_find(&previous->files, file->absolute) : NULL;
+    return old == NULL || old->text == NULL || file->text == NULL || old->len != file->len ||
+           memcmp(old->text, file->text, file->len) != 0;
+}
+
+const struct config_file *files_blame(const struct config *previous, const struct config_file *a,
+                                      const struct config_file *b)
+{
+    if (has_changed(previous, a) != has_changed(previous, b)) {
+        return has_changed(previous, a) ? a : b;
+    }
+    return a->is_in_directory ? a : b;
 }
 
 void files_close(struct config_files *files)

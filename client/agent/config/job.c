@@ -27,6 +27,7 @@ static bool register_id(struct loader *loader, const struct value *value, const 
     }
     const struct value *const *first = tsearch(value, &loader->schedules, compare_texts);
     if (first != NULL && (*first)->place.file != value->place.file) {
+        loader->is_id_taken = true;
         loader->line_error = "another file has a job with its id";
         return loader_fail(loader, value->place, "schedule \"%.60s\" already has a job, in %s:%d: rename one of them",
                            id, (*first)->place.file, (*first)->place.line);

@@ -32,6 +32,7 @@ static const struct key agent_keys[] = {
 };
 
 static const struct key root_keys[] = {
+    {"include", .type = KEY_CUSTOM},
     {"defaults", .type = KEY_CUSTOM},
     {"jobs", KEY_CUSTOM, .file_most = CONFIG_JOBS_MAX},
     {0},
@@ -133,7 +134,7 @@ static bool check_kind(struct loader *loader, const struct key *key, const struc
 static bool check_shape(struct loader *loader, const struct key *key, const struct value *value)
 {
     if (key->type == KEY_COMMAND || key->type == KEY_IDS || key->type == KEY_EXIT_CODES ||
-        strcmp(key->name, "environment") == 0) {
+        strcmp(key->name, "environment") == 0 || strcmp(key->name, "include") == 0) {
         return true; /* checked when it is read */
     }
     bool is_jobs = strcmp(key->name, "jobs") == 0;
@@ -282,7 +283,7 @@ bool keys_read_agent(struct loader *loader, const struct value *mapping)
     struct config *config = loader->config;
     config->listen = CONFIG_LISTEN;
     config->log_level = LOG_INFO;
-    config->is_watched = loader->options->format != CONFIG_YAML;
+    config->is_watched = loader->options->format != CONFIG_YAML || loader->has_include;
     for (const struct value *value = mapping->first; value != NULL; value = value->next) {
         const struct key *key = key_find(agent_keys, value->key);
         struct spec_reader reader = {.label = value->key};

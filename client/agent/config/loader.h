@@ -38,12 +38,15 @@ struct loader {
     const struct config_options *options;
     struct config *config;
     struct place file;
-    const struct config_file *source; /* the file that is being read */
-    struct value *settings;           /* collects the agent's keys in the first pass over crontabs; else NULL */
-    struct place failed;              /* of the last error */
-    char cause[CONFIG_CAUSE_BYTES];   /* of the last error, without anything from the file */
-    const char *line_error;           /* the summary of an error that costs a crontab only one line; else NULL */
+    const struct config_file *source;   /* the file that is being read */
+    struct value *settings;             /* collects the agent's keys in the first pass over crontabs; else NULL */
+    struct place failed;                /* of the last error */
+    const struct config_file *involved; /* another YAML file that may have caused that error; else NULL */
+    char cause[CONFIG_CAUSE_BYTES];     /* of the last error, without anything from the file */
+    const char *line_error;             /* the summary of an error that costs only one job; else NULL */
     int64_t now_s;
+    bool has_include;
+    bool is_id_taken; /* the last error is that another file has the job's id */
     bool has_warned_of_mailer;
     bool has_warned_of_setuid_default;
     char *why;                  /* CONFIG_WHY_BYTES */
@@ -138,6 +141,7 @@ bool job_keys_check_values(struct loader *loader, const struct value *mapping);
 
 /* Both follow the last job. Defaults for rolling jobs are an error in a file without such a job. */
 bool job_keys_check_defaults(struct loader *loader, const struct value *defaults);
+/* With `include`, a job whose parents are all missing may be left without a timetable. */
 bool parents_resolve(struct loader *loader);
 
 /* ---- identity.c, variables.c, command.c, job.c ---- */
@@ -186,6 +190,11 @@ bool identity_read_prefix(struct loader *loader, const struct value *value); /* 
 bool files_read(const struct config_options *options, struct config_files *files); /* close them even if it fails */
 const struct config_file *files_find(const struct config_files *files, const char *absolute);
 bool files_copy_text(struct config_files *files, struct config_file *file, const struct config_file *old);
+/* Adds the files that match, unless that has been done. This moves files->list. `patterns` ends with NULL. */
+bool files_include(const struct config_options *options, struct config_files *files, char *const *patterns);
+/* Which of two YAML files that conflict is rejected: the one that has changed, else the included one, else `a`. */
+const struct config_file *files_blame(const struct config *previous, const struct config_file *a,
+                                      const struct config_file *b);
 void files_close(struct config_files *files);
 
 bool crontabs_read(struct loader *loader, const struct config_files *files);
@@ -196,9 +205,7 @@ bool crontabs_check_rights(struct loader *loader, int line, const char *key);
 /* Appends a placeholder job. */
 bool crontabs_add_problem(struct loader *loader, int line, const char *summary, const char *error);
 
-/* ---- mailer.c, settings.c ---- */
-
-const char *mailer_find(struct loader *loader); /* sendmail, on the agent's PATH or where cron has it; NULL: none */
+/* ---- settings.c ---- */
 
 /* Like value_add, but `endpoints` becomes a list and `limits` a mapping. */
 bool settings_add(struct loader *loader, struct value *mapping, const char *key, const char *text, int line);
@@ -209,7 +216,9 @@ bool settings_check_options(struct loader *loader);
 
 /* ---- the formats; a zero byte follows the `len` bytes of `text` ---- */
 
-bool yaml_file_read(struct loader *loader, const char *text, size_t len);
+bool yaml_config_read(struct loader *loader, struct config_files *files);
+/* Sets *root, to NULL if the file is empty. With `only_identity`, it reads that instead. */
+bool yaml_file_read(struct loader *loader, const char *text, size_t len, struct value **root);
 bool crontab_file_read(struct loader *loader, char *text, size_t len, bool has_users); /* modifies `text` */
 
 #endif

@@ -39,9 +39,11 @@ static bool fail_cycle(struct loader *loader, const struct node *first)
     (void)loader_fail(loader, place_of_after(first->job), "after: no job of this cycle could ever start: %s",
                       first->id);
     const struct node *node = first;
+    loader->involved = first->job->file;
     do {
         size_t len = strlen(loader->why);
         node = node->parent;
+        loader->involved = files_blame(loader->options->previous, loader->involved, node->job->file);
         (void)snprintf(loader->why + len, CONFIG_WHY_BYTES - len, " after %s", node->id);
     } while (node != first);
     return false;
@@ -51,11 +53,13 @@ static bool fail_cycle(struct loader *loader, const struct node *first)
 static bool inherit_timetable(struct loader *loader, struct config_job *job, const struct config_job *parent)
 {
     if (parent == NULL) {
-        return loader_fail(
-            loader, place_of_after(job),
-            "after: \"%.60s\" is not in this file, so job \"%.60s\" needs a timetable: either cron or every",
-            job->spec.constraints.after[0], job->spec.id);
+        return loader->has_include ||
+               loader_fail(
+                   loader, place_of_after(job),
+                   "after: \"%.60s\" is not in this file, so job \"%.60s\" needs a timetable: either cron or every",
+                   job->spec.constraints.after[0], job->spec.id);
     }
+    loader->involved = parent->file;
     if (job->timetable.zone != NULL && job->timetable.zone != parent->timetable.zone) {
         return loader_fail(loader, place_of_after(job),
                            "after: job \"%.60s\" takes the timetable of \"%.60s\", which is in %s: remove its timezone",
@@ -83,7 +87,9 @@ static bool visit(const struct graph *graph, struct node *node)
         if (parent != NULL && !visit(graph, parent)) {
             return false;
         }
-        first = first == NULL && parent != NULL ? parent->job : first;
+        if (first == NULL && parent != NULL && job_has_timetable(parent->job)) {
+            first = parent->job;
+        }
     }
     node->parent = NULL;
     node->is_done = true;
@@ -93,6 +99,7 @@ static bool visit(const struct graph *graph, struct node *node)
 static bool check_member(const struct graph *graph, const struct config_job *job)
 {
     const struct node *other = job->spec.is_rolling ? node_find(graph, job->schedule) : NULL;
+    graph->loader->involved = job->file;
     return other == NULL ||
            loader_fail(graph->loader, (struct place){other->job->file->path, other->job->line},
                        "schedule \"%.60s\" belongs to the job with hosts: each in line %d: rename one of them",
@@ -127,7 +134,9 @@ bool parents_resolve(struct loader *loader)
         if (!check_member(&graph, &jobs[i]) || !visit(&graph, node_find(&graph, jobs[i].spec.id))) {
             return false;
         }
-        warn_of_absent_parents(&graph, &jobs[i]);
+        if (job_has_timetable(&jobs[i])) {
+            warn_of_absent_parents(&graph, &jobs[i]);
+        }
     }
     return true;
 }

@@ -72,3 +72,20 @@ bool program_check_for_service(const struct program *program, const struct user 
     }
     return is_there;
 }
+
+const char *program_find_mailer(struct client_arena **arena)
+{
+    const char *const lists[] = {getenv("PATH"), "/usr/sbin:/usr/lib"};
+    for (size_t i = 0; i < sizeof lists / sizeof lists[0]; i++) {
+        for (const char *at = lists[i]; at != NULL && *at != 0; at += strspn(at, ":")) {
+            char path[PATH_MAX];
+            int len = (int)strcspn(at, ":");
+            if (*at == '/' && snprintf(path, sizeof path, "%.*s/sendmail", len, at) < PATH_MAX &&
+                access(path, X_OK) == 0) {
+                return client_arena_copy(arena, path);
+            }
+            at += len;
+        }
+    }
+    return NULL;
+}

@@ -20,4 +20,7 @@ bool program_check(const struct program *program, const struct user *user, char 
 /* The same, but `why` does not quote what may be a whole command line. */
 bool program_check_for_service(const struct program *program, const struct user *user, char why[PROGRAM_WHY_BYTES]);
 
+/* The path of sendmail, on the agent's PATH or where cron has it; NULL: none. */
+const char *program_find_mailer(struct client_arena **arena);
+
 #endif

@@ -1,4 +1,5 @@
 /* YAML reads the ! of `shell: ! test -e FILE` as a tag and drops it. What is left would do the opposite, so it never runs. */
+#include <limits.h>
 #include <stdio.h>
 #include <string.h>
 
@@ -57,7 +58,9 @@ static bool refuse_job(struct loader *loader, const struct value *value, struct 
         return rejection_explain(loader, cause);
     }
     char problem[CONFIG_WHY_BYTES];
-    const char *path = loader->source->absolute;
+    char absolute[PATH_MAX];
+    identity_make_absolute(value->place.file, absolute);
+    const char *path = absolute;
     path += strlen(path) > PATH_SHOWN_BYTES ? strlen(path) - PATH_SHOWN_BYTES : 0;
     (void)snprintf(problem, sizeof problem, "%s:%d: %s: %s", path, value->place.line, value->key, cause);
     job->problem = client_arena_copy(&loader->config->arena, problem);

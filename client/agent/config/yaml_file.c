@@ -146,60 +146,13 @@ static bool read_stream(struct reader *reader, struct value *stream)
     return reader->parser.error == YAML_NO_ERROR;
 }
 
-/* A watched file may end in "jobs:" until its first job is appended. Where there were jobs, that is more likely a truncation. */
-static bool accept_bare_jobs(struct loader *loader, const struct value *root)
-{
-    struct value *jobs = value_get(root, "jobs");
-    const struct config *previous = loader->options->previous;
-    if (jobs == NULL || !jobs->is_plain || jobs->text[0] != 0 || value_get(root, "watch") == NULL) {
-        return true;
-    }
-    jobs->kind = VALUE_LIST;
-    return previous == NULL || previous->job_count == 0 ||
-           loader_fail(loader, jobs->place, "\"jobs\" is empty: to remove all jobs, write jobs: []");
-}
-
-static bool read_root(struct loader *loader, struct value *root)
-{
-    if (root == NULL || root->kind != VALUE_MAPPING) {
-        return loader_fail(loader, loader->file, "the file %s",
-                           root == NULL               ? "is empty"
-                           : root->kind == VALUE_LIST ? "has to be keys with values: put a list of jobs under \"jobs:\""
-                                                      : "has to be keys with values");
-    }
-    if (!accept_bare_jobs(loader, root) || !keys_check(loader, root, SCOPE_AGENT | SCOPE_YAML_ROOT)) {
-        return false;
-    }
-    struct value *defaults = value_get(root, "defaults");
-    const struct value *jobs = value_get(root, "jobs");
-    const struct config_variable *variables = NULL;
-    if (jobs == NULL) {
-        return loader_fail(loader, root->place, "\"jobs\" is missing");
-    }
-    defaults = defaults != NULL ? defaults : value_add(loader, root, "defaults", NULL, 0);
-    if (defaults == NULL || !settings_add_options(loader, root, SCOPE_AGENT) ||
-        !settings_add_options(loader, defaults, SCOPE_DEFAULTS)) {
-        return false;
-    }
-    tags_disarm(loader, defaults);
-    /* Like every default, the variables are checked only if a job uses them. */
-    bool is_valid = keys_check(loader, defaults, SCOPE_DEFAULTS) && keys_read_agent(loader, root) &&
-                    (jobs->count == 0 || variables_read(loader, &variables, value_get(defaults, "environment")));
-    for (struct value *job = jobs->first; is_valid && job != NULL; job = job->next) {
-        tags_disarm(loader, job);
-        struct config_job *added = job_read(loader, job, defaults, variables, NULL);
-        is_valid = added != NULL && tags_check_job(loader, job, defaults, added);
-    }
-    return is_valid && job_keys_check_defaults(loader, defaults) && parents_resolve(loader);
-}
-
 static bool fail_syntax(struct loader *loader, struct place place, const char *why)
 {
     (void)loader_fail(loader, place, "%s", why);
     return rejection_explain(loader, "invalid YAML");
 }
 
-bool yaml_file_read(struct loader *loader, const char *text, size_t len)
+bool yaml_file_read(struct loader *loader, const char *text, size_t len, struct value **root)
 {
     const uint8_t *bytes = (const uint8_t *)text;
     struct reader reader = {.loader = loader};
@@ -225,5 +178,6 @@ bool yaml_file_read(struct loader *loader, const char *text, size_t len)
         (void)loader_fail(loader, (struct place){place.file, reader.problem_line}, "%s", reader.problem);
         return rejection_explain(loader, reader.problem);
     }
-    return is_read ? read_root(loader, stream.first) : fail_syntax(loader, place, why);
+    *root = stream.first;
+    return is_read || fail_syntax(loader, place, why);
 }

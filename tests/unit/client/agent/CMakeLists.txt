@@ -5,3 +5,4 @@ target_compile_definitions(test_agent_config PRIVATE CONFIG_FILES="${CMAKE_CURRE
 baton_test(test_agent_load_size SOURCES test_load_size.c LINK baton_agent_config PkgConfig::CMOCKA)
 baton_test(test_agent_input SOURCES test_input.c LINK baton_agent_config PkgConfig::CMOCKA)
 baton_test(test_agent_crontab SOURCES test_crontab.c LINK baton_agent_config PkgConfig::CMOCKA)
+baton_test(test_agent_include SOURCES test_include.c LINK baton_agent_config PkgConfig::CMOCKA)

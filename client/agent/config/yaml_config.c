@@ -1,0 +1,329 @@
+/* The main YAML file and the files that it includes, as one configuration.
+ *
+ * An error in an included file ends the load, and config.c repeats it with that file's last valid text. Two errors cost only
+ * one job, because another file can cause them: a name that is taken, and a missing parent. */
+#include <glob.h>
+#include <jansson.h>
+#include <stdio.h>
+#include <string.h>
+
+#include "agent/config/loader.h"
+
+/* A parsed file. */
+struct document {
+    struct config_file *file;
+    struct value *first_job;
+    struct value *defaults; /* its own, followed by the main file's; lookups take the first */
+    const struct config_variable *variables;
+};
+
+static void select_file(struct loader *loader, const struct config_file *file)
+{
+    loader->source = loader->involved = file;
+    loader->file.file = file->path;
+}
+
+static bool parse(struct loader *loader, const struct config_file *file, struct value **root)
+{
+    select_file(loader, file);
+    if (file->refusal != NULL) {
+        (void)loader_fail(loader, loader->file, "%s", file->refusal);
+        return rejection_explain(loader, file->refusal);
+    }
+    return yaml_file_read(loader, file->text, file->len, root);
+}
+
+static struct value *parse_mapping(struct loader *loader, const struct config_file *file)
+{
+    struct value *root = NULL;
+    if (!parse(loader, file, &root)) {
+        return NULL;
+    }
+    if (root == NULL) {
+        (void)loader_fail(loader, loader->file, "the file is empty");
+    } else if (root->kind == VALUE_LIST) {
+        (void)loader_fail(loader, loader->file,
+                          "the file has to be keys with values: put a list of jobs under \"jobs:\"");
+    } else if (root->kind == VALUE_TEXT) {
+        (void)loader_fail(loader, loader->file, "the file has to be keys with values");
+    } else {
+        return root;
+    }
+    return NULL;
+}
+
+static bool document_init(struct loader *loader, struct value *root, unsigned scopes, struct document *document)
+{
+    if (!keys_check(loader, root, scopes)) {
+        return false;
+    }
+    const struct value *jobs = value_get(root, "jobs");
+    struct value *defaults = value_get(root, "defaults");
+    if (jobs == NULL) {
+        (void)loader_fail(loader, root->place, "\"jobs\" is missing");
+        return false;
+    }
+    document->first_job = jobs->first;
+    document->defaults = defaults != NULL ? defaults : value_add(loader, root, "defaults", NULL, 0);
+    return document->defaults != NULL;
+}
+
+static bool check_defaults(struct loader *loader, struct value *defaults)
+{
+    tags_disarm(loader, defaults);
+    return keys_check(loader, defaults, SCOPE_DEFAULTS);
+}
+
+/* Like every default, the variables are checked only if a job uses them. */
+static bool add_variables(struct loader *loader, struct document *document, const struct value *defaults)
+{
+    return document->first_job == NULL ||
+           variables_read(loader, &document->variables, value_get(defaults, "environment"));
+}
+
+static bool read_job(struct loader *loader, const struct document *document, struct value *mapping)
+{
+    tags_disarm(loader, mapping);
+    struct config_job *job = job_read(loader, mapping, document->defaults, document->variables, NULL);
+    return job != NULL && tags_check_job(loader, mapping, document->defaults, job);
+}
+
+/* Follows loader_fail, and reports its error in place of one job. */
+static bool skip_job(struct loader *loader, int line, const char *summary)
+{
+    return loader->options->is_tolerant && crontabs_add_problem(loader, line, summary, loader->why);
+}
+
+/* ---- included files ---- */
+
+static bool refuse_main_keys(struct loader *loader, const struct value *root)
+{
+    for (const struct value *value = root->first; value != NULL; value = value->next) {
+        if (key_is_in_scope(value->key, SCOPE_AGENT) || strcmp(value->key, "include") == 0) {
+            return loader_fail(loader, value->place,
+                               "an included file has only jobs and defaults: move \"%s\" to the main file", value->key);
+        }
+    }
+    return true;
+}
+
+static bool parse_included(struct loader *loader, struct document *document, const struct value *main_defaults)
+{
+    if (document->file->text == NULL && document->file->refusal == NULL) { /* it has no valid text */
+        return true;
+    }
+    struct value *root = parse_mapping(loader, document->file);
+    if (root == NULL || !refuse_main_keys(loader, root) || !document_init(loader, root, SCOPE_YAML_ROOT, document) ||
+        !check_defaults(loader, document->defaults) || !add_variables(loader, document, main_defaults) ||
+        !add_variables(loader, document, document->defaults)) {
+        return false;
+    }
+    struct value **end = &document->defaults->first;
+    while (*end != NULL) {
+        end = &(*end)->next;
+    }
+    *end = main_defaults->first;
+    return true;
+}
+
+static bool read_included_job(struct loader *loader, struct config_files *files, const struct document *document,
+                              struct value *mapping)
+{
+    const struct account *accounts = loader->accounts;
+    if (loader->config->job_count >= CONFIG_JOBS_MAX) {
+        return loader_fail(loader, mapping->place, "the files have more than %d jobs in all", CONFIG_JOBS_MAX);
+    }
+    loader->is_id_taken = false;
+    if (read_job(loader, document, mapping)) {
+        return true;
+    }
+    if (loader->accounts != accounts && loader->accounts->user == NULL) {
+        document->file->awaited_user = client_arena_copy(&files->arena, loader->accounts->name);
+    }
+    return loader->is_id_taken && skip_job(loader, mapping->place.line, loader->line_error);
+}
+
+/* A new object with the path of each job's file, by id. */
+static json_t *owners_of(const struct config *config)
+{
+    json_t *owners = json_object();
+    for (int i = 0; config != NULL && i < config->job_count; i++) {
+        (void)json_object_set_new(owners, config->jobs[i].spec.id, json_string_nocheck(config->jobs[i].file->absolute));
+    }
+    return owners;
+}
+
+static bool is_new_in_file(const struct loader *loader, const json_t *owners, const struct value *mapping)
+{
+    const struct value *name = keys_get(mapping, key_find(spec_keys, "job"));
+    if (name == NULL || name->text == NULL) {
+        return true;
+    }
+    char id[BATON_NAME_MAX + 1];
+    (void)snprintf(id, sizeof id, "%s%s", loader->config->prefix != NULL ? loader->config->prefix : "", name->text);
+    const char *owner = json_string_value(json_object_get(owners, id));
+    return owner == NULL || strcmp(owner, loader->source->absolute) != 0;
+}
+
+/* New jobs come last, so that none takes the name of a job that is in force. */
+static bool read_included_jobs(struct loader *loader, struct config_files *files, const struct document *documents)
+{
+    json_t *owners = owners_of(loader->options->previous);
+    bool is_valid = true;
+    for (int pass = 0; pass < 2; pass++) {
+        for (int i = 1; is_valid && i < files->count; i++) {
+            select_file(loader, &files->list[i]);
+            for (struct value *job = documents[i].first_job; is_valid && job != NULL; job = job->next) {
+                if (is_new_in_file(loader, owners, job) == (pass == 1)) {
+                    is_valid = read_included_job(loader, files, &documents[i], job);
+                }
+            }
+        }
+    }
+    json_decref(owners);
+    return is_valid;
+}
+
+static bool report_rejected(struct loader *loader, const struct config_file *file)
+{
+    select_file(loader, file);
+    if (!crontabs_add_problem(loader, file->error_line, file->summary, file->error)) {
+        return false;
+    }
+    loader->config->jobs[loader->config->job_count - 1].awaited_user = file->awaited_user;
+    return true;
+}
+
+static bool skip_jobs_without_timetable(struct loader *loader)
+{
+    struct config *config = loader->config;
+    for (int i = config->job_count - 1; i >= 0; i--) {
+        const struct config_job job = config->jobs[i];
+        if (job_has_timetable(&job)) {
+            continue;
+        }
+        config->jobs[i] = config->jobs[--config->job_count];
+        select_file(loader, job.file);
+        (void)loader_fail(
+            loader, (struct place){job.file->path, job.line},
+            "after: \"%.60s\" is not loaded from any file, so job \"%.60s\" needs a timetable: either cron or every",
+            job.spec.constraints.after[0], job.spec.id);
+        if (!skip_job(loader, job.line, "after: the job whose timetable it takes is not loaded")) {
+            return false;
+        }
+    }
+    return true;
+}
+
+static bool read_included(struct loader *loader, struct config_files *files, const struct value *main_defaults)
+{
+    struct document *documents = client_arena_alloc(&loader->arena, (size_t)files->count * sizeof *documents);
+    bool is_valid = documents != NULL;
+    for (int i = 1; is_valid && i < files->count; i++) {
+        documents[i].file = &files->list[i];
+        is_valid = parse_included(loader, &documents[i], main_defaults);
+    }
+    is_valid = is_valid && read_included_jobs(loader, files, documents);
+    for (int i = 1; is_valid && i < files->count; i++) {
+        is_valid = files->list[i].error == NULL || report_rejected(loader, &files->list[i]);
+    }
+    return is_valid && parents_resolve(loader) && skip_jobs_without_timetable(loader);
+}
+
+/* ---- the main file ---- */
+
+static bool matches_directory(const char *pattern)
+{
+    glob_t matches = {0};
+    bool is_directory = glob(pattern, GLOB_MARK, NULL, &matches) == 0 && basename(matches.gl_pathv[0])[0] == 0;
+    globfree(&matches);
+    return is_directory;
+}
+
+static bool find_included(struct loader *loader, struct config_files *files, const struct value *include)
+{
+    char *const one[] = {include->text, NULL};
+    char *const *patterns = include->text != NULL ? one : include->words;
+    if (patterns == NULL || value_is_off(include)) {
+        return loader_fail(loader, include->place, "include: give a pattern such as jobs.d/*.yaml, or a list of them");
+    }
+    bool is_read = files_include(loader->options, files, patterns);
+    select_file(loader, &files->list[0]);
+    for (int i = 0; is_read && patterns[i] != NULL; i++) {
+        if (strpbrk(patterns[i], "*?[") == NULL && matches_directory(files->patterns[i])) {
+            loader_warn(loader, include->place, "include: \"%.200s\" is a directory, so it is ignored: append /*.yaml",
+                        patterns[i]);
+        }
+    }
+    return is_read;
+}
+
+static bool has_jobs_in_main_file(const struct config *config)
+{
+    for (int i = 0; config != NULL && i < config->job_count; i++) {
+        if (config->jobs[i].file == config->files.list) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* A watched file may end in "jobs:" until its first job is appended, and one with `include` may lack the key. Where there were
+ * jobs, that is more likely a truncation. */
+static bool accept_bare_jobs(struct loader *loader, struct value *root)
+{
+    struct value *jobs = value_get(root, "jobs");
+    if (jobs == NULL && loader->has_include) {
+        jobs = value_add(loader, root, "jobs", "", 0);
+        if (jobs == NULL) {
+            return false;
+        }
+        jobs->is_plain = true;
+    }
+    bool is_bare = jobs != NULL && jobs->is_plain && jobs->text[0] == 0;
+    if (!is_bare || (!loader->has_include && value_get(root, "watch") == NULL)) {
+        return true;
+    }
+    jobs->kind = VALUE_LIST;
+    return !has_jobs_in_main_file(loader->options->previous) ||
+           loader_fail(loader, jobs->place, "\"jobs\" is empty: to remove all jobs, write jobs: []");
+}
+
+static bool read_main(struct loader *loader, struct config_files *files, struct value *root)
+{
+    const struct value *include = value_get(root, "include");
+    struct document document = {0};
+    loader->has_include = include != NULL;
+    if (!accept_bare_jobs(loader, root) || !document_init(loader, root, SCOPE_AGENT | SCOPE_YAML_ROOT, &document) ||
+        !settings_add_options(loader, root, SCOPE_AGENT) ||
+        !settings_add_options(loader, document.defaults, SCOPE_DEFAULTS) ||
+        !check_defaults(loader, document.defaults) || !keys_read_agent(loader, root) ||
+        !add_variables(loader, &document, document.defaults) ||
+        (include != NULL && !find_included(loader, files, include))) {
+        return false;
+    }
+    for (struct value *job = document.first_job; job != NULL; job = job->next) {
+        if (!read_job(loader, &document, job)) {
+            return false;
+        }
+    }
+    if (include != NULL) { /* defaults for rolling jobs are no error, since such a job may come with any file */
+        return read_included(loader, files, document.defaults);
+    }
+    return job_keys_check_defaults(loader, document.defaults) && parents_resolve(loader);
+}
+
+bool yaml_config_read(struct loader *loader, struct config_files *files)
+{
+    struct value *root = NULL;
+    if (loader->options->only_identity) {
+        return parse(loader, &files->list[0], &root);
+    }
+    for (const char *const *path = loader->options->ignored_paths; *path != NULL; path++) {
+        loader_warn(loader, (struct place){*path, 0},
+                    "only the last --config is read: to read more files, list them under \"include\" in %.400s",
+                    loader->options->paths[0]);
+    }
+    root = parse_mapping(loader, &files->list[0]);
+    return root != NULL && read_main(loader, files, root);
+}
