@@ -52,7 +52,7 @@ packages() {
     containers) for_root "$(packages image)" catatonit podman-compose aardvark-dns iproute2 procps prometheus "$(packages harness)" ;;
     release) echo git python3-venv qemu-user-static "$(packages packages)" "$(packages image)" "$(packages node)" ;;
     kubernetes) for_root runc iptables iproute2 openssl curl git procps python3 ;; # the rest: tests/deploy/kubernetes/tools.sh
-    docs) for_root sqlite3 systemd procps "$(packages python)" "$(packages e2e)" ;;
+    docs) for_root ansible-core sqlite3 systemd procps "$(packages python)" "$(packages e2e)" ;;
     *)
         echo "deps.sh: unknown group '$1'; the groups are: $ALL" >&2
         exit 64
