@@ -1856,6 +1856,8 @@ paths:
         Blocks new grants in the scope (`frozen`) until the freeze expires or is deleted. It replaces a freeze with the same
         scope; freezes with other scopes are unaffected. A freeze created by `batond restore` or `recover` (its actor is
         `batond`) is replaced only by one that lasts longer; otherwise it is kept and returned.
+        With `starts_at`, it plans a pause, which becomes a freeze at that time by the agreed wall clock. If the scope has one
+        by then, the later end wins. A job's status lists its `planned_pauses`.
       requestBody:
         required: true
         content:
@@ -1927,6 +1929,11 @@ paths:
       security: [{token: [admin]}, {}]
       summary: Lift a freeze
       description: Deletes the freeze with exactly this scope. Other freezes that cover the same schedules stay active.
+      parameters:
+        - name: starts_at
+          in: query
+          description: Cancels the planned pause with this start instead. One that has begun is 404. Unknown below feature version 7.
+          schema: {type: string, format: date-time, minLength: 1, maxLength: 128, examples: ["2099-12-24T00:00:00Z"]}
       responses:
         "200":
           description: The deleted freeze.
@@ -5089,6 +5096,15 @@ components:
           minimum: 1
           maximum: 31536000000
           examples: [3600000]
+        starts_at:
+          description: >-
+            Plans a pause from this instant, in whole seconds; `ttl_ms` counts from it. It replaces the plan with the same scope
+            and start. After a start in the past, the rest begins at once. An unknown field below cluster feature version 7.
+          type: [string, "null"]
+          format: date-time
+          minLength: 1
+          maxLength: 128
+          examples: ["2099-12-24T00:00:00Z"]
     HeartbeatRequest:
       description: >-
         A heartbeat. It has either `jobs` and optionally the other fields of a report, or `revision`. An agent that cannot start
@@ -5733,6 +5749,7 @@ components:
               action:
                 description: >-
                   `triggered`, `stopped`, `revoked`, `paused`, `resumed`, `halt_ended`, `acknowledged`, `unacknowledged`,
+                  `pause_planned`, `pause_cancelled`,
                   `occurrences_cleared`, `purged`, `drained`, `undrained`, `host_removed`, `member_added`, `member_removed`,
                   `leadership_transferred`, or `policy`, `timetable` or `group` with `_set` or `_deleted`. More may be added.
                 type: string
@@ -5760,6 +5777,9 @@ components:
                 description: The name of the API token; null where tokens are off.
                 type: [string, "null"]
                 maxLength: 256
+              starts_at:
+                description: Only for a pause that was planned or cancelled. Its start.
+                $ref: "#/components/schemas/Instant"
               expires_at:
                 description: The end that was given to a pause, a drain or an acknowledgement; otherwise null.
                 $ref: "#/components/schemas/Job/properties/since"
@@ -6026,11 +6046,17 @@ components:
           minimum: 0
           maximum: 31536000000
         created_at:
-          description: When the freeze was created.
+          description: When the freeze was created. For a planned pause, that is 1 ms before its start.
           $ref: "#/components/schemas/Instant"
         expires_at:
           description: When the freeze expires unless it is lifted.
           $ref: "#/components/schemas/Instant"
+        starts_at:
+          description: Only if the request has it. The response then describes the planned pause.
+          $ref: "#/components/schemas/Instant"
+        changed:
+          description: Only with `starts_at`. False if the pause is over, or was already planned with this duration and reason.
+          type: boolean
     FreezeList:
       type: object
       additionalProperties: false
@@ -6567,6 +6593,27 @@ components:
             until_success:
               description: Whether the job's next success ends it.
               type: boolean
+        planned_pauses:
+          description: Only if there are any. The pauses of the job or its hosts that have not begun, earliest first.
+          type: array
+          maxItems: 400
+          items:
+            type: object
+            additionalProperties: false
+            required: [scope, actor, reason, starts_at, expires_at]
+            properties:
+              scope: {$ref: "#/components/schemas/FreezeScope"}
+              actor: *freeze_actor
+              reason: *freeze_reason
+              starts_at:
+                description: When it begins.
+                $ref: "#/components/schemas/Instant"
+              expires_at:
+                description: When it ends.
+                $ref: "#/components/schemas/Instant"
+              partial:
+                description: Only if true. Its scope names hosts of a rolling job.
+                type: boolean
         freeze:
           description: The freeze that pauses the job, also if it is `failing` as `overdue`; of several, the one that ends last.
           type: [object, "null"]

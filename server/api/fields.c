@@ -169,6 +169,7 @@ static const struct field_row freeze_fields[] = {
     {"reason", FIELD_TEXT, .required = true, .min = 1, .max = LIMIT_REASON_BYTES, .at = AT(command.put_freeze.reason)},
     {"actor", FIELD_VISIBLE, .required = true, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(command.put_freeze.actor)},
     {"ttl_ms", FIELD_NUMBER, .required = true, .min = 1, .max = LIMIT_FREEZE_MS, .at = AT(command.put_freeze.ttl_ms)},
+    {"starts_at", FIELD_INSTANT, .min = 1, .max = LIMIT_OCCURRENCE_BYTES, .at = AT(command.put_freeze.start_s)},
 };
 
 #define REPORT(member) AT(command.heartbeat.report.member)

@@ -241,6 +241,14 @@ static bool parse_changed_since(const struct api_pair *pair, struct api_request 
     return true;
 }
 
+static bool parse_starts_at(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
+{
+    return whole_instant_parse(pair->value, &request->command.delete_freeze.start_s) ||
+           refuse(answer, API_INVALID_FIELD, pair->name,
+                  "The query parameter starts_at must be an instant in whole seconds, such as 2027-12-24T00:00:00Z. "
+                  "Write a + as %%2B.");
+}
+
 static bool parse_agent(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
     request->command.delete_timetable.agent = pair->value;
@@ -347,6 +355,7 @@ static const struct parameter parameters[] = {
     {"before", false, parse_occurrence},
     {"retries", false, parse_retries},
     {"changed_since", false, parse_changed_since},
+    {"starts_at", false, parse_starts_at},
 };
 #define N_PARAMETERS (sizeof parameters / sizeof parameters[0])
 

@@ -308,6 +308,12 @@ static void write_capacity(const struct api_request *request, const char *field,
                       "The API token has reached its quota of schedules (max_schedules=%llu), so nothing was changed. "
                       "Use an existing schedule id, or raise the quota in the --tokens file.",
                       (unsigned long long)schedule_quota(command));
+    } else if (command_pause_start_s(command) != 0) {
+        buffer_printf(
+            detail,
+            "The cluster has its maximum of %u planned pauses or %u scopes, or no room for more state, so "
+            "nothing was changed. Plan one pause for a prefix instead of many jobs, or free space on the disk.",
+            LIMIT_PLANNED_PAUSES, LIMIT_FREEZES);
     } else if (command->kind == COMMAND_PUT_ACK) {
         buffer_printf(detail,
                       "The cluster has its maximum of %u acknowledgements, or no room for more state, so nothing was "
@@ -638,6 +644,12 @@ void api_render_missing(const struct api_request *request, struct api_answer *an
         return;
     case API_FREEZE_GET:
     case API_FREEZE_DELETE:
+        if (command_pause_start_s(&request->command) != 0) {
+            (void)refuse(answer, API_NOT_FOUND, (struct slice){0},
+                         "No pause of %.*s is planned for that time. To end one that has begun, omit starts_at.",
+                         SLICE_PRINT(name));
+            return;
+        }
         (void)refuse(
             answer, API_NOT_FOUND, (struct slice){0},
             "There is no freeze with exactly the scope %.*s, or it has expired. GET /freezes lists the active ones.",

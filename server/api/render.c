@@ -78,6 +78,10 @@ static void render_done(const struct api_request *request, const struct outcome 
     case COMMAND_DELETE_FREEZE:
         CHECK(outcome->has_freeze);
         render_freeze_members(json, &outcome->freeze);
+        if (command_pause_start_s(&request->command) != 0) {
+            json_put_instant(json, "starts_at", command_pause_start_s(&request->command) * 1000);
+            json_put_flag(json, "changed", !outcome->repeated);
+        }
         return;
     case COMMAND_REMOVE_MEMBER:
         CHECK(outcome->has_member);

@@ -43,4 +43,7 @@ bool renewals_scan(struct slice body, struct arena *arena, struct renew_batch_co
 bool body_parse(struct slice body, struct arena *arena, struct api_request *request, struct api_answer *answer)
     MUST_CHECK;
 
+/* An instant after 1970, with an offset and without a fraction of a second, as Unix time. */
+bool whole_instant_parse(struct slice text, int64_t *at_s);
+
 #endif

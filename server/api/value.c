@@ -219,16 +219,23 @@ static bool parse_phase(const struct given *given)
     return refuse_value(given, "be \"verifying\" or \"rebooting\"");
 }
 
-static bool parse_instant(const struct given *given)
+bool whole_instant_parse(struct slice text, int64_t *at_s)
 {
     struct instant instant;
-    struct slice text = string_of(given->value);
-    if (!text_is_visible(text, given->row->max) || !instant_parse(text, &instant) || instant.nanoseconds != 0 ||
-        instant.seconds <= 0 || instant.seconds >= FIRING_NEVER_S) {
-        return refuse_value(
-            given, "be the instant of a firing, in whole seconds and with an offset, such as 2027-01-05T02:00:00Z");
+    if (!text_is_visible(text, LIMIT_OCCURRENCE_BYTES) || !instant_parse(text, &instant)) {
+        return false;
     }
-    request_set(given->request, given->row->at, &instant.seconds, sizeof instant.seconds);
+    *at_s = instant.seconds;
+    return instant.nanoseconds == 0 && instant.seconds > 0 && instant.seconds < FIRING_NEVER_S;
+}
+
+static bool parse_instant(const struct given *given)
+{
+    int64_t at_s;
+    if (!whole_instant_parse(string_of(given->value), &at_s)) {
+        return refuse_value(given, "be an instant in whole seconds and with an offset, such as 2027-01-05T02:00:00Z");
+    }
+    request_set(given->request, given->row->at, &at_s, sizeof at_s);
     return true;
 }
 

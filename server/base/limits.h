@@ -136,6 +136,11 @@
 /* Milliseconds of a freeze, a year. Past it: 400 `invalid_field`. */
 #define LIMIT_FREEZE_MS     (365ull * 24u * 3600u * 1000u)
 
+/* Planned pauses that have not ended. Each of their scopes also counts as one freeze. Past it: 507 `capacity` for a new one. */
+#define LIMIT_PLANNED_PAUSES     10000u
+/* Planned pauses in the status of one job. Past it: the earliest are shown. */
+#define LIMIT_JOB_PLANNED_PAUSES 400u
+
 /* ---- Timetables and firings ---- */
 
 /* Timetables. Past it: 507 `capacity` for a new one. */

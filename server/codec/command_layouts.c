@@ -312,12 +312,14 @@ static const struct field put_freeze_fields[] = {
     {"actor", .value = MEMBER(put_freeze_command, actor), .rule = &holder_rule},
     {"reason", .value = MEMBER(put_freeze_command, reason), .rule = &reason_rule},
     {"ttl_ms", .value = MEMBER(put_freeze_command, ttl_ms), .rule = &freeze_ttl_rule},
+    {"start_s", .value = MEMBER(put_freeze_command, start_s), .rule = &pause_start_rule},
 };
 static const struct layout put_freeze_layout = {&wire__put_freeze__descriptor, sizeof(struct put_freeze_command),
                                                 FIELDS(put_freeze_fields)};
 
 static const struct field delete_freeze_fields[] = {
     {"scope", .value = MEMBER(delete_freeze_command, scope), .rule = &scope_rule},
+    {"start_s", .value = MEMBER(delete_freeze_command, start_s), .rule = &pause_start_rule},
 };
 static const struct layout delete_freeze_layout = {&wire__delete_freeze__descriptor,
                                                    sizeof(struct delete_freeze_command), FIELDS(delete_freeze_fields)};

@@ -42,6 +42,7 @@ const struct rule message_rule = {0, LIMIT_REASON_BYTES, text_is_utf8};
 const struct rule reason_rule = {1, LIMIT_REASON_BYTES, text_is_utf8};
 const struct rule scope_rule = {1, LIMIT_NAME_BYTES, is_scope};
 const struct rule freeze_ttl_rule = {.least = 1, .most = LIMIT_FREEZE_MS};
+const struct rule pause_start_rule = {.least = 1, .most = FIRING_NEVER_S - 1};
 const struct rule drain_ttl_rule = {.most = LIMIT_FREEZE_MS};
 const struct rule group_slots_rule = {.most = LIMIT_GROUP_SLOTS};
 const struct rule seconds_rule = {.least = -SECONDS_MAX, .most = SECONDS_MAX};

@@ -18,6 +18,7 @@ extern const struct rule message_rule; /* free text, which may be empty */
 extern const struct rule reason_rule;  /* free text, which may not */
 extern const struct rule scope_rule;   /* of a freeze */
 extern const struct rule freeze_ttl_rule;
+extern const struct rule pause_start_rule;
 extern const struct rule drain_ttl_rule;
 extern const struct rule group_slots_rule;
 extern const struct rule seconds_rule;   /* an instant */
@@ -79,6 +80,6 @@ bool notes_are_empty(const struct outcome *outcome); /* on the wire, where they 
 
 extern const struct layout schedule_image_layout, group_image_layout, freeze_image_layout, drain_image_layout,
     job_list_image_layout, agent_image_layout, action_image_layout, node_image_layout, removal_image_layout,
-    downtime_layout;
+    planned_pause_layout, downtime_layout;
 
 #endif

@@ -179,6 +179,9 @@ static enum error fleet_item_from_wire(struct snapshot_decoder *decoder, const W
     case WIRE__FLEET_ITEM__KIND_REMOVAL:
         item->kind = FLEET_REMOVAL;
         return decode_image(decoder, &removal_image_layout, wire->removal, &item->removal);
+    case WIRE__FLEET_ITEM__KIND_PAUSE:
+        item->kind = FLEET_PLANNED_PAUSE;
+        return decode_image(decoder, &planned_pause_layout, wire->pause, &item->pause);
     default:
         return ERROR_CORRUPT;
     }

@@ -188,6 +188,9 @@ static bool read_fleet_item(struct snapshot_encoder *encoder, struct buffer *ite
     } else if (fleet_item.kind == FLEET_REMOVAL) {
         wire.kind_case = WIRE__FLEET_ITEM__KIND_REMOVAL;
         wire.removal = encode_image(encoder, &removal_image_layout, &fleet_item.removal);
+    } else if (fleet_item.kind == FLEET_PLANNED_PAUSE) {
+        wire.kind_case = WIRE__FLEET_ITEM__KIND_PAUSE;
+        wire.pause = encode_image(encoder, &planned_pause_layout, &fleet_item.pause);
     } else {
         wire.kind_case = WIRE__FLEET_ITEM__KIND_AGENT;
         wire.agent = encode_image(encoder, &agent_image_layout, &fleet_item.agent);

@@ -76,6 +76,7 @@ static const struct field action_image_fields[] = {
     {"wall_ms", .value = MEMBER(action_image, wall_ms)},
     {"ttl_ms", .value = MEMBER(action_image, ttl_ms), .rule = &drain_ttl_rule},
     {"causes", .value = MEMBER(action_image, causes), .rule = &ack_causes_rule},
+    {"start_s", .value = MEMBER(action_image, start_s), .rule = &pause_start_rule},
 };
 const struct layout action_image_layout = {&wire__action_image__descriptor, sizeof(struct action_image),
                                            FIELDS(action_image_fields)};
@@ -150,6 +151,17 @@ static const struct field removal_image_fields[] = {
 };
 const struct layout removal_image_layout = {&wire__removal_image__descriptor, sizeof(struct removal_image),
                                             FIELDS(removal_image_fields)};
+
+static const struct field planned_pause_fields[] = {
+    {"scope", .value = MEMBER(planned_pause, scope), .rule = &scope_rule},
+    {"actor", .value = MEMBER(planned_pause, actor), .rule = &holder_rule},
+    {"reason", .value = MEMBER(planned_pause, reason), .rule = &reason_rule},
+    {"start_s", .value = MEMBER(planned_pause, start_s), .rule = &pause_start_rule},
+    {"ttl_ms", .value = MEMBER(planned_pause, ttl_ms), .rule = &freeze_ttl_rule},
+    {"has_begun", .value = MEMBER(planned_pause, has_begun)},
+};
+const struct layout planned_pause_layout = {&wire__planned_pause__descriptor, sizeof(struct planned_pause),
+                                            FIELDS(planned_pause_fields)};
 
 /* ---- a schedule's grants, runs and occurrences ---- */
 

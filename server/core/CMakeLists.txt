@@ -105,6 +105,7 @@ baton_room(core
         store/job_lists.c
         store/nodes.c
         store/paging.c
+        store/planned_pauses.c
         store/pool_marks.c
         store/pools.c
         store/removals.c

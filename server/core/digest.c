@@ -432,6 +432,9 @@ static void add_action(struct buffer *bytes, const struct action_image *action)
     add_number(bytes, (uint64_t)action->wall_ms);
     add_number(bytes, action->ttl_ms);
     add_slice(bytes, action->causes);
+    if (action->start_s != 0) {
+        add_number(bytes, (uint64_t)action->start_s);
+    }
 }
 
 static void chain_fleet_item(void *arg, const struct fleet_item *item)
@@ -462,6 +465,13 @@ static void chain_fleet_item(void *arg, const struct fleet_item *item)
         add_slice(bytes, item->removal.job);
         add_slice(bytes, item->removal.host);
         add_number(bytes, (uint64_t)item->removal.wall_ms);
+    } else if (item->kind == FLEET_PLANNED_PAUSE) {
+        add_slice(bytes, item->pause.scope);
+        add_slice(bytes, item->pause.actor);
+        add_slice(bytes, item->pause.reason);
+        add_number(bytes, (uint64_t)item->pause.start_s);
+        add_number(bytes, item->pause.ttl_ms);
+        add_number(bytes, item->pause.has_begun);
     } else {
         add_action(bytes, &item->action);
     }

@@ -18,6 +18,7 @@
 #include "core/store/freezes.h"
 #include "core/store/group.h"
 #include "core/store/index.h"
+#include "core/store/planned_pauses.h"
 #include "core/store/pools.h"
 #include "core/store/retention.h"
 #include "core/store/slab.h"
@@ -144,6 +145,7 @@ void lock_table_advance(struct lock_table *table, const struct apply_context *co
         end_due(table, heap_first(table));
     }
     table->heap_base_ms = numbers->now_ms;
+    planned_pauses_advance(table);
     freezes_end_due(table);
     drains_end_due(table);
 }
@@ -195,7 +197,8 @@ static bool advance_has_effect(const struct lock_table *table, const struct appl
 {
     return context->now_ms < table->numbers.now_ms || context->now_ms > TABLE_TIME_MAX_MS ||
            !table_wall_is_sound(context->wall_ms) || lock_table_next_deadline(table) <= context->now_ms ||
-           (table->numbers.downtime.has_new_leader && context->wall_is_agreed);
+           (context->wall_is_agreed &&
+            (table->numbers.downtime.has_new_leader || lock_table_has_due_pause(table, context->wall_ms)));
 }
 
 bool lock_table_refuses(struct lock_table *table, const struct apply_context *context,

@@ -47,6 +47,8 @@ uint64_t lock_table_next_deadline(const struct lock_table *table);
 /* … and the same but for forgetting, which is about days, and with the ends of freezes and drains: the leader proposes a tick then.
  * UINT64_MAX: none. (What is overdue, or has cooled down, changes nothing in the table, so no tick is needed for it.) */
 uint64_t lock_table_next_lock_deadline(const struct lock_table *table);
+/* Whether an entry with this agreed time would begin or drop a planned pause. */
+bool lock_table_has_due_pause(const struct lock_table *table, int64_t wall_ms);
 
 /* The latest state time up to `until_ms` by which no more than `most` schedules lose a lock or are forgotten; but what comes
  * first is in it in any case, with all that comes in the same millisecond. */

@@ -214,6 +214,8 @@ struct job_status {
     bool is_caused_by_plain;     /* it is rolling, but has its state from a host that uses plain JOB */
     bool has_agent;              /* which would run a trigger */
     struct job_host absent_host; /* for NO_HOST: one that is down, or else a drained one that is up */
+    size_t n_planned_pauses;
+    const struct planned_pause *planned_pauses[LIMIT_JOB_PLANNED_PAUSES]; /* earliest first */
     struct job_notes notes;
     struct overdue overdue;
     uint64_t success_ms;            /* cluster time of the last success; 0: never */

@@ -223,6 +223,15 @@ static bool prepare_heartbeat(struct request *request)
     return true;
 }
 
+static bool prepare_freeze(struct request *request)
+{
+    if (command_pause_start_s(&request->parsed.command) != 0 &&
+        replica_rules_wait_for(request->service->replica, RULES_VERSION_PLANNED_PAUSES) != NULL) {
+        return refuse_as_unknown(request, "starts_at", "Upgrade all nodes to plan a pause. Nothing was changed.");
+    }
+    return true;
+}
+
 static bool prepare_renewal(struct request *request)
 {
     if (request->parsed.command.renew.reboot.sequence != 0 &&
@@ -253,6 +262,9 @@ bool request_prepare_declaration(struct request *request)
     case COMMAND_RESUME: /* the host lies in the query too */
         request->parsed.command.resume.host = request_copy(request, request->parsed.command.resume.host);
         return !slice_is_present(request->parsed.command.resume.host) || check_feature_version(request);
+    case COMMAND_PUT_FREEZE:
+    case COMMAND_DELETE_FREEZE:
+        return prepare_freeze(request);
     case COMMAND_RELEASE:
         prepare_release(request);
         return true;

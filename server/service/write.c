@@ -52,10 +52,18 @@ static void log_group(const struct request *request, const char *message, const 
              LOG_ORIGIN(request));
 }
 
-static void log_freeze(const struct request *request, const char *message, const struct freeze_view *view)
+static void log_freeze(const struct request *request, const struct freeze_view *view)
 {
-    log_info(request->service->options.log, message, LOG_SLICE("scope", view->scope), LOG_ORIGIN(request),
-             LOG_U64("ttl_ms", view->ttl_ms));
+    bool is_put = request->parsed.command.kind == COMMAND_PUT_FREEZE;
+    int64_t start_s = command_pause_start_s(&request->parsed.command);
+    if (start_s != 0) {
+        log_info(request->service->options.log, is_put ? "pause planned" : "planned pause cancelled",
+                 LOG_SLICE("scope", view->scope), LOG_ORIGIN(request), LOG_U64("start_s", (uint64_t)start_s),
+                 LOG_U64("ttl_ms", view->ttl_ms));
+        return;
+    }
+    log_info(request->service->options.log, is_put ? "freeze set" : "freeze lifted", LOG_SLICE("scope", view->scope),
+             LOG_ORIGIN(request), LOG_U64("ttl_ms", view->ttl_ms));
 }
 
 /* Who took which lock from whom, and why. What was revoked before is told again when force frees its slot, but is no
@@ -161,8 +169,8 @@ static void log_outcome(const struct request *request, const struct outcome *out
         break;
     case COMMAND_PUT_FREEZE:
     case COMMAND_DELETE_FREEZE:
-        if (is_done && outcome->has_freeze) {
-            log_freeze(request, command->kind == COMMAND_PUT_FREEZE ? "freeze set" : "freeze lifted", &outcome->freeze);
+        if (is_done && outcome->has_freeze && !outcome->repeated) {
+            log_freeze(request, &outcome->freeze);
         }
         break;
     case COMMAND_PUT_SCHEDULE:

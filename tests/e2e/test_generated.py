@@ -118,6 +118,14 @@ class Players:
         if 0 < len(request.body.get("rerun_of") or "") <= 128:
             request.body.update(rerun_of="2026-03-01T02:00:00Z", remaining=None)
 
+    def mend_putFreeze(self, request):  # noqa: N802
+        if 0 < len(request.body.get("starts_at") or "") <= 128:
+            request.body["starts_at"] = "2099-12-24T00:00:00Z"
+
+    def mend_deleteFreeze(self, request):  # noqa: N802
+        request.query = [(name, "2099-12-24T00:00:00Z" if name == "starts_at" and 0 < len(text) <= 128 else text)
+                         for name, text in request.query]  # fmt: skip
+
     def mend_putSchedule(self, request):  # noqa: N802
         body = {name: value for name, value in request.body.items() if value is not None}
         estimate, margin = body.get("estimated_duration_ms", 0), body.get("safety_margin_ms", 30000)

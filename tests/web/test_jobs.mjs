@@ -110,11 +110,13 @@ export async function a_job_is_paused_resumed_and_stopped_on_its_page() {
     const id = unique("team:job@eu");
     const { json: lock } = await request("POST", `${at}/locks/${id}`, { holder: "h", ttl_ms: 600000 });
     const page = await open(`${at}/#/jobs/${encodeURIComponent(id)}`);
+    await request("PUT", `${at}/freezes/${id}`, { actor: "ops", reason: "holidays", ttl_ms: 600000, starts_at: "2099-12-24T00:00:00Z" });
     await act(page, "Pause…", "Pause");
     await pageState(page, "paused");
     equal((await request("GET", `${at}/freezes/${id}`)).json.reason, "maintenance", "the freeze");
     await act(page, "Resume…", "Resume");
     await pageState(page, "new");
+    await page.locator("#job", { hasText: "by ops: holidays" }).waitFor();
     await request("PUT", `${at}/freezes/team:*`, { actor: "ops", reason: "release", ttl_ms: 600000 });
     await act(page, "Resume…", "Resume all of team:*");
     await act(page, "Stop…", "Stop");

@@ -8,6 +8,7 @@
 #include "base/format/explain.h"
 #include "cli/api/actor.h"
 #include "cli/api/suggest.h"
+#include "lib/result.h"
 #include "shared/system/errors.h"
 
 bool request_parse(struct request *request, const struct usage *usage, int argc, char **argv)
@@ -64,6 +65,10 @@ void request_report_error(struct request *request, const struct baton_result *re
     if (request->feature != NULL && server_is_too_old(request, result)) {
         (void)snprintf(text, sizeof text, "the server does not support %s: upgrade all nodes to 0.4.0 or later",
                        request->feature);
+        request_fail(request, EXIT_REFUSED);
+    } else if (strcmp(result->code, "unknown_field") == 0 && result_has_string(problem, "field", "starts_at")) {
+        (void)snprintf(text, sizeof text,
+                       "the cluster does not support planned pauses, so nothing was changed: upgrade all nodes");
         request_fail(request, EXIT_REFUSED);
     } else if (request_is_not_found(result) && request->what != NULL) {
         (void)snprintf(text, sizeof text, "there is no %s %s", request->what, request->arguments.list[0]);

@@ -13,15 +13,21 @@
 
 enum { MEETS_NAMED = 10 };
 
+struct pause {
+    int64_t from_s;
+    int64_t until_s;
+};
+
 struct job {
     json_t *row; /* the members that all its firings share */
     const char *id;
     const char *group;
     struct timetable timetable;
-    int64_t duration_s;     /* at least 1, so that firings at the same instant meet */
-    int64_t paused_until_s; /* 0: not paused */
-    int64_t at_s;           /* its next firing to list */
-    uint64_t left;          /* firings still to list */
+    int64_t duration_s;   /* at least 1, so that firings at the same instant meet */
+    struct pause *pauses; /* the one in force and the planned ones, by start */
+    size_t pause_count;
+    int64_t at_s;  /* its next firing to list */
+    uint64_t left; /* firings still to list */
     uint64_t unlisted;
     int64_t overlap_s;       /* scratch space of meetings_find */
     struct job *overlapping; /* likewise */
@@ -102,11 +108,38 @@ static int64_t round_duration_ms(const json_t *status, int64_t host_ms)
     return turns * host_ms + (turns - 1) * field_number(constraints, "pause_ms");
 }
 
+static void job_read_pauses(struct job *job, const json_t *status)
+{
+    const json_t *freeze = json_object_get(status, "freeze");
+    const json_t *planned = json_object_get(status, "planned_pauses");
+    job->pauses = checked(calloc(1 + json_array_size(planned), sizeof *job->pauses));
+    job->pause_count = 1;
+    if (json_is_object(freeze) && !datetime_parse(result_string(freeze, "expires_at"), &job->pauses[0].until_s)) {
+        job->pauses[0].until_s = INT64_MAX;
+    }
+    for (size_t i = 0; i < json_array_size(planned); i++) {
+        const json_t *item = json_array_get(planned, i);
+        struct pause pause;
+        if (!field_flag(item, "partial") && datetime_parse(result_string(item, "starts_at"), &pause.from_s) &&
+            datetime_parse(result_string(item, "expires_at"), &pause.until_s)) {
+            job->pauses[job->pause_count++] = pause;
+        }
+    }
+}
+
+/* The first instant from `at_s` on at which the job is not paused. */
+static int64_t job_unpaused_s(const struct job *job, int64_t at_s)
+{
+    for (size_t i = 0; i < job->pause_count && job->pauses[i].from_s <= at_s; i++) {
+        at_s = job->pauses[i].until_s > at_s ? job->pauses[i].until_s : at_s;
+    }
+    return at_s;
+}
+
 static struct job *job_new(const json_t *status, const struct timetable *timetable)
 {
     int64_t usual_ms = field_number(status, "usual_duration_ms");
     int64_t duration_ms = usual_ms > 0 ? usual_ms : field_number(status, "estimated_duration_ms");
-    const json_t *freeze = json_object_get(status, "freeze");
     struct job *job = checked(calloc(1, sizeof *job));
     job->row =
         checked(json_pack("{s:s, s:O?, s:O?, s:O?}", "id", result_string(status, "id"), "usual_duration_ms",
@@ -123,9 +156,7 @@ static struct job *job_new(const json_t *status, const struct timetable *timetab
     job->group = result_string(job->row, "group");
     job->timetable = *timetable;
     job->duration_s = duration_ms > 0 ? (duration_ms + 999) / 1000 : 1;
-    if (json_is_object(freeze) && !datetime_parse(result_string(freeze, "expires_at"), &job->paused_until_s)) {
-        job->paused_until_s = INT64_MAX;
-    }
+    job_read_pauses(job, status);
     return job;
 }
 
@@ -161,9 +192,15 @@ bool forecast_add(struct forecast *forecast, const json_t *status, char *why, si
 static bool overlaps(const struct job *job, struct job *other)
 {
     int64_t after_s = job->at_s - other->duration_s;
-    after_s = other->paused_until_s > after_s ? other->paused_until_s - 1 : after_s;
-    return after_s < job->at_s + job->duration_s && timetable_next(&other->timetable, after_s, &other->overlap_s) &&
-           other->overlap_s < job->at_s + job->duration_s;
+    int64_t end_s = job->at_s + job->duration_s;
+    while (after_s < end_s && timetable_next(&other->timetable, after_s, &other->overlap_s)) {
+        int64_t unpaused_s = job_unpaused_s(other, other->overlap_s);
+        if (unpaused_s == other->overlap_s) {
+            return other->overlap_s < end_s;
+        }
+        after_s = unpaused_s - 1;
+    }
+    return false;
 }
 
 /* The jobs that take all slots of the group at some moment of the next run of `job`. Most run at once when one of them starts. */
@@ -202,7 +239,7 @@ json_t *forecast_next(struct forecast *forecast)
         return NULL;
     }
     struct job *job = heap_pop(forecast);
-    bool is_paused = job->at_s < job->paused_until_s;
+    bool is_paused = job->at_s < job_unpaused_s(job, job->at_s);
     job->left--;
     json_t *firing = json_pack("{s:o, s:b, s:o, s:I}", "planned_at", field_instant_new(job->at_s), "paused", is_paused,
                                "meets", is_paused || job->group[0] == 0 ? json_array() : meetings_find(forecast, job),
@@ -219,6 +256,7 @@ static void jobs_free(struct job *job)
     for (struct job *next; job != NULL; job = next) {
         next = job->next;
         json_decref(job->row);
+        free(job->pauses);
         free(job);
     }
 }

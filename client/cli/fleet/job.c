@@ -27,6 +27,12 @@ static const struct part host[] = {{"", "name", SHOW_TEXT, ""},
                                    {NULL, NULL, SHOW_TEXT, NULL}};
 static const struct part freeze[] = {
     {"", "reason", SHOW_TEXT, ""}, {"until ", "expires_at", SHOW_INSTANT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part planned_pause[] = {{"from ", "starts_at", SHOW_INSTANT, ""},
+                                            {"until ", "expires_at", SHOW_INSTANT, ""},
+                                            {"for ", "scope", SHOW_TEXT, ""},
+                                            {"by ", "actor", SHOW_TEXT, ""},
+                                            {"", "reason", SHOW_TEXT, ""},
+                                            {NULL, NULL, SHOW_TEXT, NULL}};
 static const struct part problem[] = {{"", "at", SHOW_INSTANT, ""},
                                       {"", "state", SHOW_TEXT, ""},
                                       {"", "reason", SHOW_TEXT, ""},
@@ -170,6 +176,7 @@ static void job_print(const struct output *output, const json_t *job)
         (void)show_value(output, field, job, text, sizeof text);
         lines_add(table, field->title, text);
     }
+    phrases_add(table, output, "planned pause", planned_pause, json_object_get(job, "planned_pauses"));
     phrases_add(table, output, "host", host, json_object_get(job, "hosts"));
     lines_add(table, "conflict",
               field_number(job, "conflicts") > 0

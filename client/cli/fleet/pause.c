@@ -48,6 +48,19 @@ static bool ids_check(struct request *request)
     return request->code == 0;
 }
 
+/* In `--until monday 06:00`, the time arrives as an argument. False: that was reported. */
+static bool time_check_quotes(const struct arguments *arguments, const char *option, const char *value)
+{
+    for (int i = 0; value != NULL && i < arguments->count; i++) {
+        const char *word = arguments->list[i];
+        if (strchr(value, ':') == NULL && strchr(word, ':') != NULL && word[strspn(word, "0123456789:")] == 0) {
+            command_complain("quote the time: %s '%.100s %.100s'", option, value, word);
+            return false;
+        }
+    }
+    return true;
+}
+
 /* ---- pause ---- */
 
 static void jobs_pause(struct request *request, const json_t *body)
@@ -58,6 +71,13 @@ static void jobs_pause(struct request *request, const json_t *body)
         {"LEFT", "remaining_ms", SHOW_TIME, false},
         {NULL, NULL, SHOW_TEXT, false},
     };
+    static const struct show_field planned_fields[] = {
+        {"PAUSED", "scope", SHOW_TEXT, false},
+        {"FROM", "starts_at", SHOW_INSTANT, false},
+        {"UNTIL", "expires_at", SHOW_INSTANT, false},
+        {NULL, NULL, SHOW_TEXT, false},
+    };
+    bool is_planned = json_object_get(body, "starts_at") != NULL;
     json_t *freezes = json_array();
     for (int i = 0; i < request->arguments.count && request->code == 0; i++) {
         char *path = request_path("/freezes/", request->arguments.list[i], "");
@@ -65,20 +85,19 @@ static void jobs_pause(struct request *request, const json_t *body)
     }
     if (request->code == 0 || !request->common.json) {
         listing_print_response(request, json_pack("{s:O}", "freezes", freezes), "freezes",
-                               &(struct list_layout){.fields = fields});
+                               &(struct list_layout){.fields = is_planned ? planned_fields : fields});
+    }
+    if (is_planned && request->code == 0 && field_number(json_array_get(freezes, 0), "remaining_ms") == 0) {
+        command_complain("this pause is already over, so nothing was changed");
     }
     json_decref(freezes);
 }
 
-/* In `--until monday 06:00`, the time arrives as an argument. */
 static bool period_check(const struct arguments *arguments, struct period *period)
 {
-    for (int i = 0; period->until != NULL && i < arguments->count; i++) {
-        const char *word = arguments->list[i];
-        if (strchr(period->until, ':') == NULL && strchr(word, ':') != NULL && word[strspn(word, "0123456789:")] == 0) {
-            command_complain("quote the time: --until '%.100s %.100s'", period->until, word);
-            return false;
-        }
+    if (!time_check_quotes(arguments, "--from", period->from) ||
+        !time_check_quotes(arguments, "--until", period->until)) {
+        return false;
     }
     if (period->until == NULL && period->ttl_ms == OPTION_ABSENT) {
         command_complain("a pause needs an end: --until 'monday 06:00' or --for 2h (see baton pause --help)");
@@ -94,6 +113,7 @@ int fleet_pause(int argc, char **argv)
     const char *reason = "paused";
     const char *actor = NULL;
     const struct option_entry options[] = {
+        {"from", 0, "TIME", "plan it for this local time, from which --for and --until count", .text = &period.from},
         {"for", 0, "DUR", "end the pause after this long, at most 365d", .duration_ms = &period.ttl_ms},
         {"until", 0, "TIME", PERIOD_UNTIL_HELP, .text = &period.until},
         {"reason", 'r', "TEXT", "shown by baton status and to refused clients", .text = &reason},
@@ -107,7 +127,8 @@ int fleet_pause(int argc, char **argv)
                  "reboot.\n"
                  "JOB is an id, JOB@HOST for one host of a rolling job, or a quoted prefix followed by *.\n"
                  "If one of the jobs is unknown, none is paused.",
-        .example = "baton pause backup report --until 'monday 06:00'",
+        .example = "baton pause backup report --until 'monday 06:00'\n"
+                   "baton pause 'billing.*' --from 2027-12-24 --for 3d --reason holidays",
         .options = options};
     if (!request_open(&request, &usage, argc, argv) || !ids_check(&request)) {
         return request_close(&request);
@@ -119,6 +140,9 @@ int fleet_pause(int argc, char **argv)
     json_t *body = request.code == 0 ? actor_body(&request, actor, reason) : NULL;
     if (body != NULL) {
         request_set_number(body, "ttl_ms", period.ttl_ms);
+        if (period.from != NULL) {
+            (void)json_object_set_new(body, "starts_at", field_instant_new(period.from_s));
+        }
         actor_warn_of_holder(&request, usage.name);
         jobs_pause(&request, body);
     }
@@ -180,12 +204,36 @@ static void job_resume(struct request *request, const char *id, bool is_halt, co
     }
 }
 
+static void planned_pause_cancel(struct request *request, const char *id, struct period *period)
+{
+    if (!period_resolve_start(period)) {
+        request_fail(request, EXIT_USAGE);
+        return;
+    }
+    json_t *start = field_instant_new(period->from_s);
+    char *path = request_query(request_path("/freezes/", id, ""), "starts_at", json_string_value(start));
+    json_t *response = request_try(request, "DELETE", path);
+    if (request->code == 0) {
+        request_print(request, json_pack("{s:i}", "cancelled", response != NULL), NULL);
+    }
+    if (request->code == 0 && response == NULL) {
+        command_complain("no pause of %.256s is planned from %.100s: baton status JOB lists the planned ones, and "
+                         "baton resume without --from ends one that has begun",
+                         id, period->from);
+        request_fail(request, EXIT_REFUSED);
+    }
+    json_decref(response);
+    json_decref(start);
+}
+
 int fleet_resume(int argc, char **argv)
 {
     struct request request;
     bool is_halt = false;
     const char *without = NULL;
+    struct period period = {0};
     const struct option_entry options[] = {
+        {"from", 0, "TIME", "cancel the pause that is planned from this time instead", .text = &period.from},
         {"halt", 0, NULL, "end the halt after a failed host instead, so that the others go on", .flag = &is_halt},
         {"without", 0, "HOST",
          "go on without this dead host: drain it, and end its halt, also one that\nits lock has yet to cause",
@@ -196,12 +244,22 @@ int fleet_resume(int argc, char **argv)
         .name = "resume",
         .records_actor = true,
         .arguments = "JOB",
-        .about = "Ends the pause of a job, and those of its single hosts. Says if a freeze or a halt remains.",
+        .about = "Ends the pause of a job, and those of its single hosts. Says if a freeze or a halt remains.\n"
+                 "Planned pauses stay.",
         .example = "baton resume backup\nbaton resume compact --halt\nbaton resume patch --without db-2",
-        .exits = "1    there is no such job or host, or nothing was ended and it is still paused or halted",
+        .exits =
+            "1    there is no such job, host or planned pause, or nothing was ended and it is still paused or halted",
         .options = options};
-    if (request_open(&request, &usage, argc, argv) && ids_check(&request)) {
+    if (!request_open(&request, &usage, argc, argv) || !ids_check(&request)) {
+        return request_close(&request);
+    }
+    if (period.from == NULL) {
         job_resume(&request, request.arguments.list[0], is_halt, without);
+    } else if (is_halt || without != NULL) {
+        command_complain("--from goes with neither --halt nor --without (see baton resume --help)");
+        request_fail(&request, EXIT_USAGE);
+    } else {
+        planned_pause_cancel(&request, request.arguments.list[0], &period);
     }
     return request_close(&request);
 }

@@ -9,26 +9,42 @@
 
 enum { MAX_DAYS = 365 };
 
+bool period_resolve_start(struct period *period)
+{
+    if (!datetime_parse_local(period->from, time(NULL), &period->from_s) || period->from_s <= 0) {
+        command_complain("--from: \"%.100s\" is not a time such as " DATETIME_FORMS, period->from);
+        return false;
+    }
+    return true;
+}
+
 bool period_resolve(struct period *period, const char *command)
 {
-    struct timespec now;
+    struct timespec start;
     int64_t until_s = 0;
-    (void)clock_gettime(CLOCK_REALTIME, &now);
+    (void)clock_gettime(CLOCK_REALTIME, &start);
+    if (period->from != NULL) {
+        if (!period_resolve_start(period)) {
+            return false;
+        }
+        start = (struct timespec){.tv_sec = period->from_s};
+    }
     if (period->until != NULL && period->ttl_ms != OPTION_ABSENT) {
         command_complain("give either --for or --until (see baton %s --help)", command);
         return false;
     }
-    if (period->until != NULL && !datetime_parse_local(period->until, now.tv_sec, &until_s)) {
+    if (period->until != NULL && !datetime_parse_local(period->until, start.tv_sec, &until_s)) {
         command_complain("--until: \"%.100s\" is not a time such as " DATETIME_FORMS, period->until);
         return false;
     }
     if (period->until != NULL) {
-        period->ttl_ms = until_s > now.tv_sec ? (uint64_t)((until_s - now.tv_sec) * 1000 - now.tv_nsec / 1000000) : 0;
+        period->ttl_ms =
+            until_s > start.tv_sec ? (uint64_t)((until_s - start.tv_sec) * 1000 - start.tv_nsec / 1000000) : 0;
     }
     if (period->ttl_ms == 0 || (period->ttl_ms != OPTION_ABSENT && period->ttl_ms > MAX_DAYS * UINT64_C(86400000))) {
-        command_complain("%s: %s %s must end in the future, within %dd (see baton %s --help)",
-                         period->until != NULL ? "--until" : "--for", command[0] == 'a' ? "an" : "a", command, MAX_DAYS,
-                         command);
+        command_complain("%s: %s %s must end %s, within %dd (see baton %s --help)",
+                         period->until != NULL ? "--until" : "--for", command[0] == 'a' ? "an" : "a", command,
+                         period->from != NULL ? "after --from" : "in the future", MAX_DAYS, command);
         return false;
     }
     return true;

@@ -9,11 +9,16 @@
     "end it at this local time: 06:00, monday, 'monday 06:00', 2027-01-04,\n'2027-01-04 06:00', or RFC 3339"
 
 struct period {
+    const char *from; /* NULL: it begins now */
+    int64_t from_s;
     const char *until;
     uint64_t ttl_ms; /* OPTION_ABSENT: no end was given */
 };
 
-/* Turns `until` into `ttl_ms`, and checks the range. False: the error was reported. */
+/* Turns `from` into `from_s`. False: the error was reported. */
+bool period_resolve_start(struct period *period);
+
+/* Also turns `until` into `ttl_ms`, counted from the start, and checks the range. False: the error was reported. */
 bool period_resolve(struct period *period, const char *command);
 
 /* `text` is a duration before `now_ms`, or a local time. False: the error was reported. */

@@ -213,6 +213,15 @@ static bool waits_to_reboot(const json_t *job)
     return false;
 }
 
+static void note_add_planned_pause(const struct output *output, const json_t *job, char *note, size_t size)
+{
+    size_t len = strlen(note);
+    const struct part parts[] = {
+        {len > 0 ? "; pause planned from " : "pause planned from ", "starts_at", SHOW_INSTANT, ""},
+        {NULL, NULL, SHOW_TEXT, NULL}};
+    phrase(output, parts, json_array_get(json_object_get(job, "planned_pauses"), 0), note + len, size - len);
+}
+
 static void other_add(struct table *table, const struct output *output, json_t *job, const struct show_field *fields)
 {
     static const struct part holder[] = {
@@ -238,6 +247,7 @@ static void other_add(struct table *table, const struct output *output, json_t *
     } else {
         phrase(output, holder, json_array_get(json_object_get(job, "holders"), 0), note, sizeof note);
     }
+    note_add_planned_pause(output, job, note, sizeof note);
     json_object_set_new(job, "note", json_string_nocheck(note));
     show_row(table, output, fields, job);
 }

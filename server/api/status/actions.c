@@ -31,13 +31,26 @@ static const char *const action_names[ACTION_KINDS] = {
     [ACTION_DELETE_GROUP] = "group_deleted",
 };
 
+static const char *action_name(const struct action_image *action)
+{
+    if (action->start_s != 0) {
+        return action->kind == ACTION_PAUSE ? "pause_planned" : "pause_cancelled";
+    }
+    return action_names[action->kind];
+}
+
 static void put_origin_and_time(struct json_writer *json, const struct action_image *action, uint64_t ttl_ms)
 {
     json_put_instant(json, "at", action->wall_ms);
     json_put_text(json, "actor", action->origin.actor);
     json_put_text_or_null(json, "reason", action->origin.reason);
     json_put_text_or_null(json, "token_name", action->origin.token_name);
-    json_put_instant_or_null(json, "expires_at", ttl_ms != 0, action->wall_ms + (int64_t)ttl_ms);
+    int64_t start_ms = action->wall_ms;
+    if (action->start_s != 0) {
+        start_ms = action->start_s * 1000;
+        json_put_instant(json, "starts_at", start_ms);
+    }
+    json_put_instant_or_null(json, "expires_at", ttl_ms != 0, start_ms + (int64_t)ttl_ms);
 }
 
 void render_ack(struct json_writer *json, const char *key, const struct action_image *ack)
@@ -59,7 +72,7 @@ void api_render_actions(const struct lock_table *table, const struct api_request
     const struct action_image *action;
     for (size_t n = 0; n < request->list.limit && (action = lock_table_next_action(table, &query)) != NULL; n++) {
         json_begin(&json, NULL, '{');
-        json_put_word(&json, "action", action_names[action->kind]);
+        json_put_word(&json, "action", action_name(action));
         json_put_text(&json, "subject", action->subject);
         json_put_text_or_null(&json, "host", action->host);
         put_origin_and_time(&json, action, action->ttl_ms);

@@ -96,6 +96,26 @@ static void put_holders(struct json_writer *json, const struct job_status *job)
     json_end(json, ']');
 }
 
+static void put_planned_pauses(struct json_writer *json, const struct job_status *job)
+{
+    if (job->n_planned_pauses == 0) {
+        return;
+    }
+    json_begin(json, "planned_pauses", '[');
+    for (size_t i = 0; i < job->n_planned_pauses; i++) {
+        const struct planned_pause *pause = job->planned_pauses[i];
+        json_begin(json, NULL, '{');
+        json_put_text(json, "scope", pause->scope);
+        json_put_text(json, "actor", pause->actor);
+        json_put_text(json, "reason", pause->reason);
+        json_put_instant(json, "starts_at", pause->start_s * 1000);
+        json_put_instant(json, "expires_at", planned_pause_end_ms(pause));
+        json_put_flag_if_set(json, "partial", planned_pause_is_of_members(pause, job->id));
+        json_end(json, '}');
+    }
+    json_end(json, ']');
+}
+
 static void put_freeze(struct json_writer *json, const struct job_status *job)
 {
     if (!slice_is_present(job->freeze.scope)) {
@@ -237,6 +257,7 @@ static void put_job_members(struct json_writer *json, const struct job_status *j
     json_put_text_or_null(json, "description", job->info.description);
     json_put_text_or_null(json, "source", job->info.source);
     put_freeze(json, job);
+    put_planned_pauses(json, job);
     render_ack(json, "acknowledgement", job->ack);
     put_constraints(json, &job->constraints);
     put_halt(json, &job->halt);

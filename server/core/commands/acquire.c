@@ -14,6 +14,7 @@
 #include "core/store/freezes.h"
 #include "core/store/group.h"
 #include "core/store/job.h"
+#include "core/store/planned_pauses.h"
 #include "core/store/retention.h"
 #include "core/store/view.h"
 
@@ -109,7 +110,7 @@ struct traces acquire_leave_traces(const struct acquisition *acquisition)
         request.cause = cause_of_refusal(acquisition);
         request.is_of_parent = acquisition->code == OUTCOME_PARENT_SKIPPED;
         request.is_frozen_skip = acquisition->command->decline == FIRING_REASON_SKIPPED &&
-                                 (acquisition->freeze != NULL || acquisition->drain != NULL);
+                                 (acquisition->code == OUTCOME_FROZEN || acquisition->drain != NULL);
         enum firing_reason reason = reason_of_refusal(acquisition);
         traces.is_mismatch = firing_note_unplanned(acquisition->draft, &request);
         traces.is_refusal = reason != FIRING_REASON_NONE && firing_note_refusal(acquisition->table, &request, reason);
@@ -269,7 +270,8 @@ void acquire_show(struct acquisition *acquisition, struct outcome *outcome)
         break;
     case OUTCOME_FROZEN:
         outcome->has_freeze = true;
-        outcome->freeze = freeze_view_of(table, acquisition->freeze);
+        outcome->freeze = acquisition->freeze != NULL ? freeze_view_of(table, acquisition->freeze)
+                                                      : planned_pause_view(table, acquisition->pause);
         break;
     case OUTCOME_DRAINED:
         outcome->has_freeze = true;

@@ -29,6 +29,7 @@ struct acquisition {
     const char *field;           /* INVALID_FIELD */
     const struct run_image *run; /* what the answer shows: the key's, the occurrence's newest; NULL: none is kept */
     const struct table_freeze *freeze; /* FROZEN */
+    const struct planned_pause *pause; /* FROZEN without a freeze */
     const struct table_drain *drain;   /* DRAINED */
     struct slice blocking_job;         /* both as in struct blocker_view */
     struct slice blocking_host;

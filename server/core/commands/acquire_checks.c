@@ -15,6 +15,7 @@
 #include "core/store/group.h"
 #include "core/store/index.h"
 #include "core/store/job.h"
+#include "core/store/planned_pauses.h"
 
 /* For the end of a check: always true. */
 static bool refuse(struct acquisition *acquisition, enum outcome_code code)
@@ -194,6 +195,16 @@ static bool acquire_is_repeat(struct acquisition *acquisition)
 
 /* ---- frozen, drained ---- */
 
+static bool acquire_refuses_planned_pause(struct acquisition *acquisition)
+{
+    if (acquisition->table->fleet.pauses.count == 0 || acquisition->trigger.is_forced) {
+        return false;
+    }
+    int64_t instant_s = acquisition->key.is_instant ? acquisition->key.instant.seconds : 0;
+    acquisition->pause = planned_pauses_find_blocking(acquisition->table, acquisition->command->schedule_id, instant_s);
+    return refuse_if(acquisition->pause != NULL, acquisition, OUTCOME_FROZEN);
+}
+
 /* A freeze over the schedule or its job refuses. A forced trigger passes all but the freeze of a restore. */
 static bool acquire_refuses_freeze(struct acquisition *acquisition)
 {
@@ -203,7 +214,8 @@ static bool acquire_refuses_freeze(struct acquisition *acquisition)
     acquisition->freeze = acquisition->trigger.is_forced
                               ? freezes_find_of_restore(acquisition->table)
                               : freezes_find_over(acquisition->table, acquisition->command->schedule_id);
-    return refuse_if(acquisition->freeze != NULL, acquisition, OUTCOME_FROZEN);
+    return refuse_if(acquisition->freeze != NULL, acquisition, OUTCOME_FROZEN) ||
+           acquire_refuses_planned_pause(acquisition);
 }
 
 static bool acquire_refuses_drain(struct acquisition *acquisition)

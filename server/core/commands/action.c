@@ -43,6 +43,7 @@ static bool action_describe(const struct command *command, struct action_image *
     action->subject = slice_is_present(action->subject) ? action->subject : slice_of("");
     action->kind = kind == COMMAND_REVOKE && command->revoke.is_stop ? ACTION_STOP : rows[kind].kind;
     action->host = kind == COMMAND_RESUME ? command->resume.host : slice_of(NULL);
+    action->start_s = command_pause_start_s(command);
     action->ttl_ms = kind == COMMAND_PUT_FREEZE  ? command->put_freeze.ttl_ms
                      : kind == COMMAND_PUT_DRAIN ? command->put_drain.ttl_ms
                      : kind == COMMAND_PUT_ACK   ? command->put_ack.ttl_ms

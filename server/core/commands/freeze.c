@@ -1,9 +1,10 @@
-/* The commands that put and delete a freeze. */
+/* The commands that put and delete a freeze or a planned pause. */
 #include "core/commands/apply.h"
 
 #include "core/store/draft.h"
 #include "core/store/event.h"
 #include "core/store/freezes.h"
+#include "core/store/planned_pauses.h"
 #include "core/store/table.h"
 #include "core/store/view.h"
 
@@ -16,7 +17,7 @@ static bool put_refuses_growth(const struct lock_table *table, bool no_growth, c
     if (before != NULL) {
         const struct freeze_image image_before = freeze_image_of(before);
         bytes_before = freeze_image_count_bytes(&image_before);
-    } else if (no_growth || table->freezes.by_scope.count >= LIMIT_FREEZES) {
+    } else if (no_growth || !planned_pauses_admit_scope(table, image->scope)) {
         return true;
     }
     return bytes > bytes_before && (no_growth || !table_has_room_for(table, bytes - bytes_before));
@@ -27,6 +28,47 @@ static bool outlasts(const struct table_freeze *before, const struct freeze_imag
 {
     return before->deadline_ms > image->deadline_ms &&
            slice_equal(freeze_image_of(before).actor, slice_of(REVIVAL_ACTOR));
+}
+
+/* Shows what is about to be deleted, or was never stored. */
+static void show_copy(struct lock_table *table, struct freeze_view view, struct outcome *outcome)
+{
+    outcome->has_freeze = true;
+    outcome->freeze = view;
+    outcome->freeze.scope = text_keep(table->deleted.id, view.scope);
+    outcome->freeze.actor = text_keep(table->deleted.name, view.actor);
+    outcome->freeze.reason = text_keep(table->deleted.text, view.reason);
+}
+
+/* A plan that is known or over is no error, so that a list of holidays can be applied all year, and by anyone. */
+static void plan_pause(struct lock_table *table, bool no_growth, const struct put_freeze_command *command,
+                       struct outcome *outcome)
+{
+    const struct planned_pause pause = {.scope = command->scope,
+                                        .actor = command->actor,
+                                        .reason = command->reason,
+                                        .start_s = command->start_s,
+                                        .ttl_ms = command->ttl_ms};
+    const struct planned_pause *before = planned_pauses_find(table, pause.scope, pause.start_s);
+    bool is_known = before != NULL && before->ttl_ms == pause.ttl_ms && slice_equal(before->reason, pause.reason);
+    bool is_over = table->numbers.wall_is_agreed && planned_pause_end_ms(&pause) <= table->numbers.wall_ms;
+    outcome->repeated = is_known || is_over;
+    if (!outcome->repeated && (no_growth || !planned_pauses_put(table, &pause))) {
+        outcome->code = OUTCOME_CAPACITY;
+        return;
+    }
+    show_copy(table, planned_pause_view(table, is_known ? before : &pause), outcome);
+}
+
+static void cancel_pause(struct lock_table *table, const struct delete_freeze_command *command, struct outcome *outcome)
+{
+    const struct planned_pause *pause = planned_pauses_find(table, command->scope, command->start_s);
+    if (pause == NULL || pause->has_begun) {
+        outcome->code = OUTCOME_NOT_FOUND;
+        return;
+    }
+    show_copy(table, planned_pause_view(table, pause), outcome);
+    planned_pauses_remove(table, pause);
 }
 
 void apply_put_freeze(struct lock_table *table, bool no_growth, const struct put_freeze_command *command,
@@ -41,6 +83,10 @@ void apply_put_freeze(struct lock_table *table, bool no_growth, const struct put
     const char *field = freeze_image_bad_field(&image);
     if (field != NULL) {
         outcome_refuse_field(outcome, field);
+        return;
+    }
+    if (command->start_s != 0) {
+        plan_pause(table, no_growth, command, outcome);
         return;
     }
     struct table_freeze *before = freezes_find(table, command->scope);
@@ -64,16 +110,16 @@ void apply_put_freeze(struct lock_table *table, bool no_growth, const struct put
 
 void apply_delete_freeze(struct lock_table *table, const struct delete_freeze_command *command, struct outcome *outcome)
 {
+    if (command->start_s != 0) {
+        cancel_pause(table, command, outcome);
+        return;
+    }
     struct table_freeze *freeze = freezes_find(table, command->scope);
     if (freeze == NULL) {
         outcome->code = OUTCOME_NOT_FOUND;
         return;
     }
-    outcome->has_freeze = true;
-    outcome->freeze = freeze_view_of(table, freeze);
-    outcome->freeze.scope = text_keep(table->deleted.id, outcome->freeze.scope);
-    outcome->freeze.actor = text_keep(table->deleted.name, outcome->freeze.actor);
-    outcome->freeze.reason = text_keep(table->deleted.text, outcome->freeze.reason);
+    show_copy(table, freeze_view_of(table, freeze), outcome);
     freezes_remove(table, freeze);
     event_tell_freeze(table, &outcome->freeze, true);
 }

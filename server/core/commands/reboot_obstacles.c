@@ -6,6 +6,7 @@
 #include "core/store/freezes.h"
 #include "core/store/index.h"
 #include "core/store/job.h"
+#include "core/store/planned_pauses.h"
 #include "core/store/slab.h"
 
 static const struct reboot_obstacle no_obstacle = {.kind = REBOOT_AWAITS_NOTHING};
@@ -139,6 +140,11 @@ struct reboot_obstacle reboot_find_obstacle(struct lock_table *table, const stru
         run_is_forced(draft, run) ? freezes_find_of_restore(table) : freezes_find_over(table, draft->image.id);
     if (pause != NULL) {
         return (struct reboot_obstacle){REBOOT_AWAITS_PAUSE, freeze_image_of(pause).scope};
+    }
+    const struct planned_pause *planned =
+        run_is_forced(draft, run) ? NULL : planned_pauses_find_blocking(table, draft->image.id, 0);
+    if (planned != NULL) {
+        return (struct reboot_obstacle){REBOOT_AWAITS_PAUSE, planned->scope};
     }
     const struct reboot_obstacle node = find_needed_node(table, run->holder, request);
     if (node.kind != REBOOT_AWAITS_NOTHING) {

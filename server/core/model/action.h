@@ -75,6 +75,7 @@ struct action_image {
     int64_t wall_ms;
     uint64_t ttl_ms;     /* of a pause, a drain or an acknowledgement; 0: none was given */
     struct slice causes; /* 1 … LIMIT_ACK_CAUSES hashes of ACK_CAUSE_BYTES, which core/status makes and compares */
+    int64_t start_s;     /* of the pause that was planned or cancelled; 0: none. Since rules 7 */
 };
 
 /* Replaces the job's acknowledgement. It needs an origin with a reason. */

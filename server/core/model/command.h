@@ -230,10 +230,12 @@ struct put_freeze_command {
     struct slice actor;
     struct slice reason;
     uint64_t ttl_ms; /* 1 … LIMIT_FREEZE_MS */
+    int64_t start_s; /* not 0: plans a pause (store/planned_pauses.h). Since rules 7 */
 };
 
 struct delete_freeze_command {
     struct slice scope;
+    int64_t start_s; /* not 0: cancels a planned pause that has not begun. Since rules 7 */
 };
 
 /* What speaks against a change of the members, or against another leader. */
@@ -387,6 +389,15 @@ struct command {
     };
     struct origin origin; /* since rules 6 */
 };
+
+/* The start of the pause that the command plans or cancels; 0: it does neither. */
+static inline int64_t command_pause_start_s(const struct command *command)
+{
+    if (command->kind == COMMAND_PUT_FREEZE) {
+        return command->put_freeze.start_s;
+    }
+    return command->kind == COMMAND_DELETE_FREEZE ? command->delete_freeze.start_s : 0;
+}
 
 /* What is true of all commands of one entry. */
 struct apply_context {

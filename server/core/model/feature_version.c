@@ -164,7 +164,7 @@ static uint32_t version_needed_by_heartbeat(const struct heartbeat_command *hear
 uint32_t rules_version_needed(const struct command *command)
 {
     if (slice_is_present(command->origin.actor)) {
-        return RULES_VERSION_ACTIONS;
+        return command_pause_start_s(command) != 0 ? RULES_VERSION_PLANNED_PAUSES : RULES_VERSION_ACTIONS;
     }
     switch (command->kind) {
     case COMMAND_PUT_ACK:
@@ -186,11 +186,12 @@ uint32_t rules_version_needed(const struct command *command)
         return command->rules.version;
     case COMMAND_PUT_SCHEDULE:
         return version_needed_by_policy(&command->put_schedule.policy);
+    case COMMAND_PUT_FREEZE:
+    case COMMAND_DELETE_FREEZE:
+        return command_pause_start_s(command) != 0 ? RULES_VERSION_PLANNED_PAUSES : RULES_VERSION_GROUPS;
     case COMMAND_RENEW_BATCH:
     case COMMAND_PUT_GROUP:
     case COMMAND_DELETE_GROUP:
-    case COMMAND_PUT_FREEZE:
-    case COMMAND_DELETE_FREEZE:
     case COMMAND_ADD_MEMBER:
     case COMMAND_REMOVE_MEMBER:
     case COMMAND_END_CHANGE:

@@ -84,6 +84,8 @@
 #define RULES_VERSION_REBOOT_HISTORY     7u
 /* A former member records that its agent timed out. */
 #define RULES_VERSION_VANISHED_HOSTS     7u
+/* A freeze can be planned for a later time. */
+#define RULES_VERSION_PLANNED_PAUSES     7u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

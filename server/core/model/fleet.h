@@ -202,8 +202,37 @@ struct removal_image {
     int64_t wall_ms;
 };
 
+/* See store/planned_pauses.h. Since rules 7. */
+struct planned_pause {
+    struct slice scope;
+    struct slice actor;
+    struct slice reason;
+    int64_t start_s;
+    uint64_t ttl_ms;
+    bool has_begun;
+};
+
+static inline int64_t planned_pause_end_ms(const struct planned_pause *pause)
+{
+    return pause->start_s * 1000 + (int64_t)pause->ttl_ms;
+}
+
+/* Whether its scope is JOB@HOST or JOB@PREFIX*. */
+static inline bool planned_pause_is_of_members(const struct planned_pause *pause, struct slice job)
+{
+    return pause->scope.len > job.len && pause->scope.base[job.len] == '@' && slice_begins(pause->scope, job);
+}
+
 /* In the order of a snapshot. */
-enum fleet_item_kind { FLEET_DRAIN, FLEET_JOB_LIST, FLEET_AGENT, FLEET_ACTION, FLEET_NODE, FLEET_REMOVAL };
+enum fleet_item_kind {
+    FLEET_DRAIN,
+    FLEET_JOB_LIST,
+    FLEET_AGENT,
+    FLEET_ACTION,
+    FLEET_NODE,
+    FLEET_REMOVAL,
+    FLEET_PLANNED_PAUSE
+};
 struct fleet_item {
     enum fleet_item_kind kind;
     union {
@@ -213,6 +242,7 @@ struct fleet_item {
         struct action_image action;
         struct node_image node;
         struct removal_image removal;
+        struct planned_pause pause;
     };
 };
 

@@ -6,6 +6,7 @@
 #include "core/store/fleet.h"
 #include "core/store/freezes.h"
 #include "core/store/job_halt.h"
+#include "core/store/planned_pauses.h"
 #include "core/store/slab.h"
 
 static void describe_definition(const struct lock_table *table, struct job_status *status)
@@ -296,6 +297,7 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
         status->cause.retry = find_retry(table, summary, status);
     }
     status->absent_host = status->state == JOB_NO_HOST ? find_absent_host(table, summary) : (struct job_host){0};
+    status->n_planned_pauses = planned_pauses_list(table, status->id, summary->is_rolling, status->planned_pauses);
     status->ack = job_find_ack(&derivation, summary, status);
     return true;
 }

@@ -1,9 +1,10 @@
-/* Agents, job lists, drains, actions, nodes and removals as a whole: saving, loading and checking them. */
+/* Agents, job lists, drains, actions, nodes, removals and planned pauses as a whole: saving, loading and checking them. */
 #include "core/store/fleet.h"
 
 #include "core/model/feature_version.h"
 #include "core/store/actions.h"
 #include "core/store/draft.h"
+#include "core/store/planned_pauses.h"
 #include "core/store/removals.h"
 
 void fleet_open(struct lock_table *table)
@@ -13,6 +14,7 @@ void fleet_open(struct lock_table *table)
     drains_open(table);
     actions_open(table);
     removals_open(table);
+    planned_pauses_open(table);
 }
 
 void fleet_close(struct lock_table *table)
@@ -24,6 +26,7 @@ void fleet_close(struct lock_table *table)
     ordered_close_and_free(&table->fleet.drains);
     actions_close(table);
     removals_close(table);
+    planned_pauses_close(table);
     nodes_clear(table);
 }
 
@@ -57,12 +60,17 @@ void fleet_visit(const struct lock_table *table, void (*visit)(void *arg, const 
     for (const struct table_removal *removal; (removal = removals_next(&at)) != NULL;) {
         visit(arg, &(struct fleet_item){.kind = FLEET_REMOVAL, .removal = removal->image});
     }
+    at = ordered_first(&table->fleet.pauses);
+    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != NULL;) {
+        visit(arg, &(struct fleet_item){.kind = FLEET_PLANNED_PAUSE, .pause = *pause});
+    }
 }
 
 void fleet_freeze(const struct lock_table *table, struct lock_table_frozen *frozen)
 {
     struct frozen_fleet *fleet = &frozen->fleet;
-    fleet->n_drains = fleet->n_lists = fleet->n_agents = fleet->n_actions = fleet->n_removals = fleet->next = 0;
+    fleet->n_drains = fleet->n_lists = fleet->n_agents = fleet->n_actions = fleet->n_removals = fleet->n_pauses = 0;
+    fleet->next = 0;
     fleet->nodes = table->fleet.nodes;
     CHECK(table->fleet.drains.count <= LIMIT_DRAINS && table->fleet.agents.count <= LIMIT_AGENTS &&
           table->fleet.lists.count <= LIMIT_AGENTS);
@@ -89,12 +97,16 @@ void fleet_freeze(const struct lock_table *table, struct lock_table_frozen *froz
     for (const struct table_removal *removal; (removal = removals_next(&at)) != NULL;) {
         fleet->removals[fleet->n_removals++] = removal;
     }
+    at = ordered_first(&table->fleet.pauses);
+    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != NULL;) {
+        fleet->pauses[fleet->n_pauses++] = pause;
+    }
 }
 
 uint64_t lock_table_frozen_fleet_items(const struct lock_table_frozen *frozen)
 {
     return frozen->fleet.n_drains + frozen->fleet.n_lists + frozen->fleet.n_agents + frozen->fleet.n_actions +
-           frozen->fleet.nodes.n + frozen->fleet.n_removals;
+           frozen->fleet.nodes.n + frozen->fleet.n_removals + frozen->fleet.n_pauses;
 }
 
 bool lock_table_frozen_next_fleet_item(struct lock_table_frozen *frozen, struct fleet_item *item)
@@ -109,6 +121,7 @@ bool lock_table_frozen_next_fleet_item(struct lock_table_frozen *frozen, struct 
     size_t first_action = first_agent + fleet->n_agents;
     size_t first_node = first_action + fleet->n_actions;
     size_t first_removal = first_node + fleet->nodes.n;
+    size_t first_pause = first_removal + fleet->n_removals;
     if (i < first_list) {
         *item = (struct fleet_item){.kind = FLEET_DRAIN, .drain = fleet->drains[i]->image};
     } else if (i < first_agent) {
@@ -119,8 +132,10 @@ bool lock_table_frozen_next_fleet_item(struct lock_table_frozen *frozen, struct 
         *item = (struct fleet_item){.kind = FLEET_ACTION, .action = fleet->actions[i - first_action]->image};
     } else if (i < first_removal) {
         *item = (struct fleet_item){.kind = FLEET_NODE, .node = fleet->nodes.list[i - first_node]->image};
-    } else {
+    } else if (i < first_pause) {
         *item = (struct fleet_item){.kind = FLEET_REMOVAL, .removal = fleet->removals[i - first_removal]->image};
+    } else {
+        *item = (struct fleet_item){.kind = FLEET_PLANNED_PAUSE, .pause = *fleet->pauses[i - first_pause]};
     }
     return true;
 }
@@ -210,6 +225,7 @@ enum error lock_table_load_fleet_item(struct lock_table *table, const struct fle
                       (item->kind == FLEET_AGENT && load_agent(table, &item->agent)) ||
                       (item->kind == FLEET_NODE && load_node(table, &item->node)) ||
                       (item->kind == FLEET_REMOVAL && removals_load(table, &item->removal)) ||
+                      (item->kind == FLEET_PLANNED_PAUSE && planned_pauses_load(table, &item->pause)) ||
                       (item->kind == FLEET_ACTION && table->numbers.rules_version >= RULES_VERSION_ACTIONS &&
                        actions_load(table, &item->action)));
     return is_loaded ? ERROR_NONE : ERROR_CORRUPT;
@@ -238,7 +254,7 @@ static uint64_t check_list(const struct lock_table *table, const struct job_list
 uint64_t fleet_check(const struct lock_table *table)
 {
     const struct table_fleet *fleet = &table->fleet;
-    uint64_t bytes = actions_check(table);
+    uint64_t bytes = actions_check(table) + planned_pauses_check(table);
     uint64_t n_agents = 0;
     uint64_t n_up = 0;
     uint64_t n_listings = 0;

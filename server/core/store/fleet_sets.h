@@ -18,6 +18,8 @@ struct table_fleet {
     struct ordered drains_by_deadline;
     struct ordered removals; /* oldest first */
     struct ordered removals_by_job;
+    struct ordered pauses; /* planned ones, by scope and start */
+    struct ordered pauses_by_due;
     struct ordered actions; /* by number */
     struct ordered actions_by_subject;
     struct ordered acks;  /* by job */
@@ -33,11 +35,13 @@ struct frozen_fleet {
     const struct table_agent *agents[LIMIT_AGENTS];
     const struct table_action *actions[2 * LIMIT_ACTIONS + LIMIT_ACKS];
     const struct table_removal *removals[LIMIT_REMOVALS];
+    const struct planned_pause *pauses[LIMIT_PLANNED_PAUSES];
     size_t n_drains;
     size_t n_lists;
     size_t n_agents;
     size_t n_actions;
     size_t n_removals;
+    size_t n_pauses;
     size_t next; /* counts through all items */
     struct table_nodes nodes;
 };

@@ -326,11 +326,18 @@ static bool has_requests(const struct replica *replica)
            operations->foreign.first != NULL || refusals_first_overturned(replica) != NULL;
 }
 
+/* An entry in flight may begin it already. */
+static bool pause_needs_entry(struct replica *replica, int64_t wall_ms)
+{
+    return lock_table_has_due_pause(replica->table, wall_ms) &&
+           replica->raft.last_applied == raft_last_index(&replica->raft);
+}
+
 /* The first entry with an agreed wall clock is the one that credits downtime. */
-static bool needs_entry(const struct replica *replica, struct stamp stamp)
+static bool needs_entry(struct replica *replica, struct stamp stamp)
 {
     return reads_want_barrier(replica) || clock_tick_due(replica) ||
-           (stamp.wall.is_agreed && !replica->clock.told_agreed);
+           (stamp.wall.is_agreed && (!replica->clock.told_agreed || pause_needs_entry(replica, stamp.wall.ms)));
 }
 
 /* False: there was nothing to do. Ticks and time-outs are few, and go first so that they always fit. */

@@ -18,6 +18,7 @@ import { readLocal, stateChip } from "./status.js";
  * @property {string | null} reason
  * @property {string | null} token_name
  * @property {string | null} expires_at
+ * @property {string} [starts_at]
  */
 /**
  * @typedef {object} Row
@@ -111,7 +112,7 @@ function mergedRows(firings, runs) {
  */
 function actionRow(action, id) {
     const facts = [action.subject !== id && `for ${action.subject}`, `by ${action.actor}`, action.token_name && `token ${action.token_name}`,
-        action.expires_at && `until ${moment(action.expires_at)}`].filter(Boolean).join(", ");
+        action.starts_at && `from ${moment(action.starts_at)}`, action.expires_at && `until ${moment(action.expires_at)}`].filter(Boolean).join(", ");
     return {
         at: action.at, host: action.host, lateMs: NaN, tookMs: NaN, result: action.action.replaceAll("_", " "),
         notes: [action.reason === null ? facts : `${facts}: ${action.reason}`],

@@ -88,6 +88,12 @@ function haltText({ id, halt, cause }) {
 }
 
 /** @param {Job} job */
+function plannedPauses({ id, planned_pauses: pauses }) {
+    return pauses && part("Planned pauses", ...pauses.map((pause) => el("p", {},
+        `From ${moment(pause.starts_at)} until ${moment(pause.expires_at)}`, pause.scope !== id && `, for ${pause.scope}`, `, by ${pause.actor}: ${pause.reason}`)));
+}
+
+/** @param {Job} job */
 function acknowledgement({ acknowledgement: ack }) {
     return ack && el("p", { class: "summary" }, `Acknowledged by ${ack.actor}: “${ack.reason}”.`,
         el("span", { class: "quiet" }, `Until ${ack.until_success ? "the next success, or " : ""}${moment(ack.expires_at)}.`));
@@ -249,7 +255,7 @@ export class JobPage {
         patch(this.buttons, ...(job === undefined ? [] : this.actions(this.known)));
         patch(this.above, job === undefined && noJob(this.known), job && problemParts(job, this.changed), job && lastError(job));
         this.rounds.draw(job, rounds);
-        patch(this.details, details.length > 0 && part("Details", el("dl", {}, ...details)));
+        patch(this.details, details.length > 0 && part("Details", el("dl", {}, ...details)), job && plannedPauses(job));
         this.timeline.hidden = !job; // the axis measures its width
         patch(this.lanes, ...(job ? hostLanes(job, runs, this.axis.move()) : []));
         this.timeline.hidden = this.lanes.childElementCount === 0;

@@ -65,7 +65,11 @@ function isFull({ recent, upcoming, hosts }) {
 const missedMark = (record) =>
     el("span", { class: `firing ${isExcused(record) ? "excused" : "missed"}`, title: recordText(record) }, isExcused(record) ? "○" : "▲");
 
-export const isPausedAt = (job, instant) => Boolean(job.freeze) && !(Date.parse(job.freeze.expires_at) <= Date.parse(instant));
+export function isPausedAt({ freeze, planned_pauses: planned = [] }, instant) {
+    const isReached = (time) => Date.parse(time) <= Date.parse(instant);
+    return (Boolean(freeze) && !isReached(freeze.expires_at))
+        || planned.some((pause) => !pause.partial && isReached(pause.starts_at) && !isReached(pause.expires_at));
+}
 
 /** `job` has `recent`, `holders`, `upcoming` and `hosts` as in GET /status; `span` is what Axis.move() returns. */
 export function lane(job, span) {

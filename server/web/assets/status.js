@@ -27,6 +27,7 @@ import { listTimetables } from "./timetables.js";
  * @property {string | null} [description]
  * @property {string | null} [source]
  * @property {{scope: string, actor: string, reason: string, expires_at: string | null} | null} [freeze]
+ * @property {{scope: string, actor: string, reason: string, starts_at: string, expires_at: string, partial?: boolean}[]} [planned_pauses]
  * @property {{actor: string, reason: string, expires_at: string, until_success: boolean}} [acknowledgement]
  * @property {{hosts: string, parallel: number | string, pause_ms: number, on_error: string, after: string[], max_failures?: number | string,
  *     stage?: number | string} | null} [constraints]

@@ -75,6 +75,14 @@ SCENARIO(a_pause_takes_a_rebooting_host_back_to_waiting)
     expect_time(execution("systemctl", 0)->started_ms, "03:09");
 }
 
+SCENARIO(a_planned_pause_holds_back_a_reboot_that_waits)
+{
+    start_with("window: 5h", "- {job: backup, " NIGHTLY ", shell: work 3m}\n");
+    baton_ok("pause patch --from 2027-03-01T03:03:00Z --for 6m");
+    advance_to("03:10");
+    expect_time(execution("systemctl", 0)->started_ms, "03:09..03:09:05");
+}
+
 SCENARIO(a_forced_trigger_reboots_during_a_pause)
 {
     pause_job("patch");

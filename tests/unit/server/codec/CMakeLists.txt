@@ -10,7 +10,7 @@ function(codec_test name)
     baton_test(test_codec_${name} SOURCES test_${name}.c LINK codec_test_support)
 endfunction()
 
-foreach(of_frames actions batch command firings fleet frame groups handshake holders operations permit removals rolling waiting)
+foreach(of_frames actions batch command firings fleet fleet_items frame groups handshake holders operations permit rolling waiting)
     codec_test(${of_frames})
     target_link_libraries(test_codec_${of_frames} PRIVATE codec_test_fixture)
 endforeach()

@@ -54,8 +54,8 @@ void sample_newer_entry(struct arena *arena, struct entry *entry)
     commands[2] = (struct command){.kind = COMMAND_PUT_GROUP, .put_group = {.name = slice_of("none")}};
     commands[3] = (struct command){.kind = COMMAND_DELETE_GROUP, .delete_group = {slice_of("db")}};
     commands[4] = fixed_put_freeze();
-    commands[5] = (struct command){.kind = COMMAND_DELETE_FREEZE, .delete_freeze = {slice_of("*")}};
-    commands[6] = (struct command){.kind = COMMAND_DELETE_FREEZE, .delete_freeze = {slice_of("db-main")}};
+    commands[5] = (struct command){.kind = COMMAND_DELETE_FREEZE, .delete_freeze = {.scope = slice_of("*")}};
+    commands[6] = (struct command){.kind = COMMAND_DELETE_FREEZE, .delete_freeze = {.scope = slice_of("db-main")}};
     commands[7] = (struct command){.kind = COMMAND_RULES, .rules = {.version = 2}};
     commands[8] = fixed_put_alone(true);
     commands[9] = fixed_put_alone(false);

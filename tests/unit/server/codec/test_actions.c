@@ -17,9 +17,10 @@
     }
 
 static const struct command commands[] = {
-    {COMMAND_PUT_FREEZE, .put_freeze = {TEXT("db.*"), TEXT("ops"), TEXT("why"), 5000},
+    {COMMAND_PUT_FREEZE, .put_freeze = {TEXT("db.*"), TEXT("ops"), TEXT("why"), .ttl_ms = 5000},
      .origin = {.actor = TEXT("ops"), .reason = TEXT("why")}},
-    {COMMAND_DELETE_FREEZE, .delete_freeze = {TEXT("db.*")}, .origin = {TEXT("bob"), .token_name = TEXT("admin")}},
+    {COMMAND_DELETE_FREEZE, .delete_freeze = {.scope = TEXT("db.*")},
+     .origin = {TEXT("bob"), .token_name = TEXT("admin")}},
     {COMMAND_DELETE_ACK, .delete_ack = {TEXT("db.a")}, .origin = {.actor = TEXT("bob")}},
     {COMMAND_PUT_ACK,
      .put_ack = {TEXT("db.a"),

@@ -291,7 +291,7 @@ static void an_entry_filled_with_what_rules_2_added_fits_them_as_well(void **sta
     const struct put_freeze_command put = {
         .scope = slice_of("*"), .actor = slice_of("b"), .reason = slice_of("c"), .ttl_ms = 1};
     fill_to_the_limit(f, &(struct command){.kind = COMMAND_PUT_FREEZE, .put_freeze = put});
-    fill_to_the_limit(f, &(struct command){.kind = COMMAND_DELETE_FREEZE, .delete_freeze = {slice_of("*")}});
+    fill_to_the_limit(f, &(struct command){.kind = COMMAND_DELETE_FREEZE, .delete_freeze = {.scope = slice_of("*")}});
     const struct renew_command shortest = {.schedule_id = slice_of("a")};
     struct command batch = {.kind = COMMAND_RENEW_BATCH, .renew_batch = {.renewals = &shortest, .n_renewals = 1}};
     fill_to_the_limit(f, &batch);

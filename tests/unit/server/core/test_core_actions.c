@@ -19,12 +19,12 @@ static struct command signed_by(struct command command, const char *actor)
 static struct command pause_of(const char *scope)
 {
     return (struct command){COMMAND_PUT_FREEZE,
-                            .put_freeze = {slice_of(scope), slice_of("ops"), slice_of("why"), HOUR_MS}};
+                            .put_freeze = {slice_of(scope), slice_of("ops"), slice_of("why"), .ttl_ms = HOUR_MS}};
 }
 
 static struct command resume_of(const char *scope)
 {
-    return (struct command){COMMAND_DELETE_FREEZE, .delete_freeze = {slice_of(scope)}};
+    return (struct command){COMMAND_DELETE_FREEZE, .delete_freeze = {.scope = slice_of(scope)}};
 }
 
 static struct command ack_of(const char *job, uint64_t ttl_ms)

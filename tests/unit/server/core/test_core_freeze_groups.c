@@ -48,7 +48,7 @@ static void change_freeze(struct fixture *f, int number, int round)
     struct command command = {.kind = (number + round) % 3 == 0 ? COMMAND_DELETE_FREEZE : COMMAND_PUT_FREEZE};
     if (command.kind == COMMAND_PUT_FREEZE) {
         command.put_freeze = (struct put_freeze_command){slice_of(scope), slice_of("ops"), slice_of("why"),
-                                                         1000 * (uint64_t)(1 + (number + round) % 5)};
+                                                         .ttl_ms = 1000 * (uint64_t)(1 + (number + round) % 5)};
     } else {
         command.delete_freeze.scope = slice_of(scope);
     }

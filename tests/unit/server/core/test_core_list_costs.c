@@ -191,7 +191,7 @@ static void fill_names(struct scene *scene)
         (void)snprintf(name, sizeof name, i % 2 == 0 ? "t%04u*" : "t%04u", i);
         struct command command = {
             .kind = COMMAND_PUT_FREEZE,
-            .put_freeze = {slice_of(i == 7 ? "s1*" : name), slice_of("ops"), slice_of("why"), HOUR_MS}};
+            .put_freeze = {slice_of(i == 7 ? "s1*" : name), slice_of("ops"), slice_of("why"), .ttl_ms = HOUR_MS}};
         (void)apply(scene, &command);
     }
 }

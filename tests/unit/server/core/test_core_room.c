@@ -91,7 +91,7 @@ static void groups_and_freezes_may_use_the_reserve_to_its_last_byte(void **state
     group.put_group.slots = 9;
     expect_needs(&f, &group, 0); /* no group more */
     struct command freeze = {.kind = COMMAND_PUT_FREEZE};
-    freeze.put_freeze = (struct put_freeze_command){slice_of("a"), slice_of("me"), slice_of("why"), 1000};
+    freeze.put_freeze = (struct put_freeze_command){slice_of("a"), slice_of("me"), slice_of("why"), .ttl_ms = 1000};
     expect_needs(&f, &freeze, 160 + 1 + 2 + 3);
     freeze.put_freeze.reason = slice_of("where");
     expect_needs(&f, &freeze, 2); /* what the second takes more than the first */
@@ -124,7 +124,8 @@ static void without_growth_nothing_new_is_made_and_the_rest_goes_on(void **state
     expect_code(fixture_put_group(&f, "old", 2), OUTCOME_DONE);
     expect_code(fixture_put_freeze(&f, "old", 2000), OUTCOME_DONE);
     struct command longer = {.kind = COMMAND_PUT_FREEZE};
-    longer.put_freeze = (struct put_freeze_command){slice_of("old"), slice_of("ops"), slice_of("why not"), 3000};
+    longer.put_freeze =
+        (struct put_freeze_command){slice_of("old"), slice_of("ops"), slice_of("why not"), .ttl_ms = 3000};
     expect_code(fixture_apply(&f, &longer), OUTCOME_CAPACITY);
     expect_code(fixture_delete_group(&f, "old"), OUTCOME_DONE);
     expect_code(fixture_delete_freeze(&f, "old"), OUTCOME_DONE);
@@ -181,7 +182,7 @@ static void there_are_a_thousand_freezes(void **state)
         const struct name scope = numbered("s", i * 7 % LIMIT_FREEZES);
         const struct command command = {
             .kind = COMMAND_PUT_FREEZE,
-            .put_freeze = {slice_of(scope.text), slice_of("ops"), slice_of("why"), 1000 + i % 10}};
+            .put_freeze = {slice_of(scope.text), slice_of("ops"), slice_of("why"), .ttl_ms = 1000 + i % 10}};
         lock_table_apply(f.table, &f.context, &command, &f.outcome);
         CHECK(f.outcome.code == OUTCOME_DONE);
     }

@@ -266,7 +266,7 @@ static void put_policy(struct traffic *t)
 static void freeze(struct traffic *t)
 {
     apply(t, (struct command){.kind = COMMAND_PUT_FREEZE,
-                              .put_freeze = {job_or_member(t), slice_of("ops"), slice_of("why"), MINUTE_MS}});
+                              .put_freeze = {job_or_member(t), slice_of("ops"), slice_of("why"), .ttl_ms = MINUTE_MS}});
 }
 
 static void drain(struct traffic *t)

@@ -1,4 +1,4 @@
-/* The stored jobs that were removed from all hosts. */
+/* Removed jobs and planned pauses in a snapshot. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -54,8 +54,34 @@ static void the_newest_removals_are_kept_and_survive_a_snapshot(void **state)
     lock_table_close(copy);
 }
 
+static void planned_pauses_and_their_actions_survive_a_snapshot(void **state)
+{
+    (void)state;
+    struct lock_table *table = lock_table_open();
+    struct apply_context context = {.index = 3, .now_ms = 1000, .wall_ms = 1767225600000, .wall_is_agreed = true};
+    struct command plan = {COMMAND_PUT_FREEZE,
+                           .put_freeze = {slice_of("job"), slice_of("ops"), slice_of("why"), 5000, 1767225600},
+                           .origin.actor = slice_of("ops")};
+    struct outcome outcome;
+    lock_table_advance(table, &context);
+    lock_table_apply(table, &context, &(struct command){COMMAND_RULES, .rules = {RULES_VERSION_PLANNED_PAUSES}},
+                     &outcome);
+    context.index++;
+    lock_table_advance(table, &context);
+    lock_table_apply(table, &context, &plan, &outcome); /* it begins at once */
+    plan.put_freeze.start_s += 60;
+    lock_table_apply(table, &context, &plan, &outcome);
+    struct lock_table *copy = copy_by_snapshot(table);
+    const struct digest128 digests[] = {lock_table_digest(table), lock_table_digest(copy)};
+    assert_true(digest128_equal(&digests[0], &digests[1]));
+    assert_int_equal(copy->fleet.pauses.count, 2);
+    lock_table_close(table);
+    lock_table_close(copy);
+}
+
 int main(void)
 {
-    const struct CMUnitTest tests[] = {cmocka_unit_test(the_newest_removals_are_kept_and_survive_a_snapshot)};
+    const struct CMUnitTest tests[] = {cmocka_unit_test(the_newest_removals_are_kept_and_survive_a_snapshot),
+                                       cmocka_unit_test(planned_pauses_and_their_actions_survive_a_snapshot)};
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

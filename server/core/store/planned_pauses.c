@@ -1,0 +1,333 @@
+#include "core/store/planned_pauses.h"
+
+#include "core/model/feature_version.h"
+#include "core/store/draft.h"
+#include "core/store/event.h"
+#include "core/store/freezes.h"
+#include "core/store/pools.h"
+#include "core/store/slab.h"
+#include "core/store/view.h"
+
+#define DRIFT_MS 2000 /* by which the agreed clock may fall behind cluster time when the leader changes */
+
+struct pause_block {
+    struct table_block block;
+    struct planned_pause pause;
+    uint8_t texts[];
+};
+
+static struct pause_block *block_at(uint64_t address)
+{
+    return (struct pause_block *)(uintptr_t)address;
+}
+
+/* ---- one plan ---- */
+
+static int64_t due_ms(const struct planned_pause *pause)
+{
+    return pause->has_begun ? planned_pause_end_ms(pause) : pause->start_s * 1000;
+}
+
+static uint64_t count_bytes(const struct planned_pause *pause)
+{
+    const struct freeze_image freeze = {.scope = pause->scope, .actor = pause->actor, .reason = pause->reason};
+    return freeze_image_count_bytes(&freeze) * (pause->has_begun ? 1 : 2);
+}
+
+/* Nodes and agents skip a turn only for a freeze that is older than its firing, and a firing at the very start must be skipped. */
+static int64_t created_ms(const struct planned_pause *pause)
+{
+    return pause->start_s * 1000 - 1;
+}
+
+static uint64_t time_left_ms(const struct lock_table *table, const struct planned_pause *pause, uint64_t most_ms)
+{
+    int64_t left_ms = planned_pause_end_ms(pause) - table->numbers.wall_ms;
+    if (left_ms <= 0) {
+        return 0;
+    }
+    return (uint64_t)left_ms < most_ms ? (uint64_t)left_ms : most_ms;
+}
+
+struct freeze_view planned_pause_view(const struct lock_table *table, const struct planned_pause *pause)
+{
+    return (struct freeze_view){.scope = pause->scope,
+                                .actor = pause->actor,
+                                .reason = pause->reason,
+                                .ttl_ms = pause->ttl_ms,
+                                .remaining_ms = time_left_ms(table, pause, pause->ttl_ms),
+                                .created_wall_ms = created_ms(pause),
+                                .expires_wall_ms = planned_pause_end_ms(pause)};
+}
+
+/* ---- the orders; a probe is a plan ---- */
+
+static int probe_scope(const void *unused, const void *probe, uint64_t address)
+{
+    (void)unused;
+    const struct planned_pause *a = probe;
+    const struct planned_pause *b = &block_at(address)->pause;
+    int order = slice_compare(a->scope, b->scope);
+    return order != 0 ? order : (a->start_s > b->start_s) - (a->start_s < b->start_s);
+}
+
+static int order_by_scope(const void *unused, uint64_t a, uint64_t b)
+{
+    return probe_scope(unused, &block_at(a)->pause, b);
+}
+
+static int order_by_due(const void *unused, uint64_t a, uint64_t b)
+{
+    int64_t later_ms = due_ms(&block_at(a)->pause) - due_ms(&block_at(b)->pause);
+    return later_ms != 0 ? (later_ms > 0) - (later_ms < 0) : order_by_scope(unused, a, b);
+}
+
+/* ---- the set ---- */
+
+void planned_pauses_open(struct lock_table *table)
+{
+    static const struct ordered_order scopes = {.compare = order_by_scope, .compare_probe = probe_scope};
+    static const struct ordered_order dues = {.compare = order_by_due};
+    ordered_init(&table->fleet.pauses, &scopes, NULL);
+    ordered_init(&table->fleet.pauses_by_due, &dues, NULL);
+}
+
+void planned_pauses_close(struct lock_table *table)
+{
+    ordered_close(&table->fleet.pauses_by_due);
+    ordered_close_and_free(&table->fleet.pauses);
+}
+
+const struct planned_pause *planned_pauses_next(struct ordered_cursor *at)
+{
+    uint64_t address;
+    return ordered_next(at, &address) ? &block_at(address)->pause : NULL;
+}
+
+/* The scope's first plan that starts at `start_s` or later; NULL: none. */
+static const struct planned_pause *find_from(const struct lock_table *table, struct slice scope, int64_t start_s)
+{
+    struct ordered_cursor at =
+        ordered_seek(&table->fleet.pauses, &(struct planned_pause){.scope = scope, .start_s = start_s});
+    const struct planned_pause *pause = planned_pauses_next(&at);
+    return pause != NULL && slice_equal(pause->scope, scope) ? pause : NULL;
+}
+
+const struct planned_pause *planned_pauses_find(const struct lock_table *table, struct slice scope, int64_t start_s)
+{
+    const struct planned_pause *pause = find_from(table, scope, start_s);
+    return pause != NULL && pause->start_s == start_s ? pause : NULL;
+}
+
+void planned_pauses_remove(struct lock_table *table, const struct planned_pause *pause)
+{
+    uint64_t address;
+    CHECK(ordered_find(&table->fleet.pauses, pause, &address));
+    CHECK(ordered_remove(&table->fleet.pauses, address));
+    CHECK(ordered_remove(&table->fleet.pauses_by_due, address));
+    table->state_bytes -= count_bytes(pause);
+    table_block_discard(table, &block_at(address)->block);
+}
+
+/* The texts may be those of the plan that it replaces. */
+static const struct planned_pause *store(struct lock_table *table, const struct planned_pause *pause)
+{
+    struct pause_block *block =
+        table_block_new(table, sizeof *block + pause->scope.len + pause->actor.len + pause->reason.len);
+    block->pause = *pause;
+    block->pause.scope = text_keep(block->texts, pause->scope);
+    block->pause.actor = text_keep(block->texts + pause->scope.len, pause->actor);
+    block->pause.reason = text_keep(block->texts + pause->scope.len + pause->actor.len, pause->reason);
+    const struct planned_pause *before = planned_pauses_find(table, pause->scope, pause->start_s);
+    if (before != NULL) {
+        planned_pauses_remove(table, before);
+    }
+    CHECK(ordered_insert(&table->fleet.pauses, (uintptr_t)block));
+    CHECK(ordered_insert(&table->fleet.pauses_by_due, (uintptr_t)block));
+    table->state_bytes += count_bytes(&block->pause);
+    return &block->pause;
+}
+
+/* ---- beginning ---- */
+
+/* The plan is not over. It extends a freeze of its scope that would end earlier. */
+static void begin(struct lock_table *table, const struct planned_pause *pause, int64_t created_wall_ms)
+{
+    struct planned_pause begun = *pause;
+    begun.has_begun = true;
+    pause = store(table, &begun);
+    uint64_t ttl_ms = time_left_ms(table, pause, LIMIT_FREEZE_MS);
+    struct freeze_image image = {.scope = pause->scope,
+                                 .actor = pause->actor,
+                                 .reason = pause->reason,
+                                 .ttl_ms = ttl_ms,
+                                 .deadline_ms = table->numbers.now_ms + ttl_ms,
+                                 .created_wall_ms = created_wall_ms};
+    const struct table_freeze *before = freezes_find(table, pause->scope);
+    if (before != NULL) {
+        if (before->deadline_ms >= image.deadline_ms) {
+            return;
+        }
+        image.created_wall_ms = before->created_wall_ms;
+        if (before == freezes_find_of_restore(table)) { /* it must go on refusing forced triggers */
+            image.actor = slice_of(REVIVAL_ACTOR);
+        }
+    }
+    freezes_force(table, &image);
+    const struct freeze_view view = freeze_view_of(table, freezes_find(table, pause->scope));
+    event_tell_freeze(table, &view, false);
+}
+
+static const struct planned_pause *first_due(const struct lock_table *table, int64_t wall_ms)
+{
+    struct ordered_cursor at = ordered_first(&table->fleet.pauses_by_due);
+    const struct planned_pause *pause = planned_pauses_next(&at);
+    return pause != NULL && due_ms(pause) <= wall_ms ? pause : NULL;
+}
+
+bool lock_table_has_due_pause(const struct lock_table *table, int64_t wall_ms)
+{
+    return table->fleet.pauses.count > 0 && first_due(table, wall_ms) != NULL;
+}
+
+/* A plan that starts just after a freeze which ends now. Ends follow cluster time, so consecutive pauses could otherwise have a gap. */
+static const struct planned_pause *find_successor(const struct lock_table *table)
+{
+    struct ordered_cursor at = ordered_first(&table->freezes.by_deadline);
+    for (struct freeze_image freeze; freezes_next(&at, &freeze) && freeze.deadline_ms <= table->numbers.now_ms;) {
+        const struct planned_pause *pause = find_from(table, freeze.scope, table->numbers.wall_ms / 1000 + 1);
+        if (pause != NULL && !pause->has_begun && due_ms(pause) <= table->numbers.wall_ms + DRIFT_MS) {
+            return pause;
+        }
+    }
+    return NULL;
+}
+
+void planned_pauses_advance(struct lock_table *table)
+{
+    if (table->fleet.pauses.count == 0 || !table->numbers.wall_is_agreed) {
+        return;
+    }
+    for (const struct planned_pause *pause; (pause = first_due(table, table->numbers.wall_ms)) != NULL;) {
+        if (planned_pause_end_ms(pause) <= table->numbers.wall_ms) {
+            planned_pauses_remove(table, pause);
+        } else {
+            begin(table, pause, created_ms(pause));
+        }
+    }
+    for (const struct planned_pause *pause; (pause = find_successor(table)) != NULL;) {
+        begin(table, pause, created_ms(pause));
+    }
+}
+
+/* ---- adding ---- */
+
+bool planned_pauses_admit_scope(const struct lock_table *table, struct slice scope)
+{
+    if (freezes_find(table, scope) != NULL || find_from(table, scope, 0) != NULL) {
+        return true;
+    }
+    uint64_t n_scopes = table->freezes.by_scope.count;
+    struct slice previous = slice_of("");
+    struct ordered_cursor at = ordered_first(&table->fleet.pauses);
+    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != NULL; previous = pause->scope) {
+        n_scopes += !slice_equal(pause->scope, previous) && freezes_find(table, pause->scope) == NULL;
+    }
+    return n_scopes < LIMIT_FREEZES;
+}
+
+static bool has_room_for(const struct lock_table *table, const struct planned_pause *pause)
+{
+    bool is_new = planned_pauses_find(table, pause->scope, pause->start_s) == NULL;
+    return table->fleet.pauses.count + is_new <= LIMIT_PLANNED_PAUSES && table_has_room_for(table, count_bytes(pause));
+}
+
+bool planned_pauses_put(struct lock_table *table, const struct planned_pause *pause)
+{
+    if (!has_room_for(table, pause) || !planned_pauses_admit_scope(table, pause->scope)) {
+        return false;
+    }
+    if (table->numbers.wall_is_agreed && due_ms(pause) <= table->numbers.wall_ms) {
+        begin(table, pause, table->numbers.wall_ms);
+    } else {
+        (void)store(table, pause);
+    }
+    return true;
+}
+
+/* ---- the plans of a schedule ---- */
+
+static struct slice job_of(const struct lock_table *table, struct slice schedule_id)
+{
+    const struct pool_entry *entry = pools_find(table, schedule_id);
+    return entry != NULL ? entry->job : schedule_id;
+}
+
+static bool scope_covers(struct slice scope, struct slice schedule_id, struct slice job)
+{
+    if (scope.base[scope.len - 1] == '*') {
+        return slice_begins(schedule_id, (struct slice){.base = scope.base, .len = scope.len - 1});
+    }
+    return slice_equal(scope, schedule_id) || slice_equal(scope, job);
+}
+
+static const struct planned_pause *find_pending_at(const struct lock_table *table, struct slice schedule_id,
+                                                   int64_t wall_ms)
+{
+    const struct slice job = job_of(table, schedule_id);
+    struct ordered_cursor at = ordered_first(&table->fleet.pauses_by_due);
+    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != NULL && due_ms(pause) <= wall_ms;) {
+        if (wall_ms < planned_pause_end_ms(pause) && scope_covers(pause->scope, schedule_id, job)) {
+            return pause;
+        }
+    }
+    return NULL;
+}
+
+const struct planned_pause *planned_pauses_find_blocking(const struct lock_table *table, struct slice schedule_id,
+                                                         int64_t instant_s)
+{
+    const struct planned_pause *pause = find_pending_at(table, schedule_id, table_estimated_wall_ms(&table->numbers));
+    return pause != NULL ? pause : find_pending_at(table, schedule_id, instant_s * 1000);
+}
+
+size_t planned_pauses_list(const struct lock_table *table, struct slice schedule_id, bool includes_members,
+                           const struct planned_pause *pauses[LIMIT_JOB_PLANNED_PAUSES])
+{
+    const struct slice job = job_of(table, schedule_id);
+    struct ordered_cursor at = ordered_first(&table->fleet.pauses_by_due);
+    size_t n = 0;
+    for (const struct planned_pause *pause;
+         n < LIMIT_JOB_PLANNED_PAUSES && (pause = planned_pauses_next(&at)) != NULL;) {
+        bool is_of_members = includes_members && planned_pause_is_of_members(pause, schedule_id);
+        if (!pause->has_begun && (is_of_members || scope_covers(pause->scope, schedule_id, job))) {
+            pauses[n++] = pause;
+        }
+    }
+    return n;
+}
+
+/* ---- loading and checking ---- */
+
+bool planned_pauses_load(struct lock_table *table, const struct planned_pause *pause)
+{
+    bool is_valid = table->numbers.rules_version >= RULES_VERSION_PLANNED_PAUSES &&
+                    planned_pauses_find(table, pause->scope, pause->start_s) == NULL && has_room_for(table, pause);
+    if (is_valid) {
+        (void)store(table, pause);
+    }
+    return is_valid;
+}
+
+uint64_t planned_pauses_check(const struct lock_table *table)
+{
+    ordered_check(&table->fleet.pauses);
+    ordered_check(&table->fleet.pauses_by_due);
+    CHECK(table->fleet.pauses.count == table->fleet.pauses_by_due.count);
+    uint64_t bytes = 0;
+    struct ordered_cursor at = ordered_first(&table->fleet.pauses);
+    for (const struct planned_pause *pause; (pause = planned_pauses_next(&at)) != NULL;) {
+        bytes += count_bytes(pause);
+    }
+    return bytes;
+}

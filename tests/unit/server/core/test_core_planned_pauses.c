@@ -1,0 +1,188 @@
+/* Planned pauses under odd clocks and at the limits. tests/fleet/scenarios/planned_pauses.c has their ordinary use. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+#include <stdio.h>
+
+#include "core/store/planned_pauses.h"
+#include "fixture.h"
+
+/* The tests count seconds from this instant and this cluster time. */
+#define BASE_S  INT64_C(1800000000)
+#define BASE_MS HOUR_MS
+
+static void move_to(struct fixture *f, uint64_t second)
+{
+    f->now_ms = BASE_MS + second * 1000;
+    fixture_tick(f);
+}
+
+static int set_up(void **state)
+{
+    static struct fixture f;
+    fixture_open_newest(&f);
+    move_to(&f, 0);
+    f.wall_ahead_ms += BASE_S * 1000 - f.context.wall_ms;
+    f.wall_is_agreed = true;
+    fixture_tick(&f);
+    *state = &f;
+    return 0;
+}
+
+static int tear_down(void **state)
+{
+    fixture_close(*state);
+    return 0;
+}
+
+static struct command plan_of(const char *scope, int64_t from_s, int64_t until_s)
+{
+    return (struct command){COMMAND_PUT_FREEZE, .put_freeze = {slice_of(scope), slice_of("ops"), slice_of("holiday"),
+                                                               (uint64_t)(until_s - from_s) * 1000, BASE_S + from_s}};
+}
+
+static const struct outcome *plan(struct fixture *f, const char *scope, int64_t from_s, int64_t until_s)
+{
+    const struct command command = plan_of(scope, from_s, until_s);
+    return fixture_apply(f, &command);
+}
+
+static struct freeze_view freeze_of(struct fixture *f, const char *scope)
+{
+    struct freeze_view view;
+    assert_true(lock_table_freeze_of(f->table, slice_of(scope), &view));
+    return view;
+}
+
+static void the_later_end_wins_and_the_earlier_start_stays(void **state)
+{
+    struct fixture *f = *state;
+    int64_t created_ms = fixture_put_freeze(f, "job", 100000)->freeze.created_wall_ms;
+    plan(f, "job", 10, 20);
+    plan(f, "job", 50, 200);
+    move_to(f, 10);
+    assert_int_equal(freeze_of(f, "job").ttl_ms, 100000);
+    move_to(f, 50);
+    assert_int_equal(freeze_of(f, "job").remaining_ms, 150000);
+    assert_int_equal(freeze_of(f, "job").created_wall_ms, created_ms);
+}
+
+static void consecutive_pauses_have_no_gap_if_the_wall_clock_falls_behind(void **state)
+{
+    struct fixture *f = *state;
+    plan(f, "job", 10, 20);
+    plan(f, "job", 20, 30);
+    plan(f, "job", 40, 50);
+    plan(f, "other", 10, 20);
+    move_to(f, 10);
+    f->wall_ahead_ms -= 1500;
+    move_to(f, 20);
+    expect_code(fixture_try(f, NULL), OUTCOME_FROZEN);
+    move_to(f, 32);
+    expect_code(fixture_try(f, NULL), OUTCOME_DONE);
+}
+
+static void a_clock_without_agreement_blocks_but_uses_up_no_plan(void **state)
+{
+    struct fixture *f = *state;
+    plan(f, "j*", 10, 20);
+    f->wall_is_agreed = false;
+    f->wall_ahead_ms += 15000;
+    expect_code(fixture_try(f, NULL), OUTCOME_FROZEN);
+    fixture_grant(f, (struct ask){.id = "other", .ttl_ms = MINUTE_MS});
+    f->wall_ahead_ms += 15000;
+    plan(f, "j*", 21, 22);
+    fixture_run(f, NULL, RUN_SUCCEEDED);
+    f->wall_ahead_ms -= 30000;
+    f->wall_is_agreed = true;
+    move_to(f, 21);
+    assert_int_equal(freeze_of(f, "j*").remaining_ms, 1000);
+}
+
+static void no_refusal_is_decided_without_the_entry_that_begins_a_pause(void **state)
+{
+    struct fixture *f = *state;
+    const struct acquire_command acquire = {.schedule_id = slice_of("job"),
+                                            .holder = slice_of("h2"),
+                                            .idempotency_key = slice_of("k"),
+                                            .has_ttl = true,
+                                            .ttl_ms = MINUTE_MS};
+    plan(f, "job", 10, 20);
+    fixture_take(f, "h1");
+    assert_true(lock_table_refuses(f->table, &f->context, &acquire, NULL));
+    f->context.wall_ms += 10000;
+    assert_false(lock_table_refuses(f->table, &f->context, &acquire, NULL));
+}
+
+static void a_plan_outlasts_a_restore_and_extends_its_freeze(void **state)
+{
+    struct fixture *f = *state;
+    plan(f, "*", 10, 1000000);
+    lock_table_revive(f->table, &(struct revival){.wall_ms = f->context.wall_ms, .reason = slice_of("restored")});
+    move_to(f, 10);
+    expect_text(freeze_of(f, "*").actor, REVIVAL_ACTOR);
+    assert_int_equal(freeze_of(f, "*").remaining_ms, 999990000);
+}
+
+static void plans_are_limited_and_reserve_the_places_of_their_freezes(void **state)
+{
+    struct fixture *f = *state;
+    for (unsigned i = 0; i < LIMIT_PLANNED_PAUSES; i++) {
+        char scope[16];
+        (void)snprintf(scope, sizeof scope, "job%u", i < LIMIT_FREEZES ? i : 0);
+        const struct command command = plan_of(scope, 10 + i, 20000);
+        lock_table_apply(f->table, &f->context, &command, &f->outcome);
+        expect_code(&f->outcome, OUTCOME_DONE);
+        if (i == LIMIT_FREEZES) {
+            expect_code(plan(f, "other", 1, 2), OUTCOME_CAPACITY);
+        }
+    }
+    const struct planned_pause *pauses[LIMIT_JOB_PLANNED_PAUSES];
+    assert_int_equal(planned_pauses_list(f->table, slice_of("job0"), false, pauses), LIMIT_JOB_PLANNED_PAUSES);
+    expect_code(plan(f, "job0", 1, 2), OUTCOME_CAPACITY);
+    expect_code(plan(f, "job0", 10, 30000), OUTCOME_DONE);
+    expect_code(fixture_put_freeze(f, "job1", 1000), OUTCOME_DONE);
+    expect_code(fixture_put_freeze(f, "other", 1000), OUTCOME_CAPACITY);
+    f->no_growth = true;
+    expect_code(plan(f, "job0", 10, 40000), OUTCOME_CAPACITY);
+    uint64_t bytes = fixture_count(f).state_bytes;
+    move_to(f, 15000);
+    assert_int_equal(fixture_count(f).freezes, LIMIT_FREEZES);
+    assert_true(fixture_count(f).state_bytes <= bytes);
+    move_to(f, 30000);
+    assert_int_equal(fixture_count(f).state_bytes, 0);
+}
+
+static void a_plan_needs_its_feature_version_and_loads_once(void **state)
+{
+    struct fixture *f = *state;
+    struct command command = plan_of("job", 10, 20);
+    assert_int_equal(rules_version_needed(&command), RULES_VERSION_PLANNED_PAUSES);
+    command.origin.actor = slice_of("ops");
+    assert_int_equal(rules_version_needed(&command), RULES_VERSION_PLANNED_PAUSES);
+    fixture_apply(f, &command);
+    const struct fleet_item item = {FLEET_PLANNED_PAUSE,
+                                    .pause = *planned_pauses_find(f->table, slice_of("job"), BASE_S + 10)};
+    assert_int_equal(lock_table_load_fleet_item(f->table, &item), ERROR_CORRUPT);
+    struct lock_table *old = lock_table_open();
+    assert_false(planned_pauses_load(old, &item.pause));
+    lock_table_close(old);
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test_setup_teardown(the_later_end_wins_and_the_earlier_start_stays, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(consecutive_pauses_have_no_gap_if_the_wall_clock_falls_behind, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(a_clock_without_agreement_blocks_but_uses_up_no_plan, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(no_refusal_is_decided_without_the_entry_that_begins_a_pause, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(a_plan_outlasts_a_restore_and_extends_its_freeze, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(plans_are_limited_and_reserve_the_places_of_their_freezes, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(a_plan_needs_its_feature_version_and_loads_once, set_up, tear_down),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
