@@ -101,6 +101,14 @@ def test_lines_of_users_whom_pam_denies_stay() -> None:
     check("PAM" in listing["/etc/cron.d/nobody:1"], str(listing))
 
 
+@marks.root
+def test_cronie_has_two_names_for_its_pam_service() -> None:
+    for service in ("crond", "cronie"):
+        host = create_host(CRONIE | {"etc/cron.d/shop": "0 3 * * * nobody true\n", "etc/security/access.conf": "-:nobody:ALL\n",
+                                     f"etc/pam.d/{service}": "account required pam_access.so\n"})
+        check("PAM" in rows(adopt(host))["/etc/cron.d/shop:1"], service)
+
+
 def first_firing(host: pathlib.Path, **env: str) -> str:
     """Its local hour and the offset."""
     listing = subprocess.check_output(inside(host, harness.BATON, "agent", "--crontab", "/etc/baton/adopted", "--system", "--check"),

@@ -138,11 +138,12 @@ static bool service_may_deny(const char *service, const char *user, int depth)
     return may_deny;
 }
 
-/* cronie doesn't ask PAM about root's lines in system crontabs. */
+/* cronie doesn't ask PAM about root's lines in system crontabs. Debian names its service cronie. */
 bool access_may_be_denied(const struct daemon *cron, const char *user, bool is_system_line)
 {
     if (cron->kind == DAEMON_DEBIAN) {
         return service_may_deny("cron", user, 0);
     }
-    return !(is_system_line && strcmp(user, "root") == 0) && service_may_deny("crond", user, 0);
+    return !(is_system_line && strcmp(user, "root") == 0) &&
+           (service_may_deny("crond", user, 0) || service_may_deny("cronie", user, 0));
 }

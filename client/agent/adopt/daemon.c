@@ -168,9 +168,18 @@ static bool read_process(struct daemon *cron, const char *directory)
     return true;
 }
 
+/* Debian's package of cronie names its unit like its PAM service. */
+static const char *unit_name(const struct daemon *cron)
+{
+    if (cron->kind == DAEMON_DEBIAN) {
+        return "cron";
+    }
+    return access("/etc/pam.d/cronie", F_OK) == 0 ? "cronie" : "crond";
+}
+
 static void read_configuration(struct daemon *cron)
 {
-    const char *name = cron->kind == DAEMON_DEBIAN ? "cron" : "crond";
+    const char *name = unit_name(cron);
     char path[96];
     (void)snprintf(path, sizeof path, "/etc/systemd/system/%s.service", name);
     if (is_same_file(path, "/dev/null")) {
