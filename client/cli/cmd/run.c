@@ -35,7 +35,7 @@ static const char about[] =
     "BATON_ATTEMPT are set in COMMAND's environment. Signals to this process are forwarded.";
 
 static const char example[] = "baton run nightly --cron '0 3 * * *' --attempts 3 -- /usr/local/bin/nightly-job --all\n"
-                              "baton run dump --every 6h -c 'pg_dumpall | gzip >/srv/dump.gz'\n"
+                              "baton run dump --every 6h -c 'pg_dumpall >/srv/all.sql && gzip -f /srv/all.sql'\n"
                               "baton run compact --cron '0 1 * * *' --window 5h --each-host -- nodetool compact\n"
                               "baton run migrate --ttl 10m --wait 5m -- ./migrate";
 
