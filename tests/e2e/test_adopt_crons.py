@@ -109,6 +109,15 @@ def test_cronie_has_two_names_for_its_pam_service() -> None:
         check("PAM" in rows(adopt(host))["/etc/cron.d/shop:1"], service)
 
 
+@marks.root
+def test_adopt_warns_of_common_mistakes() -> None:
+    guarded = "0 1 8-14 * * root [ $(date +\\%w) = 0 ] && "
+    listing = rows(adopt(create_host(CRONIE | {
+        "etc/cron.d/shop": f"0 3 * * * root restic backup /etc\n{guarded}a\n# baton: success_codes=0\n{guarded}b\n"})))
+    check("hosts=each" in listing["/etc/cron.d/shop:1"], str(listing))
+    equal(["|| exit 0" in listing[f"/etc/cron.d/shop:{line}"] for line in (2, 4)], [True, False], str(listing))
+
+
 def first_firing(host: pathlib.Path, **env: str) -> str:
     """Its local hour and the offset."""
     listing = subprocess.check_output(inside(host, harness.BATON, "agent", "--crontab", "/etc/baton/adopted", "--system", "--check"),

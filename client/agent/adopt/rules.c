@@ -202,9 +202,10 @@ static const char *check_host_local(const struct source *source, const struct so
     if (line->is_moved || source_setting(source, line->job, "hosts") != NULL) {
         return NULL;
     }
-    return is_of_package                         ? "host-local: file of a package"
-           : looks_host_local(source, line->job) ? "host-local: without hosts=each, only one host runs it"
-                                                 : NULL;
+    return is_of_package ? "host-local: file of a package"
+           : looks_host_local(source, line->job)
+               ? "host-local: without hosts=each, only one host runs it; use --force if that is meant"
+               : NULL;
 }
 
 void rules_apply(const struct daemon *cron, struct source *source)

@@ -9,6 +9,7 @@
 #include "agent/config/loader.h"
 #include "agent/config/program.h"
 #include "agent/config/unit.h"
+#include "agent/crontab/date_guard.h"
 #include "agent/crontab/host_local.h"
 #include "base/sandbox.h"
 #include "lib/result.h"
@@ -75,6 +76,14 @@ static void warn_of_host_local(struct loader *loader, struct place place, char *
         loader_warn(loader, place,
                     "%s looks host-local, but runs on only one host: add hosts: each, or hosts: one if that is meant",
                     what);
+    }
+}
+
+static void warn_of_date_guard(struct loader *loader, struct place place, char *const *words)
+{
+    bool is_shell_line = words[1] != NULL && strcmp(words[1], "-c") == 0 && words[2] != NULL;
+    if (is_shell_line && date_guard_fails_line(words[2])) {
+        loader_warn(loader, place, DATE_GUARD_WARNING);
     }
 }
 
@@ -172,6 +181,9 @@ bool command_read(struct loader *loader, const struct value *mapping, const stru
     }
     if (is_valid && !job->is_crontab_line && value_or_default(mapping, defaults, "hosts") == NULL) {
         warn_of_host_local(loader, place, job->spec.command);
+    }
+    if (is_valid && value_or_default(mapping, defaults, "success_codes") == NULL) {
+        warn_of_date_guard(loader, place, job->spec.command);
     }
     if (is_valid && !is_portable) {
         warn_of_sandbox(loader, mapping, defaults, place, job);

@@ -320,10 +320,11 @@ static void warn_of_host_local(struct reader *reader, const struct crontab_item 
 {
     const char *what = reader->is_packaged ? "a package's line" : find_host_local(reader, item->command);
     if (what != NULL && value_or_default(&reader->settings, &reader->defaults, "hosts") == NULL) {
-        loader_warn(reader->loader, place_of(reader, item),
-                    "%s looks host-local, but runs on only one host: leave it with cron, or add "
-                    "# baton: hosts=each, and parallel=all if the hosts need not take turns",
-                    what);
+        loader_warn(
+            reader->loader, place_of(reader, item),
+            "%s looks host-local, but runs on only one host: leave it with cron, or add "
+            "# baton: hosts=each, and parallel=all if the hosts need not take turns; hosts=one if that is meant",
+            what);
     }
 }
 

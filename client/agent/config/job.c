@@ -1,5 +1,6 @@
 /* One job: its schedule id, its timetable, and whether its times fit together. */
 #include <search.h>
+#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 
@@ -224,6 +225,25 @@ static void warn_of_long_ttl(struct loader *loader, const struct value *window, 
     }
 }
 
+/* A weekday within seven days in a row, as in 8-14 * sun, has an exact form. Other expressions get an example. */
+static void warn_of_either_day(struct loader *loader, struct place place, const struct cron *cron)
+{
+    static const char *const names[] = {"sun", "mon", "tue", "wed", "thu", "fri", "sat"};
+    char form[32] = "a form such as sun#2";
+    int first_day = ffs((int)cron->days) - 1;
+    int weekday = ffs((int)cron->weekdays) - 1;
+    bool is_one_week = first_day >= 1 && first_day + 6 <= 28 && cron->days == 0x7fu << first_day;
+    if (is_one_week && weekday >= 0 && cron->weekdays == 1u << weekday) {
+        int offset = (first_day - 1) % 7;
+        (void)snprintf(form, sizeof form, offset > 0 ? "%s#%d+%d" : "%s#%d", names[(weekday + 7 - offset) % 7],
+                       (first_day + 6) / 7, offset);
+    }
+    loader_warn(loader, place,
+                "cron: both day fields are restricted, so the job fires when either matches: write * as the day of the "
+                "month and %s as the weekday, or add either_day: true if that is meant",
+                form);
+}
+
 struct config_job *job_read(struct loader *loader, struct value *mapping, const struct value *defaults,
                             const struct config_variable *variables, const char *crontab_command)
 {
@@ -243,6 +263,9 @@ struct config_job *job_read(struct loader *loader, struct value *mapping, const 
     if (job_has_timetable(&job) && !job.is_crontab_line && !job.spec.is_rolling && job.spec.attempts == 1 &&
         job.spec.window_ms != 0 && job.spec.ttl_ms == 0) {
         warn_of_long_ttl(loader, value_or_default(mapping, defaults, "window"), &job);
+    }
+    if (!job.is_crontab_line && job.timetable.cron.either_day && !job.spec.means_either_day) {
+        warn_of_either_day(loader, value_get(mapping, "cron")->place, &job.timetable.cron);
     }
     struct config_job *jobs = array_grow(config->jobs, config->job_count, sizeof job);
     if (jobs == NULL) {

@@ -50,6 +50,57 @@ static bool has_host(const char *command, const char *host)
     return false;
 }
 
+static bool is_one_of(const char *word, size_t len, const char *const *list)
+{
+    while (*list != NULL && (strlen(*list) != len || strncmp(word, *list, len) != 0)) {
+        list++;
+    }
+    return *list != NULL;
+}
+
+/* Whether the arguments of a backup program, up to the end of that command, name the host's own files as a source. Without an
+ * `action` they are duplicity's, which restores or verifies if the directory comes after the URL. */
+static bool backs_up_host(const char *at, const char *action)
+{
+    static const char *const sources[] = {"/", "/*", "/etc", "/etc/", "/etc/*", "/home", "/home/", "/home/*", NULL};
+    static const char *const exclusions[] = {"--exclude", "--iexclude", "-e", NULL};
+    bool takes_sources = action == NULL;
+    bool is_excluded = false;
+    while (strchr(";&|\n#", *at) == NULL) {
+        size_t len = strcspn(at, " \t\n;&|)\"'\\");
+        if (len == 0) {
+            at += at[0] == '\\' && at[1] == '\n' ? 2 : 1;
+            continue;
+        }
+        if (takes_sources && !is_excluded && is_one_of(at, len, sources)) {
+            return true;
+        }
+        if (action == NULL && memmem(at, len, "://", strlen("://")) != NULL) {
+            return false;
+        }
+        takes_sources = takes_sources || is_one_of(at, len, (const char *[]){action, NULL});
+        is_excluded = is_one_of(at, len, exclusions);
+        at += len;
+    }
+    return false;
+}
+
+static const char *find_host_backup(const char *command)
+{
+    static const struct {
+        const char *program, *action;
+    } tools[] = {{"restic", "backup"}, {"borg", "create"}, {"duplicity", NULL}};
+    for (size_t i = 0; i < sizeof tools / sizeof tools[0]; i++) {
+        for (const char *rest = command; (rest = find_word(rest, tools[i].program)) != NULL;
+             rest += strcspn(rest, ";&|\n")) {
+            if (backs_up_host(rest, tools[i].action)) {
+                return tools[i].program;
+            }
+        }
+    }
+    return NULL;
+}
+
 const char *host_local_program(const char *command)
 {
     static const char *const programs[] = {"run-parts",
@@ -74,6 +125,9 @@ const char *host_local_program(const char *command)
                                            "unattended-upgrade",
                                            "unattended-upgrades",
                                            "dnf",
+                                           "dnf-automatic",
+                                           "borgmatic",
+                                           "rsnapshot",
                                            "yum",
                                            "zypper",
                                            "certbot",
@@ -104,12 +158,16 @@ const char *host_local_program(const char *command)
                                            "drop_caches",
                                            "crictl"};
     /* Programs that also do work that hosts can share. */
-    static const char *const actions[][2] = {
-        {"docker", "prune"},     {"docker", "restart"},  {"podman", "prune"},           {"podman", "restart"},
-        {"nerdctl", "prune"},    {"buildah", "prune"},   {"docker-compose", "restart"}, {"snap", "refresh"},
-        {"init", "6"},           {"service", "restart"}, {"service", "reload"},         {"supervisorctl", "restart"},
-        {"nginx", "reload"},     {"etcdctl", "defrag"},  {"redis-cli", "bgrewriteaof"}, {"redis-cli", "BGREWRITEAOF"},
-        {"redis-cli", "bgsave"}, {"redis-cli", "BGSAVE"}};
+    static const char *const actions[][2] = {{"docker", "prune"},           {"docker", "restart"},
+                                             {"podman", "prune"},           {"podman", "restart"},
+                                             {"nerdctl", "prune"},          {"buildah", "prune"},
+                                             {"docker-compose", "restart"}, {"snap", "refresh"},
+                                             {"dnf5", "automatic"},         {"init", "6"},
+                                             {"service", "restart"},        {"service", "reload"},
+                                             {"supervisorctl", "restart"},  {"nginx", "reload"},
+                                             {"etcdctl", "defrag"},         {"redis-cli", "bgrewriteaof"},
+                                             {"redis-cli", "BGREWRITEAOF"}, {"redis-cli", "bgsave"},
+                                             {"redis-cli", "BGSAVE"}};
     static const char *const hosts[] = {"localhost", "localhost.localdomain", "127.0.0.1", "127.0.1.1", "0.0.0.0",
                                         "::1"};
     for (size_t i = 0; i < sizeof programs / sizeof programs[0]; i++) {
@@ -128,7 +186,7 @@ const char *host_local_program(const char *command)
             return hosts[i];
         }
     }
-    return NULL;
+    return find_host_backup(command);
 }
 
 bool host_local_next_variable(const char **at, char name[HOST_LOCAL_NAME_BYTES])

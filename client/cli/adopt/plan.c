@@ -3,6 +3,8 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "agent/crontab/date_guard.h"
+
 /* Users write these lines and root reads them, so only printable ASCII reaches the terminal. */
 static void print_plain(const char *text)
 {
@@ -23,8 +25,16 @@ static void print_row(const char *state, const char *path, int number, const cha
     (void)putchar('\n');
 }
 
+static bool has_date_guard(const struct source *source, const struct crontab_item *job)
+{
+    return job != NULL && source_setting(source, job, "success_codes") == NULL && date_guard_fails_line(job->command);
+}
+
 void plan_print_line(const struct source *source, const struct source_line *line, const char *state, const char *remark)
 {
+    if (remark == NULL && has_date_guard(source, line->job)) {
+        remark = "warning: under baton, " DATE_GUARD_WARNING;
+    }
     print_row(state, source->path, (int)(line - source->lines) + 1, line->text, remark);
 }
 

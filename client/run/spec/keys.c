@@ -31,6 +31,8 @@ const struct key spec_keys[] = {
      .preset_help = "until the next firing; 1h for @at and triggers"},
     {"misfire", KEY_SWITCH, AT(makes_up),
      "run catches up on the latest firing that this host missed, within the window", .words = {"skip", "run"}},
+    {"either_day", KEY_SWITCH, AT(means_either_day), "true silences the warning about two restricted day fields",
+     .words = {"false", "true"}},
     {"jitter", KEY_DURATION, AT(jitter_ms), "the longest random delay before the lock request", .file_most = WEEK_MS},
 
     /* the lock */

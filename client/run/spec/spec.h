@@ -20,6 +20,7 @@ struct spec {
     uint64_t attempts, retry, retry_delay_ms;
     bool makes_up, skips_if_blocked, may_overlap;
     bool is_rolling;
+    bool means_either_day;                /* only silences a warning */
     struct baton_constraints constraints; /* what the service enforces */
     char **only_if, **skip_if;
     char **stage; /* NULL also if it is a number, which `constraints` has */

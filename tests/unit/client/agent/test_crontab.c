@@ -105,6 +105,15 @@ static void test_per_node_maintenance_gets_a_warning_until_hosts_is_set(void **s
         {"curl admin:pw@localhost:9200/_flush", 1},
         {"docker-compose restart", 1},
         {"/sbin/init 6", 1},
+        {"/root/.local/bin/borgmatic", 1},
+        {"rsnapshot daily", 1},
+        {"dnf-automatic", 1},
+        {"restic unlock && restic -r s3:x backup '/etc/'", 1},
+        {"borg create ssh://b/r::{now} /srv /home", 1},
+        {"duplicity --exclude /proc / sftp://b/r", 1},
+        {"duplicity sftp://b/r /home", 0},
+        {"restic backup /home/shop --exclude /etc; df /", 0},
+        {"restic restore latest --target /", 0},
         {"docker run shop/report", 0},
         {"report | mail root@localhost", 0},
         {"curl https://localhost.example.org/reboot", 0},
@@ -127,6 +136,55 @@ static void test_per_node_maintenance_gets_a_warning_until_hosts_is_set(void **s
     const char *list = "command: [docker, image, prune]}]";
     assert_int_equal(count_host_local_warnings("jobs: [{job: a, every: 1h, ", list, CONFIG_YAML), 1);
     assert_int_equal(count_host_local_warnings("jobs: [{job: a, every: 1h, hosts: each, ", list, CONFIG_YAML), 0);
+}
+
+/* `part` is NULL for no warning. */
+static void assert_warning(const char *keys, const char *line, const char *part)
+{
+    char text[256];
+    int len = snprintf(text, sizeof text, "jobs: [{job: a, %s, shell: '%s'}]", keys, line);
+    struct config *config = load_bytes(text, (size_t)len, CONFIG_YAML);
+    assert_non_null(config);
+    if (config->warning_count != (part != NULL)) {
+        fail_msg("%d warnings for %s", config->warning_count, text);
+    }
+    if (part != NULL) {
+        assert_has(config->warnings[0], part);
+    }
+    config_close(config);
+}
+
+static void test_two_day_fields_get_a_warning_only_in_yaml(void **state)
+{
+    (void)state;
+    assert_warning("cron: 0 1 8-14 * 7", "true", "and sun#2 as");
+    assert_warning("cron: 0 1 10-16 * thu", "true", "and tue#2+2 as");
+    assert_warning("cron: 0 1 13 * fri", "true", "such as");
+    assert_warning("cron: 0 1 13 * fri, either_day: true", "true", NULL);
+    assert_warning("cron: 0 1 */2 * fri", "true", NULL);
+    struct config *config = load("0 1 8-14 * sun true\n");
+    assert_int_equal(config->warning_count, 0);
+    config_close(config);
+}
+
+static void test_a_date_guard_gets_a_warning_if_it_fails_the_line(void **state)
+{
+    (void)state;
+    static const char *const failing[] = {
+        "[ $(date +%w) -eq 0 ] && job", "cd /; test `/bin/date +%d` -le 7 && { a; b || c; } 2>&1; # monthly",
+        "[[ Sun = \"$(LC_ALL=C date +%a)\" ]] && a && b | c", "[ $(($(date +%s) / 604800 % 2)) = 0 ] && job"};
+    static const char *const others[] = {
+        "[ $(date +%w) = 0 ] || exit 0; job", "[ $(date +%w) = 0 ] && job || true",
+        "[ $(date +%w) = 0 ] && exit; job",   "if [ $(date +%w) = 0 ] && a; then b; fi",
+        "[ -s /srv/$(date +%F) ] && job",     "[ $A = 1 ] && job $(date +%F)",
+        "[ $(date +%s) -lt $END ] && job"};
+    for (size_t i = 0; i < sizeof failing / sizeof failing[0]; i++) {
+        assert_warning("every: 1h", failing[i], "|| exit 0");
+        assert_warning("every: 1h, success_codes: 0", failing[i], NULL);
+    }
+    for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
+        assert_warning("every: 1h", others[i], NULL);
+    }
 }
 
 static void test_variables_apply_to_the_jobs_below(void **state)
@@ -413,6 +471,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_lists_limits_and_single_firings),
         cmocka_unit_test(test_per_node_maintenance_gets_a_warning_until_hosts_is_set),
+        cmocka_unit_test(test_two_day_fields_get_a_warning_only_in_yaml),
+        cmocka_unit_test(test_a_date_guard_gets_a_warning_if_it_fails_the_line),
         cmocka_unit_test(test_variables_apply_to_the_jobs_below),
         cmocka_unit_test(test_percent_signs_and_backslashes),
         cmocka_unit_test(test_time_is_local_unless_cron_tz_says_otherwise),
