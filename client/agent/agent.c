@@ -318,6 +318,7 @@ int command_agent(int argc, char **argv)
     struct config_verdict verdict;
     agent.began = agent.now = clock_now();
     agent.instance = (uint64_t)agent.now.wall_ms * 1000 + (uint64_t)getpid() % 1000;
+    agent.options.is_check = checks.is_wanted;
     watch_reset(&agent);
     struct config *config = config_load_first(&agent.options, agent.now.wall_ms / 1000, why, &verdict);
     agent.log.is_json = verdict.logs_json;

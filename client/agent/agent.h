@@ -113,7 +113,7 @@ void firing_log_timetable(struct agent *agent, struct job_state *job_state, cons
 enum { HOOK_LIMIT_MS = 60000 };
 /* The variables of a check or of on_failure: those of the firing, then what the job's command gets. */
 void hook_add_environment(struct words *environment, const struct pending *pending, const struct config *config,
-                          const struct config_job *job, const struct user *user);
+                          const struct config_job *job, const struct user *user, const struct words *file_variables);
 /* `input` is a file that becomes its standard input, or -1. The caller closes it. */
 void hook_start(struct agent *agent, const struct pending *pending, const struct outcome *outcome, int input);
 void hooks_reap(struct agent *agent, pid_t pid, int wait_status);

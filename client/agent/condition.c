@@ -3,7 +3,9 @@
 #include <sys/epoll.h>
 
 #include "agent/agent.h"
+#include "lib/result.h"
 #include "run/check.h"
+#include "run/spec/environment_file.h"
 
 void condition_decline(struct agent *agent, struct pending *pending, const struct decline *decline)
 {
@@ -21,14 +23,42 @@ void condition_decline_as_busy(struct agent *agent, struct pending *pending)
     condition_decline(agent, pending, &decline);
 }
 
+static void pass(struct agent *agent, struct pending *pending, const struct decline *verdict)
+{
+    if (verdict->is_error) {
+        firing_record_decline(agent, pending, verdict);
+    }
+    (void)pending_decide(pending, &(struct firing_response){.event = FIRING_CHECK_PASSED, .decline = verdict},
+                         &agent->now);
+}
+
+/* Only the holder of a lock can report could_not_start, so the host asks for it. A stage command can't wait until then. */
+static void defer_checks(struct agent *agent, struct pending *pending, const char *why)
+{
+    struct decline verdict = {0};
+    if (pending->job_state->job->spec.stage != NULL) {
+        verdict = (struct decline){.is_error = true, .is_of_stage = true};
+        (void)snprintf(verdict.message, sizeof verdict.message, "stage can't start: %.140s", why);
+        result_make_utf8(verdict.message);
+    }
+    pass(agent, pending, &verdict);
+}
+
 void condition_start(struct agent *agent, struct pending *pending)
 {
     const struct config_job *job = pending->job_state->job;
+    struct environment_file file = {0};
+    pending->has_deferred_checks = !environment_file_read(&file, job->spec.environment_file, config_job_owner(job));
+    if (pending->has_deferred_checks) {
+        defer_checks(agent, pending, file.message);
+        return;
+    }
     struct decline decline = {.reason = DECLINE_CONDITION, .message = "the check can't be started: out of memory"};
     struct user *user =
         job->spec.user != NULL ? user_open(job->spec.user, decline.message, sizeof decline.message) : NULL;
     struct words environment = {0};
-    hook_add_environment(&environment, pending, agent_config_of(agent, pending->job_state), job, user);
+    hook_add_environment(&environment, pending, agent_config_of(agent, pending->job_state), job, user, &file.variables);
+    environment_file_close(&file);
     bool has_expired = job->checks_expiry && user_has_expired(user, decline.message, sizeof decline.message);
     if (!environment.is_broken && !has_expired && (job->spec.user == NULL || user != NULL)) {
         uint64_t left_ms = firing_check_ms(&pending->firing, agent->now.wall_ms);
@@ -76,10 +106,6 @@ void condition_poll(struct agent *agent, struct pending *pending)
     if (decline.reason != DECLINE_NONE) {
         condition_decline(agent, pending, &decline);
     } else {
-        if (decline.is_error) {
-            firing_record_decline(agent, pending, &decline);
-        }
-        (void)pending_decide(pending, &(struct firing_response){.event = FIRING_CHECK_PASSED, .decline = &decline},
-                             &agent->now);
+        pass(agent, pending, &decline);
     }
 }

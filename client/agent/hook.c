@@ -13,6 +13,7 @@
 #include "base/clock.h"
 #include "base/sandbox.h"
 #include "run/output/relay.h"
+#include "run/spec/environment_file.h"
 
 enum { HOOKS_PER_SCHEDULE = 8 };
 
@@ -51,8 +52,14 @@ static void add_facts(struct words *environment, const struct outcome *outcome)
 }
 
 /* What the job's command gets, in the same order of precedence. */
-static void add_job(struct words *environment, const struct config_job *job, const struct user *user)
+static void add_job(struct words *environment, const struct config_job *job, const struct user *user,
+                    const struct words *file_variables)
 {
+    for (size_t i = 0; i < file_variables->count; i++) {
+        if (config_job_allows_override(job, file_variables->list[i])) {
+            words_set(environment, file_variables->list[i]);
+        }
+    }
     char **variables = config_job_environment(job);
     environment->is_broken = environment->is_broken || variables == NULL;
     for (size_t i = 0; variables != NULL && variables[i] != NULL; i++) {
@@ -75,7 +82,7 @@ static void add_job(struct words *environment, const struct config_job *job, con
 }
 
 void hook_add_environment(struct words *environment, const struct pending *pending, const struct config *config,
-                          const struct config_job *job, const struct user *user)
+                          const struct config_job *job, const struct user *user, const struct words *file_variables)
 {
     char planned_at[CLOCK_TEXT_BYTES];
     clock_format_s(pending->planned_at_s, planned_at);
@@ -86,7 +93,7 @@ void hook_add_environment(struct words *environment, const struct pending *pendi
     if (job->prefix != NULL) {
         words_add(environment, "BATON_PREFIX=%s", job->prefix);
     }
-    add_job(environment, job, user);
+    add_job(environment, job, user, file_variables);
 }
 
 /* What it prints is labelled like the job's output. Its relay ends by itself, and the agent's loop reaps it. */
@@ -128,7 +135,11 @@ static bool start(struct hook *hook, const struct pending *pending, const struct
         words_add(&arguments, "%s", *word);
     }
     add_facts(&environment, outcome);
-    hook_add_environment(&environment, pending, config, job, user);
+    struct environment_file file = {0};
+    /* It also runs without the file, whose absence may be the failure to report. */
+    (void)environment_file_read(&file, job->spec.environment_file, config_job_owner(job));
+    hook_add_environment(&environment, pending, config, job, user, &file.variables);
+    environment_file_close(&file);
     hook->pid = start_process(hook, config, job,
                               (struct process){.program = job->spec.on_failure[0],
                                                .arguments = &arguments,

@@ -81,7 +81,8 @@ static void add_variables(struct words *environment, const struct config_job *jo
     environment->is_broken = variables == NULL;
     words_inherit(environment, true);
     for (size_t i = 0; variables != NULL && variables[i] != NULL; i++) {
-        words_add(environment, RUN_JOB_ENV_PREFIX "%s", variables[i]);
+        bool is_default = config_job_allows_override(job, variables[i]);
+        words_add(environment, "%s%s", is_default ? RUN_DEFAULT_ENV_PREFIX : RUN_JOB_ENV_PREFIX, variables[i]);
     }
     free((void *)variables);
 }
@@ -138,6 +139,9 @@ static pid_t start(const struct pending *pending, const json_t *turn, int channe
 static bool send_grant(int channel, const struct agent *agent, const struct pending *pending, struct handover *handover)
 {
     struct firing firing = pending->firing;
+    if (pending->has_deferred_checks) {
+        firing.fresh_until_ms = 0;
+    }
     int64_t left_ms = json_integer_value(json_object_get(handover->grant, "start_left_ms"));
     if (left_ms > 0) {
         firing.last_start_ms = MIN(firing.last_start_ms, agent->now.wall_ms + left_ms);
@@ -161,6 +165,7 @@ static bool send_handover(int channel, const struct agent *agent, const struct p
                                 .has_yielded = pending->has_yielded,
                                 .records = sync_records(agent->sync),
                                 .agent = pending->config->name,
+                                .owner = config_job_owner(pending->job),
                                 .margin_ms = pending->job->spec.margin_ms,
                                 .agent_began_ms = agent->began.boot_ms};
     return turn != NULL ? handover_send_stored(channel, &handover, turn, &pending->job->spec)

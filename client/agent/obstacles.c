@@ -1,7 +1,7 @@
 /* The jobs that this host cannot start, and what is likely to fail in the others, for the heartbeat's `cannot_start` and
  * `warnings`.
  *
- * A check looks for each job's user, directory and program, after a load and then periodically. It runs on a thread of its own,
+ * A check looks for each job's user, environment file, directory and program, after a load and then periodically. It runs on a thread of its own,
  * since a network file system or a directory service can hang. What it cannot see, such as a missing interpreter, shows when a
  * start fails. */
 #include <errno.h>
@@ -20,6 +20,7 @@
 #include "agent/warnings/reboot_checks.h"
 #include "lib/client.h"
 #include "lib/result.h"
+#include "run/spec/environment_file.h"
 #include "shared/system/text.h"
 
 enum {
@@ -55,7 +56,8 @@ static json_t *message_of(const char *text)
 
 /* ---- the check's thread ---- */
 
-static bool check_files(const struct config_job *job, const struct user *user, char why[PROGRAM_WHY_BYTES])
+static bool check_files(const struct config_job *job, const struct user *user, const struct words *file_variables,
+                        char why[PROGRAM_WHY_BYTES])
 {
     struct stat file;
     if (job->spec.directory != NULL && !job->is_directory_optional &&
@@ -66,8 +68,13 @@ static bool check_files(const struct config_job *job, const struct user *user, c
     if (job->spec.reboot_if != NULL && !reboot_can_store(why)) {
         return false;
     }
-    const struct program program = program_of(job);
+    const struct program program = program_with_variables(job, file_variables);
     return program_check_for_service(&program, user, why);
+}
+
+static bool share_environment_file(const struct config_job *a, const struct config_job *b)
+{
+    return a->file == b->file && text_is_same(a->spec.environment_file, b->spec.environment_file);
 }
 
 static void *check_jobs(void *context)
@@ -75,6 +82,8 @@ static void *check_jobs(void *context)
     struct obstacles *obstacles = context;
     const struct config *config = obstacles->config;
     struct user *user = NULL;
+    struct environment_file file = {0};
+    bool is_file_read = false;
     for (int i = 0; i < config->job_count; i++) {
         const struct config_job *job = &config->jobs[i];
         char why[PROGRAM_WHY_BYTES];
@@ -82,15 +91,25 @@ static void *check_jobs(void *context)
             user_close(user);
             user = job->spec.user != NULL ? user_open(job->spec.user, why, sizeof why) : NULL;
         }
-        if ((job->spec.user != NULL && user == NULL) ||
-            (job->checks_expiry && user_has_expired(user, why, sizeof why)) || !check_files(job, user, why)) {
+        if (i == 0 || !share_environment_file(job, job - 1)) {
+            is_file_read = environment_file_read(&file, job->spec.environment_file, config_job_owner(job));
+        }
+        if (!is_file_read) {
+            (void)json_object_set_new(obstacles->result, job->schedule, message_of(file.message));
+        } else if ((job->spec.user != NULL && user == NULL) ||
+                   (job->checks_expiry && user_has_expired(user, why, sizeof why)) ||
+                   !check_files(job, user, &file.variables, why)) {
             (void)json_object_set_new(obstacles->result, job->schedule, message_of(why));
         } else if (job->problem == NULL) {
-            (void)json_object_set_new(obstacles->new_warnings, job->schedule,
-                                      commands_find_warnings(config, job, user));
+            json_t *warnings = commands_find_warnings(config, job, user);
+            if (file.message[0] != 0) {
+                (void)json_array_append_new(warnings, message_of(file.message));
+            }
+            (void)json_object_set_new(obstacles->new_warnings, job->schedule, warnings);
         }
     }
     user_close(user);
+    environment_file_close(&file);
     (void)eventfd_write(obstacles->done, 1);
     return NULL;
 }

@@ -45,6 +45,7 @@ struct pending {
     const char *cancelled_by; /* static; NULL: it is wanted */
     bool is_accounted;        /* an attempt was made here, or it has moved to another schedule: its end is no skip */
     bool has_yielded;         /* its last process let other hosts go first */
+    bool has_deferred_checks; /* they lacked their environment_file, and are left to `baton run` */
     bool could_not_start;     /* here, so it is held while its job cannot start */
     bool was_refused;
     struct outcome refusal; /* the last one */

@@ -16,6 +16,8 @@ enum { RUN_KILL_AFTER_MS = 10000 };
 #define RUN_USER_ENV_PREFIX "BATON_USER_ENV_"
 
 /* The same, with or without --user. */
-#define RUN_JOB_ENV_PREFIX "BATON_JOB_ENV_"
+#define RUN_JOB_ENV_PREFIX     "BATON_JOB_ENV_"
+/* The same for a default, such as cron's PATH, which the job's environment_file overrides. */
+#define RUN_DEFAULT_ENV_PREFIX "BATON_DEFAULT_ENV_"
 
 #endif

@@ -23,15 +23,22 @@ void words_add(struct words *words, const char *format, ...)
     words->list = list;
 }
 
-void words_set(struct words *words, const char *variable)
+const char *words_get(const struct words *words, const char *name)
 {
-    size_t len = strcspn(variable, "=") + 1;
+    size_t len = strcspn(name, "=");
     for (size_t i = 0; i < words->count; i++) {
-        if (strncmp(words->list[i], variable, len) == 0) {
-            return;
+        if (strncmp(words->list[i], name, len) == 0 && words->list[i][len] == '=') {
+            return words->list[i] + len + 1;
         }
     }
-    words_add(words, "%s", variable);
+    return NULL;
+}
+
+void words_set(struct words *words, const char *variable)
+{
+    if (words_get(words, variable) == NULL) {
+        words_add(words, "%s", variable);
+    }
 }
 
 void words_close(struct words *words)

@@ -341,12 +341,24 @@ static enum firing_event end_turn(struct attempt *attempt, enum reboot_end reboo
     return conclude(attempt);
 }
 
+/* It follows run_capture_open, so sendmail gets none of the variables. */
+static bool read_environment_file(struct run *run)
+{
+    return environment_file_read(&run->environment_file, run->options.spec.environment_file, run->handover.owner);
+}
+
 static enum firing_event supervise(struct attempt *attempt)
 {
     struct run *run = attempt->run;
     if (run->grant.delay_ms > 0 && !rest(attempt, run->grant.delay_ms, false)) {
         run_abandon(run, NULL);
         return FIRING_HANDED_BACK;
+    }
+    if (!read_environment_file(run)) {
+        begin_report(run);
+        attempt->result = (struct job_result){.end = JOB_NO_PROCESS, .exit_code = -1};
+        (void)snprintf(run->report.text, sizeof run->report.text, "%s", run->environment_file.message);
+        return conclude(attempt);
     }
     enum firing_event event = check_again(attempt);
     if (event != FIRING_CHECK_PASSED) {
@@ -399,6 +411,11 @@ static enum firing_event resume(struct attempt *attempt)
                                                          : refusal.text);
         return conclude(attempt);
     }
+    if (!read_environment_file(run)) {
+        attempt_begin_step(attempt, "the reboot");
+        attempt_fail(attempt, "the turn can't go on: %s", run->environment_file.message);
+        return conclude(attempt);
+    }
     return end_turn(attempt, reboot_resume(attempt), began_ms);
 }
 
@@ -419,6 +436,7 @@ enum firing_event run_attempt(struct run *run)
     }
     relay_close(&run->relay);
     run_archive_end(run);
+    environment_file_close(&run->environment_file);
     free(run->check_output.bytes);
     run->check_output.bytes = NULL;
     (void)close(attempt.news);

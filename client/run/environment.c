@@ -43,11 +43,15 @@ static char *unwrap(const struct run *run, char *variable)
     if (strncmp(variable, RUN_JOB_ENV_PREFIX, strlen(RUN_JOB_ENV_PREFIX)) == 0) {
         return variable + strlen(RUN_JOB_ENV_PREFIX);
     }
+    if (strncmp(variable, RUN_DEFAULT_ENV_PREFIX, strlen(RUN_DEFAULT_ENV_PREFIX)) == 0) {
+        char *preset = variable + strlen(RUN_DEFAULT_ENV_PREFIX);
+        return words_get(&run->environment_file.variables, preset) == NULL ? preset : NULL;
+    }
     size_t length = strlen(RUN_USER_ENV_PREFIX);
     return run->user != NULL && strncmp(variable, RUN_USER_ENV_PREFIX, length) == 0 ? variable + length : NULL;
 }
 
-/* Whether a variable is set that way. `name` ends at a zero byte or "=". */
+/* Whether a variable is set that way, or by the environment file. `name` ends at a zero byte or "=". */
 static bool is_overridden(const struct run *run, const char *name)
 {
     size_t length = strcspn(name, "=");
@@ -57,7 +61,7 @@ static bool is_overridden(const struct run *run, const char *name)
             return true;
         }
     }
-    return false;
+    return words_get(&run->environment_file.variables, name) != NULL;
 }
 
 /* What a command with --user doesn't inherit. Another user isn't told where the caller's secret is. */
@@ -120,6 +124,9 @@ void run_environment(const struct run *run, struct words *environment)
         if (set != NULL || is_inherited(run, *entry)) {
             words_add(environment, "%s", set != NULL ? set : *entry);
         }
+    }
+    for (size_t i = 0; i < run->environment_file.variables.count; i++) {
+        words_set(environment, run->environment_file.variables.list[i]);
     }
     const struct user *account = run->user != NULL ? run->user : &(const struct user){0};
     const char *directory = run->options.spec.directory;

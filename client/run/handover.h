@@ -30,6 +30,7 @@ struct handover {
     bool has_yielded;                          /* the firing's last process has; only for handover_send */
     const char *records;                       /* the directory for record.h; NULL: none */
     const char *agent;                         /* its name; only for sending */
+    const char *owner;                         /* the user whose own crontab has the job; NULL: none */
     uint64_t margin_ms;
     uint64_t window_until_ms; /* the end of an explicit window, on CLOCK_BOOTTIME; 0: there is none */
     bool is_stored;           /* the message is that of an earlier process, whose turn this one resumes … */

@@ -18,6 +18,7 @@
 #include "run/naming.h"
 #include "run/options.h"
 #include "run/output/relay.h"
+#include "run/spec/environment_file.h"
 
 enum { RUN_TEXT_BYTES = 1024, RUN_WARNINGS_MAX = 16 };
 
@@ -84,7 +85,8 @@ struct run {
     struct {
         char *bytes; /* RELAY_TAIL_BYTES; owned by the attempt */
         size_t len;
-    } check_output; /* the last that report.step has printed */
+    } check_output;                           /* the last that report.step has printed */
+    struct environment_file environment_file; /* read for each attempt */
     struct run_report report;
     bool has_attempted;
     bool has_explained_skip;

@@ -35,12 +35,15 @@ def test_a_turn_goes_on_after_a_reboot() -> None:
     command = [*with_mount(str(boot_id), "/proc/sys/kernel/random/boot_id"), str(harness.BATON)]
     program.write_text(f'#!/bin/sh\nexec {shlex.join(command)} "$@"\n')
     program.chmod(0o755)
+    secrets = new_path("env")
+    secrets.write_text("FROM_FILE=hunter2-old\n")
     keys = {
         "only_if": "echo in service",
         "reboot_if": "true",
         "reboot_command": 'echo reboot >>"$JOURNAL"; sleep 1000',
-        "verify": 'echo "verify $DB_PASSWORD" >>"$JOURNAL"',
+        "verify": 'echo "verify $DB_PASSWORD $FROM_FILE" >>"$JOURNAL"',
         "environment": {"DB_PASSWORD": "hunter2"},
+        "environment_file": str(secrets),
     }
     patch, holder = fresh(), unique("host")
     jobs = [job(patch, 'echo patch >>"$JOURNAL"', cron="@manual", hosts="each", **keys)]
@@ -54,9 +57,10 @@ def test_a_turn_goes_on_after_a_reboot() -> None:
     check("hunter2" not in record.read_text(), "variables are not stored")
 
     boot_id.write_text("second\n")
+    secrets.write_text("FROM_FILE=new\n")
     agent.start()
     wait_state(f"{patch}@{holder}", "succeeded", occurrence)
-    equal(agent.lines, ["patch", "reboot", "verify hunter2"], "what has run")
+    equal(agent.lines, ["patch", "reboot", "verify hunter2 new"], "what has run")
     wait_for(lambda: not record.exists(), "the turn is removed")
     stop(agent)
     check('check=only_if output="in service"' in agent.log and "level=warning" not in agent.log, agent.log)

@@ -14,6 +14,7 @@
 #include "base/sandbox.h"
 #include "lib/result.h"
 #include "run/job/user.h"
+#include "run/spec/environment_file.h"
 
 static void warn_of_program(struct loader *loader, struct place place, const char *key, const struct program *program,
                             const struct user *user)
@@ -117,6 +118,25 @@ static bool check_directory(struct loader *loader, const struct value *value)
     return true;
 }
 
+/* A running agent looks at the file on another thread, in obstacles.c. */
+static bool check_environment_file(struct loader *loader, const struct value *value, const struct config_job *job,
+                                   struct environment_file *file)
+{
+    if (job->spec.environment_file == NULL) {
+        return true;
+    }
+    if (value->text[0] != '/' || name_has_control(value->text)) {
+        return loader_fail(loader, value->place, "environment_file: give an absolute path without control characters");
+    }
+    if (loader->options->is_check && !loader->options->is_portable) {
+        (void)environment_file_read(file, value->text, config_job_owner(job));
+    }
+    if (file->message[0] != 0) {
+        loader_warn(loader, value->place, "%s", file->message);
+    }
+    return true;
+}
+
 /* `may_wait`: the job can be loaded without its account. A directory service that hangs then only causes a warning, because
  * the agent would otherwise exit for good. Each start looks the user up again. */
 static bool account_find(struct loader *loader, const struct value *name, bool may_wait, const struct user **user)
@@ -171,14 +191,18 @@ bool command_read(struct loader *loader, const struct value *mapping, const stru
     struct place place = command != NULL ? command->place : mapping->place;
     job->spec.line = job->is_crontab_line ? crontab_command : job->spec.line;
     bool is_portable = loader->options->is_portable;
+    struct environment_file file = {0};
     bool is_valid = choose_command(loader, mapping, place, job) &&
                     (name == NULL || is_portable || read_user(loader, name, !job->is_crontab_line, &user)) &&
-                    (directory == NULL || check_directory(loader, directory));
+                    (directory == NULL || check_directory(loader, directory)) &&
+                    check_environment_file(loader, value_or_default(mapping, defaults, "environment_file"), job, &file);
     if (is_valid && !job->is_crontab_line && !is_portable) {
-        const struct program program = program_of(job);
+        const struct program program =
+            file.variables.count > 0 ? program_with_variables(job, &file.variables) : program_of(job);
         warn_of_program(loader, place, "command", &program, user);
         warn_of_other_programs(loader, mapping, defaults, job, user);
     }
+    environment_file_close(&file);
     if (is_valid && !job->is_crontab_line && value_or_default(mapping, defaults, "hosts") == NULL) {
         warn_of_host_local(loader, place, job->spec.command);
     }

@@ -121,6 +121,7 @@ struct config_options {
     struct json_t *legacy_ids;     /* its keys are the legacy ids that lines are to use; may be NULL */
     bool inherits;                 /* jobs get the agent's environment and directory */
     bool has_seconds;              /* lines may have supercronic's six or seven fields */
+    bool is_check;                 /* for --check, which also reads environment files */
     bool is_portable;              /* for a check: nothing counts that depends on this machine */
     bool only_identity;            /* of an invalid file: just the agent's names and its service */
     struct words settings;         /* KEY=VALUE of each --set */
@@ -145,6 +146,12 @@ void config_close(struct config *config);            /* NULL is allowed */
 /* The job's variables as "NAME=value", each name once, sorted, ending with NULL. The caller frees the list, but not its
  * strings. NULL: no memory. */
 char **config_job_environment(const struct config_job *job);
+
+/* Whether the job has an environment_file that may set this variable: the job's own file doesn't. `name` ends at a zero byte or "=". */
+bool config_job_allows_override(const struct config_job *job, const char *name);
+
+/* The user with whose rights the job's environment_file is read; NULL: the agent. */
+const char *config_job_owner(const struct config_job *job);
 
 /* Equal on hosts whose files agree about the job, but for a fixed stage. Too short to confirm a guess of a secret. */
 uint16_t config_job_hash(const struct config_job *job);

@@ -12,7 +12,18 @@
 struct program program_of(const struct config_job *job)
 {
     return (struct program){job->spec.command[0], job->spec.directory,
-                            job->environment != NULL ? job->environment->path : NULL};
+                            job->environment != NULL ? job->environment->path : NULL,
+                            .is_path_unknown = config_job_allows_override(job, "PATH")};
+}
+
+struct program program_with_variables(const struct config_job *job, const struct words *file_variables)
+{
+    struct program program = program_of(job);
+    if (program.is_path_unknown && words_get(file_variables, "PATH") != NULL) {
+        program.path = words_get(file_variables, "PATH");
+    }
+    program.is_path_unknown = false;
+    return program;
 }
 
 static bool is_executable(const char *path, const struct user *user)
@@ -51,7 +62,8 @@ bool program_check(const struct program *program, const struct user *user, char 
 {
     char path[PATH_MAX];
     bool is_path = strchr(program->name, '/') != NULL;
-    if (is_path ? join(program, "", 0, path) && is_executable(path, user) : is_in_path(program, user)) {
+    if (is_path ? join(program, "", 0, path) && is_executable(path, user)
+                : program->is_path_unknown || is_in_path(program, user)) {
         return true;
     }
     const char *name = is_path ? path : program->name;

@@ -89,3 +89,22 @@ char **config_job_environment(const struct config_job *job)
     free((void *)sorted);
     return list;
 }
+
+bool config_job_allows_override(const struct config_job *job, const char *name)
+{
+    if (job->spec.environment_file == NULL) {
+        return false;
+    }
+    size_t len = strcspn(name, "=");
+    for (const struct config_variable *entry = job->environment; entry != NULL; entry = entry->previous) {
+        if (entry->is_from_file && strncmp(entry->text, name, len) == 0 && entry->text[len] == '=') {
+            return false;
+        }
+    }
+    return true;
+}
+
+const char *config_job_owner(const struct config_job *job)
+{
+    return job->file != NULL ? job->file->owner : NULL;
+}

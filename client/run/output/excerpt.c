@@ -68,15 +68,21 @@ static bool is_secret_name(const char *name, size_t len)
     return false;
 }
 
-/* Each line of a value counts by itself, as those of a private key. */
+static void mark_text(struct source *source, const char *text, size_t len)
+{
+    for (const char *at = source->bytes; len >= EXCERPT_SECRET_BYTES_MIN && (at = find(source, at, text, len)) != NULL;
+         at += len) {
+        mark(source, at, at + len);
+    }
+}
+
+/* Each line of a value also counts by itself, as those of a private key. */
 static void mark_value(struct source *source, const char *value)
 {
+    mark_text(source, value, strlen(value));
     for (size_t len; *value != 0; value += len + strspn(value + len, "\r\n")) {
         len = strcspn(value, "\r\n");
-        for (const char *at = source->bytes;
-             len >= EXCERPT_SECRET_BYTES_MIN && (at = find(source, at, value, len)) != NULL; at += len) {
-            mark(source, at, at + len);
-        }
+        mark_text(source, value, len);
     }
 }
 

@@ -113,6 +113,8 @@ const struct key spec_keys[] = {
      .placeholder = "DIR"},
     {"environment", KEY_CUSTOM,
      .help = "variables for the command, its checks and on_failure, never for the lock request"},
+    {"environment_file", KEY_TEXT, AT(environment_file), "a file with more variables, such as secrets",
+     KEY_NULLABLE | KEY_IN_CONDITION | KEY_IN_RUN, .file_most = 4095},
     {"max_runtime", KEY_DURATION, AT(max_runtime_ms), "stop the command after this time; 0s: no limit", KEY_IN_RUN,
      .option = "max-runtime", .variable = "BATON_MAX_RUNTIME"},
     {"kill_after", KEY_DURATION, AT(kill_after_ms), "the time from the stop signal to SIGKILL",

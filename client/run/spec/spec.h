@@ -30,7 +30,7 @@ struct spec {
     char **command;
     const char *line; /* for a shell; `command` then runs it */
     char **on_failure, **success_codes;
-    const char *user, *directory;
+    const char *user, *directory, *environment_file;
     uint64_t max_runtime_ms, kill_after_ms, drain_ms;
     uint64_t keep_output;
     bool keeps_children, is_labelled, reports_output;
