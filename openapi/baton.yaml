@@ -1933,7 +1933,8 @@ paths:
         - name: starts_at
           in: query
           description: Cancels the planned pause with this start instead. One that has begun is 404. Unknown below feature version 7.
-          schema: {type: string, format: date-time, minLength: 1, maxLength: 128, examples: ["2099-12-24T00:00:00Z"]}
+          schema: {type: string, format: date-time, minLength: 1, maxLength: 128}
+          example: "2099-12-24T00:00:00Z"
       responses:
         "200":
           description: The deleted freeze.
