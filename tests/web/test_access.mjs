@@ -41,6 +41,17 @@ export async function a_token_is_asked_for_and_kept_nowhere() {
     equal(others, [], "faults of the page, but for what was refused");
 }
 
+export async function a_token_that_is_refused_at_once_is_asked_for_again() {
+    const { nodes: { n1: at } } = await order("guarded");
+    const page = await open(at);
+    await page.locator("dialog").waitFor();
+    await page.evaluate(() => {
+        window.fetch = async () => ({ ok: false, status: 401, headers: new Headers(), json: async () => ({ detail: "Refused at once." }) });
+    });
+    await enter(page, "wrong");
+    await page.locator("dialog", { hasText: "Refused at once." }).waitFor();
+}
+
 export async function a_remembered_token_opens_an_alerts_link_until_the_sign_out() {
     const { nodes: { n1: at }, reader, admin } = await order("guarded");
     await request("PUT", `${at}/schedules/team:backup`, {}, { Authorization: `Bearer ${admin}` });

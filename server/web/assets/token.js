@@ -27,7 +27,7 @@ export function askToken(why, entered) {
         verb: "Sign in",
         act: async ({ secret: given, remember }) => {
             useToken(given, remember !== undefined);
-            entered();
+            dialog.addEventListener("close", entered); // a refusal that came before that would open no new dialog
         },
     });
     dialog.addEventListener("close", () => {
