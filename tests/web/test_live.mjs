@@ -62,6 +62,7 @@ export async function a_node_that_dies_is_missed_and_its_return_seen() {
     await live(page);
     await live(other);
     await page.locator(".nodes a", { hasText: leader }).or(page.locator("#cluster a", { hasText: leader })).waitFor();
+    await row(page, "vacuum").waitFor();
     await order("kill", { cluster, name: follower });
     await page.locator("#attention", { hasText: "is not responding: the data shown is stale" }).waitFor();
     await page.locator("#attention").getByRole("link", { name: `${leader}’s page` }).waitFor(); // where to look instead

@@ -75,10 +75,13 @@ export async function locks_and_events_have_their_own_page_and_old_bookmarks_lea
     await page.locator("#jobs li").first().waitFor();
     await until(() => isInSight("hosts"), "the hosts are in sight after the jobs have loaded");
     equal(await titles(), ["Jobs", "Hosts"], "the front page");
-    for (const name of ["activity", "freezes", "locks", "cluster"]) {
+    for (const name of ["activity", "freezes", "locks"]) {
         await page.goto(`${at}/#${name}`);
         await until(() => isInSight(name), `#${name} is in sight`);
     }
+    await page.goto(`${at}/#cluster`); // below the banner, which fills the screen if the nodes report stalls
+    await until(() => page.evaluate("scrollY === 0"), "#cluster leads to the top");
+    await page.locator("#cluster-title").waitFor();
     await showLocks(page);
     equal(await titles(), ["Cluster", "Held locks", "Freezes", "Events"], "the other page");
     await lookEverywhere(page, "locks", "#service");
