@@ -37,7 +37,7 @@ def test_the_history_and_its_summary_are_readable() -> None:
     check("one\\ntwo" in client.done("history", job), "a pipe keeps the lines")
     report = client.on_terminal("history", "--since", "7d", columns=200)
     check("DATA SINCE" in report and re.search(rf"^{job} .*\d  [-\d]+ [:\d]+$|^{job} .*-  [-\d]+ [:\d]+$", report, re.MULTILINE), report)
-    check("a week is 7d" in client.refused("history", "--since", "1w", code=USAGE), "weeks")
+    check("w, d, h, m or s" in client.refused("history", "--since", "1y", code=USAGE), "years")
     stop(agent)
 
 

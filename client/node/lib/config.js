@@ -9,7 +9,7 @@ const { proxyFor } = require("./proxy.js");
 const OPTIONS = ["endpoints", "holder", "token", "tokenFile", "caFile", "timeoutMs", "logger"];
 const MISTYPED_SCHEME = /^https?(:\/(?!\/)|\/\/)/i; // would be taken for a host named "http"
 /** @type {Record<string, number>} */
-const UNIT_MS = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 };
+const UNIT_MS = { ms: 1, s: 1000, m: 60_000, min: 60_000, h: 3_600_000, d: 86_400_000, w: 604_800_000 };
 
 const debug = debuglog("baton");
 /** @type {import("../index").Logger} */
@@ -78,7 +78,7 @@ function parseTimeout(text) {
     if (!text) {
         return 10_000;
     }
-    if (!/^(\d+(\.\d+)?(ms|[smhd]))+$/.test(text)) {
+    if (!/^(\d+(\.\d+)?(ms|min|[smhdw]))+$/.test(text)) {
         throw new InvalidError(`BATON_TIMEOUT must be a duration such as 10s or 500ms, not "${text}"`);
     }
     return Math.round([...text.matchAll(/([\d.]+)([a-z]+)/g)].reduce((sum, [, n, unit]) => sum + Number(n) * UNIT_MS[unit], 0));

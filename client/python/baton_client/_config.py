@@ -19,7 +19,7 @@ from urllib.parse import SplitResult, urlsplit
 from ._errors import InvalidArgument
 
 DEFAULT_PORT = 7420
-UNIT_SECONDS = {"ms": 0.001, "s": 1, "m": 60, "h": 3600, "d": 86400}
+UNIT_SECONDS = {"ms": 0.001, "s": 1, "m": 60, "min": 60, "h": 3600, "d": 86400, "w": 604800}
 
 
 def seconds(name: str, value: float | timedelta) -> float:
@@ -35,7 +35,7 @@ def _variable(name: str) -> str | None:
 
 def _default_timeout() -> float:
     text = _variable("BATON_TIMEOUT") or "10s"
-    part = r"(\d+(?:\.\d+)?)(ms|[smhd])"
+    part = r"(\d+(?:\.\d+)?)(ms|min|[smhdw])"
     if not re.fullmatch(f"(?:{part})+", text):
         raise InvalidArgument(f"BATON_TIMEOUT: expected a duration such as 10s, got {text!r}")
     return sum(float(number) * UNIT_SECONDS[unit] for number, unit in re.findall(part, text))

@@ -9,11 +9,13 @@ static const uint64_t MOST_MS = (UINT64_C(1) << 53) - 1; /* what a number in JSO
 struct unit {
     const char *name;
     uint64_t ms;
+    bool is_printed; /* older releases cannot read the others */
 };
 
 /* The largest first. */
 static const struct unit units[] = {
-    {"d", 86400000}, {"h", 3600000}, {"m", 60000}, {"s", 1000}, {"ms", 1},
+    {"w", 604800000, false}, {"d", 86400000, true}, {"h", 3600000, true}, {"min", 60000, false},
+    {"m", 60000, true},      {"s", 1000, true},     {"ms", 1, true},
 };
 enum { UNITS = sizeof units / sizeof units[0] };
 
@@ -49,7 +51,7 @@ bool duration_parse(const char *text, uint64_t *ms)
         return true;
     }
     uint64_t sum = 0;
-    int last = -1;
+    uint64_t last_unit_ms = UINT64_MAX;
     do {
         uint64_t number;
         text = number_parse(text, &number);
@@ -57,12 +59,12 @@ bool duration_parse(const char *text, uint64_t *ms)
             return false;
         }
         int unit = unit_find(text);
-        if (unit == UNITS || unit <= last || number > (MOST_MS - sum) / units[unit].ms) {
+        if (unit == UNITS || units[unit].ms >= last_unit_ms || number > (MOST_MS - sum) / units[unit].ms) {
             return false;
         }
         sum += number * units[unit].ms;
         text += strlen(units[unit].name);
-        last = unit;
+        last_unit_ms = units[unit].ms;
     } while (*text != 0);
     *ms = sum;
     return true;
@@ -73,7 +75,7 @@ const char *duration_format(uint64_t ms, char *text, size_t size)
     size_t len = 0;
     for (int i = 0; i < UNITS && ms > 0 && len < size; i++) {
         bool begins = ms >= 2 * units[i].ms || ms == units[i].ms;
-        if ((len > 0 || begins) && ms >= units[i].ms) {
+        if (units[i].is_printed && (len > 0 || begins) && ms >= units[i].ms) {
             len += (size_t)snprintf(text + len, size - len, "%" PRIu64 "%s", ms / units[i].ms, units[i].name);
             ms %= units[i].ms;
         }

@@ -8,11 +8,11 @@
 #include <stddef.h>
 #include <stdint.h>
 
-/* Units are d, h, m, s and ms, each at most once and the larger one first. False: it isn't a duration, or is longer than
+/* Units are w, d, h, m or min, s and ms, each at most once and the larger one first. False: it isn't a duration, or is longer than
  * 2^53 - 1 ms. A number without a unit is refused, but for "0". *ms is left alone then. */
 bool duration_parse(const char *text, uint64_t *ms);
 
-/* Exact, and such that duration_parse gives the same again. Begins with the largest unit of which there are two or more, or
+/* Exact, and such that duration_parse gives the same again. Begins with the largest unit up to d of which there are two or more, or
  * that says it all: "1m", "90s", "2m30s", "36h". At most 32 bytes with the zero. Returns `text`. */
 const char *duration_format(uint64_t ms, char *text, size_t size);
 
