@@ -4670,6 +4670,7 @@ components:
             that marker while any host declares it, from cluster feature version 5; hosts that differ only in it are not in
             conflict. From that version, `@manual` never fires and `@at 2027-01-08 02:00` fires once.
             Any other expression must fire at some time, and have at most 256 bytes once blanks are collapsed.
+            Weekday offsets (`tue#2+2`) and periods with a start (`@every 2w from 2027-01-03 01:00`) need feature version 7.
           type: [string, "null"]
           minLength: 1
           maxLength: 512
@@ -4761,6 +4762,11 @@ components:
           examples: ["/etc/baton/agent.yaml:12"]
           type: [string, "null"]
           maxLength: 256
+        calendar: &timetable_request_calendar
+          description: >-
+            Send true with an expression of feature version 7. Older nodes then reject an acquire as `unknown_field`, instead of
+            granting it without its timetable. It has no other effect.
+          type: [boolean, "null"]
         replace: &timetable_request_replace
           description: >-
             False keeps an existing timetable, and only records the declarer. An agent replaces it all the same if no remaining
@@ -4908,6 +4914,7 @@ components:
             estimated_duration_ms: *timetable_request_estimate
             description: *timetable_request_description
             source: *timetable_request_source
+            calendar: *timetable_request_calendar
             replace: *timetable_request_replace
           examples: [{cron: "0 3 * * *", timezone: Europe/Berlin}]
         provisional: &acquire_provisional

@@ -110,7 +110,8 @@ func (job Job) prepare() (id string, body requestBody, err error) {
 		body.Occurrence = currentFiring
 	}
 	zone := job.Timezone
-	if zone == "" && !strings.Contains(job.Cron, "TZ=") && !strings.Contains(job.Cron, "@every") {
+	countsFromEpoch := strings.Contains(job.Cron, "@every") && len(strings.Fields(job.Cron)) <= 2
+	if zone == "" && !strings.Contains(job.Cron, "TZ=") && !countsFromEpoch {
 		zone, err = hostZone()
 	}
 	body.Timetable = &timetable{job.Cron, zone, job.Attempts, job.Window.Milliseconds(), job.RetryDelay.Milliseconds()}

@@ -57,19 +57,30 @@ void acquire_accept_unrecorded_decline(const json_t *body, struct baton_result *
     }
 }
 
+static void explain_old_node(const json_t *body, struct baton_result *result)
+{
+    const char *features = "each-host, group, after, reruns, @manual and @at";
+    int version = 5;
+    if (acquire_body_needs_calendar(body)) {
+        features = "weekday offsets and periods with a start";
+        version = 7;
+    } else if (acquire_body_needs_rounds(body)) {
+        features = "stage, max_failures, reboots and percentages";
+        version = 6;
+    }
+    (void)snprintf(result->text, sizeof result->text,
+                   "the service is too old for %s: upgrade all its nodes (cluster feature version %d)", features,
+                   version);
+}
+
 /* Without its restrictions the request could be granted, so it is never repeated. */
 static enum baton_status send_restricted(struct baton *client, struct baton_call *call, json_t **response,
                                          struct baton_result *result)
 {
     (void)baton_call(client, call, response, result);
     acquire_accept_unrecorded_decline(call->body, result);
-    bool needs_rounds = acquire_body_needs_rounds(call->body);
     if (is_node_too_old(call->body, result)) {
-        (void)snprintf(result->text, sizeof result->text,
-                       "the service is too old for %s: upgrade all its nodes (cluster feature version %d)",
-                       needs_rounds ? "stage, max_failures, reboots and percentages"
-                                    : "each-host, group, after, reruns, @manual and @at",
-                       needs_rounds ? 6 : 5);
+        explain_old_node(call->body, result);
         result_add_fact(result, RESULT_AWAITS_UPGRADE);
     }
     return result->status;

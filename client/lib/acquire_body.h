@@ -12,8 +12,11 @@ json_t *acquire_body_make(const char *holder, const struct baton_request *reques
 /* To be decref'd. NULL: no memory, or a text isn't UTF-8. */
 json_t *acquire_body_constraints(const struct baton_constraints *constraints);
 
-/* Whether it has fields of feature version 5 that must never be dropped. */
+/* Whether it has fields of feature version 5 or later that must never be dropped. */
 bool acquire_body_is_restricted(const json_t *body);
+
+/* Whether the expression in an acquire or a declaration needs feature version 7. */
+bool acquire_body_needs_calendar(const json_t *body);
 
 /* Whether its constraints need feature version 6. */
 bool acquire_body_needs_rounds(const json_t *body);

@@ -83,6 +83,9 @@ static bool open_timetable(struct naming *naming, const struct run_options *opti
         .max_attempts = options->spec.attempts,
         .retry_delay_ms = options->spec.retry_delay_ms,
     };
+    if (is_cron && options->spec.every != NULL) {
+        naming->declaration.cron = cron_spell(&timetable->cron, naming->rewritten_cron);
+    }
     return open_zone(naming, options, zone_name);
 }
 
@@ -115,20 +118,29 @@ static int64_t default_window_end_ms(const struct naming *naming, const struct f
     return is_planned || end_ms > now_ms + UNPLANNED_WINDOW_MS ? end_ms : now_ms + UNPLANNED_WINDOW_MS;
 }
 
+static void complain_of_no_firing(const struct spec *spec)
+{
+    if (spec->every != NULL) {
+        command_complain("%s \"%.200s\": it starts more than 12 years ahead",
+                         place_of(spec->every, "--every", "BATON_EVERY"), spec->every);
+    } else {
+        command_complain("%s \"%.200s\": it never fires", place_of(spec->cron, "--cron", "BATON_CRON"), spec->cron);
+    }
+}
+
 static bool place_in_time(struct naming *naming, struct firing *firing, const struct run_options *options)
 {
     int64_t now_ms = (int64_t)clock_wall_ms();
     int64_t planned_s = 0;
     naming->is_by_clock = firing->name[0] == 0;
     if (naming->is_by_clock &&
-        cron_zone_mark_dst(&naming->timetable, options->spec.cron, now_ms / CLOCK_SECOND_MS, naming->marked_cron)) {
-        naming->declaration.cron = naming->marked_cron;
+        cron_zone_mark_dst(&naming->timetable, options->spec.cron, now_ms / CLOCK_SECOND_MS, naming->rewritten_cron)) {
+        naming->declaration.cron = naming->rewritten_cron;
     }
     naming->awaits_trigger = naming->is_by_clock && !timetable_name(&naming->timetable, now_ms, &planned_s);
     if (timetable_never_fires(&naming->timetable, now_ms / CLOCK_SECOND_MS) ||
-        (naming->awaits_trigger && repeats(&naming->timetable))) {
-        command_complain("%s \"%.200s\": it never fires", place_of(options->spec.cron, "--cron", "BATON_CRON"),
-                         options->spec.cron);
+        (naming->awaits_trigger && naming->timetable.cron.kind == CRON_REPEATING)) {
+        complain_of_no_firing(&options->spec);
         return false;
     }
     naming->is_by_clock = naming->is_by_clock && !naming->awaits_trigger;

@@ -9,11 +9,11 @@
 
 struct naming {
     bool is_by_clock;    /* the firing is named by the timetable, not by --occurrence */
-    bool awaits_trigger; /* @manual, or an @at that is not due: the service names the firing, if one is open */
+    bool awaits_trigger; /* @manual, or the first firing is not due: the service names the firing, if one is open */
     struct zone zone;
     struct timetable timetable;
     struct baton_timetable declaration;
-    char marked_cron[TIMETABLE_MARKED_BYTES]; /* the declaration may point here */
+    char rewritten_cron[TIMETABLE_MARKED_BYTES]; /* the declaration may point here */
 };
 
 /* Reads the timetable, if there is one, and fills `firing`. False: the error was printed. */

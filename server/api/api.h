@@ -160,6 +160,7 @@ struct api_inline_timetable {
     bool is_given;
     bool has_replace;
     bool replace;
+    bool calendar; /* the request must not be granted by a cluster that is too old for its expression */
     struct declaration declaration;
     struct slice problem; /* why this node left it out of the command; absent: it didn't */
 };

@@ -21,6 +21,7 @@
      .given_at = IN_DECLARATION(base, has_estimate)},                                                                  \
     {"description", FIELD_KEPT_TEXT, .max = LIMIT_REASON_BYTES, .at = IN_DECLARATION(base, info.description)},         \
     {"source", FIELD_KEPT_TEXT, .max = LIMIT_NAME_BYTES, .at = IN_DECLARATION(base, info.source)},                     \
+    {"calendar", FIELD_FLAG, .at = AT(timetable.calendar)},                                                            \
     {"replace", FIELD_FLAG, .at = AT(timetable.replace), .given_at = AT(timetable.has_replace)}
 /* clang-format on */
 

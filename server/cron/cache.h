@@ -16,8 +16,8 @@ struct zone; /* shared/time/zone.h */
 struct cron_cache *cron_cache_open(void);        /* never NULL */
 void cron_cache_close(struct cron_cache *cache); /* NULL is allowed */
 
-/* An expression without a zone prefix, and not "@every". NULL: `why` says what is wrong. Valid until the next call of this
- * function. */
+/* An expression without a zone prefix, and no "@every" without "from". NULL: `why` says what is wrong. Valid until the next call
+ * of this function. */
 const struct cron *cron_cache_expression(struct cron_cache *cache, struct slice text, char *why, size_t why_size);
 
 /* NULL: `why` says what is wrong. Valid until the next call of this function or of cron_cache_refresh. */

@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <string.h>
 #include <strings.h>
-#include <time.h>
 
 #include "shared/time/timetable.h"
 
@@ -77,17 +76,6 @@ static bool collapse_blanks(struct slice text, char *collapsed, size_t size)
     return true;
 }
 
-static void spell_at(time_t local_s, char *text, size_t size)
-{
-    struct tm parts;
-    CHECK(gmtime_r(&local_s, &parts) != NULL);
-    int len = snprintf(text, size, "@at %04d-%02d-%02d %02d:%02d", parts.tm_year + 1900, parts.tm_mon + 1,
-                       parts.tm_mday, parts.tm_hour, parts.tm_min);
-    if (parts.tm_sec != 0) {
-        (void)snprintf(text + len, size - (size_t)len, ":%02d", parts.tm_sec);
-    }
-}
-
 /* Leaves the zone of a prefix, or "", in normal->timezone. */
 static bool take_cron(struct slice given, struct cron_normal *normal, struct cron_problem *problem)
 {
@@ -108,9 +96,10 @@ static bool take_cron(struct slice given, struct cron_normal *normal, struct cro
     if (timetable_is_manual(&parsed)) {
         expression = "@manual";
     } else if (timetable_is_at(&parsed)) {
-        spell_at(parsed.cron.at_local_s, text, sizeof text);
-        expression = text;
+        expression = cron_spell(&parsed.cron, text);
         normal->default_window_ms = TIMETABLE_AT_WINDOW_MS;
+    } else if (timetable_has_start(&parsed)) {
+        expression = cron_spell(&parsed.cron, text);
     }
     if (strlen(expression) > LIMIT_CRON_BYTES) {
         return refuse(problem, "cron", "an expression is at most %u bytes of printable ASCII", LIMIT_CRON_BYTES);
@@ -176,7 +165,7 @@ bool cron_definition_normalize(struct cron_cache *cache, const struct cron_defin
     }
     return !timetable_never_fires(&timetable, now_ms / 1000) ||
            refuse(problem, "cron", "\"%s\" never fires: %s", normal->cron,
-                  timetable_is_at(&timetable) ? "it is more than 12 years ahead" : "no date matches it");
+                  timetable.cron.kind != CRON_REPEATING ? "it is more than 12 years ahead" : "no date matches it");
 }
 
 size_t cron_definition_continue(struct cron_cache *cache, const struct cron_definition *definition, int64_t now_ms,

@@ -37,8 +37,8 @@ struct cron_problem {
 };
 
 /* Validates a definition and gives it the one form in which equal definitions compare equal: a "CRON_TZ=" or "TZ=" prefix
- * moves to `timezone`, "@every" moves to `every_ms`, blanks are collapsed, @manual and @at get one spelling, and `timezone`
- * is always present ("UTC" with `every_ms` or @manual).
+ * moves to `timezone`, "@every" without "from" moves to `every_ms`, blanks are collapsed, @manual, @at and @every get one
+ * spelling, and `timezone` is always present ("UTC" with `every_ms` or @manual).
  * False, with `problem`: wrong syntax, an expression that never fires, an unknown zone, two different zones, or
  * both or neither of `cron` and `every_ms`. */
 bool cron_definition_normalize(struct cron_cache *cache, const struct cron_definition *given, int64_t now_ms,

@@ -166,7 +166,7 @@ static void prepare_acquire(struct request *request)
         parsed->command.acquire.start_within_ms = 0;
     }
     if (parsed->wants_notes && timetable_repeats(&parsed->timetable.declaration.definition) &&
-        cluster_is_too_old(request)) {
+        !parsed->timetable.calendar && cluster_is_too_old(request)) {
         parsed->wants_notes = false;
         parsed->command.acquire.is_provisional = false;
         parsed->command.acquire.is_standby = false;

@@ -176,6 +176,7 @@ class Scene:
         yield "rare expression", declaring(lambda _: RARE, lambda _: "Africa/Casablanca")
         yield "expression that never fires", declaring(lambda _: "0 0 30 2 *", lambda _: "Africa/Casablanca")
         yield "long, different expressions", declaring(lambda i: f"{i % 60} {i // 60} {'1-31,' * 45}L * *", lambda _: "UTC")
+        yield "rare expression with offsets", declaring(lambda _: RARE + "+6,tue#5-6", lambda _: "Africa/Casablanca")
         yield "every time zone", declaring(lambda _: RARE, lambda i: respelled(ZONES[i % len(ZONES)]))
         yield "unknown time zones", declaring(lambda _: RARE, lambda _: unique("america/argentina/nowhere"))
         yield "one ledger, changing timetables", declaring(lambda i: f"{i % 60} 3 * * *", lambda _: "UTC", LEDGER)

@@ -30,9 +30,11 @@ static void check_firings(const struct cron *cron, const struct zone *zone)
         bool is_clock_change =
             zone_offset(zone, next_s - 1) != zone_offset(zone, next_s); /* a skipped time fires there */
         CHECK(next_s > after_s &&
-              (is_clock_change || cron->kind == CRON_AT || (cron->seconds >> next_s % MINUTE_S & 1)));
+              (is_clock_change || cron->kind != CRON_REPEATING || (cron->seconds >> next_s % MINUTE_S & 1)));
         CHECK(cron_next(cron, zone, next_s - 1, &again_s) && again_s == next_s);
         CHECK(cron_next(cron, zone, after_s + (next_s - after_s) / 2, &again_s) && again_s == next_s);
+        CHECK(cron_latest(cron, zone, after_s, next_s, &again_s) && again_s == next_s);
+        CHECK(cron_count(cron, zone, NOW_S, next_s) == (uint64_t)i + 1);
         after_s = next_s;
     }
 }
@@ -47,10 +49,10 @@ static bool is_shown(const struct cron *cron, time_t at_s)
            (cron->either_day ? by_day || by_weekday : by_day && by_weekday);
 }
 
-/* tests/unit/client/shared/time/test_cron_grammar.c has a model of the others. */
+/* tests/unit/client/shared/time/test_cron_grammar.c and test_cron_calendar.c have models of the others. */
 static bool is_classic(const struct cron *cron)
 {
-    return cron->seconds == 1 && !cron->last_workday &&
+    return cron->seconds == 1 && !cron->has_offsets && !cron->last_workday &&
            (cron->days_before_last | cron->nearest_workdays | cron->last_weekdays | cron->nth_weekdays) == 0;
 }
 
@@ -65,6 +67,15 @@ static void check_calendar(const struct cron *cron)
     }
 }
 
+static void check_spelling(const struct cron *cron)
+{
+    struct cron again;
+    char text[CRON_SPELLED_BYTES];
+    char why[256];
+    CHECK(cron_parse(cron_spell(cron, text), &again, why, sizeof why));
+    CHECK(again.kind == cron->kind && again.at_local_s == cron->at_local_s && again.period_s == cron->period_s);
+}
+
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
 {
     struct cron cron;
@@ -77,6 +88,9 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t len)
     bool is_right = cron_parse(text, &cron, why, sizeof why);
     CHECK(is_right == (why[0] == 0));
     if (is_right) {
+        if (cron.kind == CRON_AT || cron.kind == CRON_PERIOD) {
+            check_spelling(&cron);
+        }
         if (is_classic(&cron)) {
             check_calendar(&cron);
         }

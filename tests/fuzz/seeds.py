@@ -150,6 +150,9 @@ def corpora():
             "lists": b"5,35 1-5/2 1,15 jan-mar,dec mon-fri",
             "nickname": b"@weekly",
             "leap_day": b"30 2 29 2 *",
+            "minutes": b"@every 1h30min from 1999-10-31T02:30:05",
+            "weeks": b"@every 2w from 2026-03-01 02:30",
+            "offsets": b"30 2 * mar,dec tue#2+2,friL+6,1#1-6",
         },
     }
 

@@ -163,6 +163,15 @@ static bool mark_dst(struct loader *loader, struct config_job *job)
     return job->spec.cron != NULL;
 }
 
+/* A period with a start is declared, compared and inherited as an expression. */
+static bool spell_period(struct loader *loader, struct config_job *job)
+{
+    char text[CRON_SPELLED_BYTES];
+    job->spec.every = NULL;
+    job->spec.cron = client_arena_copy(&loader->config->arena, cron_spell(&job->timetable.cron, text));
+    return job->spec.cron != NULL;
+}
+
 static bool read_timetable(struct loader *loader, const struct value *mapping, const struct value *defaults,
                            struct config_job *job)
 {
@@ -182,13 +191,16 @@ static bool read_timetable(struct loader *loader, const struct value *mapping, c
                      : !timetable_parse_every(value->text, &job->timetable, why, sizeof why)) {
         return loader_fail(loader, value->place, "%s: %s", value->key, why);
     }
+    if (timetable_has_start(&job->timetable) && !spell_period(loader, job)) {
+        return false;
+    }
     if (!read_zone(loader, mapping, defaults, cron_zone, job) || (job->is_crontab_line && !mark_dst(loader, job))) {
         return false;
     }
     if (timetable_never_fires(&job->timetable, loader->now_s)) {
         loader->line_error = "its date never comes";
-        return loader_fail(loader, value->place,
-                           "cron: \"%.60s\" never fires: there is no such day in the next 12 years", value->text);
+        return loader_fail(loader, value->place, "%s: \"%.60s\" never fires: there is no such day in the next 12 years",
+                           value->key, value->text);
     }
     if (timetable_is_spent(&job->timetable, loader->now_s)) {
         loader_warn(loader, value->place, "cron: \"%.60s\" is in the past, so it will not fire again", value->text);

@@ -155,20 +155,36 @@ static bool parse_comment(struct parser *parser, char *text)
 
 /* ---- jobs ---- */
 
-static int count_time_fields(const char *first, const char *rest)
-{
-    if (strcasecmp(first, "@at") == 0) { /* a date and a time, which a T may join */
-        return rest[strcspn(rest, BLANKS ":")] == ':' ? 2 : 3;
-    }
-    return first[0] != '@' ? TIME_FIELDS : strcasecmp(first, "@every") == 0 ? 2 : 1;
-}
-
 static char *skip_words(char *text, int count)
 {
     for (int i = 0; i < count; i++) {
         text = skip_blanks(text + strcspn(text, BLANKS));
     }
     return text;
+}
+
+/* A date and a time, which a T may join. */
+static int count_date_fields(const char *text)
+{
+    return text[strcspn(text, BLANKS ":")] == ':' ? 1 : 2;
+}
+
+/* Without a date after it, `from` is a command or a user. */
+static bool is_period_start(char *text)
+{
+    return strcspn(text, BLANKS) == strlen("from") && strncasecmp(text, "from", strlen("from")) == 0 &&
+           isdigit((unsigned char)*skip_words(text, 1));
+}
+
+static int count_time_fields(const char *first, char *rest)
+{
+    if (strcasecmp(first, "@at") == 0) {
+        return 1 + count_date_fields(rest);
+    }
+    if (strcasecmp(first, "@every") == 0) {
+        return is_period_start(skip_words(rest, 1)) ? 3 + count_date_fields(skip_words(rest, 2)) : 2;
+    }
+    return first[0] == '@' ? 1 : TIME_FIELDS;
 }
 
 static bool is_year(const char *text)
@@ -188,7 +204,7 @@ static bool is_weekday(const char *text)
             return true;
         }
     }
-    return strspn(text, "0123456789*?L") > 0 && strspn(text, "0123456789*?/#Ll") == strcspn(text, BLANKS ",-");
+    return strspn(text, "0123456789*?L") > 0 && strspn(text, "0123456789*?/#Ll") == strcspn(text, BLANKS ",-+");
 }
 
 /* Joins the time fields in place. */

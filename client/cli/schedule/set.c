@@ -55,6 +55,10 @@ static bool every_fill(json_t *body, const char *every)
         command_complain("--every: %s", why);
         return false;
     }
+    if (timetable_has_start(&parsed)) {
+        char text[CRON_SPELLED_BYTES];
+        return text_set(body, "cron", cron_spell(&parsed.cron, text));
+    }
     request_set_number(body, "every_ms", (uint64_t)parsed.every_s * 1000);
     return true;
 }
@@ -84,14 +88,14 @@ static bool timetable_fill(json_t *body, const struct timetable_options *timetab
 
 /* ---- checks: the policy is written first, so an invalid timetable must be found before that ---- */
 
-static bool cron_check(const struct timetable_options *options)
+static bool cron_check(const struct timetable_options *options, const char *cron)
 {
     struct timetable timetable;
     struct zone zone;
     char prefix[ZONE_NAME_BYTES];
     char why[512];
     int64_t now_s = time(NULL);
-    if (!timetable_parse(options->cron, &timetable, prefix, why, sizeof why)) {
+    if (!timetable_parse(cron, &timetable, prefix, why, sizeof why)) {
         command_complain("--cron: %s", why);
         return false;
     }
@@ -106,11 +110,12 @@ static bool cron_check(const struct timetable_options *options)
     }
     timetable.zone = &zone;
     if (timetable_never_fires(&timetable, now_s)) {
-        command_complain("--cron: \"%.200s\" never fires: no date matches it", options->cron);
+        command_complain("%s: \"%.200s\" never fires: %s", options->every != NULL ? "--every" : "--cron", cron,
+                         timetable_has_start(&timetable) ? "it is more than 12 years ahead" : "no date matches it");
         return false;
     }
     if (timetable_is_spent(&timetable, now_s)) {
-        command_complain("warning: --cron: \"%.200s\" is in the past in the time zone %s", options->cron, name);
+        command_complain("warning: --cron: \"%.200s\" is in the past in the time zone %s", cron, name);
     }
     return true;
 }
@@ -127,17 +132,19 @@ static bool window_check(uint64_t window_ms, const struct policy_options *policy
     return false;
 }
 
-static bool timetable_check(const struct timetable_options *timetable, const struct policy_options *policy)
+static bool timetable_check(const json_t *body, const struct timetable_options *timetable,
+                            const struct policy_options *policy)
 {
+    const char *cron = json_string_value(json_object_get(body, "cron"));
     if (timetable->window_ms == 0 || timetable->attempts == 0) {
         command_complain("%s must be greater than 0", timetable->window_ms == 0 ? "--window" : "--attempts");
         return false;
     }
-    if (timetable->every != NULL && timetable->timezone != NULL) {
-        command_complain("--timezone requires --cron: --every is counted from the Unix epoch");
+    if (cron == NULL && timetable->timezone != NULL) {
+        command_complain("--timezone requires --cron: --every is counted from the Unix epoch, unless it has \"from\"");
         return false;
     }
-    return window_check(timetable->window_ms, policy) && (timetable->cron == NULL || cron_check(timetable));
+    return window_check(timetable->window_ms, policy) && (cron == NULL || cron_check(timetable, cron));
 }
 
 /* ---- writing ---- */
@@ -229,7 +236,7 @@ static void set(struct request *request, const struct policy_options *policy, co
     json_t *policy_body = json_object();
     json_t *timetable_body = json_object();
     if (policy_fill(policy_body, policy) && timetable_fill(timetable_body, timetable) &&
-        timetable_check(timetable, policy)) {
+        timetable_check(timetable_body, timetable, policy)) {
         if (timetable->enforced && timetable->attempts == OPTION_ABSENT) { /* it would override the policy's with 1 */
             request_set_number(timetable_body, "max_attempts", policy->attempts);
         }
@@ -263,7 +270,8 @@ int schedule_set(int argc, char **argv)
         {"description", 0, "TEXT", "policy: free text", .text = &policy.description},
         {"cron", 0, "EXPR", "timetable: a cron expression, @manual, or '@at 2027-01-08 02:00'",
          .text = &timetable.cron},
-        {"every", 0, "DUR", "timetable: a period, aligned to the Unix epoch", .text = &timetable.every},
+        {"every", 0, "DUR", "timetable: a period, aligned to the Unix epoch, or '2w from 2027-01-03 01:00'",
+         .text = &timetable.every},
         {"timezone", 0, "ZONE", "timetable: IANA time zone of --cron (default: UTC)", .text = &timetable.timezone},
         {"window", 0, "DUR", "timetable: how late a firing may start (default: until the next one)",
          .duration_ms = &timetable.window_ms},

@@ -111,7 +111,7 @@ function timetableOf({ cron, timezone, attempts, windowMs, retryDelayMs }) {
         }
         return undefined;
     }
-    timezone ??= /^\s*((CRON_)?TZ=|@every)/.test(cron) ? undefined : hostZone();
+    timezone ??= /^\s*((CRON_)?TZ=|@every\s*\S+\s*$)/.test(cron) ? undefined : hostZone();
     return { cron, timezone, max_attempts: attempts, window_ms: windowMs, retry_delay_ms: retryDelayMs };
 }
 

@@ -131,7 +131,7 @@ def timetable(
         return None
     if cron is not None and every is not None:
         raise InvalidArgument("give cron or every, not both")
-    if cron is not None and zone is None and not cron.lstrip().startswith(("CRON_TZ=", "TZ=", "@every")):
+    if cron is not None and zone is None and not re.match(r"\s*((CRON_)?TZ=|@every\s*\S+\s*$)", cron):
         zone = _host_zone()
     fields: Json = {"cron": cron, "timezone": None if zone is None else zone_name(zone), "max_attempts": attempts}
     for name, value in (("every", every), ("window", window), ("retry_delay", retry_delay)):

@@ -22,7 +22,8 @@ const struct key spec_keys[] = {
     /* the timetable */
     {"cron", KEY_TEXT, AT(cron), "when the job fires, as a cron expression", KEY_NO_DEFAULTS, .option = "cron",
      .placeholder = "EXPR", .variable = "BATON_CRON"},
-    {"every", KEY_TEXT, AT(every), "the job's period, such as 15m, counted from 1970 in UTC", KEY_NO_DEFAULTS,
+    {"every", KEY_TEXT, AT(every),
+     "the job's period, such as 15m, counted from 1970 in UTC, or 2w from 2027-01-03 01:00", KEY_NO_DEFAULTS,
      .option = "every", .placeholder = "DUR", .variable = "BATON_EVERY"},
     {"timezone", KEY_TEXT, AT(timezone), "the IANA time zone of the cron expression", .option = "timezone",
      .placeholder = "ZONE", .variable = "BATON_TIMEZONE", .preset_help = "the host's; UTC in YAML"},

@@ -7,6 +7,52 @@
 
 enum { DAY_S = 86400, HOUR_S = 3600, MINUTE_S = 60 };
 
+/* ---- periods ---- */
+
+/* Equally spaced times, either local ones or instants. The functions consider those from `from_s` on and before `until_s`. */
+struct series {
+    int64_t first_s;
+    int64_t step_s;
+};
+
+static int64_t series_count_before(struct series series, int64_t until_s)
+{
+    return until_s > series.first_s ? (until_s - 1 - series.first_s) / series.step_s + 1 : 0;
+}
+
+static bool series_next(struct series series, int64_t from_s, int64_t until_s, int64_t *found_s)
+{
+    *found_s = series.first_s + series_count_before(series, from_s) * series.step_s;
+    return *found_s < until_s;
+}
+
+static bool series_latest(struct series series, int64_t from_s, int64_t until_s, int64_t *found_s)
+{
+    *found_s = series.first_s + (series_count_before(series, until_s) - 1) * series.step_s;
+    return *found_s >= MAX(from_s, series.first_s);
+}
+
+static uint64_t series_count(struct series series, int64_t from_s, int64_t until_s)
+{
+    return from_s < until_s ? (uint64_t)(series_count_before(series, until_s) - series_count_before(series, from_s))
+                            : 0;
+}
+
+static struct series local_series(const struct cron *cron)
+{
+    return (struct series){cron->at_local_s, cron->period_s};
+}
+
+static bool counts_elapsed_time(const struct cron *cron)
+{
+    return cron->kind == CRON_PERIOD && cron->period_s % DAY_S != 0;
+}
+
+static struct series elapsed_series(const struct cron *cron, const struct zone *zone)
+{
+    return (struct series){zone_instant(zone, cron->at_local_s), cron->period_s};
+}
+
 /* ---- local time ---- */
 
 /* The lowest bit from `from` on; -1: none. */
@@ -67,6 +113,9 @@ static bool is_at_between(const struct cron *cron, int64_t from_s, int64_t until
 /* The first firing from `from_s` on and before `until_s`, both local. */
 static bool local_next(const struct cron *cron, int64_t from_s, int64_t until_s, int64_t *found_s)
 {
+    if (cron->kind == CRON_PERIOD) {
+        return series_next(local_series(cron), from_s, until_s, found_s);
+    }
     if (cron->kind != CRON_REPEATING) {
         *found_s = cron->at_local_s;
         return is_at_between(cron, from_s, until_s);
@@ -84,6 +133,9 @@ static bool local_next(const struct cron *cron, int64_t from_s, int64_t until_s,
 /* The last firing from `from_s` on and before `until_s`, both local. */
 static bool local_latest(const struct cron *cron, int64_t from_s, int64_t until_s, int64_t *found_s)
 {
+    if (cron->kind == CRON_PERIOD) {
+        return series_latest(local_series(cron), from_s, until_s, found_s);
+    }
     if (cron->kind != CRON_REPEATING) {
         *found_s = cron->at_local_s;
         return is_at_between(cron, from_s, until_s);
@@ -127,6 +179,9 @@ static uint64_t count_today(const struct cron *cron, int64_t until_s)
 /* The firings from `from_s` on and before `until_s`, both local and in that order. */
 static uint64_t local_count(const struct cron *cron, int64_t from_s, int64_t until_s)
 {
+    if (cron->kind == CRON_PERIOD) {
+        return series_count(local_series(cron), from_s, until_s);
+    }
     if (cron->kind != CRON_REPEATING) {
         return is_at_between(cron, from_s, until_s);
     }
@@ -159,6 +214,14 @@ static bool span_makes_up(const struct cron *cron, const struct zone_span *span)
 
 bool cron_next(const struct cron *cron, const struct zone *zone, int64_t after_s, int64_t *next_s)
 {
+    if (counts_elapsed_time(cron)) {
+        int64_t found_s;
+        bool is_found = series_next(elapsed_series(cron, zone), after_s + 1, zone->end_s, &found_s);
+        if (is_found) {
+            *next_s = found_s;
+        }
+        return is_found;
+    }
     for (int i = zone_span_at(zone, after_s + 1); i < zone->count && span_end_s(zone, i) > after_s + 1; i++) {
         const struct zone_span *span = &zone->spans[i];
         int64_t found_s;
@@ -176,6 +239,15 @@ bool cron_next(const struct cron *cron, const struct zone *zone, int64_t after_s
 
 bool cron_latest(const struct cron *cron, const struct zone *zone, int64_t after_s, int64_t until_s, int64_t *latest_s)
 {
+    if (counts_elapsed_time(cron)) {
+        int64_t found_s;
+        bool is_found =
+            series_latest(elapsed_series(cron, zone), after_s + 1, MIN(until_s, zone->end_s - 1) + 1, &found_s);
+        if (is_found) {
+            *latest_s = found_s;
+        }
+        return is_found;
+    }
     for (int i = zone_span_at(zone, until_s); i >= 0 && span_end_s(zone, i) > after_s + 1; i--) {
         const struct zone_span *span = &zone->spans[i];
         int64_t end_local_s = MIN(span_end_s(zone, i), until_s + 1) + span->offset_s;
@@ -195,6 +267,9 @@ bool cron_latest(const struct cron *cron, const struct zone *zone, int64_t after
 /* Only the first firing of a span can be one that makes up for skipped minutes, so cron_next finds that one. */
 uint64_t cron_count(const struct cron *cron, const struct zone *zone, int64_t after_s, int64_t until_s)
 {
+    if (counts_elapsed_time(cron)) {
+        return series_count(elapsed_series(cron, zone), after_s + 1, MIN(until_s, zone->end_s - 1) + 1);
+    }
     uint64_t count = 0;
     int64_t first_s;
     while (cron_next(cron, zone, after_s, &first_s) && first_s <= until_s) {

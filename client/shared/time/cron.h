@@ -4,11 +4,13 @@
  *
  * Each field is a list of values, ranges and `*` (or `?`), each with an optional step: 0-30/10, or 5/10 for 5-59/10. Months
  * and weekdays have names (jan, January). The day of the month also takes L (the last), L-3, 15W (the nearest of Monday to
- * Friday in that month) and LW; the day of the week takes 5#2 (the second Friday) and 5L or L5 (the last).
+ * Friday in that month) and LW; the day of the week takes 5#2 (the second Friday) and 5L or L5 (the last). These take an
+ * offset of up to 6 days, as in tue#2+2 or friL-1. The month field applies before the offset, and the day of the month after it.
  *
  * When both days are restricted, one of them is enough; a field that begins with `*` or `?`, with a step or without, counts
  * as unrestricted, as in Vixie's cron. Also @hourly, @daily (@midnight), @weekly, @monthly, @yearly (@annually).
- * "@at 2027-01-08 02:00" matches one local time, and @manual none.
+ * "@at 2027-01-08 02:00" matches one local time, and @manual none. "@every 2w from 2027-01-03 01:00" matches that local time and
+ * the same time of every 14th day after it. A period that is not whole days counts elapsed time from the first firing instead.
  *
  * When the clocks change, every node has to come to the same instants, so this is the whole rule:
  *   - An expression that follows the clock fires whenever the wall clock shows one of its times: twice in a repeated hour,
@@ -30,11 +32,14 @@
 #define CRON_BLANKS     " \t\r\n" /* between and around the fields */
 #define CRON_DST_MARKER "DST=cron"
 
-enum cron_kind { CRON_REPEATING, CRON_AT, CRON_MANUAL };
+enum { CRON_OFFSET_DAYS = 6, CRON_SPELLED_BYTES = 96 };
+
+enum cron_kind { CRON_REPEATING, CRON_AT, CRON_MANUAL, CRON_PERIOD };
 
 struct cron {
     enum cron_kind kind;
-    int64_t at_local_s; /* of CRON_AT. The members below are those of CRON_REPEATING */
+    int64_t at_local_s; /* of CRON_AT, and the first firing of CRON_PERIOD */
+    int64_t period_s;   /* of CRON_PERIOD */
     uint64_t seconds;   /* bit n: second n; and so on */
     uint64_t minutes;
     uint32_t hours;
@@ -50,10 +55,20 @@ struct cron {
     bool follows_clock;     /* when the clocks change */
     bool is_wildcard;       /* the minute or hour field begins with `*` or `?` */
     bool may_be_quartz;     /* has Quartz's form and a weekday by number: Quartz counts Sunday as 1 */
+    bool has_offsets;
+    /* The weekdays with an offset, for a month of 28 to 31 days and the weekday of its first. Bit CRON_OFFSET_DAYS + n is day n,
+     * which may lie outside the month. So the work for a month does not grow with the expression. */
+    uint64_t offset_days[4][7];
 };
 
 /* False: `why` is a sentence that says what is wrong. */
 bool cron_parse(const char *text, struct cron *cron, char *why, size_t why_size);
+
+/* Parses what follows "@every". Without "from", only `period_s` is set, and the kind is not CRON_PERIOD. */
+bool cron_parse_period(const char *text, struct cron *cron, char *why, size_t why_size);
+
+/* The one spelling of a CRON_AT or CRON_PERIOD. Returns `text`. */
+const char *cron_spell(const struct cron *cron, char text[CRON_SPELLED_BYTES]);
 
 /* The first firing after `after_s`. False: none within the zone's table. */
 bool cron_next(const struct cron *cron, const struct zone *zone, int64_t after_s, int64_t *next_s);

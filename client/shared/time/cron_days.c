@@ -5,7 +5,7 @@
 
 #include "shared/time/calendar.h"
 
-enum { SUNDAY = 0, SATURDAY = 6, WEEK_DAYS = 7, MONTH_WEEKS = 5 };
+enum { SUNDAY = 0, SATURDAY = 6, WEEK_DAYS = 7, MONTH_WEEKS = 5, SHORTEST_MONTH = 28, LONGEST_MONTH = 31 };
 
 #define BIT(n)     (UINT64_C(1) << (n))
 #define EVERY_WEEK UINT64_C(0x10204081) /* as a factor, it repeats seven bits five times */
@@ -75,15 +75,72 @@ static uint64_t days_by_weekday(const struct cron *cron, int length, int first_w
     return days;
 }
 
+static void offset_days_add(struct cron *cron, struct relative_weekday day)
+{
+    cron->has_offsets = true;
+    for (int length = SHORTEST_MONTH; length <= LONGEST_MONTH; length++) {
+        for (int first_weekday = 0; first_weekday < WEEK_DAYS; first_weekday++) {
+            int first = 1 + (day.weekday - first_weekday + WEEK_DAYS) % WEEK_DAYS;
+            int weeks = day.nth > 0 ? day.nth - 1 : (length - first) / WEEK_DAYS;
+            int date = first + weeks * WEEK_DAYS;
+            if (date <= length) {
+                cron->offset_days[length - SHORTEST_MONTH][first_weekday] |=
+                    BIT(CRON_OFFSET_DAYS + date + day.offset_days);
+            }
+        }
+    }
+}
+
+void cron_days_add(struct cron *cron, struct relative_weekday day)
+{
+    if (day.offset_days != 0) {
+        offset_days_add(cron, day);
+    } else if (day.nth == 0) {
+        cron->last_weekdays |= UINT32_C(1) << day.weekday;
+    } else {
+        cron->nth_weekdays |= BIT((day.nth - 1) * WEEK_DAYS + day.weekday);
+    }
+}
+
+static bool has_month(const struct cron *cron, const struct month *month)
+{
+    return (cron->months & BIT(month->date.month)) != 0;
+}
+
+static uint64_t offset_days_of(const struct cron *cron, const struct month *month)
+{
+    if (!has_month(cron, month)) {
+        return 0;
+    }
+    return cron->offset_days[month->length - SHORTEST_MONTH][calendar_weekday(month->day_zero + 1)];
+}
+
+/* Includes the days that an offset moves here from the months before and after. */
+static uint64_t days_by_offset(const struct cron *cron, const struct month *month)
+{
+    struct month before = *month;
+    struct month after = *month;
+    month_retreat(&before);
+    month_advance(&after);
+    uint64_t days = offset_days_of(cron, &before) >> before.length | offset_days_of(cron, month) |
+                    offset_days_of(cron, &after) << month->length;
+    return days >> CRON_OFFSET_DAYS;
+}
+
 /* The matching days of `month` from `first` to `last`. The month must overlap that range. */
 static uint64_t matching_days(const struct cron *cron, const struct month *month, int64_t first, int64_t last)
 {
-    if ((cron->months & BIT(month->date.month)) == 0) {
+    uint64_t by_weekday = cron->has_offsets ? days_by_offset(cron, month) : 0;
+    if (by_weekday == 0 && !has_month(cron, month)) {
         return 0;
     }
     int first_weekday = calendar_weekday(month->day_zero + 1);
     uint64_t by_date = days_by_date(cron, month->length, first_weekday);
-    uint64_t by_weekday = days_by_weekday(cron, month->length, first_weekday);
+    if (has_month(cron, month)) {
+        by_weekday |= days_by_weekday(cron, month->length, first_weekday);
+    } else if (cron->either_day) {
+        by_date = 0;
+    }
     uint64_t range = BIT(MIN(last - month->day_zero, month->length) + 1) - BIT(MAX(first - month->day_zero, 1));
     return (cron->either_day ? by_date | by_weekday : by_date & by_weekday) & range;
 }

@@ -7,6 +7,15 @@
 
 #include "shared/time/cron.h"
 
+struct relative_weekday {
+    int weekday; /* Sunday is 0 */
+    int nth;     /* in its month; 0: the last */
+    int offset_days;
+};
+
+/* Makes the expression's weekday field match that day. */
+void cron_days_add(struct cron *cron, struct relative_weekday day);
+
 /* The first, or the last, matching day from `first` to `last`, both included. False: none. */
 bool cron_days_first(const struct cron *cron, int64_t first, int64_t last, int64_t *day);
 bool cron_days_last(const struct cron *cron, int64_t first, int64_t last, int64_t *day);

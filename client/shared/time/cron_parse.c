@@ -5,6 +5,7 @@
 #include <strings.h>
 
 #include "shared/time/cron.h"
+#include "shared/time/cron_days.h"
 #include "shared/time/datetime.h"
 
 enum field_id { SECOND, MINUTE, HOUR, DAY, MONTH, WEEKDAY, FIELDS };
@@ -40,6 +41,8 @@ static const struct {
     {"@hourly", "0 * * * *"},  {"@daily", "0 0 * * *"},  {"@midnight", "0 0 * * *"}, {"@weekly", "0 0 * * 0"},
     {"@monthly", "0 0 1 * *"}, {"@yearly", "0 0 1 1 *"}, {"@annually", "0 0 1 1 *"},
 };
+
+static const char offset_hint[] = "an offset is at most 6 days, and follows #1 to #5 or L, as in tue#2+2 or friL-1";
 
 /* A cursor within one field. */
 struct parser {
@@ -145,7 +148,7 @@ static bool take_relative_day(struct parser *parser, struct cron *cron)
     return true;
 }
 
-/* 5L, L5 or 5#2. */
+/* 5L, L5 or 5#2, each with an optional offset. */
 static bool take_relative_weekday(struct parser *parser, struct cron *cron)
 {
     bool is_last = take(parser, "L");
@@ -153,13 +156,25 @@ static bool take_relative_weekday(struct parser *parser, struct cron *cron)
     if (weekday < 0) {
         return false;
     }
-    if (is_last || take(parser, "L")) {
-        cron->last_weekdays |= UINT32_C(1) << weekday % WEEK_DAYS;
-        return true;
+    struct relative_weekday day = {.weekday = weekday % WEEK_DAYS};
+    if (!is_last && !take(parser, "L")) {
+        day.nth = take(parser, "#") ? take_number(parser, 1, WEEKS_MAX) : -1;
     }
-    int nth = take(parser, "#") ? take_number(parser, 1, WEEKS_MAX) : -1;
-    cron->nth_weekdays |= nth > 0 ? UINT64_C(1) << ((nth - 1) * WEEK_DAYS + weekday % WEEK_DAYS) : 0;
-    return nth > 0;
+    if (day.nth < 0) {
+        parser->hint = *parser->at == '+' ? offset_hint : NULL;
+        return false;
+    }
+    bool is_earlier = take(parser, "-");
+    if (is_earlier || take(parser, "+")) {
+        int days = take_number(parser, 0, CRON_OFFSET_DAYS);
+        if (days < 0) {
+            parser->hint = offset_hint;
+            return false;
+        }
+        day.offset_days = is_earlier ? -days : days;
+    }
+    cron_days_add(cron, day);
+    return true;
 }
 
 static bool take_element(struct parser *parser, struct cron *cron, uint64_t *bits)
@@ -170,7 +185,7 @@ static bool take_element(struct parser *parser, struct cron *cron, uint64_t *bit
         return true;
     }
     parser->at = begin;
-    return take_range(parser, bits);
+    return parser->hint == NULL && take_range(parser, bits);
 }
 
 /* ---- fields ---- */
@@ -287,12 +302,28 @@ static bool at_parse(const char *text, struct cron *cron, char *why, size_t why_
     return true;
 }
 
+/* `text` is what follows "@every". A period without a start needs no zone, so it is a timetable but no expression. */
+static bool every_parse(const char *text, struct cron *cron, char *why, size_t why_size)
+{
+    if (!cron_parse_period(text, cron, why, why_size)) {
+        return false;
+    }
+    if (cron->kind != CRON_PERIOD) {
+        (void)snprintf(why, why_size, "this period needs a start, as in @every 2w from 2027-01-03 01:00");
+        return false;
+    }
+    return true;
+}
+
 static bool expression_parse(const char *text, struct cron *cron, char *why, size_t why_size)
 {
     const char *words[FIELDS + 1] = {"0"}; /* five fields mean second 0 */
     size_t count = split(text, words + 1);
     if (count > 0 && is_word(words[1], "@at")) {
         return at_parse(words[1] + strlen("@at"), cron, why, why_size);
+    }
+    if (count > 0 && is_word(words[1], "@every")) {
+        return every_parse(words[1] + strlen("@every"), cron, why, why_size);
     }
     if (count == 1 && is_word(words[1], "@manual")) {
         *cron = (struct cron){.kind = CRON_MANUAL};

@@ -5,20 +5,13 @@
 #include <strings.h>
 
 #include "shared/time/calendar.h"
-#include "shared/time/duration.h"
 
 bool timetable_parse_every(const char *text, struct timetable *timetable, char *why, size_t why_size)
 {
-    uint64_t ms = 0;
-    if (!duration_parse(text, &ms)) {
-        (void)snprintf(why, why_size, "\"%.60s\" isn't a duration, such as 90s, 10m or 1h30m", text);
+    if (!cron_parse_period(text, &timetable->cron, why, why_size)) {
         return false;
     }
-    if (ms == 0 || ms % 1000 != 0 || ms > 366 * UINT64_C(86400000)) {
-        (void)snprintf(why, why_size, "\"%.60s\" isn't whole seconds, from 1s to 366d", text);
-        return false;
-    }
-    timetable->every_s = (int64_t)(ms / 1000);
+    timetable->every_s = timetable->cron.kind == CRON_PERIOD ? 0 : timetable->cron.period_s;
     return true;
 }
 
@@ -31,22 +24,6 @@ static const char *skip_blanks(const char *text)
 static const char *after(const char *text, const char *prefix)
 {
     return strncasecmp(text, prefix, strlen(prefix)) == 0 ? text + strlen(prefix) : NULL;
-}
-
-static bool parse_period(const char *text, struct timetable *timetable, char *why, size_t why_size)
-{
-    char period[64];
-    size_t len = strlen(text);
-    while (len > 0 && strchr(CRON_BLANKS, text[len - 1]) != NULL) {
-        len--;
-    }
-    if (len >= sizeof period) {
-        (void)snprintf(why, why_size, "@every takes one duration, such as 90s, 10m or 1h30m");
-        return false;
-    }
-    memcpy(period, text, len);
-    period[len] = 0;
-    return timetable_parse_every(period, timetable, why, why_size);
 }
 
 /* The name in a zone prefix, up to the next blank; NULL: `text` has no such prefix. */
@@ -72,7 +49,7 @@ bool timetable_parse(const char *text, struct timetable *timetable, char zone_na
     zone_name[len] = 0;
     timetable->every_s = 0;
     const char *period = after(text, "@every");
-    return period != NULL ? parse_period(skip_blanks(period), timetable, why, why_size)
+    return period != NULL ? timetable_parse_every(period, timetable, why, why_size)
                           : cron_parse(text, &timetable->cron, why, why_size);
 }
 
@@ -141,6 +118,11 @@ bool timetable_is_at(const struct timetable *timetable)
     return timetable->every_s == 0 && timetable->cron.kind == CRON_AT;
 }
 
+bool timetable_has_start(const struct timetable *timetable)
+{
+    return timetable->every_s == 0 && timetable->cron.kind == CRON_PERIOD;
+}
+
 bool timetable_is_spent(const struct timetable *timetable, int64_t now_s)
 {
     int64_t next_s;
@@ -170,7 +152,12 @@ bool timetable_name(const struct timetable *timetable, int64_t now_ms, int64_t *
     if (!timetable_next(timetable, now_s, &next_s)) {
         return has_previous;
     }
-    int64_t quarter_ms = has_previous ? (next_s - *planned_s) * 1000 / 4 : TIMETABLE_EARLY_MS;
+    int64_t quarter_ms = TIMETABLE_EARLY_MS;
+    if (has_previous) {
+        quarter_ms = (next_s - *planned_s) * 1000 / 4;
+    } else if (timetable_has_start(timetable)) {
+        quarter_ms = timetable->cron.period_s * 1000 / 4;
+    }
     if (next_s * 1000 - now_ms > (quarter_ms < TIMETABLE_EARLY_MS ? quarter_ms : TIMETABLE_EARLY_MS)) {
         return has_previous;
     }

@@ -27,7 +27,7 @@ struct timetable {
 bool timetable_parse(const char *text, struct timetable *timetable, char zone_name[ZONE_NAME_BYTES], char *why,
                      size_t why_size);
 
-/* Parses a period such as "15m". */
+/* Parses a period such as "15m". One with a start, "2w from 2027-01-03 01:00", is an expression: cron_spell gives its text. */
 bool timetable_parse_every(const char *text, struct timetable *timetable, char *why, size_t why_size);
 
 /* Makes a timetable that was parsed from `text` fire as Debian's cron does when the clocks change, and writes the expression
@@ -53,6 +53,7 @@ bool timetable_has_fixed_times(const struct timetable *timetable);
 
 bool timetable_is_manual(const struct timetable *timetable);
 bool timetable_is_at(const struct timetable *timetable);
+bool timetable_has_start(const struct timetable *timetable); /* a period with "from" */
 
 /* Whether it is an @at whose instant is not after `now_s`. */
 bool timetable_is_spent(const struct timetable *timetable, int64_t now_s);

@@ -4,6 +4,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
+#include <sys/param.h>
 
 #include "shared/time/zone_file.h"
 
@@ -43,6 +44,19 @@ static void spans_find(struct zone *zone, const struct tzif *tzif, int64_t at_s)
     }
 }
 
+static void past_spans_find(struct zone *zone, const struct tzif *tzif, int64_t end_s)
+{
+    for (int64_t at_s = 0; at_s < end_s && zone->past_count < ZONE_PAST_SPANS;) {
+        int64_t until_s;
+        int64_t offset_s = tzif_offset(tzif, at_s, &until_s);
+        at_s = MIN(until_s, end_s);
+        if (zone->past_count == 0 || offset_s != zone->past[zone->past_count - 1].offset_s) {
+            zone->past_count++;
+        }
+        zone->past[zone->past_count - 1] = (struct zone_past_span){(uint32_t)at_s, (int32_t)offset_s};
+    }
+}
+
 bool zone_make(struct zone *zone, const char *name, int64_t now_s, char *why, size_t why_size)
 {
     *zone = (struct zone){.made_s = now_s, .end_s = now_s + (int64_t)ZONE_REACH_DAYS * DAY_S};
@@ -61,6 +75,7 @@ bool zone_make(struct zone *zone, const char *name, int64_t now_s, char *why, si
     if (bytes == NULL) {
         return false;
     }
+    past_spans_find(zone, &tzif, MIN(from_s, UINT32_MAX));
     spans_find(zone, &tzif, from_s);
     free(bytes);
     return true;
@@ -83,4 +98,20 @@ int zone_span_at(const struct zone *zone, int64_t at_s)
 int64_t zone_offset(const struct zone *zone, int64_t at_s)
 {
     return zone->spans[zone_span_at(zone, at_s)].offset_s;
+}
+
+int64_t zone_instant(const struct zone *zone, int64_t local_s)
+{
+    int64_t begin_s = INT64_MIN;
+    for (const struct zone_past_span *span = zone->past; span < zone->past + zone->past_count; span++) {
+        if (local_s - span->offset_s < span->end_s) {
+            return MAX(local_s - span->offset_s, begin_s);
+        }
+        begin_s = span->end_s;
+    }
+    int i = 0;
+    for (; i + 1 < zone->count && local_s - zone->spans[i].offset_s >= zone->spans[i + 1].from_s; i++) {
+        begin_s = zone->spans[i + 1].from_s;
+    }
+    return MAX(local_s - zone->spans[i].offset_s, begin_s);
 }

@@ -20,12 +20,21 @@ struct zone_span {
     int64_t shown_s;
 };
 
+/* A span from before the table. A period may count from a local time that long ago. */
+struct zone_past_span {
+    uint32_t end_s;
+    int32_t offset_s;
+};
+enum { ZONE_PAST_SPANS = 256 };
+
 struct zone {
     char name[ZONE_NAME_BYTES];
     int64_t made_s; /* from what time it was made */
     int64_t end_s;  /* nothing is known from here on */
     int count;
     struct zone_span spans[ZONE_SPANS];
+    int past_count;
+    struct zone_past_span past[ZONE_PAST_SPANS]; /* from 1970 to the first of `spans` */
 };
 
 /* `name` as in TZDIR or /usr/share/zoneinfo ("Europe/Berlin"), or "UTC", which needs no files; letter case doesn't matter.
@@ -46,5 +55,8 @@ int zone_span_at(const struct zone *zone, int64_t at_s);
 
 /* Local time less Unix time, at an instant within the table. */
 int64_t zone_offset(const struct zone *zone, int64_t at_s);
+
+/* The first instant at which the clock shows `local_s` or a later time, from 1970 to the table's end. */
+int64_t zone_instant(const struct zone *zone, int64_t local_s);
 
 #endif

@@ -61,6 +61,9 @@ static uint32_t version_needed_by_declaration(const struct declaration *declarat
 
 static uint32_t version_needed_by_acquire(const struct acquire_command *acquire)
 {
+    if (acquire->declaration != NULL && timetable_needs_calendar(&acquire->declaration->definition)) {
+        return RULES_VERSION_CALENDAR;
+    }
     if (acquire->start_within_ms != 0) {
         return RULES_VERSION_START_WINDOW;
     }
@@ -125,6 +128,9 @@ static uint32_t version_needed_by_release(const struct release_command *release)
 
 static uint32_t version_needed_by_put(const struct put_timetable_command *put)
 {
+    if (timetable_needs_calendar(&put->declaration.definition)) {
+        return RULES_VERSION_CALENDAR;
+    }
     if (put->declaration.has_expected_every) {
         return RULES_VERSION_REPORTS;
     }

@@ -76,6 +76,8 @@
 #define RULES_VERSION_ROLLOUT            7u
 /* A reboot waits for the majority, a pause, earlier jobs and inhibitors, and has its own deadline. */
 #define RULES_VERSION_REBOOT_WAIT        7u
+/* An expression may have a weekday with an offset, or a period with a start. */
+#define RULES_VERSION_CALENDAR           7u
 /* A job that its last agent withdraws is remembered. */
 #define RULES_VERSION_REMOVALS           7u
 /* An agent that fails to start changes only its rejection. */

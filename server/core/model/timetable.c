@@ -125,6 +125,20 @@ bool timetable_fires_once(const struct timetable_definition *definition)
     return slice_begins(timetable_without_marker(definition).cron, slice_of("@at "));
 }
 
+bool timetable_needs_calendar(const struct timetable_definition *definition)
+{
+    const struct slice cron = definition->cron;
+    bool has_sign = false; /* later in the same element of the weekday field, which is the last one */
+    for (size_t i = cron.len; i-- > 0 && cron.base[i] != ' ';) {
+        uint8_t byte = lower_case(cron.base[i]);
+        if (has_sign && (byte == '#' || byte == 'l')) {
+            return true;
+        }
+        has_sign = byte == '+' || byte == '-' || (has_sign && byte != ',');
+    }
+    return slice_begins(cron, slice_of("@every "));
+}
+
 bool timetable_repeats(const struct timetable_definition *definition)
 {
     const struct slice cron = timetable_without_marker(definition).cron;

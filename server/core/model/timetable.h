@@ -37,6 +37,8 @@ bool timetable_hashes_agree(uint64_t a, uint64_t b);
 int64_t firing_window_end_ms(const struct timetable_definition *definition, int64_t planned_s, int64_t next_s);
 bool timetable_repeats(const struct timetable_definition *definition);    /* false: @manual or @at */
 bool timetable_fires_once(const struct timetable_definition *definition); /* @at */
+/* A weekday with an offset, or a period with a start. */
+bool timetable_needs_calendar(const struct timetable_definition *definition);
 bool timetable_has_marker(const struct timetable_definition *definition);
 struct timetable_definition timetable_without_marker(const struct timetable_definition *definition);
 

@@ -466,10 +466,25 @@ static void test_lists_limits_and_single_firings(void **state)
     config_close(config);
 }
 
+static void test_from_begins_a_start_only_before_a_date(void **state)
+{
+    (void)state;
+    struct config *config = load("@every 2w from 2026-01-01 03:00 echo a\n"
+                                 "@every 5h  from  2026-01-01T04:00 echo b\n"
+                                 "@every 1h from -c\n");
+    assert_int_equal(first_firing_s(&config->jobs[0]), 2 * HOUR_S);
+    assert_int_equal(first_firing_s(&config->jobs[1]), 3 * HOUR_S);
+    assert_string_equal(config->jobs[0].spec.command[2], "echo a");
+    assert_string_equal(config->jobs[1].spec.command[2], "echo b");
+    assert_string_equal(config->jobs[2].spec.command[2], "from -c");
+    config_close(config);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_lists_limits_and_single_firings),
+        cmocka_unit_test(test_from_begins_a_start_only_before_a_date),
         cmocka_unit_test(test_per_node_maintenance_gets_a_warning_until_hosts_is_set),
         cmocka_unit_test(test_two_day_fields_get_a_warning_only_in_yaml),
         cmocka_unit_test(test_a_date_guard_gets_a_warning_if_it_fails_the_line),
