@@ -2604,6 +2604,8 @@ paths:
                         drained: false
                         paused: false
                         halts: false
+                        stage: null
+                        rank: 86400001
                     next: null
         "400": {$ref: "#/components/responses/BadQuery"}
         "401": {$ref: "#/components/responses/Unauthenticated"}
@@ -6921,7 +6923,7 @@ components:
       description: One host of one rolling job. Its last success and last reboot outlive its runs and firings.
       type: object
       additionalProperties: false
-      required: [job, host, last_success_at, last_result, last_reboot_at, agent, rebooting, drained, paused, halts]
+      required: [job, host, last_success_at, last_result, last_reboot_at, agent, rebooting, drained, paused, halts, stage, rank]
       properties:
         job: {$ref: "#/components/schemas/ScheduleId"}
         host: {$ref: "#/components/schemas/Holder"}
@@ -6966,6 +6968,16 @@ components:
         halts:
           description: Whether the job is halted, and this host's failure or absence counts towards that.
           type: boolean
+        stage:
+          description: Its fixed or last reported stage. Hosts without one go last.
+          type: [integer, "null"]
+          minimum: 0
+          maximum: 9007199254740991
+        rank:
+          description: Within a stage, lower ranks go first in the next round. Hosts that have never started have 0.
+          type: integer
+          minimum: 0
+          maximum: 9007199254740991
     StatusEntry:
       description: A problem or a note.
       type: object

@@ -49,6 +49,7 @@ add_library(baton_command STATIC
     fleet/legacy_status.c
     fleet/lookup.c
     fleet/next.c
+    fleet/next_round.c
     fleet/pause.c
     fleet/period.c
     fleet/problems.c

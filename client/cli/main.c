@@ -20,7 +20,7 @@ static const struct command commands[] = {
     {"history", "list a job's firings and who changed it, or summarize all jobs", fleet_history},
     {"report", "list each host's last success and reboot in rolling jobs", fleet_report},
     {"logs", "print or follow the output of a job's run", command_logs},
-    {"next", "list the coming firings of all jobs", fleet_next},
+    {"next", "list the coming firings, or the next round of a rolling job", fleet_next},
     {"trigger", "run a job now, or rerun a past firing", fleet_trigger},
     {"stop", "stop a running job; no other host starts that firing", fleet_stop},
     {"pause", "keep jobs from starting until a given time", fleet_pause},

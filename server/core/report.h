@@ -11,6 +11,8 @@ struct report_row {
     bool is_paused;
     bool has_vanished;
     bool halts_job;
+    uint32_t stage;          /* STAGE_LAST: none, or not reported yet */
+    uint64_t rank;           /* within the stage */
     int64_t success_wall_ms; /* 0: none */
     int64_t reboot_wall_ms;  /* 0: none */
     bool has_turn;

@@ -163,7 +163,8 @@ static struct job *job_new(const json_t *status, const struct timetable *timetab
 bool forecast_add(struct forecast *forecast, const json_t *status, char *why, size_t why_size)
 {
     const struct forecast_options *options = &forecast->options;
-    bool is_listed = strncmp(result_string(status, "id"), options->prefix, strlen(options->prefix)) == 0;
+    bool is_listed = strncmp(result_string(status, "id"), options->prefix, strlen(options->prefix)) == 0 &&
+                     (options->id == NULL || result_has_string(status, "id", options->id));
     bool is_grouped = result_string(status, "group")[0] != 0;
     struct timetable timetable;
     if ((result_string(status, "cron")[0] == 0 && field_number(status, "every_ms") == 0) ||

@@ -15,6 +15,7 @@ struct forecast_options {
     int64_t now_s;
     int64_t until_s;
     const char *prefix; /* other jobs are not listed, but take slots */
+    const char *id;     /* likewise; NULL: any */
     bool lists_all;     /* also of frequent jobs */
     json_t *slots;      /* borrowed: the number of each group, by its name. A missing group has one. */
 };

@@ -1,11 +1,13 @@
-/* baton next: the coming firings of all jobs. */
+/* baton next: the coming firings of all jobs, or of one. */
 #include <stdlib.h>
 #include <time.h>
 
 #include "base/format/phrase.h"
+#include "cli/api/rolling.h"
 #include "cli/fleet/fleet.h"
 #include "cli/fleet/forecast.h"
 #include "cli/fleet/lookup.h"
+#include "cli/fleet/next_round.h"
 #include "lib/result.h"
 #include "shared/system/errors.h"
 #include "shared/time/datetime.h"
@@ -38,7 +40,8 @@ static json_t *firing_with_note(const struct output *output, json_t *firing)
     return json_incref(firing);
 }
 
-static void firings_print(struct request *request, struct forecast *forecast, uint64_t limit)
+/* `round` is that of the first firing, or NULL. */
+static void firings_print(struct request *request, struct forecast *forecast, uint64_t limit, json_t *round)
 {
     static const struct list_layout layout = {.fields = fields, .none = "no job is due", .summarize = firing_with_note};
     json_t *firings = json_array();
@@ -46,8 +49,15 @@ static void firings_print(struct request *request, struct forecast *forecast, ui
     while ((firing = forecast_next(forecast)) != NULL && json_array_size(firings) < limit) {
         json_array_append_new(firings, firing);
     }
-    listing_print_response(request, json_pack("{s:O, s:b}", "firings", firings, "truncated", firing != NULL), "firings",
-                           &layout);
+    if (round != NULL) {
+        (void)json_object_set(json_array_get(firings, 0), "round_duration_ms", json_object_get(round, "duration_ms"));
+    }
+    listing_print_response(
+        request, json_pack("{s:O, s:b, s:O*}", "firings", firings, "truncated", firing != NULL, "round", round),
+        "firings", &layout);
+    if (round != NULL && !request->common.json) {
+        next_round_print(request, round);
+    }
     if (firing != NULL && !request->common.json && output_flush(&request->output)) {
         command_complain("more firings follow: raise --limit, or select jobs with --prefix");
     }
@@ -64,29 +74,58 @@ static void slots_read(struct request *request, json_t *slots)
     pages_close(&pages);
 }
 
+static void job_add(struct forecast *forecast, const json_t *job)
+{
+    char why[512];
+    if (!forecast_add(forecast, job, why, sizeof why)) {
+        command_complain("%s is left out: %s", result_string(job, "id"), why);
+    }
+}
+
+/* Without --for, a named job shows its next firing however far away, and a rolling one no other. */
+static int64_t default_until_s(const json_t *job, int64_t now_s)
+{
+    int64_t until_s = now_s + DAY_MS / 1000;
+    int64_t next_s;
+    if (datetime_parse(result_string(job, "next_at"), &next_s) && (next_s > until_s || rolling_is_job(job))) {
+        return next_s;
+    }
+    return until_s;
+}
+
 /* Reads all jobs, because those outside the prefix compete for slots too. */
 static void next_show(struct request *request, struct forecast_options options, uint64_t span_ms, uint64_t limit)
 {
+    json_t *named = options.id != NULL ? lookup_call(request, &collection_jobs, "GET", "", NULL) : NULL;
+    if (request->code != 0) {
+        return;
+    }
     struct pages pages;
     (void)lookup_list(&pages, request, &collection_jobs, NULL, NULL);
     if (!datetime_parse(result_string(pages.page, "now"), &options.now_s)) {
         options.now_s = time(NULL);
     }
-    options.until_s = options.now_s + (int64_t)(span_ms / 1000);
+    options.until_s =
+        span_ms == OPTION_ABSENT ? default_until_s(named, options.now_s) : options.now_s + (int64_t)(span_ms / 1000);
     options.slots = json_object();
     struct forecast *forecast = forecast_open(&options);
     for (const json_t *job; (job = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
-        char why[512];
-        if (!forecast_add(forecast, job, why, sizeof why)) {
-            command_complain("%s is left out: %s", result_string(job, "id"), why);
+        if (named == NULL || !result_has_string(job, "id", options.id)) {
+            job_add(forecast, job);
         }
+    }
+    if (named != NULL) { /* the list lacks JOB@HOST */
+        job_add(forecast, named);
     }
     pages_close(&pages);
     slots_read(request, options.slots);
+    json_t *round = request->code == 0 && rolling_is_job(named) ? next_round_read(request, named, options.now_s) : NULL;
     if (request->code == 0) {
-        firings_print(request, forecast, limit);
+        firings_print(request, forecast, limit, round);
     }
     forecast_close(forecast);
+    json_decref(round);
+    json_decref(named);
     json_decref(options.slots);
 }
 
@@ -94,7 +133,7 @@ int fleet_next(int argc, char **argv)
 {
     struct request request;
     struct forecast_options wanted = {.prefix = ""};
-    uint64_t span_ms = DAY_MS;
+    uint64_t span_ms = OPTION_ABSENT;
     uint64_t limit = DEFAULT_LIMIT;
     const struct option_entry options[] = {
         {"for", 0, "DUR", "how far to look ahead (default: 24h)", .duration_ms = &span_ms},
@@ -106,18 +145,27 @@ int fleet_next(int argc, char **argv)
     };
     const struct usage usage = {
         .name = "next",
-        .arguments = "",
+        .arguments = "[JOB]",
         .about =
             "Lists the coming firings of all jobs in order, with their usual duration or else their estimate.\n"
             "The note says \"paused\" if a freeze will cover the firing, and \"meets\" if it will overlap with so\n"
             "many other jobs of its group that the slots do not suffice.\n"
             "\n"
-            "In a pipe, the columns are planned instant, job, duration, group and note.",
-        .example = "baton next --for 7d --prefix billing.",
+            "With JOB, it lists only that job, and looks as far as its next firing. For a rolling job, the hosts of\n"
+            "that round follow in their order; equal numbers may go in any order. A warning says if the round\n"
+            "exceeds its window.\n"
+            "\n"
+            "In a pipe, the columns are planned instant, job, duration, group and note. Those of a host are order,\n"
+            "host, stage and note.",
+        .example = "baton next --for 7d --prefix billing.\nbaton next patch",
         .options = options};
     if (request_open(&request, &usage, argc, argv)) {
-        if (span_ms < 1000 || span_ms > (uint64_t)SPAN_MAX_DAYS * DAY_MS || limit == 0) {
+        wanted.id = request.arguments.list[0];
+        if (span_ms < 1000 || (span_ms != OPTION_ABSENT && span_ms > (uint64_t)SPAN_MAX_DAYS * DAY_MS) || limit == 0) {
             command_complain("--for must be between 1s and %dd, and --limit at least 1", SPAN_MAX_DAYS);
+            request_fail(&request, EXIT_USAGE);
+        } else if (wanted.id != NULL && wanted.prefix[0] != 0) {
+            command_complain("give either JOB or --prefix");
             request_fail(&request, EXIT_USAGE);
         } else {
             next_show(&request, wanted, span_ms, limit);

@@ -60,6 +60,8 @@ void api_render_report_row(const struct report_row *row, struct api_answer *answ
     json_put_flag(&json, "drained", row->host.is_drained);
     json_put_flag(&json, "paused", row->is_paused);
     json_put_flag(&json, "halts", row->halts_job);
+    json_put_number_or_null(&json, "stage", row->stage != STAGE_LAST, row->stage);
+    json_put_number(&json, "rank", row->rank);
     json_end(&json, '}');
 }
 

@@ -40,6 +40,8 @@ static void row_fill(struct report_row *row, struct lock_table *table, const str
                                .has_vanished = member->rolling.has_vanished,
                                .is_paused = freezes_find_over(table, member->id) != NULL,
                                .halts_job = member_halts_job(table, member),
+                               .stage = rolling_stage(&member->rolling),
+                               .rank = pool_rank(&table->draft.image, 0),
                                .success_wall_ms = table->draft.image.last_success_wall_ms,
                                .reboot_wall_ms = member->rolling.rebooted_wall_ms};
     row->has_turn = find_last_turn(table, &row->turn);

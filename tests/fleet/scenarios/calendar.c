@@ -31,3 +31,57 @@ SCENARIO(baton_run_skips_until_the_start)
     expect_contains(errors_of(baton("run late --every '2w from 2127-03-01 12:00' -- true")), "12 years");
     expect_contains(errors_of(baton("schedule set late --every '2w from 2127-03-01 12:00'")), "12 years");
 }
+
+#define PATCH(keys) "jobs: [{job: patch, hosts: each, shell: work 1m, " keys "}]"
+
+SCENARIO(next_shows_the_order_that_the_round_then_has)
+{
+    agent_start("a", PATCH("cron: '0 4 * * *'"));
+    agent_start("b", PATCH("cron: '0 4 * * *'"));
+    agent_start("c", PATCH("cron: '0 4 * * *', stage: 1"));
+    expect_contains(baton_ok("next patch"), "\n1\tc\t1\t-\n2\ta\t-\t-\n2\tb\t-\t-\n");
+    advance_to("03:00");
+    trigger_job("patch@a");
+    advance_to("03:30");
+    expect_contains(baton_ok("next patch"), "\n1\tc\t1\t-\n2\tb\t-\t-\n3\ta\t-\t-\n");
+    expect_contains(baton_ok("next patch@a"), "\tpatch@a\t");
+    expect_contains(errors_of(baton("next pacth")), "did you mean patch");
+    advance_to("04:10");
+    expect_runs("patch@a trigger on a at 03:00", "patch@c 04:00 on c at 04:00", "patch@b 04:00 on b next",
+                "patch@a 04:00 on a next");
+}
+
+SCENARIO(next_says_who_is_left_out_when_the_round_is_due)
+{
+    for (char name = 'a'; name <= 'e'; name++) {
+        agent_start(format("%c", name), PATCH("cron: '0 4 * * wed', window: 1h"));
+    }
+    agent_stop(agent_start("f", PATCH("cron: '0 4 * * wed', window: 1h")));
+    agent_start("g", PATCH("cron: '0 4 * * thu', window: 1h"));
+    baton_ok("drain a --for 1d");
+    baton_ok("pause patch@b --until 2027-03-03T04:30:00Z");
+    baton_ok("drain c");
+    baton_ok("pause patch@d --for 1w");
+    baton_ok("pause patch@e --from 2027-03-03T00:00:00Z --for 1d");
+    const char *shown = baton_ok("next patch");
+    expect_contains(shown, "\n1\ta\t-\t-\n1\tb\t-\tpaused until 2027-03-03T04:");
+    expect_contains(shown, "\n-\tc\t-\tleft out: drained\n-\td\t-\tleft out: paused until 2027-03-08");
+    expect_contains(shown, "\n-\te\t-\tleft out: paused until 2027-03-04");
+    expect_contains(shown, "\n-\tf\t-\tleft out: agent stopped");
+    expect_contains(shown, "\n-\tg\t-\tleft out: it has another timetable");
+}
+
+SCENARIO(next_warns_of_a_round_that_exceeds_its_window)
+{
+    program_print(EVERY_HOST, "is-leader", "1");
+    for (char name = 'a'; name <= 'e'; name++) {
+        agent_start(format("%c", name),
+                    PATCH(MANUAL ", window: 1h, estimate: 20m, parallel: 50%, pause: 5m, stage: is-leader"));
+    }
+    struct process *next = baton("next patch");
+    expect_contains(output_of(next), "-\ta\t-\tstage not known yet\n");
+    expect_contains(errors_of(next), "needs 70m with parallel 2, which exceeds its window of 1h");
+    baton_ok("drain e");
+    expect_json(json_loads(baton_ok("next patch --json"), 0, NULL),
+                "{'round': {'duration_ms': 2700000, 'exceeds_window': false}}");
+}
