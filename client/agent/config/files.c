@@ -421,7 +421,7 @@ bool files_include(const struct config_options *options, struct config_files *fi
     return is_read;
 }
 
-static bool has_changed(const struct config *previous, const struct config_file *file)
+bool file_has_changed(const struct config *previous, const struct config_file *file)
 {
     const struct config_file *old = previous != NULL ? files_find(&previous->files, file->absolute) : NULL;
     return old == NULL || old->text == NULL || file->text == NULL || old->len != file->len ||
@@ -431,8 +431,8 @@ static bool has_changed(const struct config *previous, const struct config_file 
 const struct config_file *files_blame(const struct config *previous, const struct config_file *a,
                                       const struct config_file *b)
 {
-    if (has_changed(previous, a) != has_changed(previous, b)) {
-        return has_changed(previous, a) ? a : b;
+    if (file_has_changed(previous, a) != file_has_changed(previous, b)) {
+        return file_has_changed(previous, a) ? a : b;
     }
     return a->is_in_directory ? a : b;
 }

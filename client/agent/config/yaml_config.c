@@ -194,6 +194,17 @@ static bool report_rejected(struct loader *loader, const struct config_file *fil
     return true;
 }
 
+/* Whether the job is in force and its own file has changed. A typo in `after` must not remove it. */
+static bool is_edited(const struct config *previous, const struct config_job *job)
+{
+    for (int i = 0; previous != NULL && i < previous->job_count; i++) {
+        if (strcmp(previous->jobs[i].spec.id, job->spec.id) == 0) {
+            return file_has_changed(previous, job->file);
+        }
+    }
+    return false;
+}
+
 static bool skip_jobs_without_timetable(struct loader *loader)
 {
     struct config *config = loader->config;
@@ -208,7 +219,8 @@ static bool skip_jobs_without_timetable(struct loader *loader)
             loader, (struct place){job.file->path, job.line},
             "after: \"%.60s\" is not loaded from any file, so job \"%.60s\" needs a timetable: either cron or every",
             job.spec.constraints.after[0], job.spec.id);
-        if (!skip_job(loader, job.line, "after: the job whose timetable it takes is not loaded")) {
+        if (is_edited(loader->options->previous, &job) ||
+            !skip_job(loader, job.line, "after: the job whose timetable it takes is not loaded")) {
             return false;
         }
     }

@@ -219,6 +219,23 @@ static void test_after_across_files(void **state)
     assert_non_null(strstr(last_problem(), "cycle"));
 }
 
+static void test_a_typo_in_after_removes_no_job(void **state)
+{
+    (void)state;
+    put("main.yaml", INCLUDE JOBS(CHILD("z", "x")));
+    put("d/a.yaml", JOBS(CHILD("y", "x")));
+    put("d/b.yaml", JOBS(JOB("x")));
+    assert_string_equal(load(), "m:z a:y b:x");
+    put("d/a.yaml", JOBS(CHILD("y", "typo")));
+    assert_string_equal(load(), "m:z a:y a:! b:x");
+    put("main.yaml", INCLUDE JOBS(CHILD("z", "typo")));
+    assert_string_equal(load(), "rejected");
+    put("main.yaml", INCLUDE JOBS(CHILD("z", "x")));
+    put("d/a.yaml", JOBS(CHILD("y", "x")));
+    assert_int_equal(unlink("d/b.yaml"), 0);
+    assert_string_equal(load(), "m:! a:!");
+}
+
 int main(void)
 {
     (void)clearenv();
@@ -232,6 +249,7 @@ int main(void)
         cmocka_unit_test_setup_teardown(test_files_that_are_out_of_reach_keep_their_jobs, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_a_name_stays_with_its_file, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_after_across_files, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(test_a_typo_in_after_removes_no_job, set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
