@@ -1,6 +1,7 @@
 /* What a job runs: its program, user and directory. What this host lacks is only a warning, because it
  * may be installed or mounted before the first firing. */
 #include <errno.h>
+#include <fnmatch.h>
 #include <stdio.h>
 #include <string.h>
 #include <sys/stat.h>
@@ -82,7 +83,7 @@ static void warn_of_host_local(struct loader *loader, struct place place, char *
 
 static void warn_of_date_guard(struct loader *loader, struct place place, char *const *words)
 {
-    bool is_shell_line = words[1] != NULL && strcmp(words[1], "-c") == 0 && words[2] != NULL;
+    bool is_shell_line = words[1] != NULL && fnmatch("-*c", words[1], 0) == 0 && words[2] != NULL;
     if (is_shell_line && date_guard_fails_line(words[2])) {
         loader_warn(loader, place, DATE_GUARD_WARNING);
     }

@@ -50,8 +50,15 @@ static bool has_host(const char *command, const char *host)
     return false;
 }
 
+/* Quotes around the word and a closing parenthesis are ignored. */
 static bool is_one_of(const char *word, size_t len, const char *const *list)
 {
+    while (len > 0 && strchr("\"')", word[len - 1]) != NULL) {
+        len--;
+    }
+    for (; len > 0 && strchr("\"'", *word) != NULL; len--) {
+        word++;
+    }
     while (*list != NULL && (strlen(*list) != len || strncmp(word, *list, len) != 0)) {
         list++;
     }
@@ -67,7 +74,7 @@ static bool backs_up_host(const char *at, const char *action)
     bool takes_sources = action == NULL;
     bool is_excluded = false;
     while (strchr(";&|\n#", *at) == NULL) {
-        size_t len = strcspn(at, " \t\n;&|)\"'\\");
+        size_t len = strcspn(at, " \t\n;&|\\");
         if (len == 0) {
             at += at[0] == '\\' && at[1] == '\n' ? 2 : 1;
             continue;

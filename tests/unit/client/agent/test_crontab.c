@@ -114,6 +114,8 @@ static void test_per_node_maintenance_gets_a_warning_until_hosts_is_set(void **s
         {"duplicity sftp://b/r /home", 0},
         {"restic backup /home/shop --exclude /etc; df /", 0},
         {"restic restore latest --target /", 0},
+        {"restic backup /home/'a b' $(pwd)/etc '/srv/a b'/", 0},
+        {"(restic backup /etc)", 1},
         {"docker run shop/report", 0},
         {"report | mail root@localhost", 0},
         {"curl https://localhost.example.org/reboot", 0},
@@ -185,6 +187,10 @@ static void test_a_date_guard_gets_a_warning_if_it_fails_the_line(void **state)
     for (size_t i = 0; i < sizeof others / sizeof others[0]; i++) {
         assert_warning("every: 1h", others[i], NULL);
     }
+    static const char list[] = "jobs: [{job: a, every: 1h, command: [/bin/sh, -lc, '[ $(date +%w) = 0 ] && job']}]";
+    struct config *config = load_bytes(list, strlen(list), CONFIG_YAML);
+    assert_int_equal(config->warning_count, 1);
+    config_close(config);
 }
 
 static void test_variables_apply_to_the_jobs_below(void **state)
