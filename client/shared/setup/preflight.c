@@ -359,7 +359,8 @@ static const char *holder_fault(struct setup *setup)
         return NULL;
     }
     if (preflight_rejects_jobs(setup)) {
-        return "the agent can't take up its new holder while agent.yaml is invalid: correct that file first";
+        return "the holder can't change while agent.yaml is invalid or includes an invalid file: correct that file "
+               "first";
     }
     const char *path = setup_format(setup, "/locks?holder=%s", probe_escape(setup, holder));
     for (int i = 0; i < setup->bundle.node_count; i++) {

@@ -297,7 +297,8 @@ int verify_client(struct setup *setup)
         return code;
     }
     if (!install_changes(setup, "agent.yaml") && preflight_rejects_jobs(setup)) {
-        command_complain("warning: agent.yaml is invalid, so a running agent keeps its previous jobs and endpoints");
+        command_complain("warning: agent.yaml is invalid or includes an invalid file, so a running agent may keep its "
+                         "previous jobs and endpoints");
     }
     const char *bound = field_get(setup->old_record, "holder");
     if (bound != NULL && setup->bundle.holder == NULL) {
