@@ -100,8 +100,20 @@ static int64_t firing_lead_ms(int job)
     return delay_ms > 0 ? delay_ms : 0;
 }
 
+/* An outage over the start of a planned pause, or over all of it. */
+static void incident_cover_start(const struct incident *pause)
+{
+    struct incident *outage = incident_draw(&event_kinds[event_kind_find("nodes killed")], pause->host, pause->job);
+    int64_t delay_ms = pause->start_ms - os_now_ms() - draw(0, outage->duration_ms);
+    outage->is_everywhere = true;
+    after(delay_ms > 0 ? delay_ms : 0, incident_begin, outage);
+}
+
 static void incident_follow(const struct incident *incident)
 {
+    if (incident->start_ms != 0 && chance(25)) {
+        incident_cover_start(incident);
+    }
     if (chance(55)) {
         struct host *host = chance(70) ? incident->host : host_draw();
         int job = chance(70) ? incident->job : relative_draw(incident->job);
@@ -170,7 +182,7 @@ void events_notice_checks(int machine, int job)
     int64_t delay_ms = draw_span(100, reboots ? 4 * MINUTE_MS : MINUTE_MS);
     if (chance(55)) {
         do {
-            kind = &event_kinds[draw(0, (int64_t)event_kind_count - 1)];
+            kind = &event_kinds[draw(0, (int64_t)event_kinds_drawn(fleet.options.seed) - 1)];
         } while (!kind->hits_checks);
         delay_ms = 0;
     }
@@ -216,7 +228,7 @@ void events_begin(void)
         events.total_weight = events.weights[event_kind_find(fleet.options.event)] = 1;
     }
     while (events.total_weight == 0) {
-        for (size_t i = 0; i < event_kind_count; i++) {
+        for (size_t i = 0; i < event_kinds_drawn(fleet.options.seed); i++) {
             events.weights[i] = chance(percent) ? (unsigned)draw_span(1, 16) : 0;
             events.total_weight += events.weights[i];
         }

@@ -3,6 +3,7 @@
 #include <inttypes.h>
 #include <signal.h>
 #include <string.h>
+#include <time.h>
 
 enum { JOINS_MAX = 3 };
 
@@ -468,6 +469,29 @@ static void resume_type(struct incident *incident)
     operator_type("baton resume %s", job_name(incident));
 }
 
+/* Half of them start exactly at a firing. Each is over before the calm. */
+static bool planned_pause_type(struct incident *incident)
+{
+    const struct job_spec *spec = &fleet.jobs[incident->job].spec;
+    int64_t start_ms = (os_now_ms() + draw_span(10 * SECOND_MS, HOUR_MS)) / SECOND_MS * SECOND_MS;
+    if (spec->period_ms != 0 && chance(50)) {
+        start_ms = job_previous_firing_ms(spec, start_ms) + spec->period_ms;
+    }
+    int64_t seconds = pause_seconds(incident);
+    if (start_ms + seconds * SECOND_MS >= fleet.calm_ms) {
+        return false;
+    }
+    char from[32];
+    CHECK(strftime(from, sizeof from, "%Y-%m-%dT%H:%M:%SZ", gmtime(&(time_t){start_ms / SECOND_MS})) > 0);
+    operator_type("baton pause %s --from %s --for %" PRId64 "s", subject_of(incident), from, seconds);
+    if (chance(15)) {
+        operator_type("baton resume %s --from %s", subject_of(incident), from);
+    }
+    incident->start_ms = start_ms;
+    incident->duration_ms += start_ms - os_now_ms();
+    return true;
+}
+
 static bool freeze_type(struct incident *incident)
 {
     operator_type("baton freeze * --reason test --for %" PRId64 "s", pause_seconds(incident));
@@ -579,8 +603,17 @@ const struct event_kind event_kinds[] = {
     {"drain", drain_type, .end = NULL},
     {"one-off run", one_off_type, .end = NULL},
     {"read", read_type, .end = NULL},
+    /* The fixed seeds draw only the kinds above. */
+    {"planned pause", planned_pause_type, resume_type, .is_intended = true, .most_ms = 6 * HOUR_MS},
 };
 const size_t event_kind_count = sizeof event_kinds / sizeof event_kinds[0];
+
+/* One more kind changes every draw of a seed. The fixed seeds of run.sh keep their histories, and so their running time. */
+size_t event_kinds_drawn(uint64_t seed)
+{
+    enum { FIXED_SEEDS = 16 };
+    return seed <= FIXED_SEEDS ? (size_t)event_kind_find("planned pause") : event_kind_count;
+}
 
 int event_kind_find(const char *name)
 {

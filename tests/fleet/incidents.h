@@ -25,11 +25,13 @@ struct incident {
     int node;
     bool is_everywhere; /* on all hosts, all nodes, or for all of the job */
     int64_t duration_ms;
+    int64_t start_ms; /* of a planned pause */
     bool has_ended;
 };
 
 extern const struct event_kind event_kinds[];
 extern const size_t event_kind_count;
-int event_kind_find(const char *name); /* its index, or NONE */
+int event_kind_find(const char *name);   /* its index, or NONE */
+size_t event_kinds_drawn(uint64_t seed); /* how many of the first kinds that seed draws from */
 
 #endif

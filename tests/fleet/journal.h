@@ -138,9 +138,11 @@ enum verb {
     VERB_STOP,
     VERB_REVOKE,
     VERB_PAUSE,
-    VERB_RESUME,      /* ends pauses */
-    VERB_RESUME_HALT, /* resume --halt, or --without */
-    VERB_FREEZE,      /* of all jobs */
+    VERB_RESUME,       /* ends pauses */
+    VERB_RESUME_HALT,  /* resume --halt, or --without */
+    VERB_PLAN_PAUSE,   /* pause --from */
+    VERB_CANCEL_PAUSE, /* resume --from */
+    VERB_FREEZE,       /* of all jobs */
     VERB_UNFREEZE,
     VERB_DRAIN,
     VERB_UNDRAIN,
@@ -161,6 +163,7 @@ struct action {
     bool is_forced;
     bool is_for_remaining; /* --remaining */
     bool is_without;       /* --without HOST */
+    int64_t from_ms;       /* the instant of --from; 0: none */
     int64_t until_ms;      /* of a pause, freeze, drain or acknowledgement; NEVER: no end was given */
     int64_t rerun_ms;      /* the instant of --firing; 0: none */
     uint64_t trigger;      /* N of the `trigger-N` that it opened */

@@ -233,8 +233,9 @@ static bool totals_print(const struct totals *totals, const struct options *opti
             printf("known, but not seen: %s\n", options->known.patterns[i]);
         }
     }
+    size_t kinds = event_kinds_drawn(options->fleet.seed - 1); /* by the last seed */
     bool draws_events = !options->replays && options->fleet.event == NULL;
-    for (size_t kind = 0; seeds >= COVERING_SEEDS && draws_events && kind < event_kind_count; kind++) {
+    for (size_t kind = 0; seeds >= COVERING_SEEDS && draws_events && kind < kinds; kind++) {
         if (totals->events[kind] == 0) {
             printf("FAILED: this event never happened: %s\n", event_kinds[kind].name);
             is_covered = false;

@@ -66,6 +66,10 @@ static void command_read_word(struct command *command, const char *word, const c
         action->is_forced = true;
     } else if (strcmp(word, "--for") == 0) {
         command->for_ms = strtol(value, NULL, 10) * SECOND_MS;
+    } else if (strcmp(word, "--from") == 0) {
+        CHECK(strptime(value, "%Y-%m-%dT%H:%M:%SZ", &parts) != NULL);
+        action->from_ms = timegm(&parts) * SECOND_MS;
+        action->verb = action->verb == VERB_PAUSE ? VERB_PLAN_PAUSE : VERB_CANCEL_PAUSE;
     } else if (strcmp(word, "--firing") == 0) {
         CHECK(strptime(value, "%Y-%m-%dT%H:%M:%SZ", &parts) != NULL);
         action->rerun_ms = timegm(&parts) * SECOND_MS;
@@ -125,7 +129,8 @@ static void command_record(struct command *command, int exit_code, const char *o
     action->exit_code = exit_code;
     action->output = text_of(output);
     action->trigger = opened != NULL ? strtoull(opened + strlen(trigger_prefix), NULL, 10) : 0;
-    action->until_ms = command->for_ms != 0 ? os_now_ms() + command->for_ms : NEVER;
+    int64_t from_ms = action->from_ms != 0 ? action->from_ms : os_now_ms();
+    action->until_ms = command->for_ms != 0 ? from_ms + command->for_ms : NEVER;
     record((struct journal_entry){.kind = ENTRY_ACTION, .action = action});
     if (action->exit_code == 0 && (action->verb == VERB_DRAIN || action->verb == VERB_UNDRAIN || action->is_without)) {
         drain_track(action);

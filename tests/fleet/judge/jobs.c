@@ -211,12 +211,17 @@ static void job_count_undrained(struct history *history, struct job *job)
     }
 }
 
+static struct fact *action_find_paused(struct history *history, const struct action *action)
+{
+    struct job *job = &history->jobs[action->job];
+    return action->machine == NONE ? &job->paused : &job->members[history->machines[action->machine].host].paused;
+}
+
 static void job_apply_action(struct history *history, const struct journal_entry *entry)
 {
     const struct action *action = entry->action;
     struct job *job = &history->jobs[action->job];
-    struct fact *paused =
-        action->machine == NONE ? &job->paused : &job->members[history->machines[action->machine].host].paused;
+    struct fact *paused = action_find_paused(history, action);
     if (entry_find_action(entry, VERB_PAUSE) != NULL) {
         fact_begin(history, paused, entry);
     } else if (entry_find_action(entry, VERB_ACK) != NULL) {
@@ -237,6 +242,36 @@ static void fact_include(struct arena *arena, struct fact *fact, const struct fa
     fact->possibly = spans_unite(arena, fact->possibly, wider->possibly);
 }
 
+/* Until it begins, only a command with the same --from changes it. From then on, a resume ends it and a pause replaces it. */
+static void job_add_planned_pause(struct history *history, const struct journal_entry *plan)
+{
+    const struct journal *journal = history->journal;
+    struct fact *paused = action_find_paused(history, plan->action);
+    struct action pause = *plan->action;
+    struct fact fact = {0};
+    pause.began_ms = time_max(pause.began_ms, pause.from_ms);
+    fact_begin(history, &fact,
+               &(struct journal_entry){.at_ms = time_max(plan->at_ms, pause.from_ms), .action = &pause});
+    for (const struct journal_entry *entry = plan + 1; entry < journal->entries + journal->entry_count; entry++) {
+        if (entry->kind != ENTRY_ACTION || entry->action->exit_code != 0 || entry->action->job != pause.job) {
+            continue;
+        }
+        const struct action *action = entry->action;
+        bool has_same_scope = action_find_paused(history, action) == paused;
+        bool may_be_before = action->began_ms - EDGE_MS < pause.from_ms;
+        bool may_be_after = entry->at_ms + EDGE_MS >= pause.from_ms;
+        bool cancels = has_same_scope && action->from_ms == pause.from_ms && may_be_before;
+        bool ends = (action->verb == VERB_RESUME && (has_same_scope || action->machine == NONE)) ||
+                    (action->verb == VERB_PAUSE && has_same_scope);
+        if ((cancels || ends) && may_be_before && may_be_after) {
+            fact.surely = (struct spans){0};
+        } else if (cancels || (ends && may_be_after)) {
+            fact_end(&fact, entry);
+        }
+    }
+    fact_include(history->arena, paused, &fact);
+}
+
 static void jobs_derive_pauses(struct history *history)
 {
     const struct journal *journal = history->journal;
@@ -249,6 +284,11 @@ static void jobs_derive_pauses(struct history *history)
             fact_end(&frozen, entry);
         } else if (entry->kind == ENTRY_ACTION && entry->action->job != NONE) {
             job_apply_action(history, entry);
+        }
+    }
+    for (size_t i = 0; i < journal->entry_count; i++) {
+        if (entry_find_action(&journal->entries[i], VERB_PLAN_PAUSE) != NULL) {
+            job_add_planned_pause(history, &journal->entries[i]);
         }
     }
     for (int i = 0; i < journal->job_count; i++) {
