@@ -65,6 +65,10 @@ function isFull({ recent, upcoming, hosts }) {
 const missedMark = (record) =>
     el("span", { class: `firing ${isExcused(record) ? "excused" : "missed"}`, title: recordText(record) }, isExcused(record) ? "○" : "▲");
 
+/**
+ * @param {import("./status.js").Job} job
+ * @param {string} instant
+ */
 export function isPausedAt({ freeze, planned_pauses: planned = [] }, instant) {
     const isReached = (time) => Date.parse(time) <= Date.parse(instant);
     return (Boolean(freeze) && !isReached(freeze.expires_at))
