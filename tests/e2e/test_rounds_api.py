@@ -160,3 +160,9 @@ def test_a_round_goes_on_without_a_host_and_is_completed_by_a_trigger() -> None:
     done(release(node, third, outcome="failed"))
     done(release(node, granted(ask(node, job, "d", occurrence)), outcome="succeeded"))
     equal(done(node.request("POST", trigger, remaining))["hosts"], 3, "the hosts that remain")
+
+
+def test_a_purge_counts_the_hosts_of_a_rolling_job() -> None:
+    node, job = both()[1], unique("purged")
+    join(node, job, "a", "b")
+    equal(done(node.request("DELETE", f"/schedules/{job}?purge=true"))["hosts"], 2, "hosts")
