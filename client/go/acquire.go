@@ -209,6 +209,9 @@ func (a *acquisition) askUntil(ctx context.Context, until instant) (*response, e
 	}
 	r, err := send()
 	if err == nil && r.Code == "unknown_field" {
+		if body.Timetable != nil && body.Timetable.Calendar {
+			return nil, &Error{Kind: ErrInvalid, Code: r.Code, Message: "weekday offsets and periods with a start need cluster feature version 7: upgrade all nodes"}
+		}
 		if body.Constraints != nil {
 			return nil, &Error{Kind: ErrInvalid, Code: r.Code, Message: "EachHost needs cluster feature version 5: upgrade all nodes of the service"}
 		}

@@ -4,11 +4,16 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"time"
 )
 
 const currentFiring = "@firing"
+
+// calendarForms matches a period with a start, or a weekday with an offset.
+// An older node must reject these, not grant the lock without a timetable.
+var calendarForms = regexp.MustCompile(`(?i)\sfrom\s|[#L][^\s,]*[+-]\S*\s*$`)
 
 // Job says which lock to take. Only Name is required.
 type Job struct {
@@ -51,6 +56,7 @@ type timetable struct {
 	MaxAttempts  int    `json:"max_attempts,omitempty"`
 	WindowMs     int64  `json:"window_ms,omitempty"`
 	RetryDelayMs int64  `json:"retry_delay_ms,omitempty"`
+	Calendar     bool   `json:"calendar,omitempty"`
 }
 
 // requestBody has the fields of an acquire and of a renewal.
@@ -114,7 +120,7 @@ func (job Job) prepare() (id string, body requestBody, err error) {
 	if zone == "" && !strings.Contains(job.Cron, "TZ=") && !countsFromEpoch {
 		zone, err = hostZone()
 	}
-	body.Timetable = &timetable{job.Cron, zone, job.Attempts, job.Window.Milliseconds(), job.RetryDelay.Milliseconds()}
+	body.Timetable = &timetable{job.Cron, zone, job.Attempts, job.Window.Milliseconds(), job.RetryDelay.Milliseconds(), calendarForms.MatchString(job.Cron)}
 	return id, body, err
 }
 

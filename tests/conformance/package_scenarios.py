@@ -32,6 +32,14 @@ def test_a_refused_host_stands_by_while_attempts_remain(driver: Driver) -> None:
     equal(outcomes(node, name), ["succeeded", "failed"], "runs")
 
 
+def test_a_period_counts_from_its_start(driver: Driver) -> None:
+    planned = int(time.time()) - ledger.DAY_S
+    cron = time.strftime("@every 2w from %Y-%m-%d %H:%M:%S", time.gmtime(planned))
+    call = driver.start(url(shared_node()), unique("job"), None, cron=cron, timezone="UTC")
+    call.finish()
+    equal(call.wait("started")["occurrence"], ledger.name(planned), "the occurrence")
+
+
 def test_a_standby_skips_after_a_success(driver: Driver) -> None:
     node, name = shared_node(), unique("job")
     timetable = {"cron": ledger.daily()[0], "timezone": "UTC", "attempts": 2}

@@ -307,5 +307,8 @@ def test_an_old_server(driver):
         rejected(driver.start(url(node), "job", **timetable), about=r"0\.[34]\.0")
         rejected(driver.start(url(node), "job", each_host={}), about="upgrade")
         occurrence = ledger.name(ledger.daily()[1])
+        for cron in ("0 1 * * tue#2+2", "0 1 * * L5-1,mon ", "@every 2w FROM 2020-01-05 01:00"):
+            rejected(driver.start(url(node), "job", occurrence=occurrence, cron=cron, timezone="UTC"), about="feature version 7")
+        driver.start(url(node), "older-forms", occurrence=occurrence, cron="0 1 L-1 jul-dec friL,1-2", timezone="UTC").finish()
         driver.start(url(node), "job", occurrence=occurrence, **timetable).finish()
         equal(outcomes(node, "job"), ["succeeded", "failed"], "runs")

@@ -278,6 +278,9 @@ class Acquisition {
         let body = { ...this.body, standby: standsBy || undefined };
         let response = await post(body);
         if (response.body.code === "unknown_field") {
+            if (body.timetable?.calendar) {
+                throw new InvalidError("weekday offsets and periods with a start need cluster feature version 7: upgrade all nodes", "unknown_field");
+            }
             if (body.constraints) {
                 throw new InvalidError("eachHost needs cluster feature version 5: upgrade all nodes of the service", "unknown_field");
             }

@@ -202,6 +202,8 @@ class Acquisition:
     def _ask_until(self, key: str, until: float) -> Response:
         response = self._send(key, until)
         if response.code == "unknown_field" and not self.legacy:
+            if "calendar" in (self.request.timetable or {}):
+                raise InvalidArgument("weekday offsets and periods with a start need cluster feature version 7: upgrade all nodes", response.code)
             if self.request.constraints:
                 raise InvalidArgument("each_host needs cluster feature version 5: upgrade all nodes of the service", response.code)
             if self.request.occurrence == FIRING:
