@@ -217,8 +217,8 @@ static void planned_pause_cancel(struct request *request, const char *id, struct
         request_print(request, json_pack("{s:i}", "cancelled", response != NULL), NULL);
     }
     if (request->code == 0 && response == NULL) {
-        command_complain("no pause of %.256s is planned from %.100s: baton status JOB lists the planned ones, and "
-                         "baton resume without --from ends one that has begun",
+        command_complain("no pause of %.256s is planned from %.100s: give the job, JOB@HOST or prefix and the time "
+                         "that baton status JOB lists; baton resume without --from ends one that has begun",
                          id, period->from);
         request_fail(request, EXIT_REFUSED);
     }
