@@ -23,6 +23,7 @@ bool period_resolve(struct period *period, const char *command)
     struct timespec start;
     int64_t until_s = 0;
     (void)clock_gettime(CLOCK_REALTIME, &start);
+    int64_t now_s = start.tv_sec;
     if (period->from != NULL) {
         if (!period_resolve_start(period)) {
             return false;
@@ -33,7 +34,7 @@ bool period_resolve(struct period *period, const char *command)
         command_complain("give either --for or --until (see baton %s --help)", command);
         return false;
     }
-    if (period->until != NULL && !datetime_parse_local(period->until, start.tv_sec, &until_s)) {
+    if (period->until != NULL && !datetime_parse_after(period->until, now_s, start.tv_sec, &until_s)) {
         command_complain("--until: \"%.100s\" is not a time such as " DATETIME_FORMS, period->until);
         return false;
     }

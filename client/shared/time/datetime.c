@@ -159,7 +159,7 @@ static int64_t typed_day(const struct typed *typed, int64_t now_s, int step)
     }
 }
 
-static bool span_parse(const char *text, int64_t now_s, int step, struct datetime_span *span)
+static bool span_parse(const char *text, int64_t now_s, int64_t from_s, int step, struct datetime_span *span)
 {
     struct date date;
     struct typed typed;
@@ -170,7 +170,7 @@ static bool span_parse(const char *text, int64_t now_s, int step, struct datetim
     if (!typed_parse(text, now_s, &typed)) {
         return false;
     }
-    int64_t day = typed_day(&typed, now_s, step);
+    int64_t day = typed_day(&typed, from_s, step);
     span->first_s = local_instant(calendar_date(day), typed.seconds);
     span->last_s = typed.has_time ? span->first_s : local_instant(calendar_date(day + 1), 0) - 1;
     return true;
@@ -178,8 +178,13 @@ static bool span_parse(const char *text, int64_t now_s, int step, struct datetim
 
 bool datetime_parse_local(const char *text, int64_t now_s, int64_t *at_s)
 {
+    return datetime_parse_after(text, now_s, now_s, at_s);
+}
+
+bool datetime_parse_after(const char *text, int64_t now_s, int64_t after_s, int64_t *at_s)
+{
     struct datetime_span span;
-    if (!span_parse(text, now_s, 1, &span)) {
+    if (!span_parse(text, now_s, after_s, 1, &span)) {
         return false;
     }
     *at_s = span.first_s;
@@ -188,7 +193,7 @@ bool datetime_parse_local(const char *text, int64_t now_s, int64_t *at_s)
 
 bool datetime_parse_past(const char *text, int64_t now_s, struct datetime_span *span)
 {
-    return span_parse(text, now_s, -1, span);
+    return span_parse(text, now_s, now_s, -1, span);
 }
 
 void datetime_format_local(int64_t at_s, char *text, size_t size)

@@ -17,6 +17,9 @@ bool datetime_parse(const char *text, int64_t *at_s);
  * False: it is none of these, or no such date exists. */
 bool datetime_parse_local(const char *text, int64_t now_s, int64_t *at_s);
 
+/* The same, but a time without a date is the next one after `after_s`. "tomorrow" still counts from `now_s`. */
+bool datetime_parse_after(const char *text, int64_t now_s, int64_t after_s, int64_t *at_s);
+
 struct datetime_span {
     int64_t first_s, last_s;
 };

@@ -55,6 +55,18 @@ static void a_local_time_is_the_next_such_one(void **state)
     }
 }
 
+static void only_a_time_without_a_date_follows_a_later_start(void **state)
+{
+    (void)state;
+    static const char *const ends[] = {"06:00", "sunday 06:00", "tomorrow 06:00"};
+    assert_int_equal(setenv("TZ", "CET-1CEST,M3.5.0,M10.5.0/3", 1), 0);
+    for (size_t i = 0; i < sizeof ends / sizeof ends[0]; i++) {
+        int64_t at_s = 0;
+        assert_true(datetime_parse_after(ends[i], utc("2027-03-27T00:00:00Z"), utc("2027-03-28T00:00:00Z"), &at_s));
+        assert_int_equal(at_s, utc("2027-03-28T04:00:00Z"));
+    }
+}
+
 static void a_past_day_is_all_of_the_last_such_one(void **state)
 {
     (void)state;
@@ -91,6 +103,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(rfc_3339_has_an_offset),
         cmocka_unit_test(a_local_time_is_the_next_such_one),
+        cmocka_unit_test(only_a_time_without_a_date_follows_a_later_start),
         cmocka_unit_test(a_past_day_is_all_of_the_last_such_one),
         cmocka_unit_test(anything_else_is_refused),
     };
