@@ -56,9 +56,7 @@ struct cron {
     bool is_wildcard;       /* the minute or hour field begins with `*` or `?` */
     bool may_be_quartz;     /* has Quartz's form and a weekday by number: Quartz counts Sunday as 1 */
     bool has_offsets;
-    /* The weekdays with an offset, for a month of 28 to 31 days and the weekday of its first. Bit CRON_OFFSET_DAYS + n is day n,
-     * which may lie outside the month. So the work for a month does not grow with the expression. */
-    uint64_t offset_days[4][7];
+    uint16_t offsets[7][6]; /* bit CRON_OFFSET_DAYS + d of [n][k]: n#k+d, or nL+d if k is 0 */
 };
 
 /* False: `why` is a sentence that says what is wrong. */

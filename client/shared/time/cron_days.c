@@ -5,7 +5,7 @@
 
 #include "shared/time/calendar.h"
 
-enum { SUNDAY = 0, SATURDAY = 6, WEEK_DAYS = 7, MONTH_WEEKS = 5, SHORTEST_MONTH = 28, LONGEST_MONTH = 31 };
+enum { SUNDAY = 0, SATURDAY = 6, WEEK_DAYS = 7, MONTH_WEEKS = 5 };
 
 #define BIT(n)     (UINT64_C(1) << (n))
 #define EVERY_WEEK UINT64_C(0x10204081) /* as a factor, it repeats seven bits five times */
@@ -75,26 +75,11 @@ static uint64_t days_by_weekday(const struct cron *cron, int length, int first_w
     return days;
 }
 
-static void offset_days_add(struct cron *cron, struct relative_weekday day)
-{
-    cron->has_offsets = true;
-    for (int length = SHORTEST_MONTH; length <= LONGEST_MONTH; length++) {
-        for (int first_weekday = 0; first_weekday < WEEK_DAYS; first_weekday++) {
-            int first = 1 + (day.weekday - first_weekday + WEEK_DAYS) % WEEK_DAYS;
-            int weeks = day.nth > 0 ? day.nth - 1 : (length - first) / WEEK_DAYS;
-            int date = first + weeks * WEEK_DAYS;
-            if (date <= length) {
-                cron->offset_days[length - SHORTEST_MONTH][first_weekday] |=
-                    BIT(CRON_OFFSET_DAYS + date + day.offset_days);
-            }
-        }
-    }
-}
-
 void cron_days_add(struct cron *cron, struct relative_weekday day)
 {
     if (day.offset_days != 0) {
-        offset_days_add(cron, day);
+        cron->has_offsets = true;
+        cron->offsets[day.weekday][day.nth] |= (uint16_t)BIT(CRON_OFFSET_DAYS + day.offset_days);
     } else if (day.nth == 0) {
         cron->last_weekdays |= UINT32_C(1) << day.weekday;
     } else {
@@ -107,12 +92,23 @@ static bool has_month(const struct cron *cron, const struct month *month)
     return (cron->months & BIT(month->date.month)) != 0;
 }
 
+/* Bit CRON_OFFSET_DAYS + n is day n, which may lie outside the month. */
 static uint64_t offset_days_of(const struct cron *cron, const struct month *month)
 {
     if (!has_month(cron, month)) {
         return 0;
     }
-    return cron->offset_days[month->length - SHORTEST_MONTH][calendar_weekday(month->day_zero + 1)];
+    uint64_t days = 0;
+    int weekday_zero = calendar_weekday(month->day_zero);
+    for (int first = 1; first <= WEEK_DAYS; first++) {
+        const uint16_t *offsets = cron->offsets[(weekday_zero + first) % WEEK_DAYS];
+        int count = 1 + (month->length - first) / WEEK_DAYS;
+        for (int nth = 1; nth <= count; nth++) {
+            days |= (uint64_t)offsets[nth] << (first + (nth - 1) * WEEK_DAYS);
+        }
+        days |= (uint64_t)offsets[0] << (first + (count - 1) * WEEK_DAYS);
+    }
+    return days;
 }
 
 /* Includes the days that an offset moves here from the months before and after. */
