@@ -47,6 +47,11 @@ static void add_absent(const struct contract_model *model, struct causes *causes
     }
 }
 
+bool contract_model_continues(const struct contract_model *model, const struct contract_constraints *in_force)
+{
+    return model->rules >= 7 && !in_force->halts && model_members(model, in_force->job).n > 0;
+}
+
 size_t model_count_out(const struct contract_model *model, const struct contract_constraints *in_force,
                        const char *holder)
 {
@@ -55,7 +60,7 @@ size_t model_count_out(const struct contract_model *model, const struct contract
     for (size_t i = 0; i < all.n; i++) {
         n += all.at[i]->rolling.halt.token != 0 || (in_force->halts && is_missed_by(model, all.at[i], holder));
     }
-    return n;
+    return contract_model_continues(model, in_force) ? 0 : n;
 }
 
 static struct causes causes_in_job(const struct contract_model *model, const struct model_turn *turn)

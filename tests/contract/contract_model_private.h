@@ -371,7 +371,8 @@ void model_turn_place(struct contract_model *model, struct model_turn *turn, con
 void model_turn_record(struct contract_model *model, const struct model_turn *turn, bool is_granted);
 uint64_t model_free_group_slots(const struct contract_model *model, const char *group);
 uint64_t model_free_job_slots(const struct contract_model *model, const struct model_turn *turn);
-/* The schedules of the job that have failed or, if `halts` is in force, are absent. The absence of `holder` does not count. */
+/* The schedules of the job that have failed or, if `halts` is in force, are absent. The absence of `holder` does not count.
+ * 0 for a job that continues on error. */
 size_t model_count_out(const struct contract_model *model, const struct contract_constraints *in_force,
                        const char *holder);
 /* It has a stage, and its last attempt has failed. */

@@ -71,6 +71,8 @@ struct contract_rolling {
 struct contract_rolling contract_model_rolling(const struct contract_model *model, const char *id);
 /* `job` is never empty here, and `parallel` is CONTRACT_PARALLEL_ALL unless something limits it. Percentages are converted to hosts. */
 struct contract_constraints contract_model_in_force(const struct contract_model *model, const char *id);
+/* Whether the job tolerates all failures, also those from before it had `on_error: continue`. */
+bool contract_model_continues(const struct contract_model *model, const struct contract_constraints *in_force);
 /* The group whose slot a grant would take; "": none. */
 void contract_model_group_of(const struct contract_model *model, const char *id, char group[CONTRACT_TEXT]);
 

@@ -183,7 +183,8 @@ static bool is_intolerable(const struct contract_promise *promise, const struct 
     for (size_t i = promise->first; i < promise->n_turns; i++) {
         n_failed += promise->turns[i].halts && is_of_job(promise, &promise->turns[i], own.job);
     }
-    return n_failed > contract_model_in_force(promise->model, own.job).max_failures;
+    const struct contract_constraints job = contract_model_in_force(promise->model, own.job);
+    return n_failed > job.max_failures && !contract_model_continues(promise->model, &job);
 }
 
 /* `job` NULL: the other jobs of the turn's group. */

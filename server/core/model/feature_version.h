@@ -88,6 +88,8 @@
 #define RULES_VERSION_VANISHED_HOSTS     7u
 /* A freeze can be planned for a later time. */
 #define RULES_VERSION_PLANNED_PAUSES     7u
+/* Earlier failures do not halt a job whose members all have `on_error: continue`. */
+#define RULES_VERSION_CONTINUE           7u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -62,9 +62,19 @@ static bool is_only_absent(const struct lock_table *table, struct slice job, str
     return entry != NULL && entry->is_absent && entry->rolling.halt.token == 0;
 }
 
+/* A job without members has no `on_error`, so the failures of its former members still count. */
+static bool continues_on_error(const struct lock_table *table, struct slice job, const struct constraints *in_force)
+{
+    return table->numbers.rules_version >= RULES_VERSION_CONTINUE && !in_force->halts &&
+           pool_first(table, pool_of(POOL_MEMBER, job), 0) != NULL;
+}
+
 static bool exceeds_max_failures(const struct lock_table *table, struct slice job, const struct constraints *in_force,
                                  struct slice holder)
 {
+    if (continues_on_error(table, job, in_force)) {
+        return false;
+    }
     uint64_t n = pool_count(table, pool_of(in_force->halts ? POOL_OUT : POOL_HALT, job), 0);
     if (n > 0 && in_force->halts && is_only_absent(table, job, holder)) {
         n--;

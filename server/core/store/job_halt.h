@@ -1,7 +1,8 @@
 /* job_halt: whether failed or absent hosts keep the others from starting. Private to core.
  *
  * A job is *halted* while more than `max_failures` of its hosts have failed or, with `halts` in force, are absent. Then only its failed
- * hosts start. A halted job also halts each group that one of these hosts has a halt in, or names together with `halts`. */
+ * hosts start. A halted job also halts each group that one of these hosts has a halt in, or names together with `halts`.
+ * Since feature version 7, a job that has members is halted only with `halts` in force. */
 #ifndef BATON_CORE_STORE_JOB_HALT_H
 #define BATON_CORE_STORE_JOB_HALT_H
 

@@ -219,3 +219,35 @@ SCENARIO(what_was_missed_is_made_up_for_while_its_window_lasts)
     expect_contains(log_of(b), "schedule late skipped — the job no longer fits into its window");
     expect_runs("made-up 03:00 on a at 04:00");
 }
+
+#define COMPACT(keys) "jobs: [{job: compact, hosts: each, shell: fail 1m, " MANUAL ", " keys "}]"
+
+SCENARIO(a_halt_ends_once_all_hosts_have_on_error_continue)
+{
+    struct agent *a = agent_start("a", COMPACT("on_error: stop"));
+    struct agent *b = agent_start("b", COMPACT("on_error: stop"));
+    advance_to("03:00");
+    trigger_job("compact@a");
+    advance_to("03:00:30");
+    trigger_job("compact@b");
+    advance_to("03:05");
+    agent_reload(b, COMPACT("on_error: continue"));
+    advance_to("03:10");
+    agent_reload(a, COMPACT("on_error: continue"));
+    advance_to("03:15");
+    expect_runs("compact@a trigger on a at 03:00", "compact@b trigger on b at 03:10..03:10:31");
+}
+
+SCENARIO(a_tolerated_failure_stays_tolerated_with_on_error_continue)
+{
+    struct agent *a = agent_start("a", COMPACT("max_failures: 1"));
+    agent_start("b", COMPACT("on_error: continue"));
+    advance_to("03:00");
+    trigger_job("compact@a");
+    advance_to("03:05");
+    agent_reload(a, COMPACT("on_error: continue"));
+    advance_to("03:10");
+    trigger_job("compact@b");
+    advance_to("03:15");
+    expect_runs("compact@a trigger on a at 03:00", "compact@b trigger on b at 03:10");
+}
