@@ -1,12 +1,11 @@
 /* body: a JSON object becomes the command of a request, field by field; the table says how (fields.c). */
+#include <stdlib.h>
 #include <string.h>
 
 #include "api/field.h"
 #include "api/json.h"
 #include "api/text/suggest.h"
 #include "base/limits.h"
-
-enum { FIELDS_MAX = 16 };
 
 static const struct field_row *find_field(const struct field_list *fields, const char *name)
 {
@@ -20,13 +19,14 @@ static const struct field_row *find_field(const struct field_list *fields, const
 
 static bool refuse_unknown(const struct field_list *fields, const char *name, const struct given *given)
 {
-    const char *known[FIELDS_MAX];
-    CHECK(fields->n <= FIELDS_MAX);
+    const char **known = calloc(fields->n + 1, sizeof *known);
+    CHECK(known != NULL);
     for (size_t i = 0; i < fields->n; i++) {
         known[i] = fields->rows[i].name;
     }
     char suggestion[SUGGEST_BYTES];
     suggest_name(slice_of(name), known, fields->n, suggestion);
+    free(known);
     return refuse_member(given, API_UNKNOWN_FIELD, name, "The field is unknown. %s", suggestion);
 }
 

@@ -4,7 +4,7 @@
 
 #include "base/slice.h"
 
-#define SUGGEST_BYTES 256u
+#define SUGGEST_BYTES 512u
 
 /* Writes a sentence that names the nearest of the `n` known names, or lists them when none is near. */
 void suggest_name(struct slice unknown, const char *const *known, size_t n, char sentence[SUGGEST_BYTES]);
