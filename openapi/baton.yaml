@@ -4769,6 +4769,7 @@ components:
             Send true with an expression of feature version 7. Older nodes then reject an acquire as `unknown_field`, instead of
             granting it without its timetable. It has no other effect.
           type: [boolean, "null"]
+          examples: [true]
         replace: &timetable_request_replace
           description: >-
             False keeps an existing timetable, and only records the declarer. An agent replaces it all the same if no remaining
