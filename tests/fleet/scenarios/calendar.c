@@ -53,7 +53,7 @@ SCENARIO(next_shows_the_order_that_the_round_then_has)
 
 SCENARIO(next_says_who_is_left_out_when_the_round_is_due)
 {
-    for (char name = 'a'; name <= 'e'; name++) {
+    for (int name = 'a'; name <= 'e'; name++) {
         agent_start(format("%c", name), PATCH("cron: '0 4 * * wed', window: 1h"));
     }
     agent_stop(agent_start("f", PATCH("cron: '0 4 * * wed', window: 1h")));
@@ -74,7 +74,7 @@ SCENARIO(next_says_who_is_left_out_when_the_round_is_due)
 SCENARIO(next_warns_of_a_round_that_exceeds_its_window)
 {
     program_print(EVERY_HOST, "is-leader", "1");
-    for (char name = 'a'; name <= 'e'; name++) {
+    for (int name = 'a'; name <= 'e'; name++) {
         agent_start(format("%c", name),
                     PATCH(MANUAL ", window: 1h, estimate: 20m, parallel: 50%, pause: 5m, stage: is-leader"));
     }
