@@ -6,7 +6,8 @@ import re
 
 import harness
 import yaml
-from harness import Cluster, check, equal, wait_for
+from harness import Cluster, check, equal, unique, wait_for
+from ledger import declare
 from program import Client
 from test_backup import restore
 from test_client_agent_firings import new_path
@@ -36,6 +37,16 @@ def test_the_report_is_paged_and_scoped_by_tokens() -> None:
         equal(page("schedule=web&after=web@a"), (["web@b"], None), "one job")
         equal(page("limit=2", web), (["web@a", "web@b"], None), "one team")
         problem(node.request("GET", "/report?schedule=db", headers=web), 403, "forbidden")
+
+
+def test_a_row_has_the_stage_and_the_cause_of_a_failure() -> None:
+    node, job = harness.shared_cluster().leader(), unique("patch")
+    declare(node, f"{job}@a", cron="@manual", holder="a", constraints={"job": job, "stage": 2})
+    occurrence = done(node.request("POST", f"/schedules/{job}/trigger"))["occurrence"]
+    token = done(node.acquire(f"{job}@a", holder="a", occurrence=occurrence))["token"]
+    done(node.request("DELETE", f"/locks/{job}@a?token={token}&outcome=failed&exit_code=3"))
+    (row,) = done(node.request("GET", f"/report?schedule={job}"))["rows"]
+    equal((row["stage"], row["last_result"]["reason"], row["last_result"]["exit_code"]), (2, "exit_code", 3), "the row")
 
 
 def test_a_snapshot_keeps_the_success_and_the_reboot() -> None:
