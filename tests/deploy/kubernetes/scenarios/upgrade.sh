@@ -31,12 +31,12 @@ from_0_3_0() {
 }
 
 new_image() {
-    helm upgrade baton deploy/helm/baton --namespace baton --reset-then-reuse-values --set image.tag=0.6.1
+    helm upgrade baton deploy/helm/baton --namespace baton --reset-then-reuse-values --set image.tag=0.7.1
 }
 
 to_new_image() {
     with_clients new_image
-    is localhost/baton:0.6.1 field pod/baton-0 '.spec.containers[0].image'
+    is localhost/baton:0.7.1 field pod/baton-0 '.spec.containers[0].image'
 }
 
 dns_was_stale() {
