@@ -223,7 +223,27 @@ moves_node() {
         within 30 prints '^n3\s+(follower|leader)\s+ok' on h1 'baton cluster'
 }
 
-# ---- docs/operations/backup.md ----
+# ---- docs/guides/jobs.md and docs/operations/backup.md ----
+
+# runs_as_copied PAGE FILE JOB: in the sandbox of h1's agent.
+runs_as_copied() {
+    saved_block "$1" "$2" | grep '^  ' >>"$scratch/h1/etc/baton/agent.yaml" && on h1 'systemctl reload baton-agent' &&
+        within 60 on admin "baton schedule get $3" && on admin "baton trigger $3 --wait"
+}
+
+job_is_limited() {
+    install -D /dev/stdin "$scratch/h1/srv/shop/bin/compress" <<'END' || return 1
+#!/bin/sh
+[ "$(nice) $(ionice) $(nproc)" = '19 idle 1' ]
+END
+    on h1 'systemctl set-property baton-agent CPUWeight=20 CPUQuota=200% IOWeight=20' &&
+        runs_as_copied docs/guides/jobs.md compress.yaml compress
+}
+
+job_backs_up() {
+    copy n1 /home/admin/.config/baton/admin-token h1 && on h1 'install -m 640 -g baton-agent admin-token /etc/baton/backup-token' &&
+        runs_as_copied docs/operations/backup.md backup.yaml cluster-backup && on h1 'ls /var/lib/baton-agent/backups/*.backup'
+}
 
 backs_up() {
     on admin '/usr/share/doc/batond/examples/backup.sh . 14' && cp "$scratch"/n1/home/admin/baton-*.backup "$scratch/n1/root"
@@ -255,6 +275,8 @@ step 'a node is added' adds_node
 step 'the CA is replaced' replaces_ca
 step 'no request failed, and no node or agent restarted' no_request_failed
 step 'no job was lost, killed or repeated' no_job_suffered
+step 'a job runs with lower priorities, on one CPU' job_is_limited
+step 'the nightly job takes a backup' job_backs_up
 step 'a running agent gets a bound token and a new name' binds_host
 step 'a node moves to another address' moves_node
 step 'a backup is restored' restores

@@ -1,6 +1,6 @@
 #!/bin/sh
-# The manual's jobs that need more than the sandbox of baton-agent.service gives: mail through Exim and Postfix, sudo, and the nightly
-# backup. Each is tried under systemd, with the manual's remedy.
+# The manual's jobs that need more than the sandbox of baton-agent.service gives: mail through Exim and Postfix, sudo, and a backup
+# to /srv. Each is tried under systemd, with the manual's remedy.
 #
 #   tests/deploy/packages/mail.sh        ends with a line `N passed, N failed`
 #
