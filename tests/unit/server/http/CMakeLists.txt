@@ -6,3 +6,4 @@ foreach(concern away body burst exchange garbage headers held idle library reser
     add_test(NAME test_http_${concern}_compat COMMAND test_http_${concern})
     set_tests_properties(test_http_${concern}_compat PROPERTIES LABELS http TIMEOUT 600 ENVIRONMENT HTTP_TEST_COMPAT=1)
 endforeach()
+target_link_libraries(test_http_server PRIVATE test_ports)

@@ -139,6 +139,7 @@ void harness_open(struct harness *harness, const struct http_options *changes)
             changes->request_timeout_ms ? changes->request_timeout_ms : harness->options.request_timeout_ms;
         harness->options.connections = changes->connections ? changes->connections : harness->options.connections;
         harness->options.listen_host = changes->listen_host ? changes->listen_host : harness->options.listen_host;
+        harness->options.listen_port = changes->listen_port;
         harness->options.reserve = changes->reserve;
     }
     struct error_text text = {""};

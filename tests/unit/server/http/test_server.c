@@ -11,6 +11,7 @@
 
 #include "harness.h"
 #include "http/server.h"
+#include "ports.h"
 
 #define GET  "GET / HTTP/1.1\r\nHost: h\r\n\r\n"
 #define PARK "GET /park HTTP/1.1\r\nHost: h\r\n\r\n"
@@ -81,7 +82,7 @@ static void it_listens_where_it_is_told(void **state)
         if (!has_ipv6() && cases[i].host[0] == ':') {
             continue; /* cannot be had on this machine */
         }
-        const struct http_options options = {.listen_host = cases[i].host};
+        const struct http_options options = {.listen_host = cases[i].host, .listen_port = port_reserve()};
         struct harness harness;
         harness_open(&harness, &options);
         assert_int_equal(can_connect(AF_INET, http_port(harness.server)), cases[i].v4);
@@ -130,7 +131,7 @@ static void after_quiesce_what_is_under_way_is_answered_and_closed(void **state)
     struct client parked;
     struct client idle;
     struct client queued;
-    harness_open(&harness, NULL);
+    harness_open(&harness, &(struct http_options){.listen_port = port_reserve()});
     client_open(&parked, &harness);
     client_open(&idle, &harness);
     client_send(&parked, PARK);

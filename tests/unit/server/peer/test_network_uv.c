@@ -18,6 +18,7 @@
 #include <cmocka.h>
 
 #include "base/slice.h"
+#include "ports.h"
 #include "uv_world.h"
 
 /* One end, and what it was told. */
@@ -104,8 +105,9 @@ static void pair_listen(struct pair *pair, const char *host)
     uv_world_open(&pair->world);
     pair->dialled.world = pair->accepted.world = &pair->world;
     struct network *network = &pair->world.network;
-    assert_int_equal(network->listen(network->impl, host, 0, end_accepted, &pair->accepted, &pair->listener, &text),
-                     ERROR_NONE);
+    assert_int_equal(
+        network->listen(network->impl, host, port_reserve(), end_accepted, &pair->accepted, &pair->listener, &text),
+        ERROR_NONE);
 }
 
 static uint16_t pair_port(const struct pair *pair)
@@ -460,7 +462,7 @@ static void test_connections_have_no_delay_and_a_time_out(void **state)
     struct pair pair;
     pair_open(&pair);
     int n_checked = 0;
-    for (int fd = 3; fd < 64; fd++) {
+    for (int fd = 3; fd < 256; fd++) {
         int no_delay = 0, timeout_ms = 0;
         socklen_t len = sizeof(int), peer_len = sizeof(struct sockaddr_storage);
         struct sockaddr_storage peer = {0};

@@ -10,6 +10,7 @@
 
 #include "base/limits.h"
 #include "peer/peer.h"
+#include "ports.h"
 #include "uv_world.h"
 
 struct side {
@@ -80,6 +81,7 @@ static void side_open(struct side *side, struct uv_world *world, unsigned number
         .network = &world->network,
         .name = number == 1 ? "n1" : "n2",
         .listen_host = "127.0.0.1",
+        .listen_port = port_reserve(),
         .http_address = "somewhere:80",
         .cluster_key = slice_of(key),
         .stall_ms = 60000, /* not tested here: a busy machine must not look like a stalled link */
