@@ -24,6 +24,7 @@ BATOND, BATON = (os.path.abspath(path) for path in sys.argv[1:3])
 COMPLETIONS = pathlib.Path(__file__).resolve().parents[3] / "deploy/packages/completion"
 SECONDS = 20
 failures = []
+reserved = []
 
 
 class Shell:
@@ -87,9 +88,12 @@ def offers(shell, typed, wanted):
 
 
 def free_port():
-    with socket.socket() as probe:
-        probe.bind(("127.0.0.1", 0))
-        return probe.getsockname()[1]
+    """It stays bound, so the kernel assigns it to nobody else. SO_REUSEADDR lets batond listen on it."""
+    held = socket.socket()
+    held.setsockopt(socket.SOL_SOCKET, socket.SO_REUSEADDR, 1)
+    held.bind(("127.0.0.1", 0))
+    reserved.append(held)
+    return held.getsockname()[1]
 
 
 class Hostile(http.server.BaseHTTPRequestHandler):
