@@ -20,9 +20,30 @@ static enum error rename_between(struct replace *r, const char *from, const char
 {
     char old_path[STORAGE_PATH_BYTES];
     char new_path[STORAGE_PATH_BYTES];
-    (void)snprintf(old_path, sizeof old_path, "%s/%s", from, name);
-    (void)snprintf(new_path, sizeof new_path, "%s/%s", to, name);
+    if (snprintf(old_path, sizeof old_path, "%s/%s", from, name) >= (int)sizeof old_path ||
+        snprintf(new_path, sizeof new_path, "%s/%s", to, name) >= (int)sizeof new_path) {
+        return storage_failure_set(&r->failure, ERROR_IO, name, 0, "rename", ENAMETOOLONG);
+    }
     return storage_io_rename(r->disk, old_path, new_path, &r->failure);
+}
+
+/* Overlayfs can't rename a directory that is in a lower layer, but it can move its files, and replace it once it is empty. */
+static enum error put_away_files(struct replace *r, const char *directory)
+{
+    char kept[STORAGE_PATH_BYTES];
+    int os_error = 0;
+    (void)snprintf(kept, sizeof kept, "%s/%s", r->keep, directory);
+    enum error error = r->disk->make_directory(r->disk->impl, kept, &os_error);
+    if (error != ERROR_NONE && os_error != EEXIST) {
+        return storage_failure_set(&r->failure, error, kept, 0, "mkdir", os_error);
+    }
+    struct storage_names files = {0};
+    error = storage_names_read(&files, r->disk, directory, &r->failure);
+    for (size_t i = 0; i < files.n_names && error == ERROR_NONE; i++) {
+        error = rename_between(r, directory, kept, files.names[i]);
+    }
+    storage_names_close(&files);
+    return error == ERROR_NONE ? storage_io_sync_directory(r->disk, kept, &r->failure) : error;
 }
 
 static enum error put_away(struct replace *r, const char *name)
@@ -33,7 +54,8 @@ static enum error put_away(struct replace *r, const char *name)
     if (r->keep == NULL) { /* somebody took away where the old files went */
         return storage_failure_set(&r->failure, ERROR_EXISTS, name, 0, "putting it away", EEXIST);
     }
-    return rename_between(r, ".", r->keep, name);
+    enum error error = rename_between(r, ".", r->keep, name);
+    return error != ERROR_NONE && r->failure.os_error == EXDEV ? put_away_files(r, name) : error;
 }
 
 static enum error put_here(struct replace *r, const char *name)

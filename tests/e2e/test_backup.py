@@ -189,6 +189,26 @@ def test_one_of_three_goes_on_alone():
               ["before-recovery-1", "before-recovery-2"], "each is kept")  # fmt: skip
 
 
+@marks.root
+def test_data_in_the_lower_layer_of_an_overlay_is_recovered() -> None:
+    with Cluster(1) as cluster:
+        cluster.start()
+        node = cluster.leader()
+        granted = {"kept": node.acquire("kept").json["token"]}
+        equal(node.stop(), 0, "stop")
+        before = contents(node.directory)
+        script = """mkdir "$0" && mount -t tmpfs tmpfs "$0" && cd "$0" && mkdir upper work data && mv "$1" lower &&
+            mount -t overlay overlay -o lowerdir=lower,upperdir=upper,workdir=work,redirect_dir=off data &&
+            "$2" recover --data-dir data && cp -a data "$1" """
+        words = [os.path.join(ROOT, unique("overlay")), node.directory, harness.BATOND]
+        done = subprocess.run(["unshare", "--mount", "sh", "-c", script, *words], capture_output=True, timeout=60, check=False)
+        equal(done.returncode, 0, done.stderr.decode())
+        kept = contents(os.path.join(node.directory, "before-recovery-1"))
+        equal(kept, {name: digest for name, digest in before.items() if name != "lock"}, "the old files")
+        node.start().wait_ready()
+        check_held(node, granted)
+
+
 def steps(node, command):
     """Where `command` changes which files the directory of `node` has, by the names of disk_faults.c."""
     trace = os.path.join(ROOT, unique("trace"))
