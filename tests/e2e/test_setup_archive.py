@@ -1,5 +1,6 @@
 """Setup from an unpacked archive, below --root. tests/deploy/packages/setup.sh runs the real archive with accounts and systemd."""
 
+import contextlib
 import json
 import os
 import pathlib
@@ -7,7 +8,8 @@ import shutil
 
 import harness
 import marks
-from harness import check, equal, unique
+from harness import check, equal, unique, wait_for
+from test_bundle_changes import Site
 from test_setup import Host, Issuer
 
 TEXTS = (
@@ -144,6 +146,39 @@ def test_uninstall_keeps_settings_and_other_software() -> None:
     host.setup(archive.baton, "--uninstall", says="no archive is installed")
 
 
+def test_uninstall_says_what_the_cluster_still_expects() -> None:
+    archive, issuer = Archive(), Issuer("n1")
+    with Target() as node, Target() as host:
+        node.start_node(issuer.bundle("n1"))
+        node.setup(archive.batond)
+        output = node.setup(archive.batond, "--uninstall", says="n1 is still a voter, and the only one")
+        check("removed baton" in output and "member rm" not in output and "host rm" not in output, output)
+        host.setup(archive.baton, issuer.bundle("hosts", holder="web-1"))
+        check("voter" not in host.setup(archive.baton, "--uninstall", says="baton host rm web-1"), "a job host is no node")
+    check("baton member rm n1" in node.node("--uninstall", says="n1 may still be a voter"), "the advice without a response")
+
+
+@marks.takes(10)
+def test_uninstall_asks_the_cluster_about_the_node() -> None:
+    with contextlib.ExitStack() as stack:
+        site = Site(stack, 4)
+        n1, n2, n3, n4 = site.nodes.values()
+        n4.stop()
+        check("baton member rm n4" in n4.node("--uninstall", says="n4 is still a voter"), "the advice for a stopped node")
+        wait_for(lambda: "no majority" in n3.node("--uninstall"), "n3 is needed")
+        site.check_data()  # the leader has heard from all that remain
+        site.host.client(site.ca / "admin.bundle", "--wait", "60s")
+        site.host.run(harness.BATON, "member", "rm", "n4", "--token-file", site.host.root / ".config/baton/admin-token")
+        wait_for(lambda: "warning" not in n4.node("--uninstall"), "n4 has left")
+        wait_for(lambda: "baton bundle add-node" in n1.node("--uninstall"), "three nodes can't shrink")
+        site.move("n2", "127.0.0.2")
+        n2.stop()
+        machine = stack.enter_context(Host())
+        shutil.copytree(n2.root / "var", machine.root / "var")
+        machine.start_node(site.ca / "n2.bundle", says="n2 is up")
+        wait_for(lambda: "n2 has moved to 127.0.0.2" in n2.node("--uninstall"), "the cluster knows the new address")
+
+
 def test_an_archive_unpacked_on_a_full_disk_is_refused() -> None:
     archive, host = Archive(), Target()
     host.setup(archive.baton)
@@ -225,3 +260,27 @@ def test_a_full_disk_leaves_the_old_version_whole() -> None:
         "$1/baton" setup --root "$0"
         [ $? = 74 ] && [ "$(find "$0" -type f -exec cksum {} +)" = "$before" ]"""
     host.run("unshare", "--mount", "sh", "-c", script, host.root, archive.path, says="No space left on device")
+
+
+@marks.root
+def test_upgrade_and_uninstall_work_on_an_overlay() -> None:
+    """With layers on two file systems, files have another device number than their directory."""
+    archive, host = Archive(), Target()
+    script = """mkdir "$0" && cd "$0" && mkdir lower rw root && mount -t tmpfs tmpfs lower && mount -t tmpfs tmpfs rw &&
+        mkdir rw/upper rw/work && "$1/batond" setup --root lower &&
+        mount -t overlay overlay -o lowerdir=lower,upperdir=rw/upper,workdir=rw/work,xino=off,redirect_dir=off root || exit
+        for layer in lower upper; do
+            echo "replaces the $layer one" >"$1/lib/baton/server/libold.so" && "$1/batond" setup --root root &&
+                diff -r "$1/lib/baton/server" root/usr/local/lib/baton/server || exit
+        done
+        "$1/batond" setup --root root --uninstall && ! find root -name '*baton*' | grep ."""
+    host.run("unshare", "--mount", "sh", "-c", script, host.root, archive.path)
+
+
+@marks.root
+def test_uninstall_deletes_nothing_in_another_mount() -> None:
+    archive, host = Archive(), Target()
+    host.setup(archive.batond)
+    script = 'mkdir "$2" && mount --bind "$1/share" "$2" && exec "$1/baton" setup --root "$0" --uninstall'
+    host.run("unshare", "--mount", "sh", "-c", script, host.root, archive.path, host.prefix / "lib/baton/server/mounted", code=74)
+    check((archive.path / "share/doc/baton/NOTICES").exists(), "the mounted files are kept")

@@ -1,8 +1,12 @@
 """What setup asks of systemd, with a mock systemctl in a mount namespace. tests/deploy/packages uses the real one."""
 
+import contextlib
+import shutil
+
 import harness
 import marks
 from harness import check, equal
+from test_bundle_changes import Site
 from test_bundles import baton, entry, init
 from test_setup import Host, Issuer
 
@@ -75,3 +79,19 @@ def test_a_node_that_waits_to_bootstrap_restarts_for_a_corrected_address() -> No
         node.start_node(ca / "n1.bundle", says="waiting for n2")
         baton("bundle", "move-node", ca, entry("n2"))
         system.setup(harness.BATOND, ca / "n1.bundle", code=0, says="restarted batond")
+
+
+@marks.root
+def test_a_node_that_has_moved_stays_off_on_its_old_machine() -> None:
+    with contextlib.ExitStack() as stack:
+        site, old = Site(stack, 2), System({"run/ActiveState": "inactive"})
+        bundle = shutil.copy(site.ca / "n2.bundle", old.root)
+        node = site.nodes["n2"]
+        node.stop()
+        shutil.copytree(node.root / "var/lib/baton", old.root / "var/lib/baton")
+        baton("bundle", "move-node", site.ca, entry("n2"), says="systemctl disable --now batond")
+        node.start_node(site.ca / "n2.bundle")
+        old.setup(harness.BATOND, bundle, code=1, says="n2 already runs at")
+        (old.root / "run/LoadState").write_text("masked")
+        check("Start it" not in old.setup(harness.BATOND, bundle, code=125, says="is masked"), "no advice to start it")
+        check(not (old.root / "run/calls").exists(), "the unit is left alone")

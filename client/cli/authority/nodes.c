@@ -257,12 +257,13 @@ bool authority_move_node(struct authority *authority)
     }
     state_set(node, "moved", json_true());
     authority_require_format(authority, STATE_FORMAT_WITH_CHANGES);
-    authority->advice =
-        authority_format(authority,
-                         "Set up %s first, once its host has the address: it restarts with its data. For another "
-                         "machine, stop it and copy /var/lib/baton there before.\n"
-                         "Running jobs keep their endpoints: those that know no other node lose their locks.",
-                         name);
+    authority->advice = authority_format(
+        authority,
+        "Set up %s first, once its host has the address: it restarts with its data. For another "
+        "machine, turn it off for good on the old one, and then copy /var/lib/baton before the setup.\n"
+        "To turn it off: " BUNDLE_RETIRE_COMMAND "\n"
+        "Running jobs keep their endpoints: those that know no other node lose their locks.",
+        name);
     return authority_certify(authority, node);
 }
 

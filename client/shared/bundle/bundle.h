@@ -14,6 +14,9 @@ enum { BUNDLE_FORMAT = 1, BUNDLE_FORMAT_WITH_CHANGES = 2, BUNDLE_NODES = 31, BUN
 #define BUNDLE_LOST_ADVICE                                                                                             \
     "If the directory of baton init is lost, run as root on a node: baton bundle replace-ca NEW_DIR --from /etc/baton"
 
+/* Keeps a node off. A unit that is only disabled would be enabled again by setup. */
+#define BUNDLE_RETIRE_COMMAND "systemctl disable --now batond && systemctl mask batond"
+
 enum bundle_kind { BUNDLE_NODE, BUNDLE_HOST, BUNDLE_ADMIN };
 
 struct bundle_node {

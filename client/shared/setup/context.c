@@ -110,6 +110,20 @@ const char *setup_url(struct setup *setup, const struct bundle_node *node)
                         (unsigned)node->http_port);
 }
 
+struct bundle_node setup_parse_address(struct setup *setup, const char *text)
+{
+    const char *address = setup_format(setup, "%.*s", (int)strcspn(text, ","), text);
+    bool is_bracketed = address[0] == '[';
+    const char *host = is_bracketed ? address + 1 : address;
+    size_t len = strcspn(host, is_bracketed ? "]" : ":");
+    const char *http = strchr(host + len, ':');
+    const char *raft = http != NULL ? strchr(http + 1, ':') : NULL;
+    struct bundle_node node = {.host = setup_format(setup, "%.*s", (int)len, host)};
+    node.http_port = http != NULL ? (uint16_t)strtoul(http + 1, NULL, 10) : BUNDLE_HTTP_PORT;
+    node.raft_port = raft != NULL ? (uint16_t)strtoul(raft + 1, NULL, 10) : node.http_port + 1;
+    return node;
+}
+
 const char *setup_cluster(struct setup *setup)
 {
     return setup->bundle.first_ca != NULL ? setup->bundle.first_ca : setup_digest(setup, setup->bundle.ca);

@@ -43,7 +43,7 @@ void links_add(struct setup *setup)
 bool links_remove(struct setup *setup)
 {
     for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
-        if (is_linked(setup, commands[i]) && !tree_remove(link_of(setup, commands[i]))) {
+        if (is_linked(setup, commands[i]) && !tree_remove(setup, link_of(setup, commands[i]))) {
             return false;
         }
     }

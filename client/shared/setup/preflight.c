@@ -1,6 +1,5 @@
 /* The reasons to refuse a valid bundle on this host. Each *_fault function returns a message, or NULL if it has no objection. */
 #include <errno.h>
-#include <stdlib.h>
 #include <string.h>
 #include <unistd.h>
 
@@ -142,12 +141,25 @@ static const char *data_fault(struct setup *setup)
         setup->data_directory);
 }
 
-/* This node's entry in a value of BATON_MOVED or BATON_CLUSTER, which may be NULL; "": there is none. */
+/* A node's entry in a value of BATON_MOVED or BATON_CLUSTER, which may be NULL; "": there is none. */
+static const char *entry_find(struct setup *setup, const char *list, const char *name)
+{
+    const char *at = strstr(setup_format(setup, ",%s", list != NULL ? list : ""), setup_format(setup, ",%s=", name));
+    return at != NULL ? setup_format(setup, "%.*s", (int)strcspn(at + 1, ","), at + 1) : "";
+}
+
 static const char *own_entry(struct setup *setup, const char *list)
 {
-    const char *at =
-        strstr(setup_format(setup, ",%s", list != NULL ? list : ""), setup_format(setup, ",%s=", setup->bundle.name));
-    return at != NULL ? setup_format(setup, "%.*s", (int)strcspn(at + 1, ","), at + 1) : "";
+    return entry_find(setup, list, setup->bundle.name);
+}
+
+struct bundle_node preflight_installed_address(struct setup *setup, const char *name)
+{
+    json_t *installed = env_file_read(setup, "node.env");
+    (void)json_object_update(installed, setup->settings);
+    const char *entry = entry_find(setup, field_get(installed, "BATON_MOVED"), name);
+    entry = entry[0] != 0 ? entry : entry_find(setup, field_get(installed, "BATON_CLUSTER"), name);
+    return entry[0] != 0 ? setup_parse_address(setup, entry + strlen(name) + 1) : (struct bundle_node){0};
 }
 
 bool preflight_moves_node(struct setup *setup)
@@ -190,14 +202,8 @@ static const char *address_fault(struct setup *setup)
 /* Whether the installed node has this port, which its restart frees. */
 static bool is_own_port(struct setup *setup, unsigned port)
 {
-    const json_t *installed = env_file_read(setup, "node.env");
-    const char *entry = own_entry(setup, field_get(installed, "BATON_MOVED"));
-    entry = entry[0] != 0 ? entry : own_entry(setup, field_get(installed, "BATON_CLUSTER"));
-    const char *bracket = strchr(entry, ']');
-    const char *http = strchr(bracket != NULL ? bracket : entry, ':');
-    const char *raft = http != NULL ? strchr(http + 1, ':') : NULL;
-    unsigned long http_port = http != NULL ? strtoul(http + 1, NULL, 10) : BUNDLE_HTTP_PORT;
-    return entry[0] != 0 && (port == http_port || port == (raft != NULL ? strtoul(raft + 1, NULL, 10) : http_port + 1));
+    const struct bundle_node installed = preflight_installed_address(setup, setup->bundle.name);
+    return installed_node(setup) != NULL && ((int)port == installed.http_port || (int)port == installed.raft_port);
 }
 
 /* For a node that is new here or moves. Data without an installed node may belong to a batond that was started by hand. */

@@ -202,7 +202,7 @@ static bool files_prune(struct programs *programs)
             continue;
         }
         if (!tree_discard(programs->setup, target_of(programs, file)) ||
-            (!is_wanted && !tree_remove(target_of(programs, file)))) {
+            (!is_wanted && !tree_remove(programs->setup, target_of(programs, file)))) {
             return false;
         }
         for (const char *end = file + strlen(file); !is_wanted && end > strstr(file, "baton"); end--) {
@@ -348,7 +348,7 @@ static int archive_remove(struct programs *programs)
     for (size_t i = 0; field_get(programs->manifest, "version") == NULL && i < sizeof parts / sizeof parts[0]; i++) {
         field_set(programs->files, parts[i], ""); /* the manifest is damaged */
     }
-    if (!links_remove(setup) || !files_prune(programs) || !tree_remove(target_of(programs, MANIFEST))) {
+    if (!links_remove(setup) || !files_prune(programs) || !tree_remove(setup, target_of(programs, MANIFEST))) {
         return EXIT_OUTPUT;
     }
     (void)rmdir(target_of(programs, "lib/baton"));

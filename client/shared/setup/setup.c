@@ -39,15 +39,20 @@ static int destination_choose(struct setup *setup)
     return EXIT_DONE;
 }
 
-static bool node_load(struct setup *setup)
+static void settings_load(struct setup *setup)
 {
-    setup->self = bundle_find_node(&setup->bundle, setup->bundle.name);
     setup->settings = env_file_parse(setup, units_property(setup, SETUP_NODE, "Environment"), " ");
     (void)json_object_update(setup->settings, env_file_read(setup, "batond.env"));
     const char *data = field_get(setup->settings, "BATON_DATA_DIR");
     data = data != NULL ? data : field_get(env_file_read(setup, "node.env"), "BATON_DATA_DIR");
     data = data != NULL || units_has(setup, SETUP_NODE) ? data : getenv("BATON_DATA_DIR");
     setup->data_directory = data != NULL ? data : setup_format(setup, "%s/var/lib/baton", setup->root);
+}
+
+static bool node_load(struct setup *setup)
+{
+    setup->self = bundle_find_node(&setup->bundle, setup->bundle.name);
+    settings_load(setup);
     if (setup->data_directory[0] != '/') {
         command_complain("BATON_DATA_DIR must be an absolute path, not \"%s\"", setup->data_directory);
         return false;
@@ -166,14 +171,20 @@ static int setup_without_bundle(struct setup *setup)
     if (!setup_locate(setup, request->root)) {
         return EXIT_USAGE;
     }
-    if (request->is_uninstall && !programs_are_installed(setup)) {
+    bool has_work = !request->is_uninstall || programs_are_installed(setup);
+    if (has_work && setup->is_system && geteuid() != 0) {
+        command_complain("writing " SYSTEM_PREFIX " needs root: use sudo, or --root DIR for a trial");
+        return EXIT_DENIED;
+    }
+    if (request->is_uninstall) { /* damaged settings must not prevent it */
+        setup->record = setup_keep(setup, json_load_file(setup_path(setup, "setup.state"), 0, NULL));
+        settings_load(setup);
+        leave_advise(setup);
+    }
+    if (!has_work) {
         command_say("no archive is installed in %s" SYSTEM_PREFIX "; a package is removed with apt or dnf",
                     setup->root);
         return EXIT_DONE;
-    }
-    if (setup->is_system && geteuid() != 0) {
-        command_complain("writing " SYSTEM_PREFIX " needs root: use sudo, or --root DIR for a trial");
-        return EXIT_DENIED;
     }
     bool has_restarted = true;
     int code = programs_change(setup, &has_restarted);

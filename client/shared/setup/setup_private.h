@@ -76,6 +76,8 @@ const char *setup_read(struct setup *setup, const char *path);
 /* Sets `root`, `directory` and `is_system`. */
 bool setup_locate(struct setup *setup, const char *root);
 const char *setup_url(struct setup *setup, const struct bundle_node *node);
+/* HOST[:HTTP_PORT[:RAFT_PORT]], up to a comma. The node has no name. */
+struct bundle_node setup_parse_address(struct setup *setup, const char *text);
 /* What identifies the bundle's cluster, whichever CA it has now. */
 const char *setup_cluster(struct setup *setup);
 /* The file that holds this bundle's token. */
@@ -111,6 +113,8 @@ bool preflight_check(struct setup *setup);
 /* The holder that this host has used so far, if the new token is bound to another; else NULL. */
 const char *preflight_replaced_holder(struct setup *setup);
 const char *preflight_data_mark(struct setup *setup);
+/* The address that this host's settings give the node. Without one, its host is NULL and its ports are 0. */
+struct bundle_node preflight_installed_address(struct setup *setup, const char *name);
 /* Whether the bundle gives the installed node another address. */
 bool preflight_moves_node(struct setup *setup);
 /* Warns if a node that has moved is about to start without its data. */
@@ -142,6 +146,13 @@ int verify_node(struct setup *setup);
 int verify_client(struct setup *setup);
 int verify_notifier(struct setup *setup);
 
+/* ---- leave.c: a node or job host that leaves this machine ---- */
+
+/* Before an uninstall, says what the cluster still expects of this machine, and what to run. */
+void leave_advise(struct setup *setup);
+/* False if the bundle's node already runs at another address, so that its data here must not be started. */
+bool leave_check_not_moved(struct setup *setup);
+
 /* ---- programs.c, tree.c, accounts.c, restart.c: the release archive ---- */
 
 /* Whether this program runs from an archive that it may install. It may print advice. */
@@ -157,7 +168,7 @@ bool tree_stage(struct setup *setup, const char *source, const char *target);
 bool tree_commit(struct setup *setup, const char *target);
 /* Removes what tree_stage or tree_commit has left beside the target. */
 bool tree_discard(struct setup *setup, const char *target);
-bool tree_remove(const char *path);
+bool tree_remove(struct setup *setup, const char *path);
 
 /* A link that can't be made, as in a read-only /usr, is only a warning. */
 void links_add(struct setup *setup);

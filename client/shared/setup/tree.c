@@ -3,7 +3,6 @@
 #include <dirent.h>
 #include <errno.h>
 #include <fcntl.h>
-#include <ftw.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/syscall.h>
@@ -11,7 +10,7 @@
 
 #include "shared/setup/setup_private.h"
 
-enum { CHUNK_BYTES = 32 << 10, OPEN_DIRECTORIES = 8, RENAME_SWAP = 2 /* RENAME_EXCHANGE, which musl lacks */ };
+enum { CHUNK_BYTES = 32 << 10, RENAME_SWAP = 2 /* RENAME_EXCHANGE, which musl lacks */ };
 
 json_t *tree_names(struct setup *setup, const char *path)
 {
@@ -115,18 +114,30 @@ static bool tree_copy(struct setup *setup, const char *source, const char *targe
     return is_copied;
 }
 
-static int entry_remove(const char *path, const struct stat *status, int kind, struct FTW *walk)
+static int is_child(const struct dirent *entry)
 {
-    (void)status;
-    (void)kind;
-    (void)walk;
-    return remove(path);
+    return strcmp(entry->d_name, ".") != 0 && strcmp(entry->d_name, "..") != 0;
 }
 
-bool tree_remove(const char *path)
+/* A mount point fails with EBUSY before it is entered. Device numbers can't reveal one, since they differ within an overlay. */
+bool tree_remove(struct setup *setup, const char *path)
 {
-    return nftw(path, entry_remove, OPEN_DIRECTORIES, FTW_DEPTH | FTW_PHYS | FTW_MOUNT) == 0 || errno == ENOENT ||
-           system_fail("remove", path);
+    struct stat status;
+    if ((lstat(path, &status) != 0 && errno == ENOENT) || remove(path) == 0) {
+        return true;
+    }
+    struct dirent **entries;
+    int count = errno == ENOTEMPTY || errno == EEXIST ? scandir(path, &entries, is_child, NULL) : -1;
+    if (count < 0) {
+        return system_fail("remove", path);
+    }
+    bool is_empty = true;
+    for (int i = 0; i < count; i++) {
+        is_empty = is_empty && tree_remove(setup, setup_format(setup, "%s/%s", path, entries[i]->d_name));
+        free(entries[i]);
+    }
+    free(entries);
+    return is_empty && (rmdir(path) == 0 || system_fail("remove", path));
 }
 
 static const char *parent_of(struct setup *setup, const char *path)
@@ -142,7 +153,7 @@ static const char *staged_path(struct setup *setup, const char *target)
 
 bool tree_discard(struct setup *setup, const char *target)
 {
-    return tree_remove(staged_path(setup, target));
+    return tree_remove(setup, staged_path(setup, target));
 }
 
 bool tree_stage(struct setup *setup, const char *source, const char *target)
@@ -158,7 +169,7 @@ bool tree_commit(struct setup *setup, const char *target)
     if (!is_moved && (errno == ENOTEMPTY || errno == EEXIST || errno == EXDEV)) {
         /* NFS can't exchange directories, and neither can overlayfs if one is in a lower layer. */
         is_moved = syscall(SYS_renameat2, AT_FDCWD, staged, AT_FDCWD, target, RENAME_SWAP) == 0 ||
-                   (tree_remove(target) && rename(staged, target) == 0);
+                   (tree_remove(setup, target) && rename(staged, target) == 0);
     }
     if (!is_moved) {
         return system_fail("replace", target);

@@ -41,6 +41,14 @@ static int verdict_print(struct verdict verdict)
     return verdict.code;
 }
 
+static const char *start_advice(struct setup *setup, enum setup_service service)
+{
+    if (strcmp(units_property(setup, service, "LoadState"), "masked") == 0) {
+        return setup_format(setup, "the unit %s is masked, so it stays off", units_name(service));
+    }
+    return setup_format(setup, "no systemd unit runs it. Start it with: %s", units_command(setup, service));
+}
+
 /* Without a unit, starting the service is left to the operator. Only --wait insists that it runs. */
 static int service_await(struct setup *setup, enum setup_service service, struct verdict (*look)(struct setup *))
 {
@@ -57,8 +65,7 @@ static int service_await(struct setup *setup, enum setup_service service, struct
             return EXIT_REFUSED;
         }
         if (verdict.is_stopped && !has_unit) {
-            verdict.text = setup_format(setup, "%s, and no systemd unit runs it. Start it with: %s", verdict.text,
-                                        units_command(setup, service));
+            verdict.text = setup_format(setup, "%s, and %s", verdict.text, start_advice(setup, service));
             verdict.code = !must_run && (is_new || waited_ms >= START_MS) ? EXIT_DONE : verdict.code;
         }
         if (verdict.code == EXIT_DONE || waited_ms >= setup->wait_ms) {
@@ -197,6 +204,11 @@ static struct verdict node_look(struct setup *setup)
 
 int verify_node(struct setup *setup)
 {
+    bool would_start =
+        units_has(setup, SETUP_NODE) && strcmp(units_property(setup, SETUP_NODE, "ActiveState"), "active") != 0;
+    if (would_start && preflight_has_data(setup) && !leave_check_not_moved(setup)) {
+        return EXIT_REFUSED;
+    }
     bool is_cross_signed = strstr(setup->bundle.certificate, "-----\n-----BEGIN") != NULL;
     if (install_find(setup, "ca.pem")->state == FILE_OUTDATED && !is_cross_signed) {
         command_say("job hosts with the old CA no longer reach this node: set them up next");

@@ -316,7 +316,7 @@ undoes() {
 # ---- removal, and a host that joins ----
 
 purge_keeps_data() {
-    on n3 'apt purge batond' | tee /dev/stderr | grep -q 'rm -r /var/lib/baton' &&
+    on n3 'apt purge batond 2>&1' | tee /dev/stderr | grep -zq 'baton member rm .*rm -r /var/lib/baton' &&
         on n3 'ls /var/lib/baton/identity; ! systemctl cat batond 2>/dev/null; ! pidof batond'
 }
 
