@@ -16,6 +16,7 @@ static const struct {
     [BODY_TEAMS] = {"teams", 12000},             /* 28 KB for the body, in which a byte may take two */
     [BODY_GOOGLE_CHAT] = {"google-chat", 15000}, /* the same for 32,000 bytes */
     [BODY_TEXT] = {"text", 4000},                /* ntfy takes 4,096 */
+    [BODY_WORKFLOW] = {NULL, 12000},             /* the longer of its two texts */
 };
 
 /* Office 365 connectors (*.webhook.office.com) show Slack's body. */
@@ -24,15 +25,15 @@ static const struct {
     const char *path;
     enum body_format format;
 } services[] = {
-    {"discord.com", "/api/*webhooks/*", BODY_DISCORD}, {"discordapp.com", "/api/*webhooks/*", BODY_DISCORD},
-    {"logic.azure.com", "/workflows/*", BODY_TEAMS},   {"api.powerplatform.com", "*/workflows/*", BODY_TEAMS},
+    {"discord.com", "/api/*webhooks/*", BODY_DISCORD},  {"discordapp.com", "/api/*webhooks/*", BODY_DISCORD},
+    {"logic.azure.com", "/workflows/*", BODY_WORKFLOW}, {"api.powerplatform.com", "*/workflows/*", BODY_WORKFLOW},
     {"chat.googleapis.com", "*", BODY_GOOGLE_CHAT},
 };
 
 bool body_format_parse(const char *name, enum body_format *format)
 {
-    for (*format = BODY_SLACK; *format < BODY_FORMATS; ++*format) {
-        if (strcmp(name, formats[*format].name) == 0) {
+    for (*format = 0; *format < BODY_FORMATS; ++*format) {
+        if (formats[*format].name != NULL && strcmp(name, formats[*format].name) == 0) {
             return true;
         }
     }
@@ -138,5 +139,18 @@ char *body_render(enum body_format format, const char *text, json_t *changes, si
     char *body = allocated(object != NULL ? json_dumps(object, JSON_COMPACT) : strdup(text));
     json_decref(object);
     json_decref(changes);
+    return body;
+}
+
+char *body_merge(char *first, char *second)
+{
+    json_t *object = allocated(json_loads(first, 0, NULL));
+    json_t *more = allocated(json_loads(second, 0, NULL));
+    json_object_update(object, more);
+    char *body = allocated(json_dumps(object, JSON_COMPACT));
+    json_decref(more);
+    json_decref(object);
+    free(second);
+    free(first);
     return body;
 }

@@ -465,6 +465,43 @@ static struct digest digest_of_causes(const struct digest *digest, const struct 
     return causes;
 }
 
+/* What a message says in any format: a notice, or else a digest. */
+struct content {
+    const char *subject;
+    const struct notice *notice;
+    const struct digest *digest;
+    const struct digest *causes;
+    const struct observation *observation;
+};
+
+static char *content_render_as(const struct content *content, struct message_format format, enum body_format body)
+{
+    format.body = body;
+    struct text text;
+    (void)fprintf(text_open(&text), "%s\n", content->subject);
+    const struct notice *notice = content->notice;
+    if (notice != NULL) {
+        (void)fputc('\n', text.out);
+        write_harmless(text.out, notice->text, body == BODY_SLACK, "\n  ");
+        (void)fputc('\n', text.out);
+        json_t *changes = json_pack("[{s:s, s:s, s:s}]", "type", "service", "name", "baton", "state", notice->state);
+        return message_finish(&format, &text, changes, 1);
+    }
+    write_changes(text.out, &format, content->causes, content->observation);
+    json_t *changes = body == BODY_SLACK ? changes_of(&format, content->digest, content->observation) : NULL;
+    return message_finish(&format, &text, changes, content->digest->count + content->digest->unnamed);
+}
+
+/* malloc'd. */
+static char *content_render(const struct content *content, const struct message_format *format)
+{
+    if (format->body == BODY_WORKFLOW) {
+        return body_merge(content_render_as(content, *format, BODY_TEAMS),
+                          content_render_as(content, *format, BODY_SLACK));
+    }
+    return content_render_as(content, *format, format->body);
+}
+
 /* `subject` NULL: the counts. */
 static struct message message_compose(const struct message_format *format, const struct digest *digest,
                                       const struct observation *observation, const char *subject)
@@ -478,10 +515,8 @@ static struct message message_compose(const struct message_format *format, const
         (void)fputs(subject, text.out);
     }
     struct message message = {.subject = text_finish(&text)};
-    (void)fprintf(text_open(&text), "%s\n", message.subject);
-    write_changes(text.out, format, &causes, observation);
-    json_t *changes = format->body == BODY_SLACK ? changes_of(format, digest, observation) : NULL;
-    message.body = message_finish(format, &text, changes, digest->count + digest->unnamed);
+    const struct content content = {message.subject, .digest = digest, .causes = &causes, .observation = observation};
+    message.body = content_render(&content, format);
     free(causes.changes);
     return message;
 }
@@ -497,11 +532,7 @@ struct message message_of_notice(const struct message_format *format, const stru
     struct text text;
     (void)fprintf(text_open(&text), "[baton] %s", notice->subject);
     struct message message = {.subject = text_finish(&text)};
-    (void)fprintf(text_open(&text), "%s\n\n", message.subject);
-    write_harmless(text.out, notice->text, format->body == BODY_SLACK, "\n  ");
-    (void)fputc('\n', text.out);
-    json_t *changes = json_pack("[{s:s, s:s, s:s}]", "type", "service", "name", "baton", "state", notice->state);
-    message.body = message_finish(format, &text, changes, 1);
+    message.body = content_render(&(struct content){message.subject, .notice = notice}, format);
     return message;
 }
 

@@ -126,6 +126,39 @@ static void test_each_format_has_its_body_and_limit(void **state)
     message_close(&shortest);
 }
 
+/* Closes the message. */
+static json_t *members_of(struct message message)
+{
+    json_t *members = json_loads(message.body, 0, NULL);
+    message_close(&message);
+    return members;
+}
+
+static void expect_union(struct message whole, struct message first, struct message second)
+{
+    json_t *wanted = members_of(first);
+    json_t *found = members_of(whole);
+    assert_int_equal(json_object_update_new(wanted, members_of(second)), 0);
+    assert_true(json_equal(found, wanted));
+    json_decref(found);
+    json_decref(wanted);
+}
+
+/* Flows that were written for 0.5.0 read `text`, `changes` and `omitted`. */
+static void test_a_workflow_gets_the_card_and_slacks_members(void **state)
+{
+    (void)state;
+    const struct message_format flow = {.body = body_format_of_url("https://a.logic.azure.com/workflows/1")};
+    const struct notice notice = {"unreachable", "No node responds", "a < b"};
+    expect_union(message_of_notice(&flow, &notice), message_of_notice(&FORMAT(BODY_TEAMS), &notice),
+                 message_of_notice(&FORMAT(BODY_SLACK), &notice));
+    expect_union(failures(500, "a < b", flow), failures(500, "a < b", FORMAT(BODY_TEAMS)),
+                 failures(500, "a < b", FORMAT(BODY_SLACK)));
+    struct message retry = failures(500, "a < b", FORMAT(flow.body, .halvings = 1));
+    assert_in_range(strlen(retry.body), 1, 28000);
+    message_close(&retry);
+}
+
 static void test_the_url_chooses_the_format(void **state)
 {
     (void)state;
@@ -137,9 +170,9 @@ static void test_the_url_chooses_the_format(void **state)
         {"https://discord.com/api/webhooks/1/x", BODY_DISCORD},
         {"https://Canary.Discordapp.com:443/api/v10/webhooks/1/x?wait=true", BODY_DISCORD},
         {"https://discord.com/api/webhooks/1/x/slack?wait=true", BODY_SLACK},
-        {"https://prod-1.westus.logic.azure.com:443/workflows/1/triggers/manual/paths/invoke?sig=x", BODY_TEAMS},
+        {"https://prod-1.westus.logic.azure.com:443/workflows/1/triggers/manual/paths/invoke?sig=x", BODY_WORKFLOW},
         {"https://a.1.environment.api.powerplatform.com/powerautomate/automations/direct/workflows/1/triggers",
-         BODY_TEAMS},
+         BODY_WORKFLOW},
         {"https://example.webhook.office.com/webhookb2/x", BODY_SLACK},
         {"https://chat.googleapis.com/v1/spaces/A/messages?key=k&token=t", BODY_GOOGLE_CHAT},
         {"https://notdiscord.com/api/webhooks/1/x", BODY_SLACK},
@@ -182,6 +215,7 @@ int main(void)
         cmocka_unit_test(test_size_limits),
         cmocka_unit_test(test_each_format_has_its_body_and_limit),
         cmocka_unit_test(test_only_discords_old_api_counts_retry_after_in_milliseconds),
+        cmocka_unit_test(test_a_workflow_gets_the_card_and_slacks_members),
         cmocka_unit_test(test_the_url_chooses_the_format),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
