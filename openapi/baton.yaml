@@ -4116,7 +4116,7 @@ components:
         title: A name is invalid
         status: 400
         code: invalid_name
-        detail: 'A schedule id is 1 to 256 bytes of A-Z a-z 0-9 . _ : @ ~ -, and begins with a letter or a digit.'
+        detail: 'A job id is 1 to 256 bytes of A-Z a-z 0-9 . _ : @ ~ -, and begins with a letter or a digit.'
         field: schedule_id
     unauthenticated:
       summary: No token was sent
@@ -4157,7 +4157,7 @@ components:
         title: Not found
         status: 404
         code: not_found
-        detail: There is no freeze with exactly the scope nightly-*, or it has expired. GET /freezes lists the active ones.
+        detail: There is no pause with exactly the scope nightly-*, or it has expired. GET /freezes lists the active ones.
     no_member:
       summary: There is no such member
       value:
@@ -4251,7 +4251,7 @@ components:
         title: A freeze is active
         status: 409
         code: frozen
-        detail: 'A freeze is active, and no lock in its scope is granted. Try again after remaining_ms, or lift it:
+        detail: 'A pause is active, and no lock in its scope is granted. Try again after remaining_ms, or lift it:
           DELETE /freezes/nightly-*.'
         scope: nightly-*
         reason: the database is being moved
@@ -4349,7 +4349,7 @@ components:
         title: The group is full
         status: 409
         code: group_full
-        detail: The group of this schedule has no free slot. Try again when one of holders releases its lock, or send wait_ms.
+        detail: The group of this job has no free slot. Try again when one of holders releases its lock, or send wait_ms.
         group: db
         held: 1
         holders:

@@ -231,7 +231,7 @@ void job_state_switch(struct job_state *job_state, struct job_state *previous, c
             const struct pending pending = pending_planned(job_state, old->planned_at_s, 0);
             old->is_accounted =
                 job_state_find(job_state, old->firing.name) == NULL && pending_add(job_state, &pending, now) != NULL;
-            pending_cancel(old, "its job has another schedule now");
+            pending_cancel(old, "its job has another id now");
         }
     }
 }

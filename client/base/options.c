@@ -240,7 +240,7 @@ static void print_exits(const struct usage *usage)
         bool is_asking; /* only of those that ask the service */
     } usual[] = {
         {EXIT_DONE, "0    success", false},
-        {EXIT_REFUSED, "1    rejected by the service: held by another client, frozen, not found, …", true},
+        {EXIT_REFUSED, "1    rejected by the service: held by another client, paused, not found, …", true},
         {EXIT_USAGE, "64   usage error or invalid value", false},
         {EXIT_OUTPUT, "74   a file, or standard output, can't be read or written", false},
         {EXIT_DENIED, "77   denied: the API token is missing, unknown or lacks permission", true},

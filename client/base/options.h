@@ -7,7 +7,7 @@
  *         {0},
  *     };
  *     const struct usage usage = {
- *         .name = "acquire", .arguments = "SCHEDULE", .options = options, .common = &common, …
+ *         .name = "acquire", .arguments = "JOB", .options = options, .common = &common, …
  *     };
  *     struct arguments arguments;
  *     int code = options_parse(&usage, argc, argv, &arguments);

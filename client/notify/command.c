@@ -110,7 +110,7 @@ static const char *notify_fault(const struct notify_options *given, const char *
         return "--prefix is the beginning of job ids, such as billing. (without *)";
     }
     if (!name_is_schedule(name)) {
-        return "--name must be a schedule id: a letter or digit, then up to 255 of A-Z a-z 0-9 . _ : @ ~ -";
+        return "--name must be like a job id: a letter or digit, then up to 255 of A-Z a-z 0-9 . _ : @ ~ -";
     }
     if (given->after == 0) {
         return "--after must be at least 1";

@@ -47,7 +47,7 @@ void legacy_add_restore(json_t *problems, const json_t *page)
 {
     if (json_is_true(json_object_get(page, "restored"))) {
         status_entries_add_cluster(problems, "", "restored",
-                                   "The cluster was restored from a backup and is frozen, so no job starts.");
+                                   "The cluster was restored from a backup and is paused, so no job starts.");
     }
 }
 

@@ -15,7 +15,7 @@ void run_describe_refusal(const struct run_options *options, const struct baton_
     bool lacks_length =
         options->spec.ttl_ms == 0 && options->spec.estimate_ms == 0 && (result->facts & RESULT_BAD_TTL) != 0;
     if (strcmp(result->code, "no_timetable") == 0 && result->http_status == 422) {
-        (void)snprintf(text, size, "@firing needs a timetable, and the schedule has none: give --cron or --every");
+        (void)snprintf(text, size, "@firing needs a timetable, and the job has none: give --cron or --every");
         return;
     }
     if (result->minimum_ms == 0 && !lacks_length) {
@@ -77,7 +77,7 @@ void run_check_repeat(struct run *run, const json_t *problem)
     if (run->naming.is_by_clock && age_ms >= CLOCK_HOUR_MS &&
         (int64_t)clock_wall_ms() - firing->planned_ms >= CLOCK_HOUR_MS) {
         run_warn(run,
-                 "schedule %s: skipped, because this holder has already run the firing of %s. If it was due again, "
+                 "schedule %s: skipped, because this host has already run the firing of %s. If it was due again, "
                  "check that the timetable and time zone (%s) match the timer that starts baton run",
                  run->options.schedule, firing->name, run->naming.zone.name);
     } else if (!run->naming.is_by_clock && occurrence_is_too_coarse(run->options.occurrence, age_ms, warning)) {

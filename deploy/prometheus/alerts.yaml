@@ -349,7 +349,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.scope }} has been frozen for {{ $value | humanizeDuration }}: its jobs don't run"
+          summary: "{{ $labels.scope }} has been paused for {{ $value | humanizeDuration }}: its jobs don't run"
           runbook_url: docs/operations/monitoring.md#batonfreezetoolong
 
       # Locks of the FleetLock protocol have no end of their own.

@@ -44,7 +44,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c, scope: "db.*"}
             exp_annotations:
-              summary: "db.* has been frozen for 1d 1h 0m 0s: its jobs don't run"
+              summary: "db.* has been paused for 1d 1h 0m 0s: its jobs don't run"
               runbook_url: docs/operations/monitoring.md#batonfreezetoolong
 
   - name: a healthy cluster for two days, with a backup each night, jobs, and a change of leader

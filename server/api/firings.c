@@ -184,9 +184,9 @@ static const char *declaration_detail(enum declaration_status status)
 {
     switch (status) {
     case DECLARATION_DIFFERS:
-        return "A different timetable is active for this schedule, and it was kept. Give all hosts the same one.";
+        return "A different timetable is active for this job, and it was kept. Give all hosts the same one.";
     case DECLARATION_ENFORCED:
-        return "Another timetable is enforced for this schedule. Use that one, or have an admin change it.";
+        return "Another timetable is enforced for this job. Use that one, or have an admin change it.";
     case DECLARATION_CAPACITY:
         return "The timetable was not stored, so missed firings go unrecorded: the limit of timetables, a quota or the "
                "disk reserve is reached. Delete unused timetables, or free disk space.";

@@ -30,14 +30,14 @@ static const struct refusal_row refusals[] = {
      "This occurrence has already succeeded. No action is needed."},
     {OUTCOME_ATTEMPTS_EXHAUSTED, "this occurrence has no attempts left",
      "This occurrence has no attempts left. Check the run to see why it didn't succeed; to allow another attempt, "
-     "raise the schedule's max_attempts."},
-    {OUTCOME_FROZEN, "a freeze is active",
-     "A freeze is active, and no lock in its scope is granted. Try again when it has ended."},
+     "raise the job's max_attempts."},
+    {OUTCOME_FROZEN, "a pause is active",
+     "A pause is active, and no lock in its scope is granted. Try again when it has ended."},
     {OUTCOME_LOCK_HELD, "the lock is held by another peer", "The lock is held. Try again when it is free."},
-    {OUTCOME_COOLING_DOWN, "the schedule is cooling down",
+    {OUTCOME_COOLING_DOWN, "the job is cooling down",
      "The minimum interval between grants has not elapsed. Try again after remaining_ms."},
     {OUTCOME_GROUP_FULL, "its group is full",
-     "The group of this schedule has no free slot. Try again when one of holders releases its lock, or send wait_ms."},
+     "The group of this job has no free slot. Try again when one of holders releases its lock, or send wait_ms."},
     {OUTCOME_CAPACITY, "a cluster limit is reached",
      "A documented limit is reached, or the leader's disk reserve is exhausted: nothing was changed. Release or delete "
      "what isn't needed, or free disk space."},
@@ -61,7 +61,7 @@ static const struct refusal_row refusals[] = {
      "unreachable ones back, and try again. Leadership can only be transferred to a voter that is reachable and has "
      "disk space."},
     {OUTCOME_NO_TIMETABLE, "it has no timetable",
-     "The schedule has no timetable, so it has no firings. Set one with PUT /schedules/ID/timetable, or start the "
+     "The job has no timetable, so it has no firings. Set one with PUT /schedules/ID/timetable, or start the "
      "agent that runs the job."},
     {OUTCOME_OUTSIDE_WINDOW, "no firing is due",
      "The window of the last firing has closed, or the timetable changed after it. Try again at next_at, or have an "
@@ -150,7 +150,7 @@ void api_render_skipped(struct slice schedule_id, const struct outcome *outcome,
     } else if (outcome->code == OUTCOME_DRAINED) {
         buffer_printf(sentence, "this host was drained by %.*s", SLICE_PRINT(outcome->freeze.actor));
     } else if (outcome->code == OUTCOME_FROZEN && outcome->has_freeze) {
-        buffer_printf(sentence, "frozen by %.*s (scope %.*s)", SLICE_PRINT(outcome->freeze.actor),
+        buffer_printf(sentence, "paused by %.*s (scope %.*s)", SLICE_PRINT(outcome->freeze.actor),
                       SLICE_PRINT(outcome->freeze.scope));
     } else {
         buffer_printf(sentence, "%s", refusal_row(outcome->code)->reason);
@@ -176,7 +176,7 @@ static const char *field_detail(enum api_route route, const char *field)
         return "This group's schedule is a notifier's, whose lock must expire. Rename the group or the notifier.";
     }
     if (field_is(field, "ttl_ms")) {
-        return "Send ttl_ms, or an estimated_duration_ms above 0: the schedule has no estimate to derive a TTL from.";
+        return "Send ttl_ms, or an estimated_duration_ms above 0: the job has no estimate to derive a TTL from.";
     }
     if (field_is(field, "outcome")) {
         return "A lock with an occurrence requires an outcome: send outcome=succeeded, outcome=failed or "
@@ -215,8 +215,8 @@ static void write_no_ttl_will_do(const struct outcome *outcome, struct buffer *d
 {
     buffer_printf(
         detail,
-        "No TTL is possible: the estimated duration and the safety margin require %llu ms, and the schedule allows "
-        "%llu ms. Send a smaller estimated_duration_ms, or raise max_ttl_ms of the schedule (to %llu at most).",
+        "No TTL is possible: the estimated duration and the safety margin require %llu ms, and the job allows "
+        "%llu ms. Send a smaller estimated_duration_ms, or raise max_ttl_ms of the job (to %llu at most).",
         (unsigned long long)outcome->minimum_ms, (unsigned long long)outcome->maximum_ms, LIMIT_TTL_MS);
 }
 
@@ -288,11 +288,10 @@ static void write_capacity(const struct api_request *request, const char *field,
         return;
     }
     if (field_is(field, "triggers")) {
-        buffer_printf(
-            detail,
-            "The schedule has %u triggers that are open or running, so nothing was changed. Wait until one has "
-            "run, and check that an agent serves this schedule.",
-            LIMIT_TRIGGERS);
+        buffer_printf(detail,
+                      "The job has %u triggers that are open or running, so nothing was changed. Wait until one has "
+                      "run, and check that an agent serves this job.",
+                      LIMIT_TRIGGERS);
     } else if (field_is(field, "hosts")) {
         buffer_printf(detail,
                       "The job has its maximum of %u hosts, so nothing was changed. Forget hosts that are gone with "
@@ -345,7 +344,7 @@ static const char *firing_detail(const struct api_request *request, const struct
                "no holder.";
     }
     if (outcome->code == OUTCOME_LOCK_HELD && request->purges) {
-        return "The lock is held, so the schedule was not purged. Wait for its release, or revoke it with force.";
+        return "The lock is held, so the job was not purged. Wait for its release, or revoke it with force.";
     }
     if (outcome->notes.refused_wall_ms != 0) {
         return "By the cluster's clock, it is too early or too late to start this firing. Compare this host's clock "
@@ -356,7 +355,7 @@ static const char *firing_detail(const struct api_request *request, const struct
                "Check this host's clock, or omit occurrence to get the firing that is due.";
     }
     if (outcome->notes.is_below_floor) {
-        return "This occurrence is no newer than one evicted from the schedule's history, so it is not known whether "
+        return "This occurrence is no newer than one evicted from the job's history, so it is not known whether "
                "it ran. Check this host's clock. To run it anyway, have an admin send DELETE "
                "/schedules/ID/occurrences.";
     }
@@ -440,7 +439,7 @@ static void write_detail(const struct api_request *request, const struct outcome
                       SLICE_PRINT(name), SLICE_PRINT(name));
     } else if (outcome->code == OUTCOME_FROZEN && outcome->has_freeze) {
         buffer_printf(detail,
-                      "A freeze is active, and no lock in its scope is granted. Try again after remaining_ms, or lift "
+                      "A pause is active, and no lock in its scope is granted. Try again after remaining_ms, or lift "
                       "it: DELETE /freezes/%.*s.",
                       SLICE_PRINT(outcome->freeze.scope));
     } else if (outcome->code == OUTCOME_GROUP_IN_USE && outcome->has_group) {
@@ -619,21 +618,20 @@ void api_render_missing(const struct api_request *request, struct api_answer *an
     struct slice name = slice_is_present(request->name) ? request->name : slice_of("");
     if (request->purges || request->route == API_OCCURRENCES_CLEAR) {
         (void)refuse(answer, API_NOT_FOUND, (struct slice){0},
-                     "Nothing is stored about schedule %.*s, so there is nothing to delete. Check the id.",
-                     SLICE_PRINT(id));
+                     "Nothing is stored about job %.*s, so there is nothing to delete. Check the id.", SLICE_PRINT(id));
         return;
     }
     switch (request->route) {
     case API_TIMETABLE_GET:
     case API_TIMETABLE_DELETE:
         (void)refuse(answer, API_NOT_FOUND, (struct slice){0},
-                     "Schedule %.*s has no timetable. Set one with PUT /schedules/%.*s/timetable.", SLICE_PRINT(id),
+                     "Job %.*s has no timetable. Set one with PUT /schedules/%.*s/timetable.", SLICE_PRINT(id),
                      SLICE_PRINT(id));
         return;
     case API_SCHEDULE_GET:
     case API_SCHEDULE_DELETE:
         (void)refuse(answer, API_NOT_FOUND, (struct slice){0},
-                     "Schedule %.*s has no policy, so the defaults apply. Set one with PUT /schedules/%.*s.",
+                     "Job %.*s has no policy, so the defaults apply. Set one with PUT /schedules/%.*s.",
                      SLICE_PRINT(id), SLICE_PRINT(id));
         return;
     case API_GROUP_GET:
@@ -652,7 +650,7 @@ void api_render_missing(const struct api_request *request, struct api_answer *an
         }
         (void)refuse(
             answer, API_NOT_FOUND, (struct slice){0},
-            "There is no freeze with exactly the scope %.*s, or it has expired. GET /freezes lists the active ones.",
+            "There is no pause with exactly the scope %.*s, or it has expired. GET /freezes lists the active ones.",
             SLICE_PRINT(name));
         return;
     case API_STOP:

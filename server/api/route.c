@@ -208,14 +208,14 @@ struct subject {
 
 static const struct subject subjects[] = {
     {"{schedule_id}", "schedule_id", offsetof(struct api_request, schedule_id), schedule_id_is_valid,
-     "A schedule id is " NAME_FORM},
+     "A job id is " NAME_FORM},
     {"{name}", "name", offsetof(struct api_request, name), schedule_id_is_valid, "A group's name is " NAME_FORM},
     {"{member}", "member", offsetof(struct api_request, name), schedule_id_is_valid, "A member's name is " NAME_FORM},
     {"{asset}", "asset", offsetof(struct api_request, name), schedule_id_is_valid, "A file's name is " NAME_FORM},
     {"{host}", "host", offsetof(struct api_request, host), host_is_valid,
      "A host's name is 1 to 256 bytes of printable ASCII without spaces, percent-encoded."},
     {"{scope}", "scope", offsetof(struct api_request, name), scope_is_valid,
-     "The scope of a freeze is *, a schedule id, or a prefix of one followed by *. A schedule id is " NAME_FORM},
+     "The scope of a pause is *, a job id, or a prefix of one followed by *. A job id is " NAME_FORM},
 };
 
 static const struct subject *find_subject(const char *path)

@@ -112,7 +112,7 @@ static const char *parse_prefixes(struct token *token, struct slice text)
         }
         prefix.len--;
         if (prefix.len > 0 && !node_name_is_valid(prefix)) {
-            return "a prefix is not a valid start of a schedule id";
+            return "a prefix is not a valid start of a job id";
         }
         if (n == LIMIT_TOKEN_PREFIXES) {
             return "there are more than 16 prefixes";

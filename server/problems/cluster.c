@@ -7,7 +7,7 @@ void cluster_add_problems(const struct lock_table *table, struct problem_list *l
     if (status_is_restored(table)) {
         struct problem *problem = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(NULL), "restored");
         problem->alert_after_ms = 0;
-        buffer_printf(&problem->text, "No job starts, because the cluster was restored from a backup. End the freeze "
+        buffer_printf(&problem->text, "No job starts, because the cluster was restored from a backup. End the pause "
                                       "once no job of the old cluster is running.");
         advice_add(&problem->advice, advised_end_of_freeze(slice_of("*")));
     }
@@ -24,7 +24,7 @@ void cluster_add_notifier_problem(const struct notifier_fault *fault, struct pro
                       SLICE_PRINT(fault->error));
     } else if (fault->is_held) {
         buffer_printf(&problem->text,
-                      "no longer works, although %.*s holds its lock. Stop that holder, and start baton notify.",
+                      "no longer works, although %.*s holds its lock. Stop it there, and start baton notify.",
                       SLICE_PRINT(fault->holder));
     } else {
         buffer_printf(&problem->text, "no longer works. Start baton notify again.");

@@ -82,11 +82,10 @@ static void add_clone(struct problem_list *list, const struct agent_image *agent
     struct problem *problem = problem_list_add(list, PROBLEM_OF_HOST, agent->host, "cloned");
     advice_add(&problem->advice, (struct advised_action){ADVISE_HOSTS, .host = agent->host});
     problem->since_wall_ms = agent->cloned_wall_ms;
-    buffer_printf(
-        &problem->text,
-        "Two live agents share this holder and the name %.*s, as on cloned machines, so they count as one host. "
-        "Give each machine its own host name or holder.",
-        SLICE_PRINT(agent->name));
+    buffer_printf(&problem->text,
+                  "Two live agents share this host name and the agent name %.*s, as on cloned machines, so they count "
+                  "as one host. Give each machine its own host name, or set BATON_HOLDER.",
+                  SLICE_PRINT(agent->name));
 }
 
 static void add_wrong_clock(struct problem_list *list, const struct host_facts *host)

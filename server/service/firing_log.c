@@ -12,10 +12,10 @@ void firing_log_flush(struct firing_log *state, const struct log *log, uint64_t 
     for (size_t i = 0; i < state->n_prefixes; i++) {
         const struct firing_log_prefix *prefix = &state->prefixes[i];
         if (prefix->warnings > LIMIT_FIRING_WARNINGS) {
-            log_warning(
-                log, "more warnings about firings were suppressed: GET /timetables shows each schedule's last problem",
-                LOG_U64("count", prefix->warnings - LIMIT_FIRING_WARNINGS),
-                LOG_SLICE("prefix", ((struct slice){.base = prefix->text, .len = prefix->len})));
+            log_warning(log,
+                        "more warnings about firings were suppressed: GET /timetables shows each job's last problem",
+                        LOG_U64("count", prefix->warnings - LIMIT_FIRING_WARNINGS),
+                        LOG_SLICE("prefix", ((struct slice){.base = prefix->text, .len = prefix->len})));
         }
     }
     state->n_prefixes = 0;

@@ -13,8 +13,8 @@ static void reason_write(struct new_cluster *tool, const char *what, int64_t wal
     char at[PRINTER_INSTANT_BYTES];
     printer_instant_text(wall_ms, at);
     buffer_printf(&tool->reason,
-                  "%s: grants made after %s are unknown, and their jobs may still be running. When none is, lift this "
-                  "freeze with baton unfreeze '*' (DELETE /freezes/*)",
+                  "%s: grants made after %s are unknown, and their jobs may still be running. When none is, end this "
+                  "pause with baton unfreeze '*' (DELETE /freezes/*)",
                   what, at);
 }
 
@@ -74,7 +74,7 @@ static void warn(const struct lock_table *table)
     lock_table_count(table, &counts);
     (void)fprintf(stderr,
                   "batond: WARNING: the newest entry that this node has is %llu. Everything the old cluster "
-                  "acknowledged after it is lost: grants, renewals, releases, runs, policies and freezes. If another "
+                  "acknowledged after it is lost: grants, renewals, releases, runs, policies and pauses. If another "
                   "node has a later entry (see batond inspect), recover from that node instead. Never start the other "
                   "nodes with their old data directories: empty them, and join the nodes again.\n",
                   (unsigned long long)counts.index);

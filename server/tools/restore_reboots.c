@@ -40,8 +40,8 @@ void new_cluster_print_reboots(const struct new_cluster *tool)
     }
     if (!is_first) {
         (void)printf(
-            "Later grants may be missing from this list. Before you lift the freeze, check that every machine is back, "
-            "and revoke the locks of those that are: baton revoke SCHEDULE TOKEN --reason restored\n");
+            "Later grants may be missing from this list. Before you end the pause, check that every machine is back, "
+            "and revoke the locks of those that are: baton revoke JOB TOKEN --reason restored\n");
     }
     free(page);
 }

@@ -23,19 +23,19 @@ bool job_is_defined(const struct loader *loader, const char *id)
 static bool register_id(struct loader *loader, const struct value *value, const char *id)
 {
     if (value_is_null(value)) {
-        loader_warn(loader, value->place, "%s: the schedule is named \"%s\": quote the name if that is meant",
-                    value->key, id);
+        loader_warn(loader, value->place, "%s: the job is named \"%s\": quote the name if that is meant", value->key,
+                    id);
     }
     const struct value *const *first = tsearch(value, &loader->schedules, compare_texts);
     if (first != NULL && (*first)->place.file != value->place.file) {
         loader->is_id_taken = true;
         loader->line_error = "another file has a job with its id";
-        return loader_fail(loader, value->place, "schedule \"%.60s\" already has a job, in %s:%d: rename one of them",
+        return loader_fail(loader, value->place, "the name \"%.60s\" already has a job, in %s:%d: rename one of them",
                            id, (*first)->place.file, (*first)->place.line);
     }
     if (first != NULL && *first != value) {
         return loader_fail(loader, value->place,
-                           "schedule \"%.60s\" already has a job, in line %d: two jobs of one schedule would take each "
+                           "the name \"%.60s\" already has a job, in line %d: two jobs of one name would take each "
                            "other's firings",
                            id, (*first)->place.line);
     }

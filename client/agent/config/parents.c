@@ -102,7 +102,7 @@ static bool check_member(const struct graph *graph, const struct config_job *job
     graph->loader->involved = job->file;
     return other == NULL ||
            loader_fail(graph->loader, (struct place){other->job->file->path, other->job->line},
-                       "schedule \"%.60s\" belongs to the job with hosts: each in line %d: rename one of them",
+                       "the name \"%.60s\" belongs to the job with hosts: each in line %d: rename one of them",
                        other->id, job->line);
 }
 

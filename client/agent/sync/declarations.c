@@ -260,7 +260,7 @@ static bool pause_if_general(struct sync *sync, const struct baton_result *resul
     int status = result->http_status;
     if (status == 404 || status == 405) {
         pause_blocked(sync, 404,
-                      "the service keeps no ledger: jobs run, but missed firings aren't recorded, and attempts are "
+                      "the service keeps no history: jobs run, but missed firings aren't recorded, and attempts are "
                       "the policy's. Upgrade all of its nodes");
     } else if (result->status == BATON_INVALID || status == 401 || status == 429) {
         pause_blocked(sync, 401, result->text);
@@ -299,7 +299,7 @@ static void take_timetable(struct sync *sync, struct declaration *declaration, c
                        json_array_size(conflicts) > 1 ? " and others" : "");
     } else if (declaration->is_unmarked) {
         (void)snprintf(problem, sizeof problem,
-                       "the service doesn't know " CRON_DST_MARKER ": the job runs, but its ledger may be wrong when "
+                       "the service doesn't know " CRON_DST_MARKER ": the job runs, but its history may be wrong when "
                        "the clocks change. Upgrade all nodes of the service from 0.4.0");
     }
     uint64_t age_ms;

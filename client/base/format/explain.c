@@ -32,18 +32,17 @@ static const struct part group[] = {{"", "group", SHOW_TEXT, ""}, {NULL, NULL, S
 static const struct sentence sentences[] = {
     {"ttl_too_short", NULL, "the TTL must cover the estimate and its margin: give --ttl ", minimum, " or more"},
     {"ttl_too_long", NULL, "the TTL exceeds the policy's maximum: give --ttl ", maximum, " or less"},
-    {"invalid_field", "ttl_ms", "the TTL is invalid, or missing for a schedule without an estimate: give --ttl DUR",
-     nothing, ", up to 7d"},
+    {"invalid_field", "ttl_ms", "the TTL is invalid, or missing for a job without an estimate: give --ttl DUR", nothing,
+     ", up to 7d"},
     {"invalid_field", "outcome", "a valid outcome is required: --outcome succeeded, failed, abandoned or ended",
      nothing, ""},
     {"no_timetable", NULL,
-     "the schedule has no timetable: an agent, baton run --cron or baton schedule set --cron declares one", nothing,
-     ""},
-    {"frozen", NULL, "", freeze, "; baton unfreeze ends the freeze"},
+     "the job has no timetable: an agent, baton run --cron or baton schedule set --cron declares one", nothing, ""},
+    {"frozen", NULL, "", freeze, "; baton unfreeze ends the pause"},
     {"drained", NULL, "this host is drained ", drain, "; baton undrain ends the drain"},
     {"host_is_up", NULL, "the host is up: stop its agent first, or use baton drain to keep jobs off it", nothing, ""},
-    {"cooling_down", NULL, "the schedule is in its cool-down: try again in ", remaining, ", or give --wait DUR"},
-    {"group_full", NULL, "other schedules hold all slots of group ", group, ": try again later, or give --wait DUR"},
+    {"cooling_down", NULL, "the job is in its cool-down: try again in ", remaining, ", or give --wait DUR"},
+    {"group_full", NULL, "other jobs hold all slots of group ", group, ": try again later, or give --wait DUR"},
 };
 
 /* The requests that the service's sentences recommend. Of two that begin alike, the longer is first. */
@@ -62,7 +61,7 @@ static const struct {
     {"GET /groups", "baton group list"},
     {"PUT /groups/", "baton group set "},
     {"GET /freezes", "baton freezes"},
-    {"DELETE /freezes/", "baton unfreeze "},
+    {"DELETE /freezes/", "baton resume "},
 };
 
 static void detail_translate(const char *detail, char *text, size_t size)

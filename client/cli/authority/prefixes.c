@@ -35,5 +35,5 @@ static bool are_prefixes(const char *text)
 const char *prefixes_complaint(const char *text)
 {
     return are_prefixes(text) ? NULL
-                              : "--prefixes is up to 16 schedule id prefixes, each followed by *, as in web.*,cache.*";
+                              : "--prefixes is up to 16 job id prefixes, each followed by *, as in web.*,cache.*";
 }

@@ -181,8 +181,8 @@ int command_acquire(int argc, char **argv)
     };
     const struct usage usage = {
         .name = "acquire",
-        .arguments = "SCHEDULE",
-        .about = "Acquires the lock of SCHEDULE and prints its fencing token, for renew, release and fence-check.\n"
+        .arguments = "JOB",
+        .about = "Acquires the lock of JOB and prints its fencing token, for renew, release and fence-check.\n"
                  "The job is not stopped when the lock expires: use baton run for that.",
         .example = "token=$(baton acquire nightly --ttl 10m) || exit\n"
                    "/usr/local/bin/nightly-job\n"

@@ -65,12 +65,12 @@ static int verb_run(const struct verb *verb, int argc, char **argv)
                                                  .repeats_max = AUTHORITY_SANS};
     }
     if (verb->options & WITH_HOLDER) {
-        options[count++] = (struct option_entry){"holder", 0, "NAME", "bind the token to this holder instead",
+        options[count++] = (struct option_entry){"holder", 0, "NAME", "bind the token to this host name instead",
                                                  .text = &request.holder};
     }
     if (verb->options & WITH_PREFIXES) {
         options[count++] = (struct option_entry){"prefixes", 0, "LIST",
-                                                 "schedule id prefixes, as in web.*,cache.* (default: as before, or *)",
+                                                 "job id prefixes, as in web.*,cache.* (default: as before, or *)",
                                                  .text = &request.prefixes};
     }
     if (verb->options & WITH_ORIGIN) {
@@ -199,7 +199,7 @@ static int bundle_add_host(int argc, char **argv)
 {
     static const struct verb verb = {"bundle add-host",
                                      "DIR NAME",
-                                     "Writes a bundle for one job host, with a token bound to the holder NAME.",
+                                     "Writes a bundle for one job host, with a token bound to the host NAME.",
                                      "baton bundle add-host cluster web-1",
                                      authority_add_host,
                                      WITH_HOLDER | WITH_PREFIXES};

@@ -147,7 +147,7 @@ static bool read_token(struct fence *fence, uint64_t *token)
                                                : "it isn't one number on one line";
         return trouble(fence,
                        "%s is damaged, %s: write the highest token into it that the resource can have seen "
-                       "(baton runs SCHEDULE shows them)",
+                       "(baton runs JOB shows them)",
                        fence->path, what);
     }
     *token = value;

@@ -50,7 +50,7 @@ static const struct show_field pipe_fields[] = {
 };
 
 static const char firings_about[] =
-    "Lists the planned firings of a schedule, newest first, with the result of each. Only a schedule with a\n"
+    "Lists the planned firings of a job, newest first, with the result of each. Only a job with a\n"
     "timetable has firings. A firing is open, running, succeeded, or one of these:\n"
     "\n"
     "failed: it started, but did not succeed. The reason is exit_code, holder_lost (the lock expired, so the\n"
@@ -65,7 +65,7 @@ static const char firings_about[] =
     "A rolling job has one row per round. JOB@HOST lists the firings of one host.\n"
     "\n"
     "Marks: trigger (opened by an admin), ahead (over an hour ahead of the cluster's clock), unplanned (not in\n"
-    "the timetable). A pipe gets these columns: planned, state, reason, attempts, holder, exit code, occurrence,\n"
+    "the timetable). A pipe gets these columns: planned, state, reason, attempts, host, exit code, occurrence,\n"
     "count, first planned, marks, pending reason, token, started, ended, message. A rerun and its original\n"
     "have one more, which names the other.";
 
@@ -112,12 +112,12 @@ int command_firings(int argc, char **argv)
         {0},
     };
     const struct usage usage = {.name = "firings",
-                                .arguments = "SCHEDULE",
+                                .arguments = "JOB",
                                 .about = firings_about,
                                 .example = "baton firings nightly -n 10",
                                 .options = options};
     if (request_open(&request, &usage, argc, argv)) {
-        request.feature = "the firing ledger";
+        request.feature = "the history of firings";
         firings_print(&request, request.arguments.list[0], limit);
     }
     return request_close(&request);

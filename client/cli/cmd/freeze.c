@@ -34,7 +34,7 @@ static void freeze(struct request *request, const char *scope, const struct free
         request_record(request, "PUT", request_path("/freezes/", scope, ""), body, record_fields);
     }
     if (request->code == 0) {
-        actor_warn_of_holder(request, "freeze");
+        actor_warn_of_holder(request, "pause");
     }
     if (request->code == 0 && name_is_schedule(scope)) {
         suggest_warn(request->client, &collection_jobs, scope);
@@ -55,9 +55,9 @@ int command_freeze(int argc, char **argv)
     const struct usage usage = {
         .name = "freeze",
         .arguments = "SCOPE",
-        .about = "Blocks new locks in SCOPE for a period. Held locks are unaffected and can be renewed.\n"
-                 "SCOPE is a schedule, a prefix followed by *, or * alone for all; quote it for the shell.\n"
-                 "A freeze applies to all hosts: baton drain keeps jobs off one.",
+        .about = "Pauses SCOPE: blocks its new locks for a period. Held locks are unaffected and can be renewed.\n"
+                 "SCOPE is a job, a prefix followed by *, or * alone for all; quote it for the shell.\n"
+                 "A pause applies to all hosts: baton drain keeps jobs off one.",
         .example = "baton freeze 'nightly-*' --for 2h --reason \"the database is being moved\"",
         .options = options};
     if (request_open(&request, &usage, argc, argv)) {
@@ -79,7 +79,7 @@ int command_unfreeze(int argc, char **argv)
         argc, argv,
         &(struct named){.name = "unfreeze",
                         .argument = "SCOPE",
-                        .about = "Ends the freeze with exactly this SCOPE. Overlapping freezes remain.",
+                        .about = "Ends the pause with exactly this SCOPE. Overlapping pauses remain.",
                         .example = "baton unfreeze 'nightly-*'",
                         .method = "DELETE",
                         .path = "/freezes/",
@@ -92,10 +92,10 @@ int command_freezes(int argc, char **argv)
     return listing_command(
         argc, argv,
         &(struct listed){.name = "freezes",
-                         .about = "Lists active freezes, optionally only those whose scope begins with PREFIX.",
+                         .about = "Lists active pauses, optionally only those whose scope begins with PREFIX.",
                          .example = "baton freezes",
                          .path = "/freezes",
                          .key = "freezes",
                          .fields = list_fields,
-                         .none = "nothing is frozen"});
+                         .none = "nothing is paused"});
 }

@@ -10,7 +10,7 @@ static const struct show_field record_fields[] = {
 
 static const struct show_field list_fields[] = {
     {"GROUP", "name", SHOW_TEXT, false},  {"SLOTS", "slots", SHOW_NUMBER, false},
-    {"HELD", "held", SHOW_NUMBER, false}, {"SCHEDULES", "schedules", SHOW_NUMBER, false},
+    {"HELD", "held", SHOW_NUMBER, false}, {"JOBS", "schedules", SHOW_NUMBER, false},
     {NULL, NULL, SHOW_TEXT, false},
 };
 
@@ -26,7 +26,7 @@ static int group_set(int argc, char **argv)
                                 .records_actor = true,
                                 .arguments = "NAME",
                                 .about = "Creates a concurrency group, or changes its number of slots.\n"
-                                         "Schedules join it with baton schedule set --group NAME.",
+                                         "Jobs join it with baton schedule set --group NAME.",
                                 .example = "baton group set database --slots 2",
                                 .options = options};
     if (request_open(&request, &usage, argc, argv)) {
@@ -48,7 +48,7 @@ static int group_get(int argc, char **argv)
     return request_by_name(argc, argv,
                            &(struct named){.name = "group get",
                                            .argument = "NAME",
-                                           .about = "Shows a group's slots, held locks and number of schedules.",
+                                           .about = "Shows a group's slots, held locks and number of jobs.",
                                            .example = "baton group get database",
                                            .method = "GET",
                                            .path = "/groups/",

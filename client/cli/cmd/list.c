@@ -92,8 +92,8 @@ int command_show(int argc, char **argv)
 {
     struct request request;
     const struct usage usage = {.name = "show",
-                                .arguments = "SCHEDULE",
-                                .about = "Shows a lock's holders, its number of waiters and its last run.",
+                                .arguments = "JOB",
+                                .about = "Shows who has a lock, its number of waiters and its last run.",
                                 .example = "baton show nightly"};
     if (request_open(&request, &usage, argc, argv)) {
         json_t *status = request_fetch(&request, "GET", request_path("/locks/", request.arguments.list[0], ""), NULL);
@@ -124,12 +124,12 @@ int command_list(int argc, char **argv)
     struct request request;
     const char *holder = NULL;
     const struct option_entry options[] = {
-        {"held-by", 0, "NAME", "only the locks of this holder", .text = &holder},
+        {"held-by", 0, "NAME", "only the locks of this host", .text = &holder},
         {0},
     };
     const struct usage usage = {.name = "list",
                                 .arguments = "[PREFIX]",
-                                .about = "Lists held locks, optionally only of schedules that begin with PREFIX.",
+                                .about = "Lists held locks, optionally only of jobs that begin with PREFIX.",
                                 .example = "baton list nightly-",
                                 .options = options};
     if (request_open(&request, &usage, argc, argv)) {
@@ -222,10 +222,9 @@ int command_runs(int argc, char **argv)
     };
     const struct usage usage = {
         .name = "runs",
-        .arguments = "SCHEDULE",
-        .about =
-            "Lists the recent runs of a schedule, newest first. The service retains 16, of a rolling job per host.\n"
-            "In a pipe, a run with an exit code or a message has these two as extra columns.",
+        .arguments = "JOB",
+        .about = "Lists the recent runs of a job, newest first. The service retains 16, of a rolling job per host.\n"
+                 "In a pipe, a run with an exit code or a message has these two as extra columns.",
         .example = "baton runs nightly -n 5",
         .options = options};
     if (request_open(&request, &usage, argc, argv)) {

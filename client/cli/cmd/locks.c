@@ -34,7 +34,7 @@ int command_renew(int argc, char **argv)
         {0},
     };
     const struct usage usage = {.name = "renew",
-                                .arguments = "SCHEDULE TOKEN",
+                                .arguments = "JOB TOKEN",
                                 .about = "Extends a lock. Prints nothing on success.",
                                 .example = "baton renew nightly \"$token\" --ttl 10m || exit",
                                 .exits = lost_code,
@@ -128,7 +128,7 @@ int command_release(int argc, char **argv)
         {0},
     };
     const struct usage usage = {.name = "release",
-                                .arguments = "SCHEDULE TOKEN",
+                                .arguments = "JOB TOKEN",
                                 .about = "Releases a lock and reports the job's outcome. Prints nothing on success.",
                                 .example = "/usr/local/bin/nightly-job\n"
                                            "baton release nightly \"$token\" --exit-code $?",
@@ -256,8 +256,8 @@ int command_revoke(int argc, char **argv)
     };
     const struct usage usage = {
         .name = "revoke",
-        .arguments = "SCHEDULE [TOKEN]",
-        .about = "Revokes the lock with TOKEN, or all locks of the schedule if TOKEN is omitted.\n"
+        .arguments = "JOB [TOKEN]",
+        .about = "Revokes the lock with TOKEN, or all locks of the job if TOKEN is omitted.\n"
                  "A revoked lock can't be renewed, and becomes free when it is released or expires.\n"
                  "Another host then retries the firing if it has attempts left; baton stop prevents that.",
         .example = "baton revoke nightly --reason \"the database is being moved\"",

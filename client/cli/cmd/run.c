@@ -12,7 +12,7 @@
 #include "shared/system/errors.h"
 
 static const char about[] =
-    "Runs COMMAND, without a shell, while it holds the lock of SCHEDULE. If another host has the lock or has run this\n"
+    "Runs COMMAND, without a shell, while it holds the lock of JOB. If another host has the lock or has run this\n"
     "firing, it exits with 0, and says why only on a terminal.\n"
     "\n"
     "--cron or --every states the timetable on which cron or systemd starts this command. Each firing then runs "
@@ -57,7 +57,7 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
     const char *occurrence_variable =
         getenv("BATON_TOKEN") == NULL && getenv("BATON_PLANNED_AT") == NULL ? "BATON_OCCURRENCE" : NULL;
     const struct option_entry entries[] = {
-        {"prefix", 0, "TEXT", "put TEXT before SCHEDULE, --group and --after", .text = &options->prefix,
+        {"prefix", 0, "TEXT", "put TEXT before JOB, --group and --after", .text = &options->prefix,
          .variable = "BATON_PREFIX"},
         {"occurrence", 0, "INSTANT",
          "which firing this is; one that succeeded isn't run again:\nits planned instant; @minute, @hour or @day in "
@@ -67,7 +67,7 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
         {"kubernetes-job", 0, "NAME",
          "the Job of a CronJob, whose name identifies the firing; a\nmanual Job takes a plain lock. A skip fails if "
          "this\n"
-         "holder's earlier attempt has not succeeded",
+         "host's earlier attempt has not succeeded",
          .text = &options->kubernetes_job, .variable = "BATON_KUBERNETES_JOB"},
         {"key", 0, "TEXT",
          "an idempotency key: a retry with it after exit code 125\nrecovers a lock whose response was lost",
@@ -100,7 +100,7 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
     spec_options_open(&keys);
     const struct usage usage = {
         .name = "run",
-        .arguments = "SCHEDULE [--] COMMAND [ARGUMENT…]",
+        .arguments = "JOB [--] COMMAND [ARGUMENT…]",
         .about = about,
         .example = example,
         .exits = exits,

@@ -6,9 +6,9 @@
 int command_schedule(int argc, char **argv)
 {
     static const struct command commands[] = {
-        {"set", "set a schedule's policy, its timetable, or both", schedule_set},
-        {"get", "show a schedule's policy, timetable and recent results", schedule_get},
-        {"list", "list schedules, with their next firings and last problems", schedule_list},
+        {"set", "set a job's policy, its timetable, or both", schedule_set},
+        {"get", "show a job's policy, timetable and recent results", schedule_get},
+        {"list", "list jobs, with their next firings and last problems", schedule_list},
         {"rm", "remove a policy, a timetable, the occurrence memory, or all", schedule_rm},
         {"delete", NULL, schedule_rm},
         {NULL, NULL, NULL},

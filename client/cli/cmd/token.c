@@ -175,8 +175,8 @@ static int token_new(int argc, char **argv)
     struct wish wish = {.role = "lock", .prefixes = "*"};
     const struct option_entry options[] = {
         {"role", 0, "ROLE", "read, lock or admin (default: lock)", .text = &wish.role},
-        {"prefixes", 0, "LIST", "schedule id prefixes, as in web.*,cache.* (default: *)", .text = &wish.prefixes},
-        {"holder", 0, "NAME", "bind the token to this holder (an exact name)", .text = &wish.holder},
+        {"prefixes", 0, "LIST", "job id prefixes, as in web.*,cache.* (default: *)", .text = &wish.prefixes},
+        {"holder", 0, "NAME", "bind the token to this host (an exact name)", .text = &wish.holder},
         {"file", 0, "FILE", "append the line to FILE, and print only the secret", .text = &wish.file},
         {0},
     };

@@ -165,7 +165,7 @@ int command_watch(int argc, char **argv)
     const char *only = NULL;
     bool renewals = false;
     const struct option_entry options[] = {
-        {"schedule", 0, "NAME", "only this schedule, or all hosts of this rolling job", .text = &schedule},
+        {"schedule", 0, "NAME", "only this job, or all hosts of this rolling job", .text = &schedule},
         {"only", 0, "KIND,KIND",
          "only these event types: granted, renewed, released, expired,\n"
          "revoked, missed, failed, triggered, timetable, mismatch, policy,\n"
@@ -178,7 +178,7 @@ int command_watch(int argc, char **argv)
     const struct usage usage = {
         .name = "watch",
         .arguments = "[PREFIX]",
-        .about = "Streams events until interrupted, optionally only of schedules that begin with PREFIX.\n"
+        .about = "Streams events until interrupted, optionally only of jobs that begin with PREFIX.\n"
                  "If the connection breaks, it resumes on another node without losing events.",
         .example = "baton watch nightly- --only missed,failed,expired",
         .options = options};

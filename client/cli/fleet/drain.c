@@ -142,7 +142,7 @@ int fleet_drain(int argc, char **argv)
         .arguments = "HOST",
         .about =
             "Refuses new locks to HOST, so that other hosts run its jobs. Running jobs finish, with their reboots.\n"
-            "HOST is any holder name, with or without an agent. A new drain replaces the old one.",
+            "HOST is any host's name, with or without an agent. A new drain replaces the old one.",
         .example = "baton drain db-1 --wait --reason \"kernel update\"",
         .exits = "1    the request was refused, or the drain ended during --wait",
         .options = options};

@@ -62,12 +62,11 @@ void legacy_status_add_restore(json_t *problems, const json_t *page)
 {
     if (field_flag(page, "restored")) {
         (void)status_entries_add(
-            problems,
-            (struct status_entry){
-                "cluster", "", "restored",
-                "No job starts, because the cluster was restored from a backup. End the freeze once no job of "
-                "the old cluster is running.",
-                "baton unfreeze '*'"});
+            problems, (struct status_entry){
+                          "cluster", "", "restored",
+                          "No job starts, because the cluster was restored from a backup. End the pause once no job of "
+                          "the old cluster is running.",
+                          "baton unfreeze '*'"});
     }
 }
 

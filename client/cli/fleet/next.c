@@ -148,7 +148,7 @@ int fleet_next(int argc, char **argv)
         .arguments = "[JOB]",
         .about =
             "Lists the coming firings of all jobs in order, with their usual duration or else their estimate.\n"
-            "The note says \"paused\" if a freeze will cover the firing, and \"meets\" if it will overlap with so\n"
+            "The note says \"paused\" if a pause will cover the firing, and \"meets\" if it will overlap with so\n"
             "many other jobs of its group that the slots do not suffice.\n"
             "\n"
             "With JOB, it lists only that job, and looks as far as its next firing. For a rolling job, the hosts of\n"

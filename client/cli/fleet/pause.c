@@ -244,7 +244,7 @@ int fleet_resume(int argc, char **argv)
         .name = "resume",
         .records_actor = true,
         .arguments = "JOB",
-        .about = "Ends the pause of a job, and those of its single hosts. Says if a freeze or a halt remains.\n"
+        .about = "Ends the pause of a job, and those of its single hosts. Says if a wider pause or a halt remains.\n"
                  "Planned pauses stay.",
         .example = "baton resume backup\nbaton resume compact --halt\nbaton resume patch --without db-2",
         .exits =

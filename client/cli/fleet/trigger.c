@@ -41,7 +41,7 @@ static void obstacles_warn(const struct request *request, const json_t *job, con
     const char *id = request->arguments.list[0];
     json_t *overview = request_peek(request->client, request_path("/status?limit=1&prefix=", id, ""));
     if (field_flag(overview, "restored")) {
-        command_complain("the trigger waits for the end of the freeze after a restore: see baton status");
+        command_complain("the trigger waits for the end of the pause after a restore: see baton status");
     } else if (!trigger->is_forced) {
         (void)status_item_warn_of_pause(&request->output, job, lead, "; a trigger with --force passes it");
     }
@@ -210,7 +210,7 @@ int fleet_trigger(int argc, char **argv)
     };
     const struct usage usage = {
         .name = "trigger",
-        .arguments = "SCHEDULE",
+        .arguments = "JOB",
         .about =
             "Opens an extra firing now, which one of the agents that have the job runs. A rolling job runs on all its\n"
             "hosts, or as JOB@HOST on one. Requires a timetable and the admin role.\n"

@@ -128,8 +128,8 @@ int schedule_get(int argc, char **argv)
     };
     const struct usage usage = {
         .name = "schedule get",
-        .arguments = "SCHEDULE",
-        .about = "Shows a schedule's policy with its run statistics, and its timetable with the next firing, the last\n"
+        .arguments = "JOB",
+        .about = "Shows a job's policy with its run statistics, and its timetable with the next firing, the last\n"
                  "missed or failed firing, and the hosts that declare a conflicting timetable.",
         .example = "baton schedule get nightly",
         .options = options};

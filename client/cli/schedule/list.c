@@ -10,7 +10,7 @@
 enum { POLICY_COLUMNS = 8 };
 
 static const struct show_field fields[] = {
-    {"SCHEDULE", "schedule_id", SHOW_TEXT, false},
+    {"JOB", "schedule_id", SHOW_TEXT, false},
     {"ESTIMATE", "estimated_duration_ms", SHOW_DURATION, false},
     {"MARGIN", "safety_margin_ms", SHOW_DURATION, false},
     {"SLOTS", "slots", SHOW_NUMBER, false},
@@ -47,7 +47,7 @@ static void row_add(struct listing *listing, json_t *policy, json_t *timetable)
 static void print_table(struct pages *policies, struct pages *timetables)
 {
     static const struct list_layout layout = {
-        .fields = fields, .none = "no schedule has a policy or a timetable", .base_columns = POLICY_COLUMNS};
+        .fields = fields, .none = "no job has a policy or a timetable", .base_columns = POLICY_COLUMNS};
     struct listing listing;
     listing_open(&listing, policies->request, &layout);
     for (;;) {
@@ -90,10 +90,9 @@ int schedule_list(int argc, char **argv)
     const struct usage usage = {
         .name = "schedule list",
         .arguments = "[PREFIX]",
-        .about =
-            "Lists the schedules that have a policy or a timetable, optionally only those that begin with PREFIX.\n"
-            "In a pipe, a schedule with a timetable has five more columns: timetable, time zone, next firing,\n"
-            "hosts that declare a conflicting timetable, and the last missed or failed firing.",
+        .about = "Lists the jobs that have a policy or a timetable, optionally only those that begin with PREFIX.\n"
+                 "In a pipe, a job with a timetable has five more columns: timetable, time zone, next firing,\n"
+                 "hosts that declare a conflicting timetable, and the last missed or failed firing.",
         .example = "baton schedule list nightly-"};
     if (request_open(&request, &usage, argc, argv)) {
         const char *prefix = request.arguments.list[0];

@@ -68,11 +68,11 @@ static void remove_part(struct request *request, const char *schedule, const str
         request->feature = "timetables";
     } else if (removal->occurrences) {
         route = "/occurrences";
-        request->what = "schedule";
+        request->what = "job";
         request->feature = "clearing the occurrence memory";
     } else if (removal->purge) {
         route = PURGE_ROUTE;
-        request->what = "schedule";
+        request->what = "job";
         request->feature = "--purge";
         idle_require(request, schedule);
     } else {
@@ -112,8 +112,8 @@ int schedule_rm(int argc, char **argv)
     const struct usage usage = {
         .name = "schedule rm",
         .records_actor = true,
-        .arguments = "SCHEDULE",
-        .about = "Removes the policy of a schedule, so that the defaults apply. Locks, runs and the timetable remain.\n"
+        .arguments = "JOB",
+        .about = "Removes the policy of a job, so that the defaults apply. Locks, runs and the timetable remain.\n"
                  "It also ends the note about a job that was removed from all hosts.\n"
                  "The options cover all hosts of a rolling job. baton schedule delete is an alias.",
         .example = "baton schedule rm nightly\nbaton schedule rm nightly --purge",

@@ -262,7 +262,7 @@ int schedule_set(int argc, char **argv)
         {"max-ttl", 0, "DUR", "policy: longest TTL (default and maximum: 7d)", .duration_ms = &policy.max_ttl_ms},
         {"min-hold", 0, "DUR", "policy: minimum time between two grants (default: 0)",
          .duration_ms = &policy.min_hold_ms},
-        {"slots", 0, "N", "policy: number of concurrent holders (default: 1)", .number = &policy.slots},
+        {"slots", 0, "N", "policy: number of concurrent runs (default: 1)", .number = &policy.slots},
         {"group", 0, "NAME", "policy: concurrency group (default: none)", .text = &policy.group},
         {"max-attempts", 0, "N", "policy: attempts per occurrence (default: 1)", .number = &policy.attempts},
         {"expected-every", 0, "DUR", "policy: overdue after this long without a success (default: never)",
@@ -288,9 +288,9 @@ int schedule_set(int argc, char **argv)
     const struct usage usage = {
         .name = "schedule set",
         .records_actor = true,
-        .arguments = "SCHEDULE",
+        .arguments = "JOB",
         .about =
-            "Sets the policy of a schedule, its timetable, or both. Each is replaced completely if one of its options\n"
+            "Sets the policy of a job, its timetable, or both. Each is replaced completely if one of its options\n"
             "is given, and is left alone otherwise; without any option, the policy is reset to the defaults. Held\n"
             "locks keep their terms. A timetable only records when a job is due: the hosts run it.",
         .example = "baton schedule set nightly --estimate 45m --margin 5m --max-attempts 3 --expected-every 1d\n"

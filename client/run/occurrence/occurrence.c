@@ -102,12 +102,11 @@ bool occurrence_is_too_coarse(const char *wanted, uint64_t age_ms, char warning[
     if (period != NULL ? age_ms < period->repeat_ms : !is_fixed || age_ms < CLOCK_HOUR_MS) {
         return false;
     }
-    (void)snprintf(
-        warning, OCCURRENCE_WARNING_BYTES,
-        "skipped, because this holder ran --occurrence %.128s %s ago, and %s%s%s. If this is another firing, "
-        "name the firings with baton run --cron",
-        wanted, DURATION_TEXT(duration_coarse(age_ms)),
-        period != NULL ? "that allows one run per " : "a fixed name runs only once",
-        period != NULL ? period->word + 1 : "", period != NULL ? " in UTC" : "");
+    (void)snprintf(warning, OCCURRENCE_WARNING_BYTES,
+                   "skipped, because this host ran --occurrence %.128s %s ago, and %s%s%s. If this is another firing, "
+                   "name the firings with baton run --cron",
+                   wanted, DURATION_TEXT(duration_coarse(age_ms)),
+                   period != NULL ? "that allows one run per " : "a fixed name runs only once",
+                   period != NULL ? period->word + 1 : "", period != NULL ? " in UTC" : "");
     return true;
 }

@@ -365,7 +365,8 @@ static const char *holder_fault(struct setup *setup)
         return NULL;
     }
     if (preflight_rejects_jobs(setup)) {
-        return "the holder can't change while agent.yaml is invalid or includes an invalid file: correct that file "
+        return "the host's name can't change while agent.yaml is invalid or includes an invalid file: correct that "
+               "file "
                "first";
     }
     const char *path = setup_format(setup, "/locks?holder=%s", probe_escape(setup, holder));
@@ -375,7 +376,7 @@ static const char *holder_fault(struct setup *setup)
             const char *id = field_get(json_array_get(locks, k), "schedule_id");
             if (id != NULL && strstr(id, "baton.notify") == NULL) {
                 return setup_format(setup,
-                                    "%s is running here as holder %s, and would lose its lock with a token bound to "
+                                    "%s is running here as host %s, and would lose its lock with a token bound to "
                                     "%s: wait for it, or run baton drain %s first",
                                     id, holder, setup->bundle.holder, holder);
             }

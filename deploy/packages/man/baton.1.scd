@@ -48,7 +48,7 @@ _/etc/baton/notify.env_
 	the settings of the unit _baton-notify.service_; an example is _/usr/share/doc/baton/examples/notify.env_
 
 _/var/lib/baton-agent/timetables-NAME.json_
-	the schedules that this agent has declared, so that it withdraws those of jobs that were removed while it was stopped
+	the timetables that this agent has declared, so that it withdraws those of jobs that were removed while it was stopped
 
 # SEE ALSO
 

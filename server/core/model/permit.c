@@ -51,7 +51,7 @@ bool permit_meets(const struct permit *permit, struct slice scope)
 
 /* ---- commands ---- */
 
-static const char not_covered[] = "The token's prefixes don't cover this schedule. Use a token that covers it.";
+static const char not_covered[] = "The token's prefixes don't cover this job. Use a token that covers it.";
 static const char not_its_holder[] =
     "The token is bound to another holder. Send the request as that holder, or with another token.";
 static const char too_weak[] = "The token's role doesn't allow this. Use a token with a more privileged role.";

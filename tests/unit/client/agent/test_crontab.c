@@ -421,7 +421,7 @@ static void test_errors_have_place_and_cause(void **state)
         {"# baton: shell=b\n@daily a", ":1: shell: the job's line is its command"},
         {"# baton: window=1m estimate=1h\n@daily a", ":2: job \"cron.a-"},
         {"\n\n# baton: schedule=x\n@daily a\n# baton: schedule=x\n@daily b",
-         ":5: schedule \"x\" already has a job, in line 3"},
+         ":5: the name \"x\" already has a job, in line 3"},
     };
     for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
         assert_null(load_bytes(cases[i][0], strlen(cases[i][0]), CONFIG_CRONTAB));

@@ -156,14 +156,14 @@ static void what_is_missing_is_not_found(void **state)
     } cases[] = {
         {{.route = API_SCHEDULE_GET},
          {.route = API_SCHEDULE_DELETE, .command = {.kind = COMMAND_DELETE_SCHEDULE}},
-         MISSING "\"Schedule db has no policy, so the defaults apply. Set one with PUT /schedules/db.\"}"},
+         MISSING "\"Job db has no policy, so the defaults apply. Set one with PUT /schedules/db.\"}"},
         {{.route = API_GROUP_GET},
          {.route = API_GROUP_DELETE, .command = {.kind = COMMAND_DELETE_GROUP}},
          MISSING "\"There is no group db. Create it with PUT /groups/db, or list the groups with GET "
                  "/groups.\"}"},
         {{.route = API_FREEZE_GET},
          {.route = API_FREEZE_DELETE, .command = {.kind = COMMAND_DELETE_FREEZE}},
-         MISSING "\"There is no freeze with exactly the scope db, or it has expired. GET /freezes lists the "
+         MISSING "\"There is no pause with exactly the scope db, or it has expired. GET /freezes lists the "
                  "active ones.\"}"},
     };
     const struct outcome outcome = {.code = OUTCOME_NOT_FOUND};
@@ -212,7 +212,7 @@ static void a_full_group_names_itself_and_its_holders(void **state)
         .code = OUTCOME_GROUP_FULL, .has_group = true, .group = full_group(), .holders = holders, .n_holders = 2};
     assert_outcome(&acquire_request, &outcome, 409,
                    "{\"type\":\"urn:baton:problem:group_full\",\"title\":\"The group is full\",\"status\":409,"
-                   "\"code\":\"group_full\",\"detail\":\"The group of this schedule has no free slot. Try again "
+                   "\"code\":\"group_full\",\"detail\":\"The group of this job has no free slot. Try again "
                    "when one of holders releases its lock, or send wait_ms.\",\"group\":\"db\",\"held\":3,"
                    "\"holders\":[" FULL_HOLDER "," FULL_HOLDER_OPEN ",\"revoking\":true}]}");
     const struct outcome closed = {/* a group without slots */
@@ -221,7 +221,7 @@ static void a_full_group_names_itself_and_its_holders(void **state)
                                    .group = {.name = slice_of("db")}};
     assert_outcome(&acquire_request, &closed, 409,
                    "{\"type\":\"urn:baton:problem:group_full\",\"title\":\"The group is full\",\"status\":409,"
-                   "\"code\":\"group_full\",\"detail\":\"The group of this schedule has no free slot. Try again "
+                   "\"code\":\"group_full\",\"detail\":\"The group of this job has no free slot. Try again "
                    "when one of holders releases its lock, or send wait_ms.\",\"group\":\"db\",\"held\":0,"
                    "\"holders\":[]}");
 }
@@ -232,7 +232,7 @@ static void a_freeze_says_whose_it_is_and_how_long(void **state)
     const struct outcome outcome = {.code = OUTCOME_FROZEN, .has_freeze = true, .freeze = full_freeze()};
     assert_outcome(&acquire_request, &outcome, 409,
                    "{\"type\":\"urn:baton:problem:frozen\",\"title\":\"A freeze is active\",\"status\":409,"
-                   "\"code\":\"frozen\",\"detail\":\"A freeze is active, and no lock in its scope is granted. "
+                   "\"code\":\"frozen\",\"detail\":\"A pause is active, and no lock in its scope is granted. "
                    "Try again after remaining_ms, or lift it: DELETE /freezes/db.*.\",\"scope\":\"db.*\","
                    "\"reason\":\"gr\xc3\xbc\xc3\x9f\",\"actor\":\"kim\",\"remaining_ms\":1800001,"
                    "\"created_at\":\"2026-01-02T03:04:05.678Z\"}");

@@ -42,7 +42,7 @@ static void refusals_with_a_run_show_it_or_null(void **state)
                    "{\"type\":\"urn:baton:problem:attempts_exhausted\",\"title\":\"This occurrence has no "
                    "attempts left\",\"status\":409,\"code\":\"attempts_exhausted\",\"detail\":\"This occurrence "
                    "has no attempts left. Check the run to see why it didn't succeed; to allow another attempt, "
-                   "raise the schedule's max_attempts.\",\"run\":{\"token\":7,\"holder\":\"n1\","
+                   "raise the job's max_attempts.\",\"run\":{\"token\":7,\"holder\":\"n1\","
                    "\"occurrence\":null,\"attempt\":null,\"outcome\":\"running\",\"late_outcome\":null,"
                    "\"acquired_at\":\"2026-01-02T03:04:05.678Z\",\"ended_at\":null,\"duration_ms\":null,"
                    "\"actor\":null,\"reason\":null}}");
@@ -112,8 +112,8 @@ static void a_ttl_that_cannot_be_met_says_what_to_change(void **state)
                               .margin_ms = 30000};
 #define NO_TTL                                                                                                         \
     "\"detail\":\"No TTL is possible: the estimated duration and the safety margin require 90000 "                     \
-    "ms, and the schedule allows 60000 ms. Send a smaller estimated_duration_ms, or raise "                            \
-    "max_ttl_ms of the schedule (to 604800000 at most).\","
+    "ms, and the job allows 60000 ms. Send a smaller estimated_duration_ms, or raise "                                 \
+    "max_ttl_ms of the job (to 604800000 at most).\","
     assert_outcome(&acquire_request, &outcome, 422,
                    "{\"type\":\"urn:baton:problem:ttl_too_long\",\"title\":\"The TTL is too long\",\"status\":422,"
                    "\"code\":\"ttl_too_long\"," NO_TTL "\"maximum_ms\":60000}");
@@ -138,8 +138,7 @@ static void a_field_that_only_the_state_can_miss_says_what_to_send(void **state)
 {
     (void)state;
     static const char *const cases[][2] = {
-        {"ttl_ms",
-         "Send ttl_ms, or an estimated_duration_ms above 0: the schedule has no estimate to derive a TTL from."},
+        {"ttl_ms", "Send ttl_ms, or an estimated_duration_ms above 0: the job has no estimate to derive a TTL from."},
         {"outcome",
          "A lock with an occurrence requires an outcome: send outcome=succeeded, outcome=failed or outcome=abandoned."},
         {"holder", "The schedule is another host's part of a rolling job. Acquire JOB@HOLDER with your own holder."},
@@ -242,9 +241,9 @@ static void every_refusal_has_its_reason(void **state)
         {OUTCOME_TTL_TOO_LONG, "the TTL is longer than allowed"},
         {OUTCOME_OCCURRENCE_DONE, "this occurrence has already succeeded"},
         {OUTCOME_ATTEMPTS_EXHAUSTED, "this occurrence has no attempts left"},
-        {OUTCOME_FROZEN, "a freeze is active"},
+        {OUTCOME_FROZEN, "a pause is active"},
         {OUTCOME_LOCK_HELD, "the lock is held by another peer"},
-        {OUTCOME_COOLING_DOWN, "the schedule is cooling down"},
+        {OUTCOME_COOLING_DOWN, "the job is cooling down"},
         {OUTCOME_GROUP_FULL, "its group is full"},
         {OUTCOME_CAPACITY, "a cluster limit is reached"},
         {OUTCOME_LOCK_LOST, "the lock is no longer held with this token"},
@@ -363,7 +362,7 @@ static void the_sentence_of_a_skipped_schedule(void **state)
     buffer_clear(&sentence);
     const struct outcome frozen = {.code = OUTCOME_FROZEN, .has_freeze = true, .freeze = full_freeze()};
     api_render_skipped(slice_of("a"), &frozen, &sentence);
-    assert_slice(buffer_slice(&sentence), "schedule a skipped \xe2\x80\x94 frozen by kim (scope db.*)");
+    assert_slice(buffer_slice(&sentence), "schedule a skipped \xe2\x80\x94 paused by kim (scope db.*)");
     buffer_close(&sentence);
 }
 

@@ -1,4 +1,4 @@
-# 8: schedule "a@db-1" belongs to the job with hosts: each in line 4: rename one of them
+# 8: the name "a@db-1" belongs to the job with hosts: each in line 4: rename one of them
 holder: db-1
 jobs:
   - schedule: a

@@ -1,4 +1,4 @@
-# 8: schedule "a" already has a job, in line 4: two jobs of one schedule would take each other's firings
+# 8: the name "a" already has a job, in line 4: two jobs of one name would take each other's firings
 holder: node-a
 jobs:
   - schedule: a
