@@ -23,7 +23,7 @@ export async function a_token_is_asked_for_and_kept_nowhere() {
     for (const [label, value] of [["Scope", "*"], ["Your name", "eve"], ["Reason", "why not"]]) {
         await page.locator("dialog").getByLabel(label, { exact: true }).fill(value);
     }
-    await page.locator("dialog").getByRole("button", { name: "Freeze", exact: true }).click();
+    await page.locator("dialog").getByRole("button", { name: "Pause", exact: true }).click();
     await page.locator("dialog .error", { hasText: /./ }).waitFor(); // a reader may not, and is told so
     await page.keyboard.press("Escape");
     await page.getByRole("button", { name: "Sign out" }).click();

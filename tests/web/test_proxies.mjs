@@ -7,7 +7,7 @@ async function freeze(page, scope) {
     for (const [label, value] of Object.entries({ Scope: scope, "Your name": "bob", Reason: `freezing ${scope}` })) {
         await dialog.getByLabel(label, { exact: true }).fill(value);
     }
-    await dialog.getByRole("button", { name: "Freeze", exact: true }).click();
+    await dialog.getByRole("button", { name: "Pause", exact: true }).click();
 }
 
 const frozen = (page, scope) => page.locator(".freezes li", { hasText: `freezing ${scope}` }).waitFor();

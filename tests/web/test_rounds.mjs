@@ -48,6 +48,7 @@ export async function a_round_is_one_job_that_is_halted_resumed_and_stopped() {
     await request("DELETE", `${at}/locks/compact@db-2?token=${token}&outcome=failed&exit_code=3`);
     await page.locator(".halt").getByText("The other hosts wait until db-2 succeeds").waitFor();
     equal((await acquire(at, "db-3", round)).json.blocked_by, "halt", "the next host");
+    await turn(page, "db-3").getByText("halted by db-2", { exact: true }).waitFor();
     await lookForBarriers(page, "a halted round", "#job");
     await shoot(page, "round-halted");
     await page.setViewportSize({ width: 360, height: 700 });

@@ -23,7 +23,7 @@ const DIALOGS = {
     drain: (page) => page.getByRole("button", { name: "Drain db-8" }),
     revoke: (page) => page.locator(".locks").getByRole("button", { name: /^Revoke vacuum/ }),
     freeze: (page) => page.locator("#freeze"),
-    unfreeze: (page) => page.getByRole("button", { name: "End the freeze of db-*" }),
+    unfreeze: (page) => page.getByRole("button", { name: "End the pause of db-*" }),
 };
 
 async function lookAt(page, name) {
@@ -83,7 +83,7 @@ export async function locks_and_events_have_their_own_page_and_old_bookmarks_lea
     await until(() => page.evaluate("scrollY === 0"), "#cluster leads to the top");
     await page.locator("#cluster-title").waitFor();
     await showLocks(page);
-    equal(await titles(), ["Cluster", "Held locks", "Freezes", "Events"], "the other page");
+    equal(await titles(), ["Cluster", "Held locks", "Pauses", "Events"], "the other page");
     await lookEverywhere(page, "locks", "#service");
     await close(page);
 }

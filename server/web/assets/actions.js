@@ -3,6 +3,7 @@ import { ask, OWN_ORIGIN } from "./api.js";
 import { countdown, duration, moment } from "./clock.js";
 import { field, question, whoAndWhy } from "./dialog.js";
 import { el } from "./dom.js";
+import { reasonSuffix } from "./reasons.js";
 import { isRolling } from "./status.js";
 
 const HOUR_MS = 3600000;
@@ -32,7 +33,7 @@ export function askRevoke(lock, remaining, done) {
     const force = el("input", { type: "checkbox", name: "force", id: "force" });
     const warning = el("p", { class: "warning", id: "force-warning" },
         el("strong", {}, "The lock is freed immediately. "),
-        isEndless ? `It never expires. If ${lock.holder} has not finished, the next holder will run concurrently. `
+        isEndless ? `It never expires. If ${lock.holder} has not finished, the next host will run concurrently. `
             : `If the job still runs on ${lock.holder}, a second one can run concurrently. `,
         "First check that its process has exited or the host is off.");
     const { button } = question(`Revoke ${lock.schedule_id}`, {
@@ -63,36 +64,25 @@ export function askRevoke(lock, remaining, done) {
 }
 
 export function askFreeze(done) {
-    question("Freeze", {
+    question("Pause jobs", {
         content: [
-            el("p", {}, "No new lock is granted in the scope until the freeze ends. Running jobs continue and can renew."),
+            el("p", {}, "No job in the scope starts until the pause ends. Running jobs continue."),
             field("Scope", "scope", el("input", {
                 required: true, maxlength: 257, pattern: "\\*|[A-Za-z0-9][A-Za-z0-9._:@~\\-]*\\*?",
-                autocomplete: "off", spellcheck: "false", title: "*, a schedule, or a prefix followed by *",
-            }), "A schedule, a prefix such as db-*, or * for all schedules."),
+                autocomplete: "off", spellcheck: "false", title: "*, a job, or a prefix followed by *",
+            }), "A job, a prefix such as db-*, or * for all jobs."),
             lengthField(),
             ...whoAndWhy(),
         ],
-        verb: "Freeze",
+        verb: "Pause",
         act: (values) => putFreeze(values.scope, values).then(done),
-    });
-}
-
-export function askUnfreeze(freeze, done) {
-    question(`End the freeze of ${freeze.scope}`, {
-        content: [
-            el("p", {}, `${freeze.actor} froze it: “${freeze.reason}”. Jobs in its scope can start immediately.`),
-            ...whoAndWhy(false),
-        ],
-        verb: "End the freeze",
-        act: (values) => remove(`/freezes/${encodeURIComponent(freeze.scope)}`, values).then(done),
     });
 }
 
 export function askPause(id, done) {
     question(`Pause ${id}`, {
         content: [
-            el("p", {}, "Freezes the job: no host starts it until the pause ends. A run that has started continues."),
+            el("p", {}, "No host starts the job until the pause ends. A run that has started continues."),
             lengthField(),
             ...whoAndWhy(),
         ],
@@ -104,8 +94,8 @@ export function askPause(id, done) {
 export function askResume(id, freeze, done) {
     question(`Resume ${id}`, {
         content: [
-            el("p", {}, `${freeze.actor} paused it: “${freeze.reason}”.`),
-            freeze.scope.endsWith("*") && el("p", { class: "warning" }, `This ends the freeze of ${freeze.scope}, so it resumes every job in that scope.`),
+            el("p", {}, `Paused by ${freeze.actor}${reasonSuffix(freeze.reason)}`),
+            freeze.scope.endsWith("*") && el("p", { class: "warning" }, `This ends the pause of ${freeze.scope}, so it resumes every job in that scope.`),
             ...whoAndWhy(false),
         ],
         verb: freeze.scope.endsWith("*") ? `Resume all of ${freeze.scope}` : "Resume",

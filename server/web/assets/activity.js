@@ -3,6 +3,7 @@ import { duration, moment } from "./clock.js";
 import { el, put, Rows } from "./dom.js";
 import { explained, isExcused, plannedText, problemText } from "./firings.js";
 import { holderName } from "./holders.js";
+import { reasonSuffix } from "./reasons.js";
 import { jobLink } from "./status.js";
 import { timetableText } from "./timetables.js";
 
@@ -20,7 +21,7 @@ const OBSTACLES = {
     order: "a host with an older last start goes first", reboot: "a host is rebooting",
 };
 
-const because = (data) => (data.reason ? `: ${data.reason}${data.actor ? ` (${data.actor})` : ""}` : "");
+const because = (data) => (data.reason ? `${reasonSuffix(data.reason)}${data.actor ? ` (${data.actor})` : ""}` : "");
 
 const problem = (data) => [isExcused(data) ? "" : "bad", data.schedule_id, [`${problemText(data)}, planned for ${plannedText(data)}`]];
 
@@ -35,7 +36,8 @@ const TOLD = {
         : ["bad", data.schedule_id, ["expired: not renewed by ", holderName(data.holder)]]),
     revoked: (data) => ["warn", data.schedule_id, ["was revoked from ", holderName(data.holder), because(data)]],
     refused: (data) => [data.code === "capacity" ? "bad" : "", data.schedule_id,
-        ["rejected ", holderName(data.holder), `: ${OBSTACLES[data.blocked_by] ?? data.code.replaceAll("_", " ")}`]],
+        ["rejected ", holderName(data.holder),
+            `: ${OBSTACLES[data.blocked_by] ?? (data.code === "frozen" ? "the job is paused, or the host drained" : data.code.replaceAll("_", " "))}`]],
     missed: problem,
     failed: problem,
     triggered: (data) => ["", data.schedule_id, [`was triggered as ${data.occurrence}`,
@@ -48,7 +50,7 @@ const TOLD = {
         data.holder ? holderName(data.holder) : "an anonymous client"]],
     policy: (data) => ["", data.schedule_id, [data.deleted ? "policy removed" : "policy updated"]],
     group: (data) => ["", data.name, [data.deleted ? "group removed" : `group set to ${data.slots} slots`]],
-    freeze: (data) => ["warn", data.scope, data.ended ? ["is no longer frozen"] : ["is frozen", because(data)]],
+    freeze: (data) => ["warn", data.scope, data.ended ? ["is no longer paused"] : ["is paused", because(data)]],
     host: (data) => [data.state === "down" ? "bad" : "", data.host, [`is ${data.state} (agent ${data.agent})`]],
     drain: (data) => ["warn", data.host, data.drained ? ["is drained", because(data)] : ["is no longer drained"]],
     member: (data) => ["warn", data.name, [`is ${data.state}`]],

@@ -2,10 +2,11 @@
 import { pageOf } from "./cluster.js";
 import { el, patch } from "./dom.js";
 import { problemItems } from "./problems.js";
+import { reasonSuffix } from "./reasons.js";
 
 const NO_LOCKS = ["no_leader", "leader_disk"]; // reasons for which nobody gets one
 const LAST_KNOWN = " Jobs and hosts are shown as this node last knew them.";
-const NO_STATUS = "Job states and hosts appear when all nodes are upgraded. Until then, the list has only schedules with a timetable or a "
+const NO_STATUS = "Job states and hosts appear when all nodes are upgraded. Until then, the list has only jobs with a timetable or a "
     + "policy, and search matches the beginning of a name.";
 
 export class Attention {
@@ -40,7 +41,7 @@ export class Attention {
             readOnly !== null && ["warn", readOnly],
             ...reasons.filter((reason) => isUrgent(reason) || !status)
                 .map((reason) => [isUrgent(reason) ? "bad" : "warn", reason.text, reason.code === "no_leader" && LAST_KNOWN]),
-            all !== undefined && !status?.restored && ["warn", `All jobs are paused: ${all.reason} (${all.actor}).`],
+            all !== undefined && !status?.restored && ["warn", `All jobs are paused${reasonSuffix(all.reason)} (${all.actor}).`],
             ...(status ? problemItems(status, (entry) => !isShownAbove(entry) && isOfPage(entry), this.changed) : []),
             !hasStatus && ["warn", NO_STATUS],
         ].filter(Boolean);

@@ -50,10 +50,10 @@ import { el, table } from "./dom.js";
 const REASONS = {
     nobody_asked: "no host requested it",
     previous_running: "an earlier run still held the lock",
-    frozen: "the schedule was frozen",
+    frozen: "the job was paused",
     drained: "only drained hosts requested it",
     group_full: "its group had no free slot",
-    cooling_down: "the schedule was in its cool-down",
+    cooling_down: "the job was in its cool-down",
     could_not_start: "a host got the lock but did not start the job",
     service_down: "the lock service was down",
     exit_code: "the job reported a failure",
@@ -99,12 +99,12 @@ export const isExcused = (firing) => firing.state === "missed" && ["skipped", "f
 export const stateText = (firing) => (firing.reason === "skipped" ? "skipped" : firing.state);
 
 /**
- * Includes the reason's code, which is what metrics, logs and the manual use.
+ * Includes the reason's code, which is what metrics, logs and the manual use. A code of one word would only repeat the sentence.
  * @param {string} reason
  */
 export function explained(reason, isMember = false) {
     const words = (isMember && MEMBER_REASONS[reason]) || REASONS[reason];
-    return words ? `${words} (${reason})` : reason;
+    return words && reason.includes("_") ? `${words} (${reason})` : words ?? reason;
 }
 
 /** @param {Firing} firing */
@@ -146,12 +146,13 @@ export function detailsCell(notes, message) {
 export function notesOf(firing) {
     const pending = firing.awaits_reboot ? "rebooting" : firing.pending_reason;
     const awaitsTurn = isOfMember(firing) && ["group_full", "nobody_asked", "stage"].includes(pending ?? "");
+    const isInMessage = (firing.reason ?? pending) === "halted" && Boolean(firing.message); // "halted by db-2"
     return [
         firing.count > 1 && `${firing.count.toLocaleString()} firings`,
         firing.rebooted && "↻ rebooted",
         firing.progress,
-        isProblem(firing) && reasonText(firing),
-        pending && !awaitsTurn && `so far ${explained(pending, isOfMember(firing))}`,
+        isProblem(firing) && !isInMessage && reasonText(firing),
+        pending && !awaitsTurn && !isInMessage && !firing.progress && `so far ${explained(pending, isOfMember(firing))}`,
         firing.attempts > 1 && `${firing.attempts} attempts`,
         firing.forced && "forced",
         firing.ahead && "over an hour ahead of the cluster’s clock",

@@ -1,5 +1,5 @@
-// What is frozen, by whom, why, and for how much longer.
-import { askUnfreeze } from "./actions.js";
+// What is paused, by whom, why, and for how much longer.
+import { askResume } from "./actions.js";
 import { read } from "./api.js";
 import { countdown } from "./clock.js";
 import { el, put, Rows, setText } from "./dom.js";
@@ -18,7 +18,7 @@ export class Freezes {
         const { value, began } = await read("/freezes", { limit: 100 });
         const freezes = value.freezes.map((freeze) => ({ ...freeze, deadline: began + freeze.remaining_ms }));
         this.rows.show(freezes, (freeze) => freeze.scope);
-        setText(this.note, freezes.length === 0 ? "Nothing is frozen."
+        setText(this.note, freezes.length === 0 ? "Nothing is paused."
             : value.next === null ? "" : "Showing the first 100.");
         this.note.hidden = this.note.textContent === "";
         this.tick();
@@ -30,8 +30,8 @@ export class Freezes {
         const why = el("span", { class: "why" });
         const left = el("span", { class: "left" });
         const end = el("button", {
-            type: "button", "aria-label": `End the freeze of ${freeze.scope}`,
-            on: { click: () => askUnfreeze(freeze, this.changed) },
+            type: "button", "aria-label": `End the pause of ${freeze.scope}`,
+            on: { click: () => askResume(freeze.scope, freeze, this.changed) },
         }, "End…");
         const element = el("li", {}, el("span", { class: "scope" }, freeze.scope), left, end, why);
         const fill = (newer) => {

@@ -3,6 +3,7 @@ import { duration, moment } from "./clock.js";
 import { el } from "./dom.js";
 import { detailsCell, isExcused, notesOf, plannedText, rerunButton, rerunLinks, scrolling, stateText } from "./firings.js";
 import { holderName } from "./holders.js";
+import { reasonSuffix } from "./reasons.js";
 import { readLocal, stateChip } from "./status.js";
 
 /** @typedef {import("./firings.js").Firing} Firing */
@@ -115,7 +116,7 @@ function actionRow(action, id) {
         action.starts_at && `from ${moment(action.starts_at)}`, action.expires_at && `until ${moment(action.expires_at)}`].filter(Boolean).join(", ");
     return {
         at: action.at, host: action.host, lateMs: NaN, tookMs: NaN, result: action.action.replaceAll("_", " "),
-        notes: [action.reason === null ? facts : `${facts}: ${action.reason}`],
+        notes: [facts + reasonSuffix(action.reason)],
     };
 }
 

@@ -10,6 +10,7 @@ import { historyParts, listActions } from "./history.js";
 import { holderName } from "./holders.js";
 import { HOST_STATES } from "./hosts.js";
 import { lane } from "./lane.js";
+import { reasonSuffix } from "./reasons.js";
 import { readFormerTurns, readRounds, Rounds } from "./rounds.js";
 import { causeText, findJob, findJobOfMember, isRolling, JOB_STATES, jobLink, jobUrl, readLocal, stateChip, unlessAbsent } from "./status.js";
 import { findMemberTimetable, findTimetable, listFirings, timetableFacts } from "./timetables.js";
@@ -63,7 +64,7 @@ const fact = (name, ...value) => (value[0] ? [el("dt", {}, name), el("dd", {}, .
 const part = (title, ...content) => el("section", { class: "card", "aria-label": title }, el("h3", {}, title), ...content);
 
 /** @param {Known} known */
-const noJob = ({ runs, locks }) => el("p", { class: "quiet" }, runs.length + locks.length > 0 ? "This schedule is not a job, so it has no state."
+const noJob = ({ runs, locks }) => el("p", { class: "quiet" }, runs.length + locks.length > 0 ? "This is a plain lock, not a job, so it has no state."
     : "There is no job with this name. It may have been removed or purged.");
 
 /** @param {Job} job */
@@ -90,7 +91,8 @@ function haltText({ id, halt, cause }) {
 /** @param {Job} job */
 function plannedPauses({ id, planned_pauses: pauses }) {
     return pauses && part("Planned pauses", ...pauses.map((pause) => el("p", {},
-        `From ${moment(pause.starts_at)} until ${moment(pause.expires_at)}`, pause.scope !== id && `, for ${pause.scope}`, `, by ${pause.actor}: ${pause.reason}`)));
+        `From ${moment(pause.starts_at)} until ${moment(pause.expires_at)}`, pause.scope !== id && `, for ${pause.scope}`, `, by ${pause.actor}`,
+        reasonSuffix(pause.reason))));
 }
 
 /** @param {Job} job */

@@ -19,7 +19,7 @@ export class Locks {
         this.body = el("div", { role: "rowgroup" });
         this.table = el("div", { class: "table locks", role: "table", "aria-labelledby": "locks-title", hidden: true },
             el("div", { role: "rowgroup", class: "head" }, el("div", { role: "row" },
-                ...["Schedule", "Holder", "Fencing token", "Remaining", "Since", ""].map((name) =>
+                ...["Job", "Host", "Fencing token", "Remaining", "Since", ""].map((name) =>
                     el("span", { role: "columnheader" }, name === "" ? el("span", { class: "hidden" }, "Action") : name)))),
             this.body);
         this.rows = new Rows(this.body, (lock) => this.makeRow(lock));

@@ -2,6 +2,7 @@
 import { ask, where } from "./api.js";
 import { moment } from "./clock.js";
 import { el } from "./dom.js";
+import { reasonSuffix } from "./reasons.js";
 import { listTimetables } from "./timetables.js";
 
 /** @typedef {import("./firings.js").Firing} Firing */
@@ -82,7 +83,7 @@ export const stateChip = (state, classes = JOB_STATES) =>
  */
 export function causeText({ id, state, cause, freeze }) {
     const pause = freeze && ["Paused", freeze.scope !== id && ` with ${freeze.scope.endsWith("*") ? "all of " : ""}${freeze.scope}`, ` by ${freeze.actor}`,
-        freeze.expires_at && ` until ${moment(freeze.expires_at)}`, `: ${freeze.reason}`].filter(Boolean).join("");
+        freeze.expires_at && ` until ${moment(freeze.expires_at)}`, reasonSuffix(freeze.reason)].filter(Boolean).join("");
     return el("span", { class: JOB_STATES[state ?? ""] === "bad" ? "bad" : "warn" }, pause || cause?.text);
 }
 

@@ -18,7 +18,7 @@ export function askToken(why, entered) {
     const { dialog } = question("This cluster requires an API token", {
         content: [
             why !== null && el("p", { class: "error" }, why),
-            el("p", {}, "Viewing requires the read role. Actions such as freezing and revoking require the admin role."),
+            el("p", {}, "Viewing requires the read role. Actions such as pausing and revoking require the admin role."),
             field("Token", "secret", secret),
             el("div", { class: "choice" }, el("input", { type: "checkbox", name: "remember", id: "remember", "aria-describedby": "hint-remember" }),
                 el("label", { for: "remember" }, "Remember on this device")),

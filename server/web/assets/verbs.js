@@ -55,7 +55,7 @@ function trigger({ job, host, id, options }) {
 
 /** @param {Arguments} action */
 const unfreeze = ({ id }) => confirmed({
-    label: id.endsWith("*") ? `End the freeze of ${id}` : `Resume ${id}`,
+    label: id.endsWith("*") ? `Resume all of ${id}` : `Resume ${id}`,
     verb: "Resume",
     text: [id.endsWith("*") ? "Every job in that scope can start immediately." : "Ends the pause. The job can start immediately."],
     send: (who) => remove(`/freezes/${encodeURIComponent(id)}`, who),
@@ -97,7 +97,7 @@ function revoke({ id, options }) {
         label: force ? `Free the lock of ${id} now` : `Revoke the lock of ${id}`,
         verb: "Revoke",
         text: [force ? "The lock is freed immediately."
-            : "Its holder can no longer renew, and baton run stops the job. The lock stays held until it is released or expires; one without an expiry is freed at once."],
+            : "Its host can no longer renew, and baton run stops the job. The lock stays held until it is released or expires; one without an expiry is freed at once."],
         warning: force && "If the job still runs, a second one can run concurrently. First check that its process has exited or the host is off.",
         needsActor: true,
         send: (who) => postRevoke(id, { ...who, token: Number(options.token), force }),
