@@ -81,3 +81,29 @@ bool status_cause_is_last_problem(const json_t *job)
     return strcmp(result_string(json_object_get(job, "cause"), "code"),
                   result_string(json_object_get(job, "last_problem"), "reason")) == 0;
 }
+
+static json_t *command_for_people(json_t *command)
+{
+    static const struct {
+        const char *low_level;
+        const char *everyday;
+    } forms[] = {
+        {"baton firings ", "baton history "}, {"baton runs ", "baton history "}, {"baton unfreeze ", "baton resume "}};
+    const char *line = json_string_value(command);
+    for (size_t i = 0; line != NULL && i < sizeof forms / sizeof forms[0]; i++) {
+        size_t len = strlen(forms[i].low_level);
+        if (strncmp(line, forms[i].low_level, len) == 0) {
+            return json_sprintf("%s%s", forms[i].everyday, line + len);
+        }
+    }
+    return json_incref(command);
+}
+
+json_t *status_commands_for_people(const json_t *commands)
+{
+    json_t *result = json_array();
+    for (size_t i = 0; i < json_array_size(commands); i++) {
+        (void)json_array_append_new(result, command_for_people(json_array_get(commands, i)));
+    }
+    return result;
+}

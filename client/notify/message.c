@@ -6,6 +6,7 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "base/status_entries.h"
 #include "lib/call.h"
 #include "lib/result.h"
 #include "shared/system/text.h"
@@ -148,7 +149,7 @@ static const char *deletion_predicate(const struct change *change)
 /* "is stuck", "has recovered". */
 static void write_predicate(FILE *out, const struct change *change)
 {
-    const char *problem = change->problem == PROBLEM_NO_HOST ? "without a host (no_host)" : problem_name(change);
+    const char *problem = change->problem == PROBLEM_NO_HOST ? "without a host" : problem_name(change);
     if (change->kind == CHANGE_BROKEN || change->kind == CHANGE_REMINDER) {
         (void)fprintf(out, "is %s%s", change->kind == CHANGE_REMINDER ? "still " : "", problem);
     } else if (change->kind == CHANGE_DELETED) {
@@ -213,8 +214,10 @@ static void write_facts(FILE *out, const json_t *details, bool is_slack)
 {
     static const char *const keys[] = {"firing", "host", "reason"};
     const char *separator = "(";
+    bool is_reason_repeated =
+        result_has_string(details, "reason", "exit_code") && json_object_get(details, "exit_code") != NULL;
     for (size_t i = 0; i < sizeof keys / sizeof *keys; i++) {
-        if (json_object_get(details, keys[i]) != NULL) {
+        if (json_object_get(details, keys[i]) != NULL && !(is_reason_repeated && strcmp(keys[i], "reason") == 0)) {
             (void)fprintf(out, "%s%s ", separator, keys[i]);
             write_harmless(out, result_string(details, keys[i]), is_slack, "");
             separator = ", ";
@@ -297,7 +300,9 @@ static char *paragraph_of(const struct change *change, const json_t *details, bo
         write_facts(out, details, is_slack);
     }
     write_list(out, "Affects: ", json_object_get(details, "affects"), ", ", is_slack);
-    write_list(out, "Next: ", json_object_get(details, "next"), " && ", is_slack);
+    json_t *commands = status_commands_for_people(json_object_get(details, "next"));
+    write_list(out, "Next: ", commands, " && ", is_slack);
+    json_decref(commands);
     if (json_object_get(details, "alternative") != NULL) {
         write_harmless(out, result_string(details, "alternative"), is_slack, "");
         (void)fputc('\n', out);

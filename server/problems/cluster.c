@@ -59,6 +59,11 @@ void cluster_note_old_freeze(struct slice name, const struct freeze_view *freeze
         advice_add(&note->advice, advised_end_of_freeze(name));
     }
     note->since_wall_ms = freeze->created_wall_ms;
-    buffer_printf(&note->text, "It has been %s for more than a week, by %.*s: %.*s",
-                  freeze->is_drain ? "drained" : "paused", SLICE_PRINT(freeze->actor), SLICE_PRINT(freeze->reason));
+    const char *state = freeze->is_drain ? "drained" : "paused";
+    buffer_printf(&note->text, "It has been %s for more than a week, by %.*s", state, SLICE_PRINT(freeze->actor));
+    if (freeze->reason.len == 0 || slice_equal(freeze->reason, slice_of(state))) { /* none was given */
+        buffer_printf(&note->text, ".");
+    } else {
+        buffer_printf(&note->text, ": %.*s", SLICE_PRINT(freeze->reason));
+    }
 }

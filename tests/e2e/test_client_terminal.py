@@ -41,6 +41,21 @@ def test_the_history_and_its_summary_are_readable() -> None:
     stop(agent)
 
 
+def test_a_terminal_gets_everyday_words_and_each_fact_once() -> None:
+    job, client = fresh() + ".words", operator()  # no other job begins with it
+    client.done("schedule", "set", job, "--estimate", "1m")
+    client.run("run", job, "--", "false")
+    shown = client.on_terminal("status", job, columns=200, codes=(REFUSED,))
+    check(f"baton history {job}" in shown and "exit_code" not in shown, shown)
+    client.done("pause", job + "*", "--for", "1h", "--actor", "alice")
+    shown = client.on_terminal("status", job, columns=200)
+    check(f"baton resume '{job}*'" in shown and "by alice" in shown and "freeze" not in shown, shown)
+    equal(shown.lower().count("paused"), 1, shown)
+    equal(client.on_terminal("history", job, columns=200).count("paused"), 1, "the history")
+    check("freeze\tpaused, until" in client.done("status", job), "a pipe keeps its words")
+    client.done("resume", job + "*")
+
+
 def test_the_lists_show_who_paused_and_a_rejected_file() -> None:
     job, client = fresh(), operator()
     agent, _, host = keeping_agent(job, "true")

@@ -67,6 +67,21 @@ static enum table_colour outcome_colour(const char *outcome)
     return TABLE_PLAIN;
 }
 
+static const char *cause_for_terminal(const char *code, const json_t *firing)
+{
+    bool has_exit_code = json_integer_value(json_object_get(firing, "exit_code")) != 0;
+    bool has_message = json_string_length(json_object_get(firing, "message")) > 0; /* "halted by db-2" */
+    if ((has_exit_code && strcmp(code, "exit_code") == 0) || (has_message && strcmp(code, "halted") == 0)) {
+        return "";
+    }
+    return strcmp(code, "frozen") == 0 ? "paused" : code;
+}
+
+static const char *remark_for_terminal(const char *reason)
+{
+    return strcmp(reason, DEFAULT_PAUSE_REASON) == 0 || strcmp(reason, DEFAULT_STOP_REASON) == 0 ? "" : reason;
+}
+
 bool show_is_skipped(const json_t *firing)
 {
     return text_is_same(json_string_value(json_object_get(firing, "reason")), "skipped");
@@ -76,13 +91,19 @@ enum table_colour show_value(const struct output *output, const struct show_fiel
                              char *text, size_t size)
 {
     const json_t *value = json_object_get(object, field->key);
-    const char *string = json_string_value(value);
+    const char *string = json_is_string(value) ? json_string_value(value) : "";
     text[0] = 0;
     switch (field->kind) {
     case SHOW_OUTCOME:
     case SHOW_TEXT:
-        (void)snprintf(text, size, "%s", string != NULL ? string : "");
+        (void)snprintf(text, size, "%s", string);
         return field->kind == SHOW_OUTCOME && !show_is_skipped(object) ? outcome_colour(text) : TABLE_PLAIN;
+    case SHOW_CAUSE:
+        (void)snprintf(text, size, "%s", output->is_terminal ? cause_for_terminal(string, object) : string);
+        break;
+    case SHOW_REMARK:
+        (void)snprintf(text, size, "%s", output->is_terminal ? remark_for_terminal(string) : string);
+        break;
     case SHOW_NUMBER:
     case SHOW_PLURAL:
         if (json_is_integer(value) && (field->kind == SHOW_NUMBER || json_integer_value(value) > 1)) {
@@ -97,9 +118,9 @@ enum table_colour show_value(const struct output *output, const struct show_fiel
         runtime_value(output, value, text, size);
         break;
     case SHOW_INSTANT:
-        if (string != NULL && output->is_terminal) {
+        if (output->is_terminal) {
             show_local(string, text, size);
-        } else if (string != NULL) {
+        } else {
             (void)snprintf(text, size, "%s", string);
         }
         break;

@@ -69,9 +69,9 @@ static void row_describe_end(json_t *row, char *note, const struct output *outpu
 
 static void firing_add(json_t *rows, json_t *row, const struct output *output)
 {
-    static const struct show_field reason = {"", "reason", SHOW_TEXT, false};
+    static const struct show_field reason = {"", "reason", SHOW_CAUSE, false};
     static const struct show_field details[] = {
-        {"", "pending_reason", SHOW_TEXT, false},       {"attempt ", "attempts", SHOW_PLURAL, false},
+        {"", "pending_reason", SHOW_CAUSE, false},      {"attempt ", "attempts", SHOW_PLURAL, false},
         {"firings: ", "count", SHOW_PLURAL, false},     {"the first at ", "first_planned_at", SHOW_INSTANT, false},
         {"rerun of ", "rerun_of", SHOW_INSTANT, false}, {"", "rebooted", SHOW_KEY, false},
     };
@@ -209,7 +209,9 @@ static void action_add(json_t *rows, json_t *row, const char *id, const struct o
     for (size_t i = 0; i < sizeof details / sizeof details[0]; i++) {
         note_add(note, output, &details[i], row);
     }
-    row_add(rows, row, result, note, result_string(row, "reason"));
+    char reason[NOTE_BYTES];
+    (void)show_value(output, &(struct show_field){"", "reason", SHOW_REMARK, false}, row, reason, sizeof reason);
+    row_add(rows, row, result, note, reason);
 }
 
 void history_add_actions(struct request *request, const char *id, json_t *rows)

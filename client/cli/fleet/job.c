@@ -27,15 +27,13 @@ static const struct part host[] = {{"", "name", SHOW_TEXT, ""},
                                    {NULL, NULL, SHOW_TEXT, NULL}};
 static const struct part freeze[] = {
     {"", "reason", SHOW_TEXT, ""}, {"until ", "expires_at", SHOW_INSTANT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
-static const struct part planned_pause[] = {{"from ", "starts_at", SHOW_INSTANT, ""},
-                                            {"until ", "expires_at", SHOW_INSTANT, ""},
-                                            {"for ", "scope", SHOW_TEXT, ""},
-                                            {"by ", "actor", SHOW_TEXT, ""},
-                                            {"", "reason", SHOW_TEXT, ""},
-                                            {NULL, NULL, SHOW_TEXT, NULL}};
+static const struct part whole_pause[] = {
+    {"from ", "starts_at", SHOW_INSTANT, ""}, {"until ", "expires_at", SHOW_INSTANT, ""},
+    {"for ", "scope", SHOW_TEXT, ""},         {"by ", "actor", SHOW_TEXT, ""},
+    {"", "reason", SHOW_REMARK, ""},          {NULL, NULL, SHOW_TEXT, NULL}};
 static const struct part problem[] = {{"", "at", SHOW_INSTANT, ""},
                                       {"", "state", SHOW_TEXT, ""},
-                                      {"", "reason", SHOW_TEXT, ""},
+                                      {"", "reason", SHOW_CAUSE, ""},
                                       {"on ", "holder", SHOW_TEXT, ""},
                                       {"exit code ", "exit_code", SHOW_NUMBER, ""},
                                       {NULL, NULL, SHOW_TEXT, NULL}};
@@ -78,14 +76,28 @@ static void phrases_add(struct table *table, const struct output *output, const 
     }
 }
 
+static void pause_add(struct table *table, const struct output *output, const json_t *job)
+{
+    if (!output->is_terminal) {
+        phrases_add(table, output, "freeze", freeze, json_object_get(job, "freeze"));
+        return;
+    }
+    json_t *pause = json_copy(json_object_get(job, "freeze"));
+    if (result_has_string(pause, "scope", result_string(job, "id"))) {
+        (void)json_object_del(pause, "scope");
+    }
+    phrases_add(table, output, "pause", whole_pause, pause);
+    json_decref(pause);
+}
+
 static void round_add(struct table *table, const struct output *output, const json_t *round)
 {
     static const struct part summary[] = {
         {"", "planned_at", SHOW_INSTANT, ""}, {"", "text", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
     static const struct part turn[] = {{"", "host", SHOW_TEXT, ""},
                                        {"", "state", SHOW_TEXT, ""},
-                                       {"", "reason", SHOW_TEXT, ""},
-                                       {"so far ", "pending_reason", SHOW_TEXT, ""},
+                                       {"", "reason", SHOW_CAUSE, ""},
+                                       {"so far ", "pending_reason", SHOW_CAUSE, ""},
                                        {"", "progress", SHOW_TEXT, ""},
                                        {"", "rebooted", SHOW_KEY, ""},
                                        {"in stage ", "stage", SHOW_NUMBER, ""},
@@ -130,6 +142,9 @@ static void open_firings_add(struct table *table, const struct output *output, c
             const char *reason =
                 field_flag(record, "awaits_reboot") ? "rebooting" : result_string(record, "pending_reason");
             json_object_set_new(record, "waits_for", json_string(status_item_describe_wait(reason)));
+            if (output->is_terminal) { /* waits_for has it in words */
+                (void)json_object_del(record, "pending_reason");
+            }
             if (field_number(record, "attempts") > 0) {
                 (void)json_object_del(record, "message");
             }
@@ -159,10 +174,11 @@ static void job_print(const struct output *output, const json_t *job)
     table_cell(table, TABLE_FAINT, "state");
     table_cell(table, status_item_is_problem(job) ? TABLE_BAD : TABLE_PLAIN, item.state);
     lines_add(table, "since", item.since);
-    lines_add(table, "cause", item.cause);
+    bool is_cause_repeated = output->is_terminal && result_has_string(job, "state", "paused"); /* by the pause's line */
+    lines_add(table, "cause", is_cause_repeated ? "" : item.cause);
     lines_add(table, "also", item.hosts);
     lines_add(table, "ack", item.ack);
-    phrases_add(table, output, "freeze", freeze, json_object_get(job, "freeze"));
+    pause_add(table, output, job);
     char halt[1024];
     status_item_describe_halt(job, halt, sizeof halt);
     lines_add(table, "halt", halt);
@@ -176,7 +192,7 @@ static void job_print(const struct output *output, const json_t *job)
         (void)show_value(output, field, job, text, sizeof text);
         lines_add(table, field->title, text);
     }
-    phrases_add(table, output, "planned pause", planned_pause, json_object_get(job, "planned_pauses"));
+    phrases_add(table, output, "planned pause", whole_pause, json_object_get(job, "planned_pauses"));
     phrases_add(table, output, "host", host, json_object_get(job, "hosts"));
     lines_add(table, "conflict",
               field_number(job, "conflicts") > 0

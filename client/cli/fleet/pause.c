@@ -110,7 +110,7 @@ int fleet_pause(int argc, char **argv)
 {
     struct request request;
     struct period period = {.ttl_ms = OPTION_ABSENT};
-    const char *reason = "paused";
+    const char *reason = DEFAULT_PAUSE_REASON;
     const char *actor = NULL;
     const struct option_entry options[] = {
         {"from", 0, "TIME", "plan it for this local time, from which --for and --until count", .text = &period.from},
@@ -306,7 +306,7 @@ static void job_stop(struct request *request, const char *id, const json_t *body
 int fleet_stop(int argc, char **argv)
 {
     struct request request;
-    const char *reason = "stopped";
+    const char *reason = DEFAULT_STOP_REASON;
     const char *actor = NULL;
     const struct option_entry options[] = {
         {"reason", 'r', "TEXT", "shown by baton history", .text = &reason},

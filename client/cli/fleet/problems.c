@@ -136,7 +136,7 @@ void problems_print_entry(const json_t *entry, bool is_note, const struct output
         item.cause = cause;
     }
     (void)show_value(output, &since, entry, item.since, sizeof item.since);
-    status_item_set_commands(&item, entry, "next");
+    status_item_set_commands(&item, output, entry, "next");
     const json_t *jobs = json_object_get(entry, "jobs");
     bool is_shared = result_has_string(entry, "kind", "job") && json_array_size(jobs) > 1;
     item.affected = !is_note || is_shared ? jobs : NULL;

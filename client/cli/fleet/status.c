@@ -226,7 +226,7 @@ static void other_add(struct table *table, const struct output *output, json_t *
 {
     static const struct part holder[] = {
         {"running on ", "holder", SHOW_TEXT, ""}, {"", "phase", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
-    static const struct part freeze[] = {{"", "reason", SHOW_TEXT, ""},
+    static const struct part freeze[] = {{"", "reason", SHOW_REMARK, ""},
                                          {"by ", "actor", SHOW_TEXT, ""},
                                          {"until ", "expires_at", SHOW_INSTANT, ""},
                                          {NULL, NULL, SHOW_TEXT, NULL}};

@@ -131,9 +131,11 @@ static void hosts_describe(struct status_item *item, const json_t *job)
     }
 }
 
-void status_item_set_commands(struct status_item *item, const json_t *object, const char *key)
+void status_item_set_commands(struct status_item *item, const struct output *output, const json_t *object,
+                              const char *key)
 {
-    const json_t *commands = json_object_get(object, key);
+    json_t *advised = json_object_get(object, key);
+    json_t *commands = output->is_terminal ? status_commands_for_people(advised) : json_incref(advised);
     size_t length = 0;
     item->command[0] = 0;
     for (size_t i = 0; i < json_array_size(commands); i++) {
@@ -144,6 +146,7 @@ void status_item_set_commands(struct status_item *item, const json_t *object, co
         }
         length += (size_t)snprintf(item->command + length, sizeof item->command - length, "%s%s", separator, command);
     }
+    json_decref(commands);
     (void)snprintf(item->retry, sizeof item->retry, "%s", result_string(object, "alternative"));
 }
 
@@ -157,7 +160,7 @@ void status_item_of_job(struct status_item *item, const struct output *output, c
                                  .cause = result_string(cause, "text"),
                                  .output = ""};
     (void)show_value(output, &since_field, job, item->since, sizeof item->since);
-    status_item_set_commands(item, job, "next_commands");
+    status_item_set_commands(item, output, job, "next_commands");
     if (json_object_get(job, "next_commands") == NULL) {
         legacy_status_advise(item, job);
     }

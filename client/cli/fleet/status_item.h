@@ -27,7 +27,8 @@ bool status_item_is_problem(const json_t *job);
 void status_item_of_job(struct status_item *item, const struct output *output, const json_t *job);
 
 /* From the array `key` of a job or a problem, and its `alternative`. */
-void status_item_set_commands(struct status_item *item, const json_t *object, const char *key);
+void status_item_set_commands(struct status_item *item, const struct output *output, const json_t *object,
+                              const char *key);
 
 /* What a firing with this pending reason waits for: "a slot in its group". */
 const char *status_item_describe_wait(const char *reason);

@@ -125,8 +125,12 @@ static void progress_report(const struct output *output, const json_t *firing, c
     } else if (result_has_string(firing, "state", "open")) {
         const char *reason = result_string(firing, "pending_reason");
         const char *message = result_string(firing, "message");
-        (void)snprintf(text, sizeof text, "the trigger waits for %s (%s)%s%s", status_item_describe_wait(reason),
-                       reason, message[0] != 0 ? ": " : "", message);
+        char code[64] = "";
+        if (!output->is_terminal) {
+            (void)snprintf(code, sizeof code, " (%s)", reason);
+        }
+        (void)snprintf(text, sizeof text, "the trigger waits for %s%s%s%s", status_item_describe_wait(reason), code,
+                       message[0] != 0 ? ": " : "", message);
     } else if (output->is_terminal) {
         phrase(output, running, firing, text, sizeof text);
     }
@@ -191,8 +195,8 @@ static void error_report(struct request *request, const json_t *firing)
 
 static void result_report(struct request *request, json_t *firing)
 {
-    static const struct part parts[] = {{"", "reason", SHOW_TEXT, ""},
-                                        {"", "pending_reason", SHOW_TEXT, ""},
+    static const struct part parts[] = {{"", "reason", SHOW_CAUSE, ""},
+                                        {"", "pending_reason", SHOW_CAUSE, ""},
                                         {"on ", "holder", SHOW_TEXT, ""},
                                         {"exit code ", "exit_code", SHOW_NUMBER, ""},
                                         {NULL, NULL, SHOW_TEXT, NULL}};

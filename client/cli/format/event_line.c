@@ -33,7 +33,7 @@ static const struct part run[] = {{"", "holder", SHOW_TEXT, ""},
                                   {"exit code ", "exit_code", SHOW_NUMBER, ""},
                                   {"message: ", "message", SHOW_TEXT, ""},
                                   {NULL, NULL, SHOW_TEXT, NULL}};
-static const struct part firing[] = {{"", "reason", SHOW_TEXT, ""},
+static const struct part firing[] = {{"", "reason", SHOW_CAUSE, ""},
                                      {"occurrence ", "occurrence", SHOW_TEXT, ""},
                                      {"rerun of ", "rerun_of", SHOW_INSTANT, ""},
                                      {"forced: ", "forced", SHOW_FLAG, ""},
@@ -71,7 +71,7 @@ static const struct part group[] = {{"removed: ", "deleted", SHOW_FLAG, ""},
 static const struct part freeze[] = {{"over: ", "ended", SHOW_FLAG, ""},
                                      {"by ", "actor", SHOW_TEXT, ""},
                                      {"for ", "ttl_ms", SHOW_DURATION, ""},
-                                     {"because: ", "reason", SHOW_TEXT, ""},
+                                     {"because: ", "reason", SHOW_REMARK, ""},
                                      {NULL, NULL, SHOW_TEXT, NULL}};
 static const struct part host[] = {
     {"", "state", SHOW_TEXT, ""}, {"agent ", "agent", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};

@@ -46,7 +46,11 @@ static void describe_step(const struct round_note *note, struct buffer *text)
         buffer_printf(text, "waits for %.*s to report its stage", SLICE_PRINT(name_copy_get(&note->awaited)));
         break;
     case TURN_AWAITS_REBOOT:
-        buffer_printf(text, "waits for the reboot of %.*s", SLICE_PRINT(name_copy_get(&note->awaited)));
+        if (slice_equal(name_copy_get(&note->awaited), name_copy_get(&note->host))) {
+            buffer_printf(text, "waits for its own reboot");
+        } else {
+            buffer_printf(text, "waits for the reboot of %.*s", SLICE_PRINT(name_copy_get(&note->awaited)));
+        }
         break;
     case TURN_PLAIN:
         break;

@@ -153,6 +153,7 @@ SCENARIO(another_rolling_job_waits_for_the_reboot_and_says_so)
     shut_down(a);
     advance_to("03:08");
     expect_contains(baton_ok("status compact"), "b waits for the reboot of a");
+    expect_contains(baton_ok("status compact"), "a waits for its own reboot");
     expect_int(execution_count("work"), 1);
 }
 

@@ -43,7 +43,7 @@ static void test_a_message_names_job_firing_host_and_reason(void **state)
     struct message message = failures(1, "disk full\r\n~!id\n.\nBcc: a@example.org\x1b[2J", FORMAT(BODY_MAIL));
     assert_string_equal(message.body, "[baton] 1 new problem\n\n"
                                       "Job db:00000 is failing: It failed.\n"
-                                      "(firing 2027-01-01T02:00:00Z, host web-1, reason exit_code, exit code 3)\n"
+                                      "(firing 2027-01-01T02:00:00Z, host web-1, exit code 3)\n"
                                       "https://baton.example.org/#/jobs/db%3A00000\n"
                                       "> disk full\n> ~!id\n> .\n> Bcc: a@example.org\\x1b[2J\n");
     message_close(&message);
