@@ -150,7 +150,7 @@ static void print_paragraph(const char *text, size_t len, const char *more, size
     for (char *at = joined; (at = strchr(at, '\n')) != NULL;) {
         *at = ' ';
     }
-    text_print_wrapped(stdout, joined, (struct text_margins){column, indent, HELP_WIDTH});
+    text_print_prose(stdout, joined, (struct text_margins){column, indent, HELP_WIDTH});
     putchar('\n');
     free(joined);
 }

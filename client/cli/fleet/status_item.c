@@ -197,12 +197,9 @@ void status_item_print_line(const struct output *output, const char *indent, con
     char *escaped = text_escape(text);
     size_t room = output->is_terminal ? output->width - strlen(indent) : SIZE_MAX;
     for (const char *rest = escaped; *rest != 0;) {
-        size_t used;
-        size_t len = text_fit(rest, room, &used);
-        const char *blank = rest[len] != 0 ? memrchr(rest, ' ', len + 1) : NULL;
-        len = blank != NULL && blank > rest ? (size_t)(blank - rest) : len + strcspn(rest + len, " ");
+        size_t len = text_fit_line(rest, room);
         (void)fprintf(output->file, "%s%.*s\n", indent, (int)len, rest);
-        rest += len + (rest[len] == ' ');
+        rest += len + strspn(rest + len, " ");
     }
     free(escaped);
 }

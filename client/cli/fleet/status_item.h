@@ -43,7 +43,7 @@ bool status_item_warn_of_halt(const json_t *job, const char *lead);
 /* A paragraph on a terminal, with the last lines of the output. One line of seven columns in a pipe. */
 void status_item_print(const struct status_item *item, const struct output *output);
 
-/* One escaped line. On a terminal it is wrapped between words, and each part begins with `indent`. */
+/* One escaped line. On a terminal it is wrapped by text_fit_line, and each part begins with `indent`. */
 void status_item_print_line(const struct output *output, const char *indent, const char *text);
 
 #endif

@@ -1,5 +1,6 @@
 #include "shared/system/text.h"
 
+#include <ctype.h>
 #include <locale.h>
 #include <pthread.h>
 #include <stdint.h>
@@ -148,19 +149,100 @@ bool text_is_same(const char *a, const char *b)
     return a == NULL || b == NULL ? a == b : strcmp(a, b) == 0;
 }
 
-void text_print_wrapped(FILE *file, const char *text, struct text_margins margins)
+/* ---- wrapping ---- */
+
+/* Commands stand unmarked in sentences, also in those of older nodes and of jobs, so their start has to tell: a known
+ * program, a word with a short option, a crontab comment or a variable. A false match only makes a line longer. */
+static bool begins_command(const char *word)
+{
+    static const char *const programs[] = {
+        "apt",  "apt-get",    "baton",   "batond", "chmod", "chown", "cp",  "curl", "dnf",  "dpkg",      "export",
+        "helm", "journalctl", "kubectl", "mkdir",  "mv",    "rm",    "scp", "ssh",  "sudo", "systemctl", "usermod"};
+    word += strspn(word, "(`'\"");
+    size_t variable = strspn(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZ_");
+    const char *end = word + strcspn(word, " ");
+    const char *slash = memrchr(word, '/', (size_t)(end - word));
+    const char *name = slash != NULL ? slash + 1 : word;
+    for (size_t i = 0; i < sizeof programs / sizeof programs[0]; i++) {
+        if (strlen(programs[i]) == (size_t)(end - name) && strncmp(name, programs[i], strlen(programs[i])) == 0) {
+            return true;
+        }
+    }
+    bool has_option = end[0] == ' ' && end[1] == '-' && isalpha((unsigned char)end[2]);
+    return has_option || word[0] == '#' || (variable > 0 && word[variable] == '=');
+}
+
+static size_t measure_word(const char *text)
+{
+    return strcspn(text, " ");
+}
+
+/* A command reaches to the end of its clause: a word outside quotes that ends in a comma, period or semicolon. */
+static size_t measure_word_or_command(const char *text)
+{
+    if (!begins_command(text)) {
+        return measure_word(text);
+    }
+    size_t len = 0;
+    for (char quote = 0; text[len] != 0; len++) {
+        if (text[len] == '\\' && quote != '\'' && text[len + 1] != 0) {
+            len++;
+        } else if (text[len] == quote) {
+            quote = 0;
+        } else if (quote == 0 && strchr("`'\"", text[len]) != NULL) {
+            quote = text[len];
+        } else if (quote == 0 && len >= 2 && text[len] == ' ' && strchr(",.;", text[len - 1]) != NULL &&
+                   text[len - 2] != ' ') {
+            break;
+        }
+    }
+    return len;
+}
+
+/* Returns the bytes at the start of `text` that must stay on one line. */
+typedef size_t measure_unit(const char *text);
+
+static size_t fit_units(const char *text, size_t width, measure_unit *measure)
+{
+    size_t used;
+    size_t fitting = text_fit(text, width, &used);
+    size_t len = 0;
+    while (text[len] != 0) {
+        size_t start = len + strspn(text + len, " ");
+        size_t end = start + measure(text + start);
+        if (end > fitting && len > 0) {
+            break;
+        }
+        len = end;
+    }
+    return len;
+}
+
+static void print_units(FILE *file, const char *text, struct text_margins margins, measure_unit *measure)
 {
     for (size_t column = margins.column; *text != 0; column = margins.indent) {
-        size_t used;
-        size_t len = text_fit(text, margins.width > column ? margins.width - column : 0, &used);
-        const char *blank = text[len] != 0 ? memrchr(text, ' ', len + 1) : NULL;
-        len = blank != NULL && blank > text ? (size_t)(blank - text) : len + strcspn(text + len, " ");
+        size_t len = fit_units(text, margins.width > column ? margins.width - column : 0, measure);
         (void)fprintf(file, "%.*s", (int)len, text);
         text += len + strspn(text + len, " ");
         if (*text != 0) {
             (void)fprintf(file, "\n%*s", (int)margins.indent, "");
         }
     }
+}
+
+size_t text_fit_line(const char *text, size_t width)
+{
+    return fit_units(text, width, measure_word_or_command);
+}
+
+void text_print_wrapped(FILE *file, const char *text, struct text_margins margins)
+{
+    print_units(file, text, margins, measure_word_or_command);
+}
+
+void text_print_prose(FILE *file, const char *text, struct text_margins margins)
+{
+    print_units(file, text, margins, measure_word);
 }
 
 size_t text_terminal_width(FILE *file)

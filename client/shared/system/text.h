@@ -32,13 +32,20 @@ size_t text_width(const char *text);
 /* Bytes of the longest beginning that fits `width` columns; *used are the columns that it takes. */
 size_t text_fit(const char *text, size_t width, size_t *used);
 
+/* Bytes of the first line of a text that is wrapped at `width` columns. It ends between words, and never within a shell command.
+ * What is too long for any line is left to the terminal, whose own wrapping survives copy and paste. */
+size_t text_fit_line(const char *text, size_t width);
+
 struct text_margins {
     size_t column; /* where the cursor is */
     size_t indent; /* of the following lines */
     size_t width;
 };
-/* Prints an escaped text, and breaks it between words only: one that is too long for any line stays whole. Ends no last line. */
+/* Prints an escaped text in such lines. Ends no last line. */
 void text_print_wrapped(FILE *file, const char *text, struct text_margins margins);
+
+/* The same for a text that must keep its margins, such as --help: it may break between any words. */
+void text_print_prose(FILE *file, const char *text, struct text_margins margins);
 
 size_t text_terminal_width(FILE *file); /* 0: it is no terminal */
 

@@ -84,12 +84,57 @@ static void widths_are_those_of_a_terminal(void **state)
     assert_int_equal(text_fit("abc", 0, &used), 0);
 }
 
+static char *wrap(const char *text, size_t width)
+{
+    char *wrapped = NULL;
+    size_t len;
+    FILE *file = open_memstream(&wrapped, &len);
+    text_print_wrapped(file, text, (struct text_margins){0, 2, width});
+    (void)fclose(file);
+    return wrapped;
+}
+
+static void a_command_stays_on_one_line_at_any_width(void **state)
+{
+    static const char *const commands[] = {
+        "baton resume patch --without db-2.example.org",
+        "baton drain a --reason 'it'\\''s full, again. Twice' && baton trigger b",
+        "sudo /usr/local/bin/batond setup n1.bundle",
+        "./batond inspect . --json",
+        "BATON_TOKEN_FILE=admin baton member rm n3",
+        "(systemctl start batond # on the host of n1)",
+        "'dpkg --configure -a'",
+        "crontab -u backup -e",
+        "# baton: hosts=each parallel=all",
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+        char text[256];
+        (void)snprintf(text, sizeof text, "To go on without that host, run %s, and then wait.", commands[i]);
+        for (size_t width = 1; width <= strlen(text); width++) {
+            char *wrapped = wrap(text, width);
+            assert_non_null(strstr(wrapped, commands[i]));
+            free(wrapped);
+        }
+    }
+}
+
+static void the_words_around_a_command_are_wrapped(void **state)
+{
+    (void)state;
+    char *wrapped = wrap("If it stays away, run baton host rm db-2. The others go on.", 16);
+    assert_string_equal(wrapped, "If it stays\n  away, run\n  baton host rm db-2.\n  The others go\n  on.");
+    free(wrapped);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(controls_are_written_out),
         cmocka_unit_test(noise_becomes_plain),
         cmocka_unit_test(widths_are_those_of_a_terminal),
+        cmocka_unit_test(a_command_stays_on_one_line_at_any_width),
+        cmocka_unit_test(the_words_around_a_command_are_wrapped),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
