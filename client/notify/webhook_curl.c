@@ -57,7 +57,7 @@ static void response_quote(const struct response *response, const char *url, cha
         end += len >= URL_SECRET_BYTES_MIN ? sprintf(end, "\n%.*s", (int)len, url) : 0;
     }
     char text[4 * RESPONSE_BYTES + 1];
-    excerpt_render(response->bytes, response->len, false, (char *[]){secrets, NULL}, text, sizeof text);
+    excerpt_render(response->bytes, response->len, (char *[]){secrets, NULL}, text, sizeof text);
     explicit_bzero(secrets, sizeof secrets);
     size_t len = 0;
     const char *at = text;

@@ -439,6 +439,8 @@ enum firing_event run_attempt(struct run *run)
     environment_file_close(&run->environment_file);
     free(run->check_output.bytes);
     run->check_output.bytes = NULL;
+    free(run->check_output.screen);
+    run->check_output.screen = NULL;
     (void)close(attempt.news);
     return event;
 }

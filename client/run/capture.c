@@ -85,8 +85,15 @@ void run_capture_check(struct run *run, struct relay *relay)
     if (run->check_output.bytes == NULL) {
         run->check_output.bytes = malloc(RELAY_TAIL_BYTES);
     }
-    size_t len = run->check_output.bytes != NULL ? relay_copy_tail(relay, run->check_output.bytes) : 0;
-    run->check_output.len = len > 0 ? len : run->check_output.len;
+    if (run->check_output.screen == NULL) {
+        run->check_output.screen = malloc(sizeof *run->check_output.screen);
+    }
+    bool has_memory = run->check_output.bytes != NULL && run->check_output.screen != NULL;
+    size_t len = has_memory ? relay_copy_tail(relay, run->check_output.bytes) : 0;
+    if (len > 0) {
+        run->check_output.len = len;
+        relay_copy_screen(relay, run->check_output.screen);
+    }
     relay_flush(relay, CLOCK_SECOND_MS); /* reaps it */
     relay_close(relay);
 }
@@ -101,6 +108,18 @@ static size_t copy_tail(const struct run *run, char tail[RELAY_TAIL_BYTES])
         memcpy(tail, run->check_output.bytes, run->check_output.len);
     }
     return run->check_output.len;
+}
+
+/* Of the same step. The caller frees it. NULL: no memory. */
+static struct screen *copy_screen(const struct run *run)
+{
+    struct screen *screen = calloc(1, sizeof *screen);
+    if (screen != NULL && run->report.step == NULL) {
+        relay_copy_screen(&run->relay, screen);
+    } else if (screen != NULL && run->check_output.len > 0) {
+        *screen = *run->check_output.screen;
+    }
+    return screen;
 }
 
 /* A pipe can be read only once, and the client has kept what it delivered. */
@@ -140,22 +159,20 @@ void run_capture_quote(const struct run *run, char message[RUN_TEXT_BYTES])
 {
     size_t len = strlen(message);
     size_t begin = len > 0 ? len + 1 : 0;
-    char *tail = run->options.spec.reports_output && begin < RUN_TEXT_BYTES ? malloc(RELAY_TAIL_BYTES) : NULL;
-    if (tail == NULL) {
+    struct screen *screen = run->options.spec.reports_output && begin < RUN_TEXT_BYTES ? copy_screen(run) : NULL;
+    if (screen == NULL) {
         return;
     }
     struct words variables = {0};
     list_variables(run, &variables);
     if (!variables.is_broken) {
-        size_t tail_len = copy_tail(run, tail);
-        excerpt_render(tail, tail_len, tail_len == RELAY_TAIL_BYTES, variables.list, message + begin,
-                       RUN_TEXT_BYTES - begin);
+        excerpt_render_screen(screen, variables.list, message + begin, RUN_TEXT_BYTES - begin);
         if (len > 0 && message[begin] != 0) {
             message[len] = '\n';
         }
     }
     words_close(&variables);
-    free(tail);
+    free(screen);
 }
 
 int run_capture_export(const struct run *run)

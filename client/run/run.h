@@ -85,6 +85,7 @@ struct run {
     struct {
         char *bytes; /* RELAY_TAIL_BYTES; owned by the attempt */
         size_t len;
+        struct screen *screen;                /* likewise; valid unless len is 0 */
     } check_output;                           /* the last that report.step has printed */
     struct environment_file environment_file; /* read for each attempt */
     struct run_report report;

@@ -73,6 +73,16 @@ def test_only_a_failure_with_the_option_reports_output() -> None:
         equal(last_run(schedule).get("message"), message, script)
 
 
+def test_a_meter_longer_than_the_tail_does_not_displace_the_error() -> None:
+    schedule, out = fresh(), new_path()
+    with out.open("wb") as log:
+        process = start(schedule, r"echo disk full; seq 50000 | tr '\n' '\r'; exit 1", REPORT, log.fileno(), subprocess.DEVNULL)
+    process.wait(30)
+    equal(last_run(schedule)["message"], "disk full\n50000", "the report")
+    printed = b"disk full\n" + b"".join(b"%d\r" % n for n in range(1, 50001))
+    wait_for(lambda: out.read_bytes() == printed, "the log has every step")
+
+
 def test_by_default_the_descriptors_are_inherited() -> None:
     run = Run(node(), fresh(), "readlink", "/proc/self/fd/1", "/proc/self/fd/2", options=["--ttl", "1m"])
     equal((run.wait(), run.out), (0, os.path.realpath(f"{run.path}.out") + "\n" + os.path.realpath(f"{run.path}.err") + "\n"), run.err)

@@ -30,7 +30,8 @@ add_custom_command(
     COMMAND ${CMAKE_LINKER} -r -o whole.o -T ${CMAKE_CURRENT_SOURCE_DIR}/os/process_data.ld ${wraps} $<TARGET_OBJECTS:fleet_main>
             --start-group ${archives} --end-group
     COMMAND ${CMAKE_OBJCOPY} --redefine-sym=__gcov_fork=__wrap_fork whole.o # gcc --coverage calls it instead of fork
-    COMMAND ${CMAKE_OBJCOPY} ${renames} --redefine-sym=main=os_main --keep-global-symbol=os_main whole.o program.o
+    COMMAND ${CMAKE_OBJCOPY} ${renames} --redefine-sym=main=os_main --keep-global-symbol=os_main
+            --keep-global-symbol=screen_write whole.o program.o
     DEPENDS ${libraries} fleet_main $<TARGET_OBJECTS:fleet_main> os/process_data.ld os/calls.h
     COMMAND_EXPAND_LISTS VERBATIM)
 

@@ -26,23 +26,6 @@ static const char *find(const struct source *source, const char *from, const cha
     return memmem(from, (size_t)(source->bytes + source->len - from), needle, len);
 }
 
-/* Leaves out the sequences that set colors or move the cursor, which would hide a secret from the rules. */
-static void copy_without_colors(struct source *source, const char *output, size_t len)
-{
-    for (size_t at = 0; at < len; at++) {
-        size_t end = at + 2;
-        bool is_sequence = end < len && output[at] == '\x1b' && output[at + 1] == '[';
-        while (is_sequence && end < len && output[end] >= '0' && output[end] <= '?') {
-            end++;
-        }
-        if (is_sequence && end < len && isalpha((unsigned char)output[end])) {
-            at = end;
-        } else {
-            source->bytes[source->len++] = output[at];
-        }
-    }
-}
-
 /* ---- the rules ---- */
 
 static bool name_is(const char *name, size_t len, const char *other)
@@ -212,7 +195,7 @@ static void mark_cut_line(struct source *source)
 
 /* ---- the text ---- */
 
-/* Returns the length without white space at the end. A carriage return ends a line, as a progress bar means it to. */
+/* Returns the length without white space at the end. */
 static size_t render(const struct source *source, char *text)
 {
     size_t len = 0;
@@ -223,9 +206,9 @@ static size_t render(const struct source *source, char *text)
             len += at > 0 && source->is_secret[at - 1] ? 0 : (size_t)(stpcpy(text + len, MASK) - (text + len));
         } else if (*byte == '\t') {
             text[len++] = ' ';
-        } else if (*byte != '\n' && *byte != '\r') {
+        } else if (*byte != '\n') {
             len += text_escape_character(byte, &step, text + len);
-        } else if (*byte == '\n' || byte[1] != '\n') {
+        } else {
             text[len++] = '\n';
         }
     }
@@ -251,19 +234,19 @@ static const char *find_last_lines(const char *text, size_t len, size_t room)
     return begin;
 }
 
-void excerpt_render(const char *output, size_t len, bool is_cut, char *const *variables, char *text, size_t size)
+void excerpt_render_screen(const struct screen *screen, char *const *variables, char *text, size_t size)
 {
-    struct source source = {.bytes = calloc(len + 1, 1), .is_secret = calloc(len + 1, sizeof(bool))};
-    char *whole = malloc(4 * len + TEXT_CHARACTER_BYTES); /* "\x00" is the longest form of a byte */
+    struct source source = {.bytes = calloc(SCREEN_BYTES + 1, 1), .is_secret = calloc(SCREEN_BYTES + 1, sizeof(bool))};
+    char *whole = malloc(4 * SCREEN_BYTES + TEXT_CHARACTER_BYTES); /* "\x00" is the longest form of a byte */
     text[0] = 0;
     if (source.bytes != NULL && source.is_secret != NULL && whole != NULL) {
-        copy_without_colors(&source, output, len);
+        source.len = screen_copy_text(screen, source.bytes);
         mark_variables(&source, variables);
         mark_assignments(&source);
         mark_members(&source);
         mark_bearers(&source);
         mark_urls(&source);
-        if (is_cut) {
+        if (screen->is_cut) {
             mark_cut_line(&source);
         }
         const char *lines = find_last_lines(whole, render(&source, whole), size - 1);
@@ -274,12 +257,23 @@ void excerpt_render(const char *output, size_t len, bool is_cut, char *const *va
     free(whole);
 }
 
+void excerpt_render(const char *output, size_t len, char *const *variables, char *text, size_t size)
+{
+    struct screen *screen = calloc(1, sizeof *screen);
+    text[0] = 0;
+    if (screen != NULL) {
+        screen_write(screen, output, len);
+        excerpt_render_screen(screen, variables, text, size);
+    }
+    free(screen);
+}
+
 const char *excerpt_for_log(const char *output, size_t len, char text[EXCERPT_LOG_BYTES])
 {
     static char *const no_variables[] = {NULL};
     text[0] = 0;
     if (len > 0) {
-        excerpt_render(output, len, false, no_variables, text, EXCERPT_LOG_BYTES);
+        excerpt_render(output, len, no_variables, text, EXCERPT_LOG_BYTES);
     }
     return text;
 }

@@ -4,16 +4,19 @@
 #ifndef BATON_RUN_OUTPUT_EXCERPT_H
 #define BATON_RUN_OUTPUT_EXCERPT_H
 
-#include <stdbool.h>
 #include <stddef.h>
+
+#include "run/output/screen.h"
 
 /* A shorter value, such as "1" or "us", would mask unrelated text everywhere. */
 enum { EXCERPT_SECRET_BYTES_MIN = 4 };
 
-/* `is_cut`: the command printed more before `output`.
- * `variables` are "NAME=value" and end with NULL; the values of those with a secret's name are masked. `text` becomes valid UTF-8
+/* `variables` are "NAME=value" and end with NULL; the values of those with a secret's name are masked. `text` becomes valid UTF-8
  * of less than `size` bytes, whose only control character is the newline between lines. It is empty if memory runs out. */
-void excerpt_render(const char *output, size_t len, bool is_cut, char *const *variables, char *text, size_t size);
+void excerpt_render_screen(const struct screen *screen, char *const *variables, char *text, size_t size);
+
+/* The same for bytes as they were printed. */
+void excerpt_render(const char *output, size_t len, char *const *variables, char *text, size_t size);
 
 enum { EXCERPT_LOG_BYTES = 1024 };
 

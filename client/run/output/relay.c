@@ -174,6 +174,13 @@ size_t relay_copy_tail(const struct relay *relay, char tail[RELAY_TAIL_BYTES])
     return older + end;
 }
 
+void relay_copy_screen(const struct relay *relay, struct screen *screen)
+{
+    if (relay->shared != NULL) {
+        *screen = relay->shared->screen;
+    }
+}
+
 void relay_close(struct relay *relay)
 {
     if (relay->shared != NULL) {

@@ -1,7 +1,7 @@
 /* relay: a process that reads what a command prints, passes it on, and keeps the end of it.
  *
  *     command ── two pipes ──▶ baton-output ──▶ the caller's standard output and error
- *                                   └──▶ the tail, in memory that it shares with the caller
+ *                                   └──▶ the tail and the screen, in memory that it shares with the caller
  *
  * The relay blocks when the log does, and then the command does, but never the caller. It lives until every writer has closed
  * the pipes, whatever becomes of the caller, so nothing dies of a closed pipe. What the log refuses is dropped. */
@@ -14,6 +14,7 @@
 
 #include "run/job/user.h"
 #include "run/output/mail.h"
+#include "run/output/screen.h"
 
 enum { RELAY_TAIL_BYTES = 64 << 10 };
 
@@ -53,6 +54,9 @@ void relay_flush(struct relay *relay, int patience_ms);
 
 /* After relay_finish: the last bytes of both streams, whose lines aren't mixed. Returns how many. */
 size_t relay_copy_tail(const struct relay *relay, char tail[RELAY_TAIL_BYTES]);
+
+/* After relay_finish: what both streams have left on a screen, which can reach further back than the tail. */
+void relay_copy_screen(const struct relay *relay, struct screen *screen);
 
 /* Never waits. A relay that is still at work remains the caller's child. */
 void relay_close(struct relay *relay);

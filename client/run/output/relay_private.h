@@ -18,6 +18,7 @@ struct relay_shared {
     _Atomic bool is_tail_full;
     _Atomic size_t tail_end; /* where the next byte goes in the ring */
     char tail[RELAY_TAIL_BYTES];
+    struct screen screen;
 };
 
 struct relay_setup {

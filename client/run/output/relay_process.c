@@ -40,7 +40,8 @@ struct process {
     char schedule[BATON_NAME_MAX + 1];
     char occurrence[OCCURRENCE_BYTES];
     struct stream streams[2];
-    unsigned first; /* the stream whose bytes are the older ones in this round */
+    unsigned first;                 /* the stream whose bytes are the older ones in this round */
+    const struct stream *on_screen; /* the last one that wrote to the screen */
     bool has_finished;
     size_t archived;       /* the size of the archive's file */
     size_t left_out;       /* of that file since its head was complete */
@@ -140,6 +141,16 @@ static void tail_add(struct relay_shared *shared, const char *bytes, size_t len)
     }
 }
 
+static void screen_add(struct process *process, const struct stream *stream, size_t end)
+{
+    struct screen *screen = &process->setup->shared->screen;
+    if (process->on_screen != stream) {
+        screen_end_line(screen);
+        process->on_screen = stream;
+    }
+    screen_write(screen, stream->bytes + stream->complete, end - stream->complete);
+}
+
 /* The end of the last whole line. An overlong line ends before its last character, which may be incomplete. */
 static size_t find_complete(const struct stream *stream)
 {
@@ -164,7 +175,8 @@ static bool read_round(struct process *process, bool is_last)
     for (unsigned i = 0; i < 2; i++) {
         struct stream *stream = &process->streams[process->first ^ i];
         size_t end = is_last || stream->pipe < 0 ? stream->len : find_complete(stream);
-        if (!process->has_finished) {
+        if (!process->has_finished && end > stream->complete) {
+            screen_add(process, stream, end);
             tail_add(process->setup->shared, stream->bytes + stream->complete, end - stream->complete);
         }
         if (process->setup->options.mail != NULL) {

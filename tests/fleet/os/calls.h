@@ -128,6 +128,7 @@ REPLACED(job_poll);
 REPLACED(job_signal);
 REPLACED(job_start);
 REPLACED(job_stop);
+REPLACED(relay_copy_screen);
 REPLACED(relay_copy_tail);
 REPLACED(relay_open);
 

@@ -204,3 +204,10 @@ size_t os_relay_copy_tail(const struct relay *relay, char tail[RELAY_TAIL_BYTES]
     const char *output = os.process->relayed != NULL ? os.process->relayed : "the command's last line\n";
     return (size_t)snprintf(tail, RELAY_TAIL_BYTES, "%s", output);
 }
+
+void os_relay_copy_screen(const struct relay *relay, struct screen *screen)
+{
+    static char tail[RELAY_TAIL_BYTES];
+    memset(screen, 0, sizeof *screen);
+    screen_write(screen, tail, os_relay_copy_tail(relay, tail));
+}

@@ -22,7 +22,7 @@ static char *variables[] = {(char[]){"DB_Password=two words"},
 static void expect(const char *output, size_t size, const char *expected)
 {
     char text[256];
-    excerpt_render(output, strlen(output), false, variables, text, size);
+    excerpt_render(output, strlen(output), variables, text, size);
     assert_string_equal(text, expected);
 }
 
@@ -69,23 +69,69 @@ static void the_cut_follows_the_masks_and_keeps_lines_and_characters_whole(void 
     expect("\n\n", 256, "");
 }
 
-static void a_secret_that_began_before_the_output_stays_hidden(void **state)
+static void expect_after_cut(const char *output, const char *expected)
 {
     char text[256];
+    struct screen *screen = test_calloc(1, sizeof *screen);
+    screen_write(screen, output, strlen(output));
+    screen->is_cut = true;
+    excerpt_render_screen(screen, variables, text, sizeof text);
+    assert_string_equal(text, expected);
+    test_free(screen);
+}
+
+static void a_secret_that_began_before_the_output_stays_hidden(void **state)
+{
+    static char long_value[2 * SCREEN_BYTES];
     (void)state;
-    excerpt_render("wo words\nthe last line", 22, true, variables, text, sizeof text);
-    assert_string_equal(text, "***\nthe last line");
-    excerpt_render("wo words, at the end", 20, true, variables, text, sizeof text);
-    assert_string_equal(text, "***at the end");
+    expect_after_cut("wo words\nthe last line", "***\nthe last line");
+    expect_after_cut("wo words, at the end", "***at the end");
+    memset(long_value, 'x', SCREEN_BYTES);
+    memset(long_value + SCREEN_BYTES, '\n', SCREEN_BYTES - 1);
+    expect(long_value, 256, "***");
+}
+
+static void a_meter_leaves_its_last_step_however_the_output_is_split(void **state)
+{
+    static const char *const rows[][2] = {
+        {"error\n\r  1%\r 50%\r100%", "error\n100%"},
+        {"(Reading ... 5%\r(Reading ... 9 files)\r\r\nE: full\r\n", "(Reading ... 9 files)\nE: full"},
+        {"1%\r2%\r", "2%"},
+        {"a long step\rerror\n", "error"},
+        {"error\n50%\r   \r", "error"},
+        {"a\n\bb 10%\b\b\b20%\b\b\b", "a\nb 20%"},
+        {"wait ◐\b◓\033[Ddone", "wait done"},
+        {"error\n\033[?25l1%\033[1G2%\r\033[K", "error"},
+        {"1%\033[2Kerror\033[K\n", "error"},
+        {"error\na 1%\nb 1%\n\033[2Aa 2%\nb 2%\n", "error\na 2%\nb 2%"},
+        {"error\n1%\n\033[1A2%\r\033[1B\033[1A3%\r\033[1Bend", "error\n3%\nend"},
+        {"a\n\0337\033[24;0f\033[42mProgress: [ 20%]\033[49m\0338E: full", "a\nE: full"},
+        {"\033[serror\n\033[u\033[2Jend", "error\nend"},
+        {"a\033[99999999999Ab\033[1\nc", "b\nc"},
+        {"TOKEN=abcdef\r100% ok", "100% ok"},
+        {"hunx\bter2", "***"},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        for (size_t split = 0; rows[i][0][split] != 0; split++) {
+            char text[256];
+            struct screen *screen = test_calloc(1, sizeof *screen);
+            screen_write(screen, rows[i][0], split);
+            screen_write(screen, rows[i][0] + split, strlen(rows[i][0] + split));
+            excerpt_render_screen(screen, variables, text, sizeof text);
+            assert_string_equal(text, rows[i][1]);
+            test_free(screen);
+        }
+    }
 }
 
 static void any_byte_becomes_text(void **state)
 {
-    static const char output[] = "a\0b\xff\x1b]0;t\a\xc2\x9b\r\n\t10%\r20%\xe2\x80";
+    static const char output[] = "a\0b\xff\x1b]0;t\a\xc2\x9b\r\n\t20%\xe2\x80";
     char text[256];
     (void)state;
-    excerpt_render(output, sizeof output - 1, false, variables, text, sizeof text);
-    assert_string_equal(text, "a\\x00b\\xff\\x1b]0;t\\x07\\x9b\n 10%\n20%\\xe2\\x80");
+    excerpt_render(output, sizeof output - 1, variables, text, sizeof text);
+    assert_string_equal(text, "a\\x00b\\xff\\x1b]0;t\\x07\\x9b\n 20%\\xe2\\x80");
 }
 
 int main(void)
@@ -94,6 +140,7 @@ int main(void)
         cmocka_unit_test(secrets_are_masked),
         cmocka_unit_test(the_cut_follows_the_masks_and_keeps_lines_and_characters_whole),
         cmocka_unit_test(a_secret_that_began_before_the_output_stays_hidden),
+        cmocka_unit_test(a_meter_leaves_its_last_step_however_the_output_is_split),
         cmocka_unit_test(any_byte_becomes_text),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,0 +1,35 @@
+/* screen: the text that a job's output leaves on a terminal, so that a progress meter counts only with its last step.
+ *
+ * Unlike on a terminal, text replaces all that follows the cursor: the rest of a longer step would garble an error message, or
+ * show a secret without its name. Colors and other control sequences (CSI) are dropped. Pure, and never allocates. */
+#ifndef BATON_RUN_OUTPUT_SCREEN_H
+#define BATON_RUN_OUTPUT_SCREEN_H
+
+#include <stdbool.h>
+#include <stddef.h>
+#include <stdint.h>
+
+enum { SCREEN_BYTES = 64 << 10 };
+
+/* All zeros is an empty screen. Positions count from the start of the text: begin <= cursor <= end <= begin + SCREEN_BYTES. */
+struct screen {
+    uint64_t begin;
+    uint64_t cursor;
+    uint64_t end;
+    uint64_t saved_cursor;
+    bool is_cut; /* the first line may have lost its start */
+    enum { SCREEN_IN_TEXT, SCREEN_AFTER_ESCAPE, SCREEN_IN_SEQUENCE } state;
+    unsigned parameter; /* of that sequence */
+    char ring[SCREEN_BYTES];
+};
+
+/* The output may be split anywhere. */
+void screen_write(struct screen *screen, const char *bytes, size_t len);
+
+/* Moves to an empty line below the text, so that another writer does not continue or overwrite an incomplete line. */
+void screen_end_line(struct screen *screen);
+
+/* Returns the number of bytes, any of which may be zero. */
+size_t screen_copy_text(const struct screen *screen, char text[SCREEN_BYTES]);
+
+#endif
