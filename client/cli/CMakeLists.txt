@@ -28,6 +28,7 @@ add_library(baton_command STATIC
     cmd/list.c
     cmd/locks.c
     cmd/logs.c
+    cmd/logs_remote.c
     cmd/logs_time.c
     cmd/member.c
     cmd/member_sync.c

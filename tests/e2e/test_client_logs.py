@@ -8,10 +8,12 @@ import stat
 import subprocess
 
 import harness
+import ledger
 from harness import check, equal, unique, wait_for
 from runs import environment
 from test_client_agent import Agent, fresh, nodes
 from test_client_agent_firings import new_path, stop, timetable, yearly
+from test_client_status import heartbeat
 
 MIB = 1 << 20
 
@@ -128,3 +130,22 @@ jobs:
     path.write_text("SHELL=/no/shell\nMAILTO=ops\n0 3 * * * no-user backup\n", encoding="ascii")
     crontab = ("--crontab", str(path), "--system", "--check")
     equal([code(*crontab), code(*crontab, "--portable", "--strict")], [78, 0], "a crontab")
+
+
+def test_the_output_of_a_pod_is_read_with_kubectl() -> None:
+    node = nodes()[0]
+    cases = [
+        ("", "my-baton-agent.ops", "kubectl -n ops exec $(kubectl -n ops get pods -o name --field-selector spec.nodeName={} | grep /my-baton-agent-)"),
+        ("", "sidecar", "kubectl exec {} -c baton -- sh -c 'PATH=/baton:$PATH baton logs "),
+        ("", "sidecar.db", "kubectl -n db exec {} -c baton "),
+        (".0b1e4c52-7d1a-4f0e-9a55-3c2f6e8d9b10", None, "kubectl logs job/{}\n"),
+        ("", "baton-agent.yaml-5f0c21d7", "ssh {} "),
+    ]
+    for suffix, agent, command in cases:
+        job, host = fresh(), unique("host")
+        occurrence = ledger.declare_daily(node, job)
+        ledger.release(node, ledger.granted(node.acquire(job, holder=host + suffix, occurrence=occurrence)), outcome="succeeded")
+        if agent:
+            heartbeat(node, host, [job], agent=agent)
+        errors = baton(new_path("elsewhere"), "logs", job)[2]
+        check(f"\n  {command.format(host)}" in errors and errors.count("\n  ") == 1, errors)

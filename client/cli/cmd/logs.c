@@ -11,6 +11,7 @@
 #include "cli/api/round_pages.h"
 #include "cli/api/suggest.h"
 #include "cli/cmd/command.h"
+#include "cli/cmd/logs_remote.h"
 #include "cli/cmd/logs_time.h"
 #include "cli/fleet/lookup.h"
 #include "lib/result.h"
@@ -147,7 +148,7 @@ static const char *as_word(const char *name, const char *placeholder)
     return name_is_schedule(name) ? name : placeholder;
 }
 
-static void print_ssh(const struct search *search, const json_t *firing)
+static void print_location(const struct search *search, const json_t *firing)
 {
     const char *host = result_string(firing, "holder");
     if (result_has_string(firing, "state", "running")) {
@@ -156,11 +157,11 @@ static void print_ssh(const struct search *search, const json_t *firing)
         command_complain("%s ran on %s (%s):", search->job, host, result_string(firing, "state"));
     }
     bool is_planned = logs_time_match(&search->time, firing) == MATCH_PLANNED;
-    /* Not wrapped, so that it can be copied. */
-    (void)fprintf(stderr, "  ssh %s %sbaton logs %s --firing %s%s\n", as_word(host, "HOST"),
-                  geteuid() != 0 ? "sudo " : "", as_word(search->job, "JOB"),
-                  as_word(result_string(firing, is_planned ? "planned_at" : "started_at"), "TIME"),
-                  search->follows ? " -f" : "");
+    char command[3 * BATON_NAME_MAX];
+    (void)snprintf(command, sizeof command, "baton logs %s --firing %s%s", as_word(search->job, "JOB"),
+                   as_word(result_string(firing, is_planned ? "planned_at" : "started_at"), "TIME"),
+                   search->follows ? " -f" : "");
+    logs_remote_print(search->request.client, as_word(host, "HOST"), command);
 }
 
 static bool is_elsewhere(const struct search *search, const json_t *firing)
@@ -216,7 +217,7 @@ static size_t print_members(const struct search *search, const json_t *firings)
     for (size_t i = 0; !has_run_here && i < json_array_size(firings) && count < HOSTS_NAMED; i++) {
         const json_t *firing = json_array_get(firings, i);
         if (firing == logs_time_select(&search->time, firings, result_string(firing, "holder"))) {
-            print_ssh(search, firing);
+            print_location(search, firing);
             count++;
         }
     }
@@ -236,7 +237,7 @@ static void explain_absence(struct search *search, const json_t *firing, bool ha
     json_t *turns = firing == NULL && has_answer ? read_turns(search) : NULL;
     bool has_trace = firing != NULL || json_array_size(turns) > 0 || search->kept_in != NULL;
     if (is_elsewhere(search, firing)) {
-        print_ssh(search, firing);
+        print_location(search, firing);
     }
     if (is_elsewhere(search, firing) || print_members(search, turns) > 0) {
         command_complain("a host has the output only if the job sets keep_output: N");
@@ -402,13 +403,14 @@ int command_logs(int argc, char **argv)
     const struct usage usage = {
         .name = "logs",
         .arguments = "JOB",
-        .about = "Prints the output of a job's last run, with that of its verify check. For a rolling job it is this "
-                 "host's\n"
-                 "last run. If another host ran it, the command names that host and prints the ssh command.\n"
-                 "\n"
-                 "The job needs keep_output: N in the agent's file. The files are in the agent's state directory, "
-                 "where only\n"
-                 "its user and root can read them: $STATE_DIRECTORY, /var/lib/baton-agent or /var/lib/baton-cron.",
+        .about =
+            "Prints the output of a job's last run, with that of its verify check. For a rolling job it is this "
+            "host's\n"
+            "last run. If another host ran it, the command names that host and prints the ssh or kubectl command.\n"
+            "\n"
+            "The job needs keep_output: N in the agent's file. The files are in the agent's state directory, "
+            "where only\n"
+            "its user and root can read them: $STATE_DIRECTORY, /var/lib/baton-agent or /var/lib/baton-cron.",
         .example = "baton logs backup -f\nbaton logs backup --firing tuesday",
         .exits = "1    the output is on another host, or was not kept",
         .options = options};
