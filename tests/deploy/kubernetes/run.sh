@@ -109,6 +109,11 @@ host_is_reached() {
         has host 'hostPID: true' 'privileged: true' 'runAsUser: 0' 'path: /var/lib/baton-agent.baton'
 }
 
+output_can_be_turned_off() {
+    render --set agent.enabled=true,agent.defaults.report_output=false,agent.defaults.keep_output=0 >"$out/quiet.yaml" &&
+        has quiet 'report_output: false' 'keep_output: 0'
+}
+
 plain_is_rendered() {
     plain_manifests | diff "$plain/baton.yaml" - || {
         echo "deploy/kubernetes/baton.yaml isn't what the chart makes: tests/deploy/kubernetes/run.sh --write"
@@ -130,6 +135,8 @@ check 'with all values Kubernetes understands it, and its pods are confined' \
 check 'the network policy admits the agents' has everything 'values: .baton-agent, .*'
 check 'without the server there are only agents' only_agents_are_rendered
 check 'on request an agent reaches its node, and keeps its state there' host_is_reached
+check 'agents report and keep output' has agents 'report_output: true' 'keep_output: 10'
+check 'that can be turned off' output_can_be_turned_off
 check 'each value is explained' values_are_explained
 check 'mistakes are found' mistakes_are_found
 check 'an unknown value is refused' refused "additional properties 'replica' not allowed" --set replica=5

@@ -7,8 +7,13 @@
 {{- $token := ternary $agent.secretName "baton-agent" (hasKey $agent "secretName") }}
 {{- $baton := ternary "/baton/baton" "/usr/local/bin/baton" (not (empty $agent.image)) }}
 {{- $config := merge (dict "jobs" ($agent.jobs | default list)) ($agent.config | default dict) }}
+{{- /* `baton logs` finds the pod by this name. */}}
 {{- $config = merge $config (dict "watch" true "name" (printf "%s.%s" $name .Release.Namespace)) }}
-{{- $_ := set $config "defaults" ($agent.defaults | default dict) }}
+{{- /* Not in values.yaml, which --reuse-values ignores, and not with `merge`, which overwrites false and 0. */}}
+{{- $_ := set $config "defaults" (dict "report_output" true "keep_output" 10) }}
+{{- range $key, $value := $agent.defaults }}
+{{- $_ := set $config.defaults $key $value }}
+{{- end }}
 {{- range $agent.jobs }}
 {{- if and (or .reboot_if $config.defaults.reboot_if) (not $agent.host) }}
 {{- fail "reboot_if needs agent.host=true: only then does a turn outlast the node's reboot" }}

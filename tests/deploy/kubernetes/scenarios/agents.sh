@@ -28,11 +28,18 @@ installed() {
 
 edit_is_reloaded() {
     before=$(pod)
-    echo '    - {job: added, cron: "@manual", hosts: each, shell: "true"}' | cat agent-values.yaml - >edited.yaml
+    echo '    - {job: added, cron: "@manual", hosts: each, shell: "echo hello"}' | cat agent-values.yaml - >edited.yaml
     upgrade -f edited.yaml
     await client trigger added@node --wait
     is "$before" pod
     is 0 field "$before" '.status.containerStatuses[0].restartCount'
+}
+
+output_is_found() {
+    BATON_HOLDER=laptop client logs added 2>advice || true
+    cat advice
+    eval "$(grep '^  kubectl ' advice)" >kept
+    grep -x hello kept
 }
 
 # The old pod never sees this edit, and the new one has an empty state directory.
@@ -92,6 +99,7 @@ job_reaches_the_node() {
 
 stage 'the agent runs in an image without a C library' installed
 stage 'an edit of the jobs restarts no pod' edit_is_reloaded
+stage 'baton logs prints the command that reads the output in the pod' output_is_found
 stage 'a rollout waits for the turn, and leaves neither a host nor a removed job behind' rollout_waits_for_the_turn
 stage 'a node that is gone is removed' lost_node_is_removed
 stage "a release without a server runs jobs in baton's image" other_release_has_only_agents
