@@ -157,6 +157,12 @@ def test_a_zone_in_a_comment_goes_before_the_variable_that_debians_cron_ignores(
 
 
 @marks.root
+def test_adopt_warns_of_settings_without_the_colon() -> None:
+    listing = adopt(create_host(CRONIE | {"etc/cron.d/shop": "# baton hosts=each\n0 3 * * * root true\n0 4 * * * root true\n"}))
+    equal(["is ignored" in rows(listing)[f"/etc/cron.d/shop:{line}"] for line in (2, 3)], [True, False], listing)
+
+
+@marks.root
 def test_adopt_follows_cronie() -> None:
     job = "0 3 * * * root true\n"
     shared = {"etc/cron.d/shop.cron": f"CRON_TZ=Asia/Tokyo\n{job}", "etc/cron.d/empty": f"X=\n{job}", "etc/cron.d/unended": job + job.strip(),

@@ -489,6 +489,11 @@ static bool read_item(struct reader *reader, const struct crontab_item *item)
         return item->kind == CRONTAB_DEFAULT || key_is_in_scope(item->name, SCOPE_AGENT) ||
                value_add(reader->loader, &reader->settings, item->name, item->value, item->line) != NULL;
     }
+    if (item->kind == CRONTAB_MISTYPED) {
+        loader_warn(reader->loader, place_of(reader, item),
+                    "this comment is ignored: settings must follow \"# %s\", with the colon", item->name);
+        return true;
+    }
     if (item->kind == CRONTAB_JOB) {
         if (strcasecmp(item->timetable, "@reboot") != 0) {
             return add_job(reader, item);

@@ -137,12 +137,53 @@ static bool looks_like_job(const char *text)
     return text[0] == '@' || (len >= strlen("0 0 * ") && memchr(text, '*', len) != NULL);
 }
 
+/* Whether there is nothing but KEY=VALUE, up to the end or a further comment. A sentence that mentions a setting has other words. */
+static bool looks_like_settings(char *text)
+{
+    do {
+        char *equals = skip_blanks(text + strcspn(text, BLANKS "=:"));
+        if (!isalpha((unsigned char)*text) || *equals != '=') {
+            return false;
+        }
+        char *value = skip_blanks(equals + 1);
+        char *closing = is_quote(*value) ? strchr(value + 1, *value) : NULL;
+        text = closing != NULL ? closing : value;
+        text = skip_blanks(text + strcspn(text, BLANKS));
+    } while (*text != 0 && *text != '#');
+    return true;
+}
+
+/* How a comment such as "baton hosts=each" should begin. NULL: it is an ordinary comment. */
+static const char *find_intended_prefix(char *text)
+{
+    static const char *const forms[][2] = {
+        {"defaults", "baton defaults:"}, {"default", "baton defaults:"}, {"", "baton:"}};
+    static const char separators[] = BLANKS ":;,._-";
+    char *second = after(text, "baton");
+    for (size_t i = 0; second != NULL && i < sizeof forms / sizeof forms[0]; i++) {
+        char *rest = after(second + strspn(second, separators), forms[i][0]);
+        if (rest == NULL) {
+            continue;
+        }
+        rest += strspn(rest, separators);
+        bool begins_word = strchr(BLANKS ":;", rest[-1]) != NULL; /* unlike in BATON_TTL=1m */
+        if (begins_word && looks_like_settings(rest)) {
+            return forms[i][1];
+        }
+    }
+    return NULL;
+}
+
 static bool parse_comment(struct parser *parser, char *text)
 {
     char *rest = after(text, "baton:");
     enum crontab_kind kind = rest != NULL ? CRONTAB_SETTING : CRONTAB_DEFAULT;
     rest = rest != NULL ? rest : after(text, "baton defaults:");
     if (rest == NULL) {
+        const char *prefix = find_intended_prefix(text);
+        if (prefix != NULL) {
+            return add(parser, (struct crontab_item){CRONTAB_MISTYPED, .name = prefix});
+        }
         return !looks_like_job(text) || add(parser, (struct crontab_item){.kind = CRONTAB_DISABLED});
     }
     while (*rest != 0) {

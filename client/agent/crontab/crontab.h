@@ -19,6 +19,7 @@ enum crontab_kind {
     CRONTAB_DEFAULT,  /* name, value */
     CRONTAB_JOB,      /* timetable, user, command, input */
     CRONTAB_DISABLED, /* a job that is commented out */
+    CRONTAB_MISTYPED, /* a comment with settings that begins wrongly; name: the right beginning */
 };
 
 /* A comment with several settings gives an item for each. The strings point into the file's text. */

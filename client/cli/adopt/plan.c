@@ -30,8 +30,22 @@ static bool has_date_guard(const struct source *source, const struct crontab_ite
     return job != NULL && source_setting(source, job, "success_codes") == NULL && date_guard_fails_line(job->command);
 }
 
+static bool follows_mistyped_settings(const struct source *source, const struct crontab_item *job)
+{
+    for (const struct crontab_item *item = job;
+         item != NULL && item > source->crontab.items && item[-1].kind != CRONTAB_JOB; item--) {
+        if (item[-1].kind == CRONTAB_MISTYPED) {
+            return true;
+        }
+    }
+    return false;
+}
+
 void plan_print_line(const struct source *source, const struct source_line *line, const char *state, const char *remark)
 {
+    if (remark == NULL && follows_mistyped_settings(source, line->job)) {
+        remark = "warning: a comment above it is ignored: settings must follow \"# baton:\" or \"# baton defaults:\"";
+    }
     if (remark == NULL && has_date_guard(source, line->job)) {
         remark = "warning: under baton, " DATE_GUARD_WARNING;
     }

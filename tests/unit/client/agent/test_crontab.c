@@ -372,6 +372,38 @@ static void test_comments_set_keys(void **state)
     config_close(config);
 }
 
+static void test_mistyped_settings_get_a_warning_and_prose_does_not(void **state)
+{
+    static const char *const rows[][2] = {
+        {"# baton hosts=each", "\"# baton:\""},
+        {"#baton : x=y", "\"# baton:\""},
+        {"## Baton; hosts = each on_failure='echo no' # why", "\"# baton:\""},
+        {"# baton defaults attempts=2", "\"# baton defaults:\""},
+        {"# baton-default: attempts=2", "\"# baton defaults:\""},
+        {"# Baton: attempts=2", NULL},
+        {"# baton", NULL},
+        {"# baton runs this with hosts=each", NULL},
+        {"# baton hosts=each would be wrong here", NULL},
+        {"# baton https://example.org/?page=1", NULL},
+        {"# baton --timeout=1m", NULL},
+        {"# BATON_TTL=1m", NULL},
+        {"# BATON=/usr/bin/baton", NULL},
+    };
+    (void)state;
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        char text[256];
+        (void)snprintf(text, sizeof text, "# baton: job=named\n%s\n0 3 * * * work\n", rows[i][0]);
+        struct config *config = load(text);
+        assert_string_equal(config->jobs[0].schedule, "named");
+        assert_int_equal(config->warning_count, rows[i][1] != NULL);
+        if (rows[i][1] != NULL) {
+            assert_has(config->warnings[0], ":2: warning: this comment is ignored");
+            assert_has(config->warnings[0], rows[i][1]);
+        }
+        config_close(config);
+    }
+}
+
 static void test_what_has_no_effect_gets_a_warning(void **state)
 {
     (void)state;
@@ -502,6 +534,7 @@ int main(void)
         cmocka_unit_test(test_no_part_of_a_value_names_a_job),
         cmocka_unit_test(test_an_id_depends_on_its_own_line_only),
         cmocka_unit_test(test_comments_set_keys),
+        cmocka_unit_test(test_mistyped_settings_get_a_warning_and_prose_does_not),
         cmocka_unit_test(test_what_has_no_effect_gets_a_warning),
         cmocka_unit_test(test_errors_have_place_and_cause),
         cmocka_unit_test(test_the_user_column),
