@@ -1,12 +1,11 @@
 """`verify` and a reboot with real processes and files. tests/fleet/scenarios/turns.c has the rules."""
 
-import shlex
 import signal
 
 import harness
 import marks
-from client_setups import with_mount
 from harness import check, equal, unique, wait_for
+from machine import Machine
 from runs import is_alive
 from test_client_agent import Agent, fresh, job
 from test_client_agent_firings import new_path, stop, wait_state
@@ -29,12 +28,7 @@ def test_a_hanging_verify_fails_with_its_masked_last_lines() -> None:
 
 @marks.root
 def test_a_turn_goes_on_after_a_reboot() -> None:
-    boot_id, state, program = new_path("boot_id"), new_path("state"), new_path("baton")
-    boot_id.write_text("first\n")
-    state.mkdir()
-    command = [*with_mount(str(boot_id), "/proc/sys/kernel/random/boot_id"), str(harness.BATON)]
-    program.write_text(f'#!/bin/sh\nexec {shlex.join(command)} "$@"\n')
-    program.chmod(0o755)
+    machine = Machine(str(harness.BATON))
     secrets = new_path("env")
     secrets.write_text("FROM_FILE=hunter2-old\n")
     keys = {
@@ -47,16 +41,16 @@ def test_a_turn_goes_on_after_a_reboot() -> None:
     }
     patch, holder = fresh(), unique("host")
     jobs = [job(patch, 'echo patch >>"$JOURNAL"', cron="@manual", hosts="each", **keys)]
-    agent = Agent(jobs, holder=holder, binary=str(program), env={"STATE_DIRECTORY": str(state)})
+    agent = Agent(jobs, holder=holder, binary=str(machine.program), env=machine.env)
     wait_declared(f"{patch}@{holder}")
     occurrence = trigger(f"{patch}@{holder}")
     agent.wait_lines(2)
     agent.signal(signal.SIGTERM)
     equal(agent.process.wait(20), 0, "the shutdown")
-    (record,) = (state / "locks").iterdir()
+    (record,) = (machine.state / "locks").iterdir()
     check("hunter2" not in record.read_text(), "variables are not stored")
 
-    boot_id.write_text("second\n")
+    machine.boot(str(harness.BATON))
     secrets.write_text("FROM_FILE=new\n")
     agent.start()
     wait_state(f"{patch}@{holder}", "succeeded", occurrence)

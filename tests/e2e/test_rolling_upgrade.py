@@ -2,7 +2,6 @@
 the way back is open until the rules are raised. tests/upgrade/build.sh makes the released program from its commit."""
 
 import contextlib
-import functools
 import os
 import signal
 import subprocess
@@ -20,7 +19,6 @@ from test_rules import common_hashes, rules_of
 from test_snapshot import snapshots
 from test_upgrade import FIXTURES
 from upgrade_jobs import HOSTS, SHORT, SPANNING, Jobs, host_states, upgrade_agent
-from upgrade_round import Round
 
 MARKS = (marks.unsanitized, marks.takes(30), marks.old_release)
 
@@ -141,7 +139,7 @@ def has_version_6(node):
 
 
 def has_version_7(node):
-    """Before it, both programs apply all that version 6 added, and their hashes are compared. No request needs version 7 yet."""
+    """Before it, both programs apply all that version 6 added, and their hashes are compared."""
     check(has_version_6(node), "version 6 is in force throughout")
     if rules_of(node) < 7:
         part = unique("mixed")
@@ -226,6 +224,21 @@ def test_a_release_may_be_left_out():
     return upgrade_from("0.1.0", lambda node: is_accepted(node.request("PUT", "/groups/g", {"slots": 1}), 2))
 
 
+def released_client(version: str) -> str:
+    return os.path.join(os.path.dirname(released(version)), "baton")
+
+
+def start_released(cluster: Cluster, version: str) -> int:
+    """Starts the nodes with that release, and returns its feature version once that is in force."""
+    old = released(version)
+    for node in cluster.nodes:
+        node.binary = old
+    cluster.start()
+    rules = versions_of(old)[1]["rules"]
+    wait_for(lambda: all(rules_of(node) == rules for node in cluster.nodes), "the release's feature version is in force")
+    return rules
+
+
 def upgrade_nodes(cluster: Cluster, jobs: Jobs, leader_first: bool) -> None:
     while old := [node for node in cluster.nodes if node.binary]:
         leader = cluster.leader()
@@ -249,14 +262,9 @@ def run_rolling_job(jobs: Jobs) -> None:
 
 def upgrade_with_jobs(version: str, leader_first: bool) -> str:
     """Upgrades the nodes and then the agents, while the release's own `baton` runs jobs."""
-    old = released(version)
     with Cluster(key=True, default_timing=True) as cluster:
-        for node in cluster.nodes:
-            node.binary = old
-        cluster.start()
-        rules = versions_of(old)[1]["rules"]
-        wait_for(lambda: all(rules_of(node) == rules for node in cluster.nodes), "the release's feature version is in force")
-        with contextlib.closing(Jobs(cluster, os.path.join(os.path.dirname(old), "baton"))) as jobs:
+        rules = start_released(cluster, version)
+        with contextlib.closing(Jobs(cluster, released_client(version))) as jobs:
             wait_for(lambda: all(map(jobs.records, SPANNING)), "the long jobs run")
             jobs.wait_firings_after(time.time())  # An agent begins with a late firing, which may block the next one.
             began_s = time.time()
@@ -312,42 +320,3 @@ def test_jobs_of_0_4_0_run_once_with_the_leader_last() -> str:
 @marks.long
 def test_jobs_of_0_3_0_run_once_with_the_leader_first() -> str:
     return upgrade_with_jobs("0.3.0", leader_first=True)
-
-
-def upgrade_during_round(version: str) -> str:
-    """Each node restarts under load and during a turn of its own, so agents of both releases hold a turn through a restart."""
-    old = released(version)
-    with Cluster(key=True, default_timing=True) as cluster:
-        for node in cluster.nodes:
-            node.binary = old
-        cluster.start()
-        rules = versions_of(old)[1]["rules"]
-        wait_for(lambda: all(rules_of(node) == rules for node in cluster.nodes), "the release's feature version is in force")
-        granted = {}
-        with contextlib.closing(Round(cluster, os.path.join(os.path.dirname(old), "baton"), has_rolling_jobs=rules >= 5)) as turns:
-            follower, last = cluster.followers()
-            for node in (follower, cluster.leader(), last):
-                turns.running_host()
-                granted.update(under_load(cluster, functools.partial(change, cluster, node, None)))
-                if node is last:
-                    cluster.wait_rules()
-                    turns.upgrade_idle_agent()
-                turns.finish_turn()
-            turns.finish_turn()  # This host has waited through all of it.
-            order = turns.audit()
-        for node in cluster.nodes:
-            check_listed(node, granted)
-        return f"{order}; {len(granted)} grants"
-
-
-@marks.long
-def test_a_round_goes_on_while_0_6_0_is_upgraded() -> str:
-    return upgrade_during_round("0.6.0")
-
-
-def test_a_round_goes_on_while_0_5_0_is_upgraded() -> str:
-    return upgrade_during_round("0.5.0")
-
-
-def test_a_round_goes_on_while_0_4_0_is_upgraded() -> str:
-    return upgrade_during_round("0.4.0")

@@ -21,7 +21,7 @@ TURN = script('while [ -e "$JOURNAL.$BATON_HOLDER" ]; do sleep 0.2; done')
 class Round:
     """Begins with all four hosts asking for their turn."""
 
-    def __init__(self, cluster: Cluster, baton: str, has_rolling_jobs: bool) -> None:
+    def __init__(self, cluster: Cluster, released_programs: list[str], has_rolling_jobs: bool) -> None:
         self.node, self.client = cluster.nodes[0], Client(*cluster.nodes)
         self.journal = pathlib.Path(harness.ROOT, unique("journal"))
         self.journal.touch()
@@ -30,10 +30,11 @@ class Round:
         self.agents: dict[str, Agent] = {}
         endpoints, env = self.client.environment["BATON_ENDPOINT"].split(","), {"JOURNAL": str(self.journal)}
         cron = ledger.daily()[0]
+        programs = dict(zip(RELEASED_HOSTS, released_programs, strict=True))
         for host in HOSTS:
             self.hold(host).touch()
             entry = job("round", TURN, cron="@manual", hosts="each", window="4h", ttl="30s") if has_rolling_jobs else self.grouped_job(host, cron)
-            self.agents[host] = Agent([entry], host, endpoints, env, binary=baton if host in RELEASED_HOSTS else None)
+            self.agents[host] = Agent([entry], host, endpoints, env, binary=programs.get(host))
         for host in HOSTS:
             wait_for(lambda host=host: self.node.request("GET", f"/schedules/{self.schedule(host)}/timetable").status == 200, f"{host} has the job")
         if has_rolling_jobs:
