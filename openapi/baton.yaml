@@ -7162,8 +7162,8 @@ components:
               items: {type: string, maxLength: 256}
             missing:
               description: >-
-                The other members, which are not connected to this node, have been silent for 5 s, reboot for a job, or run a release
-                up to 0.6.0. Read `/health` of each.
+                The other members, which are not connected to this node, have been silent for 5 s, reboot for a job, have yet to report
+                the end of an election, or run a release up to 0.6.0. Read `/health` of each.
               type: array
               maxItems: 31
               items: {type: string, maxLength: 256}

@@ -162,6 +162,18 @@ static void list_member_report(struct problem_list *list, struct node_hosts host
     listed->reports[listed->n++] = member->health;
 }
 
+/* A read that has waited for an election is answered before the members can report its end. */
+static bool report_is_current(const struct frame_health *report, const struct replica_status *status)
+{
+    for (size_t i = 0; i < report->n_reasons; i++) {
+        const struct slice code = report->reasons[i].code;
+        if (slice_equal(code, slice_of("no_leader")) || slice_equal(code, slice_of("catching_up"))) {
+            return status->leader_age_ms > REPLICA_HEALTH_EVERY_MS;
+        }
+    }
+    return true;
+}
+
 void members_add_all_health(const struct health_facts *facts, struct node_hosts hosts, struct problem_list *list)
 {
     struct own_health own;
@@ -170,7 +182,7 @@ void members_add_all_health(const struct health_facts *facts, struct node_hosts 
     struct listed_reports listed = {{&own.report}, 1};
     for (size_t i = 0; i < facts->status->n_members; i++) {
         const struct replica_member_status *member = &facts->status->members[i];
-        bool is_known = member->is_self || member->health != NULL;
+        bool is_known = member->is_self || (member->health != NULL && report_is_current(member->health, facts->status));
         bool is_listed = is_known && !node_is_rebooting(hosts, slice_of(member->name));
         buffer_printf(is_listed ? &list->listed_members : &list->missing_members, "%s\n", member->name);
         if (is_listed && !member->is_self) {

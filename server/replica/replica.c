@@ -84,6 +84,7 @@ static void note_leader(struct replica *replica, uint64_t leader)
     if (leader != 0 && (leader != replica->seen_leader || raft->current_term != replica->seen_term)) {
         struct member *member = member_by_id(replica, leader);
         replica->leader_changes++;
+        replica->leader_changed_ns = replica_now_ns(replica);
         if (leader != raft->id) {
             log_info(replica->options.log, "leader known",
                      LOG_TEXT("leader", member == NULL ? "?" : member->address.name),

@@ -258,6 +258,7 @@ struct replica_status {
     const struct replica_member_status *members;
     size_t n_members;
     uint64_t leader_changes; /* seen by this process */
+    uint64_t leader_age_ms;  /* since the last of them */
     uint64_t last_snapshot_index;
     uint64_t operations_queued;
     uint64_t

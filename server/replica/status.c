@@ -176,6 +176,7 @@ void replica_status(struct replica *replica, struct replica_status *status)
     status->free_bytes = figures.free_bytes;
     status->slow_write_ms = figures.slow_write_ms;
     status->leader_changes = replica->leader_changes;
+    status->leader_age_ms = (replica_now_ns(replica) - replica->leader_changed_ns) / NS_PER_MS;
     status->last_snapshot_index = newest.index;
     status->operations_queued = operations_queued(replica);
     status->waiters = wait_ops_count(replica);

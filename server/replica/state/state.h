@@ -115,6 +115,7 @@ struct replica {
     bool seen_space_low;
     bool no_growth; /* the newest applied entry says so */
     uint64_t leader_changes;
+    uint64_t leader_changed_ns;
     bool has_ready_index;
     raft_index ready_index; /* committed when this process first heard of a leader */
 

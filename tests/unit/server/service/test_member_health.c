@@ -20,6 +20,7 @@ static int open_rig(void **state)
     members[2] = (struct replica_member_status){.name = "n3", .role = "voter", .reachable = true};
     rig.replica.status.members = members;
     rig.replica.status.n_members = 3;
+    rig.replica.status.leader_age_ms = 60000;
     return 0;
 }
 
@@ -88,6 +89,21 @@ static void a_fault_of_one_member_is_listed_once(void **state)
     assert_false(status_has("Repeated."));
 }
 
+static void a_report_from_an_election_is_not_listed_after_its_end(void **state)
+{
+    (void)state;
+    const struct frame_health_reason reasons[] = {reason("no_leader", NULL, "Electing."),
+                                                  reason("disk_low", "n3", "Disk of n3.")};
+    const struct frame_health reports[] = {{.reasons = &reasons[0], .n_reasons = 1},
+                                           {.reasons = &reasons[1], .n_reasons = 1}};
+    members[1].health = &reports[0];
+    members[2].health = &reports[1];
+    rig.replica.status.leader_age_ms = 5;
+    assert_false(status_has("Electing."));
+    assert_true(status_has("Disk of n3."));
+    assert_true(status_has("\"missing\":[\"n2\"]"));
+}
+
 static void a_node_reports_after_a_change_and_every_second_without_its_local_reasons(void **state)
 {
     (void)state;
@@ -122,6 +138,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         TEST(a_report_is_listed_whatever_its_codes),
         TEST(a_fault_of_one_member_is_listed_once),
+        TEST(a_report_from_an_election_is_not_listed_after_its_end),
         TEST(a_node_reports_after_a_change_and_every_second_without_its_local_reasons),
         TEST(a_change_that_a_client_has_seen_is_reported_at_once),
     };
