@@ -145,7 +145,7 @@ static void screen_add(struct process *process, const struct stream *stream, siz
 {
     struct screen *screen = &process->setup->shared->screen;
     if (process->on_screen != stream) {
-        screen_end_line(screen);
+        screen_change_writer(screen);
         process->on_screen = stream;
     }
     screen_write(screen, stream->bytes + stream->complete, end - stream->complete);

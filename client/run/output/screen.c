@@ -64,7 +64,7 @@ static void move_left(struct screen *screen, unsigned characters)
 static void move_up(struct screen *screen, unsigned lines)
 {
     move_to_line_start(screen);
-    for (; lines > 0 && screen->cursor > screen->begin; lines--) {
+    for (; lines > 0 && screen->cursor > MAX(screen->begin, screen->top); lines--) {
         screen->cursor--;
         move_to_line_start(screen);
     }
@@ -182,13 +182,14 @@ void screen_write(struct screen *screen, const char *bytes, size_t len)
     }
 }
 
-void screen_end_line(struct screen *screen)
+void screen_change_writer(struct screen *screen)
 {
     screen->state = SCREEN_IN_TEXT;
     screen->cursor = screen->end;
     if (!is_at_line_start(screen)) {
         put_text(screen, "\n", 1);
     }
+    screen->top = screen->end;
 }
 
 /* The limit matters only if the writer was killed in the middle of a write. */

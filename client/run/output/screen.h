@@ -17,7 +17,8 @@ struct screen {
     uint64_t cursor;
     uint64_t end;
     uint64_t saved_cursor;
-    bool is_cut; /* the first line may have lost its start */
+    uint64_t top; /* where the current writer began; the cursor can't move above it */
+    bool is_cut;  /* the first line may have lost its start */
     enum { SCREEN_IN_TEXT, SCREEN_AFTER_ESCAPE, SCREEN_IN_SEQUENCE } state;
     unsigned parameter; /* of that sequence */
     char ring[SCREEN_BYTES];
@@ -26,8 +27,8 @@ struct screen {
 /* The output may be split anywhere. */
 void screen_write(struct screen *screen, const char *bytes, size_t len);
 
-/* Moves to an empty line below the text, so that another writer does not continue or overwrite an incomplete line. */
-void screen_end_line(struct screen *screen);
+/* Moves to an empty line below the text, which the next writer can neither continue nor overwrite. */
+void screen_change_writer(struct screen *screen);
 
 /* Returns the number of bytes, any of which may be zero. */
 size_t screen_copy_text(const struct screen *screen, char text[SCREEN_BYTES]);

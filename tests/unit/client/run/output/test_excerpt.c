@@ -125,6 +125,21 @@ static void a_meter_leaves_its_last_step_however_the_output_is_split(void **stat
     }
 }
 
+static void a_meter_cannot_erase_the_other_streams_error(void **state)
+{
+    static const char *const writes[] = {"1%\n", "disk full\n", "\033[A2%\n\033[A3%\n"};
+    char text[256];
+    struct screen *screen = test_calloc(1, sizeof *screen);
+    (void)state;
+    for (size_t i = 0; i < sizeof writes / sizeof writes[0]; i++) {
+        screen_change_writer(screen);
+        screen_write(screen, writes[i], strlen(writes[i]));
+    }
+    excerpt_render_screen(screen, variables, text, sizeof text);
+    assert_string_equal(text, "1%\ndisk full\n3%");
+    test_free(screen);
+}
+
 static void any_byte_becomes_text(void **state)
 {
     static const char output[] = "a\0b\xff\x1b]0;t\a\xc2\x9b\r\n\t20%\xe2\x80";
@@ -141,6 +156,7 @@ int main(void)
         cmocka_unit_test(the_cut_follows_the_masks_and_keeps_lines_and_characters_whole),
         cmocka_unit_test(a_secret_that_began_before_the_output_stays_hidden),
         cmocka_unit_test(a_meter_leaves_its_last_step_however_the_output_is_split),
+        cmocka_unit_test(a_meter_cannot_erase_the_other_streams_error),
         cmocka_unit_test(any_byte_becomes_text),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
