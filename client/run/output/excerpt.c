@@ -9,6 +9,8 @@
 
 #define MASK "***"
 
+enum { PARTIAL_SECRET_BYTES_MIN = 8 };
+
 /* Rules only mark bytes, so secrets that overlap are all masked. */
 struct source {
     char *bytes; /* `len` of them, any of which may be zero, and then a zero */
@@ -59,13 +61,17 @@ static void mark_text(struct source *source, const char *text, size_t len)
     }
 }
 
-/* Each line of a value also counts by itself, as those of a private key. */
+/* Each line of a value also counts by itself, as those of a private key. So does a long line without its last byte, which a
+ * spinner that begins with a backspace overwrites. */
 static void mark_value(struct source *source, const char *value)
 {
     mark_text(source, value, strlen(value));
     for (size_t len; *value != 0; value += len + strspn(value + len, "\r\n")) {
         len = strcspn(value, "\r\n");
         mark_text(source, value, len);
+        if (len > PARTIAL_SECRET_BYTES_MIN) {
+            mark_text(source, value, len - 1);
+        }
     }
 }
 

@@ -110,6 +110,7 @@ static void a_meter_leaves_its_last_step_however_the_output_is_split(void **stat
         {"a\033[99999999999Ab\033[1\nc", "b\nc"},
         {"TOKEN=abcdef\r100% ok", "100% ok"},
         {"hunx\bter2", "***"},
+        {"trying two words\b|\b/", "trying ***/"},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
