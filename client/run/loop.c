@@ -2,6 +2,7 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "base/format/explain.h"
 #include "lib/result.h"
 #include "run/ask.h"
 #include "run/firing/refusal.h"
@@ -31,6 +32,11 @@ static void tell_terminal(const struct loop *loop, const char *state, const char
     if (strcmp(code, "lock_held") == 0 && loop->last_refusal.status == BATON_HELD) {
         (void)snprintf(held, sizeof held, "lock held by peer %s", loop->last_refusal.holder);
         why = held;
+    }
+    char advice[RUN_TEXT_BYTES];
+    if (strcmp(code, "frozen") == 0) {
+        explain_detail(why, advice, sizeof advice);
+        why = advice;
     }
     run_tell_terminal(loop->run, state, why);
 }

@@ -52,6 +52,8 @@ def test_a_terminal_gets_everyday_words_and_each_fact_once() -> None:
     check(f"baton resume '{job}*'" in shown and "by alice" in shown and "freeze" not in shown, shown)
     equal(shown.lower().count("paused"), 1, shown)
     equal(client.on_terminal("history", job, columns=200).count("paused"), 1, "the history")
+    shown = client.on_terminal("run", job, "--", "true")
+    check(f"baton resume '{job}*'" in shown, shown)
     check("freeze\tpaused, until" in client.done("status", job), "a pipe keeps its words")
     client.done("resume", job + "*")
 

@@ -64,7 +64,7 @@ static const struct {
     {"DELETE /freezes/", "baton resume "},
 };
 
-static void detail_translate(const char *detail, char *text, size_t size)
+void explain_detail(const char *detail, char *text, size_t size)
 {
     enum { EQUIVALENTS = sizeof equivalents / sizeof equivalents[0] };
     text[0] = 0;
@@ -74,8 +74,13 @@ static void detail_translate(const char *detail, char *text, size_t size)
             i++;
         }
         if (i < EQUIVALENTS) {
-            len += (size_t)snprintf(text + len, size - len, "%s", equivalents[i].command);
             detail += strlen(equivalents[i].request);
+            size_t prefix = strcspn(detail, " *");
+            int pattern = detail[prefix] == '*' ? (int)prefix + 1 : 0; /* which a shell would expand */
+            const char *quote = pattern > 0 ? "'" : "";
+            len += (size_t)snprintf(text + len, size - len, "%s%s%.*s%s", equivalents[i].command, quote, pattern,
+                                    detail, quote);
+            detail += pattern;
         } else {
             len += (size_t)snprintf(text + len, size - len, "%c", *detail++);
         }
@@ -101,6 +106,6 @@ void explain(const struct baton_result *result, const json_t *problem, char *tex
     }
     bool is_outage = common_exit(result) == EXIT_UNAVAILABLE;
     char detail[2 * sizeof result->text];
-    detail_translate(result->text, detail, sizeof detail);
+    explain_detail(result->text, detail, sizeof detail);
     (void)snprintf(text, size, "%s%s", is_outage ? "the lock service is unavailable: " : "", detail);
 }

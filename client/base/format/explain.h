@@ -10,4 +10,7 @@
 /* One sentence, not escaped. `problem` is what the service answered, or NULL. */
 void explain(const struct baton_result *result, const json_t *problem, char *text, size_t size);
 
+/* The service's own sentence, with commands instead of the requests that it recommends. */
+void explain_detail(const char *detail, char *text, size_t size);
+
 #endif
