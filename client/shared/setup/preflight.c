@@ -366,8 +366,7 @@ static const char *holder_fault(struct setup *setup)
     }
     if (preflight_rejects_jobs(setup)) {
         return "the host's name can't change while agent.yaml is invalid or includes an invalid file: correct that "
-               "file "
-               "first";
+               "file first";
     }
     const char *path = setup_format(setup, "/locks?holder=%s", probe_escape(setup, holder));
     for (int i = 0; i < setup->bundle.node_count; i++) {
