@@ -67,6 +67,11 @@ static enum table_colour outcome_colour(const char *outcome)
     return TABLE_PLAIN;
 }
 
+static const char *code_for_terminal(const char *code)
+{
+    return strcmp(code, "frozen") == 0 ? "paused" : code;
+}
+
 static const char *cause_for_terminal(const char *code, const json_t *firing)
 {
     bool has_exit_code = json_integer_value(json_object_get(firing, "exit_code")) != 0;
@@ -74,7 +79,7 @@ static const char *cause_for_terminal(const char *code, const json_t *firing)
     if ((has_exit_code && strcmp(code, "exit_code") == 0) || (has_message && strcmp(code, "halted") == 0)) {
         return "";
     }
-    return strcmp(code, "frozen") == 0 ? "paused" : code;
+    return code_for_terminal(code);
 }
 
 static const char *remark_for_terminal(const char *reason)
@@ -98,6 +103,9 @@ enum table_colour show_value(const struct output *output, const struct show_fiel
     case SHOW_TEXT:
         (void)snprintf(text, size, "%s", string);
         return field->kind == SHOW_OUTCOME && !show_is_skipped(object) ? outcome_colour(text) : TABLE_PLAIN;
+    case SHOW_CODE:
+        (void)snprintf(text, size, "%s", output->is_terminal ? code_for_terminal(string) : string);
+        break;
     case SHOW_CAUSE:
         (void)snprintf(text, size, "%s", output->is_terminal ? cause_for_terminal(string, object) : string);
         break;

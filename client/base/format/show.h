@@ -22,12 +22,13 @@ enum show_kind {
     SHOW_RUNTIME, /* as SHOW_TIME, but a terminal gets short ones in tenths of a second, so that they can be compared */
     SHOW_INSTANT, /* RFC 3339 in UTC; on a terminal local time to the second */
     SHOW_OUTCOME, /* how a run ended, coloured */
-    SHOW_CAUSE, /* a firing's reason code; a terminal gets "paused" for frozen, and nothing if the exit code or message says it */
-    SHOW_REMARK, /* an operator's reason; a terminal gets nothing for a default */
-    SHOW_YES,    /* a boolean: "yes" and "no" */
-    SHOW_FLAG,   /* a boolean: "yes" and nothing */
-    SHOW_KEY,    /* a boolean: its key and nothing */
-    SHOW_WORDS,  /* an array of texts, with blanks between them */
+    SHOW_CODE,    /* a firing's reason code; a terminal gets "paused" for frozen */
+    SHOW_CAUSE,   /* the same, but a terminal gets nothing if the exit code or message says it */
+    SHOW_REMARK,  /* an operator's reason; a terminal gets nothing for a default */
+    SHOW_YES,     /* a boolean: "yes" and "no" */
+    SHOW_FLAG,    /* a boolean: "yes" and nothing */
+    SHOW_KEY,     /* a boolean: its key and nothing */
+    SHOW_WORDS,   /* an array of texts, with blanks between them */
 };
 
 struct show_field {
