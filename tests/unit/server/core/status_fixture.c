@@ -127,15 +127,22 @@ const char *member_id(const char *host, const char *end)
     return id;
 }
 
+void declare_member(struct fixture *f, const char *host, struct constraints constraints, struct declaration declaration)
+{
+    char id[32];
+    constraints.job = slice_is_present(constraints.job) ? constraints.job : slice_of("job");
+    (void)snprintf(id, sizeof id, "%.*s@%s", SLICE_PRINT(constraints.job), host);
+    struct command command = firings_put_command(f, host, declaration);
+    command.put_timetable.schedule_id = slice_of(id);
+    command.put_timetable.has_constraints = true;
+    command.put_timetable.constraints = constraints;
+    expect_code(fixture_apply(f, &command), OUTCOME_DONE);
+}
+
 void join_with(struct fixture *f, const char *host, struct constraints constraints)
 {
     beat(f, (struct beat){.host = host, .jobs = member_id(host, "\n")});
-    struct command command = firings_put_command(f, host, (struct declaration){.definition = every(HOURLY)});
-    command.put_timetable.schedule_id = slice_of(member_id(host, ""));
-    command.put_timetable.has_constraints = true;
-    command.put_timetable.constraints = constraints;
-    command.put_timetable.constraints.job = slice_of("job");
-    expect_code(fixture_apply(f, &command), OUTCOME_DONE);
+    declare_member(f, host, constraints, (struct declaration){.definition = every(HOURLY)});
 }
 
 void join(struct fixture *f, const char *host, bool halts)
@@ -186,4 +193,15 @@ void forget(struct fixture *f, const char *host)
 {
     expect_code(fixture_apply(f, &(struct command){.kind = COMMAND_FORGET_HOST, .forget_host = {slice_of(host)}}),
                 OUTCOME_DONE);
+}
+
+void begin_reboot(struct fixture *f, const char *host, const char *group)
+{
+    char id[32];
+    (void)snprintf(id, sizeof id, "os@%s", host);
+    declare_member(f, host, (struct constraints){slice_of("os"), .parallel = 1, .group = slice_of(group)},
+                   (struct declaration){.definition = every(HOURLY)});
+    uint64_t token = fixture_grant(f, (struct ask){.id = id, .holder = host, .ttl_ms = HOUR_MS});
+    const struct renew_command renewal = {slice_of(id), token, .phase = PHASE_REBOOTING};
+    expect_code(fixture_apply(f, &(struct command){COMMAND_RENEW, .renew = renewal}), OUTCOME_DONE);
 }

@@ -51,6 +51,9 @@ uint64_t grant_for_an_hour(struct fixture *f, const char *holder);
 
 /* "job@HOST", and `end`. Valid until the next call. */
 const char *member_id(const char *host, const char *end);
+/* Without an agent. The job is "job" unless the constraints name one. */
+void declare_member(struct fixture *f, const char *host, struct constraints constraints,
+                    struct declaration declaration);
 void join_with(struct fixture *f, const char *host, struct constraints constraints);
 void join(struct fixture *f, const char *host, bool halts);
 void open_rolling(struct fixture *f, bool halts);
@@ -62,5 +65,8 @@ void tick_all_at(struct fixture *f, int64_t s);
 const struct outcome *member_ask(struct fixture *f, const char *host, enum firing_reason decline);
 void member_run(struct fixture *f, const char *host, enum run_outcome outcome);
 void forget(struct fixture *f, const char *host);
+
+/* The host takes a turn of the job "os", in the group (NULL: none), and reboots. The lock lasts an hour. */
+void begin_reboot(struct fixture *f, const char *host, const char *group);
 
 #endif

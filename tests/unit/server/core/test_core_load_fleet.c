@@ -1,4 +1,4 @@
-/* Snapshots with agents, drains, halts and other fields of feature versions 5 and 6 that no command would produce are refused. */
+/* Snapshots with agents, drains, halts and other fields of feature versions 5 to 7 that no command would produce are refused. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -132,6 +132,7 @@ UNSOUND(CHANGE_DEFINE)
     X(note_host, image->timetable.note.cause.halting_host = LONG_NAME)                                                 \
     X(note_cause_too_new, (image->timetable.note.cause.has_stage_failed = true,                                        \
                            specimen->numbers.rules_version = RULES_VERSION_CAUSES - 1))                                \
+    X(note_time, image->timetable.note.wall_ms = BAD_WALL)                                                             \
     X(note_instant, image->timetable.note.planned_s = -1)                                                              \
     X(note_trigger, image->timetable.note.trigger = specimen->numbers.next_token)                                      \
     X(note_reason, image->timetable.note.reason = FIRING_REASON_EXIT_CODE)
@@ -155,13 +156,16 @@ static struct drain_image drain;
 static struct job_list_image list;
 static struct agent_image agent;
 static struct action_image action;
+static struct node_image node;
+static struct removal_image removal;
+static struct planned_pause plan;
 
 static bool load(enum fleet_item_kind kind)
 {
-    const struct fleet_item items[] = {{FLEET_DRAIN, .drain = drain},
-                                       {FLEET_JOB_LIST, .list = list},
-                                       {FLEET_AGENT, .agent = agent},
-                                       {FLEET_ACTION, .action = action}};
+    const struct fleet_item items[] = {{FLEET_DRAIN, .drain = drain},       {FLEET_JOB_LIST, .list = list},
+                                       {FLEET_AGENT, .agent = agent},       {FLEET_ACTION, .action = action},
+                                       {FLEET_NODE, .node = node},          {FLEET_REMOVAL, .removal = removal},
+                                       {FLEET_PLANNED_PAUSE, .pause = plan}};
     return lock_table_load_fleet_item(table, &items[kind]) == ERROR_NONE;
 }
 
@@ -186,6 +190,9 @@ static void load_until(enum fleet_item_kind kind)
                                    .origin = {TEXT("ops"), .reason = TEXT("why")},
                                    .at_ms = 10,
                                    .causes = long_slice(ACK_CAUSE_BYTES)};
+    node = (struct node_image){.name = TEXT("n1"), .boot_id = TEXT("x"), .host = TEXT("h1")};
+    removal = (struct removal_image){TEXT("old"), TEXT("h1"), 1};
+    plan = (struct planned_pause){TEXT("job"), TEXT("ops"), TEXT("why"), .start_s = T0_S, .ttl_ms = 1000};
     for (enum fleet_item_kind before = FLEET_DRAIN; before < kind; before++) {
         assert_true(load(before));
     }
@@ -289,6 +296,9 @@ static void unsound_agents_are_refused(void **state)
     expect_refused(FLEET_AGENT, agent.rejection_kind = REJECTION_FILE);
     expect_refused(FLEET_AGENT, (agent.rejection = TEXT("why"), agent.rejection_kind = REJECTION_CRON_CHANGED + 1));
     expect_refused(FLEET_AGENT, agent.rejection = long_slice(LIMIT_REASON_BYTES + 1));
+    expect_refused(FLEET_AGENT, agent.boot_id = TEXT(""));
+    expect_refused(FLEET_AGENT, agent.boot_id = LONG_NAME);
+    expect_refused(FLEET_AGENT, agent.instance = LIMIT_NUMBER_MAX + 1);
     expect_refused(FLEET_AGENT, agent.jobs_hash++);
     expect_refused(FLEET_AGENT, load(FLEET_AGENT));
     expect_bounded(FLEET_AGENT, table->fleet.agents.count, LIMIT_AGENTS);
@@ -383,6 +393,59 @@ static void recorded_actions_ascend_and_are_bounded(void **state)
     assert_true(load(FLEET_ACTION));
 }
 
+/* ---- feature version 7 ---- */
+
+static void new_facts_of_an_agent_need_feature_version_7_and_show_in_the_digest(void **state)
+{
+    (void)state;
+    const struct agent_image facts[] = {{.rejection_kind = REJECTION_UNSTATED},
+                                        {.rejection_kind = REJECTION_FILE},
+                                        {.clock_error_ms = 5000},
+                                        {.boot_id = TEXT("x")},
+                                        {.warnings = TEXT("job why\n")}};
+    struct digest128 digests[sizeof facts / sizeof facts[0]];
+    for (size_t i = 0; i < sizeof facts / sizeof facts[0]; i++) {
+        load_until(FLEET_AGENT);
+        agent.rejection = TEXT("why");
+        agent.rejection_kind = facts[i].rejection_kind;
+        agent.clock_error_ms = facts[i].clock_error_ms;
+        agent.boot_id = facts[i].boot_id;
+        agent.warnings = facts[i].warnings;
+        if (i > 0) {
+            table->numbers.rules_version = 6;
+            assert_false(load(FLEET_AGENT));
+        }
+        table->numbers.rules_version = 7;
+        assert_true(load(FLEET_AGENT));
+        assert_int_equal(lock_table_load_end(table), ERROR_NONE);
+        digests[i] = lock_table_digest(table);
+        assert_int_equal(digest128_equal(&digests[i], &digests[0]), i == 0);
+    }
+    assert_int_equal(
+        rules_version_needed(&(struct command){COMMAND_HEARTBEAT, .heartbeat.report.clock_error_ms = 5000}), 7);
+}
+
+static void unsound_nodes_are_refused(void **state)
+{
+    (void)state;
+    expect_refused(FLEET_NODE, table->numbers.rules_version = RULES_VERSION_HOST_FACTS - 1);
+    expect_refused(FLEET_NODE, node.name = TEXT(""));
+    expect_refused(FLEET_NODE, node.name = LONG_NAME);
+    expect_refused(FLEET_NODE, node.boot_id = TEXT(""));
+    expect_refused(FLEET_NODE, node.boot_id = LONG_NAME);
+    expect_refused(FLEET_NODE, node.host = TEXT("unknown"));
+    expect_refused(FLEET_NODE, load(FLEET_NODE));
+    expect_bounded(FLEET_NODE, table->fleet.nodes.n, LIMIT_MEMBERS);
+}
+
+static void removals_and_planned_pauses_are_bounded(void **state)
+{
+    (void)state;
+    expect_refused(FLEET_REMOVAL, removal.wall_ms = BAD_WALL);
+    expect_bounded(FLEET_REMOVAL, table->fleet.removals.count, LIMIT_REMOVALS);
+    expect_bounded(FLEET_PLANNED_PAUSE, table->state_bytes, LIMIT_STATE_BYTES);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -395,6 +458,9 @@ int main(void)
         cmocka_unit_test(details_of_reports_and_actions_need_feature_version_6),
         cmocka_unit_test(unsound_acks_are_refused),
         cmocka_unit_test(recorded_actions_ascend_and_are_bounded),
+        cmocka_unit_test(new_facts_of_an_agent_need_feature_version_7_and_show_in_the_digest),
+        cmocka_unit_test(unsound_nodes_are_refused),
+        cmocka_unit_test(removals_and_planned_pauses_are_bounded),
     };
     int n_failed = cmocka_run_group_tests(tests, NULL, NULL);
     lock_table_close(table);

@@ -54,6 +54,14 @@ SOUND(CHANGE_DEFINE)
     X(joined, image->rolling.joined_wall_ms = 1)                                                                       \
     X(skipped_round, image->rolling.skipped_round_s = T0_S)                                                            \
     X(rebooted, (image->rolling.last_reboot = (struct wall_span){1, 2}))                                               \
+    X(returned, image->rolling.rebooted_wall_ms = 1)                                                                   \
+    X(vanished, image->rolling.has_vanished = true)                                                                    \
+    X(reboot_request, (rebooting(specimen), grants[0].reboot.sequence = 1))                                            \
+    X(waiting, (grants[0].phase = PHASE_WAITING_TO_REBOOT, grants[0].reboot.obstacle.kind = REBOOT_AWAITS_PAUSE))      \
+    X(rebooted_turn, (record.has_rebooted = true, record.token = 1, record.holder = TEXT("h1")))                       \
+    X(skipped_by_old_member, (image->rolling.joined_wall_ms = 0, image->rolling.skipped_round_s = T0_S))               \
+    X(short_reboot, (reboot_request(specimen), grants[0].margin_ms = MINUTE_MS, grants[0].ttl_ms = 1000,               \
+                     grants[0].deadline_ms = specimen->numbers.now_ms + 1000))                                         \
     X(excused, (record.is_excused = true, record.state = FIRING_MISSED))                                               \
     X(to_be_skipped, record.skip_s = T0_S)
 SINCE_VERSION_7(CHANGE_DEFINE)
@@ -73,7 +81,7 @@ SINCE_VERSION_7(CHANGE_DEFINE)
     X(time_of_no_phase, grants[0].phase_wall_ms = 1)                                                                   \
     X(late_phase, (grants[0].phase = PHASE_VERIFYING, grants[0].phase_wall_ms = INT64_MAX))                            \
     X(phase_without_reboot, grants[0].phase = PHASE_REBOOTING)                                                         \
-    X(unknown_phase, (grants[0].phase = PHASE_REBOOTING + 1, grants[0].has_reboot = true))                             \
+    X(unknown_phase, (grants[0].phase = PHASE_WAITING_TO_REBOOT + 1, grants[0].has_reboot = true))                     \
     X(reboot_of_no_job, (rebooting(specimen), image->rolling = (struct rolling_image){0}))                             \
     X(solo_instant, (record.is_solo = true, record.trigger = record.trigger_key = 0))                                  \
     X(given_up_miss, (record.is_given_up = true, record.state = FIRING_MISSED))                                        \
@@ -82,6 +90,23 @@ SINCE_VERSION_7(CHANGE_DEFINE)
     X(excused_but_open, record.is_excused = true)                                                                      \
     X(early_skip, record.skip_s = -1)                                                                                  \
     X(early_joining, image->rolling.joined_wall_ms = -1)                                                               \
+    X(late_joining, image->rolling.joined_wall_ms = INT64_MAX)                                                         \
+    X(joining_of_no_job, image->rolling = ((struct rolling_image){.joined_wall_ms = 1}))                               \
+    X(reboot_end_of_no_job, image->rolling = ((struct rolling_image){.last_reboot.to_ms = 1}))                         \
+    X(early_skipped_round, image->rolling.skipped_round_s = -1)                                                        \
+    X(early_reboot, image->rolling.last_reboot.from_ms = -1)                                                           \
+    X(late_reboot, image->rolling.last_reboot.to_ms = INT64_MAX)                                                       \
+    X(early_return, image->rolling.rebooted_wall_ms = -1)                                                              \
+    X(late_return, image->rolling.rebooted_wall_ms = INT64_MAX)                                                        \
+    X(reboot_of_no_run, record.has_rebooted = true)                                                                    \
+    X(wait_of_no_job, (waiting(specimen), image->rolling = (struct rolling_image){0}))                                 \
+    X(wait_during_reboot, (waiting(specimen), grants[0].has_reboot = true))                                            \
+    X(wait_for_nothing, grants[0].phase = PHASE_WAITING_TO_REBOOT)                                                     \
+    X(token_of_no_request, grants[0].reboot.next_token = 1)                                                            \
+    X(name_of_no_obstacle, grants[0].reboot.obstacle.name = TEXT("n1"))                                                \
+    X(request_of_no_phase, grants[0].reboot.sequence = 1)                                                              \
+    X(unknown_obstacle, (waiting(specimen), grants[0].reboot.obstacle.kind = REBOOT_OBSTACLE_KINDS))                   \
+    X(long_obstacle, (waiting(specimen), grants[0].reboot.obstacle.name = long_slice(LIMIT_NAME_BYTES + 1)))           \
     X(early_round, record.continues_s = -1)
 UNSOUND(CHANGE_DEFINE)
 

@@ -123,6 +123,29 @@ static void a_restore_forgets_the_old_nodes(void **state)
     expect_host("n1", NULL);
 }
 
+static void a_repeated_or_empty_boot_id_changes_nothing(void **state)
+{
+    (void)state;
+    put_agent("a", "main", "y");
+    put_node("n1", "x");
+    put_node("n1", "");
+    expect_host("n1", "a");
+}
+
+static void a_node_keeps_its_host_until_the_last_agent_is_forgotten(void **state)
+{
+    (void)state;
+    put_node("n2", "w");
+    put_agent("a", "main", "y");
+    put_agent("a", "second", "y");
+    forget("a");
+    assert_true(f.outcome.fleet.has_more);
+    expect_host("n1", "a");
+    forget("a");
+    expect_host("n1", NULL);
+    expect_host("n2", NULL);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, place_n1_on_a, close_table)
 
 int main(void)
@@ -134,6 +157,8 @@ int main(void)
         TEST(a_removed_host_has_no_node),
         TEST(a_removed_node_has_no_host),
         TEST(a_restore_forgets_the_old_nodes),
+        TEST(a_repeated_or_empty_boot_id_changes_nothing),
+        TEST(a_node_keeps_its_host_until_the_last_agent_is_forgotten),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

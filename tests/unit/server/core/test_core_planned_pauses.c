@@ -172,6 +172,28 @@ static void a_plan_needs_its_feature_version_and_loads_once(void **state)
     lock_table_close(old);
 }
 
+static void a_plan_with_another_reason_replaces_the_known_one(void **state)
+{
+    struct fixture *f = *state;
+    plan(f, "job", 10, 20);
+    struct command command = plan_of("job", 10, 20);
+    assert_true(fixture_apply(f, &command)->repeated);
+    command.put_freeze.reason = slice_of("audit");
+    assert_false(fixture_apply(f, &command)->repeated);
+    move_to(f, 10);
+    expect_text(freeze_of(f, "job").reason, "audit");
+}
+
+static void a_pause_begins_once_although_the_wall_clock_steps_back(void **state)
+{
+    struct fixture *f = *state;
+    plan(f, "job", 10, 20);
+    move_to(f, 10);
+    f->wall_ahead_ms -= 11000;
+    move_to(f, 20);
+    expect_code(fixture_try(f, NULL), OUTCOME_DONE);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -183,6 +205,8 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_plan_outlasts_a_restore_and_extends_its_freeze, set_up, tear_down),
         cmocka_unit_test_setup_teardown(plans_are_limited_and_reserve_the_places_of_their_freezes, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_plan_needs_its_feature_version_and_loads_once, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(a_plan_with_another_reason_replaces_the_known_one, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(a_pause_begins_once_although_the_wall_clock_steps_back, set_up, tear_down),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "core/hosts.h"
+#include "core/model/permit.h"
 #include "firings.h"
 
 #define TURN_TTL_MS HOUR_MS
@@ -140,6 +141,49 @@ static void without_a_sequence_a_grant_neither_shrinks_nor_goes_back(void **stat
     fixture_close(&f);
 }
 
+static void a_repeated_request_gets_no_permission_that_the_first_did_not(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    const struct turn a = begin_turn(&f, "a");
+    expect_wait(ask(&f, &a, 1, "++-"), REBOOT_AWAITS_MISSING_NODE, "c");
+    expect_wait(ask(&f, &a, 1, "+++"), REBOOT_AWAITS_MISSING_NODE, "c");
+    (void)fixture_grant(&f, (struct ask){.id = "backup", .holder = "a", .ttl_ms = MINUTE_MS});
+    assert_int_equal(ask(&f, &a, 2, "+++").phase, PHASE_REBOOTING);
+    const struct grant_view repeated = ask(&f, &a, 2, "+++");
+    assert_true(repeated.awaits_locks);
+    expect_text(repeated.reboot_obstacle.name, "backup");
+    fixture_close(&f);
+}
+
+static void a_token_sees_only_an_awaited_job_in_its_scope(void **state)
+{
+    (void)state;
+    const struct slice prefix = slice_of("web.");
+    const struct permit permit = {.prefixes = &prefix, .n_prefixes = 1};
+    const struct reboot_obstacle own = {REBOOT_AWAITS_JOB, slice_of("web.backup")};
+    const struct reboot_obstacle foreign = {REBOOT_AWAITS_JOB, slice_of("db.backup")};
+    expect_text(permit_view_obstacle(&permit, own).name, "web.backup");
+    expect_text(permit_view_obstacle(&permit, foreign).name, NULL);
+}
+
+static void a_planned_pause_holds_a_reboot_without_an_agreed_clock(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    const struct turn a = begin_turn(&f, "a");
+    const struct put_freeze_command plan = {slice_of("a"), slice_of("ops"), slice_of("why"), MINUTE_MS, T0_S};
+    expect_code(fixture_apply(&f, &(struct command){COMMAND_PUT_FREEZE, .put_freeze = plan}), OUTCOME_DONE);
+    f.wall_is_agreed = false;
+    firings_at(&f, 10);
+    expect_wait(ask(&f, &a, 1, "+++"), REBOOT_AWAITS_PAUSE, "a");
+    firings_at(&f, 60);
+    assert_false(ask(&f, &a, 2, "+++").awaits_locks);
+    fixture_close(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -147,6 +191,9 @@ int main(void)
         cmocka_unit_test(a_node_counts_as_gone_from_the_permission_until_it_is_back),
         cmocka_unit_test(only_a_newer_request_changes_a_permitted_reboot),
         cmocka_unit_test(without_a_sequence_a_grant_neither_shrinks_nor_goes_back),
+        cmocka_unit_test(a_repeated_request_gets_no_permission_that_the_first_did_not),
+        cmocka_unit_test(a_token_sees_only_an_awaited_job_in_its_scope),
+        cmocka_unit_test(a_planned_pause_holds_a_reboot_without_an_agreed_clock),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

@@ -547,6 +547,23 @@ static void a_host_that_does_not_return_fails_and_halts_the_job(void **state)
     fixture_close(&fleet.f);
 }
 
+static void a_request_with_a_sequence_waits_for_the_host_that_reboots(void **state)
+{
+    (void)state;
+    struct fleet fleet;
+    open_fleet(&fleet, 2, one_at_a_time);
+    uint64_t other = take(&fleet, "other", 1);
+    assert_int_equal(ask(&fleet, 0), OUTCOME_DONE);
+    expect_code(renew(&fleet, "other@h1", other, PHASE_REBOOTING), OUTCOME_DONE);
+    const struct renew_command renewal = {slice_of(ids[0]), fleet.tokens[0], .phase = PHASE_REBOOTING,
+                                          .reboot.sequence = 1};
+    const struct grant_view grant = apply(&fleet, (struct command){COMMAND_RENEW, .renew = renewal})->grant;
+    assert_int_equal(grant.phase, PHASE_WAITING_TO_REBOOT);
+    assert_int_equal(grant.reboot_obstacle.kind, REBOOT_AWAITS_REBOOTING_HOST);
+    expect_text(grant.reboot_obstacle.name, hosts[1]);
+    fixture_close(&fleet.f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -569,6 +586,7 @@ int main(void)
         cmocka_unit_test(a_host_that_does_not_return_fails_and_halts_the_job),
         cmocka_unit_test(a_host_is_held_neither_by_its_own_fault_nor_by_that_of_a_later_stage),
         cmocka_unit_test(a_repeated_decline_replaces_only_the_message_of_its_own_trigger),
+        cmocka_unit_test(a_request_with_a_sequence_waits_for_the_host_that_reboots),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

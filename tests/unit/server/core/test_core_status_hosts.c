@@ -289,6 +289,48 @@ static void a_trigger_is_not_noted_as_closed_early_when_the_clock_goes_back(void
     fixture_close(&f);
 }
 
+static void the_agent_that_is_up_longest_decides_and_a_stop_hides_no_failure(void **state)
+{
+    (void)state;
+    const struct agent_image older = {.state = AGENT_UP, .since_wall_ms = 1};
+    const struct agent_image newer = {.state = AGENT_UP, .since_wall_ms = 2};
+    const struct agent_image stopped = {.state = AGENT_STOPPED, .since_wall_ms = 3};
+    const struct agent_image down = {.state = AGENT_DOWN, .since_wall_ms = 3};
+    assert_ptr_equal(agent_deciding(&older, &newer), &older);
+    assert_ptr_equal(agent_deciding(&newer, &older), &older);
+    assert_ptr_equal(agent_deciding(&stopped, &down), &down);
+    assert_ptr_equal(agent_deciding(&down, &stopped), &down);
+}
+
+static void a_run_does_not_overrun_after_its_host_went_down(void **state)
+{
+    (void)state;
+    for (int64_t down_s = 0; down_s <= 200; down_s += 200) {
+        struct fixture f;
+        open_with_agents(&f);
+        declare(&f, "h1", MINUTE_MS);
+        (void)grant_for_an_hour(&f, "h1");
+        firings_at(&f, down_s);
+        time_out(&f, "h1");
+        entry_at(&f, 300);
+        expect_since(&f, "stuck", down_s == 0 ? 0 : 150);
+        fixture_close(&f);
+    }
+}
+
+static void neither_a_running_nor_an_unplanned_instant_is_noted_as_closed(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_with_agents(&f);
+    firings_run(&f, 1800, RUN_SUCCEEDED);
+    (void)firings_grant(&f, (struct firing_ask){.at_s = 3600});
+    expect_ledger(&f, "3600+ running, 1800? succeeded");
+    (void)look(&f);
+    assert_int_equal(job.notes.closed_s, 0);
+    fixture_close(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -304,6 +346,9 @@ int main(void)
         cmocka_unit_test(a_definition_differs_from_the_majority_of_live_hosts_that_report_one),
         cmocka_unit_test(the_first_firing_that_any_host_has_closed_early_is_noted),
         cmocka_unit_test(a_trigger_is_not_noted_as_closed_early_when_the_clock_goes_back),
+        cmocka_unit_test(the_agent_that_is_up_longest_decides_and_a_stop_hides_no_failure),
+        cmocka_unit_test(a_run_does_not_overrun_after_its_host_went_down),
+        cmocka_unit_test(neither_a_running_nor_an_unplanned_instant_is_noted_as_closed),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }

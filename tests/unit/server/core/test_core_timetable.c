@@ -404,6 +404,19 @@ static void the_marker_needs_feature_version_5(void **state)
     fixture_close(&f);
 }
 
+static void a_weekday_offset_needs_the_calendar_but_a_range_does_not(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *cron;
+        bool needs;
+    } cases[] = {{"0 0 * * 2#2+1", true}, {"0 0 * * 5L-1", true}, {"0 0 * * 5L,1-3", false}, {"0 0 L * 1-5", false}};
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        const struct timetable_definition definition = {.cron = slice_of(cases[i].cron)};
+        assert_int_equal(timetable_needs_calendar(&definition), cases[i].needs);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -426,6 +439,7 @@ int main(void)
         cmocka_unit_test(a_host_that_finds_the_list_full_keeps_the_marker_too),
         cmocka_unit_test(an_admin_decides_the_marker_of_an_enforced_timetable),
         cmocka_unit_test(the_marker_needs_feature_version_5),
+        cmocka_unit_test(a_weekday_offset_needs_the_calendar_but_a_range_does_not),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
