@@ -22,7 +22,7 @@ ctest --test-dir "$build" --no-tests=error --output-on-failure -j "$jobs" -E '^s
 BATON_E2E_POLITE=1 tests/e2e/run.sh "$build/bin/batond" test_client test_process test_tls test_tokens test_backup test_wrong_input \
     test_members test_reload test_pages test_timetables test_ledger test_crontab test_acquire_batch test_quotas \
     test_status test_host_api test_constraints_api test_adopt test_agent_detach test_setup test_bundle test_foreign_hosts \
-    -frozen -reaches_the_disk || status=1
+    test_environment_file test_planned_pauses test_reboot_api test_report -frozen -reaches_the_disk || status=1
 tests/coverage.py "$build" lines || status=1
 tests/coverage.py "$build" branches tests/unit/server/core/unreached.txt server/core || status=1
 exit "$status"
