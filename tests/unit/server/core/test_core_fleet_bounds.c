@@ -361,6 +361,16 @@ static void a_notifier_stores_no_state_once_its_name_has_a_timetable(void **stat
     fixture_close(&f);
 }
 
+static void a_heartbeat_with_a_truncated_definition_is_refused(void **state)
+{
+    (void)state;
+    struct fixture f;
+    firings_open(&f);
+    heartbeat()->report.definitions = TEXT("09a");
+    expect_bad_field(&f, "definitions");
+    fixture_close(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -385,6 +395,7 @@ int main(void)
         cmocka_unit_test(the_flags_of_a_heartbeat_need_feature_version_6),
         cmocka_unit_test(a_notifier_cannot_take_the_name_of_a_member_that_has_never_run),
         cmocka_unit_test(a_notifier_stores_no_state_once_its_name_has_a_timetable),
+        cmocka_unit_test(a_heartbeat_with_a_truncated_definition_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
