@@ -7,7 +7,7 @@ admin=$mine/admin
 
 # On the admin's machine.
 baton() {
-    env -C "$admin" XDG_CONFIG_HOME="$admin/.config" "$root/build/containers/baton" "$@"
+    env -u BATON_CLIENT_CONFIG -C "$admin" XDG_CONFIG_HOME="$admin/.config" "$root/build/containers/baton" "$@"
 }
 
 # copy_images FROM TO: between two container storages. Layers never change, so they are linked.
