@@ -9,12 +9,15 @@ from harness import check, equal
 from test_bundle_changes import Site
 from test_bundles import baton, entry, init
 from test_setup import Host, Issuer
+from test_setup_archive import Archive
 
 # A property is a file in /run. A verb fails if /run/VERB.fails exists.
 SYSTEMCTL = """#!/bin/sh
 [ "$1" != show ] || exec cat "/run/$4" 2>/dev/null
-echo "$2 $3" >>/run/calls
-[ ! -e "/run/$2.fails" ]
+[ "$1" != daemon-reload ] || exec echo loaded >/run/LoadState
+shift
+echo "$*" >>/run/calls
+[ ! -e "/run/$1.fails" ]
 """
 FILES = {
     "bin/systemctl": SYSTEMCTL,
@@ -35,6 +38,8 @@ ENTER = (
 
 
 class System(Host):
+    enter = ENTER
+
     def __init__(self, changes: dict[str, str]) -> None:
         super().__init__()
         for name, text in (FILES | changes).items():
@@ -43,7 +48,17 @@ class System(Host):
             (self.root / name).chmod(0o755)
 
     def setup(self, program: str, *words: object, code: int, says: str) -> str:
-        return self.run("unshare", "--mount", "sh", "-c", ENTER, self.root, program, "setup", *words, "--wait", "0", code=code, says=says)
+        command = ("unshare", "--mount", "sh", "-c", self.enter, self.root, program, "setup", *words, "--wait", "0")
+        return self.run(*command, code=code, says=says)
+
+
+class ArchiveSystem(System):
+    """Has its own /usr/local. The rest of /usr is read-only, so setup creates no links there."""
+
+    enter = 'mount -n --bind -o ro /usr /usr && mount -n --bind "$0/local" /usr/local || exit; ' + ENTER
+
+    def __init__(self, changes: dict[str, str]) -> None:
+        super().__init__({"local/other": "", "bin/systemd-sysusers": "#!/bin/sh\n", "run/calls": ""} | changes)
 
 
 @marks.root
@@ -95,3 +110,24 @@ def test_a_node_that_has_moved_stays_off_on_its_old_machine() -> None:
         (old.root / "run/LoadState").write_text("masked")
         check("Start it" not in old.setup(harness.BATOND, bundle, code=125, says="is masked"), "no advice to start it")
         check(not (old.root / "run/calls").exists(), "the unit is left alone")
+
+
+@marks.root
+def test_uninstall_leaves_no_unit_but_the_sandbox_of_running_jobs() -> None:
+    installed = {"local/lib/baton/installed.json": "{}", "run/FragmentPath": "/usr/local/lib/systemd/system/unit"}
+    stop = "stop baton-agent-sandbox"
+    for state, group in (("failed", ""), ("active", ""), ("active", "/system.slice/baton-agent.service")):
+        system = ArchiveSystem(installed | {"run/ActiveState": state, "run/ControlGroup": group})
+        output = system.setup(harness.BATON, "--uninstall", code=0, says="removed baton")
+        calls = (system.root / "run/calls").read_text()
+        equal("reset-failed batond" in calls.partition("disable --now batond")[2], state == "failed", calls)
+        equal(stop in calls.partition("disable --now baton-agent")[2], not group, calls)
+        equal(stop in output, bool(group), output)
+
+
+@marks.root
+def test_a_unit_that_failed_before_its_removal_is_not_restarted() -> None:
+    archive = Archive()
+    for state, code, says in (("not-found", 0, "no cluster is configured"), ("loaded", 1, "batond failed to restart")):
+        system = ArchiveSystem({"run/LoadState": state, "run/SubState": "failed", "run/restart.fails": ""})
+        system.setup(archive.batond, code=code, says=says)

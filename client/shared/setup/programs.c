@@ -18,6 +18,7 @@
 
 #define SERVER   "lib/baton/server"
 #define MANIFEST "lib/baton/installed.json"
+#define SANDBOX  "baton-agent-sandbox"
 
 static const char *const units[] = {"batond", "baton-notify", "baton-agent", "baton-cron"};
 
@@ -215,10 +216,19 @@ static bool files_prune(struct programs *programs)
     return true;
 }
 
+static bool has_failed(struct setup *setup, const char *unit)
+{
+    return strcmp(units_show(setup, unit, "ActiveState"), "failed") == 0;
+}
+
 static void restarts_plan(struct programs *programs)
 {
     json_t *changed = programs->changed;
     for (size_t i = 0; i < sizeof units / sizeof units[0]; i++) {
+        if (has_failed(programs->setup, units[i]) &&
+            strcmp(units_show(programs->setup, units[i], "LoadState"), "not-found") == 0) {
+            continue; /* left over from an installation that was removed */
+        }
         for (void *at = json_object_iter(changed); at != NULL; at = json_object_iter_next(changed, at)) {
             const char *file = json_object_iter_key(at);
             if (strncmp(file, "share/", strlen("share/")) != 0 && is_of_server(file) == is_of_server(units[i])) {
@@ -304,6 +314,44 @@ static bool units_restart(struct programs *programs)
     return manifest_save(programs) && is_done;
 }
 
+static bool is_of_archive(struct setup *setup, const char *unit)
+{
+    return strstr(units_show(setup, unit, "FragmentPath"), SYSTEM_PREFIX "/") != NULL ||
+           runs_installed(setup, units_show(setup, unit, "ExecStart"));
+}
+
+static bool units_disable(struct setup *setup)
+{
+    for (enum setup_service service = SETUP_NOTIFIER + 1; service-- > SETUP_NODE;) {
+        const char *unit = units_name(service);
+        if (!is_of_archive(setup, unit)) {
+            continue;
+        }
+        if (system_run((const char *[]){"systemctl", "--quiet", "disable", "--now", unit, NULL}) != 0) {
+            command_complain("can't stop %s: correct the cause, and repeat this command", unit);
+            return false;
+        }
+        if (has_failed(setup, unit)) { /* systemd would still list it once its file is gone */
+            (void)system_run((const char *[]){"systemctl", "--quiet", "reset-failed", unit, NULL});
+        }
+    }
+    return true;
+}
+
+/* This deletes the /tmp of the agent's jobs. The agent's unit keeps its control group while any of them runs. */
+static void sandbox_stop(struct setup *setup)
+{
+    if (!is_of_archive(setup, SANDBOX) || strcmp(units_show(setup, SANDBOX, "ActiveState"), "inactive") == 0) {
+        return;
+    }
+    if (units_property(setup, SETUP_AGENT, "ControlGroup")[0] != 0) {
+        command_complain(
+            "warning: jobs of baton-agent may still be running. Once they have ended, run: systemctl stop " SANDBOX);
+        return;
+    }
+    (void)system_run((const char *[]){"systemctl", "--quiet", "stop", SANDBOX, NULL});
+}
+
 /* ---- the commands ---- */
 
 static int archive_install(struct programs *programs)
@@ -336,15 +384,10 @@ static int archive_remove(struct programs *programs)
         command_complain("baton adopt has moved jobs here from cron: give them back first, with baton adopt --undo");
         return EXIT_REFUSED;
     }
-    for (enum setup_service service = SETUP_NOTIFIER + 1; service-- > SETUP_NODE;) {
-        const char *unit = units_name(service);
-        if ((strstr(units_property(setup, service, "FragmentPath"), SYSTEM_PREFIX "/") != NULL ||
-             runs_installed(setup, units_property(setup, service, "ExecStart"))) &&
-            system_run((const char *[]){"systemctl", "--quiet", "disable", "--now", unit, NULL}) != 0) {
-            command_complain("can't stop %s: correct the cause, and repeat this command", unit);
-            return EXIT_REFUSED;
-        }
+    if (!units_disable(setup)) {
+        return EXIT_REFUSED;
     }
+    sandbox_stop(setup);
     for (size_t i = 0; field_get(programs->manifest, "version") == NULL && i < sizeof parts / sizeof parts[0]; i++) {
         field_set(programs->files, parts[i], ""); /* the manifest is damaged */
     }
