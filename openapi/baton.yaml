@@ -3885,8 +3885,8 @@ components:
               - $ref: "#/components/schemas/LastVoter"
               - $ref: "#/components/schemas/WouldLoseQuorum"
           examples:
-            last_voter: {$ref: "#/components/examples/last_voter"}
-            would_lose_quorum: {$ref: "#/components/examples/would_lose_quorum"}
+            last_voter: {$ref: "#/components/examples/no_other_voter"}
+            would_lose_quorum: {$ref: "#/components/examples/no_successor"}
     LockLost:
       description: No active grant has this token. Stop the job, or acquire the lock again before it continues.
       headers:
@@ -4408,8 +4408,23 @@ components:
         status: 409
         code: would_lose_quorum
         detail: 'Too few reachable voters would be left, or fewer than three where there were three: add a node, or bring the
-          unreachable ones back, and try again. Leadership can only be transferred to a voter that is reachable and has disk
-          space.'
+          unreachable ones back, and try again.'
+    no_other_voter:
+      summary: The cluster has one node
+      value:
+        type: urn:baton:problem:last_voter
+        title: This is the last voter
+        status: 409
+        code: last_voter
+        detail: Leadership can only be transferred to another voter that is reachable and has disk space. `baton cluster` shows the nodes.
+    no_successor:
+      summary: The requested voter is unreachable
+      value:
+        type: urn:baton:problem:would_lose_quorum
+        title: Too few voters would be left
+        status: 409
+        code: would_lose_quorum
+        detail: Leadership can only be transferred to another voter that is reachable and has disk space. `baton cluster` shows the nodes.
     lock_lost:
       summary: The lock has expired, and another peer holds it
       value:

@@ -58,8 +58,7 @@ static const struct refusal_row refusals[] = {
     {OUTCOME_LAST_VOTER, "it is the last voter", "The only voter cannot be removed. Add another node first."},
     {OUTCOME_WOULD_LOSE_QUORUM, "too few voters would be left",
      "Too few reachable voters would be left, or fewer than three where there were three: add a node, or bring the "
-     "unreachable ones back, and try again. Leadership can only be transferred to a voter that is reachable and has "
-     "disk space."},
+     "unreachable ones back, and try again."},
     {OUTCOME_NO_TIMETABLE, "it has no timetable",
      "The job has no timetable, so it has no firings. Set one with PUT /schedules/ID/timetable, or start the "
      "agent that runs the job."},
@@ -364,7 +363,7 @@ static const char *firing_detail(const struct api_request *request, const struct
                : NULL;
 }
 
-/* The same for the routes of hosts and notifiers. */
+/* The same for the routes of hosts, notifiers and nodes. */
 static const char *fleet_detail(const struct api_request *request, enum outcome_code code)
 {
     if (request->route == API_HEARTBEAT && code == OUTCOME_FORBIDDEN) {
@@ -379,6 +378,10 @@ static const char *fleet_detail(const struct api_request *request, enum outcome_
     if (request->route == API_NOTIFIER_PUT && code == OUTCOME_LOCK_LOST) {
         return "The schedule is no notifier's, or its lock is not held with this token, so the state was not stored. "
                "Register the notifier, and acquire its lock again.";
+    }
+    if (request->route == API_TRANSFER && (code == OUTCOME_WOULD_LOSE_QUORUM || code == OUTCOME_LAST_VOTER)) {
+        return "Leadership can only be transferred to another voter that is reachable and has disk space. "
+               "`baton cluster` shows the nodes.";
     }
     return NULL;
 }

@@ -185,7 +185,8 @@ def test_who_is_removed_ends_and_says_so_at_each_start():
                 check(node.log.count(REMOVED) > said, f"{node.name} says why")
         check("was removed from its cluster" in tool("inspect", away.directory), "the text that the Helm chart looks for")
         check("removed from its cluster" in tool("recover", "--data-dir", away.directory, code=65), "it is no way to recover")
-        problem(ask_until_decided(others[0], "DELETE", f"/cluster/members/{others[1].name}"), 409, "would_lose_quorum")
+        refusal = problem(ask_until_decided(others[0], "DELETE", f"/cluster/members/{others[1].name}"), 409, "would_lose_quorum")
+        check("Leadership" not in refusal["detail"], refusal["detail"])
         equal(others[1].status("kept").json["holders"][0]["token"], token, "the lock")
 
 
@@ -252,7 +253,8 @@ def test_leadership_goes_where_it_is_wanted():
         gone = next(node for node in cluster.nodes if not node.running)
         wait_for(lambda: not next(member for member in cluster.leader().request("GET", "/cluster").json["nodes"]
                                   if member["name"] == gone.name)["reachable"], "its end is noticed")  # fmt: skip
-        problem(ask_until_decided(cluster.leader(), "POST", "/cluster/transfer", {"to": gone.name}), 409, "would_lose_quorum")
+        refusal = problem(ask_until_decided(cluster.leader(), "POST", "/cluster/transfer", {"to": gone.name}), 409, "would_lose_quorum")
+        check(refusal["detail"].startswith("Leadership"), refusal["detail"])
 
 
 def test_a_restored_cluster_gets_its_nodes_back():
