@@ -129,6 +129,7 @@ export SOURCE_DATE_EPOCH
 if [ $# -eq 0 ]; then
     "$root/deploy/packages.sh" build
     "$root/deploy/static.sh"
+    echo "archive.sh: the linker's warnings about 'statically linked applications' are harmless: baton loads no modules of glibc" >&2
     set -- "$root/build/release$cross" "$root/build/static$cross"
 fi
 build=$1 static=$2
@@ -151,4 +152,5 @@ tar -C "$work" --sort=name --owner=0 --group=0 --numeric-owner --mode=go-w,a-s -
     -cf "$tree.tar.gz" "$name"
 rm -rf "${out:?}/$name"
 mv "$tree" "$tree.sources" "$tree.tar.gz" "$out"
+echo "archive.sh: made $out/$name.tar.gz from this folder:" >&2
 echo "$out/$name"

@@ -25,9 +25,10 @@ shift
 mount_scratch || exit 1
 
 is_made() {
-    "$root/deploy/archive.sh" "$@" >"$scratch/made" && folder=$(tail -n 1 "$scratch/made")
+    "$root/deploy/archive.sh" "$@" >"$scratch/made" 2>"$scratch/messages" && folder=$(tail -n 1 "$scratch/made") &&
+        grep -qF "$folder.tar.gz" "$scratch/messages"
     status=$?
-    cat "$scratch/made" && return "$status"
+    cat "$scratch/made" "$scratch/messages" && return "$status"
 }
 
 is_reproducible() {
