@@ -264,6 +264,37 @@ def test_a_move_is_checked() -> None:
     Host().node(ca / "n1.bundle", says="has no data")
 
 
+def test_steps_are_printed_in_the_order_to_follow() -> None:
+    ca = init("n1=a", "n2=b", "n3=c")
+    for verb, node, steps in (
+        ("move-node", "n2=d", ["mask batond", "setup n2.", "setup n1.", "setup n3.", "setup hosts.", "--uninstall", "baton-notify"]),
+        ("add-node", "n4=e", ["setup n4.", "setup n1.", "setup n2.", "setup n3.", "setup hosts."]),
+    ):
+        output = baton("bundle", verb, ca, node)
+        check(all(output.count(step) == 1 for step in steps) and sorted(steps, key=output.index) == steps, output)
+
+
+def test_the_old_machine_of_a_moved_node_can_stay_a_job_host() -> None:
+    ca, old = init(entry("n1"), "--notify-command", "cat"), Host()
+    old.node(ca / "n1.bundle")
+    old.client(ca / "hosts.bundle", "--wait", "0", code=125)
+    advice = baton("bundle", "move-node", ca, entry("n1"))
+    for name in advice.split("rm -f ")[1].splitlines()[0].split():
+        (old.etc / name).unlink(missing_ok=True)
+    baton("bundle", "replace-ca", ca)
+    old.client(ca / "hosts.bundle", "--wait", "0", code=125, says="wrote ca.pem")
+    files = {path.name for path in old.etc.iterdir() if path.is_file()}
+    equal(files, {"agent.yaml", "ca.pem", "client-token", "client.env", "setup.state"}, "the files")
+
+
+def test_removing_one_of_three_nodes_asks_for_a_replacement_first() -> None:
+    ca = init("n1=a", "n2=b", "n3=c", "n4=d")
+    check("warning" not in baton("bundle", "remove-node", ca, "n4"), "four nodes can shrink")
+    output = Host().run("sh", "-c", '"$@" 2>&1', "sh", harness.BATON, "bundle", "remove-node", ca, "n3")
+    preface = output.partition("Copy ")[0]
+    check("will refuse" in preface and f"baton bundle add-node {ca} NAME=HOST" in preface, output)
+
+
 def test_a_new_init_is_refused_with_advice_that_keeps_the_jobs() -> None:
     address, host = entry("n1"), Host()
     old, new = init(address), init(address)

@@ -21,8 +21,10 @@ struct authority {
     int64_t now_s;
     int lock; /* the open directory */
     int failure_code;
-    const char *advice;     /* printed last; may be NULL */
-    const char *new_ca_key; /* of a replacement that this command makes or completes; else NULL */
+    const char *preface;      /* printed before the setups; may be NULL */
+    const json_t *first_node; /* must be set up before the others; may be NULL */
+    const char *advice;       /* printed last; may be NULL */
+    const char *new_ca_key;   /* of a replacement that this command makes or completes; else NULL */
 };
 
 /* state.c. Results live until the command ends. */

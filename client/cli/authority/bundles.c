@@ -159,12 +159,16 @@ static bool token_write(struct authority *authority, const char *name, const jso
 
 bool authority_write_bundles(struct authority *authority)
 {
-    bool is_written = true;
+    if (authority->preface != NULL) {
+        command_say("%s", authority->preface);
+    }
+    const json_t *first = authority->first_node;
+    bool is_written = first == NULL || node_write(authority, state_text(first, "name"), first);
     const char *name;
     const json_t *entry;
     json_object_foreach(authority->nodes, name, entry)
     {
-        is_written = is_written && node_write(authority, name, entry);
+        is_written = is_written && (entry == first || node_write(authority, name, entry));
     }
     json_object_foreach(authority->tokens, name, entry)
     {

@@ -221,6 +221,7 @@ bool authority_add_node(struct authority *authority)
     }
     even_count_warn(authority);
     state_set(node, "joins", json_true());
+    authority->first_node = node;
     authority->advice = authority_format(
         authority, "%s joins with its own setup. The other setups tell clients and notifiers its address.", name);
     const json_t *first = json_object_iter_value(json_object_iter(authority->nodes));
@@ -257,13 +258,20 @@ bool authority_move_node(struct authority *authority)
     }
     state_set(node, "moved", json_true());
     authority_require_format(authority, STATE_FORMAT_WITH_CHANGES);
-    authority->advice = authority_format(
+    authority->first_node = node;
+    authority->preface = authority_format(
         authority,
         "Set up %s first, once its host has the address: it restarts with its data. For another "
         "machine, turn it off for good on the old one, and then copy /var/lib/baton before the setup.\n"
         "To turn it off: " BUNDLE_RETIRE_COMMAND "\n"
         "Running jobs keep their endpoints: those that know no other node lose their locks.",
         name);
+    authority->advice =
+        "If the node has left a machine, its secrets and its notifier are still there. Once the node is up, run there "
+        "as root:\n"
+        "  to retire the machine: baton setup --uninstall (or remove the packages), and delete /etc/baton\n"
+        "  to keep it as a job host: systemctl disable --now baton-notify; cd /etc/baton && "
+        "rm -f node.env node.key node.pem cluster-key tokens notify.env webhook";
     return authority_certify(authority, node);
 }
 
@@ -295,8 +303,18 @@ bool authority_remove_node(struct authority *authority)
     if (!node_check_has_peers(authority, name) || !authority_delete_bundle(authority, name)) {
         return false;
     }
+    bool needs_replacement = json_object_size(authority->nodes) == BUNDLE_VOTERS_TO_KEEP;
     state_set(authority->nodes, name, NULL);
-    even_count_warn(authority);
+    if (needs_replacement) {
+        command_complain("warning: three nodes can't shrink to two, so the cluster will refuse to remove %s until a "
+                         "replacement has joined",
+                         name);
+        command_complain("add it first, and follow that command's setups in place of those below: baton bundle "
+                         "add-node %s NAME=HOST",
+                         authority->request->directory);
+    } else {
+        even_count_warn(authority);
+    }
     authority->advice =
         authority_format(authority,
                          "Then remove it from the running cluster, as the admin: baton member rm %s\nRunning jobs keep "

@@ -11,6 +11,8 @@
 /* A program that knows only the first format would ignore `moved`, and take a replaced CA for another cluster's. */
 enum { BUNDLE_FORMAT = 1, BUNDLE_FORMAT_WITH_CHANGES = 2, BUNDLE_NODES = 31, BUNDLE_HTTP_PORT = 7420 };
 
+enum { BUNDLE_VOTERS_TO_KEEP = 3 /* a cluster of this size refuses to shrink */ };
+
 #define BUNDLE_LOST_ADVICE                                                                                             \
     "If the directory of baton init is lost, run as root on a node: baton bundle replace-ca NEW_DIR --from /etc/baton"
 

@@ -4,8 +4,6 @@
 
 #include "shared/setup/setup_private.h"
 
-enum { VOTERS_TO_KEEP = 3 /* a cluster of this size refuses to shrink */ };
-
 struct membership {
     bool is_known; /* a node has responded */
     bool is_voter, is_reachable;
@@ -99,7 +97,7 @@ static void node_advise(struct setup *setup, const char *name)
                 "removed. To bring it back, install it again: batond setup %s.bundle",
                 name);
         }
-        removal_advise(name, voters == VOTERS_TO_KEEP);
+        removal_advise(name, voters == BUNDLE_VOTERS_TO_KEEP);
     }
 }
 

@@ -244,7 +244,8 @@ static const char *ca_order_fault(struct setup *setup)
         return NULL;
     }
     const char *own = field_get(setup->old_record, "node");
-    if (own != NULL && bundle_find_node(&setup->bundle, own) != NULL) {
+    bool is_node = own != NULL && access(setup_path(setup, "node.env"), F_OK) == 0; /* deleted after a move */
+    if (is_node && bundle_find_node(&setup->bundle, own) != NULL) {
         return setup_format(setup,
                             "the bundle has a new CA, and this host is also node %s: first run batond setup %s.bundle",
                             own, own);
