@@ -40,7 +40,8 @@ static const struct sentence sentences[] = {
      "the job has no timetable: an agent, baton run --cron or baton schedule set --cron declares one", nothing, ""},
     {"frozen", NULL, "", freeze, "; baton unfreeze ends the pause"},
     {"drained", NULL, "this host is drained ", drain, "; baton undrain ends the drain"},
-    {"host_is_up", NULL, "the host is up: stop its agent first, or use baton drain to keep jobs off it", nothing, ""},
+    {"host_is_up", NULL, "the host is up: stop its agent first, or use baton drain to keep jobs off it", nothing,
+     ". An agent that has died counts as up for 30s"},
     {"cooling_down", NULL, "the job is in its cool-down: try again in ", remaining, ", or give --wait DUR"},
     {"group_full", NULL, "other jobs hold all slots of group ", group, ": try again later, or give --wait DUR"},
 };

@@ -7,6 +7,7 @@
 #include "cli/fleet/fleet.h"
 #include "cli/fleet/lookup.h"
 #include "lib/result.h"
+#include "shared/system/errors.h"
 #include "shared/time/datetime.h"
 #include "shared/time/duration.h"
 
@@ -230,6 +231,19 @@ int fleet_hosts(int argc, char **argv)
     return request_close(&request);
 }
 
+/* The service succeeds if it forgets any agent, such as the stopped one that a change of the agent's user leaves behind. */
+static void host_warn_if_up(const struct request *request)
+{
+    const char *name = request->arguments.list[0];
+    json_t *host = request_peek(request->client, request_path(collection_hosts.item_path, name, ""));
+    if (result_has_string(host, "state", "up")) {
+        command_complain("warning: host %s remains, because one of its agents is up: to remove the host, stop that "
+                         "agent and repeat this command. An agent that has died counts as up for 30s",
+                         name);
+    }
+    json_decref(host);
+}
+
 int fleet_host_rm(int argc, char **argv)
 {
     struct request request;
@@ -242,6 +256,9 @@ int fleet_host_rm(int argc, char **argv)
         .example = "baton host rm db-1"};
     if (request_open(&request, &usage, argc, argv)) {
         request_print(&request, lookup_call(&request, &collection_hosts, "DELETE", "", NULL), NULL);
+        if (request.code == 0) {
+            host_warn_if_up(&request);
+        }
     }
     return request_close(&request);
 }

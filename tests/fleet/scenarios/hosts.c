@@ -52,6 +52,22 @@ SCENARIO(a_reload_stops_the_former_identity)
     expect_json(timetable_of("backup"), "{'declarers': ['new']}");
 }
 
+SCENARIO(host_rm_says_that_a_host_remains_until_its_last_agent_is_down)
+{
+    agent_stop(agent_start("a", "name: former\n" AT_NOON));
+    agent_kill(agent_start("a", "name: present\n" AT_NOON));
+    const struct process *partial = baton("host rm a");
+    expect_int(partial->exit_code, 0);
+    expect_text(output_of(partial), "");
+    expect_contains(errors_of(partial), "warning: host a remains");
+    const struct process *refused = baton("host rm a");
+    expect_int(refused->exit_code, 1);
+    expect_contains(errors_of(refused), "counts as up for 30s");
+    advance_by(MINUTE_MS);
+    expect_text(errors_of(baton("host rm a")), "");
+    expect(host_record("a") == NULL);
+}
+
 SCENARIO(namesakes_with_other_jobs_are_warned_of)
 {
     const char *warning = "another agent has the same holder and name";
