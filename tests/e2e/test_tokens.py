@@ -90,6 +90,8 @@ def test_every_role_on_every_route():
                     continue  # it would change who is in the cluster
                 answer = node.request(operation.method, path, body, bearer(secret))
                 equal(answer.status in (401, 403), not is_allowed, f"{operation.name} as {role}: {answer!r}")
+                if not is_allowed and operation.role == "admin":
+                    check("admin.bundle" in answer.json["detail"], f"{operation.name} as {role}: {answer!r}")
                 asked += 1
         return f"{asked} requests"
 
