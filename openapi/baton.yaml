@@ -2504,6 +2504,7 @@ paths:
           description: |
             Show a host's newest retry in place of its turn, as a job's status does. A retry is a trigger for one host or for the
             remaining ones, and belongs to the last round for all hosts before it. It is still listed as a round of its own.
+            In place of a turn, its `rebooted` also covers that turn and the earlier retries.
           schema: {type: boolean, default: false}
           example: true
         - $ref: "#/components/parameters/Limit"

@@ -96,6 +96,14 @@ static const struct overdue_hosts *overdue_hosts_of(const struct job_summary *su
     return summary->overdue.n > 0 ? &summary->overdue : &summary->overdue_skipping;
 }
 
+/* A job that became ok by leaving a failed host out has no record of when that was, so the result is 0. */
+static int64_t rolling_since_wall_ms(const struct job_summary *summary)
+{
+    const struct job_history *newest = &summary->newest_problem.history;
+    bool has_failed_since = newest->n_problems > 0 && newest->problem_wall_ms > summary->since_wall_ms;
+    return has_failed_since && summary->tally.state == JOB_OK ? 0 : summary->since_wall_ms;
+}
+
 /* Leaves the typical member in the draft. */
 static bool describe_rolling(struct derivation *derivation, const struct job_summary *summary,
                              struct job_status *status)
@@ -107,7 +115,7 @@ static bool describe_rolling(struct derivation *derivation, const struct job_sum
     (void)table_open_draft(derivation->table, name_copy_get(&summary->typical));
     describe_definition(derivation->table, status);
     status->state = tally_state(&summary->tally);
-    status->since_wall_ms = summary->since_wall_ms;
+    status->since_wall_ms = rolling_since_wall_ms(summary);
     status->cause = summary->cause;
     if (status->state == JOB_NO_HOST) {
         status->since_wall_ms = summary->hostless_wall_ms;

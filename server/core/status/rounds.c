@@ -61,6 +61,17 @@ static size_t find_retry(struct schedule_draft *draft, struct round_key key)
     return newest;
 }
 
+/* In the retry at that position, an earlier retry of the round, or the turn itself. */
+static bool has_rebooted_in_round(struct schedule_draft *draft, struct round_key key, size_t retry)
+{
+    for (size_t i = retry; ledger_reach(draft, i) && !key_is_older(round_key_of(&draft->firings[i]), key); i++) {
+        if (draft->firings[i].has_rebooted) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* The record that the round counts for the draft's host. A turn that is running is not hidden by a retry. */
 static bool round_find_turn(struct round *round, struct schedule_draft *draft, struct firing_view *view)
 {
@@ -77,6 +88,7 @@ static bool round_find_turn(struct round *round, struct schedule_draft *draft, s
     round->rerun_of_s = has_turn ? view->record.rerun_of_s : round->rerun_of_s;
     round->n_retried++;
     *view = firing_view_of(draft, &draft->firings[retry]);
+    view->record.has_rebooted = has_rebooted_in_round(draft, round->key, retry);
     return true;
 }
 

@@ -134,6 +134,44 @@ SCENARIO(a_job_goes_on_without_a_forgotten_host_also_for_the_next_notifier)
                     "Job patch goes on without b: That host was forgotten.");
 }
 
+SCENARIO(a_job_is_not_ok_since_before_the_failure_of_a_host_that_it_leaves_out)
+{
+    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, shell: upgrade}]";
+    program_install(EVERY_HOST, "upgrade", SECOND_MS, 0);
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    advance_to("03:05");
+    program_install("a", "upgrade", SECOND_MS, 3);
+    baton_ok("trigger patch");
+    advance_to("03:10");
+    baton_ok("resume patch --without a");
+    advance_to("03:15");
+    expect_json(http("GET /status/patch"), "{'state': 'ok', 'since': null}");
+    program_install("a", "upgrade", SECOND_MS, 0);
+    baton_ok("undrain a");
+    baton_ok("trigger patch@a --wait");
+    expect_contains(json_text(http("GET /status/patch"), "since"), "T03:15:");
+}
+
+SCENARIO(a_repaired_round_counts_the_reboot_of_the_failed_turn)
+{
+    program_install("a", "is-outdated", 0, 0);
+    program_install("a", "is-healthy", 0, 1);
+    struct agent *a = agent_start("a", "jobs: [{job: patch, " NIGHTLY ", hosts: each, shell: work 1s, "
+                                       "reboot_if: is-outdated, reboot_command: 'true', verify: is-healthy}]");
+    advance_to("03:00:10");
+    machine_power_off(host("a"));
+    advance_to("03:01");
+    machine_power_on(host("a"));
+    agent_launch(a);
+    advance_to("03:20");
+    expect_firing("patch@a", "03:00", "{'state': 'failed', 'rebooted': true}");
+    program_install("a", "is-outdated", 0, 1);
+    program_install("a", "is-healthy", 0, 0);
+    baton_ok("trigger patch@a --wait");
+    expect_contains(baton_ok("status patch"), "1 of 1; 1 rebooted");
+}
+
 SCENARIO(the_hosts_that_a_window_left_out_are_triggered)
 {
     const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, window: 15m, shell: work 10m}]";
