@@ -54,14 +54,16 @@ struct ancestors {
         bool has_round; /* of its last planned instant, which a later edit of the timetable can prevent */
     } list[STATUS_ANCESTORS];
     size_t count;
+    bool has_running; /* one of them holds a lock */
 };
 
 /* What has become of a new run since the problem. */
 enum retry_state { RETRY_NONE, RETRY_WAITING, RETRY_RUNNING, RETRY_SKIPPED };
 
-/* What decides whether to advise a trigger. A job that is not rolling has only `state` and `job`. */
+/* What decides whether to advise a trigger. A job that is not rolling has only the first three. */
 struct retry_facts {
     enum retry_state state;
+    bool awaits_parent; /* an open firing was last refused as `dependency` */
     struct slice job;
     struct slice host;
     bool has_agent; /* that takes a trigger of JOB@HOST while it is up */
@@ -87,7 +89,7 @@ struct job_cause {
     struct retry_facts retry;
     bool is_unlisted;     /* that host has agents, and none lists the job */
     struct slice message; /* CANNOT_START: what that host reports */
-    /* The service adds these after a miss as `dependency`. There may be none by now. */
+    /* The service adds these after a miss as `dependency`, and with `retry.awaits_parent`. There may be none by now. */
     struct ancestors ancestors;
 };
 

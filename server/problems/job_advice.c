@@ -198,6 +198,21 @@ static bool round_is_unfinished(const struct job_status *job)
            (n_left > 1 || counts[ROUND_MISSED] > 0 || (is_under_way && n_left == 0) || problem_is_missed_turn(job));
 }
 
+/* Whether an open firing waits for ancestors, none of which runs. It starts once they succeed, and another trigger would wait too. */
+static bool job_awaits_idle_ancestors(const struct job_status *job)
+{
+    return job->cause.retry.awaits_parent && job->cause.ancestors.count > 0 && !job->cause.ancestors.has_running;
+}
+
+static void advise_ancestors(struct advice *advice, const struct job_status *job)
+{
+    for (size_t i = 0; i < job->cause.ancestors.count; i++) {
+        const struct ancestor *ancestor = &job->cause.ancestors.list[i];
+        advice_add(advice, (struct advised_action){ADVISE_TRIGGER, .job = ancestor->id,
+                                                   .remaining = ancestor->has_round, .wait = true});
+    }
+}
+
 /* Runs the firing again under its own name. One that is still open cannot be rerun, but a trigger makes up for it. So does a
  * host's turn in a rolling job, unless the turn was itself a rerun. */
 static void advise_rerun(struct advice *advice, const struct job_status *job)
@@ -205,6 +220,10 @@ static void advise_rerun(struct advice *advice, const struct job_status *job)
     const struct job_firing *problem = &job->history.problem;
     const struct firing_image *record = &problem->view.record;
     bool is_rolling = slice_is_present(job->constraints.job);
+    if (job_awaits_idle_ancestors(job)) {
+        advise_ancestors(advice, job);
+        return;
+    }
     if (round_is_unfinished(job)) {
         advice_add(advice, trigger_of_remaining(job));
         return;
@@ -220,17 +239,15 @@ static void advise_rerun(struct advice *advice, const struct job_status *job)
  * rerun would wait for the parents' firings of that time. */
 static void advise_for_child(struct advice *advice, const struct job_status *job)
 {
-    for (size_t i = 0; i < job->cause.ancestors.count; i++) {
-        const struct ancestor *ancestor = &job->cause.ancestors.list[i];
-        advice_add(advice, (struct advised_action){ADVISE_TRIGGER, .job = ancestor->id,
-                                                   .remaining = ancestor->has_round, .wait = true});
-    }
+    advise_ancestors(advice, job);
     advice_add(advice, round_is_unfinished(job) ? trigger_of_remaining(job) : action_on_culprit(ADVISE_TRIGGER, job));
 }
 
 static void advise_for_overdue(struct advice *advice, const struct job_status *job)
 {
-    if (job->cause.n_others > 0) {
+    if (job_awaits_idle_ancestors(job)) {
+        advise_ancestors(advice, job);
+    } else if (job->cause.n_others > 0) {
         advice_add(advice, action_on_job(ADVISE_TRIGGER, job));
     } else {
         advice_add(advice, action_on_culprit(ADVISE_TRIGGER, job));

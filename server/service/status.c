@@ -83,7 +83,7 @@ static bool find_job(struct service *service, const struct job_summary *summary,
     if (is_job) {
         job->cause.certificate_expired_s = service_certificate_lapse_s(service, silence_wall_ms(job));
     }
-    if (is_job && job_missed_for(job, FIRING_REASON_DEPENDENCY)) {
+    if (is_job && (job_missed_for(job, FIRING_REASON_DEPENDENCY) || job->cause.retry.awaits_parent)) {
         const struct ancestor_query query = {summary->permit, job->constraints.after, find_last_instant_s, service};
         job->cause.ancestors = status_find_ancestors(replica_table(service->replica), &query);
     }

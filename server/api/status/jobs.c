@@ -27,7 +27,7 @@ static void put_cause(struct json_writer *json, const struct job_status *job)
     json_put_text_or_null(json, "holder", job_cause_host(job));
     json_put_text(json, "text", buffer_slice(&text));
     put_agent_unless_up(json, job_missed_for(job, FIRING_REASON_HALTED) ? AGENT_UP : job->cause.agent);
-    if (job->cause.ancestors.count > 0) {
+    if (job_missed_for(job, FIRING_REASON_DEPENDENCY) && job->cause.ancestors.count > 0) {
         json_begin(json, "parent", '{');
         json_put_text(json, "id", job->cause.ancestors.list[0].id);
         json_put_flag(json, "rolling", job->cause.ancestors.list[0].is_rolling);

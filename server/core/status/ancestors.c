@@ -2,6 +2,7 @@
 #include "core/ledger/parents.h"
 #include "core/status/derive.h"
 #include "core/store/job.h"
+#include "core/store/slab.h"
 
 /* 0: no member has a planned firing. */
 static int64_t newest_round_s(const struct lock_table *table, struct slice job)
@@ -48,6 +49,17 @@ static struct slice parents_of(struct lock_table *table, struct slice job)
     return job_constraints(table, job, &own).after;
 }
 
+static bool job_holds_lock(struct lock_table *table, struct slice job)
+{
+    const struct table_node *plain = table_find(table, job);
+    size_t n_plain_grants = 0;
+    if (plain != NULL) {
+        schedule_unpack(table_schedule(table, plain), &table->other);
+        n_plain_grants = table->other.image.n_grants;
+    }
+    return n_plain_grants > 0 || pool_first(table, pool_of(POOL_GRANT, job), 0) != NULL;
+}
+
 /* A depth-first search. Its path and its result share one bound, which also ends a cycle of parents. */
 struct ancestors status_find_ancestors(struct lock_table *table, const struct ancestor_query *query)
 {
@@ -68,6 +80,7 @@ struct ancestors status_find_ancestors(struct lock_table *table, const struct an
             parent = path[depth--];
             if (!ancestors_include(&found, parent.id)) {
                 found.list[found.count++] = parent;
+                found.has_running |= job_holds_lock(table, parent.id);
             }
         }
     }

@@ -49,6 +49,16 @@ static enum retry_state retry_state_of(struct schedule_draft *draft)
     return draft->image.n_grants > 0 ? RETRY_RUNNING : RETRY_NONE;
 }
 
+static bool schedule_awaits_parent(const struct schedule_image *image)
+{
+    for (const struct firing_image *record = image->firings; record < image->firings + image->n_firings; record++) {
+        if (firing_is_waiting(record) && record->reason == FIRING_REASON_DEPENDENCY) {
+            return true;
+        }
+    }
+    return false;
+}
+
 struct retry_facts retry_find_facts(struct lock_table *table, struct slice id, struct slice name)
 {
     struct retry_facts facts = {.host = name};
@@ -59,6 +69,7 @@ struct retry_facts retry_find_facts(struct lock_table *table, struct slice id, s
     const struct schedule_image *image = &table->other.image;
     schedule_unpack(table_schedule(table, node), &table->other);
     facts.state = retry_state_of(&table->other);
+    facts.awaits_parent = schedule_awaits_parent(image);
     facts.job = schedule_job(image);
     if (!slice_is_present(name)) {
         return facts;

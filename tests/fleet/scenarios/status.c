@@ -197,6 +197,57 @@ SCENARIO(a_child_runs_again_after_its_missing_ancestors)
     baton_ok("status");
 }
 
+/* The child misses 04:00 while its agent is stopped. Its parent was paused at 03:00, and has no problem. */
+static void miss_child_of_paused_parent(const char *keys)
+{
+    static const char yaml[] = "jobs: [{job: full, " NIGHTLY ", %s shell: work 2m},"
+                               "       {job: diff, cron: '0 4 * * *', %s after: [full], window: 30m, shell: work 1s}]";
+    struct agent *agent = agent_start("a", format(yaml, keys, keys));
+    baton_ok("pause full --for 10m");
+    advance_to("03:59");
+    agent_stop(agent);
+    advance_to("04:31");
+    agent_launch(agent);
+    advance_to("04:32");
+}
+
+static void expect_parent_advised_until_it_runs(const char *first, const char *second)
+{
+    follow_advice("diff", first);
+    advance_to("04:33");
+    expect_text(next_command("diff"), second);
+    expect_json(http("GET /status/diff"), "{'cause': {'code': 'nobody_asked', 'parent': null}}");
+    baton_start("office", "%s", second);
+    advance_to("04:34");
+    expect_lacks(next_command("diff"), "full");
+    advance_to("04:37");
+    expect_int(execution_count("work"), 2);
+    baton_ok("status");
+}
+
+SCENARIO(the_parent_that_a_rerun_waits_for_is_triggered)
+{
+    miss_child_of_paused_parent("");
+    expect_parent_advised_until_it_runs("trigger diff --firing 2027-03-01T04:00:00Z", "trigger full --wait");
+}
+
+SCENARIO(the_parent_that_the_remaining_hosts_wait_for_is_triggered)
+{
+    miss_child_of_paused_parent("hosts: each,");
+    expect_parent_advised_until_it_runs("trigger diff --remaining", "trigger full --remaining --wait");
+}
+
+SCENARIO(the_parent_that_an_overdue_child_waits_for_is_triggered)
+{
+    agent_start("a", "jobs: [{job: full, " NIGHTLY ", shell: work 1s},"
+                     "       {job: diff, cron: '30 * * * *', after: [full], expected_every: 70m, shell: work 1s}]");
+    baton_ok("pause full --for 10m");
+    advance_to("04:20");
+    follow_advice("diff", "trigger full --wait");
+    advance_to("04:21");
+    baton_ok("status");
+}
+
 SCENARIO(a_parent_whose_edit_has_left_its_last_firing_without_a_record_is_triggered)
 {
     static const char yaml[] =
