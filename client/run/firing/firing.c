@@ -146,12 +146,26 @@ static void begin_anew(struct firing *firing)
 /* ---- refusals ---- */
 
 /* Whether a pause or drain has begun since the firing came due. A service of 0.5.0 does not say when it began. */
-static bool interrupts_round(const struct step *step, const struct firing_response *response)
+static bool interrupts_firing(const struct step *step, const struct firing_response *response)
 {
     int64_t began_s = 0;
     bool is_dated = datetime_parse(result_string(response->problem, "created_at"), &began_s);
     return refusal_is_frozen(response->result) &&
            (step->firing->standby_until_ms == FOREVER || (is_dated && began_s * 1000 >= step->firing->due_ms));
+}
+
+static bool is_agent_drained(const struct firing_rules *rules, const struct firing_response *response)
+{
+    return rules->asks_in_batches && json_is_true(json_object_get(response->problem, "drained"));
+}
+
+/* Status assumes that hosts keep asking for a firing that has waited for a constraint or a limit (core/ledger/last_request.c).
+ * A drain leaves no trace in such a record, so a firing that was given up would go unreported. */
+static bool waits_out_drain(const struct step *step, const struct firing_response *response)
+{
+    const struct firing_rules *rules = step->rules;
+    return (rules->has_constraints || rules->has_limit) && is_agent_drained(rules, response) &&
+           interrupts_firing(step, response);
 }
 
 /* A firing waits for its constraints until its window ends, unless `wait_ms` is the only limit given. A member also waits for its own
@@ -166,11 +180,14 @@ static uint64_t turn_until_ms(const struct step *step, const struct firing_respo
         return rules->has_window ? FOREVER
                                  : after_planned(step, firing_reboot_wait_ms(rules->jitter_ms, rules->wait_ms));
     }
+    if (waits_out_drain(step, response)) {
+        return FOREVER;
+    }
     bool is_cooling_down = rules->has_stage && strcmp(result->code, "cooling_down") == 0;
     bool is_in_last_round =
         (strcmp(result->code, "lock_held") == 0 || is_cooling_down) && !refusal_is_own_firing(result);
     bool delays_turn =
-        rules->is_member && rules->has_timetable && (is_in_last_round || interrupts_round(step, response));
+        rules->is_member && rules->has_timetable && (is_in_last_round || interrupts_firing(step, response));
     if (!rules->has_constraints || (!refusal_is_constraint(result) && !delays_turn)) {
         return 0;
     }
@@ -209,7 +226,7 @@ static uint64_t blocked_until_ms(const struct step *step, const struct firing_re
     if (rules->has_window) {
         return FOREVER;
     }
-    if (rules->is_member && rules->asks_in_batches && json_is_true(json_object_get(response->problem, "drained"))) {
+    if (rules->is_member && is_agent_drained(rules, response)) {
         return after_planned(step, DRAIN_WAIT_MS);
     }
     if (rules->pause_wait_ms > 0 && refusal_is_freeze(response->result)) {

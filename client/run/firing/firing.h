@@ -119,6 +119,7 @@ struct firing_rules {
     bool asks_in_batches; /* the agent: its standbys poll at first, and it retries errors */
     bool is_member;       /* of a rolling job: no other host runs this schedule */
     bool has_constraints; /* a rolling job, a group or parents: it waits for these even without a window */
+    bool has_limit;       /* on concurrent runs of this agent */
     bool has_checks;      /* only_if, skip_if or a stage command */
     bool has_stage;       /* a number or a command: the later stages wait until it has run or skipped */
     bool reports_stage;   /* it has a stage command */
