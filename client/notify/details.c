@@ -141,6 +141,7 @@ void observation_add_job(struct observation *observation, const json_t *job)
         .since_ms = instant_of(job, "since"),
         .problem_ms = instant_of(json_object_get(job, "last_problem"), "at"),
         .success_ms = instant_of(job, "last_success_at"),
+        .halted_ms = instant_of(json_object_get(job, "halt"), "since"),
         .in_a_row = NOT_COUNTED,
         .is_in_use = result_string(job, "cron")[0] != 0 || json_is_integer(json_object_get(job, "every_ms")),
     };

@@ -70,6 +70,12 @@ static bool has_failed_often_enough(const struct subject *subject, const struct 
     return MAX(subject->in_a_row, 1) >= rules->after;
 }
 
+static bool is_halted_by_another_host(const struct episode *episode, const struct episode_input *input)
+{
+    const char *culprit = input->subject->culprit;
+    return input->has_new_halt && culprit != NULL && episode->culprit != NULL && strcmp(culprit, episode->culprit) != 0;
+}
+
 static void episode_observe_broken(struct episode *episode, const struct rules *rules,
                                    const struct episode_input *input)
 {
@@ -81,6 +87,9 @@ static void episode_observe_broken(struct episode *episode, const struct rules *
     }
     if (subject->problem == PROBLEM_STUCK) {
         episode->stuck_ms = subject->since_ms;
+    }
+    if (is_halted_by_another_host(episode, input)) { /* the last message names the wrong host */
+        episode_move(episode, subject->problem, NEWS_TOLD, NEWS_OUTDATED);
     }
     episode->culprit = subject->culprit;
     episode->clear_ms = 0;

@@ -3,7 +3,7 @@
  * For each receiver and each problem, an episode is in one of four states:
  *
  *               it counts            a message has it           a message says something else,
- *                                                               or it is acknowledged
+ *                                                               it is acknowledged, or another host halts it
  *     NONE ───────────────▶ OWED ───────────────────▶ TOLD ───────────────────────────────▶ OUTDATED
  *          ◀───────────────                                ◀───────────────────────────────
  *          it is acknowledged                                   a message has it again
@@ -61,6 +61,7 @@ struct episode_input {
     const struct observation *observation;
     const struct subject *subject; /* NULL: the observation lacks it */
     bool has_new_problem;          /* the subject's last problem is newer than the record's watermark */
+    bool has_new_halt;             /* so is its halt */
 };
 /* Borrows the subject's culprit. */
 void episode_update(struct episode *episode, const struct rules *rules, const struct episode_input *input);

@@ -59,6 +59,7 @@ struct subject {
     int64_t since_ms;     /* of the state */
     int64_t problem_ms;   /* the last failure, miss or loss of heartbeats */
     int64_t success_ms;   /* a job's last one */
+    int64_t halted_ms;    /* when a job's present halt began */
     int64_t grace_ms;     /* the problem counts once it has lasted so long */
     uint64_t in_a_row;    /* failures and misses up to `problem_ms` */
     char *culprit;        /* the host that a rolling job's problem is about, or NULL */

@@ -93,7 +93,8 @@ static void update_episode(struct update *update, const struct episode *before, 
     int64_t watermark_ms = before->key[0] == SUBJECT_JOB ? previous->jobs_ms : previous->hosts_ms;
     const struct episode_input input = {.observation = update->observation,
                                         .subject = subject,
-                                        .has_new_problem = subject != NULL && subject->problem_ms > watermark_ms};
+                                        .has_new_problem = subject != NULL && subject->problem_ms > watermark_ms,
+                                        .has_new_halt = subject != NULL && subject->halted_ms > watermark_ms};
     struct episode episode = *before;
     episode_update(&episode, update->rules, &input);
     bool is_broken = subject != NULL && subject->state == STATE_BROKEN;

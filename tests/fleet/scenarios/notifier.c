@@ -163,6 +163,34 @@ SCENARIO(a_message_names_the_host_that_has_rejected_its_file)
                     "Host web-2 is degraded (file_rejected): ");
 }
 
+SCENARIO(a_halt_by_another_host_is_sent_although_the_job_has_not_recovered)
+{
+    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, shell: patch}]";
+    program_install(EVERY_HOST, "patch", SECOND_MS, 1);
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    baton_start("alerts", NOTIFY);
+    advance_to("03:02");
+    const char *first = execution("patch", 0)->host;
+    program_install(first, "patch", SECOND_MS, 0);
+    baton_ok("trigger patch@%s", first);
+    advance_to("03:02:15");
+    expect_text(webhook_changes(), "patch failing, patch failing");
+    advance_to("03:15");
+    expect_int(webhook_attempts(), 2);
+}
+
+SCENARIO(halting_hosts_that_keep_failing_in_turn_are_not_sent_again)
+{
+    static const char yaml[] = "jobs: [{job: patch, every: 5m, hosts: each, parallel: 2, shell: fail %s}]";
+    agent_start("a", format(yaml, "1m"));
+    agent_start("b", format(yaml, "2m"));
+    baton_start("alerts", NOTIFY);
+    advance_to("03:18");
+    expect_int(execution_count("fail"), 8);
+    expect_text(webhook_changes(), "patch failing");
+}
+
 SCENARIO(a_lock_that_is_held_without_work_stops_the_pings_and_is_a_problem)
 {
     struct process *first = baton_start("first", NOTIFY);
