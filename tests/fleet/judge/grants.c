@@ -96,7 +96,7 @@ static void reboots_derive(struct history *history)
             struct span span = {run->reboot_granted_ms, time_min(grant->running_until_ms, run->revoked_ms)};
             host_add_reboot(history, grant->host, run->job, span, run->unlocked_ms);
         }
-        if (run->rebooted_ms != NEVER) {
+        if (run->rebooted_ms != NEVER && grant->spec != NULL) {
             int64_t until_ms =
                 time_min(time_add(grant->booted_ms, AGENT_START_MS), time_min(run->unlocked_ms, run->revoked_ms));
             until_ms = time_min(until_ms, run->rebooted_ms + grant->spec->verify_timeout_ms);
