@@ -199,9 +199,9 @@ char *attempt_run_query(struct attempt *attempt, char *const *command, uint64_t 
     const struct job_result result =
         run_check(attempt, (struct job_options){.command = command, .max_runtime_ms = limit_ms}, 0, &relay);
     run_capture_check(run, &relay);
-    bool has_output = result.end == JOB_EXITED && result.exit_code == 0 && run->check_output.len > 0;
-    char *output = has_output ? strndup(run->check_output.bytes, run->check_output.len) : NULL;
-    run->check_output.len = 0;
+    bool has_output = result.end == JOB_EXITED && result.exit_code == 0 && run->check_output != NULL;
+    char *output = has_output ? strndup(run->check_output->tail, run->check_output->len) : NULL;
+    run_capture_clear_check(run);
     return output;
 }
 
@@ -437,10 +437,7 @@ enum firing_event run_attempt(struct run *run)
     relay_close(&run->relay);
     run_archive_end(run);
     environment_file_close(&run->environment_file);
-    free(run->check_output.bytes);
-    run->check_output.bytes = NULL;
-    free(run->check_output.screen);
-    run->check_output.screen = NULL;
+    run_capture_clear_check(run);
     (void)close(attempt.news);
     return event;
 }

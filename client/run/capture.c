@@ -82,44 +82,35 @@ bool run_capture_open(struct run *run)
 void run_capture_check(struct run *run, struct relay *relay)
 {
     relay_finish(relay);
-    if (run->check_output.bytes == NULL) {
-        run->check_output.bytes = malloc(RELAY_TAIL_BYTES);
-    }
-    if (run->check_output.screen == NULL) {
-        run->check_output.screen = malloc(sizeof *run->check_output.screen);
-    }
-    bool has_memory = run->check_output.bytes != NULL && run->check_output.screen != NULL;
-    size_t len = has_memory ? relay_copy_tail(relay, run->check_output.bytes) : 0;
-    if (len > 0) {
-        run->check_output.len = len;
-        relay_copy_screen(relay, run->check_output.screen);
+    struct relay_output *output = relay_copy_output(relay);
+    if (output != NULL) {
+        free(run->check_output);
+        run->check_output = output;
     }
     relay_flush(relay, CLOCK_SECOND_MS); /* reaps it */
     relay_close(relay);
 }
 
-/* Of the step that ran last. */
-static size_t copy_tail(const struct run *run, char tail[RELAY_TAIL_BYTES])
+void run_capture_clear_check(struct run *run)
 {
-    if (run->report.step == NULL) {
-        return relay_copy_tail(&run->relay, tail);
-    }
-    if (run->check_output.len > 0) {
-        memcpy(tail, run->check_output.bytes, run->check_output.len);
-    }
-    return run->check_output.len;
+    free(run->check_output);
+    run->check_output = NULL;
 }
 
-/* Of the same step. The caller frees it. NULL: no memory. */
-static struct screen *copy_screen(const struct run *run)
+/* The output of the step that ran last. The caller frees it. NULL: there is none to report. */
+static struct relay_output *copy_reported_output(const struct run *run)
 {
-    struct screen *screen = calloc(1, sizeof *screen);
-    if (screen != NULL && run->report.step == NULL) {
-        relay_copy_screen(&run->relay, screen);
-    } else if (screen != NULL && run->check_output.len > 0) {
-        *screen = *run->check_output.screen;
+    if (!run->options.spec.reports_output) {
+        return NULL;
     }
-    return screen;
+    if (run->report.step == NULL) {
+        return relay_copy_output(&run->relay);
+    }
+    struct relay_output *copy = run->check_output != NULL ? malloc(sizeof *copy) : NULL;
+    if (copy != NULL) {
+        *copy = *run->check_output;
+    }
+    return copy;
 }
 
 /* A pipe can be read only once, and the client has kept what it delivered. */
@@ -159,30 +150,29 @@ void run_capture_quote(const struct run *run, char message[RUN_TEXT_BYTES])
 {
     size_t len = strlen(message);
     size_t begin = len > 0 ? len + 1 : 0;
-    struct screen *screen = run->options.spec.reports_output && begin < RUN_TEXT_BYTES ? copy_screen(run) : NULL;
-    if (screen == NULL) {
+    struct relay_output *output = begin < RUN_TEXT_BYTES ? copy_reported_output(run) : NULL;
+    if (output == NULL) {
         return;
     }
     struct words variables = {0};
     list_variables(run, &variables);
     if (!variables.is_broken) {
-        excerpt_render_screen(screen, variables.list, message + begin, RUN_TEXT_BYTES - begin);
+        excerpt_render_screen(&output->screen, variables.list, message + begin, RUN_TEXT_BYTES - begin);
         if (len > 0 && message[begin] != 0) {
             message[len] = '\n';
         }
     }
     words_close(&variables);
-    free(screen);
+    free(output);
 }
 
 int run_capture_export(const struct run *run)
 {
-    char *tail = run->options.spec.reports_output ? malloc(RELAY_TAIL_BYTES) : NULL;
-    size_t len = tail != NULL ? copy_tail(run, tail) : 0;
-    int fd = len > 0 ? memfd_create("output", MFD_CLOEXEC) : -1;
+    struct relay_output *output = copy_reported_output(run);
+    int fd = output != NULL ? memfd_create("output", MFD_CLOEXEC) : -1;
     if (fd >= 0) {
-        (void)!pwrite(fd, tail, len, 0);
+        (void)!pwrite(fd, output->tail, output->len, 0);
     }
-    free(tail);
+    free(output);
     return fd;
 }

@@ -123,10 +123,10 @@ static void add_verdict(struct check *check, struct decline verdict)
 /* Closes the relay. */
 static void keep_output(struct check *check)
 {
-    char *tail = malloc(RELAY_TAIL_BYTES);
     relay_finish(&check->relay);
-    (void)excerpt_for_log(tail, tail != NULL ? relay_copy_tail(&check->relay, tail) : 0, check->outputs[check->step]);
-    free(tail);
+    struct relay_output *output = relay_copy_output(&check->relay);
+    (void)excerpt_for_log(output != NULL ? &output->screen : NULL, check->outputs[check->step]);
+    free(output);
     relay_flush(&check->relay, RELAY_END_MS);
     relay_close(&check->relay);
 }

@@ -276,9 +276,9 @@ enum firing_event run_conclude(struct run *run, const struct job_result *result)
     run->report.command_signal = result->signal;
     run->report.ended_ms = clock_wall_ms();
     if (run->report.step != NULL && reason != NULL) {
+        const struct screen *screen = run->check_output != NULL ? &run->check_output->screen : NULL;
         char output[EXCERPT_LOG_BYTES];
-        run_progress_output(run, BATON_WARNING, run->report.step,
-                            excerpt_for_log(run->check_output.bytes, run->check_output.len, output));
+        run_progress_output(run, BATON_WARNING, run->report.step, excerpt_for_log(screen, output));
     }
     explain(run, result);
     note_children(&run->report, "left running", run->report.kept);

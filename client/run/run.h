@@ -80,13 +80,9 @@ struct run {
     struct check_log check_log;
     struct run_policy policy;
     struct grant grant;
-    struct relay relay; /* open during an attempt whose output is labelled or reported */
-    int archive;        /* the attempt's file for keep_output; 0: none */
-    struct {
-        char *bytes; /* RELAY_TAIL_BYTES; owned by the attempt */
-        size_t len;
-        struct screen *screen;                /* likewise; valid unless len is 0 */
-    } check_output;                           /* the last that report.step has printed */
+    struct relay relay;                       /* open during an attempt whose output is labelled or reported */
+    int archive;                              /* the attempt's file for keep_output; 0: none */
+    struct relay_output *check_output;        /* the last that report.step has printed, or NULL */
     struct environment_file environment_file; /* read for each attempt */
     struct run_report report;
     bool has_attempted;
@@ -149,6 +145,7 @@ void run_archive_begin(struct run *run);
 void run_archive_end(struct run *run);
 /* Keeps what a check has printed, unless that is nothing, and closes its relay. */
 void run_capture_check(struct run *run, struct relay *relay);
+void run_capture_clear_check(struct run *run);
 /* With --report-output: appends the last lines to `message`. Call it while the lock is held. */
 void run_capture_quote(const struct run *run, char message[RUN_TEXT_BYTES]);
 /* With --report-output: a file with the end of the output, which the caller closes. -1: there is none. */

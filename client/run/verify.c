@@ -16,7 +16,7 @@ enum { VERIFY_EVERY_MS = 5000, PHASE_TIMEOUT_MS = 3000 };
 void attempt_begin_step(struct attempt *attempt, const char *step)
 {
     attempt->run->report.step = step;
-    attempt->run->check_output.len = 0;
+    run_capture_clear_check(attempt->run);
 }
 
 uint64_t attempt_left_ms(const struct attempt *attempt)

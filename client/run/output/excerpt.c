@@ -274,12 +274,12 @@ void excerpt_render(const char *output, size_t len, char *const *variables, char
     free(screen);
 }
 
-const char *excerpt_for_log(const char *output, size_t len, char text[EXCERPT_LOG_BYTES])
+const char *excerpt_for_log(const struct screen *screen, char text[EXCERPT_LOG_BYTES])
 {
     static char *const no_variables[] = {NULL};
     text[0] = 0;
-    if (len > 0) {
-        excerpt_render(output, len, no_variables, text, EXCERPT_LOG_BYTES);
+    if (screen != NULL) {
+        excerpt_render_screen(screen, no_variables, text, EXCERPT_LOG_BYTES);
     }
     return text;
 }

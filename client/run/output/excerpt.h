@@ -20,7 +20,7 @@ void excerpt_render(const char *output, size_t len, char *const *variables, char
 
 enum { EXCERPT_LOG_BYTES = 1024 };
 
-/* The same for the local log, where no variable is masked. */
-const char *excerpt_for_log(const char *output, size_t len, char text[EXCERPT_LOG_BYTES]);
+/* The same for the local log, where no variable is masked. `screen` may be NULL. */
+const char *excerpt_for_log(const struct screen *screen, char text[EXCERPT_LOG_BYTES]);
 
 #endif

@@ -3,6 +3,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <poll.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/mman.h>
@@ -162,23 +163,21 @@ void relay_flush(struct relay *relay, int patience_ms)
     }
 }
 
-size_t relay_copy_tail(const struct relay *relay, char tail[RELAY_TAIL_BYTES])
+struct relay_output *relay_copy_output(const struct relay *relay)
 {
     if (relay->shared == NULL) {
-        return 0;
+        return NULL;
     }
     size_t end = atomic_load(&relay->shared->tail_end);
     size_t older = atomic_load(&relay->shared->is_tail_full) ? RELAY_TAIL_BYTES - end : 0;
-    memcpy(tail, relay->shared->tail + end, older);
-    memcpy(tail + older, relay->shared->tail, end);
-    return older + end;
-}
-
-void relay_copy_screen(const struct relay *relay, struct screen *screen)
-{
-    if (relay->shared != NULL) {
-        *screen = relay->shared->screen;
+    struct relay_output *output = older + end > 0 ? malloc(sizeof *output) : NULL;
+    if (output != NULL) {
+        output->len = older + end;
+        memcpy(output->tail, relay->shared->tail + end, older);
+        memcpy(output->tail + older, relay->shared->tail, end);
+        output->screen = relay->shared->screen;
     }
+    return output;
 }
 
 void relay_close(struct relay *relay)

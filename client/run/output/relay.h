@@ -52,11 +52,14 @@ void relay_finish(struct relay *relay);
 /* After relay_finish: waits at most so long until the log has taken everything. The relay goes on after that. */
 void relay_flush(struct relay *relay, int patience_ms);
 
-/* After relay_finish: the last bytes of both streams, whose lines aren't mixed. Returns how many. */
-size_t relay_copy_tail(const struct relay *relay, char tail[RELAY_TAIL_BYTES]);
+struct relay_output {
+    size_t len;
+    char tail[RELAY_TAIL_BYTES]; /* the last bytes of both streams, whose lines aren't mixed */
+    struct screen screen;        /* what they have left on a screen; it can reach further back */
+};
 
-/* After relay_finish: what both streams have left on a screen, which can reach further back than the tail. */
-void relay_copy_screen(const struct relay *relay, struct screen *screen);
+/* After relay_finish. The caller frees it. NULL: nothing was printed, or there is no memory. */
+struct relay_output *relay_copy_output(const struct relay *relay);
 
 /* Never waits. A relay that is still at work remains the caller's child. */
 void relay_close(struct relay *relay);

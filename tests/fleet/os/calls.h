@@ -128,8 +128,7 @@ REPLACED(job_poll);
 REPLACED(job_signal);
 REPLACED(job_start);
 REPLACED(job_stop);
-REPLACED(relay_copy_screen);
-REPLACED(relay_copy_tail);
+REPLACED(relay_copy_output);
 REPLACED(relay_open);
 
 /* web.c */

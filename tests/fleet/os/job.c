@@ -198,16 +198,14 @@ bool os_relay_open(struct relay *relay, const struct relay_options *options)
     return true;
 }
 
-size_t os_relay_copy_tail(const struct relay *relay, char tail[RELAY_TAIL_BYTES])
+struct relay_output *os_relay_copy_output(const struct relay *relay)
 {
     (void)relay;
-    const char *output = os.process->relayed != NULL ? os.process->relayed : "the command's last line\n";
-    return (size_t)snprintf(tail, RELAY_TAIL_BYTES, "%s", output);
-}
-
-void os_relay_copy_screen(const struct relay *relay, struct screen *screen)
-{
-    static char tail[RELAY_TAIL_BYTES];
-    memset(screen, 0, sizeof *screen);
-    screen_write(screen, tail, os_relay_copy_tail(relay, tail));
+    const char *text = os.process->relayed != NULL ? os.process->relayed : "the command's last line\n";
+    struct relay_output *output = text[0] != 0 ? calloc(1, sizeof *output) : NULL;
+    if (output != NULL) {
+        output->len = (size_t)snprintf(output->tail, sizeof output->tail, "%s", text);
+        screen_write(&output->screen, output->tail, output->len);
+    }
+    return output;
 }
