@@ -114,9 +114,6 @@ static bool batch_narrow(struct request *request, const struct permit *permit)
 }
 
 static const char not_covered[] = "The token's prefixes don't cover this name. Use a token that covers it.";
-static const char too_weak[] = "The token's role doesn't allow this. Use a token with a more privileged role.";
-static const char not_admin[] = "The token's role doesn't allow this. Use an admin token, for example on the "
-                                "machine where you set up admin.bundle.";
 
 static const char *refuse_read(const struct permit *permit, const struct api_request *parsed)
 {
@@ -231,7 +228,7 @@ static const char *request_refuse_permit(struct request *request, const struct p
         [API_ACCESS_READ] = PERMIT_READ, [API_ACCESS_LOCK] = PERMIT_LOCK, [API_ACCESS_ADMIN] = PERMIT_ADMIN};
     enum permit_role least = needed[api_route_access(parsed->route)];
     if (permit->role < least) {
-        return least == PERMIT_ADMIN ? not_admin : too_weak;
+        return permit_role_refusal(least);
     }
     if (api_route_kind(parsed->route) != API_KIND_WRITE) {
         return refuse_read(permit, parsed);

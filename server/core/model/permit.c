@@ -54,9 +54,15 @@ bool permit_meets(const struct permit *permit, struct slice scope)
 static const char not_covered[] = "The token's prefixes don't cover this job. Use a token that covers it.";
 static const char not_its_holder[] =
     "The token is bound to another holder. Send the request as that holder, or with another token.";
-static const char too_weak[] = "The token's role doesn't allow this. Use a token with a more privileged role.";
-static const char not_admin[] = "The token's role doesn't allow this. Use an admin token, for example on the "
-                                "machine where you set up admin.bundle.";
+
+const char *permit_role_refusal(enum permit_role needed)
+{
+    if (needed == PERMIT_ADMIN) {
+        return "The token's role doesn't allow this. Use an admin token, for example on the machine where you set up "
+               "admin.bundle.";
+    }
+    return "The token's role doesn't allow this. Use a token with a more privileged role.";
+}
 
 static const char *refuse_lock(const struct permit *permit, struct slice schedule_id, struct slice holder)
 {
@@ -120,7 +126,7 @@ const char *permit_refuse(const struct permit *permit, const struct command *com
         return NULL;
     }
     if (permit->role != PERMIT_LOCK) {
-        return too_weak;
+        return permit_role_refusal(PERMIT_LOCK);
     }
     switch (command->kind) {
     case COMMAND_ACQUIRE:
@@ -134,18 +140,18 @@ const char *permit_refuse(const struct permit *permit, const struct command *com
         return refuse_batch(permit, &command->renew_batch);
     case COMMAND_PUT_TIMETABLE:
         return command->put_timetable.declaration.is_admin
-                   ? not_admin
+                   ? permit_role_refusal(PERMIT_ADMIN)
                    : refuse_constrained(permit, command->put_timetable.schedule_id, command->put_timetable.holder,
                                         &command->put_timetable.constraints);
     case COMMAND_DELETE_TIMETABLE:
         return command->delete_timetable.is_admin
-                   ? not_admin
+                   ? permit_role_refusal(PERMIT_ADMIN)
                    : refuse_lock(permit, command->delete_timetable.schedule_id, command->delete_timetable.holder);
     case COMMAND_HEARTBEAT:
         return refuse_heartbeat(permit, &command->heartbeat);
     case COMMAND_PUT_NOTIFIER:
         return refuse_lock(permit, command->put_notifier.schedule_id, command->put_notifier.bound_holder);
     default:
-        return not_admin;
+        return permit_role_refusal(PERMIT_ADMIN);
     }
 }

@@ -35,6 +35,9 @@ bool permit_meets(const struct permit *permit, struct slice scope);
 /* Without the name of a job that the permit does not cover. */
 struct reboot_obstacle permit_view_obstacle(const struct permit *permit, struct reboot_obstacle obstacle);
 
+/* The message for a token whose role is below `needed`. */
+const char *permit_role_refusal(enum permit_role needed);
+
 /* NULL: this command may be proposed. Else why not, as a sentence. Of the runs that it is about only the state knows the
  * holders: there the command's `bound_holder` is compared, which must be the permit's. */
 const char *permit_refuse(const struct permit *permit, const struct command *command);
