@@ -102,6 +102,11 @@ static void a_report_from_an_election_is_not_listed_after_its_end(void **state)
     assert_false(status_has("Electing."));
     assert_true(status_has("Disk of n3."));
     assert_true(status_has("\"missing\":[\"n2\"]"));
+    const struct frame_health_reason behind = reason("catching_up", "n2", "Behind.");
+    members[1].health = &(struct frame_health){.reasons = &behind, .n_reasons = 1};
+    assert_false(status_has("Behind."));
+    rig.replica.status.leader_age_ms = 60000;
+    assert_true(status_has("Behind."));
 }
 
 static void a_node_reports_after_a_change_and_every_second_without_its_local_reasons(void **state)
