@@ -388,6 +388,7 @@ static bool is_worth_resuming(const struct config_job *job, enum job_state_progr
         return waits || spec_has_constraints(&job->spec) || timetable_is_at(&job->timetable) ||
                late_ms < (int64_t)firing_reboot_wait_ms(job->spec.jitter_ms, job->spec.wait_ms);
     case JOB_STATE_REFUSED:
+    case JOB_STATE_WAITING:
         return waits || spec_has_constraints(&job->spec) || job->limit != NULL;
     default:
         return true;
@@ -411,7 +412,11 @@ void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_s
     if (known != NULL) {
         known->is_catch_up = false;
     } else if (!was_dealt_with(job_state, planned_s) && firing_left_ms(&pending.firing, now->wall_ms) > 0) {
-        (void)pending_add(job_state, &pending, now);
+        known = pending_add(job_state, &pending, now);
+    }
+    if (known != NULL) {
+        known->firing.is_attempted |= progress == JOB_STATE_ATTEMPTED;
+        known->firing.awaits_turn |= progress == JOB_STATE_WAITING;
     }
 }
 

@@ -58,8 +58,11 @@ static enum job_state_progress progress_of(const struct sync_notice *notice)
         strcmp(notice->reason, "cooling_down") == 0) {
         return JOB_STATE_BLOCKED;
     }
+    if (strcmp(notice->reason, "drained") == 0 || strcmp(notice->reason, "declined") == 0) {
+        return JOB_STATE_REFUSED;
+    }
     bool is_unasked = strcmp(notice->reason, "nobody_asked") == 0 || notice->reason[0] == 0;
-    return is_unasked ? JOB_STATE_UNASKED : JOB_STATE_REFUSED;
+    return is_unasked ? JOB_STATE_UNASKED : JOB_STATE_WAITING;
 }
 
 static void handle_closed(struct agent *agent, struct job_state *job_state, const struct sync_notice *notice)

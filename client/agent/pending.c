@@ -28,7 +28,6 @@ void pending_apply_job(struct pending *pending, const struct config_job *job)
         .is_member = job->spec.is_rolling,
         /* The service enforces those that an edit removes until it has the new declaration. */
         .has_constraints = firing->rules.has_constraints || spec_has_constraints(&job->spec),
-        .has_limit = job->limit != NULL,
         .has_checks = spec_has_checks(&job->spec),
         .has_stage = spec_has_stage(&job->spec),
         .reports_stage = job->spec.stage != NULL,

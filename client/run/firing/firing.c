@@ -146,7 +146,7 @@ static void begin_anew(struct firing *firing)
 /* ---- refusals ---- */
 
 /* Whether a pause or drain has begun since the firing came due. A service of 0.5.0 does not say when it began. */
-static bool interrupts_firing(const struct step *step, const struct firing_response *response)
+static bool interrupts_round(const struct step *step, const struct firing_response *response)
 {
     int64_t began_s = 0;
     bool is_dated = datetime_parse(result_string(response->problem, "created_at"), &began_s);
@@ -159,13 +159,29 @@ static bool is_agent_drained(const struct firing_rules *rules, const struct firi
     return rules->asks_in_batches && json_is_true(json_object_get(response->problem, "drained"));
 }
 
-/* Status assumes that hosts keep asking for a firing that has waited for a constraint or a limit (core/ledger/last_request.c).
- * A drain leaves no trace in such a record, so a firing that was given up would go unreported. */
-static bool waits_out_drain(const struct step *step, const struct firing_response *response)
+/* Status assumes that agents keep asking for a firing that waits for a constraint or a limit, and for every retry of a job with
+ * constraints (core/ledger/last_request.c). A firing that they gave up would go unreported. */
+static bool is_constrained_retry(const struct firing *firing)
 {
-    const struct firing_rules *rules = step->rules;
-    return (rules->has_constraints || rules->has_limit) && is_agent_drained(rules, response) &&
-           interrupts_firing(step, response);
+    const struct firing_rules *rules = &firing->rules;
+    return rules->asks_in_batches && rules->has_constraints && rules->attempts > 1 && firing->is_attempted;
+}
+
+static bool waits_out_drain(const struct firing *firing)
+{
+    return !firing->rules.is_member && (firing->awaits_turn || is_constrained_retry(firing));
+}
+
+/* Follows the firing's record in the service, which a refusal for a drain does not change. */
+static void note_progress(struct firing *firing, const struct firing_response *response)
+{
+    const struct baton_result *result = response->result;
+    firing->is_attempted = firing->is_attempted || refusal_is_own_firing(result);
+    if (refusal_kind_of(result) == REFUSAL_SKIP && !is_agent_drained(&firing->rules, response)) {
+        bool is_constraint =
+            firing->rules.has_constraints && refusal_is_constraint(result) && !refusal_is_own_reboot(result);
+        firing->awaits_turn = is_constraint || firing->decline.reason == DECLINE_BUSY;
+    }
 }
 
 /* A firing waits for its constraints until its window ends, unless `wait_ms` is the only limit given. A member also waits for its own
@@ -180,14 +196,14 @@ static uint64_t turn_until_ms(const struct step *step, const struct firing_respo
         return rules->has_window ? FOREVER
                                  : after_planned(step, firing_reboot_wait_ms(rules->jitter_ms, rules->wait_ms));
     }
-    if (waits_out_drain(step, response)) {
+    if (is_agent_drained(rules, response) && waits_out_drain(step->firing)) {
         return FOREVER;
     }
     bool is_cooling_down = rules->has_stage && strcmp(result->code, "cooling_down") == 0;
     bool is_in_last_round =
         (strcmp(result->code, "lock_held") == 0 || is_cooling_down) && !refusal_is_own_firing(result);
     bool delays_turn =
-        rules->is_member && rules->has_timetable && (is_in_last_round || interrupts_firing(step, response));
+        rules->is_member && rules->has_timetable && (is_in_last_round || interrupts_round(step, response));
     if (!rules->has_constraints || (!refusal_is_constraint(result) && !delays_turn)) {
         return 0;
     }
@@ -377,7 +393,8 @@ static bool checks_again(const struct step *step, const struct firing_response *
     if (reason == DECLINE_SKIP || is_over || (!rules->asks_in_batches && refusal_is_rejection(result))) {
         return false;
     }
-    bool waits = rules->has_window || rules->is_member || turn_until_ms(step, response) != 0;
+    bool waits = rules->has_window || rules->is_member || is_constrained_retry(step->firing) ||
+                 turn_until_ms(step, response) != 0;
     return reason == DECLINE_BUSY || (waits && rules->has_timetable && step->left_ms > recheck_ms(step, response));
 }
 
@@ -448,6 +465,7 @@ static void handle_response(struct step *step, const struct firing_response *res
         return;
     }
     firing->heard_ms = step->now->boot_ms;
+    note_progress(firing, response);
     if (!firing->is_rerun && strcmp(result->blocked_by, "rerun") == 0) {
         firing->is_rerun = step->decision.is_silent = true;
     } else if (reports_stage_failure(firing) && strcmp(result->code, "invalid_field") == 0) {
@@ -700,6 +718,7 @@ static enum firing_state next_state(struct step *step, const struct firing_respo
     case FIRING_CONFIRMED:
         return is_over(step) ? FIRING_RETURNING : FIRING_RUNNING;
     case FIRING_STARTED:
+        step->firing->is_attempted = true;
         return FIRING_RUNNING;
     case FIRING_ENDED:
         return FIRING_ENDING;

@@ -119,7 +119,6 @@ struct firing_rules {
     bool asks_in_batches; /* the agent: its standbys poll at first, and it retries errors */
     bool is_member;       /* of a rolling job: no other host runs this schedule */
     bool has_constraints; /* a rolling job, a group or parents: it waits for these even without a window */
-    bool has_limit;       /* on concurrent runs of this agent */
     bool has_checks;      /* only_if, skip_if or a stage command */
     bool has_stage;       /* a number or a command: the later stages wait until it has run or skipped */
     bool reports_stage;   /* it has a stage command */
@@ -140,6 +139,10 @@ struct firing {
     int64_t early_ms;   /* this host's clock shows `planned_ms` plus that at the planned instant */
     int64_t window_end_ms;
     int64_t last_start_ms; /* nothing starts from then on. INT64_MAX, in both: there is no window */
+
+    /* firing_decide's, but an agent that starts also takes them from the service's record. */
+    bool is_attempted; /* by any host */
+    bool awaits_turn;  /* the last obstacle, other than a drain, was a constraint or a limit */
 
     /* firing_decide's, which alone writes them after its first call. Zero is a valid start. Times are on CLOCK_BOOTTIME. */
     enum firing_state state;

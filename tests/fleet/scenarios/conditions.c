@@ -175,3 +175,17 @@ SCENARIO(a_sound_check_that_the_end_of_the_window_overtakes_is_no_decline)
     expect_no_runs();
     expect_firing("backup", "03:00", "{'state': 'missed', 'reason': 'group_full'}");
 }
+
+/* Status cannot tell this retry from one that waits for its group, so it would not report it as lost. */
+SCENARIO(a_retry_in_a_group_waits_for_its_condition)
+{
+    program_install("a", "is-ready", 0, 0);
+    agent_start("a", "jobs: [{job: sync, " NIGHTLY ", group: net, only_if: is-ready, attempts: 2, shell: fail 1m}]");
+    advance_to("03:00:30");
+    program_install("a", "is-ready", 0, 1);
+    advance_to("03:10");
+    expect_text(attempts_of("sync"), "a failed");
+    program_install("a", "is-ready", 0, 0);
+    advance_to("03:13");
+    expect_text(attempts_of("sync"), "a failed, a failed");
+}

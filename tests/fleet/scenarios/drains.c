@@ -43,3 +43,13 @@ SCENARIO(a_child_that_comes_due_during_a_drain_is_lost)
     expect_runs("dump 03:00 on a at 03:00");
     expect_json(http("GET /status/upload"), "{'state': 'failing', 'cause': {'code': 'drained'}}");
 }
+
+SCENARIO(a_firing_that_is_reported_as_lost_does_not_start_after_the_drain)
+{
+    agent_start("a", "jobs: [{job: scrub, " NIGHTLY ", group: disk, jitter: 10m, shell: work 1m}]");
+    advance_to("03:00:01");
+    baton_ok("drain a --for 15m");
+    advance_to("03:20");
+    expect_no_runs();
+    expect_json(http("GET /status/scrub"), "{'state': 'failing', 'cause': {'code': 'drained'}}");
+}
