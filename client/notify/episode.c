@@ -70,6 +70,7 @@ static bool has_failed_often_enough(const struct subject *subject, const struct 
     return MAX(subject->in_a_row, 1) >= rules->after;
 }
 
+/* The last message then names the wrong host. */
 static bool is_halted_by_another_host(const struct episode *episode, const struct episode_input *input)
 {
     const char *culprit = input->subject->culprit;
@@ -88,7 +89,7 @@ static void episode_observe_broken(struct episode *episode, const struct rules *
     if (subject->problem == PROBLEM_STUCK) {
         episode->stuck_ms = subject->since_ms;
     }
-    if (is_halted_by_another_host(episode, input)) { /* the last message names the wrong host */
+    if (is_halted_by_another_host(episode, input) && has_failed_often_enough(subject, rules)) {
         episode_move(episode, subject->problem, NEWS_TOLD, NEWS_OUTDATED);
     }
     episode->culprit = subject->culprit;
