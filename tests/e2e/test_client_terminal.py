@@ -35,7 +35,7 @@ def test_the_history_and_its_summary_are_readable() -> None:
     shown = client.on_terminal("history", job, columns=200)
     check(re.search(r"\d\.\ds +\d+\.\ds +failed +exit code 3: one \| two$", shown, re.MULTILINE), shown)
     check("one\\ntwo" in client.done("history", job), "a pipe keeps the lines")
-    report = client.on_terminal("history", "--since", "7d", columns=200)
+    report = client.on_terminal("history", "--since", "7d", columns=400)  # other tests leave names of up to 256 bytes
     check("DATA SINCE" in report and re.search(rf"^{job} .*\d  [-\d]+ [:\d]+$|^{job} .*-  [-\d]+ [:\d]+$", report, re.MULTILINE), report)
     check("w, d, h, m or s" in client.refused("history", "--since", "1y", code=USAGE), "years")
     stop(agent)
