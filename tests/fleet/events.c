@@ -39,6 +39,10 @@ static void incident_begin(void *arg)
         after(100, incident_begin, incident);
         return;
     }
+    if (kind->needs_run && os_now_ms() < fleet.calm_ms && machine_find_run(&host->machine, 0) == 0) {
+        after(10 * SECOND_MS, incident_begin, incident);
+        return;
+    }
     bool is_sound = !host->is_faulty && host->agent != 0 && os_now_ms() > host->started_ms + SECOND_MS;
     if (events.is_held || os_now_ms() >= fleet.calm_ms - MINUTE_MS || host->is_retired ||
         !fleet.jobs[incident->job].spec.is_listed || (kind->needs_sound_host && !is_sound) || !kind->begin(incident)) {

@@ -559,7 +559,7 @@ const struct event_kind event_kinds[] = {
     {"agent killed", agent_signal, host_recover, SIGKILL, true, .most_ms = 4 * HOUR_MS},
     {"agent stopped", agent_signal, host_recover, SIGTERM, true, .most_ms = 4 * HOUR_MS},
     {"agent detached", agent_signal, host_recover, SIGUSR1, true, .most_ms = MINUTE_MS},
-    {"baton run killed", run_kill, .needs_sound_host = true},
+    {"baton run killed", run_kill, .needs_sound_host = true, .needs_run = true},
     {"power cut", power_cut, host_recover, .needs_sound_host = true, .most_ms = 36 * HOUR_MS},
     {"shutdown", shutdown_begin, host_recover, .needs_sound_host = true, .most_ms = 36 * HOUR_MS},
     {"host frozen", freeze_begin, host_recover, .needs_sound_host = true, .most_ms = HOUR_MS},

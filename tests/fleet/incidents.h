@@ -12,6 +12,7 @@ struct event_kind {
     void (*end)(struct incident *incident);   /* NULL: it does not last */
     int argument;
     bool needs_sound_host; /* a host has one such fault at a time */
+    bool needs_run;        /* it waits until the host has a `baton run` process */
     bool is_intended;      /* no repair ends it early */
     bool hits_checks;      /* it is also aimed at a turn that verifies or reboots */
     int64_t most_ms;       /* of its duration */
