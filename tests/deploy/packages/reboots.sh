@@ -189,7 +189,7 @@ set_up_agent() {
 
 cluster_is_set_up() {
     install_archive desk baton && on desk 'useradd -m admin' && on admin "echo http://10.0.0.254:8000/ >slack.url; $(readme 'baton init')" &&
-        each "$hosts" set_up_node && each "$hosts" set_up_agent && on admin "cd cluster; $(readme 'baton setup admin')" && is_green &&
+        each "$hosts" set_up_node && each "$hosts" set_up_agent && on admin "$(readme 'baton setup cluster/admin')" && is_green &&
         on db-1 'baton service notify --test' && messages | grep .
 }
 
