@@ -271,6 +271,16 @@ static int64_t first_worth_asking(const struct job_state *job_state, const struc
     return MIN(first_s, latest_s);
 }
 
+/* Whether an agent that has just started must read the ledger before it asks. If windows overlap, older firings go first. And only
+ * the ledger tells whether a past firing was already waiting, and so outlasts a drain. */
+static bool depends_on_ledger(const struct pending *pending, int64_t late_ms)
+{
+    const struct firing_rules *rules = &pending->firing.rules;
+    bool may_have_backlog = pending->firing.window_end_ms > pending->ends_s * SECOND_MS;
+    bool may_have_waited = late_ms >= SECOND_MS && (rules->has_constraints || pending->job_state->job->limit != NULL);
+    return may_have_backlog || (may_have_waited && !rules->has_window && !rules->is_member);
+}
+
 /* Moves the plan on by one firing, or over all that were passed. Returns as job_state_advance. */
 static bool take_up_next(struct job_state *job_state, const struct moment *now, struct job_state_miss *miss)
 {
@@ -296,10 +306,9 @@ static bool take_up_next(struct job_state *job_state, const struct moment *now, 
         job_state_find(job_state, pending.firing.name) != NULL) {
         return false;
     }
-    /* If windows overlap, the ledger may have older firings, which go first. */
-    bool may_have_backlog = !job_state->was_ever_declared && pending.firing.window_end_ms > pending.ends_s * SECOND_MS;
+    bool awaits_ledger = !job_state->was_ever_declared && depends_on_ledger(&pending, late_ms);
     pending.is_catch_up =
-        (is_catch_up && !job_state->is_declared) || may_have_backlog || job_state->job->legacy_id != NULL;
+        (is_catch_up && !job_state->is_declared) || awaits_ledger || job_state->job->legacy_id != NULL;
     return pending_add(job_state, &pending, now) == NULL &&
            drop(job_state, planned_s, SKIP_OTHER, "out of memory", miss);
 }

@@ -34,6 +34,21 @@ SCENARIO(a_drain_only_delays_a_firing_that_waits_for_a_limit)
     expect_runs("dump 03:00 on a at 03:00", "scrub 03:01 on a at 03:15..03:16");
 }
 
+SCENARIO(a_drained_agent_that_restarts_while_the_firing_is_on_time_keeps_waiting)
+{
+    struct agent *agent = agent_start("a", "jobs: [{job: dump, " NIGHTLY
+                                           ", shell: work 8s}, {job: upload, after: dump, shell: work 1s}]");
+    advance_to("03:00:03");
+    baton_ok("drain a");
+    advance_to("03:00:12");
+    agent_stop(agent);
+    agent_launch(agent);
+    advance_to("03:05");
+    baton_ok("undrain a");
+    advance_to("03:06");
+    expect_text(attempts_of("upload"), "a succeeded");
+}
+
 SCENARIO(a_child_that_comes_due_during_a_drain_is_lost)
 {
     agent_start("a", "jobs: [{job: dump, " NIGHTLY ", shell: work 10m}]");
