@@ -1,4 +1,4 @@
-/* Rules 1 to 7. What a version once said it says for ever: logs that were written under it are replayed.
+/* Rules 1 to 8. What a version once said it says for ever: logs that were written under it are replayed.
  *
  * Rules 2 add groups, freezes, batches of renewals, changes of the members, when a schedule is overdue, and renewals and releases that are bound to a
  * holder. Of what was there before they change one thing: a success that is reported when its run is kept no longer closes its
@@ -18,7 +18,9 @@
  * Rules 6 let a holder return a grant without a reason. They add stages, the order of turns, percentages, tolerated failures, phases
  * and reboots, and correct the rules for absent members and for parents. They record admin actions, and add acknowledgements.
  *
- * Rules 7 are not released yet, so they may still change. They store the causes of refusals and rejections as fields. */
+ * Rules 7 store the causes of refusals and rejections as fields. feature_version.h lists their other changes.
+ *
+ * Rules 8 are not released yet, so they may still change. */
 #include "core/model/feature_version.h"
 
 #include <stddef.h>
@@ -34,7 +36,7 @@ static const struct policy default_policy = {
 
 uint32_t rules_version_newest(void)
 {
-    return 7;
+    return 8;
 }
 
 static uint32_t version_needed_by_policy(const struct policy *policy)
