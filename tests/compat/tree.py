@@ -1,7 +1,7 @@
 """Assembles build/compat: a source and build tree with the tests of a release and today's product.
 
-The tests find everything by its path in the tree, so they need no change. The programs in the release's guides and examples count
-as tests, and so do the tests in the Go package.
+The tests find everything by its path in the tree, so they need no change. The programs in the release's README, guides and examples
+count as tests, and so do the tests in the Go package.
 """
 
 import re
@@ -15,8 +15,9 @@ TREE = REPOSITORY / "build/compat"
 BATOND = TREE / "build/release/server/node/batond"
 
 FROM_TODAY = ("client", "deploy", "openapi", "server")
-FROM_RELEASE = ("tests", "docs", "openapi/examples", "client/go/*_test.go")
+FROM_RELEASE = ("tests", "docs", "README.md", "openapi/examples", "client/go/*_test.go")
 LINKED = (
+    "build/release/bin",
     "build/release/server/node/batond",
     "build/release/client/command/baton",
     "build/release/client/lib",
@@ -25,10 +26,11 @@ LINKED = (
     "build/release/tests/client/baton_carried",
     "tests/upgrade/build.sh",
 )
-# Source and program. C is compiled with the release's header, which tests the ABI. The C++ headers are code, so they are today's.
+# A pattern for the source, which moves between releases, and the program.
+# C is compiled with the release's header, which tests the ABI. The C++ headers are code, so they are today's.
 PROGRAMS = {
-    "tests/client/lib/hold.c": "tests/client/lib/hold",
-    "tests/client/lib/contend.cpp": "tests/client/lib/contend",
+    "tests/**/hold.c": "tests/client/lib/hold",
+    "tests/**/contend.cpp": "tests/client/lib/contend",
     "tests/conformance/drivers/libbaton.c": "tests/conformance/libbaton_driver",
     "tests/themisdb/node.cpp": "tests/themisdb/themisdb_node",
 }
@@ -76,13 +78,14 @@ def set_go_module(commit: str) -> None:
 def compile_programs(commit: str) -> None:
     old, library = TREE / "build/release/old", REPOSITORY / "build/release/client/lib"
     extract(commit, ("client/baton.h",), old)
-    for source, name in PROGRAMS.items():
+    for pattern, name in PROGRAMS.items():
+        (source,) = TREE.glob(pattern)
         program = TREE / "build/release" / name
         program.parent.mkdir(parents=True, exist_ok=True)
-        compiler = ["cc", "-std=c11", f"-I{old}/client"] if source.endswith(".c") else ["c++", "-std=c++17", f"-I{TREE}/client", f"-I{TREE}/client/lib/cpp"]
+        compiler = ["cc", "-std=c11", f"-I{old}/client"] if source.suffix == ".c" else ["c++", "-std=c++17", f"-I{TREE}/client", f"-I{TREE}/client/lib/cpp"]
         libraries = [f"-L{library}", f"-Wl,-rpath,{library}", "-lbaton", "-ljansson"]
-        if subprocess.run([*compiler, "-D_GNU_SOURCE", "-pthread", "-o", program, TREE / source, *libraries], check=False).returncode != 0:
-            sys.exit(f"run.sh: {source} of the release no longer builds with today's libbaton")
+        if subprocess.run([*compiler, "-D_GNU_SOURCE", "-pthread", "-o", program, source, *libraries], check=False).returncode != 0:
+            sys.exit(f"run.sh: {source.relative_to(TREE)} of the release no longer builds with today's libbaton")
 
 
 def patch_setup(patch: Path) -> None:
