@@ -3,7 +3,6 @@ baton_room(api
         access.c
         acquisitions.c
         body.c
-        cluster.c
         code.c
         constraints.c
         event.c
@@ -11,7 +10,6 @@ baton_room(api
         firings.c
         fleetlock.c
         heartbeat.c
-        hosts.c
         json.c
         load.c
         log_json.c
@@ -25,6 +23,8 @@ baton_room(api
         renewals.c
         route.c
         status/actions.c
+        status/cluster.c
+        status/hosts.c
         status/jobs.c
         status/problems.c
         status/report.c

@@ -27,7 +27,7 @@ void api_render_heartbeat(const struct api_request *request, const struct fleet_
                           const struct api_triggers *triggers, struct api_cluster_facts cluster,
                           struct api_answer *answer);
 
-/* ---- hosts.c ---- */
+/* ---- status/hosts.c ---- */
 
 /* The values of `state` in GET /hosts. A host has exactly one of the first four, and any of the others. */
 enum api_host_state {

@@ -179,3 +179,22 @@ void render_freeze_members(struct json_writer *json, const struct freeze_view *f
     json_put_instant(json, "created_at", freeze->created_wall_ms);
     json_put_instant(json, "expires_at", freeze->expires_wall_ms);
 }
+
+void render_drain_members(struct json_writer *json, const struct freeze_view *drain)
+{
+    json_put_text(json, "actor", drain->actor);
+    json_put_text(json, "reason", drain->reason);
+    json_put_instant(json, "created_at", drain->created_wall_ms);
+    json_put_instant_or_null(json, "expires_at", !drain->is_endless, drain->expires_wall_ms);
+}
+
+void render_drain(struct json_writer *json, const struct freeze_view *drain)
+{
+    if (drain == NULL) {
+        json_put_null(json, "drain");
+        return;
+    }
+    json_begin(json, "drain", '{');
+    render_drain_members(json, drain);
+    json_end(json, '}');
+}

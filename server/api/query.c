@@ -191,6 +191,11 @@ static bool parse_types(const struct api_pair *pair, struct api_request *request
     return parse_set(pair, (struct name_set){event_type_names, API_EVENT_TYPES}, &request->events.types, answer);
 }
 
+const char *const api_host_state_names[API_HOST_STATES] = {
+    [API_HOST_UP] = "up",           [API_HOST_STOPPED] = "stopped", [API_HOST_DOWN] = "down",
+    [API_HOST_UNKNOWN] = "unknown", [API_HOST_DRAINED] = "drained", [API_HOST_AGENT_DOWN] = "agent_down",
+};
+
 static bool parse_state(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
     if (request->route == API_JOB_LIST) {

@@ -21,6 +21,8 @@ void render_schedule_members(struct json_writer *json, const struct policy_view 
 void render_group_members(struct json_writer *json, const struct group_view *group);
 void render_blocked_by(struct json_writer *json, enum outcome_code code); /* nothing for a code without one */
 void render_freeze_members(struct json_writer *json, const struct freeze_view *freeze);
+void render_drain_members(struct json_writer *json, const struct freeze_view *drain);
+void render_drain(struct json_writer *json, const struct freeze_view *drain); /* the member `drain`; NULL is null */
 /* Ends the answer that a list is, after its `next`. */
 void render_list_end(struct json_writer *json, const struct api_answer *answer);
 
@@ -44,11 +46,6 @@ void render_host_count(struct json_writer *json, const char *key, uint32_t amoun
 /* max_failures, stage and reboots, unless they have their defaults. */
 void render_round_keys(struct json_writer *json, const struct constraints *constraints);
 void render_constraints(struct json_writer *json, const struct constraints *constraints); /* nothing for empty ones */
-
-/* ---- hosts.c ---- */
-
-void render_drain_members(struct json_writer *json, const struct freeze_view *drain);
-void render_drain(struct json_writer *json, const struct freeze_view *drain); /* the member `drain`; NULL is null */
 
 /* ---- refusal.c ---- */
 

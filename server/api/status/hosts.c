@@ -1,32 +1,8 @@
-/* hosts: hosts, drains and notifiers as JSON. */
+/* hosts: hosts and notifiers as JSON. */
 #include "api/hosts.h"
 
 #include "api/render.h"
 #include "core/model/legacy_text.h"
-
-const char *const api_host_state_names[API_HOST_STATES] = {
-    [API_HOST_UP] = "up",           [API_HOST_STOPPED] = "stopped", [API_HOST_DOWN] = "down",
-    [API_HOST_UNKNOWN] = "unknown", [API_HOST_DRAINED] = "drained", [API_HOST_AGENT_DOWN] = "agent_down",
-};
-
-void render_drain_members(struct json_writer *json, const struct freeze_view *drain)
-{
-    json_put_text(json, "actor", drain->actor);
-    json_put_text(json, "reason", drain->reason);
-    json_put_instant(json, "created_at", drain->created_wall_ms);
-    json_put_instant_or_null(json, "expires_at", !drain->is_endless, drain->expires_wall_ms);
-}
-
-void render_drain(struct json_writer *json, const struct freeze_view *drain)
-{
-    if (drain == NULL) {
-        json_put_null(json, "drain");
-        return;
-    }
-    json_begin(json, "drain", '{');
-    render_drain_members(json, drain);
-    json_end(json, '}');
-}
 
 /* The members that a host and an agent share. */
 struct presence {
