@@ -446,8 +446,8 @@ paths:
         - name: outcome
           in: query
           description: >-
-            How the job ended. Required when the acquire had an occurrence; otherwise the default is `succeeded`. `abandoned`: the job
-            didn't start, so this uses no attempt and starts no cool-down. `ended`: it ran, and the result is unknown. That closes
+            How the job ended. Required when the acquire had an occurrence, unless `exit_code` is given. With neither, the outcome is
+            `succeeded`. `abandoned`: the job didn't start, so this uses no attempt and starts no cool-down. `ended`: it ran, and the result is unknown. That closes
             the occurrence, but does not count for `last_success_at`.
           schema:
             type: string
@@ -455,7 +455,8 @@ paths:
           example: succeeded
         - name: exit_code
           in: query
-          description: The job's exit code, shown with the run and the firing.
+          description: >-
+            The job's exit code, shown with the run and the firing. Without `outcome`, 0 means `succeeded` and any other code `failed`.
           schema:
             type: integer
             minimum: -2147483648

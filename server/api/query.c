@@ -82,6 +82,15 @@ static bool check_report(const struct release_command *release, struct api_answe
                   run_outcome_name(needed));
 }
 
+/* Without `outcome`, an exit code says how the job ended. */
+static void derive_outcome(struct release_command *release)
+{
+    if (!release->has_outcome && release->report.has_exit_code) {
+        release->has_outcome = true;
+        release->outcome = release->report.exit_code == 0 ? RUN_SUCCEEDED : RUN_FAILED;
+    }
+}
+
 static bool parse_token(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
     return number_parse(pair->value, LIMIT_NUMBER_MAX, &request->command.release.token) ||
@@ -435,6 +444,9 @@ bool query_parse(const struct api_input *input, const struct api_route_row *row,
             return refuse(answer, API_INVALID_FIELD, slice_of(parameters[i].name),
                           "The required query parameter %s is missing.", parameters[i].name);
         }
+    }
+    if (request->route == API_RELEASE) {
+        derive_outcome(&request->command.release);
     }
     return check_combination(request, answer);
 }

@@ -179,7 +179,7 @@ static const char *field_detail(enum api_route route, const char *field)
     }
     if (field_is(field, "outcome")) {
         return "A lock with an occurrence requires an outcome: send outcome=succeeded, outcome=failed or "
-               "outcome=abandoned.";
+               "outcome=abandoned, or the job's exit_code.";
     }
     if (field_is(field, "group") && route != API_SCHEDULE_PUT) {
         return "The job's policy and its constraints name different groups, and a job has only one. Name the same "

@@ -70,6 +70,28 @@ static void a_release_carries_a_report(void **state)
     }
 }
 
+static void an_exit_code_decides_the_outcome_unless_one_is_given(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *query;
+        enum run_outcome outcome;
+    } releases[] = {
+        {"token=1&exit_code=0", RUN_SUCCEEDED},
+        {"token=1&exit_code=3", RUN_FAILED},
+        {"token=1&exit_code=-9&reason=interrupted", RUN_FAILED},
+        {"token=1&exit_code=3&outcome=succeeded", RUN_SUCCEEDED},
+        {"token=1&outcome=failed&exit_code=0", RUN_FAILED},
+    };
+    for (size_t i = 0; i < sizeof releases / sizeof releases[0]; i++) {
+        struct parsed parsed;
+        parsed_request(&parsed, "DELETE /locks/a", releases[i].query, NULL);
+        assert_true(parsed.ok && parsed.request.command.release.has_outcome);
+        assert_int_equal(parsed.request.command.release.outcome, releases[i].outcome);
+        parsed_close(&parsed);
+    }
+}
+
 static void records_show_only_what_applies(void **state)
 {
     (void)state;
@@ -141,6 +163,7 @@ int main(void)
         cmocka_unit_test(an_inline_timetable_is_parsed_like_a_body),
         cmocka_unit_test(the_fields_of_a_timetable_have_limits),
         cmocka_unit_test(a_release_carries_a_report),
+        cmocka_unit_test(an_exit_code_decides_the_outcome_unless_one_is_given),
         cmocka_unit_test(records_show_only_what_applies),
         cmocka_unit_test(only_a_client_that_uses_a_new_field_gets_notes),
     };
