@@ -13,11 +13,17 @@ info:
     **Any node accepts any request**; no API call is redirected. Every response names the node that sent it
     (`Baton-Node`) and, when it is known, the leader's address (`Baton-Leader`).
 
-    **Requests.** A body is JSON in UTF-8, whatever its `Content-Type` says, of at most 64 KiB (batches, heartbeats
-    and notifiers: 512 KiB). Anything
+    **Requests.** Except for the forms below, a body is JSON in UTF-8, whatever its `Content-Type` says. A body has at most 64 KiB
+    (batches, heartbeats and notifiers: 512 KiB). Anything
     not described here is rejected: an unknown field or query parameter, one that is given twice, a wrong type and trailing
     bytes are 400. A leading byte order mark is skipped. An integer in a body may be written `600000.0` or `6e5`, if it is
     exactly whole. `null` for an optional field is the same as leaving it out.
+
+    **Forms.** Acquire and renew also accept a form, as `curl -d ttl=1h` sends it. A body is a form if its `Content-Type` is
+    `application/x-www-form-urlencoded` and it begins with a name and `=`. A space may be sent as it is, as `+` or as `%20`, so a
+    plus sign must be `%2B`. The response has the same status and headers as for JSON, but is one line of plain text: the fencing
+    token, or the reason for the refusal. With `Accept: application/json`, the response is JSON. An error that is found before the body
+    is read is always JSON: one in the method, path, query or headers, or a body that is too large.
 
     **Times.** A field ending in `_ms` is an integer number of milliseconds; remaining times are rounded down. A field ending in
     `_at` is a timestamp, RFC 3339 in UTC with milliseconds. Timestamps are informational: no lock depends on a wall
@@ -288,6 +294,12 @@ paths:
               plain:
                 summary: A plain lock for 15 minutes
                 value: {holder: host-a, ttl_ms: 900000}
+          application/x-www-form-urlencoded:
+            schema: {$ref: "#/components/schemas/AcquireForm"}
+            examples:
+              nightly:
+                summary: The current firing of a nightly job
+                value: {ttl: 1h, cron: 0 3 * * *, timezone: Europe/Berlin}
       responses:
         "201":
           description: >-
@@ -313,9 +325,15 @@ paths:
                     occurrence: "2026-03-01T02:00:00Z"
                     attempt: 1
                     metadata: null
-        "400": {$ref: "#/components/responses/BadRequestWithBody"}
-        "401": {$ref: "#/components/responses/Unauthenticated"}
-        "403": {$ref: "#/components/responses/Forbidden"}
+            text/plain; charset=utf-8:
+              schema: {$ref: "#/components/schemas/TokenLine"}
+              examples:
+                granted:
+                  summary: The fencing token, in response to a form
+                  value: "7\n"
+        "400": {$ref: "#/components/responses/BadRequestOrText"}
+        "401": {$ref: "#/components/responses/UnauthenticatedOrText"}
+        "403": {$ref: "#/components/responses/ForbiddenOrText"}
         "409":
           description: >-
             Rejected: don't run the job now. The codes are listed in the order in which they are checked.
@@ -346,6 +364,12 @@ paths:
                 lock_held: {$ref: "#/components/examples/lock_held"}
                 cooling_down: {$ref: "#/components/examples/cooling_down"}
                 group_full: {$ref: "#/components/examples/group_full"}
+            text/plain; charset=utf-8:
+              schema: {$ref: "#/components/schemas/ErrorLine"}
+              examples:
+                lock_held:
+                  summary: Another host has the lock
+                  value: "schedule nightly-backup skipped — lock held by peer host-b\n"
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "422":
           description: >-
@@ -364,8 +388,14 @@ paths:
                 ttl_too_short: {$ref: "#/components/examples/ttl_too_short"}
                 ttl_too_long: {$ref: "#/components/examples/ttl_too_long"}
                 no_timetable: {$ref: "#/components/examples/no_timetable"}
-        "429": {$ref: "#/components/responses/TooManyFailures"}
-        "503": {$ref: "#/components/responses/Unavailable"}
+            text/plain; charset=utf-8:
+              schema: {$ref: "#/components/schemas/ErrorLine"}
+              examples:
+                ttl_too_short:
+                  summary: The TTL is too short
+                  value: "The TTL must cover the job's estimate and a safety margin of 30s. Send ttl=10m30s or more.\n"
+        "429": {$ref: "#/components/responses/TooManyFailuresOrText"}
+        "503": {$ref: "#/components/responses/UnavailableOrText"}
         "504":
           description: >-
             The outcome is unknown: the lock may have been granted, or may still be. Retry with the `Idempotency-Key` of this
@@ -379,7 +409,9 @@ paths:
               schema: {$ref: "#/components/schemas/OutcomeUnknownWithKey"}
               examples:
                 outcome_unknown_with_key: {$ref: "#/components/examples/outcome_unknown_with_key"}
-        "507": {$ref: "#/components/responses/Capacity"}
+            text/plain; charset=utf-8:
+              schema: {$ref: "#/components/schemas/ErrorLine"}
+        "507": {$ref: "#/components/responses/CapacityOrText"}
     get:
       operationId: getLock
       tags: [locks]
@@ -528,6 +560,12 @@ paths:
               longer:
                 summary: Half an hour from now
                 value: {token: 7, ttl_ms: 1800000}
+          application/x-www-form-urlencoded:
+            schema: {$ref: "#/components/schemas/RenewForm"}
+            examples:
+              longer:
+                summary: Half an hour from now
+                value: {token: 7, ttl: 30m}
       responses:
         "200":
           description: Renewed.
@@ -541,9 +579,15 @@ paths:
                 renewed:
                   summary: Renewed
                   value: *lock
-        "400": {$ref: "#/components/responses/BadRequestWithBody"}
-        "401": {$ref: "#/components/responses/Unauthenticated"}
-        "403": {$ref: "#/components/responses/Forbidden"}
+            text/plain; charset=utf-8:
+              schema: {$ref: "#/components/schemas/TokenLine"}
+              examples:
+                renewed:
+                  summary: The fencing token, in response to a form
+                  value: "7\n"
+        "400": {$ref: "#/components/responses/BadRequestOrText"}
+        "401": {$ref: "#/components/responses/UnauthenticatedOrText"}
+        "403": {$ref: "#/components/responses/ForbiddenOrText"}
         "409":
           description: >-
             `lock_lost`: no active grant has this token. Stop the job, or acquire the lock again before it continues. `group_full`:
@@ -560,11 +604,13 @@ paths:
               examples:
                 lock_lost: {$ref: "#/components/examples/lock_lost"}
                 group_full: {$ref: "#/components/examples/reboot_refused"}
+            text/plain; charset=utf-8:
+              schema: {$ref: "#/components/schemas/ErrorLine"}
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "422": {$ref: "#/components/responses/TtlRefused"}
-        "429": {$ref: "#/components/responses/TooManyFailures"}
-        "503": {$ref: "#/components/responses/Unavailable"}
-        "504": {$ref: "#/components/responses/OutcomeUnknown"}
+        "429": {$ref: "#/components/responses/TooManyFailuresOrText"}
+        "503": {$ref: "#/components/responses/UnavailableOrText"}
+        "504": {$ref: "#/components/responses/OutcomeUnknownOrText"}
 
   /locks/{schedule_id}/revoke:
     parameters:
@@ -3581,12 +3627,12 @@ components:
           examples:
             overloaded: {$ref: "#/components/examples/overloaded"}
     BadRequestWithBody:
-      description: The request is invalid; `field` identifies the invalid part. Nothing was changed.
-      headers:
+      description: &bad_request_with_body_description The request is invalid; `field` identifies the invalid part. Nothing was changed.
+      headers: &bad_request_with_body_headers
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
       content:
-        application/problem+json:
+        application/problem+json: &bad_request_with_body_problem
           schema:
             oneOf:
               - $ref: "#/components/schemas/MalformedJson"
@@ -3645,8 +3691,8 @@ components:
             unwanted_body: {$ref: "#/components/examples/unwanted_body"}
             unknown_parameter: {$ref: "#/components/examples/unknown_parameter"}
     Unauthenticated:
-      description: Tokens are enabled, and the API token is missing or unknown.
-      headers:
+      description: &unauthenticated_description Tokens are enabled, and the API token is missing or unknown.
+      headers: &unauthenticated_headers
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
         WWW-Authenticate:
@@ -3657,32 +3703,32 @@ components:
             const: Bearer
           example: Bearer
       content:
-        application/problem+json:
+        application/problem+json: &unauthenticated_problem
           schema: {$ref: "#/components/schemas/Unauthenticated"}
           examples:
             unauthenticated: {$ref: "#/components/examples/unauthenticated"}
     TooManyFailures:
-      description: >-
+      description: &too_many_failures_description >-
         This token is unknown, and more than 10 unknown tokens came from this address in a minute. Valid tokens are still
         accepted.
-      headers:
+      headers: &too_many_failures_headers
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
         Retry-After: {$ref: "#/components/headers/Retry-After"}
       content:
-        application/problem+json:
+        application/problem+json: &too_many_failures_problem
           schema: {$ref: "#/components/schemas/TooManyFailures"}
           examples:
             too_many_failures: {$ref: "#/components/examples/too_many_failures"}
     Forbidden:
-      description: >-
+      description: &forbidden_description >-
         The token's role, prefixes or bound holder don't allow this request. Also returned for a cross-site request, and for a
         browser that reached this node by a host name that isn't allowed.
-      headers:
+      headers: &forbidden_headers
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
       content:
-        application/problem+json:
+        application/problem+json: &forbidden_problem
           schema: {$ref: "#/components/schemas/Forbidden"}
           examples:
             forbidden: {$ref: "#/components/examples/forbidden"}
@@ -3924,14 +3970,16 @@ components:
           examples:
             ttl_too_short: {$ref: "#/components/examples/ttl_too_short"}
             ttl_too_long: {$ref: "#/components/examples/ttl_too_long"}
+        text/plain; charset=utf-8:
+          schema: {$ref: "#/components/schemas/ErrorLine"}
     Unavailable:
-      description: This node is temporarily unavailable. Nothing was changed; retry on this or another node.
-      headers:
+      description: &unavailable_description This node is temporarily unavailable. Nothing was changed; retry on this or another node.
+      headers: &unavailable_headers
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
         Retry-After: {$ref: "#/components/headers/Retry-After"}
       content:
-        application/problem+json:
+        application/problem+json: &unavailable_problem
           schema:
             oneOf:
               - $ref: "#/components/schemas/NoLeader"
@@ -3953,32 +4001,82 @@ components:
           examples:
             overloaded: {$ref: "#/components/examples/overloaded"}
     OutcomeUnknown:
-      description: >-
+      description: &outcome_unknown_description >-
         The outcome is unknown: the request may have taken effect, or may still do so. Retrying is safe, except for a revocation
         without a token: check the runs first.
-      headers:
+      headers: &outcome_unknown_headers
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
       content:
-        application/problem+json:
+        application/problem+json: &outcome_unknown_problem
           schema: {$ref: "#/components/schemas/OutcomeUnknown"}
           examples:
             outcome_unknown: {$ref: "#/components/examples/outcome_unknown"}
     Capacity:
-      description: >-
+      description: &capacity_description >-
         A cluster limit is reached (1,000,000 schedules, 100,000 timetables, 8 open triggers of a schedule, 10,000 groups, 1,000
         freezes, 20,000 agents, 64 agents of a host, 10,000 drains, 1 GiB of state), the API token's `max_schedules` or
         `max_agents`, `max_host_agents` or `max_listed_jobs` quota is reached,
         or the disk reserve is exhausted. Nothing was changed.
         Releasing, renewing, revoking and deleting always work.
-      headers:
+      headers: &capacity_headers
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
       content:
-        application/problem+json:
+        application/problem+json: &capacity_problem
           schema: {$ref: "#/components/schemas/Capacity"}
           examples:
             capacity: {$ref: "#/components/examples/capacity"}
+    # The errors of acquire and renew: the same, but a form gets them as a line of text.
+    BadRequestOrText:
+      description: *bad_request_with_body_description
+      headers: *bad_request_with_body_headers
+      content:
+        application/problem+json: *bad_request_with_body_problem
+        text/plain; charset=utf-8:
+          schema: {$ref: "#/components/schemas/ErrorLine"}
+    UnauthenticatedOrText:
+      description: *unauthenticated_description
+      headers: *unauthenticated_headers
+      content:
+        application/problem+json: *unauthenticated_problem
+        text/plain; charset=utf-8:
+          schema: {$ref: "#/components/schemas/ErrorLine"}
+    ForbiddenOrText:
+      description: *forbidden_description
+      headers: *forbidden_headers
+      content:
+        application/problem+json: *forbidden_problem
+        text/plain; charset=utf-8:
+          schema: {$ref: "#/components/schemas/ErrorLine"}
+    TooManyFailuresOrText:
+      description: *too_many_failures_description
+      headers: *too_many_failures_headers
+      content:
+        application/problem+json: *too_many_failures_problem
+        text/plain; charset=utf-8:
+          schema: {$ref: "#/components/schemas/ErrorLine"}
+    UnavailableOrText:
+      description: *unavailable_description
+      headers: *unavailable_headers
+      content:
+        application/problem+json: *unavailable_problem
+        text/plain; charset=utf-8:
+          schema: {$ref: "#/components/schemas/ErrorLine"}
+    OutcomeUnknownOrText:
+      description: *outcome_unknown_description
+      headers: *outcome_unknown_headers
+      content:
+        application/problem+json: *outcome_unknown_problem
+        text/plain; charset=utf-8:
+          schema: {$ref: "#/components/schemas/ErrorLine"}
+    CapacityOrText:
+      description: *capacity_description
+      headers: *capacity_headers
+      content:
+        application/problem+json: *capacity_problem
+        text/plain; charset=utf-8:
+          schema: {$ref: "#/components/schemas/ErrorLine"}
 
   # One for each code, in the server's own words.
   examples:
@@ -4883,9 +4981,17 @@ components:
     AcquireRequest:
       type: object
       additionalProperties: false
-      required: [holder]
       properties:
-        holder: {$ref: "#/components/schemas/Holder"}
+        holder: &acquire_holder
+          description: >-
+            The name under which others see this client, usually its host name: printable ASCII without spaces. By default it is
+            the holder that the API token is bound to, else the node's name for a client on loopback, else the client's IP
+            address. Behind a proxy, that is the proxy's address.
+          type: [string, "null"]
+          minLength: 1
+          maxLength: 256
+          pattern: "^[!-~]+$"
+          examples: [host-a]
         ttl_ms: &acquire_ttl_ms
           description: >-
             The TTL in milliseconds. At least estimate plus margin, and at most the policy's maximum, by default 7 days (604
@@ -4990,6 +5096,93 @@ components:
           format: int64
           minimum: 1
           maximum: 9007199254740991
+    AcquireForm:
+      description: An acquire as a form. It has the same effect and the same limits as its equivalent in JSON.
+      type: object
+      additionalProperties: false
+      properties:
+        holder:
+          description: The client's name, with the same default as in JSON.
+          type: string
+          minLength: 1
+          maxLength: 256
+          examples: [host-a]
+        ttl:
+          description: >-
+            How long the lock lasts unless it is renewed. At least the estimate plus the safety margin, by default 30 s. Required
+            unless the form or the policy has an estimate.
+          type: string
+          pattern: &duration "^(0|([0-9]+(w|d|h|min|m|s|ms))+)$"
+          examples: [1h]
+        estimate:
+          description: How long the job is expected to run.
+          type: string
+          pattern: *duration
+          examples: [10m]
+        wait:
+          description: How long to wait for a held lock, at most an hour.
+          type: string
+          pattern: *duration
+          examples: [30s]
+        occurrence:
+          description: >-
+            The firing, as in JSON. The only values that may begin with `@` are `@minute`, `@hour`, `@day` and `@firing`, and
+            the first three can't be combined with a timetable.
+          type: string
+          minLength: 1
+          maxLength: 128
+          examples: ["2026-03-01T02:00:00Z"]
+        cron:
+          description: >-
+            Declares the job's timetable as a cron expression, and asks for the current firing unless `occurrence` is given.
+            An invalid timetable is refused with 400.
+          type: string
+          minLength: 1
+          maxLength: 512
+          examples: [0 3 * * *]
+        every:
+          description: The same as `cron` for a period, such as `15m` or `2w from 2027-01-03 01:00`.
+          type: string
+          minLength: 1
+          maxLength: 505
+          examples: [15m]
+        timezone:
+          description: Requires `cron` or `every`. The timetable's IANA time zone, by default UTC.
+          type: string
+          minLength: 1
+          maxLength: 128
+          examples: [Europe/Berlin]
+        window:
+          description: Requires `cron` or `every`. How long after its planned time a firing may start, by default until the next firing.
+          type: string
+          pattern: *duration
+          examples: [2h]
+        attempts:
+          description: Requires `cron` or `every`. How often one firing may be granted until it succeeds, by default once.
+          type: integer
+          minimum: 1
+          maximum: 1000000
+          examples: [3]
+    RenewForm:
+      description: A renewal as a form.
+      type: object
+      additionalProperties: false
+      required: [token]
+      properties:
+        token: {$ref: "#/components/schemas/Token"}
+        ttl:
+          description: The TTL from now, such as `30m`. By default, the lock's current TTL.
+          type: string
+          pattern: *duration
+          examples: [30m]
+    TokenLine:
+      description: The response to a form that succeeded. It is the fencing token and a newline.
+      type: string
+      pattern: "^[1-9][0-9]*\\n$"
+    ErrorLine:
+      description: The response to a form that was refused. It is one line for people, and its wording may change.
+      type: string
+      pattern: "^[^\\n]+\\n$"
     AcquireBatchRequest:
       type: object
       additionalProperties: false
@@ -5003,11 +5196,11 @@ components:
           items:
             type: object
             additionalProperties: false
-            required: [schedule_id, idempotency_key, holder]
+            required: [schedule_id, idempotency_key]
             properties:
               schedule_id: {$ref: "#/components/schemas/ScheduleId"}
               idempotency_key: {$ref: "#/components/schemas/IdempotencyKey"}
-              holder: {$ref: "#/components/schemas/Holder"}
+              holder: *acquire_holder
               occurrence: {$ref: "#/components/schemas/Occurrence"}
               ttl_ms: *acquire_ttl_ms
               estimated_duration_ms: *acquire_estimated_duration_ms

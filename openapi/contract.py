@@ -11,6 +11,8 @@ import yaml
 
 FILE = pathlib.Path(__file__).resolve().with_name("baton.yaml")
 METHODS = ("get", "put", "post", "delete", "options", "head", "patch", "trace")
+FORM = "application/x-www-form-urlencoded"
+TEXT = "text/plain; charset=utf-8"  # what a form gets back
 COMPONENT = "x-component"  # in a resolved schema: the name of the component that it came from
 
 
@@ -56,6 +58,7 @@ class Operation:
         body = node.get("requestBody")
         media = {} if body is None else body["content"]["application/json"]
         self.body = media.get("schema")
+        self.form = None if body is None else body["content"].get(FORM, {}).get("schema")
         self.is_body_required = body is not None and body.get("required", False)
         self.examples = [example["value"] for example in media.get("examples", {}).values()]
         self.responses = {int(status): Response(status, response) for status, response in node["responses"].items()}

@@ -46,7 +46,8 @@ def parameters(operation):
 
 
 def request_body(operation):
-    return "" if operation.body is None else f"<h4>Body</h4>\n{fields(operation.body, 'required')}"
+    bodies = (("Body", operation.body), ("Body as a form", operation.form))
+    return "\n".join(f"<h4>{title}</h4>\n{fields(schema, 'required')}" for title, schema in bodies if schema is not None)
 
 
 def headers_of(response):
@@ -63,7 +64,7 @@ def events_of(response):
 def answers(operation):
     for status, response in operation.responses.items():
         for kind, schema in response.content.items():
-            if kind != PROBLEM:
+            if kind != PROBLEM and not response.problems:
                 what = link(schema) if called(schema) else f"<code>{escape(kind)}</code>"
                 yield f"<p><strong>{status}</strong> {what}: {words(response.description)}{headers_of(response)}</p>"
                 yield events_of(response)

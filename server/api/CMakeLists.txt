@@ -9,6 +9,7 @@ baton_room(api
         fields.c
         firings.c
         fleetlock.c
+        form.c
         heartbeat.c
         json.c
         load.c
@@ -17,6 +18,7 @@ baton_room(api
         objects.c
         occurrence.c
         origin.c
+        plain_text.c
         query.c
         refusal.c
         render.c
@@ -31,6 +33,7 @@ baton_room(api
         status/rounds.c
         text/names.c
         text/suggest.c
+        text/urlencoded.c
         text/whole_numbers.c
         value.c
-    LINK baton_problems baton_base baton_core PkgConfig::JANSSON)
+    LINK baton_problems baton_base baton_core baton_time PkgConfig::JANSSON)

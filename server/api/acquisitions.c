@@ -8,8 +8,7 @@ static bool parse_item(const struct given *given, json_t *object, struct api_req
 {
     if (!json_is_object(object)) {
         return refuse(problem, API_INVALID_FIELD, slice_of(given->row->name),
-                      "Each item of %s must be an object with schedule_id, idempotency_key and holder.",
-                      given->row->name);
+                      "Each item of %s must be an object with schedule_id and idempotency_key.", given->row->name);
     }
     const struct given item = {.arena = given->arena, .request = request, .answer = problem};
     if (!take_object_fields(acquisition_fields(), object, item)) {

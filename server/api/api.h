@@ -27,6 +27,8 @@ struct api_input {
     const struct api_pair *query; /* decoded */
     size_t n_query;
     struct slice body;
+    struct slice content_type; /* the headers Content-Type and Accept; absent: none */
+    struct slice accept;
     struct slice idempotency_key; /* header; absent: none */
     size_t n_idempotency_keys;    /* how many such headers */
     struct slice last_event_id;   /* header; absent: none */
@@ -160,7 +162,8 @@ struct api_inline_timetable {
     bool is_given;
     bool has_replace;
     bool replace;
-    bool calendar; /* the request must not be granted by a cluster that is too old for its expression */
+    bool calendar;      /* the request must not be granted by a cluster that is too old for its expression */
+    bool must_be_valid; /* it comes from a form, whose response could not report `problem` beside a grant */
     struct declaration declaration;
     struct slice problem; /* why this node left it out of the command; absent: it didn't */
 };
@@ -193,6 +196,7 @@ struct api_request {
     bool only_triggered;     /* of the timetables */
     bool purges;             /* API_SCHEDULE_DELETE */
     bool has_enforced;       /* API_TIMETABLE_PUT: the body names the field */
+    bool wants_text;         /* the body is a form, and the client doesn't ask for JSON */
     bool wants_notes; /* the acquire has a field that came with timetables, so its response may have such members */
     struct api_inline_timetable timetable;
     struct api_events events;                   /* API_EVENTS */
@@ -245,6 +249,7 @@ struct api_answer {
     uint64_t total;
     uint64_t now_ms;   /* set before a timetable is rendered: cluster time */
     bool is_fleetlock; /* written as that protocol wants it */
+    bool is_text;      /* one line of plain text instead of JSON */
 };
 void api_answer_init(struct api_answer *answer);
 /* The same, for a request that was sent to this path (encoded). */
@@ -255,6 +260,10 @@ void api_answer_close(struct api_answer *answer);
  * route counts (API_ROUTE_NONE when there is none). */
 bool api_parse(const struct api_input *input, struct arena *arena, struct api_request *request,
                struct api_answer *answer) MUST_CHECK;
+
+/* For an acquire that came without a holder. False and a problem in `answer`: the holder is absent, or doesn't fit the
+ * request's constraints. */
+bool api_set_holder(struct api_request *request, struct slice holder, struct api_answer *answer) MUST_CHECK;
 
 size_t api_body_limit(struct slice method, struct slice path);
 

@@ -5,9 +5,10 @@
 #include "api/field.h"
 #include "api/json.h"
 #include "api/text/suggest.h"
+#include "api/text/urlencoded.h"
 #include "base/limits.h"
 
-static const struct field_row *find_field(const struct field_list *fields, const char *name)
+const struct field_row *field_find(const struct field_list *fields, const char *name)
 {
     for (size_t i = 0; i < fields->n; i++) {
         if (strcmp(fields->rows[i].name, name) == 0) {
@@ -59,7 +60,7 @@ bool take_object_fields(const struct field_list *fields, json_t *object, struct 
     json_t *value;
     json_object_foreach(object, name, value)
     {
-        given.row = find_field(fields, name);
+        given.row = field_find(fields, name);
         given.value = value;
         if (given.row == NULL) {
             return refuse_unknown(fields, name, &given);
@@ -90,6 +91,17 @@ static bool check_notifier(const struct put_notifier_command *notifier, struct a
                   "Send token and state to store a state, or neither to register the notifier.");
 }
 
+bool api_set_holder(struct api_request *request, struct slice holder, struct api_answer *answer)
+{
+    struct acquire_command *acquire = &request->command.acquire;
+    if (!slice_is_present(holder)) {
+        return refuse(answer, API_INVALID_FIELD, slice_of("holder"),
+                      "The client's address is unknown, so it can't name the holder. Send the field holder.");
+    }
+    acquire->holder = holder;
+    return check_constraints(&acquire->constraints, acquire->schedule_id, holder, answer);
+}
+
 static bool complete_acquire(struct api_request *request, struct api_answer *answer)
 {
     struct acquire_command *acquire = &request->command.acquire;
@@ -106,7 +118,7 @@ static bool complete_acquire(struct api_request *request, struct api_answer *ans
                       "changes as constraints.stage.");
     }
     request->wants_notes |= acquire->has_constraints;
-    return check_constraints(&acquire->constraints, acquire->schedule_id, acquire->holder, answer);
+    return !slice_is_present(acquire->holder) || api_set_holder(request, acquire->holder, answer);
 }
 
 static bool check_renewal(const struct renew_command *renewal, struct api_answer *answer)
@@ -173,8 +185,10 @@ static bool body_is_optional(enum api_route route)
            route == API_NOTIFIER_PUT;
 }
 
-bool body_parse(struct slice body, struct arena *arena, struct api_request *request, struct api_answer *answer)
+bool body_parse(const struct api_input *input, struct arena *arena, struct api_request *request,
+                struct api_answer *answer)
 {
+    const struct slice body = input->body;
     const struct body_row *row = body_row(request->route);
     if (row != NULL) {
         const struct slice *subject = slice_is_present(request->name)   ? &request->name
@@ -189,6 +203,11 @@ bool body_parse(struct slice body, struct arena *arena, struct api_request *requ
     }
     if (body.len == 0 && body_is_optional(row->route)) {
         return complete_command(request, answer);
+    }
+    if (form_is_sent(input, request->route)) {
+        request->wants_text = !media_types_include(input->accept, "application/json");
+        answer->is_text = request->wants_text;
+        return form_parse(body, arena, request, answer);
     }
     if (row->kind == COMMAND_RENEW_BATCH && renewals_scan(body, arena, &request->command.renew_batch)) {
         return true;

@@ -100,6 +100,21 @@ struct json_writer problem_begin(struct api_answer *answer, const struct api_cod
     return json;
 }
 
+void answer_line(struct api_answer *answer, unsigned status, const char *format, ...)
+{
+    char line[DETAIL_BYTES];
+    va_list arguments;
+    va_start(arguments, format);
+    (void)vsnprintf(line, sizeof line, format, arguments);
+    va_end(arguments);
+    answer->status = status;
+    answer->content_type = "text/plain; charset=utf-8";
+    answer->retry_after_s = status == 503 ? 1 : 0;
+    buffer_clear(&answer->body);
+    buffer_append_slice(&answer->body, slice_of(line));
+    buffer_append(&answer->body, "\n", 1);
+}
+
 bool refuse(struct api_answer *answer, enum api_code code, struct slice field, const char *detail, ...)
 {
     char sentence[DETAIL_BYTES];
@@ -107,6 +122,10 @@ bool refuse(struct api_answer *answer, enum api_code code, struct slice field, c
     va_start(arguments, detail);
     (void)vsnprintf(sentence, sizeof sentence, detail, arguments);
     va_end(arguments);
+    if (answer->is_text) {
+        answer_line(answer, code_row(code)->status, "%s", sentence);
+        return false;
+    }
     struct json_writer json = problem_begin(answer, code_row(code), sentence);
     if (slice_is_present(field) && !answer->is_fleetlock) {
         field.len = field.len < FIELD_SHOWN_BYTES ? field.len : FIELD_SHOWN_BYTES;
@@ -132,6 +151,10 @@ void api_render_too_new(uint32_t needed, const char *awaited, struct api_answer 
     }
     char detail[LIMIT_NAME_BYTES + 512];
     (void)snprintf(detail, sizeof detail, "%s require cluster feature version %u: %s.", features, needed, awaited);
+    if (answer->is_text) {
+        api_render_problem(API_NOT_READY, NULL, detail, answer);
+        return;
+    }
     struct json_writer json = problem_begin(answer, code_row(API_NOT_READY), detail);
     if (!answer->is_fleetlock) {
         json_put_number(&json, "feature_version", needed);
@@ -158,12 +181,22 @@ static const char *unknown_detail(const struct api_request *request, bool has_ke
 void api_render_unknown(const struct api_request *request, struct slice idempotency_key, struct api_answer *answer)
 {
     const char *detail = unknown_detail(request, slice_is_present(idempotency_key));
+    answer->idempotency_key = idempotency_key;
+    if (answer->is_text && slice_is_present(idempotency_key)) {
+        (void)refuse(answer, API_OUTCOME_UNKNOWN, (struct slice){0},
+                     "The request may or may not take effect. Send it again with the header Idempotency-Key: %.*s",
+                     SLICE_PRINT(idempotency_key));
+        return;
+    }
+    if (answer->is_text) {
+        api_render_problem(API_OUTCOME_UNKNOWN, NULL, detail, answer);
+        return;
+    }
     struct json_writer json = problem_begin(answer, code_row(API_OUTCOME_UNKNOWN), detail);
     if (slice_is_present(idempotency_key)) {
         json_put_text(&json, "idempotency_key", idempotency_key);
     }
     answer_end(&json);
-    answer->idempotency_key = idempotency_key;
 }
 
 void api_answer_init(struct api_answer *answer)

@@ -70,7 +70,8 @@ struct field_place {
 struct given {
     const struct field_row *row;
     struct field_place place;
-    json_t *value; /* only read; jansson iterates over no const object */
+    json_t *value;      /* only read; jansson iterates over no const object */
+    const char *advice; /* sentences that end each refusal of the value; NULL: none */
     struct arena *arena;
     struct api_request *request;
     struct api_answer *answer;
@@ -88,6 +89,7 @@ const struct field_list *cannot_start_fields(void); /* the id goes into schedule
 
 /* ---- body.c ---- */
 
+const struct field_row *field_find(const struct field_list *fields, const char *name); /* NULL: there is none */
 /* Takes every member of `object` as the field that it is; `given` is all but its row and value. */
 bool take_object_fields(const struct field_list *fields, json_t *object, struct given given) MUST_CHECK;
 /* Takes item `i` of an array of objects into `one`. `members` names the fields, for the refusal of an item that is no object. */

@@ -76,7 +76,7 @@ static const struct field_row stop_fields[] = {
 /* The fields that the single route and the items of a batch share. */
 /* clang-format off */
 #define ACQUIRE_FIELDS                                                                                                 \
-    {"holder", FIELD_VISIBLE, .required = true, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(command.acquire.holder)},  \
+    {"holder", FIELD_VISIBLE, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(command.acquire.holder)},                    \
     {"ttl_ms", FIELD_NUMBER, .min = 1, .max = LIMIT_NUMBER_MAX, .at = AT(command.acquire.ttl_ms),                      \
      .given_at = AT(command.acquire.has_ttl)},                                                                         \
     {"estimated_duration_ms", FIELD_NUMBER, .max = LIMIT_NUMBER_MAX, .at = AT(command.acquire.estimate_ms),            \

@@ -180,7 +180,7 @@ void api_render_timetables(const struct timetable_view *timetables, size_t n, bo
 
 /* ---- the response to an acquire ---- */
 
-static const char *declaration_detail(enum declaration_status status)
+const char *declaration_detail(enum declaration_status status)
 {
     switch (status) {
     case DECLARATION_DIFFERS:

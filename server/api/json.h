@@ -38,7 +38,9 @@ bool json_text_is_valid(struct slice text);
 /* Begins an answer: status, type, and the object that is its body, which answer_end closes. */
 struct json_writer answer_begin(struct api_answer *answer, unsigned status);
 void answer_end(struct json_writer *json);
-/* … a problem (RFC 9457), with the members that all problems have. `row` is of the table. */
+/* A whole answer of one line of plain text; the newline is added. */
+void answer_line(struct api_answer *answer, unsigned status, const char *format, ...) PRINTF_LIKE(3, 4);
+/* Begins a problem (RFC 9457), with the members that all problems have. `row` is of the table. */
 struct json_writer problem_begin(struct api_answer *answer, const struct api_code_row *row, const char *detail);
 /* These members alone, for a problem inside of an answer. */
 void problem_put_members(struct json_writer *json, const struct api_code_row *row, const char *detail);

@@ -402,8 +402,7 @@ static void write_obstacle(const struct api_request *request, const struct outco
     buffer_printf(detail, ". %s", obstacles[obstacle].advice);
 }
 
-/* Appends the detail, terminated. */
-static void write_detail(const struct api_request *request, const struct outcome *outcome, struct buffer *detail)
+void refusal_write_detail(const struct api_request *request, const struct outcome *outcome, struct buffer *detail)
 {
     const char *special = firing_detail(request, outcome);
     special = special != NULL ? special : fleet_detail(request, outcome->code);
@@ -421,6 +420,8 @@ static void write_detail(const struct api_request *request, const struct outcome
         api_render_skipped(request->schedule_id, outcome, detail);
     } else if (outcome->code == OUTCOME_NO_TIMETABLE && slice_is_present(request->timetable.problem)) {
         buffer_printf(detail, "The request's timetable is invalid: %.*s", SLICE_PRINT(request->timetable.problem));
+    } else if (outcome->code == OUTCOME_NO_TIMETABLE && declaration_detail(outcome->notes.declaration) != NULL) {
+        buffer_printf(detail, "%s", declaration_detail(outcome->notes.declaration));
     } else if (no_ttl_will_do(outcome)) {
         write_no_ttl_will_do(outcome, detail);
     } else if (outcome->code == OUTCOME_INVALID_FIELD) {
@@ -553,7 +554,7 @@ void render_refusal_members(struct json_writer *json, const struct api_request *
 {
     struct buffer detail;
     buffer_init(&detail);
-    write_detail(request, outcome, &detail);
+    refusal_write_detail(request, outcome, &detail);
     problem_put_members(json, code_row_named(released_code_name(outcome->code)), (const char *)detail.base);
     buffer_close(&detail);
     put_members(json, outcome);
@@ -570,7 +571,7 @@ static void render_refusal_alone(const struct api_request *request, const struct
         api_render_skipped(request->schedule_id, outcome, &detail); /* their details speak of fields */
         buffer_append(&detail, "", 1);
     } else {
-        write_detail(request, outcome, &detail);
+        refusal_write_detail(request, outcome, &detail);
     }
     struct json_writer json =
         problem_begin(answer, code_row_named(released_code_name(outcome->code)), (const char *)detail.base);
@@ -601,6 +602,8 @@ void render_refusal(const struct api_request *request, const struct outcome *out
     }
     if (answer->is_fleetlock) {
         render_refusal_alone(request, outcome, answer);
+    } else if (answer->is_text) {
+        render_text_refusal(request, outcome, answer);
     } else {
         render_refusal_whole(request, outcome, answer);
     }

@@ -162,9 +162,14 @@ void api_render_outcome(const struct api_request *request, const struct outcome 
     bool is_acquire = request->command.kind == COMMAND_ACQUIRE;
     bool is_trigger = request->command.kind == COMMAND_TRIGGER;
     bool is_begun = request->command.kind == COMMAND_REMOVE_MEMBER || request->command.kind == COMMAND_TRANSFER;
-    struct json_writer json = answer_begin(answer, is_acquire || is_trigger ? 201 : is_begun ? 202 : 200);
-    render_done(request, outcome, answer->now_ms, &json);
-    answer_end(&json);
+    unsigned status = is_acquire || is_trigger ? 201 : is_begun ? 202 : 200;
+    if (answer->is_text) {
+        render_text_grant(outcome, status, answer);
+    } else {
+        struct json_writer json = answer_begin(answer, status);
+        render_done(request, outcome, answer->now_ms, &json);
+        answer_end(&json);
+    }
     if (is_acquire) {
         answer->idempotency_key = request->command.acquire.idempotency_key;
     } else if (is_trigger) {

@@ -33,6 +33,7 @@ void render_definition_members(struct json_writer *json, const struct timetable_
 /* `now_ms` is cluster time. */
 void render_timetable_members(struct json_writer *json, const struct timetable_view *view, uint64_t now_ms);
 void render_timetable(struct json_writer *json, const char *key, const struct timetable_view *view, uint64_t now_ms);
+const char *declaration_detail(enum declaration_status status); /* why it was not stored; NULL: it was */
 /* What the response to an acquire says about its firing, granted or not. */
 void render_acquire_notes(struct json_writer *json, const struct api_request *request, const struct outcome *outcome);
 void render_phase(struct json_writer *json, enum grant_phase phase, int64_t since_wall_ms); /* nothing without one */
@@ -52,5 +53,12 @@ void render_constraints(struct json_writer *json, const struct constraints *cons
 /* The problem that a refusal of core is; and its members alone, for a problem inside of an answer. */
 void render_refusal(const struct api_request *request, const struct outcome *outcome, struct api_answer *answer);
 void render_refusal_members(struct json_writer *json, const struct api_request *request, const struct outcome *outcome);
+/* Appends the sentences that say what to do, and a zero byte. */
+void refusal_write_detail(const struct api_request *request, const struct outcome *outcome, struct buffer *detail);
+
+/* ---- plain_text.c ---- */
+
+void render_text_grant(const struct outcome *outcome, unsigned status, struct api_answer *answer);
+void render_text_refusal(const struct api_request *request, const struct outcome *outcome, struct api_answer *answer);
 
 #endif

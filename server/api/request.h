@@ -37,11 +37,19 @@ json_t *body_load(struct slice body, const char *array, unsigned max_values, str
 /* Fills `batch` from a valid body in the usual form. False says nothing about the body: parse it with body_load. */
 bool renewals_scan(struct slice body, struct arena *arena, struct renew_batch_command *batch) MUST_CHECK;
 
+/* ---- form.c ---- */
+
+/* Whether the body is a form. curl -d calls every body a form, so the Content-Type alone doesn't tell. */
+bool form_is_sent(const struct api_input *input, enum api_route route);
+/* Fills request->command from such a body. */
+bool form_parse(struct slice body, struct arena *arena, struct api_request *request, struct api_answer *answer)
+    MUST_CHECK;
+
 /* ---- body.c ---- */
 
 /* Fills request->command from the body, which routes without fields must not have. */
-bool body_parse(struct slice body, struct arena *arena, struct api_request *request, struct api_answer *answer)
-    MUST_CHECK;
+bool body_parse(const struct api_input *input, struct arena *arena, struct api_request *request,
+                struct api_answer *answer) MUST_CHECK;
 
 /* An instant after 1970, with an offset and without a fraction of a second, as Unix time. */
 bool whole_instant_parse(struct slice text, int64_t *at_s);

@@ -48,6 +48,9 @@ bool refuse_value(const struct given *given, const char *must, ...)
     (void)vsnprintf(rest, sizeof rest, must, arguments);
     va_end(arguments);
     struct slice field = render_place(given->place, given->row->name, place);
+    if (given->advice != NULL) {
+        return refuse(given->answer, API_INVALID_FIELD, field, "The field %s must %s. %s", place, rest, given->advice);
+    }
     return refuse(given->answer, API_INVALID_FIELD, field, "The field %s must %s.", place, rest);
 }
 

@@ -64,7 +64,7 @@ static void batch_start_item(struct acquire_batch *batch, size_t i, struct porti
     item->parsed = acquisition->request;
     arena_init(&item->arena, LIMIT_REQUEST_BYTES);
     batch->n_open++;
-    if (!request_check_permit(item)) {
+    if (!request_default_holder(item) || !request_check_permit(item)) {
         return;
     }
     if (batch->failure != OPERATION_APPLIED) {

@@ -1,5 +1,6 @@
 /* Who asks, and whether they may: looked at when a request is parsed and before anything is done for it. What the client's
  * token doesn't cover is refused, or left out of what is shown and only counted. */
+#include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>
@@ -46,11 +47,52 @@ static void refuse_unknown(struct request *request)
         return;
     }
     struct api_answer answer;
-    api_answer_init(&answer);
+    request_init_answer(request, &answer);
     api_render_problem(API_TOO_MANY_FAILURES, NULL,
                        "Too many unknown tokens came from this address. Send a valid one, or wait.", &answer);
     answer.retry_after_s = (unsigned)((wait_ms + 999) / 1000);
     request_answer(request, &answer);
+}
+
+/* ---- the default holder ---- */
+
+enum { MAPPED_IPV4_OFFSET = 12, IPV4_LOOPBACK_NETWORK = 127 };
+
+/* Absent if the connection is gone, and with it the address. */
+static struct slice client_name(struct request *request)
+{
+    struct in6_addr address;
+    _Static_assert(sizeof address.s6_addr == HTTP_ADDRESS_BYTES, "http reports an IPv6 address");
+    exchange_client_address(request->exchange, address.s6_addr);
+    if (IN6_IS_ADDR_UNSPECIFIED(&address)) {
+        return slice_of(NULL);
+    }
+    bool is_ipv4 = IN6_IS_ADDR_V4MAPPED(&address);
+    const uint8_t *ipv4 = address.s6_addr + MAPPED_IPV4_OFFSET;
+    if (IN6_IS_ADDR_LOOPBACK(&address) || (is_ipv4 && ipv4[0] == IPV4_LOOPBACK_NETWORK)) {
+        return slice_of(request->service->options.node);
+    }
+    char text[INET6_ADDRSTRLEN];
+    const char *printed =
+        is_ipv4 ? inet_ntop(AF_INET, ipv4, text, sizeof text) : inet_ntop(AF_INET6, &address, text, sizeof text);
+    return arena_copy(&request->arena, slice_of(printed));
+}
+
+bool request_default_holder(struct request *request)
+{
+    if (request->parsed.route != API_ACQUIRE || slice_is_present(request->parsed.command.acquire.holder)) {
+        return true;
+    }
+    bool is_bound = request->token != NULL && slice_is_present(request->token->permit.holder);
+    struct slice holder = is_bound ? request->token->permit.holder : client_name(request);
+    struct api_answer problem;
+    request_init_answer(request, &problem);
+    if (!api_set_holder(&request->parsed, holder, &problem)) {
+        request_answer(request, &problem);
+        return false;
+    }
+    api_answer_close(&problem);
+    return true;
 }
 
 /* ---- what it may ---- */
@@ -268,7 +310,7 @@ bool request_authorize(struct request *request)
     const struct tokens *tokens = request->service->tokens;
     if (tokens == NULL) {
         request_act_as_admin(&request->parsed);
-        return true;
+        return request_default_holder(request);
     }
     if (api_route_access(request->parsed.route) == API_ACCESS_OPEN) {
         /* Whoever has no token must not fill the state: a lock without an end is never forgotten, and each name is one more. */
@@ -287,7 +329,7 @@ bool request_authorize(struct request *request)
         refuse_unknown(request);
         return false;
     }
-    return token_expiry_check(request) && request_check_permit(request);
+    return token_expiry_check(request) && request_default_holder(request) && request_check_permit(request);
 }
 
 /* Whoever speaks the FleetLock protocol has no token. The leader asks for one all the same, and reboots are all that this one

@@ -4,9 +4,13 @@
 
 #include "service/request.h"
 
-/* Looks at the token of a parsed request. False: it was refused, and is answered. */
+/* Finds the API token of a parsed request, and then takes the two steps below. For all three functions, false means that the
+ * request was refused, answered and freed. */
 bool request_authorize(struct request *request) MUST_CHECK;
-/* Only the second half: whether request->token, if there is one, allows the request. */
+/* Names the holder of an acquire that has none: the holder that the API token is bound to, else this node's name for a client
+ * on loopback, else the client's IP address. */
+bool request_default_holder(struct request *request) MUST_CHECK;
+/* Checks that request->token, if there is one, allows the request. */
 bool request_check_permit(struct request *request) MUST_CHECK;
 /* What is proposed for it is held to, here and by the leader; NULL: tokens are off. */
 const struct permit *request_permit(const struct request *request);

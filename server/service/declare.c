@@ -8,7 +8,7 @@
 #include "service/routes.h"
 #include "service/service_private.h"
 
-enum { DETAIL_BYTES = CRON_WHY_BYTES + 128 };
+enum { DETAIL_BYTES = CRON_WHY_BYTES + 192 };
 
 struct invalid_field {
     const char *field;
@@ -92,7 +92,7 @@ static bool check_feature_version(struct request *request)
     }
     const struct command *command = &request->parsed.command;
     struct api_answer answer;
-    api_answer_init_for(&answer, exchange_path(request->exchange));
+    request_init_answer(request, &answer);
     if (needed < RULES_VERSION_ROUNDS && command->kind == COMMAND_ACQUIRE && command->acquire.may_overlap) {
         /* As from an older node, so that the client asks again without the field. */
         api_render_problem(API_UNKNOWN_FIELD, "overlap", "Upgrade all nodes to use overlap, or leave it out.", &answer);
@@ -111,33 +111,43 @@ static void prepare_withdrawal(struct request *request)
     *agent = cluster_lacks_fleet(request) ? slice_of(NULL) : request_copy(request, *agent);
 }
 
+static bool refuse_definition(struct request *request, const struct invalid_field *problem)
+{
+    struct api_answer answer;
+    request_init_answer(request, &answer);
+    api_render_problem(API_INVALID_FIELD, problem->field, problem->detail, &answer);
+    request_answer(request, &answer);
+    return false;
+}
+
 static bool prepare_put(struct request *request)
 {
     struct invalid_field problem;
     struct put_timetable_command *put = &request->parsed.command.put_timetable;
     prepare_constraints(request, &put->constraints, &put->has_constraints);
     prepare_info(request, &put->declaration);
-    if (definition_normalize(request, &put->declaration.definition, &problem)) {
-        return true;
-    }
-    struct api_answer answer;
-    api_answer_init(&answer);
-    api_render_problem(API_INVALID_FIELD, problem.field, problem.detail, &answer);
-    request_answer(request, &answer);
-    return false;
+    return definition_normalize(request, &put->declaration.definition, &problem) ||
+           refuse_definition(request, &problem);
 }
 
-/* A bad timetable never stops the job: the host may know a time zone that this node lacks. */
-static void prepare_inline(struct request *request)
+/* In JSON a bad timetable never stops the job: the host may know a time zone that this node lacks. */
+static bool prepare_inline(struct request *request)
 {
     struct api_inline_timetable *timetable = &request->parsed.timetable;
     struct invalid_field problem;
     prepare_info(request, &timetable->declaration);
     if (definition_normalize(request, &timetable->declaration.definition, &problem)) {
         request->parsed.command.acquire.declaration = &timetable->declaration;
-    } else {
-        timetable->problem = request_copy(request, slice_of(problem.detail));
+        return true;
     }
+    if (timetable->must_be_valid) {
+        size_t len = strlen(problem.detail);
+        (void)snprintf(problem.detail + len, sizeof problem.detail - len, "%s",
+                       " Example: cron='0 3 * * *' and timezone=Europe/Berlin");
+        return refuse_definition(request, &problem);
+    }
+    timetable->problem = request_copy(request, slice_of(problem.detail));
+    return true;
 }
 
 static bool cluster_is_too_old(const struct request *request)
@@ -155,7 +165,7 @@ static bool cluster_lacks_start_window(const struct request *request)
     return replica_rules_wait_for(request->service->replica, RULES_VERSION_START_WINDOW) != NULL;
 }
 
-static void prepare_acquire(struct request *request)
+static bool prepare_acquire(struct request *request)
 {
     struct api_request *parsed = &request->parsed;
     prepare_constraints(request, &parsed->command.acquire.constraints, &parsed->command.acquire.has_constraints);
@@ -170,9 +180,9 @@ static void prepare_acquire(struct request *request)
         parsed->wants_notes = false;
         parsed->command.acquire.is_provisional = false;
         parsed->command.acquire.is_standby = false;
-    } else if (parsed->timetable.is_given) {
-        prepare_inline(request);
+        return true;
     }
+    return !parsed->timetable.is_given || prepare_inline(request);
 }
 
 static void prepare_release(struct request *request)
@@ -195,7 +205,7 @@ static void prepare_release(struct request *request)
 static bool refuse_as_unknown(struct request *request, const char *field, const char *detail)
 {
     struct api_answer answer;
-    api_answer_init(&answer);
+    request_init_answer(request, &answer);
     api_render_problem(API_UNKNOWN_FIELD, field, detail, &answer);
     request_answer(request, &answer);
     return false;
@@ -253,8 +263,7 @@ bool request_prepare_declaration(struct request *request)
         prepare_withdrawal(request);
         return true;
     case COMMAND_ACQUIRE:
-        prepare_acquire(request);
-        return check_feature_version(request);
+        return prepare_acquire(request) && check_feature_version(request);
     case COMMAND_RENEW:
         return prepare_renewal(request) && check_feature_version(request);
     case COMMAND_TRIGGER:

@@ -152,6 +152,12 @@ void service_refuse(struct service *service, struct exchange *exchange, enum api
     api_answer_close(&answer);
 }
 
+void request_init_answer(const struct request *request, struct api_answer *answer)
+{
+    api_answer_init_for(answer, exchange_path(request->exchange));
+    answer->is_text = request->parsed.wants_text;
+}
+
 void request_answer(struct request *request, struct api_answer *answer)
 {
     request_send(request, answer);
@@ -162,7 +168,7 @@ void request_answer(struct request *request, struct api_answer *answer)
 void request_send_problem(struct request *request, enum api_code code, const char *detail)
 {
     struct api_answer answer;
-    api_answer_init_for(&answer, exchange_path(request->exchange));
+    request_init_answer(request, &answer);
     api_render_problem(code, NULL, detail, &answer);
     request_send(request, &answer);
     api_answer_close(&answer);
@@ -177,7 +183,7 @@ void request_refuse(struct request *request, enum api_code code, const char *det
 void request_send_unknown(struct request *request, struct slice idempotency_key)
 {
     struct api_answer answer;
-    api_answer_init_for(&answer, exchange_path(request->exchange));
+    request_init_answer(request, &answer);
     api_render_unknown(&request->parsed, idempotency_key, &answer);
     request_send(request, &answer);
     api_answer_close(&answer);

@@ -16,6 +16,9 @@ void answer_headers_fill(struct answer_headers *headers, struct service *service
 void answer_headers_add(struct answer_headers *headers, const char *name, const char *value);
 void request_count_answer(const struct request *request, unsigned status);
 
+/* Prepares an answer in the format that the request's client reads: JSON, FleetLock's JSON, or plain text. */
+void request_init_answer(const struct request *request, struct api_answer *answer);
+
 /* Each of these answers the exchange, and frees the request. */
 void request_answer(struct request *request, struct api_answer *answer); /* closes `answer` */
 void request_refuse(struct request *request, enum api_code code, const char *detail);

@@ -45,6 +45,8 @@ static bool request_parse(struct request *request, struct api_answer *problem)
         .n_query = n_query,
         .body = exchange_body(request->exchange),
     };
+    input.content_type = exchange_header(request->exchange, "Content-Type", NULL);
+    input.accept = exchange_header(request->exchange, "Accept", NULL);
     input.has_fleetlock = request->service->options.has_fleetlock;
     input.fleet_lock_protocol = exchange_header(request->exchange, "fleet-lock-protocol", NULL);
     input.last_event_id = exchange_header(request->exchange, "Last-Event-ID", NULL);

@@ -289,7 +289,7 @@ static bool host_removal_complete(struct request *request, struct outcome *outco
 static void request_answer_outcome(struct request *request, const struct outcome *outcome)
 {
     struct api_answer answer;
-    api_answer_init_for(&answer, exchange_path(request->exchange));
+    request_init_answer(request, &answer);
     if (outcome->timetable != NULL) {
         answer.now_ms = replica_now_estimate_ms(request->service->replica);
     }

@@ -23,7 +23,8 @@ SHARED = {
     "shared/setup/setup.h": r"server/tools/",
     "shared/time/cron.h": r"server/cron/",
     "shared/time/zone.h": r"server/cron/",
-    "shared/time/timetable.h": r"server/(cron|replica/timetables)/",
+    "shared/time/timetable.h": r"server/(cron|replica/timetables)/|server/api/form\.c$",
+    "shared/time/duration.h": r"server/api/",
 }
 
 # Each foreign library has one room: a pattern of its headers, and the paths below server/ (or client/) that may have it.

@@ -18,7 +18,7 @@ import jsonschema
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parents[2] / "openapi"))
 
-from contract import COMPONENT, Contract  # noqa: E402
+from contract import COMPONENT, FORM, Contract  # noqa: E402
 
 CONTRACT = Contract()
 # Headers that HTTP itself brings; any other one of an answer stands in the file.
@@ -153,6 +153,19 @@ def _check_request_headers(operation, headers):
             _expect(complaint is None, f"header {name}: {complaint}")
 
 
+def _is_form(operation, headers, body):
+    kind = next((value for name, value in headers.items() if name.lower() == "content-type"), "")
+    return operation.form is not None and kind.lower().startswith(FORM) and re.match(rb"[\w.-]+=", body or b"")
+
+
+def _check_form(operation, body):
+    pairs = urllib.parse.parse_qsl(body.decode("latin-1"), keep_blank_values=True)
+    _expect(len(dict(pairs)) == len(pairs), "a field of the form is given twice")
+    fields = {name: _text_value(operation.form["properties"].get(name, {}), value) for name, value in pairs}
+    complaint = _complaint(operation.form, fields)
+    _expect(complaint is None, f"form: {complaint}")
+
+
 def _check_request_body(operation, body):
     if operation.body is None:
         _expect(not body, "a body where there must be none")
@@ -174,7 +187,7 @@ def objection(operation, target, headers, body):
         _check_name(operation, path)
         _check_query(operation, query)
         _check_request_headers(operation, headers)
-        _check_request_body(operation, body)
+        (_check_form if _is_form(operation, headers, body) else _check_request_body)(operation, body)
     except Mismatch as mismatch:
         return str(mismatch)
     return None

@@ -20,6 +20,7 @@ from openapi import CONTRACT
 from test_bounds import LIMIT
 from test_contract import problem
 from test_disk import fill
+from test_forms import TEXT, send_form
 
 # Another protocol's have another form: test_fleetlock.py.
 OPERATIONS = [operation for operation in CONTRACT.operations if not operation.path.startswith("/v1/")]
@@ -70,6 +71,13 @@ def body(operation):
 def ask(node, operation, **named):
     """As the file's examples have it."""
     return node.request(operation.method, target(operation, **named), body(operation))
+
+
+def ask_form(node, operation, status):
+    """An operation that takes a form refuses it with the same status as JSON, in a line of text."""
+    if operation.form is not None:
+        answer = send_form(node, target(operation), "token=7" if "token" in operation.form["properties"] else "ttl=1h")
+        equal((answer.status, answer.headers["content-type"]), (status, TEXT), f"{operation.name} with a form")
 
 
 def ask_all(node, operations):
@@ -258,6 +266,8 @@ def test_without_a_leader_nothing_is_done_for_anybody():
         wait_for(lambda: (node.health() or {}).get("http_status") == 503, "it knows that it can't serve", nodes=[node])
         for _, answer in ask_all(node, READS_AND_WRITES):
             problem(answer, 503, "no_leader")
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            list(pool.map(lambda operation: ask_form(node, operation, 503), WRITES))
 
 
 @marks.takes(10)
@@ -274,6 +284,14 @@ def test_a_write_that_cannot_be_decided_is_said_to_be_in_doubt():
                 node.signal(signal.SIGCONT)
             problem(answer, 504, "outcome_unknown")
             cluster.wait_ready()
+            if operation.form is not None:
+                leader, followers = cluster.leader(), cluster.followers()
+                for node in followers:
+                    node.signal(signal.SIGSTOP)
+                ask_form(leader, operation, 504)
+                for node in followers:
+                    node.signal(signal.SIGCONT)
+                cluster.wait_ready()
 
 
 @marks.root
@@ -292,6 +310,7 @@ def test_without_disk_reserve_nothing_grows():
         for operation in growing:
             name = {"triggerFiring": "timed", "putAck": "failed"}.get(operation.name)
             wait_for(lambda: ask(node, operation, name=name).status == 507, f"{operation.name} is refused", 30)  # noqa: B023: used at once
+            ask_form(node, operation, 507)
         for operation in set(WRITES) - set(growing):
             check(ask(node, operation).status in (200, 404, 409), f"{operation.name} isn't")
     finally:

@@ -127,7 +127,7 @@ def test_numbers_that_are_none():
 
 def test_wrong_types_and_sizes():
     for body, field in (
-        ({**GOOD, "holder": 1}, "holder"), ({"ttl_ms": 60000}, "holder"), ({**GOOD, "holder": None}, "holder"),
+        ({**GOOD, "holder": 1}, "holder"),
         ({**GOOD, "metadata": []}, "metadata"), ({**GOOD, "metadata": "x"}, "metadata"),
         ({**GOOD, "metadata": {"x": "y" * 1024}}, "metadata"), ({**GOOD, "occurrence": 1}, "occurrence"),
     ):  # fmt: skip

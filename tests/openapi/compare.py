@@ -217,6 +217,8 @@ def complain_of_operation(operation):
               for name, parameter in [*operation.query.items(), *operation.headers.items()]]  # fmt: skip
     if operation.body is not None:
         places.append(("request", "", operation.body))
+    if operation.form is not None:
+        places.append(("form", "", operation.form))
     for status, response in operation.responses.items():
         places += [(f"answer {status}", "", branch) for branch in response.problems.values()]
         places += [(f"answer {status}", "", schema) for kind, schema in response.content.items() if "problem" not in kind]
@@ -284,7 +286,7 @@ def differences(server):
     yield changed(lambda other: other["routes"][acquire]["fields"].pop())
     more = {**server["routes"][acquire]["fields"][0], "name": "x"}
     yield changed(lambda other: other["routes"][acquire]["fields"].append(more))
-    for member, value in (("type", "boolean"), ("required", None), ("min", -1), ("max", -1), ("nullable", True)):
+    for member, value in (("type", "boolean"), ("required", None), ("min", -1), ("max", -1), ("nullable", None)):
         yield changed(lambda other: other["routes"][acquire]["fields"][0].update({member: value}))  # noqa: B023: used at once
         yield changed(lambda other: other["routes"][batch]["items"][0].update({member: value}))  # noqa: B023
     for member in ("min", "max"):

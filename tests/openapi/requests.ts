@@ -5,7 +5,7 @@ type Schemas = components["schemas"];
 
 // The mapped type makes a new request schema an error until it is listed here.
 export const minimal: { [Name in Extract<keyof Schemas, `${string}Request`>]: Schemas[Name] } = {
-    AcquireRequest: { holder: "a" },
+    AcquireRequest: {},
     AcquireBatchRequest: { locks: [{ schedule_id: "backup", idempotency_key: "k", holder: "a" }] },
     RenewRequest: { token: 1 },
     RenewBatchRequest: { locks: [{ schedule_id: "backup", token: 1 }] },
@@ -32,6 +32,6 @@ export const eventsQuery: operations["getEvents"]["parameters"]["query"] = {};
 export const slots = (schedule: Schemas["Schedule"]): number => schedule.slots;
 
 // @ts-expect-error: a required field stays required
-export const withoutHolder: Schemas["AcquireRequest"] = { ttl_ms: 60000 };
+export const withoutToken: Schemas["RenewRequest"] = { ttl_ms: 60000 };
 // @ts-expect-error: an optional field keeps its type
 export const wrongWait: Schemas["AcquireRequest"] = { holder: "a", wait_ms: "1m" };

@@ -1,6 +1,6 @@
 add_library(test_api_support STATIC sample.c support.c)
 target_link_libraries(test_api_support PUBLIC baton_api PkgConfig::CMOCKA)
-foreach(concern cluster event fields firings fleetlock forms freeze hostile hosts log_json metadata query refusal released_wording render renewals route schedule text)
+foreach(concern cluster event fields firings fleetlock form_body forms freeze hostile hosts log_json metadata query refusal released_wording render renewals route schedule text)
     baton_test(test_api_${concern} SOURCES test_${concern}.c LINK test_api_support LABELS api)
 endforeach()
 target_include_directories(test_api_released_wording PRIVATE ${PROJECT_SOURCE_DIR}/client/base)

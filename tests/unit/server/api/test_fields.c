@@ -29,20 +29,19 @@ static void an_acquire_with_every_field_is_taken(void **state)
     parsed_close(&parsed);
 }
 
-static void an_acquire_needs_only_its_holder(void **state)
+static void an_acquire_needs_no_field(void **state)
 {
     (void)state;
     struct parsed parsed;
-    parsed_request(&parsed, ACQUIRE, NULL, " {\"holder\":\"n1\"}\n");
+    parsed_request(&parsed, ACQUIRE, NULL, " {}\n");
     assert_true(parsed.ok);
     const struct acquire_command *acquire = &parsed.request.command.acquire;
+    assert_slice(acquire->holder, NULL);
     assert_slice(acquire->occurrence, NULL);
     assert_slice(acquire->metadata, NULL);
     assert_false(acquire->has_ttl || acquire->has_estimate);
     assert_int_equal(parsed.request.wait_ms, 0);
     parsed_close(&parsed);
-    assert_refused(ACQUIRE, NULL, "{}", 400, "invalid_field", "holder");
-    assert_refused(ACQUIRE, NULL, "{\"ttl_ms\":1}", 400, "invalid_field", "holder");
 }
 
 static void a_renewal_is_a_token_and_perhaps_a_ttl(void **state)
@@ -373,7 +372,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_acquire_with_every_field_is_taken),
-        cmocka_unit_test(an_acquire_needs_only_its_holder),
+        cmocka_unit_test(an_acquire_needs_no_field),
         cmocka_unit_test(a_renewal_is_a_token_and_perhaps_a_ttl),
         cmocka_unit_test(numbers_are_integers),
         cmocka_unit_test(numbers_are_within_their_bounds),

@@ -139,8 +139,8 @@ static void a_field_that_only_the_state_can_miss_says_what_to_send(void **state)
     (void)state;
     static const char *const cases[][2] = {
         {"ttl_ms", "Send ttl_ms, or an estimated_duration_ms above 0: the job has no estimate to derive a TTL from."},
-        {"outcome",
-         "A lock with an occurrence requires an outcome: send outcome=succeeded, outcome=failed or outcome=abandoned."},
+        {"outcome", "A lock with an occurrence requires an outcome: send outcome=succeeded, outcome=failed or "
+                    "outcome=abandoned, or the job's exit_code."},
         {"holder", "The schedule is another host's part of a rolling job. Acquire JOB@HOLDER with your own holder."},
         {"stage",
          "A stage orders the hosts of a round. Declare a timetable, and send one of its firings as occurrence."},
