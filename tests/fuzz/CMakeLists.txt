@@ -22,6 +22,7 @@ function(fuzz_target name)
 endfunction()
 
 fuzz_target(request LINK baton_api baton_codec baton_core)
+fuzz_target(form LINK baton_api baton_codec baton_core)
 fuzz_target(batch LINK baton_codec baton_core)
 fuzz_target(entry LINK baton_codec baton_core)
 fuzz_target(segment LINK storage_world)

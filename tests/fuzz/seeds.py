@@ -120,6 +120,12 @@ def corpora():
             b'"estimated_duration_ms":5,"description":"d","source":"f:1"}',
             "withdrawal": b"DELETE /schedules/a/timetable?holder=h&agent=main\n",
         },
+        "form": {
+            "acquire": b"holder=db%2B1&ttl=1h30m&estimate=10m&wait=0&occurrence=2027-03-01+03:00:00+%2B0100",
+            "cron": b"ttl=1h&cron=0 3+*%20* mon-fri&timezone=Europe/Berlin&window=2h&attempts=3",
+            "every": b"ttl=1h&every=2w from 2027-01-03 01:00&release=no\n",
+            "renew": b"token=1&ttl=90s",
+        },
         "batch": {name: body for name, (kind, body) in known.items() if KINDS[kind - 1] == "operations"},
         "entry": {name: golden(name) for name in ("entry", "entry_newer", "entry_firings", "entry_rolling", "entry_rounds")},
         "segment": segments(),
