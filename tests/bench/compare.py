@@ -85,9 +85,10 @@ def shuffled(rows, number, load):
 
 
 def closed_loop(rounds, seconds, peers, against):
-    """Only the leaders of baton and of etcd with gRPC, its faster protocol, and the empty response."""
+    """Only the leaders of baton and of etcd with gRPC, its faster protocol, and the empty response. baton also gets forms."""
     results = Results()
     running = start(systems.start_etcds if peers else list, against)
+    running[0].protocols["baton form"] = "baton-form"
     rows = [(system, row) for system in running for row, protocol in system.protocols.items() if protocol != "etcd-json"]
     results.note_idle(rows)
     for system, row in rows:

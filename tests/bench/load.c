@@ -197,8 +197,8 @@ static void meet_caller(const char *word)
 
 static const struct protocol *protocol_named(const char *name)
 {
-    const struct protocol *const all[] = {&speak_baton,     &speak_empty,     &speak_etcd_json,
-                                          &speak_etcd_grpc, &speak_zookeeper, &speak_redis};
+    const struct protocol *const all[] = {&speak_baton,     &speak_baton_form, &speak_empty, &speak_etcd_json,
+                                          &speak_etcd_grpc, &speak_zookeeper,  &speak_redis};
     for (size_t i = 0; i < sizeof all / sizeof all[0]; i++) {
         if (strcmp(all[i]->name, name) == 0) {
             return all[i];

@@ -32,7 +32,8 @@ struct protocol {
     void (*close)(struct client *client); /* may be NULL */
 };
 
-extern const struct protocol speak_baton, speak_empty, speak_etcd_json, speak_etcd_grpc, speak_zookeeper, speak_redis;
+extern const struct protocol speak_baton, speak_baton_form, speak_empty, speak_etcd_json, speak_etcd_grpc,
+    speak_zookeeper, speak_redis;
 
 /* For a protocol's `open` and `close`: sends `out`; waits for more in `in`. */
 void client_send(struct client *client);

@@ -1,4 +1,4 @@
-/* HTTP/1.1 with JSON: baton, the server that answers baton's requests with nothing, and etcd's gateway. */
+/* HTTP/1.1: baton with JSON and with forms, the server that answers baton's requests with nothing, and etcd's gateway. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -61,6 +61,36 @@ static bool baton_hear(struct client *client)
     return true;
 }
 
+/* The same requests, but the acquire is a form with the headers that curl sends. */
+static void form_ask(struct client *client)
+{
+    if (client->holds) {
+        baton_ask(client);
+        return;
+    }
+    char body[BODY_BYTES];
+    int len = snprintf(body, sizeof body, "holder=%s&ttl=1m", client->name);
+    buffer_printf(&client->out,
+                  "POST /locks/%s HTTP/1.1\r\nHost: 127.0.0.1\r\nAccept: */*\r\n"
+                  "Content-Type: application/x-www-form-urlencoded\r\nContent-Length: %d\r\n\r\n%s",
+                  client->name, len, body);
+}
+
+static bool form_hear(struct client *client)
+{
+    if (client->holds) {
+        return baton_hear(client);
+    }
+    const char *body = whole_body(client);
+    if (body == NULL) {
+        return false;
+    }
+    uint64_t token = strtoull(body, NULL, 10);
+    client_expect(client, token > client->token);
+    client->token = token;
+    return true;
+}
+
 static bool empty_hear(struct client *client)
 {
     return whole_body(client) != NULL;
@@ -99,5 +129,6 @@ static bool etcd_hear(struct client *client)
 }
 
 const struct protocol speak_baton = {.name = "baton", .ask = baton_ask, .hear = baton_hear};
+const struct protocol speak_baton_form = {.name = "baton-form", .ask = form_ask, .hear = form_hear};
 const struct protocol speak_empty = {.name = "empty", .ask = baton_ask, .hear = empty_hear};
 const struct protocol speak_etcd_json = {.name = "etcd-json", .open = etcd_open, .ask = etcd_ask, .hear = etcd_hear};
