@@ -1,4 +1,4 @@
-"""Weekday offsets and periods with a start, while a node of the last release remains. The rules are tested in tests/fleet/scenarios."""
+"""Weekday offsets and periods with a start, while a node of 0.6.0 remains. The rules are tested in tests/fleet/scenarios."""
 
 import marks
 from harness import Cluster, Node, check, equal, unique

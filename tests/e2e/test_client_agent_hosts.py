@@ -54,6 +54,7 @@ def test_heartbeats_begin_after_an_upgrade() -> None:
 
 @marks.unsanitized
 @marks.old_release
+@marks.long
 def test_a_rejected_file_and_expected_every_are_reported_after_an_upgrade() -> None:
     with Cluster(size=1) as cluster:
         node = cluster.nodes[0]

@@ -138,6 +138,7 @@ def test_a_stale_backup_needs_no_leader() -> None:
 
 
 @marks.old_release
+@marks.long
 def test_a_backup_of_several_chunks_from_0_5_0() -> None:
     node = single(os.path.join(ROOT, unique("n1")))
     node.binary = released("0.5.0")

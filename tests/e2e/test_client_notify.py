@@ -157,6 +157,7 @@ def test_a_team_with_its_token_is_told_of_an_expiring_certificate() -> None:
 
 @marks.unsanitized
 @marks.old_release
+@marks.long
 def test_it_waits_for_the_upgrade_of_an_old_cluster() -> None:
     with Cluster(1) as cluster, Webhook() as webhook:
         (node,) = cluster.nodes

@@ -162,7 +162,8 @@ def test_an_old_service_starts_no_restricted_job() -> None:
 
 @marks.unsanitized
 @marks.old_release
-def test_a_cluster_with_a_node_of_the_last_release_starts_no_job_with_the_keys_of_version_6() -> None:
+@marks.long
+def test_a_cluster_with_a_node_of_0_5_0_starts_no_job_with_the_keys_of_version_6() -> None:
     with harness.Cluster() as cluster:
         new, _, old = cluster.nodes
         old.binary = released("0.5.0")

@@ -10,6 +10,7 @@ import time
 import harness
 import marks
 import upgrade_fleet
+import upgrade_reboots
 import upgrade_stages
 from disks import big_entries
 from harness import RULES, Cluster, blast, check, check_listed, end_load, equal, post_bytes, run_load, unique, wait_for
@@ -148,6 +149,14 @@ def has_version_7(node):
     return rules_of(node) >= 7
 
 
+def has_version_8(node):
+    """Before it, both programs apply all that version 7 added, and their hashes are compared."""
+    check(has_version_7(node), "version 7 is in force throughout")
+    if rules_of(node) < 8:
+        upgrade_reboots.fill(node, unique("mixed"))
+    return rules_of(node) >= 8
+
+
 def upgrade_from(version, has_what_is_new):
     old = released(version)
     (old_name, was), (_, now) = versions_of(old), versions_of(harness.BATOND)
@@ -198,10 +207,15 @@ def upgrade_from(version, has_what_is_new):
         return f"{len(granted)} grants, {common_hashes(cluster.nodes)} hashes compared"
 
 
+def test_0_7_0_and_this_version_share_waiting_reboots_and_planned_pauses():
+    return upgrade_from("0.7.0", has_version_8)
+
+
 def test_0_6_0_and_this_version_share_stages_reboots_and_actions():
     return upgrade_from("0.6.0", has_version_7)
 
 
+@marks.long
 def test_0_5_0_and_this_version_share_hosts_and_rolling_jobs():
     return upgrade_from("0.5.0", has_version_6)
 
@@ -210,7 +224,7 @@ def test_a_release_and_this_version_share_a_cluster_and_the_way_back_is_open():
     return upgrade_from("0.4.0", has_version_5)
 
 
-def test_the_last_release_may_be_left_out():
+def test_the_releases_after_0_3_0_may_be_left_out():
     return upgrade_from("0.3.0", lambda node: is_accepted(node.request("PUT", "/schedules/job/timetable", {"cron": "@yearly"}), 4))
 
 
@@ -285,8 +299,8 @@ def upgrade_with_jobs(version: str, leader_first: bool) -> str:
             return jobs.audit(began_s, upgraded_s, ledger_from_s=upgraded_s if version == "0.3.0" else began_s)
 
 
-def test_jobs_of_0_5_0_run_once_with_the_leader_last() -> str:
-    return upgrade_with_jobs("0.5.0", leader_first=False)
+def test_jobs_of_0_7_0_run_once_with_the_leader_last() -> str:
+    return upgrade_with_jobs("0.7.0", leader_first=False)
 
 
 def test_jobs_of_0_4_0_run_once_with_the_leader_first() -> str:
@@ -295,6 +309,11 @@ def test_jobs_of_0_4_0_run_once_with_the_leader_first() -> str:
 
 def test_jobs_of_0_3_0_run_once_with_the_leader_last() -> str:
     return upgrade_with_jobs("0.3.0", leader_first=False)
+
+
+@marks.long
+def test_jobs_of_0_7_0_run_once_with_the_leader_first() -> str:
+    return upgrade_with_jobs("0.7.0", leader_first=True)
 
 
 @marks.long
@@ -310,6 +329,11 @@ def test_jobs_of_0_6_0_run_once_with_the_leader_last() -> str:
 @marks.long
 def test_jobs_of_0_5_0_run_once_with_the_leader_first() -> str:
     return upgrade_with_jobs("0.5.0", leader_first=True)
+
+
+@marks.long
+def test_jobs_of_0_5_0_run_once_with_the_leader_last() -> str:
+    return upgrade_with_jobs("0.5.0", leader_first=False)
 
 
 @marks.long

@@ -10,6 +10,7 @@ import time
 import marks
 import upgrade
 import upgrade_fleet
+import upgrade_reboots
 import upgrade_stages
 from fake_clock import fake_clock
 from harness import ROOT, RULES, Node, check, equal, free_port, unique, wait_for
@@ -69,6 +70,9 @@ def check_release(version):
     stages = expected.get("stages")  # from 0.6.0 on
     if stages:
         covers(upgrade_stages.state_of(node), stages, f"{version}.stages")
+    reboots = expected.get("reboots")  # from 0.7.0 on
+    if reboots:
+        covers(upgrade_reboots.state_of(node), reboots, f"{version}.reboots")
     found = upgrade.hashes(node)
     for index, value in expected["hashes"].items():
         equal(found.get(int(index)), {value}, f"hash of the state at index {index}")
@@ -98,11 +102,13 @@ def check_release(version):
         upgrade_fleet.check_in_force(node, part, occurrence)
         if stages:
             upgrade_stages.check_in_force(node, part)
+        if reboots:
+            upgrade_reboots.check_in_force(node, part)
     equal(node.stop(), 0, "exit")
     shutil.rmtree(node.directory)
 
 
-@marks.takes(20)
+@marks.takes(30)
 def test_what_each_release_wrote_opens():
     versions = releases()
     for version in versions:

@@ -37,10 +37,16 @@ def upgrade_during_round(version: str, agent_versions: tuple[str, str]) -> str:
         return f"{order}; {len(granted)} grants"
 
 
+def test_a_round_goes_on_while_0_7_0_is_upgraded() -> str:
+    return upgrade_during_round("0.7.0", ("0.6.0", "0.7.0"))
+
+
+@marks.long
 def test_a_round_goes_on_while_0_6_0_is_upgraded() -> str:
     return upgrade_during_round("0.6.0", ("0.5.0", "0.6.0"))
 
 
+@marks.long
 def test_a_round_goes_on_while_0_5_0_is_upgraded() -> str:
     return upgrade_during_round("0.5.0", ("0.5.0", "0.6.0"))
 

@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Writes the data directory of one release, for every later version to open: tests/upgrade/write.py BATOND VERSION.
 
-Run once for each release, with the program built from its commit; tests/upgrade/releases gets a line with both by hand.
+Run once for each release, as root, with the program built from its commit; tests/upgrade/releases gets a line with both by hand.
 Makes tests/upgrade/VERSION.tar.xz (the directory: a snapshot and a log behind it) and VERSION.json (what the service said
 of its state, and the hashes of the state that it logged). tests/e2e/test_upgrade.py reads them.
 """
@@ -17,6 +17,7 @@ sys.path.insert(0, os.path.join(HERE, "../e2e"))
 import harness  # noqa: E402
 import upgrade  # noqa: E402
 import upgrade_fleet  # noqa: E402
+import upgrade_reboots  # noqa: E402
 import upgrade_stages  # noqa: E402
 from harness import Node, check, equal, free_port, unique, wait_for  # noqa: E402
 
@@ -89,14 +90,18 @@ def main():
     harness.BATOND, version = os.path.abspath(sys.argv[1]), sys.argv[2]
     http_port, raft_port = free_port(), free_port()
     flags = ["--http", f"127.0.0.1:{http_port}", "--raft", f"127.0.0.1:{raft_port}", "--state-hash-every", "10"]
-    node = Node("n1", os.path.join(harness.ROOT, unique("fixture")), flags, http_port, raft_port).start()
-    node.wait_ready()
+    node = Node("n1", os.path.join(harness.ROOT, unique("fixture")), flags, http_port, raft_port)
+    upgrade_reboots.stop_agents_yesterday(node)
+    node.start().wait_ready()
     fill(node)
     fill_ledger(node, "ledger-in-snapshot")
     in_snapshot, in_log = upgrade_fleet.PARTS
     upgrade_stages.fill_with_tokens(node, in_snapshot)
+    upgrade_reboots.match_node(node, in_snapshot)
     occurrences = {in_snapshot: upgrade_fleet.fill(node, in_snapshot)}
     upgrade_stages.fill(node, in_snapshot)
+    upgrade_reboots.fill(node, in_snapshot)
+    upgrade_reboots.forget_agent(node, in_snapshot)
     upgrade_fleet.wait_down(node)
     upgrade_fleet.beat(node, "up-in-snapshot", "backup")
     churn(node)
@@ -104,8 +109,11 @@ def main():
     snapshots = sorted(os.listdir(os.path.join(node.directory, "snapshot")))
     fill_ledger(node, "ledger-in-log")
     upgrade_stages.fill_with_tokens(node, in_log)
+    upgrade_reboots.match_node(node, in_log)
     occurrences[in_log] = upgrade_fleet.fill(node, in_log)
     upgrade_stages.fill(node, in_log)
+    upgrade_reboots.fill(node, in_log)
+    upgrade_reboots.forget_agent(node, in_log)
     upgrade_fleet.wait_down(node)  # an agent that is up would go down while a test compares the state
     for i in range(10):  # so that a hash is logged after it
         ok(node.acquire(f"late-{i}", "host-a", WEEK), 201)
@@ -114,6 +122,7 @@ def main():
     expected["state"] = upgrade.state_of(node)
     expected["fleet"] = {"occurrences": occurrences, "state": upgrade_fleet.state_of(node)}
     expected["stages"] = upgrade_stages.state_of(node)
+    expected["reboots"] = upgrade_reboots.state_of(node)
     equal(node.stop(), 0, "exit")
     equal(sorted(os.listdir(os.path.join(node.directory, "snapshot"))), snapshots, "the snapshots, which must leave the rest in the log")
     expected["hashes"] = {str(index): sorted(values)[0] for index, values in sorted(upgrade.hashes(node).items())[-5:]}
