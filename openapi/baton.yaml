@@ -246,7 +246,13 @@ paths:
         no connection left for waiters, or the API token has reached its `max_waiters` quota on that node, the request is tried
         once, and returns 503 `overloaded` if it would have had to wait. A waiter whose API token is removed gets 401.
 
-        **Order of checks**: request validation, `idempotency_conflict`, `grant_ended`, `ttl_too_short`, `ttl_too_long`,
+        **`"release": false`** announces that the holder will let the lock expire. It is an ordinary lock until then, except that
+        it never makes the job `stuck`. The expiry ends the run with the outcome `ended` and `unreported`, and sends a `released`
+        event. That counts as a success for the occurrence, the job's state, `expected_every_ms` and `after`, but not as a sample
+        of the job's duration. A release is still accepted, and a late one replaces the presumed success by its outcome. If the
+        job has become a rolling one since the grant, the expiry is a failure.
+
+        **Order of checks**: request validation, `idempotency_conflict`, `grant_ended`, `release`, `ttl_too_short`, `ttl_too_long`,
         `no_timetable`, `outside_window`, `occurrence_done`, the same occurrence is running (`lock_held`), `attempts_exhausted`,
         `frozen`, `lock_held`, `cooling_down`, `group_full`, `capacity`. Within `frozen`: `rerun`, freezes, the drain, a decline
         as `skipped`, `stage_report`, `reboot`, `halt` and `host_down`, the parents, any other decline. After the schedule's own
@@ -4281,7 +4287,7 @@ components:
         title: The Idempotency-Key was used for a different request
         status: 409
         code: idempotency_conflict
-        detail: The Idempotency-Key was used with another holder, TTL, estimate, occurrence or metadata. Use a new key
+        detail: The Idempotency-Key was used with another holder, TTL, estimate, occurrence, metadata or release. Use a new key
           for a new request, and send a repeat unchanged.
     grant_ended:
       summary: The grant of this key expired
@@ -5083,6 +5089,12 @@ components:
             The grant may live beside others that were acquired with `overlap`, also of the same holder: up to 256, or the
             `slots` of a policy. Not compared in a retry. Before cluster feature version 5 it is an `unknown_field`. Default: false.
           type: [boolean, "null"]
+        release: &acquire_release
+          description: >-
+            False: the holder will let the lock expire, and the expiry counts as a success. It is an `invalid_field` with
+            `constraints` or `provisional`, in a rolling job, and if the policy or timetable allows several attempts. Compared in
+            a retry. Below cluster feature version 8, false returns 503 `not_ready`. Default: true.
+          type: [boolean, "null"]
         reruns: &acquire_reruns
           description: "The client runs the job for the grant's `rerun_of`. Only such a client is granted a rerun. Default: false."
           type: [boolean, "null"]
@@ -5212,6 +5224,7 @@ components:
               decline: *acquire_decline
               message: *acquire_message
               overlap: *acquire_overlap
+              release: *acquire_release
               reruns: *acquire_reruns
               start_within_ms: *acquire_start_within
     RenewRequest:
@@ -5682,6 +5695,7 @@ components:
           type: [object, "null"]
           additionalProperties: true
           examples: [{pid: 4711}]
+        release: {$ref: "#/components/schemas/Grant/properties/release"}
         phase: &lock_phase
           description: Only after a renewal with `phase`.
           type: string
@@ -5733,6 +5747,10 @@ components:
           description: Only until a renewal confirms the grant. `remaining_ms` is then the time left to confirm it.
           type: boolean
           const: true
+        release:
+          description: Only if the lock was acquired with this value. Its holder will let it expire.
+          type: boolean
+          const: false
         phase: *lock_phase
         phase_since: *lock_phase_since
         attempts_left:
@@ -5783,6 +5801,7 @@ components:
           type: boolean
           const: true
         provisional: {$ref: "#/components/schemas/Grant/properties/provisional"}
+        release: {$ref: "#/components/schemas/Grant/properties/release"}
         phase: *lock_phase
         phase_since: *lock_phase_since
     HeldLock:
@@ -5802,6 +5821,7 @@ components:
         attempt: {$ref: "#/components/schemas/Lock/properties/attempt"}
         revoking: {$ref: "#/components/schemas/ListedLock/properties/revoking"}
         provisional: {$ref: "#/components/schemas/Grant/properties/provisional"}
+        release: {$ref: "#/components/schemas/Grant/properties/release"}
         phase: *lock_phase
         phase_since: *lock_phase_since
     LockList:
@@ -5865,13 +5885,19 @@ components:
         outcome:
           description: >-
             The outcome: reported by the holder (`succeeded`, `failed`, `abandoned`, `ended`), set at the deadline (`expired`)
-            or by a revocation (`revoked`), or not yet known (`running`).
+            or by a revocation (`revoked`), or not yet known (`running`). The deadline of a lock with `"release": false` sets `ended`.
           type: string
           enum: [running, succeeded, failed, abandoned, ended, expired, revoked]
         late_outcome:
           description: The outcome that the holder reported after the run had already ended another way; null if there is none.
           type: [string, "null"]
           enum: [succeeded, failed, abandoned, ended, null]
+        unreported:
+          description: >-
+            Only if the lock was acquired with `"release": false` and has expired, and the holder has reported nothing. The run
+            counts as a success, and its length is that of the lock, not of the job.
+          type: boolean
+          const: true
         acquired_at:
           description: When the lock was granted.
           $ref: "#/components/schemas/Instant"
@@ -6562,6 +6588,7 @@ components:
             [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped, unverified,
              nobody_asked, previous_running, frozen, group_full, cooling_down, could_not_start, service_down, drained,
              halted, declined, skipped, hosts_busy, dependency, cancelled, stage, rebooting]
+        unreported: {$ref: "#/components/schemas/Run/properties/unreported"}
         rebooted:
           description: >-
             Only if an attempt included a reboot: after asking for the phase `rebooting`, its holder sent `verifying` or succeeded,
@@ -6703,6 +6730,10 @@ components:
         last_success_at:
           description: When the last successful run ended.
           $ref: "#/components/schemas/Job/properties/since"
+        unreported:
+          description: Only if that success is presumed, because its lock was left to expire without a report.
+          type: boolean
+          const: true
         last_problem:
           description: The newest retained problem, also after a recovery.
           type: [object, "null"]
@@ -6782,6 +6813,10 @@ components:
           description: The file and line that declare the job.
           type: [string, "null"]
           maxLength: 256
+        agentless:
+          description: Only if no agent has the job, so that the keys of an agent's file don't apply to it.
+          type: boolean
+          const: true
         failed_hosts:
           description: Only if there are any, and not for a rolling job. Up to 20 hosts on which it has failed since its last success, for the reason of `last_problem`.
           type: array
@@ -7010,6 +7045,7 @@ components:
         count: {$ref: "#/components/schemas/Firing/properties/count"}
         first_planned_at: {$ref: "#/components/schemas/Firing/properties/first_planned_at"}
         pending_reason: {$ref: "#/components/schemas/Firing/properties/pending_reason"}
+        unreported: {$ref: "#/components/schemas/Run/properties/unreported"}
         rebooted: {$ref: "#/components/schemas/Firing/properties/rebooted"}
         awaits_reboot: {$ref: "#/components/schemas/Firing/properties/awaits_reboot"}
         trigger: {$ref: "#/components/schemas/Firing/properties/trigger"}
@@ -7753,6 +7789,7 @@ components:
           maxLength: 256
           pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]*$"
         provisional: {$ref: "#/components/schemas/Grant/properties/provisional"}
+        release: {$ref: "#/components/schemas/Grant/properties/release"}
         phase: *lock_phase
         phase_since: *lock_phase_since
         job: &event_job
@@ -7776,6 +7813,7 @@ components:
         attempt: {$ref: "#/components/schemas/Run/properties/attempt"}
         outcome: {$ref: "#/components/schemas/Run/properties/outcome"}
         late_outcome: {$ref: "#/components/schemas/Run/properties/late_outcome"}
+        unreported: {$ref: "#/components/schemas/Run/properties/unreported"}
         acquired_at: {$ref: "#/components/schemas/Run/properties/acquired_at"}
         ended_at: {$ref: "#/components/schemas/Run/properties/ended_at"}
         duration_ms: {$ref: "#/components/schemas/Run/properties/duration_ms"}
@@ -8586,7 +8624,7 @@ components:
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     IdempotencyConflict:
       description: >-
-        The key was already used with a different holder, TTL, estimate, occurrence or metadata. Generate a new key for each new
+        The key was already used with a different holder, TTL, estimate, occurrence, metadata or `release`. Generate a new key for each new
         request, and send retries unchanged.
       type: object
       additionalProperties: false

@@ -313,7 +313,9 @@ static char *paragraph_of(const struct change *change, const json_t *details, bo
     if (json_object_get(details, "output") != NULL) {
         write_quote(out, result_string(details, "output"), is_slack, quote_bytes);
     } else if (json_object_get(details, "exit_code") != NULL) {
-        (void)fputs("Any output is on that host. The job printed nothing, or report_output is off.\n", out);
+        bool has_agent = json_object_get(details, "source") != NULL; /* every agent declares one */
+        (void)fprintf(out, "Any output is on that host.%s\n",
+                      has_agent ? " The job printed nothing, or report_output is off." : "");
     }
     return text_finish(&text);
 }

@@ -197,6 +197,8 @@ struct api_request {
     bool purges;             /* API_SCHEDULE_DELETE */
     bool has_enforced;       /* API_TIMETABLE_PUT: the body names the field */
     bool wants_text;         /* the body is a form, and the client doesn't ask for JSON */
+    bool has_release;        /* an acquire: the body names the field, with this value */
+    bool release;
     bool wants_notes; /* the acquire has a field that came with timetables, so its response may have such members */
     struct api_inline_timetable timetable;
     struct api_events events;                   /* API_EVENTS */

@@ -102,6 +102,22 @@ bool api_set_holder(struct api_request *request, struct slice holder, struct api
     return check_constraints(&acquire->constraints, acquire->schedule_id, holder, answer);
 }
 
+/* The table checks what depends on its state: the attempts in force, and whether the job is rolling. */
+static bool check_planned_expiry(const struct api_request *request, struct api_answer *answer)
+{
+    const struct acquire_command *acquire = &request->command.acquire;
+    const char *obstacle = NULL;
+    if (acquire->has_constraints) {
+        obstacle = "constraints, which depend on the job's result";
+    } else if (acquire->is_provisional) {
+        obstacle = "provisional, which needs a holder that confirms and releases its lock";
+    } else if (request->timetable.is_given && request->timetable.declaration.definition.max_attempts > 1) {
+        obstacle = "several attempts, because only a reported failure is retried";
+    }
+    return obstacle == NULL || refuse(answer, API_INVALID_FIELD, slice_of("release"),
+                                      "The field release can't be off with %s. Leave out one of the two.", obstacle);
+}
+
 static bool complete_acquire(struct api_request *request, struct api_answer *answer)
 {
     struct acquire_command *acquire = &request->command.acquire;
@@ -116,6 +132,10 @@ static bool complete_acquire(struct api_request *request, struct api_answer *ans
         return refuse(answer, API_INVALID_FIELD, slice_of("stage"),
                       "The field stage requires constraints with \"stage\": \"reported\". Send a stage that never "
                       "changes as constraints.stage.");
+    }
+    acquire->lets_expire = request->has_release && !request->release;
+    if (acquire->lets_expire && !check_planned_expiry(request, answer)) {
+        return false;
     }
     request->wants_notes |= acquire->has_constraints;
     return !slice_is_present(acquire->holder) || api_set_holder(request, acquire->holder, answer);

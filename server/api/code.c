@@ -143,7 +143,9 @@ void api_render_problem(enum api_code code, const char *field, const char *detai
 void api_render_too_new(uint32_t needed, const char *awaited, struct api_answer *answer)
 {
     const char *features = "Constraints, declines, forced triggers, reruns, @manual and @at";
-    if (needed >= RULES_VERSION_CALENDAR) {
+    if (needed >= RULES_VERSION_PLANNED_EXPIRY) {
+        features = "Locks that are left to expire (release=no)";
+    } else if (needed >= RULES_VERSION_CALENDAR) {
         features = "Weekday offsets and periods with a start";
     } else if (needed >= RULES_VERSION_ROUNDS) {
         features = "Stages, reboots, phases, max_failures, percentages, triggers for the remaining hosts and "

@@ -91,6 +91,7 @@ static const struct field_row stop_fields[] = {
     {"decline", FIELD_DECLINE, .at = AT(command.acquire.decline)},                                                     \
     {"message", FIELD_TEXT, .max = LIMIT_REASON_BYTES, .at = AT(command.acquire.decline_message)},                     \
     {"reruns", FIELD_FLAG, .at = AT(command.acquire.knows_reruns)},                                                    \
+    {"release", FIELD_FLAG, .at = AT(release), .given_at = AT(has_release)},                                           \
     {"overlap", FIELD_FLAG, .at = AT(command.acquire.may_overlap)},                                                    \
     {"start_within_ms", FIELD_NUMBER, .min = 1, .max = LIMIT_NUMBER_MAX, .at = AT(command.acquire.start_within_ms)},   \
     {"provisional", FIELD_FLAG, .at = AT(command.acquire.is_provisional), .given_at = AT(wants_notes)}

@@ -37,6 +37,7 @@ void render_firing_members(struct json_writer *json, const struct firing_view *f
     if (is_open && slice_is_present(reason)) {
         json_put_text(json, "pending_reason", reason);
     }
+    json_put_flag_if_set(json, "unreported", record->is_unreported);
     json_put_flag_if_set(json, "rebooted", record->has_rebooted);
     json_put_flag_if_set(json, "awaits_reboot", firing->awaits_reboot);
     json_put_flag_if_set(json, "trigger", record->trigger != 0);

@@ -61,6 +61,9 @@ void render_lock_members(struct json_writer *json, const struct grant_view *gran
     json_put_number_or_null(json, "attempt", grant->attempt != 0, grant->attempt);
     json_put_flag_if_set(json, "revoking", grant->is_revoking);
     json_put_flag_if_set(json, "provisional", grant->is_provisional);
+    if (grant->lets_expire) {
+        json_put_flag(json, "release", false);
+    }
     render_phase(json, grant->phase, grant->phase_wall_ms);
     json_put_flag_if_set(json, "awaits_locks", grant->awaits_locks);
     if (grant->reboot_obstacle.kind != REBOOT_AWAITS_NOTHING) {
@@ -114,6 +117,7 @@ void render_run_members(struct json_writer *json, const struct run_view *run)
     json_put_number_or_null(json, "attempt", run->attempt != 0, run->attempt);
     json_put_word(json, "outcome", run_outcome_name(run->outcome));
     json_put_text_or_null(json, "late_outcome", slice_of(late));
+    json_put_flag_if_set(json, "unreported", run->is_unreported);
     json_put_instant(json, "acquired_at", run->acquired_wall_ms);
     put_end(json, run);
     json_put_text_or_null(json, "actor", run->actor);

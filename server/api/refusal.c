@@ -18,7 +18,8 @@ static const struct refusal_row refusals[] = {
     {OUTCOME_FORBIDDEN, "the token is bound to another holder",
      "The API token is bound to a different holder than this lock's. Use that holder's token."},
     {OUTCOME_IDEMPOTENCY_CONFLICT, "its Idempotency-Key was used for a different request",
-     "The Idempotency-Key was used with another holder, TTL, estimate, occurrence or metadata. Use a new key for a new "
+     "The Idempotency-Key was used with another holder, TTL, estimate, occurrence, metadata or release. Use a new key "
+     "for a new "
      "request, and send retries unchanged."},
     {OUTCOME_GRANT_ENDED, "the grant for its Idempotency-Key has ended",
      "The grant for this Idempotency-Key has ended. Use a new key to acquire the lock again."},
@@ -133,6 +134,11 @@ void render_blocked_by(struct json_writer *json, enum outcome_code code)
     }
 }
 
+static bool has_run_unreported(const struct outcome *outcome)
+{
+    return outcome->code == OUTCOME_OCCURRENCE_DONE && outcome->has_run && outcome->run.is_unreported;
+}
+
 void api_render_skipped(struct slice schedule_id, const struct outcome *outcome, struct buffer *sentence)
 {
     buffer_printf(sentence, "schedule %.*s skipped — ", SLICE_PRINT(schedule_id));
@@ -144,6 +150,8 @@ void api_render_skipped(struct slice schedule_id, const struct outcome *outcome,
         buffer_printf(sentence, "its group %.*s is full", SLICE_PRINT(outcome->group.name));
     } else if (is_too_early(outcome)) {
         buffer_printf(sentence, "this occurrence is more than an hour ahead, and the timetable is enforced");
+    } else if (has_run_unreported(outcome)) {
+        buffer_printf(sentence, "this occurrence has already run, and its result was not reported");
     } else if (outcome->notes.is_below_floor) {
         buffer_printf(sentence, "this occurrence is older than the retained history");
     } else if (outcome->code == OUTCOME_DRAINED) {
@@ -191,6 +199,10 @@ static const char *field_detail(enum api_route route, const char *field)
     }
     if (field_is(field, "holder")) {
         return "The schedule is another host's part of a rolling job. Acquire JOB@HOLDER with your own holder.";
+    }
+    if (field_is(field, "release")) {
+        return "The field release can't be off in a rolling job, or if the job's policy or timetable allows several "
+               "attempts: both depend on the result. Leave the field out, and release the lock when the job has ended.";
     }
     if (field_is(field, "rerun_of")) {
         return "The field rerun_of lies in the future. Send the planned_at of a past firing.";
@@ -422,6 +434,8 @@ void refusal_write_detail(const struct api_request *request, const struct outcom
         buffer_printf(detail, "The request's timetable is invalid: %.*s", SLICE_PRINT(request->timetable.problem));
     } else if (outcome->code == OUTCOME_NO_TIMETABLE && declaration_detail(outcome->notes.declaration) != NULL) {
         buffer_printf(detail, "%s", declaration_detail(outcome->notes.declaration));
+    } else if (has_run_unreported(outcome)) {
+        buffer_printf(detail, "This occurrence has already run, and its result was not reported. No action is needed.");
     } else if (no_ttl_will_do(outcome)) {
         write_no_ttl_will_do(outcome, detail);
     } else if (outcome->code == OUTCOME_INVALID_FIELD) {

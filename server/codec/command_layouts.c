@@ -186,6 +186,7 @@ static const struct field acquire_fields[] = {
     {"wait_age", .value = MEMBER(acquire_command, wait_age), .rule = &wait_age_rule},
     {"has_stage_failed", .value = MEMBER(acquire_command, has_stage_failed)},
     {"start_within_ms", .value = MEMBER(acquire_command, start_within_ms), .rule = &estimate_rule},
+    {"lets_expire", .value = MEMBER(acquire_command, lets_expire)},
 };
 const struct layout acquire_layout = {&wire__acquire__descriptor, sizeof(struct acquire_command),
                                       FIELDS(acquire_fields),     .is_valid = acquire_is_valid,

@@ -114,8 +114,8 @@ static bool grants_are_equal(const struct grant_view *a, const struct grant_view
     return a->token == b->token && a->remaining_ms == b->remaining_ms && a->ttl_ms == b->ttl_ms &&
            a->acquired_wall_ms == b->acquired_wall_ms && a->expires_wall_ms == b->expires_wall_ms &&
            a->attempt == b->attempt && a->is_revoking == b->is_revoking && a->is_provisional == b->is_provisional &&
-           a->phase == b->phase && a->phase_wall_ms == b->phase_wall_ms && a->awaits_locks == b->awaits_locks &&
-           a->reboot_obstacle.kind == b->reboot_obstacle.kind &&
+           a->lets_expire == b->lets_expire && a->phase == b->phase && a->phase_wall_ms == b->phase_wall_ms &&
+           a->awaits_locks == b->awaits_locks && a->reboot_obstacle.kind == b->reboot_obstacle.kind &&
            slice_equal(a->reboot_obstacle.name, b->reboot_obstacle.name) && slice_equal(a->holder, b->holder) &&
            slice_equal(a->schedule_id, b->schedule_id) && slice_equal(a->occurrence, b->occurrence) &&
            slice_equal(a->metadata, b->metadata);

@@ -48,6 +48,7 @@ static const struct field grant_fields[] = {
     {"phase_wall_ms", .value = MEMBER(grant_view, phase_wall_ms)},
     {"awaits_locks", .value = MEMBER(grant_view, awaits_locks)},
     {"reboot_obstacle", .value = MEMBER(grant_view, reboot_obstacle), .layout = &reboot_obstacle_layout},
+    {"lets_expire", .value = MEMBER(grant_view, lets_expire)},
 };
 const struct layout grant_layout = {&wire__grant__descriptor, sizeof(struct grant_view), FIELDS(grant_fields)};
 
@@ -89,6 +90,7 @@ static const struct field run_fields[] = {
     {"is_newly_revoked", .value = MEMBER(run_view, is_newly_revoked)},
     {"is_newly_freed", .value = MEMBER(run_view, is_newly_freed)},
     {"report", .value = MEMBER(run_view, report), .layout = &report_layout},
+    {"is_unreported", .value = MEMBER(run_view, is_unreported)},
 };
 static const struct layout run_layout = {&wire__run__descriptor,   sizeof(struct run_view), FIELDS(run_fields),
                                          .is_valid = run_is_valid, .to_wire = run_to_wire,  .from_wire = run_from_wire};

@@ -258,6 +258,7 @@ static const struct field firing_fields[] = {
     {"skip_s", .value = MEMBER(firing_image, skip_s), .rule = &seconds_rule},
     {"is_excused", .value = MEMBER(firing_image, is_excused)},
     {"has_rebooted", .value = MEMBER(firing_image, has_rebooted)},
+    {"is_unreported", .value = MEMBER(firing_image, is_unreported)},
 };
 const struct layout firing_layout = {&wire__firing__descriptor, sizeof(struct firing_image),
                                      FIELDS(firing_fields),     .is_valid = firing_is_valid,

@@ -223,6 +223,8 @@ static const struct field run_image_fields[] = {
     {"is_named", .value = MEMBER(run_image, is_named)},
     {"report", .value = MEMBER(run_image, report), .layout = &report_layout},
     {"may_overlap", .value = MEMBER(run_image, may_overlap)},
+    {"lets_expire", .value = MEMBER(run_image, lets_expire)},
+    {"takes_triggers", .value = MEMBER(run_image, takes_triggers)},
 };
 static const struct layout run_image_layout = {&wire__run_image__descriptor, sizeof(struct run_image),
                                                FIELDS(run_image_fields), .to_wire = run_image_to_wire,

@@ -139,7 +139,8 @@ static void add_run(struct buffer *bytes, const struct lock_table *table, const 
     add_number(bytes, run->is_released);
     if (has_firings(table)) {
         add_number(bytes, run->is_unconfirmed);
-        add_number(bytes, (uint64_t)run->is_named | (uint64_t)run->may_overlap << 1);
+        add_number(bytes, (uint64_t)run->is_named | (uint64_t)run->may_overlap << 1 | (uint64_t)run->lets_expire << 2 |
+                              (uint64_t)run->takes_triggers << 3);
         add_slice(bytes, run->report.message);
         add_number(bytes, run->report.has_exit_code);
         add_number(bytes, (uint64_t)(int64_t)run->report.exit_code);
@@ -196,7 +197,7 @@ static void add_firing(struct buffer *bytes, const struct firing_image *record)
     add_number(bytes, record->reason);
     add_number(bytes, record->attempts);
     add_number(bytes, (record->is_ahead ? 1u : 0u) | (record->is_given_up ? 2u : 0u) | (record->is_excused ? 4u : 0u) |
-                          (record->has_rebooted ? 8u : 0u));
+                          (record->has_rebooted ? 8u : 0u) | (record->is_unreported ? 16u : 0u));
     add_number(bytes,
                (record->is_unplanned ? 1u : 0u) | (record->is_forced ? 2u : 0u) | (uint64_t)record->rerun_of_s << 2);
     add_number(bytes, (record->is_claimed ? 1u : 0u) | (record->was_missed ? 2u : 0u) | (uint64_t)record->local_s << 2);

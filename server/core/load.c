@@ -115,16 +115,26 @@ static bool late_outcome_is_sound(const struct run_image *run, bool has_grant, c
     if (run->is_released) {
         return run->outcome == RUN_REVOKED && !has_grant && is_reportable;
     }
-    bool was_lost = run->outcome == RUN_EXPIRED || run->outcome == RUN_REVOKED ||
+    bool was_lost = run->outcome == RUN_EXPIRED || run->outcome == RUN_REVOKED || run_expired_as_planned(run) ||
                     (run->outcome == RUN_ABANDONED && run->is_unconfirmed);
     return late == RUN_OUTCOME_NONE ||
            (was_lost && !has_grant && is_reportable && (late == RUN_SUCCEEDED || has_firings(numbers)));
 }
 
-/* What rules 4 to 6 add to a run. */
+static bool planned_expiry_is_sound(const struct run_image *run, const struct table_image *numbers)
+{
+    bool is_unreleased = run->outcome == RUN_RUNNING || run->outcome == RUN_ENDED || run->outcome == RUN_REVOKED;
+    return !run->lets_expire ||
+           (numbers->rules_version >= RULES_VERSION_PLANNED_EXPIRY && is_unreleased && !run->is_unconfirmed);
+}
+
+/* What rules 4 and later add to a run. */
 static bool report_is_sound(const struct run_image *run, const struct table_image *numbers)
 {
     if (run->may_overlap && numbers->rules_version < RULES_VERSION_OVERLAP) {
+        return false;
+    }
+    if (run->takes_triggers && numbers->rules_version < RULES_VERSION_SCRIPT_ADVICE) {
         return false;
     }
     if (!has_firings(numbers)) {
@@ -156,8 +166,7 @@ static bool revocation_is_sound(const struct run_image *run)
 
 static bool success_is_remembered(const struct schedule_image *image, const struct run_image *run)
 {
-    bool has_succeeded = run->outcome == RUN_SUCCEEDED || run->late_outcome == RUN_SUCCEEDED;
-    return !has_succeeded || (image->has_success && image->last_success_ms >= run->ended_ms);
+    return !run_is_success(run) || (image->has_success && image->last_success_ms >= run->ended_ms);
 }
 
 static bool run_end_is_sound(const struct schedule_image *image, const struct run_image *run,
@@ -165,7 +174,7 @@ static bool run_end_is_sound(const struct schedule_image *image, const struct ru
 {
     bool has_grant = schedule_image_has_grant(image, run->token);
     if (!late_outcome_is_sound(run, has_grant, numbers) || !report_is_sound(run, numbers) ||
-        !revocation_is_sound(run) || !success_is_remembered(image, run)) {
+        !planned_expiry_is_sound(run, numbers) || !revocation_is_sound(run) || !success_is_remembered(image, run)) {
         return false;
     }
     if (run->outcome == RUN_RUNNING) {

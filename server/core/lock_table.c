@@ -18,6 +18,7 @@
 #include "core/store/freezes.h"
 #include "core/store/group.h"
 #include "core/store/index.h"
+#include "core/store/job.h"
 #include "core/store/planned_pauses.h"
 #include "core/store/pools.h"
 #include "core/store/retention.h"
@@ -97,16 +98,21 @@ static void end_grant(struct lock_table *table, struct schedule_draft *draft, ui
     struct run_image *run = draft_find_run(draft, token);
     CHECK(grant != NULL && run != NULL);
     bool lapses = !grant->is_revoking && run->is_unconfirmed;
+    /* The job may have become a rolling one since the grant, and there a silent host may be a dead one. */
+    bool is_planned = !grant->is_revoking && run->lets_expire && !job_draft_is_rolling(table);
     if (lapses) {
         table_end_run(table, draft, run, RUN_ABANDONED);
+    } else if (is_planned) {
+        table_end_run(table, draft, run, RUN_ENDED);
     } else if (!grant->is_revoking) { /* or it ended when it was revoked, and only its slot is freed */
+        run->lets_expire = false;
         table_end_run(table, draft, run, RUN_EXPIRED);
         run->report.failure = grant->has_reboot ? FIRING_REASON_UNVERIFIED : FIRING_REASON_NONE;
         table->expirations++;
     }
     struct run_view view = run_view_of(draft, run);
     view.has_lapsed = lapses;
-    event_tell_run(table, lapses ? EVENT_RELEASED : EVENT_EXPIRED, &view, grant->group);
+    event_tell_run(table, lapses || is_planned ? EVENT_RELEASED : EVENT_EXPIRED, &view, grant->group);
     halt_free_slot(table, grant);
     firing_follow(table, run->occurrence);
     draft_trim(draft, token, &table->numbers);

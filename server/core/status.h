@@ -51,7 +51,8 @@ struct ancestors {
     struct ancestor {
         struct slice id;
         bool is_rolling;
-        bool has_round; /* of its last planned instant, which a later edit of the timetable can prevent */
+        bool has_round;   /* of its last planned instant, which a later edit of the timetable can prevent */
+        bool is_scripted; /* as in struct job_status */
     } list[STATUS_ANCESTORS];
     size_t count;
     bool has_running; /* one of them holds a lock */
@@ -60,10 +61,11 @@ struct ancestors {
 /* What has become of a new run since the problem. */
 enum retry_state { RETRY_NONE, RETRY_WAITING, RETRY_RUNNING, RETRY_SKIPPED };
 
-/* What decides whether to advise a trigger. A job that is not rolling has only the first three. */
+/* What decides whether to advise a trigger. A job that is not rolling has only the first four. */
 struct retry_facts {
     enum retry_state state;
-    bool awaits_parent; /* an open firing was last refused as `dependency` */
+    bool awaits_parent;   /* an open firing was last refused as `dependency` */
+    bool has_open_firing; /* that a request for the current firing would get */
     struct slice job;
     struct slice host;
     bool has_agent; /* that takes a trigger of JOB@HOST while it is up */
@@ -195,6 +197,7 @@ struct job_status {
     struct job_cause cause;
     struct job_history history;
     int64_t success_wall_ms;  /* 0: never */
+    bool is_unreported;       /* that success is only presumed, after a planned expiry */
     int64_t hostless_wall_ms; /* since when it is without a host, by the rule of that state; 0: it is not */
     bool is_policy_overdue;   /* even if another cause is shown */
     bool has_timetable;
@@ -215,6 +218,7 @@ struct job_status {
     bool is_member;              /* its id is JOB@HOST */
     bool is_caused_by_plain;     /* it is rolling, but has its state from a host that uses plain JOB */
     bool has_agent;              /* which would run a trigger */
+    bool is_scripted;            /* it has no agent, and a trigger waits until somebody runs its script */
     struct job_host absent_host; /* for NO_HOST: one that is down, or else a drained one that is up */
     size_t n_planned_pauses;
     const struct planned_pause *planned_pauses[LIMIT_JOB_PLANNED_PAUSES]; /* earliest first */

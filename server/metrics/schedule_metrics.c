@@ -93,10 +93,10 @@ static void put_wall(struct schedule_metrics *metrics, enum family family, const
     }
 }
 
-/* A revoked lock is meant to end, and a provisional one to be short. */
+/* A revoked lock is meant to end, a provisional one to be short, and one that its holder won't release to expire. */
 static bool is_near_deadline(const struct grant_view *lock, uint64_t margin_ms)
 {
-    return !lock->is_revoking && !lock->is_provisional && lock->remaining_ms < margin_ms &&
+    return !lock->is_revoking && !lock->is_provisional && !lock->lets_expire && lock->remaining_ms < margin_ms &&
            lock->remaining_ms < lock->ttl_ms / NEAR_DEADLINE_PART;
 }
 
@@ -155,7 +155,8 @@ static void put_runs_without_policy(struct schedule_metrics *metrics, struct loc
     struct run_view runs[LIMIT_RUNS_PER_SCHEDULE + LIMIT_SLOTS];
     size_t n = lock_table_runs(table, schedule_id, LIMIT_RUNS_PER_SCHEDULE, runs);
     for (size_t i = 0; i < n && !view.has_success; i++) {
-        view.has_success = runs[i].outcome == RUN_SUCCEEDED || runs[i].late_outcome == RUN_SUCCEEDED;
+        view.has_success =
+            runs[i].outcome == RUN_SUCCEEDED || runs[i].late_outcome == RUN_SUCCEEDED || runs[i].is_unreported;
         view.last_success_wall_ms = runs[i].ended_wall_ms;
     }
     put_runs(metrics, table, labels, &view);

@@ -20,6 +20,9 @@ const char *job_describe_cause(const struct job_status *job, struct buffer *text
 struct slice job_cause_host(const struct job_status *job);                         /* absent: none, or unknown */
 const char *job_firing_code(const struct job_firing *problem);
 
+/* Whether the problem ends when somebody runs the job's script by hand, and the script gets a firing. No agent would take one. */
+bool job_awaits_script(const struct job_status *job);
+
 static inline bool job_missed_for(const struct job_status *job, enum firing_reason reason)
 {
     return job->cause.kind == CAUSE_LAST_PROBLEM && job->history.problem.view.record.reason == reason;

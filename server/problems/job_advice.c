@@ -1,5 +1,5 @@
 /* The safest action that ends a job's problem once its fault is repaired. An action only reads where the repair alone ends the
- * problem, or where no agent could run a trigger. */
+ * problem, or where nothing could take a trigger. */
 #include "problems/job.h"
 
 static bool job_has_members(const struct job_status *job)
@@ -209,7 +209,7 @@ static void advise_ancestors(struct advice *advice, const struct job_status *job
     for (size_t i = 0; i < job->cause.ancestors.count; i++) {
         const struct ancestor *ancestor = &job->cause.ancestors.list[i];
         advice_add(advice, (struct advised_action){ADVISE_TRIGGER, .job = ancestor->id,
-                                                   .remaining = ancestor->has_round, .wait = true});
+                                                   .remaining = ancestor->has_round, .wait = !ancestor->is_scripted});
     }
 }
 
@@ -271,6 +271,12 @@ static void advise_awaiting_start(struct advice *advice, const struct job_status
                            action_on_job(ADVISE_TRIGGER, job));
 }
 
+/* A script gets the open firing before any trigger, which would then be missed. It would not ask for a rerun either. */
+static void advise_for_script(struct advice *advice, const struct job_status *job)
+{
+    advice_add(advice, action_on_job(job->cause.retry.has_open_firing ? ADVISE_FIRINGS : ADVISE_TRIGGER, job));
+}
+
 static void advise_for_failure(struct advice *advice, const struct job_status *job)
 {
     const struct retry_facts *retry = &job->cause.retry;
@@ -278,6 +284,8 @@ static void advise_for_failure(struct advice *advice, const struct job_status *j
         advise_for_skipped(advice, action_on_culprit(ADVISE_TRIGGER, job));
     } else if (job->cause.kind == CAUSE_HALT && retry->state == RETRY_RUNNING) {
         advise_looking(advice, action_on_culprit(ADVISE_HISTORY, job));
+    } else if (job_awaits_script(job)) {
+        advise_for_script(advice, job);
     } else if (job->cause.kind == CAUSE_OVERDUE && job->has_timetable && job->has_agent) {
         advise_for_overdue(advice, job);
     } else if (job->cause.kind == CAUSE_HALT && !retry->has_agent && (job->has_agent || !job->has_timetable)) {

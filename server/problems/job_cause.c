@@ -67,6 +67,10 @@ static void describe_release(const struct job_status *job, struct buffer *text)
     }
     buffer_printf(text, "?token=%" PRIu64 "&outcome=succeeded (or failed).", record->token);
     buffer_printf(text, " A late release gets lock_lost, but its outcome is recorded.");
+    if (!slice_is_present(job->constraints.job)) {
+        buffer_printf(
+            text, " If the script never releases its lock, acquire it with release=no (in JSON, \"release\": false).");
+    }
 }
 
 static void describe_problem(const struct job_status *job, struct buffer *text)
@@ -201,10 +205,34 @@ static void describe_retry(const struct job_cause *cause, struct buffer *text)
     }
 }
 
+bool job_awaits_script(const struct job_status *job)
+{
+    if (job->state != JOB_FAILING || !job->is_scripted || slice_is_present(job->constraints.job) ||
+        job->cause.retry.state == RETRY_RUNNING) {
+        return false;
+    }
+    bool has_failed =
+        job->cause.kind == CAUSE_LAST_PROBLEM && firing_reason_is_failure(job->history.problem.view.record.reason);
+    return has_failed || job_missed_for(job, FIRING_REASON_NOBODY_ASKED) ||
+           job_missed_for(job, FIRING_REASON_SERVICE_DOWN) || job->cause.kind == CAUSE_OVERDUE;
+}
+
+static void describe_script_retry(const struct job_status *job, struct buffer *text)
+{
+    if (job->cause.retry.has_open_firing) {
+        buffer_printf(text, " A firing is open, and no agent has this job: run its script on one host.");
+    } else {
+        buffer_printf(text, " No agent has this job: to retry, run baton trigger, and then its script on one host.");
+    }
+}
+
 const char *job_describe_cause(const struct job_status *job, struct buffer *text)
 {
     const char *code = describe_cause(job, text);
     describe_retry(&job->cause, text);
+    if (job_awaits_script(job)) {
+        describe_script_retry(job, text);
+    }
     if (job->cause.is_revoked) {
         buffer_printf(text, " The lock is revoked, and ends when that host releases it or at its deadline.");
     }

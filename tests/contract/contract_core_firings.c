@@ -37,6 +37,7 @@ struct contract_firing_answer core_firing(const struct firing_view *view)
                                                        .is_ahead = record->is_ahead,
                                                        .is_unplanned = record->is_unplanned,
                                                        .is_claimed = record->is_claimed,
+                                                       .is_unreported = record->is_unreported,
                                                        .token = record->token,
                                                        .started_wall_ms = record->started_wall_ms,
                                                        .ended_wall_ms = record->ended_wall_ms,

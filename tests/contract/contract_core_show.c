@@ -53,6 +53,7 @@ void core_show_run(const struct run_view *view, const char *title, struct contra
         .attempt = view->attempt,
         .is_newly_revoked = view->is_newly_revoked,
         .is_newly_freed = view->is_newly_freed,
+        .is_unreported = view->is_unreported,
         .message = core_piece(view->report.message),
         .failure = core_reason_name(view->report.failure),
         .has_exit_code = view->report.has_exit_code,

@@ -259,6 +259,9 @@ static void change_a_bit(struct contract_draw *draw, struct contract_body *body)
     case 4:
         draw_durations(draw, body);
         break;
+    case 5:
+        body->lets_expire = false;
+        break;
     default:
         break;
     }
@@ -331,6 +334,7 @@ static void draw_new_acquire(struct contract_draw *draw, const struct contract_m
     if (draw->rules >= 4 && percent(draw, 5)) {
         draw_takeover(model, command);
     }
+    command->body.lets_expire = draw->rules >= 8 && !command->is_provisional && draw->keys % 6 == 0;
     if (is_timetabled(draw, schedule)) {
         draw_facts(draw, model, command);
     }

@@ -147,6 +147,8 @@ void draw_rolling_acquire(struct contract_draw *draw, const struct contract_mode
     command->body.ttl_ms = percent(draw, 90) ? 60000 : 2500;
     command->is_provisional = percent(draw, 40);
     command->knows_reruns = percent(draw, 60);
+    command->body.lets_expire =
+        draw->rules >= 8 && !command->is_provisional && !command->has_constraints && draw->keys % 4 == 0;
     command->may_overlap = draw->keys / 32 % 3 == 1; /* in stretches, so that such grants meet */
     draw_firing(draw, model, command);
     if (!draw->time.no_growth && !percent(draw, draw->dissent_percent)) {

@@ -264,6 +264,9 @@ bool model_closes(enum contract_result result)
 
 bool model_run_has_closed(const struct contract_run *run)
 {
+    if (run->has_expired_as_planned && !contract_run_is_unreported(run)) {
+        return model_closes(run->late_outcome);
+    }
     return model_closes(run->outcome) || model_closes(run->late_outcome);
 }
 
@@ -466,17 +469,25 @@ static void expire(struct contract_model *model)
     struct contract_run *run;
     while ((run = next_to_end(model, &schedule)) != NULL && run->deadline_ms <= model->now_ms) {
         bool lapses = run->outcome == CONTRACT_RUNNING && run->is_unconfirmed;
+        bool is_planned =
+            run->outcome == CONTRACT_RUNNING && run->body.lets_expire && !model_is_in_rolling_job(model, schedule->id);
         if (lapses) {
             model_abandon(model, schedule, run);
+        } else if (is_planned) {
+            model_expire_as_planned(model, schedule, run);
         } else if (run->outcome == CONTRACT_RUNNING) {
             model_end(model, run, CONTRACT_EXPIRED);
             run->report.failure = run->has_reboot ? "unverified" : NULL;
             model->counts.reboots_expired += run->has_reboot;
         }
         model_free_slot(model, schedule, run);
-        (void)model_tell_run(model, lapses ? CONTRACT_EVENT_RELEASED : CONTRACT_EVENT_EXPIRED, run);
-        *(lapses ? &model->counts.unconfirmed : &model->counts.expired) += 1;
+        (void)model_tell_run(model, lapses || is_planned ? CONTRACT_EVENT_RELEASED : CONTRACT_EVENT_EXPIRED, run);
+        model->counts.unconfirmed += lapses;
+        model->counts.expired += !lapses && !is_planned;
         model_end_turn(model, schedule, run);
+        if (is_planned) {
+            model_recover(model, schedule, run);
+        }
         model_ledger_settle_occurrence(model, schedule, run->body.occurrence);
         model_trim(model, schedule, run->token);
     }

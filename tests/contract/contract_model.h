@@ -79,6 +79,7 @@ struct contract_body {
     bool has_ttl;
     bool has_estimate;
     bool wants_firing; /* "@firing" */
+    bool lets_expire;  /* "release": false */
     bool is_endless;   /* also of a release, which then is of what the holder has without an end */
     uint64_t ttl_ms;
     uint64_t estimate_ms;
@@ -177,6 +178,7 @@ struct contract_run {
     bool is_released; /* by its holder while it had its slot */
     bool is_unconfirmed;
     bool may_overlap;
+    bool has_expired_as_planned;
     bool is_named;    /* the service put the occurrence into its body … */
     bool is_enforced; /* … by an enforced timetable */
     struct contract_report report;
@@ -184,6 +186,12 @@ struct contract_run {
     int64_t phase_wall_ms;
     bool has_reboot;
 };
+
+/* Its lock has expired as the holder announced, and the holder has reported nothing since. It counts as a success. */
+static inline bool contract_run_is_unreported(const struct contract_run *run)
+{
+    return run->has_expired_as_planned && run->late_outcome == CONTRACT_NOTHING;
+}
 
 struct contract_group {
     char name[CONTRACT_TEXT];
@@ -340,6 +348,8 @@ struct contract_counts {
     uint64_t given_back;    /* abandoned grants of an occurrence */
     uint64_t late_outcomes; /* reported of what had expired, or had been revoked */
     uint64_t late_successes;
+    uint64_t planned_expiries;
+    uint64_t refuted_successes;
     uint64_t outdated_successes; /* … whose occurrence had been granted again */
     uint64_t unkept_successes;   /* of runs that were kept no longer */
     uint64_t unconfirmed;        /* grants that lapsed */

@@ -35,7 +35,7 @@ static bool is_same_body(const struct contract_run *run, const struct contract_b
 {
     const struct contract_body *a = &run->body;
     return model_text_equal(a->holder, b->holder) && model_text_equal(run->asked, b->occurrence) &&
-           a->is_endless == b->is_endless && a->wants_firing == b->wants_firing &&
+           a->is_endless == b->is_endless && a->wants_firing == b->wants_firing && a->lets_expire == b->lets_expire &&
            model_text_equal(a->metadata, b->metadata) && a->has_ttl == b->has_ttl &&
            a->has_estimate == b->has_estimate && (!a->has_ttl || a->ttl_ms == b->ttl_ms) &&
            (!a->has_estimate || a->estimate_ms == b->estimate_ms);
@@ -686,6 +686,11 @@ static const char *decide(struct contract_model *model, const struct contract_co
     if (schedule != NULL && schedule->rolling.constraints.job[0] != '\0' &&
         !model_text_equal(model_host_of(schedule), command->body.holder)) {
         answer->field = "holder";
+        return "invalid_field";
+    }
+    if (command->body.lets_expire &&
+        (model_attempts_allowed(model, schedule) > 1 || model_is_in_rolling_job(model, command->name))) {
+        answer->field = "release";
         return "invalid_field";
     }
     const char *refusal = refuse_ttl(&command->body, model_limits_ttl(model, schedule), terms, answer);

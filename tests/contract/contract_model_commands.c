@@ -122,6 +122,43 @@ static void note_success(struct contract_model *model, struct contract_schedule 
     }
 }
 
+void model_expire_as_planned(struct contract_model *model, struct contract_schedule *schedule, struct contract_run *run)
+{
+    struct contract_occurrence *occurrence = model_occurrence(schedule, run->body.occurrence);
+    model_end(model, run, CONTRACT_ENDED);
+    run->has_expired_as_planned = true;
+    date_success(model, schedule);
+    if (occurrence != NULL) {
+        occurrence->has_succeeded = true;
+    }
+    model->counts.planned_expiries++;
+}
+
+/* The run is no success after all, so the other kept runs decide about its occurrence and the last success. */
+static void refute_success(struct contract_model *model, struct contract_schedule *schedule,
+                           const struct contract_run *run)
+{
+    const struct contract_run *newest = NULL;
+    bool is_closed = false;
+    for (const struct contract_run *other = schedule->runs; other < schedule->runs + schedule->n_runs; other++) {
+        bool is_success = other->outcome == CONTRACT_SUCCEEDED || other->late_outcome == CONTRACT_SUCCEEDED ||
+                          contract_run_is_unreported(other);
+        newest = is_success && (newest == NULL || other->ended_ms >= newest->ended_ms) ? other : newest;
+        is_closed |=
+            model_run_has_closed(other) && model_is_same_occurrence(other->body.occurrence, run->body.occurrence);
+    }
+    if (schedule->last_success_ms == run->ended_ms) {
+        schedule->has_success = newest != NULL;
+        schedule->last_success_ms = newest != NULL ? newest->ended_ms : 0;
+        schedule->last_success_wall_ms = newest != NULL ? newest->ended_wall_ms : 0;
+    }
+    struct contract_occurrence *occurrence = model_occurrence(schedule, run->body.occurrence);
+    if (occurrence != NULL && occurrence->run_token == run->token) {
+        occurrence->has_succeeded = is_closed;
+    }
+    model->counts.refuted_successes++;
+}
+
 /* Before rules 4 an occurrence that was granted again stays open. Since then that grant ends, unless it is confirmed. */
 static void close_occurrence(struct contract_model *model, struct contract_schedule *schedule,
                              struct contract_occurrence *occurrence, uint64_t token)
@@ -144,7 +181,11 @@ static void record_late(struct contract_model *model, struct contract_schedule *
                         enum contract_result outcome)
 {
     bool counted = model_run_counts(run);
+    bool was_unreported = contract_run_is_unreported(run);
     run->late_outcome = outcome;
+    if (was_unreported && !model_closes(outcome)) {
+        refute_success(model, schedule, run);
+    }
     recount(model, schedule, run, counted);
     model->counts.late_outcomes++;
     model->counts.late_successes += outcome == CONTRACT_SUCCEEDED;
@@ -173,6 +214,9 @@ static void release_slot(struct contract_model *model, struct contract_schedule 
 static bool is_kept_late(const struct contract_model *model, const struct contract_run *run,
                          enum contract_result outcome)
 {
+    if (contract_run_is_unreported(run)) {
+        return outcome != CONTRACT_ENDED;
+    }
     if (model_closes(outcome)) {
         return model->rules >= 4 ? !model_closes(run->late_outcome) : run->late_outcome == CONTRACT_NOTHING;
     }

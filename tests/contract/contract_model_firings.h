@@ -98,12 +98,13 @@ struct contract_firing {
     bool is_unplanned;
     bool is_claimed;
     bool is_forced;
-    bool is_solo;     /* a trigger of this member alone */
-    bool was_missed;  /* the model's own: it has been announced as missed */
-    bool is_excused;  /* the model's own: a reboot held it back until the next firing */
-    bool is_given_up; /* the model's own: a member with a stage has skipped it during a pause or drain */
-    bool has_moved;   /* the model's own: it was settled or closed since the ledger was tidied */
-    uint64_t token;   /* of the run that decided, like the rest */
+    bool is_solo;       /* a trigger of this member alone */
+    bool is_unreported; /* its success is that of a run without a report */
+    bool was_missed;    /* the model's own: it has been announced as missed */
+    bool is_excused;    /* the model's own: a reboot held it back until the next firing */
+    bool is_given_up;   /* the model's own: a member with a stage has skipped it during a pause or drain */
+    bool has_moved;     /* the model's own: it was settled or closed since the ledger was tidied */
+    uint64_t token;     /* of the run that decided, like the rest */
     char holder[CONTRACT_TEXT];
     int64_t started_wall_ms;
     int64_t ended_wall_ms;

@@ -265,6 +265,7 @@ static void attribute(struct contract_firing *firing, const struct contract_run 
     firing->ended_wall_ms = run->ended_wall_ms;
     firing->has_exit_code = run->report.has_exit_code;
     firing->exit_code = run->report.exit_code;
+    firing->is_unreported = contract_run_is_unreported(run);
 }
 
 static bool is_failure(const char *reason)
@@ -388,6 +389,13 @@ void model_ledger_settle(struct contract_model *model, struct contract_schedule 
     }
     contract_firing_name(firing, name);
     const struct contract_occurrence *occurrence = model_occurrence(schedule, name);
+    const struct contract_run *presumed = firing->is_unreported ? model_run(schedule, firing->token) : NULL;
+    if (presumed != NULL && presumed->late_outcome != CONTRACT_NOTHING && occurrence != NULL) {
+        firing->is_unreported = false; /* the report decides, as after any other expiry */
+        firing->state = "open";
+        firing->reason = "holder_lost";
+        firing->was_missed = false;
+    }
     if (model_firing_is(firing, "succeeded")) {
         bool was_given_back =
             occurrence != NULL && occurrence->has_succeeded && occurrence->attempts < firing->attempts;

@@ -186,6 +186,16 @@ struct contract_constraints contract_model_in_force(const struct contract_model 
     return merge(model, id, &stored.constraints);
 }
 
+bool model_is_in_rolling_job(const struct contract_model *model, const char *id)
+{
+    bool is_rolling = contract_model_rolling(model, id).constraints.job[0] != '\0';
+    for (const struct contract_schedule *at = next_of_job(model, id, ""); at != NULL;
+         at = next_of_job(model, id, at->id)) {
+        is_rolling |= at->rolling.is_member || model_live(at) > 0;
+    }
+    return is_rolling;
+}
+
 const struct contract_policy *model_policy_of(const struct contract_model *model,
                                               const struct contract_schedule *schedule)
 {

@@ -169,6 +169,9 @@ void model_give_back(struct contract_model *model, struct contract_schedule *sch
 void model_abandon(struct contract_model *model, struct contract_schedule *schedule, struct contract_run *run);
 /* Succeeded and `ended` close an occurrence. */
 bool model_closes(enum contract_result result);
+bool model_is_in_rolling_job(const struct contract_model *model, const char *id); /* as a member, or as plain JOB */
+void model_expire_as_planned(struct contract_model *model, struct contract_schedule *schedule,
+                             struct contract_run *run);
 /* It succeeded or `ended`, in time or late. */
 bool model_run_has_closed(const struct contract_run *run);
 /* As an attempt, and for a cool-down. One that is running does. */

@@ -225,7 +225,7 @@ void contract_model_durations(const struct contract_model *model, const char *sc
     for (size_t i = 0; i < n_runs; i++) {
         enum contract_result outcome = runs[i].outcome;
         if (outcome != CONTRACT_RUNNING && outcome != CONTRACT_ABANDONED && outcome != CONTRACT_REVOKED &&
-            model_run_counts(&runs[i])) {
+            model_run_counts(&runs[i]) && !runs[i].has_expired_as_planned) {
             lengths[durations->n_runs++] = runs[i].ended_ms - runs[i].granted_ms;
             last = last == NULL || contract_run_ended_before(last, &runs[i]) ? &runs[i] : last;
         }

@@ -115,6 +115,7 @@ void show_run(struct contract_text *text, const char *title, const struct contra
     text_piece(text, "reason", run->reason);
     text_flag(text, "newly_revoked", run->is_newly_revoked);
     text_flag(text, "newly_freed", run->is_newly_freed);
+    text_flag(text, "unreported", run->is_unreported);
     if (run->has_exit_code) {
         text_instant(text, "exit_code", run->exit_code);
     }

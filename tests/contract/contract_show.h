@@ -61,6 +61,7 @@ struct contract_shown_run {
     uint32_t attempt;
     bool is_newly_revoked;
     bool is_newly_freed;
+    bool is_unreported;
     struct contract_piece message;
     const char *failure; /* NULL: none */
     bool has_exit_code;

@@ -82,6 +82,7 @@ void show_firing(struct contract_text *text, const struct contract_firing_answer
     text_flag(text, "ahead", firing->is_ahead);
     text_flag(text, "unplanned", firing->is_unplanned);
     text_flag(text, "claimed", firing->is_claimed);
+    text_flag(text, "unreported", firing->is_unreported);
     if (firing->token != 0) {
         show_deciding_run(text, answer);
     }

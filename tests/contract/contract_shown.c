@@ -55,6 +55,7 @@ static void show_run_of(const struct contract_run *run, struct newly newly, cons
         .attempt = run->attempt,
         .is_newly_revoked = newly.revoked,
         .is_newly_freed = newly.freed,
+        .is_unreported = contract_run_is_unreported(run),
         .message = piece_of(run->report.message),
         .failure = run->report.failure,
         .has_exit_code = run->report.has_exit_code,

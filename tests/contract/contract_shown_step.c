@@ -56,6 +56,7 @@ static void show_acquire(const struct contract_command *command, struct contract
     text_flag(text, "@firing", body->wants_firing);
     text_flag(text, "without an end", body->is_endless);
     text_flag(text, "provisional", command->is_provisional);
+    text_flag(text, "lets expire", command->body.lets_expire);
     if (command->has_declaration) {
         show_declaration(command, text);
     }

@@ -132,6 +132,8 @@ void contract_tally_run(struct contract_tally *tally, const struct contract_mode
     struct contract_counts counts;
     contract_model_count(model, &counts);
     add(tally, CONTRACT_TALLY_EXPIRED, counts.expired);
+    add(tally, CONTRACT_TALLY_PLANNED_EXPIRY, counts.planned_expiries);
+    add(tally, CONTRACT_TALLY_REFUTED_SUCCESS, counts.refuted_successes);
     add(tally, CONTRACT_TALLY_THAWED, counts.thawed);
     add(tally, CONTRACT_TALLY_SCHEDULE_FORGOTTEN, counts.forgotten);
     add(tally, CONTRACT_TALLY_FLOOR_RAISED, counts.floors_raised);

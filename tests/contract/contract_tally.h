@@ -20,6 +20,8 @@
     X(REPEATED_RELEASE, "repeats of a release", 1000, 3)                                                               \
     X(GIVEN_BACK, "abandoned grants of an occurrence", 250, 3)                                                         \
     X(LATE_OUTCOME, "late outcomes", 800, 3)                                                                           \
+    X(PLANNED_EXPIRY, "planned expiries", 200, 8)                                                                      \
+    X(REFUTED_SUCCESS, "failures after a planned expiry", 25, 8)                                                       \
     X(LATE_SUCCESS, "late successes", 700, 3)                                                                          \
     X(UNKEPT_SUCCESS, "successes of runs that are kept no longer", 10, 3)                                              \
     X(REVOKED_SOFTLY, "soft revocations", 300, 3)                                                                      \

@@ -41,6 +41,19 @@ def test_the_history_and_its_summary_are_readable() -> None:
     stop(agent)
 
 
+def test_a_terminal_says_that_the_result_of_a_planned_expiry_was_not_reported() -> None:
+    job, client, node = fresh(), operator(), nodes()[0]
+    client.done("schedule", "set", job, "--margin", "0s")
+    fields = {"occurrence": "@firing", "timetable": {"cron": "0 0 1 1 *"}, "release": False}
+    client.done("schedule", "set", job, "--cron", "0 0 1 1 *", "--timezone", "UTC")
+    client.done("trigger", job)
+    equal(node.acquire(job, ttl_ms=200, **fields).json.get("release"), False, "the grant")
+    wait_for(lambda: node.request("GET", f"/status/{job}").json.get("unreported"), "the lock expires")
+    for command in ("status", "history", "firings", "show"):
+        check("result not reported" in client.on_terminal(command, job, columns=200), command)
+        check("reported" not in client.done(command, job), f"{command} in a pipe")
+
+
 def test_a_terminal_gets_everyday_words_and_each_fact_once() -> None:
     job, client = fresh() + ".words", operator()  # no other job begins with it
     client.done("schedule", "set", job, "--estimate", "1m")

@@ -135,6 +135,9 @@ enum table_colour show_value(const struct output *output, const struct show_fiel
     case SHOW_KEY:
         (void)snprintf(text, size, "%s", json_is_true(value) ? field->key : "");
         break;
+    case SHOW_UNREPORTED:
+        (void)snprintf(text, size, "%s", output->is_terminal && json_is_true(value) ? "result not reported" : "");
+        break;
     case SHOW_WORDS:
         words_value(value, text, size);
         break;

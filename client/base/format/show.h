@@ -28,7 +28,8 @@ enum show_kind {
     SHOW_YES,     /* a boolean: "yes" and "no" */
     SHOW_FLAG,    /* a boolean: "yes" and nothing */
     SHOW_KEY,     /* a boolean: its key and nothing */
-    SHOW_WORDS,   /* an array of texts, with blanks between them */
+    SHOW_UNREPORTED, /* the boolean `unreported`: a terminal gets it in words, and a pipe nothing */
+    SHOW_WORDS,      /* an array of texts, with blanks between them */
 };
 
 struct show_field {

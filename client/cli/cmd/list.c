@@ -41,6 +41,7 @@ static void last_run_print(struct request *request, struct table *table, const j
 {
     static const struct part parts[] = {
         {"", "outcome", SHOW_OUTCOME, ""},
+        {"", "unreported", SHOW_UNREPORTED, ""},
         {"then reported as ", "late_outcome", SHOW_OUTCOME, ""},
         {"", "holder", SHOW_TEXT, ""},
         {"token ", "token", SHOW_NUMBER, ""},

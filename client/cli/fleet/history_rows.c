@@ -59,6 +59,10 @@ static void row_add(json_t *rows, json_t *row, const char *result, char *note, c
 static void row_describe_end(json_t *row, char *note, const struct output *output)
 {
     static const struct show_field exit_code = {"exit code ", "exit_code", SHOW_NUMBER, false};
+    if (field_flag(row, "unreported")) { /* the lock lasted for its TTL, however long the job took */
+        (void)json_object_del(row, "duration_ms");
+        note_add(note, output, &(struct show_field){"", "unreported", SHOW_UNREPORTED, false}, row);
+    }
     if (field_number(row, "exit_code") != 0) {
         note_add(note, output, &exit_code, row);
     }
@@ -168,24 +172,33 @@ static bool rows_have_run(const json_t *rows, const json_t *run)
     return false;
 }
 
+/* A lock that was left to expire has the outcome `ended`, and counts as a success until its holder reports otherwise. */
+static const char *run_result(const json_t *run)
+{
+    const char *late = result_string(run, "late_outcome");
+    if (strcmp(late, "succeeded") == 0 || field_flag(run, "unreported")) {
+        return "succeeded";
+    }
+    return result_has_string(run, "outcome", "ended") && late[0] != 0 ? late : result_string(run, "outcome");
+}
+
 void history_add_runs(struct request *request, const char *id, json_t *rows)
 {
     json_t *response = request_try(request, "GET", request_path("/schedules/", id, "/runs"));
     const json_t *runs = json_object_get(response, "runs");
     for (size_t i = 0; i < json_array_size(runs); i++) {
         json_t *run = json_array_get(runs, i);
-        bool has_succeeded = result_has_string(run, "late_outcome", "succeeded");
+        const char *result = run_result(run);
         const char *message = result_string(run, "message");
         char note[NOTE_BYTES] = "";
-        if (rows_have_run(rows, run) ||
-            (result_has_string(run, "outcome", "abandoned") && message[0] == 0 && !has_succeeded)) {
+        if (rows_have_run(rows, run) || (strcmp(result, "abandoned") == 0 && message[0] == 0)) {
             continue;
         }
         (void)json_object_set_new(run, "kind", json_string("run"));
         (void)json_object_set(run, "at", json_object_get(run, "acquired_at"));
         row_set_span(run, "lateness_ms", "occurrence", "acquired_at");
         row_describe_end(run, note, &request->output);
-        row_add(rows, run, has_succeeded ? "succeeded" : result_string(run, "outcome"), note, message);
+        row_add(rows, run, result, note, message);
     }
     json_decref(response);
 }

@@ -60,6 +60,7 @@ static json_t *job_summarize(const json_t *job, const json_t *rows, const struct
         abort();
     }
     size_t n = 0;
+    int64_t successes = 0;
     int64_t problems = 0;
     int64_t oldest_ms = 0;
     for (size_t i = 0; i < json_array_size(rows); i++) {
@@ -68,16 +69,19 @@ static json_t *job_summarize(const json_t *job, const json_t *rows, const struct
         int64_t first_ms = field_number(row, "count") > 1 ? history_instant_ms(row, "first_planned_at") : at_ms;
         oldest_ms = oldest_ms == 0 || first_ms < oldest_ms ? first_ms : oldest_ms;
         if (at_ms >= since_ms && result_has_string(row, "result", "succeeded")) {
-            durations_ms[n++] = field_number(row, "duration_ms");
+            successes++;
+            if (!field_flag(row, "unreported")) {
+                durations_ms[n++] = field_number(row, "duration_ms");
+            }
         } else if (at_ms >= since_ms) {
             problems += row_count_problems(row, rolling_is_job(job), since_ms);
         }
     }
     qsort(durations_ms, n, sizeof *durations_ms, compare_durations);
-    json_t *summary =
-        json_pack("{s:s, s:I, s:I, s:o?, s:o?}", "id", result_string(job, "id"), "successes", (json_int_t)n, "problems",
-                  (json_int_t)problems, "usual_duration_ms", n > 0 ? json_integer(durations_ms[(n - 1) / 2]) : NULL,
-                  "longest_duration_ms", n > 0 ? json_integer(durations_ms[n - 1]) : NULL);
+    json_t *summary = json_pack("{s:s, s:I, s:I, s:o?, s:o?}", "id", result_string(job, "id"), "successes",
+                                (json_int_t)successes, "problems", (json_int_t)problems, "usual_duration_ms",
+                                n > 0 ? json_integer(durations_ms[(n - 1) / 2]) : NULL, "longest_duration_ms",
+                                n > 0 ? json_integer(durations_ms[n - 1]) : NULL);
     free(durations_ms);
     summary_set_reach(summary, output, oldest_ms, since_ms);
     return summary;

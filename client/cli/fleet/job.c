@@ -41,6 +41,7 @@ static const struct part problem[] = {{"", "at", SHOW_INSTANT, ""},
 static const struct show_field facts[] = {
     {"next firing", "next_at", SHOW_INSTANT, false},
     {"last success", "last_success_at", SHOW_INSTANT, false},
+    {"note", "unreported", SHOW_UNREPORTED, false},
     {"problems in a row", "consecutive_problems", SHOW_PLURAL, false},
     {"usual duration", "usual_duration_ms", SHOW_TIME, false},
     {"estimate", "estimated_duration_ms", SHOW_DURATION, false},

@@ -182,7 +182,7 @@ void status_item_of_job(struct status_item *item, const struct output *output, c
     if (result_has_string(problem, "state", "failed") && result_string(problem, "holder")[0] != 0 &&
         !status_item_has_output(problem)) {
         (void)snprintf(item->hint, sizeof item->hint, "Any output is on %s.%s", result_string(problem, "holder"),
-                       result_has_string(problem, "reason", "holder_lost") ||
+                       field_flag(job, "agentless") || result_has_string(problem, "reason", "holder_lost") ||
                                result_has_string(problem, "reason", "stopped") ||
                                result_has_string(problem, "reason", "unverified")
                            ? ""

@@ -214,6 +214,7 @@ int fleet_trigger(int argc, char **argv)
         .about =
             "Opens an extra firing now, which one of the agents that have the job runs. A rolling job runs on all its\n"
             "hosts, or as JOB@HOST on one. Requires a timetable and the admin role.\n"
+            "If a script takes the job's lock with curl, run that script afterwards: it gets the trigger.\n"
             "To run a job once at a later time, give it the cron expression \"@at 2027-01-08 02:00\".",
         .example =
             "baton trigger nightly --wait\nbaton trigger nightly --firing tuesday --reason \"the disk was replaced\"\n"

@@ -170,7 +170,7 @@ static bool decline_explain(const struct request *request, const json_t *firing,
     return true;
 }
 
-static void error_report(struct request *request, const json_t *firing)
+static void error_report(struct request *request, const json_t *firing, const json_t *job)
 {
     struct output errors;
     output_init(&errors, stderr);
@@ -179,8 +179,8 @@ static void error_report(struct request *request, const json_t *firing)
         command_complain("the job could not start, and the trigger stays open: see baton status %s",
                          request->arguments.list[0]);
     } else if (message[0] == 0 && result_string(firing, "holder")[0] != 0) {
-        command_complain("any output is on %s; the job printed nothing, or report_output is off",
-                         result_string(firing, "holder"));
+        command_complain("any output is on %s%s", result_string(firing, "holder"),
+                         field_flag(job, "agentless") ? "" : "; the job printed nothing, or report_output is off");
     }
     while (*message != 0) {
         char line[PROGRESS_BYTES];
@@ -193,10 +193,11 @@ static void error_report(struct request *request, const json_t *firing)
     request_fail(request, code >= 1 && code <= UINT8_MAX ? (int)code : EXIT_REFUSED);
 }
 
-static void result_report(struct request *request, json_t *firing)
+static void result_report(struct request *request, json_t *firing, const json_t *job)
 {
     static const struct part parts[] = {{"", "reason", SHOW_CAUSE, ""},
                                         {"", "pending_reason", SHOW_CAUSE, ""},
+                                        {"", "unreported", SHOW_UNREPORTED, ""},
                                         {"on ", "holder", SHOW_TEXT, ""},
                                         {"exit code ", "exit_code", SHOW_NUMBER, ""},
                                         {NULL, NULL, SHOW_TEXT, NULL}};
@@ -213,7 +214,7 @@ static void result_report(struct request *request, json_t *firing)
     (void)output_flush(&request->output);
     const char *reason = result_string(firing, is_given_up(firing) ? "pending_reason" : "reason");
     if (reason[0] != 0 && strcmp(reason, "skipped") != 0) {
-        error_report(request, firing);
+        error_report(request, firing, job);
     }
 }
 
@@ -235,7 +236,7 @@ void trigger_follow(struct request *request, const json_t *opened, const json_t 
         given_up_ms = is_given_up(firing) ? given_up_ms + delay_ms : 0;
         is_over = is_round ? round_is_decided(request, firing) : is_closed(firing) || given_up_ms > patience_ms;
         if (is_over) {
-            result_report(request, firing);
+            result_report(request, firing, job);
         } else {
             progress_report(&request->output, firing, progress);
             is_explained = is_explained || decline_explain(request, firing, job);

@@ -116,6 +116,7 @@ json_t *firing_summary(const struct output *output, json_t *firing)
                                        {"rerun as ", "rerun", SHOW_TEXT, ""},
                                        {NULL, NULL, SHOW_TEXT, NULL}};
     static const struct part note[] = {{"", "marks", SHOW_TEXT, ""},
+                                       {"", "unreported", SHOW_UNREPORTED, ""},
                                        {"", "count", SHOW_PLURAL, " firings"},
                                        {"from ", "first_planned_at", SHOW_INSTANT, ""},
                                        {"", "link", SHOW_TEXT, ""},

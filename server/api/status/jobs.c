@@ -190,6 +190,7 @@ static void put_run_as_firing(struct json_writer *json, const struct job_firing 
     put_exit_code(json, record);
     json_put_text_or_null(json, "message", run->view.message);
     json_put_number(json, "count", 1);
+    json_put_flag_if_set(json, "unreported", record->is_unreported);
 }
 
 static void put_detail(struct json_writer *json, const struct api_job_detail *detail)
@@ -244,6 +245,7 @@ static void put_job_members(struct json_writer *json, const struct job_status *j
     put_holders(json, job);
     json_put_number(json, "consecutive_problems", job->history.n_problems);
     json_put_instant_or_null(json, "last_success_at", job->success_wall_ms != 0, job->success_wall_ms);
+    json_put_flag_if_set(json, "unreported", job->is_unreported);
     put_last_problem(json, job);
     put_failed_hosts(json, job);
     json_put_instant_or_null(json, "next_at", job->next_s > 0, job->next_s * 1000);
@@ -256,6 +258,7 @@ static void put_job_members(struct json_writer *json, const struct job_status *j
     json_put_number_or_null(json, "usual_duration_ms", job->usual_ms >= 0, (uint64_t)job->usual_ms);
     json_put_text_or_null(json, "description", job->info.description);
     json_put_text_or_null(json, "source", job->info.source);
+    json_put_flag_if_set(json, "agentless", !job->has_agent);
     put_freeze(json, job);
     put_planned_pauses(json, job);
     render_ack(json, "acknowledgement", job->ack);

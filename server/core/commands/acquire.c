@@ -189,6 +189,7 @@ static void acquire_grant(struct acquisition *acquisition, struct outcome *outco
     struct schedule_draft *draft = acquisition->draft;
     const struct acquire_command *command = acquisition->command;
     uint64_t token = table->numbers.next_token++;
+    bool is_named_by_service = slice_is_present(acquisition->key.name) && !slice_is_present(command->occurrence);
     struct run_image run = {
         .token = token,
         .granted_ms = table->numbers.now_ms,
@@ -202,8 +203,9 @@ static void acquire_grant(struct acquisition *acquisition, struct outcome *outco
         .attempt = count_attempt(acquisition, token),
         .is_unconfirmed = command->is_provisional,
         .may_overlap = command->may_overlap,
-        .is_named =
-            slice_is_present(acquisition->key.name) && !slice_is_present(command->occurrence) && !command->wants_firing,
+        .lets_expire = command->lets_expire,
+        .is_named = is_named_by_service && !command->wants_firing,
+        .takes_triggers = is_named_by_service && table->numbers.rules_version >= RULES_VERSION_SCRIPT_ADVICE,
     };
     struct grant_image grant = {
         .token = token,

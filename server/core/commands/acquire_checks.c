@@ -62,6 +62,9 @@ static const char *field_out_of_bounds(const struct acquire_command *command)
     if (command->is_provisional && command->is_endless) {
         return "provisional";
     }
+    if (command->lets_expire && (command->is_endless || command->is_provisional || command->has_constraints)) {
+        return "release";
+    }
     if (command->decline != FIRING_REASON_NONE &&
         (!firing_reason_is_decline(command->decline) || command->is_endless)) {
         return "decline";
@@ -141,7 +144,8 @@ static struct digest128 fingerprint_of(const struct acquire_command *command, st
     struct fingerprint_bytes fingerprint;
     fingerprint.len = 0;
     fingerprint_number(&fingerprint, (command->has_ttl ? 1u : 0u) | (command->has_estimate ? 2u : 0u) |
-                                         (command->is_endless ? 4u : 0u) | (command->wants_firing ? 8u : 0u));
+                                         (command->is_endless ? 4u : 0u) | (command->wants_firing ? 8u : 0u) |
+                                         (command->lets_expire ? 16u : 0u));
     fingerprint_number(&fingerprint, command->has_ttl ? command->ttl_ms : 0);
     fingerprint_number(&fingerprint, command->has_estimate ? command->estimate_ms : 0);
     fingerprint_slice(&fingerprint, command->holder);
@@ -565,6 +569,17 @@ static bool acquire_refuses_other_host(struct acquisition *acquisition)
     return refuse(acquisition, OUTCOME_INVALID_FIELD);
 }
 
+/* Further attempts and the other hosts of a rolling job depend on a real result. */
+static bool acquire_refuses_planned_expiry(struct acquisition *acquisition)
+{
+    const struct lock_table *table = acquisition->table;
+    if (!acquisition->command->lets_expire || (job_max_attempts(table) == 1 && !job_draft_is_rolling(table))) {
+        return false;
+    }
+    acquisition->field = "release";
+    return refuse(acquisition, OUTCOME_INVALID_FIELD);
+}
+
 /* A notifier has no job to stop before its lock ends, so it needs no margin, and another one takes over sooner. */
 static const struct policy *policy_of(struct acquisition *acquisition)
 {
@@ -637,13 +652,14 @@ void acquire_decide(struct acquisition *acquisition, bool no_growth)
     acquire_open(acquisition);
     bool is_decided = acquire_refuses_unknown(acquisition) || acquire_is_held_already(acquisition) ||
                       acquire_is_repeat(acquisition) || acquire_refuses_other_host(acquisition) ||
-                      acquire_refuses_ttl(acquisition) || acquire_refuses_firing(acquisition) ||
-                      acquire_refuses_rerun(acquisition) || acquire_refuses_time(acquisition) ||
-                      acquire_refuses_freeze(acquisition) || acquire_refuses_drain(acquisition) ||
-                      acquire_refuses_skipped_turn(acquisition) || acquire_refuses_conditions(acquisition) ||
-                      acquire_refuses_slot(acquisition) || acquire_refuses_hurry(acquisition) ||
-                      acquire_refuses_stage(acquisition) || acquire_refuses_shared_slots(acquisition) ||
-                      acquire_refuses_order(acquisition) || acquire_refuses_rollout(acquisition) ||
-                      acquire_refuses_quota(acquisition) || acquire_refuses_growth(acquisition, no_growth);
+                      acquire_refuses_planned_expiry(acquisition) || acquire_refuses_ttl(acquisition) ||
+                      acquire_refuses_firing(acquisition) || acquire_refuses_rerun(acquisition) ||
+                      acquire_refuses_time(acquisition) || acquire_refuses_freeze(acquisition) ||
+                      acquire_refuses_drain(acquisition) || acquire_refuses_skipped_turn(acquisition) ||
+                      acquire_refuses_conditions(acquisition) || acquire_refuses_slot(acquisition) ||
+                      acquire_refuses_hurry(acquisition) || acquire_refuses_stage(acquisition) ||
+                      acquire_refuses_shared_slots(acquisition) || acquire_refuses_order(acquisition) ||
+                      acquire_refuses_rollout(acquisition) || acquire_refuses_quota(acquisition) ||
+                      acquire_refuses_growth(acquisition, no_growth);
     (void)is_decided; /* `code` says it: DONE as long as none has refused */
 }

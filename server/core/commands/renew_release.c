@@ -172,6 +172,7 @@ static void release_grant(struct lock_table *table, struct grant_image *grant, e
     struct run_image *run = draft_find_run(draft, grant->token);
     bool counted = run_counts(run);
     run->is_unconfirmed &= reported == RUN_ABANDONED;
+    run->lets_expire = false;
     if (run->report.failure == FIRING_REASON_RETURNED) { /* perhaps because its stage has changed */
         draft->image.rolling.report.until_s = 0;
     }
@@ -193,11 +194,15 @@ static bool is_repeated_release(const struct run_image *run, enum run_outcome re
     if (run->is_unconfirmed && run->outcome == RUN_ABANDONED) {
         return reported == RUN_ABANDONED; /* it may have lapsed without a release */
     }
-    return outcome_can_be_reported((enum run_outcome)run->outcome) || run->is_released;
+    return (outcome_can_be_reported((enum run_outcome)run->outcome) && !run_expired_as_planned(run)) ||
+           run->is_released;
 }
 
 static bool takes_late_outcome(const struct lock_table *table, const struct run_image *run, enum run_outcome reported)
 {
+    if (run_is_unreported(run)) {
+        return reported != RUN_ENDED;
+    }
     if (outcome_closes(reported)) {
         return !run_closes_occurrence(run);
     }
@@ -227,7 +232,11 @@ static void record_late_outcome(struct lock_table *table, struct run_image *run,
     struct schedule_draft *draft = &table->draft;
     enum run_outcome reported = reported_by(command);
     bool counted = run_counts(run);
+    bool refutes_success = run_is_unreported(run) && !outcome_closes(reported);
     run->late_outcome = (int)reported;
+    if (refutes_success) {
+        draft_withdraw_success(draft, run);
+    }
     keep_report(table, run, &command->report);
     table_record_outcome(table, draft, run, reported, counted);
     const struct run_view view = run_view_of(draft, run);

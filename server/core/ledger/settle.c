@@ -81,6 +81,7 @@ static void show_run(struct firing_image *record, const struct run_image *run)
     record->has_exit_code = run->report.has_exit_code;
     record->exit_code = run->report.exit_code;
     record->has_rebooted &= run->token != 0;
+    record->is_unreported = run_is_unreported(run);
 }
 
 enum firing_reason firing_reason_of_failure(const struct run_image *run)
@@ -210,6 +211,18 @@ static void settle_never_started(struct lock_table *table, size_t position, cons
     move(table, position, is_over ? FIRING_MISSED : FIRING_OPEN);
 }
 
+/* A presumed success lasts until its holder reports. The record is then settled again, as that of any run whose lock expired. */
+static void reopen_if_reported(struct schedule_draft *draft, struct firing_image *record,
+                               const struct occurrence_history *history)
+{
+    const struct run_image *run = record->is_unreported ? draft_find_run(draft, record->token) : NULL;
+    if (run != NULL && !run_is_unreported(run) && history->newest != NULL) {
+        record->is_unreported = false;
+        record->state = FIRING_OPEN;
+        record->reason = FIRING_REASON_HOLDER_LOST;
+    }
+}
+
 void firing_settle(struct lock_table *table, size_t position)
 {
     struct schedule_draft *draft = &table->draft;
@@ -220,6 +233,7 @@ void firing_settle(struct lock_table *table, size_t position)
         key = (struct occurrence_key){.name = firing_name(record, name)};
     }
     const struct occurrence_history history = draft_find_history(draft, &key, RULES_VERSION_FIRINGS);
+    reopen_if_reported(draft, record, &history);
     if (record->state == FIRING_SUCCEEDED) {
         /* A success is final, but another attempt may still be reported as abandoned. */
         if (history.success != NULL && history.attempts < record->attempts) {

@@ -120,6 +120,10 @@ static bool reason_is_sound(const struct firing_image *record, const struct tabl
     if (record->has_rebooted && (record->token == 0 || numbers->rules_version < RULES_VERSION_REBOOT_HISTORY)) {
         return false;
     }
+    if (record->is_unreported &&
+        (record->state != FIRING_SUCCEEDED || numbers->rules_version < RULES_VERSION_PLANNED_EXPIRY)) {
+        return false;
+    }
     if (record->is_excused &&
         (record->state != FIRING_MISSED || numbers->rules_version < RULES_VERSION_REBOOT_DELAYS)) {
         return false;

@@ -138,6 +138,10 @@ struct acquire_command {
     bool has_stage_failed; /* with FIRING_REASON_DECLINED: the stage command is the cause */
     /* The firing may start from FIRING_EARLY_MS before its instant until so long after it. 0: at any time. */
     uint64_t start_within_ms;
+
+    /* Since rules 8, and part of the fingerprint: the holder will not release the lock ("release": false). The expiry then ends
+     * the run as RUN_ENDED, and counts as a success until the holder reports something else. */
+    bool lets_expire;
 };
 
 /* What the holder of a grant does after its command has succeeded. Since rules 6; the last one, which no renewal can state, since 7. */

@@ -5,9 +5,9 @@
 #include "core/model/outcome.h"
 
 enum event_kind {
-    EVENT_GRANTED,   /* grant */
-    EVENT_RENEWED,   /* grant */
-    EVENT_RELEASED,  /* run; also what a holder reported late, or of a revoked run (`run.late_outcome`) */
+    EVENT_GRANTED, /* grant */
+    EVENT_RENEWED, /* grant */
+    EVENT_RELEASED, /* run; also what a holder reported late, or of a revoked run (`run.late_outcome`), and a planned expiry */
     EVENT_EXPIRED,   /* run; the slot is free. Its outcome is `revoked` when it had been revoked before */
     EVENT_REVOKED,   /* run; `is_newly_freed` says whether its slot is free */
     EVENT_POLICY,    /* policy; `is_gone`: deleted */

@@ -20,7 +20,7 @@
  *
  * Rules 7 store the causes of refusals and rejections as fields. feature_version.h lists their other changes.
  *
- * Rules 8 are not released yet, so they may still change. */
+ * Rules 8 add locks whose expiry is planned. They are not released yet, so they may still change. */
 #include "core/model/feature_version.h"
 
 #include <stddef.h>
@@ -63,6 +63,9 @@ static uint32_t version_needed_by_declaration(const struct declaration *declarat
 
 static uint32_t version_needed_by_acquire(const struct acquire_command *acquire)
 {
+    if (acquire->lets_expire) {
+        return RULES_VERSION_PLANNED_EXPIRY;
+    }
     if (acquire->declaration != NULL && timetable_needs_calendar(&acquire->declaration->definition)) {
         return RULES_VERSION_CALENDAR;
     }

@@ -90,6 +90,10 @@
 #define RULES_VERSION_PLANNED_PAUSES     7u
 /* Earlier failures do not halt a job whose members all have `on_error: continue`. */
 #define RULES_VERSION_CONTINUE           7u
+/* A holder can announce that it will let its lock expire, and that expiry is no failure. */
+#define RULES_VERSION_PLANNED_EXPIRY     8u
+/* A run records whether its client would take a trigger, which decides the advice for a job without an agent. */
+#define RULES_VERSION_SCRIPT_ADVICE      8u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -137,8 +137,9 @@ struct firing_image {
     bool was_missed;   /* since rules 5: a late grant has taken it out of the state missed, and it has not succeeded */
     /* Of an open record, since rules 6: its member, which has a stage, has skipped it during a pause or drain and not asked since. */
     bool is_given_up;
-    bool is_excused;   /* of a miss, since rules 7: a reboot held it back until the next firing, so it is no problem */
-    bool has_rebooted; /* since rules 7: one of its attempts included a reboot (ledger/reboot_history.h) */
+    bool is_excused;    /* of a miss, since rules 7: a reboot held it back until the next firing, so it is no problem */
+    bool has_rebooted;  /* since rules 7: one of its attempts included a reboot (ledger/reboot_history.h) */
+    bool is_unreported; /* of a success, since rules 8: it is only presumed, see run_is_unreported */
     /* Of an open record, since rules 7: a tick closes it then, if its pause or drain still holds (ledger/skips.h); 0: none does. */
     int64_t skip_s;
     /* The run that decided. Without one the token and the rest are 0, and the holder is absent. */

@@ -95,6 +95,8 @@ struct run_image {
     bool is_unconfirmed; /* granted provisionally, and never confirmed; its grant, if it has one, is provisional */
     bool is_named;       /* an enforced timetable named its occurrence, so its release needs no outcome */
     bool may_overlap;    /* as its acquire said; since rules 5 */
+    bool lets_expire; /* as its acquire said, until a release in time or an expiry that is a failure; since rules 8 */
+    bool takes_triggers; /* its acquire let the service name the firing; since rules 8 */
     struct run_report report;
 };
 /* Since rules 4, LIMIT_OCCURRENCES_PER_SCHEDULE bounds three kinds apart, by the wall clock of the entry that trims them: past

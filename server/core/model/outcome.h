@@ -77,6 +77,7 @@ struct grant_view {
     uint32_t attempt;        /* 1 …; 0 when the grant has no occurrence */
     bool is_revoking;        /* revoked, but its slot stays taken until its holder releases or its deadline passes */
     bool is_provisional;     /* not confirmed yet: ttl_ms is what it will have, remaining_ms what it has */
+    bool lets_expire;        /* its holder will not release it; since rules 8 */
     bool awaits_locks;       /* only in the outcome of a renewal to PHASE_REBOOTING: the host must not reboot yet */
     enum grant_phase phase;
     int64_t phase_wall_ms;                  /* since when; 0 with PHASE_NONE */
@@ -120,6 +121,7 @@ struct run_view {
     bool is_newly_revoked;    /* it ended the run */
     bool is_newly_freed;      /* it freed its slot */
     bool has_lapsed;          /* in the event of a provisional grant that has reached its deadline; else false */
+    bool is_unreported;       /* see run_is_unreported; since rules 8 */
     struct run_report report; /* of its release, be it late */
 };
 

@@ -121,13 +121,16 @@ static inline bool key_to_bytes(const struct schedule_draft *draft, struct slice
 #define RUN_IS_NAMED       256u
 #define RUN_HAS_REPORT     512u
 #define RUN_MAY_OVERLAP    1024u
+#define RUN_LETS_EXPIRE    2048u
+#define RUN_TAKES_TRIGGERS 4096u
 
 static unsigned run_flags(const struct run_image *run)
 {
     return (run->is_released ? RUN_IS_RELEASED : 0) | (slice_is_present(run->occurrence) ? RUN_HAS_OCCURRENCE : 0) |
            (slice_is_present(run->actor) ? RUN_HAS_REVOKER : 0) | (run->is_unconfirmed ? RUN_IS_UNCONFIRMED : 0) |
            (run->is_named ? RUN_IS_NAMED : 0) | (run_report_is_empty(&run->report) ? 0 : RUN_HAS_REPORT) |
-           (run->may_overlap ? RUN_MAY_OVERLAP : 0);
+           (run->may_overlap ? RUN_MAY_OVERLAP : 0) | (run->lets_expire ? RUN_LETS_EXPIRE : 0) |
+           (run->takes_triggers ? RUN_TAKES_TRIGGERS : 0);
 }
 
 /* What a run's numbers are near: those of the run before. For the first it is the token of the first grant, since mostly
@@ -369,6 +372,8 @@ static void unpack_run(struct packed *in, struct schedule_draft *draft, size_t p
     run->is_unconfirmed = (head & RUN_IS_UNCONFIRMED) != 0;
     run->is_named = (head & RUN_IS_NAMED) != 0;
     run->may_overlap = (head & RUN_MAY_OVERLAP) != 0;
+    run->lets_expire = (head & RUN_LETS_EXPIRE) != 0;
+    run->takes_triggers = (head & RUN_TAKES_TRIGGERS) != 0;
     run->is_released = (head & RUN_IS_RELEASED) != 0;
     const struct near near = near_of(draft, position);
     run->token = take_difference(in, near.token);

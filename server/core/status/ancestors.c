@@ -16,6 +16,16 @@ static int64_t newest_round_s(const struct lock_table *table, struct slice job)
     return instant_s;
 }
 
+static bool parent_is_scripted(struct lock_table *table, struct slice id)
+{
+    const struct table_node *node = table_find(table, id);
+    if (node == NULL) {
+        return false;
+    }
+    schedule_unpack(table_schedule(table, node), &table->other);
+    return job_is_scripted(table, &table->other.image);
+}
+
 /* `parent->id` is a line of `after`, so a newline follows it. Fills the other members. */
 static bool parent_blocks(struct lock_table *table, const struct ancestor_query *query, struct ancestor *parent)
 {
@@ -28,6 +38,7 @@ static bool parent_blocks(struct lock_table *table, const struct ancestor_query 
     (void)parents_judge(table, &parents, &(struct child_firing){.facts = &facts, .trigger = LIMIT_NUMBER_MAX},
                         &blocking);
     parent->is_rolling = job_is_rolling(table, parent->id);
+    parent->is_scripted = !parent->is_rolling && parent_is_scripted(table, parent->id);
     parent->has_round = newest_round_s(table, parent->id) >= instant_s && parent->is_rolling;
     return slice_is_present(blocking);
 }

@@ -63,6 +63,11 @@ int64_t job_usual_ms(const struct schedule_image *image, const struct job_histor
 /* NULL: the grant is provisional, so the job has not started. */
 const struct run_image *job_started_run(const struct schedule_image *image, const struct grant_image *grant);
 
+/* ---- job.c ---- */
+
+/* The schedule has no agent, but its last client would take a trigger if somebody started that client again. */
+bool job_is_scripted(const struct lock_table *table, const struct schedule_image *image);
+
 /* ---- history.c ---- */
 
 bool firing_is_excused(const struct firing_image *record, bool is_member); /* such a miss is no problem */

@@ -20,11 +20,11 @@ static bool run_could_not_start(const struct run_image *run)
 /* A run that was revoked, given back, or ended with an unknown result says nothing about the job. */
 static enum verdict run_verdict(const struct run_image *run)
 {
-    if (run->outcome == RUN_SUCCEEDED || run->late_outcome == RUN_SUCCEEDED) {
+    if (run_is_success(run)) {
         return VERDICT_SUCCESS;
     }
     bool has_failed =
-        run->outcome == RUN_FAILED || (run->outcome == RUN_EXPIRED && run_counts(run) && !run_closes_occurrence(run));
+        run_has_failed(run) || (run->outcome == RUN_EXPIRED && run_counts(run) && !run_closes_occurrence(run));
     return has_failed || run_could_not_start(run) ? VERDICT_PROBLEM : VERDICT_NONE;
 }
 
@@ -34,6 +34,7 @@ static struct job_firing firing_of_run(const struct run_image *run)
                                   .count = 1,
                                   .state = run->outcome == RUN_RUNNING ? FIRING_RUNNING : FIRING_SUCCEEDED,
                                   .attempts = run->attempt > 0 ? run->attempt : 1,
+                                  .is_unreported = run_is_unreported(run),
                                   .has_exit_code = run->report.has_exit_code,
                                   .exit_code = run->report.exit_code,
                                   .token = run->token,
@@ -310,7 +311,7 @@ static void history_set_problem(struct job_history *history, const struct deriva
 /* A trigger may wait, and run after a later firing has failed, or in place of one that never started. */
 static void history_add_success(struct job_history *history, const struct firing_image *record)
 {
-    if (!history->has_finished && record->ended_wall_ms > record->started_wall_ms) {
+    if (!history->has_finished && !record->is_unreported && record->ended_wall_ms > record->started_wall_ms) {
         history->success_ms = (uint64_t)(record->ended_wall_ms - record->started_wall_ms);
     }
     bool stands_in = record->trigger != 0 && record->rerun_of_s == 0;

@@ -9,6 +9,17 @@
 #include "core/store/planned_pauses.h"
 #include "core/store/slab.h"
 
+static bool job_has_agent(const struct lock_table *table, const struct schedule_image *image)
+{
+    return job_is_listed(table, image->id) || (image->has_timetable && image->timetable.info.source.len > 0);
+}
+
+bool job_is_scripted(const struct lock_table *table, const struct schedule_image *image)
+{
+    return image->has_timetable && image->n_runs > 0 && image->runs[image->n_runs - 1].takes_triggers &&
+           !job_has_agent(table, image);
+}
+
 static void describe_definition(const struct lock_table *table, struct job_status *status)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -19,7 +30,8 @@ static void describe_definition(const struct lock_table *table, struct job_statu
     for (size_t i = 0; i < status->n_conflicts; i++) {
         notes_name_differing(&status->notes, conflicts[i]);
     }
-    status->has_agent = job_is_listed(table, image->id) || (image->has_timetable && timetable->info.source.len > 0);
+    status->has_agent = job_has_agent(table, image);
+    status->is_scripted = job_is_scripted(table, image);
     status->has_timetable = image->has_timetable;
     status->definition = image->has_timetable ? timetable->definition : (struct timetable_definition){0};
     status->next_s = image->has_timetable && timetable->next_s < FIRING_NEVER_S ? timetable->next_s : 0;
@@ -68,6 +80,16 @@ static void add_failed_host(void *arg, const struct firing_image *failure, const
     }
 }
 
+static bool last_success_is_unreported(const struct schedule_image *image)
+{
+    for (const struct run_image *run = image->runs; run < image->runs + image->n_runs; run++) {
+        if (run_is_unreported(run) && run->ended_ms == image->last_success_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static bool describe_schedule(struct derivation *derivation, struct job_status *status)
 {
     const struct schedule_image *image = &derivation->table->draft.image;
@@ -88,6 +110,7 @@ static bool describe_schedule(struct derivation *derivation, struct job_status *
     status->usual_ms = job_usual_ms(image, &status->history);
     status->success_wall_ms = image->has_success ? image->last_success_wall_ms : 0;
     status->success_ms = image->has_success ? image->last_success_ms : 0;
+    status->is_unreported = last_success_is_unreported(image);
     return true;
 }
 
@@ -124,6 +147,7 @@ static bool describe_rolling(struct derivation *derivation, const struct job_sum
     status->history = summary->history;
     status->success_wall_ms = summary->success_wall_ms;
     status->success_ms = summary->success_ms;
+    status->is_unreported = false;
     status->next_s = summary->next_s;
     status->usual_ms = summary->usual_ms;
     status->n_conflicts = summary->n_conflicts;

@@ -18,7 +18,7 @@ static void note_slow_run(const struct schedule_image *image, const struct job_h
 {
     const struct run_image *last = NULL;
     for (const struct run_image *run = image->runs; run < image->runs + image->n_runs; run++) {
-        last = run_closes_occurrence(run) ? run : last;
+        last = run_is_timed_success(run) ? run : last;
     }
     uint64_t duration_ms = last == NULL ? 0 : last->ended_ms - last->granted_ms;
     if (duration_ms <= STATUS_OVERRUN_MS || duration_ms <= slow->duration_ms) {

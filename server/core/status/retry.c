@@ -59,6 +59,16 @@ static bool schedule_awaits_parent(const struct schedule_image *image)
     return false;
 }
 
+static bool schedule_has_open_firing(const struct schedule_image *image)
+{
+    for (const struct firing_image *record = image->firings; record < image->firings + image->n_firings; record++) {
+        if (firing_is_waiting(record) && !record->is_ahead && record->rerun_of_s == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
 struct retry_facts retry_find_facts(struct lock_table *table, struct slice id, struct slice name)
 {
     struct retry_facts facts = {.host = name};
@@ -70,6 +80,7 @@ struct retry_facts retry_find_facts(struct lock_table *table, struct slice id, s
     schedule_unpack(table_schedule(table, node), &table->other);
     facts.state = retry_state_of(&table->other);
     facts.awaits_parent = schedule_awaits_parent(image);
+    facts.has_open_firing = schedule_has_open_firing(image);
     facts.job = schedule_job(image);
     if (!slice_is_present(name)) {
         return facts;

@@ -101,12 +101,14 @@ static size_t sort_successes(const struct schedule_image *image, const struct jo
                              uint64_t durations[DRAFT_RUNS])
 {
     size_t n = 0;
+    bool keeps_success = false;
     for (const struct run_image *run = image->runs; run < image->runs + image->n_runs; run++) {
-        if (run_closes_occurrence(run)) {
+        keeps_success |= run_closes_occurrence(run);
+        if (run_is_timed_success(run)) {
             durations[n++] = run->ended_ms - run->granted_ms;
         }
     }
-    if (n == 0 && history->success_ms != 0) {
+    if (!keeps_success && history->success_ms != 0) {
         durations[n++] = history->success_ms;
     }
     qsort(durations, n, sizeof durations[0], compare_durations);
@@ -135,7 +137,7 @@ void job_visit_stuck(struct derivation *derivation, const struct job_history *hi
     size_t n_successes = image->n_grants == 0 ? 0 : sort_successes(image, history, successes);
     for (const struct grant_image *grant = image->grants; grant < image->grants + image->n_grants; grant++) {
         const struct run_image *run = job_started_run(image, grant);
-        if (run == NULL || grant->deadline_ms == SCHEDULE_NEVER_MS) {
+        if (run == NULL || run->lets_expire || grant->deadline_ms == SCHEDULE_NEVER_MS) {
             continue;
         }
         int64_t down_wall_ms = job_holder_down_wall_ms(table, image->id, run->holder);

@@ -66,7 +66,7 @@ static void give_attempt_back(struct schedule_draft *draft, struct occurrence_im
 void table_record_outcome(struct lock_table *table, struct schedule_draft *draft, const struct run_image *run,
                           enum run_outcome outcome, bool counted)
 {
-    if (outcome == RUN_SUCCEEDED) {
+    if (outcome == RUN_SUCCEEDED || run_is_unreported(run)) {
         table_date_success(table, draft);
     }
     struct occurrence_image *occurrence = occurrence_of(table, draft, run);
@@ -81,6 +81,33 @@ void table_record_outcome(struct lock_table *table, struct schedule_draft *draft
         occurrence->attempts++;
     }
     occurrence->succeeded |= run_closes_occurrence(run);
+}
+
+/* The kept runs are the only record of earlier successes. */
+static void date_newest_kept_success(struct schedule_image *image)
+{
+    image->has_success = false;
+    image->last_success_ms = 0;
+    image->last_success_wall_ms = 0;
+    for (const struct run_image *run = image->runs; run < image->runs + image->n_runs; run++) {
+        if (run_is_success(run) && run->ended_ms >= image->last_success_ms) {
+            image->has_success = true;
+            image->last_success_ms = run->ended_ms;
+            image->last_success_wall_ms = run->ended_wall_ms;
+        }
+    }
+}
+
+void draft_withdraw_success(struct schedule_draft *draft, const struct run_image *run)
+{
+    if (draft->image.last_success_ms == run->ended_ms) {
+        date_newest_kept_success(&draft->image);
+    }
+    struct occurrence_image *occurrence = draft_find_occurrence(draft, run->token);
+    if (occurrence != NULL) {
+        const struct occurrence_key key = occurrence_key_of(run->occurrence, RULES_VERSION_PLANNED_EXPIRY);
+        occurrence->succeeded = draft_find_runs(draft, &key).closing != NULL;
+    }
 }
 
 void table_end_run(struct lock_table *table, struct schedule_draft *draft, struct run_image *run,

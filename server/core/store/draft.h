@@ -24,6 +24,8 @@ void table_date_reboot(const struct lock_table *table, struct schedule_draft *dr
  * one. `counted`: the run counted as an attempt before. */
 void table_record_outcome(struct lock_table *table, struct schedule_draft *draft, const struct run_image *run,
                           enum run_outcome outcome, bool counted);
+/* The holder has reported late that the run was no success, as was presumed after its planned expiry. */
+void draft_withdraw_success(struct schedule_draft *draft, const struct run_image *run);
 
 /* What a command would add. Schedules with a policy may go into the reserve. */
 struct table_growth {

@@ -112,6 +112,12 @@ uint32_t job_max_attempts(const struct lock_table *table)
     return timetable_decides ? timetable->max_attempts : policy.max_attempts;
 }
 
+bool job_draft_is_rolling(const struct lock_table *table)
+{
+    const struct schedule_image *image = &table->draft.image;
+    return slice_is_present(job_constraints(table, schedule_job(image), &image->rolling.constraints).job);
+}
+
 uint64_t job_count_grants(const struct lock_table *table, struct slice job)
 {
     uint64_t n = pool_count(table, pool_of(POOL_GRANT, job), 0);

@@ -21,6 +21,8 @@ uint64_t job_longest_pause_ms(const struct lock_table *table, struct pool pauses
 bool job_policy(const struct lock_table *table, struct slice job, struct policy *policy);
 /* Starts of one occurrence that policy and timetable allow in the table's draft. */
 uint32_t job_max_attempts(const struct lock_table *table);
+/* Whether the table's draft is a member of a rolling job, or its plain JOB. */
+bool job_draft_is_rolling(const struct lock_table *table);
 
 uint64_t job_count_grants(const struct lock_table *table, struct slice job); /* those of plain JOB included */
 /* Whether plain JOB only carries the policy or timetable of a rolling job: it has members with a timetable, and no

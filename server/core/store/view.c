@@ -27,6 +27,7 @@ struct grant_view grant_view_of(const struct lock_table *table, struct schedule_
         .attempt = run->attempt,
         .is_revoking = grant->is_revoking,
         .is_provisional = run->is_unconfirmed,
+        .lets_expire = run->lets_expire,
         .phase = grant->phase,
         .phase_wall_ms = grant->phase_wall_ms,
     };
@@ -54,6 +55,7 @@ struct run_view run_view_of(const struct schedule_draft *draft, const struct run
         .outcome = (enum run_outcome)run->outcome,
         .late_outcome = run->late_outcome,
         .report = run->report,
+        .is_unreported = run_is_unreported(run),
         .attempt = run->attempt,
     };
     return view;
@@ -216,8 +218,8 @@ size_t lock_table_runs(struct lock_table *table, struct slice schedule_id, size_
 
 static bool run_says_how_long(const struct run_image *run)
 {
-    return run->outcome == RUN_SUCCEEDED || run->outcome == RUN_ENDED || run->outcome == RUN_FAILED ||
-           (run->outcome == RUN_EXPIRED && run_counts(run));
+    return run->outcome == RUN_SUCCEEDED || (run->outcome == RUN_ENDED && !run->lets_expire) ||
+           run->outcome == RUN_FAILED || (run->outcome == RUN_EXPIRED && run_counts(run));
 }
 
 static int compare_durations(const void *left, const void *right)
@@ -233,17 +235,12 @@ static uint64_t nearest_rank(const uint64_t *sorted, size_t n, size_t percent)
     return sorted[(n * percent + 99) / 100 - 1];
 }
 
-static bool run_succeeded(const struct run_image *run)
-{
-    return run->outcome == RUN_SUCCEEDED || run->late_outcome == RUN_SUCCEEDED;
-}
-
 /* What was abandoned, revoked or `ended`, or still runs, is neither a failure nor a success. */
 static void count_failures(const struct schedule_image *image, struct schedule_statistics *statistics)
 {
-    for (size_t i = image->n_runs; i-- > 0 && !run_succeeded(&image->runs[i]);) {
-        statistics->n_failures += image->runs[i].outcome == RUN_FAILED ||
-                                  (image->runs[i].outcome == RUN_EXPIRED && run_counts(&image->runs[i]));
+    for (size_t i = image->n_runs; i-- > 0 && !run_is_success(&image->runs[i]);) {
+        const struct run_image *run = &image->runs[i];
+        statistics->n_failures += run_has_failed(run) || (run->outcome == RUN_EXPIRED && run_counts(run));
     }
     for (size_t i = 0; i < image->n_runs; i++) {
         const struct run_image *run = &image->runs[i];

@@ -153,7 +153,7 @@ function obstacleOf(job, host) {
         return `The job is halted by ${job.halt.host}.`;
     }
     if (job?.hosts?.every(({ state }) => state === null)) {
-        return "No agent has reported this job, and cron does not run triggers.";
+        return "No agent has reported this job, and cron does not run triggers. If a script asks for the current firing, run it afterwards.";
     }
     if (job?.state === "no_host" || (job?.hosts?.length < LISTED_HOSTS && job.hosts.every(({ state, drained }) => state !== "up" || drained))) {
         return "No host of this job is up and undrained.";

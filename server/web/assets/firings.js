@@ -24,6 +24,7 @@ import { el, table } from "./dom.js";
  * @property {string} [job] only in the event of a rolling job's member
  * @property {string | null} [rerun_of]
  * @property {boolean} [rebooted]
+ * @property {boolean} [unreported] its lock was left to expire, and counts as a success
  * @property {boolean} [forced]
  * @property {boolean} [ahead]
  * @property {boolean} [unplanned]
@@ -40,6 +41,7 @@ import { el, table } from "./dom.js";
  * @property {number | null} duration_ms
  * @property {string} outcome
  * @property {string | null} late_outcome
+ * @property {boolean} [unreported]
  * @property {string | null} actor
  * @property {string | null} reason
  * @property {number | null} [exit_code]
@@ -82,6 +84,8 @@ const MEMBER_REASONS = {
     group_full: "the window closed before its turn",
     hosts_busy: "the host was at its limit of jobs",
 };
+
+export const UNREPORTED = "result not reported";
 
 /** @param {Firing} firing */
 const isOfMember = (firing) => Boolean(firing.host ?? firing.job);
@@ -149,6 +153,7 @@ export function notesOf(firing) {
     const isInMessage = (firing.reason ?? pending) === "halted" && Boolean(firing.message); // "halted by db-2"
     return [
         firing.count > 1 && `${firing.count.toLocaleString()} firings`,
+        firing.unreported && UNREPORTED,
         firing.rebooted && "↻ rebooted",
         firing.progress,
         isProblem(firing) && !isInMessage && reasonText(firing),

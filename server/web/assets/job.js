@@ -5,7 +5,7 @@ import { read } from "./api.js";
 import { Axis } from "./axis.js";
 import { duration, endOf, fromNow, moment } from "./clock.js";
 import { el, patch, put } from "./dom.js";
-import { errorOf, explained, problemText } from "./firings.js";
+import { errorOf, explained, problemText, UNREPORTED } from "./firings.js";
 import { historyParts, listActions } from "./history.js";
 import { holderName } from "./holders.js";
 import { HOST_STATES } from "./hosts.js";
@@ -16,7 +16,7 @@ import { causeText, findJob, findJobOfMember, isRolling, JOB_STATES, jobLink, jo
 import { findMemberTimetable, findTimetable, listFirings, timetableFacts } from "./timetables.js";
 
 /** @typedef {import("./status.js").Job} Job */
-/** @typedef {{holder: string, token: number, acquired_at: string, revoking: boolean, metadata: object | null, remaining_ms: number | null,
+/** @typedef {{holder: string, token: number, acquired_at: string, revoking: boolean, release?: boolean, metadata: object | null, remaining_ms: number | null,
  *     phase?: string, phase_since?: string}} Lock */
 /** @typedef {Awaited<ReturnType<typeof readJob>>} Known */
 
@@ -128,7 +128,7 @@ function lastError(job) {
         el("p", {}, `${moment(problem.at)}: ${text}.`, isOver && el("span", { class: "good" }, " The job has succeeded since.")),
         problem.message && el("pre", { class: "output" }, problem.message),
         !errorOf(problem) && problem.state === "failed" && problem.holder && el("p", { class: "quiet" },
-            `Any output is on ${problem.holder}. The job printed nothing, or lacks `, el("code", {}, "report_output: true"), "."));
+            `Any output is on ${problem.holder}.`, !job.agentless && [" The job printed nothing, or lacks ", el("code", {}, "report_output: true"), "."]));
 }
 
 /** @param {Job} job */
@@ -154,7 +154,7 @@ function facts({ job, policy, timetable, waiting }) {
         ...fact("Description", job?.description ?? policy?.description),
         ...(timetable === null ? [] : timetableFacts(timetable).flatMap((pair) => fact(...pair))),
         ...(job ? constraintFacts(job) : []),
-        ...fact("Last success", success ? `${moment(success)} (${fromNow(success)})` : job && "never"),
+        ...fact("Last success", success ? `${moment(success)} (${fromNow(success)})` : job && "never", job?.unreported && `, ${UNREPORTED}`),
         ...fact("Usual duration", ms(job?.usual_duration_ms ?? policy?.duration_p50_ms),
             policy?.duration_p99_ms > 0 && `, 99th percentile ${ms(policy.duration_p99_ms)}`),
         ...fact("Estimate", estimate && ms(estimate), policy && ` plus a margin of ${ms(policy.safety_margin_ms)} `,
@@ -177,7 +177,7 @@ function hostLanes(job, runs, span) {
     const rows = [...new Set([...hosts.keys(), ...runs.map((run) => run.holder)])].sort().map((name) => {
         const host = hosts.get(name);
         const recent = isRolling(job) && host ? job.recent.filter((record) => record.host === name)
-            : runs.filter((run) => run.holder === name).map((run) => ({ ...run, state: run.outcome, started_at: run.acquired_at }));
+            : runs.filter((run) => run.holder === name).map((run) => ({ ...run, state: run.unreported ? "succeeded" : run.outcome, started_at: run.acquired_at }));
         return el("li", {},
             el("span", { class: "what" }, holderName(name), host?.state && stateChip(host.rebooting ? "rebooting" : host.state, HOST_STATES),
                 host?.drained && stateChip("drained", HOST_STATES)),
@@ -299,6 +299,7 @@ export class JobPage {
         return [
             ...fact("Running on", holderName(lock.holder), ` since ${moment(lock.acquired_at)} `,
                 lock.phase && el("span", { class: "chip" }, `${lock.phase.replaceAll("_", " ")} since ${moment(lock.phase_since)}`),
+                lock.release === false && el("span", { class: "chip" }, "held until it expires"),
                 lock.revoking && el("span", { class: "chip warn" }, "revoked, not yet free"), " ",
                 this.button("Revoke…", revoke, { value: lock.token, "aria-label": `Revoke the lock of ${lock.holder}` })),
             ...fact("Metadata", lock.metadata && el("code", {}, JSON.stringify(lock.metadata))),

@@ -1,7 +1,7 @@
 // One job on a line of time: a bar for each run in the colour of its result, a mark for each missed firing, an outline for each planned one.
 import { duration, moment } from "./clock.js";
 import { el } from "./dom.js";
-import { isExcused, plannedText, problemText } from "./firings.js";
+import { isExcused, plannedText, problemText, UNREPORTED } from "./firings.js";
 
 const KEPT = 16; // runs of a schedule that the cluster remembers
 const LISTED = 20; // past and planned firings that a job's status has at most
@@ -11,6 +11,9 @@ const MARKS = { running: "▸", failed: "✕", expired: "✕", revoked: "!", aba
 function recordText(record) {
     if (record.state === "missed") {
         return `${plannedText(record)} ${problemText(record)}`;
+    }
+    if (record.unreported) {
+        return `${moment(record.started_at)} started on ${record.holder}, ${UNREPORTED}`;
     }
     const took = record.ended_at ? ` after ${duration(Date.parse(record.ended_at) - Date.parse(record.started_at))}` : "";
     return `${moment(record.started_at)} ${record.reason && record.planned_at ? problemText(record) : `${record.state} on ${record.holder}`}${took}`;

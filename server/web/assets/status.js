@@ -16,6 +16,8 @@ import { listTimetables } from "./timetables.js";
  * @property {{holder: string, token: number, started_at: string}[]} holders
  * @property {number} [consecutive_problems]
  * @property {string | null} [last_success_at]
+ * @property {boolean} [unreported] that success is only presumed
+ * @property {boolean} [agentless]
  * @property {(Firing & {at: string, round: string | null}) | null} [last_problem]
  * @property {string | null} next_at
  * @property {string | null} cron

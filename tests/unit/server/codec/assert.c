@@ -181,6 +181,7 @@ static void assert_grant_equal(const struct grant_view *a, const struct grant_vi
     assert_int_equal(a->attempt, b->attempt);
     assert_int_equal(a->is_revoking, b->is_revoking);
     assert_int_equal(a->is_provisional, b->is_provisional);
+    assert_int_equal(a->lets_expire, b->lets_expire);
     assert_int_equal(a->phase, b->phase);
     assert_int_equal(a->phase_wall_ms, b->phase_wall_ms);
     assert_int_equal(a->awaits_locks, b->awaits_locks);

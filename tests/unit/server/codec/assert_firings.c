@@ -67,6 +67,7 @@ static void assert_firing_equal(const struct firing_image *a, const struct firin
     SAME(is_ahead);
     SAME(is_unplanned);
     SAME(is_claimed);
+    SAME(is_unreported);
     SAME(was_missed);
     SAME(has_exit_code);
     SAME(exit_code);
@@ -109,6 +110,7 @@ void assert_acquire_firing_equal(const struct acquire_command *a, const struct a
     SAME(wait_age);
     SAME(has_stage_failed);
     SAME(start_within_ms);
+    SAME(lets_expire);
     SAME(decline);
     SAME_SLICE(decline_message);
     SAME(has_constraints);

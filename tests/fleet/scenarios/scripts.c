@@ -1,0 +1,174 @@
+/* Jobs that a script guards with HTTP requests: locks that are left to expire, and advice that needs no agent. */
+#include "scenario.h"
+
+#define FIRING     "'occurrence': '@firing', 'timetable': {'cron': '0 3 * * *', 'timezone': 'UTC'}"
+#define NO_RELEASE "'release': false"
+#define ACQUIRE    "POST /locks/%s {'holder': '%s', 'ttl_ms': 3600000, %s}"
+
+/* For an hour. */
+static json_int_t acquire(const char *job, const char *fields)
+{
+    return json_integer_value(json_object_get(http(ACQUIRE, job, "a", fields), "token"));
+}
+
+static unsigned status_of_acquire(const char *job, const char *fields)
+{
+    return http_status(ACQUIRE, job, "b", fields);
+}
+
+static void release(const char *job, json_int_t token, const char *query, unsigned status)
+{
+    expect_int(http_status("DELETE /locks/%s?token=%lld&%s", job, token, query), status);
+}
+
+static const char *cause_of(const char *job)
+{
+    return json_text(json_object_get(http("GET /status/%s", job), "cause"), "text");
+}
+
+/* ---- release=no ---- */
+
+SCENARIO(a_planned_expiry_is_a_success_without_a_duration)
+{
+    http("PUT /schedules/backup {'estimated_duration_ms': 60000, 'expected_every_ms': 7200000}");
+    agent_start("c", "jobs: [{job: upload, " NIGHTLY ", after: backup, shell: work 1m}]");
+    advance_to("03:00:01");
+    acquire("backup", FIRING ", " NO_RELEASE);
+    acquire("bare", NO_RELEASE);
+    node_kill(0);
+    node_start(0);
+    advance_to("03:59:45");
+    expect_json(lock_of("backup"), "{'holders': [{'release': false}]}");
+    expect_contains(leader_metrics(), "baton_schedule_near_deadline{schedule=\"backup\"} 0");
+    baton_ok("status --strict");
+    expect_no_runs();
+
+    advance_to("05:30");
+    expect_int(execution_count("work"), 1);
+    expect_firing("backup", "03:00", "{'state': 'succeeded', 'unreported': true}");
+    expect_json(lock_of("bare"), "{'last_run': {'outcome': 'ended', 'unreported': true}}");
+    expect_json(http("GET /status/backup"), "{'state': 'ok', 'unreported': true, 'usual_duration_ms': null}");
+    expect_json(http("GET /status/bare"), "{'state': 'ok', 'usual_duration_ms': null}");
+    expect_json(http("GET /schedules/backup"), "{'overdue': false, 'estimate_risky': false}");
+    expect_int(status_of_acquire("backup", FIRING ", " NO_RELEASE), 409);
+    expect_contains(leader_metrics(), "baton_lock_expirations_total 0");
+    expect_lacks(leader_metrics(), "baton_schedule_last_expiry_timestamp_seconds{");
+    expect_contains(baton_ok("history --since 1d"), "bare\t1\t0\t-\t-");
+    baton_ok("status --strict");
+}
+
+SCENARIO(a_late_report_replaces_the_presumed_success)
+{
+    agent_start("c", "jobs: [{job: upload, cron: '0 5 * * *', after: backup, shell: work 1m}]");
+    peer_ran_last_week("bare");
+    const char *success_at = json_text(http("GET /status/bare"), "last_success_at");
+    advance_to("03:00:01");
+    json_int_t backup = acquire("backup", FIRING ", " NO_RELEASE);
+    json_int_t bare = acquire("bare", NO_RELEASE);
+    json_int_t fine = acquire("fine", FIRING ", " NO_RELEASE);
+    advance_to("04:10");
+    release("backup", backup, "outcome=failed&exit_code=3", 409);
+    release("bare", bare, "outcome=failed", 409);
+    release("fine", fine, "outcome=succeeded", 409);
+    expect_firing("backup", "03:00", "{'state': 'failed', 'exit_code': 3, 'unreported': null}");
+    expect_json(http("GET /status/backup"), "{'state': 'failing', 'last_success_at': null, 'failed_hosts': ['a']}");
+    expect_json(http("GET /status/bare"), format("{'state': 'failing', 'last_success_at': '%s'}", success_at));
+    expect_json(http("GET /status/fine"), "{'state': 'ok', 'unreported': null, 'usual_duration_ms': null}");
+    expect_contains(leader_metrics(), "baton_schedule_consecutive_failures{schedule=\"backup\"} 1");
+    expect_int(status_of_acquire("backup", FIRING), 409);
+    advance_to("05:10");
+    expect_no_runs();
+}
+
+SCENARIO(a_planned_expiry_is_refused_where_the_result_matters)
+{
+    agent_start("b", "jobs: [{job: patch, hosts: each, " MANUAL ", shell: work 1m}]");
+    http("PUT /schedules/by-policy {'max_attempts': 2}");
+    http("PUT /schedules/by-timetable/timetable {'cron': '0 3 * * *', 'max_attempts': 2}");
+    expect_int(status_of_acquire("patch", NO_RELEASE), 400);
+    expect_int(status_of_acquire("patch@b", NO_RELEASE), 400);
+    expect_int(status_of_acquire("by-policy", NO_RELEASE), 400);
+    expect_int(status_of_acquire("by-timetable", NO_RELEASE), 400);
+    expect_int(status_of_acquire("x", NO_RELEASE ", 'provisional': true"), 400);
+    expect_int(status_of_acquire("x", NO_RELEASE ", 'constraints': {'group': 'g'}"), 400);
+    expect_int(status_of_acquire("x", NO_RELEASE ", 'timetable': {'cron': '0 3 * * *', 'max_attempts': 2}"), 400);
+    expect(timetable_of("x") == NULL);
+    expect_int(status_of_acquire("by-policy", "'release': true"), 201);
+}
+
+SCENARIO(an_expiry_fails_if_the_job_has_become_rolling_since_the_grant)
+{
+    acquire("patch", NO_RELEASE);
+    agent_start("b", "jobs: [{job: patch, hosts: each, " MANUAL ", shell: work 1m}]");
+    advance_to("04:00");
+    expect_json(lock_of("patch"), "{'last_run': {'outcome': 'expired', 'unreported': null}}");
+}
+
+SCENARIO_WITH_FEATURE_VERSION(an_older_cluster_refuses_a_planned_expiry, 7)
+{
+    const json_t *batch =
+        http("POST /acquisitions {'locks': ["
+             "{'schedule_id': 'x', 'idempotency_key': 'x', 'holder': 'a', 'ttl_ms': 60000, 'release': false},"
+             "{'schedule_id': 'y', 'idempotency_key': 'y', 'holder': 'a', 'ttl_ms': 60000, 'release': true}]}");
+    expect_json(batch,
+                "{'results': [{'code': 'not_ready', 'feature_version': 8}, {'schedule_id': 'y', 'release': null}]}");
+    expect_contains(json_text(json_array_get(json_object_get(batch, "results"), 0), "detail"), "release=no");
+}
+
+/* ---- advice ---- */
+
+SCENARIO(a_failed_script_is_retried_by_a_trigger_and_the_script)
+{
+    advance_to("03:00:01");
+    release("backup", acquire("backup", FIRING), "outcome=failed&exit_code=3", 200);
+    const char *shown = output_of(baton("status"));
+    expect_contains(shown, "run baton trigger, and then its script");
+    expect_lacks(shown, "report_output");
+    expect_json(http("GET /status/backup"), "{'next_commands': ['baton trigger backup']}");
+
+    advance_to("09:00");
+    baton_ok("trigger backup");
+    expect_contains(cause_of("backup"), "A firing is open");
+    expect_json(http("GET /status/backup"), "{'next_commands': ['baton firings backup']}");
+    release("backup", acquire("backup", FIRING), "outcome=succeeded", 200);
+    baton_ok("status");
+}
+
+/* The script would take the open firing, and a trigger would then be missed. */
+SCENARIO(no_trigger_is_advised_while_a_firing_is_open)
+{
+    advance_to("03:00:01");
+    release("backup", acquire("backup", FIRING), "outcome=succeeded", 200);
+    advance_to("03:10+2d");
+    expect_json(http("GET /status/backup"), "{'state': 'failing', 'next_commands': ['baton firings backup']}");
+    expect_contains(cause_of("backup"), "run its script");
+    release("backup", acquire("backup", FIRING), "outcome=succeeded", 200);
+    baton_ok("status");
+}
+
+/* Like `baton run --cron`, this client names the firing itself. */
+SCENARIO(no_trigger_is_advised_to_a_client_that_would_not_get_it)
+{
+    advance_to("03:00:01");
+    const char *fields = format("'occurrence': '%s', 'timetable': {'cron': '0 3 * * *'}", occurrence_of("03:00"));
+    release("backup", acquire("backup", fields), "outcome=failed", 200);
+    expect_json(http("GET /status/backup"), "{'next_commands': ['baton firings backup']}");
+    expect_lacks(cause_of("backup"), "trigger");
+}
+
+SCENARIO(the_trigger_of_a_scripted_parent_is_not_waited_for)
+{
+    agent_start("c", "jobs: [{job: upload, " NIGHTLY ", window: 10m, after: backup, shell: work 1m}]");
+    advance_to("03:00:01");
+    release("backup", acquire("backup", FIRING), "outcome=failed", 200);
+    advance_to("03:15");
+    expect_json(http("GET /status"), "{'problems': [{'next': ['baton trigger backup', 'baton trigger upload']}]}");
+}
+
+SCENARIO(an_unplanned_expiry_names_the_field)
+{
+    acquire("bare", "'release': true");
+    advance_to("04:00");
+    expect_json(http("GET /status/bare"), "{'state': 'failing', 'cause': {'code': 'expired'}}");
+    expect_contains(cause_of("bare"), "release=no");
+}
