@@ -51,7 +51,7 @@ export async function problems_come_first_and_end_with_a_success_or_a_purge() {
     await pageState(page, "ok");
 
     await page.goto(`${at}/#/jobs/export`);
-    await error.getByText("Any output is on host-b. The job printed nothing, or lacks report_output: true").waitFor();
+    await error.getByText("Any output is on host-b.", { exact: true }).waitFor();
     await purge(at, ["export"]);
     await page.getByText("There is no job with this name.").waitFor();
     await page.getByRole("link", { name: "All jobs" }).click();

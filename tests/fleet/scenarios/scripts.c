@@ -165,6 +165,15 @@ SCENARIO(the_trigger_of_a_scripted_parent_is_not_waited_for)
     expect_json(http("GET /status"), "{'problems': [{'next': ['baton trigger backup', 'baton trigger upload']}]}");
 }
 
+SCENARIO(only_the_job_of_an_agent_is_told_about_report_output)
+{
+    baton_start("ops", "notify --webhook-file webhook");
+    agent_start("c", "jobs: [{job: upload, " NIGHTLY ", shell: fail 1m}]");
+    advance_to("03:05");
+    expect_contains(output_of(baton("status")), "report_output");
+    expect_contains(json_text(webhook_message("upload", "failing"), "text"), "report_output");
+}
+
 SCENARIO(an_unplanned_expiry_names_the_field)
 {
     acquire("bare", "'release': true");

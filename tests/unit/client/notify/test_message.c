@@ -48,7 +48,7 @@ static void test_a_message_names_job_firing_host_and_reason(void **state)
                                       "> disk full\n> ~!id\n> .\n> Bcc: a@example.org\\x1b[2J\n");
     message_close(&message);
     message = failures(1, NULL, FORMAT(BODY_MAIL));
-    assert_non_null(strstr(message.body, "report_output"));
+    assert_non_null(strstr(message.body, "Any output is on that host.\n")); /* no agent, so no report_output */
     message_close(&message);
 }
 

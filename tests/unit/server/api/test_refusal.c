@@ -166,8 +166,8 @@ static void the_other_refusals(void **state)
     assert_outcome(&acquire_request, &conflict, 409,
                    "{\"type\":\"urn:baton:problem:idempotency_conflict\",\"title\":\"The Idempotency-Key was "
                    "used for a different request\",\"status\":409,\"code\":\"idempotency_conflict\","
-                   "\"detail\":\"The Idempotency-Key was used with another holder, TTL, estimate, occurrence or "
-                   "metadata. Use a new key for a new request, and send retries unchanged.\"}");
+                   "\"detail\":\"The Idempotency-Key was used with another holder, TTL, estimate, occurrence, "
+                   "metadata or release. Use a new key for a new request, and send retries unchanged.\"}");
     const struct outcome capacity = {.code = OUTCOME_CAPACITY};
     assert_outcome(&acquire_request, &capacity, 507,
                    "{\"type\":\"urn:baton:problem:capacity\",\"title\":\"A cluster limit is reached\","
