@@ -5144,6 +5144,11 @@ components:
           minLength: 1
           maxLength: 128
           examples: ["2026-03-01T02:00:00Z"]
+        release:
+          description: '`no` says that the holder will let the lock expire, like `"release": false` in JSON.'
+          type: string
+          enum: ["yes", "no", "true", "false"]
+          examples: ["no"]
         cron:
           description: >-
             Declares the job's timetable as a cron expression, and asks for the current firing unless `occurrence` is given.

@@ -73,6 +73,15 @@ static bool take_duration(struct given given, const char *text)
     return take_json(given, json_integer((json_int_t)ms));
 }
 
+static bool take_yes_or_no(struct given given, const char *text)
+{
+    bool is_yes = strcmp(text, "yes") == 0 || strcmp(text, "true") == 0;
+    if (!is_yes && strcmp(text, "no") != 0 && strcmp(text, "false") != 0) {
+        return refuse_value(&given, "be yes or no");
+    }
+    return take_json(given, json_boolean(is_yes));
+}
+
 /* JSON takes a misspelt word such as @daily for a fixed name, under which the job runs only once. */
 static bool take_occurrence_word(struct given given, const char *text)
 {
@@ -115,6 +124,7 @@ static const struct form_field acquire_fields[] = {
     {"estimate", take_duration, "10m", .json_name = "estimated_duration_ms"},
     {"wait", take_duration, "30s", .json_name = "wait_ms"},
     {"occurrence", take_occurrence_word, "2027-03-01T02:00:00Z", .json_name = "occurrence"},
+    {"release", take_yes_or_no, "no", .json_name = "release"},
     {"cron", take_cron, "'0 3 * * *'", .json_name = "cron", .is_in_timetable = true},
     {"every", take_every, "15m", .json_name = "cron", .is_in_timetable = true},
     {"timezone", take_string, "Europe/Berlin", .json_name = "timezone", .is_in_timetable = true},

@@ -33,6 +33,7 @@ static void assert_same_acquire(const struct api_request *form, const struct api
     assert_true(slice_equal(a->occurrence, b->occurrence) && a->wants_firing == b->wants_firing);
     assert_true(a->has_ttl == b->has_ttl && a->ttl_ms == b->ttl_ms);
     assert_true(a->has_estimate == b->has_estimate && a->estimate_ms == b->estimate_ms);
+    assert_int_equal(a->lets_expire, b->lets_expire);
     assert_true(form->wait_ms == json->wait_ms && form->wants_notes == json->wants_notes);
     assert_int_equal(form->timetable.is_given, json->timetable.is_given);
     if (json->timetable.is_given) {
@@ -52,6 +53,8 @@ static void a_form_gives_the_command_of_its_json_twin(void **state)
          "{\"ttl_ms\":3600000}"},
         {"holder=db%2B1&ttl=1h30m&estimate=250ms&wait=0&occurrence=@day",
          "{\"holder\":\"db+1\",\"ttl_ms\":5400000,\"estimated_duration_ms\":250,\"occurrence\":\"@day\"}"},
+        {"release=no", "{\"release\":false}"},
+        {"release=yes", "{}"},
         {"holder=a=b&wait=1h", "{\"holder\":\"a=b\",\"wait_ms\":3600000}"},
         {"occurrence=2027-03-01+03:00:00+%2B0100", "{\"occurrence\":\"2027-03-01 03:00:00 +0100\"}"},
         {"cron=0 3 * * *", nightly},
@@ -153,6 +156,8 @@ static void a_wrong_form_is_shown_the_right_one(void **state)
         {"ttl_ms=60000", "There is no field ttl_ms. Did you mean ttl? Example: ttl=1h&holder=db-1\n"},
         {"ttl=1h&%0A=1", "There is no field %0A. Remove it: this request accepts holder, ttl,"},
         {"ttl=1h&\n=1", "There is no field with this name."},
+        {"release=0", "The field release must be yes or no. Example: release=no\n"},
+        {"release=no&every=1d&attempts=2", "The field release can't be off with several attempts"},
         {"cron=0 3 * *", "The field cron is invalid: "},
         {"every=90", "The field every is invalid: \"90\" isn't a duration"},
         {"cron=@daily&every=1d", "A timetable has cron or every, not both."},
