@@ -29,8 +29,9 @@ const problem = (data) => [isExcused(data) ? "" : "bad", data.schedule_id, [`${p
 const TOLD = {
     granted: (data) => ["", data.schedule_id, ["was granted to ", holderName(data.holder)]],
     released: (data) => [BAD.includes(data.outcome) || data.late_outcome === "failed" ? "bad" : "", data.schedule_id,
-        data.unreported ? ["was left to expire by ", holderName(data.holder), `, ${UNREPORTED}`] : [`${data.outcome} after ${duration(data.duration_ms ?? 0)} on `, holderName(data.holder),
-            data.late_outcome !== null && `, which reported ${data.late_outcome} too late`, because(data)]],
+        data.unreported ? ["was left to expire by ", holderName(data.holder), `, ${UNREPORTED}`]
+            : [`${data.outcome} after ${duration(data.duration_ms ?? 0)} on `, holderName(data.holder),
+                data.late_outcome !== null && `, which reported ${data.late_outcome} too late`, because(data)]],
     expired: (data) => (data.outcome === "revoked"
         ? ["warn", data.schedule_id, ["is free: the revoked lock expired, held by ", holderName(data.holder)]]
         : ["bad", data.schedule_id, ["expired: not renewed by ", holderName(data.holder)]]),
