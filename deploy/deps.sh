@@ -96,7 +96,8 @@ release=$([ ! -r /etc/os-release ] || { . /etc/os-release && printf '%s %s' "${I
 unsupported() {
     mount="-v '$(cd "$(dirname "$0")/.." && pwd):/baton:z' -w /baton"
     fail "this script installs packages only on Debian 12 and 13, and this system is '${release:-unknown}'. Nothing was changed.
-To run baton here, use the release archive baton-VERSION-linux-ARCH.tar.gz: see docs/operations/install.md.
+To try baton here, build the image and run one node: see README.md.
+To install baton here, use the release archive baton-VERSION-linux-ARCH.tar.gz: see docs/operations/install.md.
 Docker or Podman builds it into build/archive:
   docker run --rm $mount debian:13 deploy/archive.sh
 To run the quickstart or the tests, use a Debian container, and repeat the command in it:

@@ -224,15 +224,7 @@ wait_healthy "$first"
 while read -r schedule _; do
     client schedule rm "$schedule" --purge >/dev/null || fail "$schedule could not be deleted"
 done <"$home/ran"
-say "6. $first has restarted and is healthy. Each job ran exactly once. The cluster stays up; try it:"
-cat <<END
-   curl -s $n1/health; echo
-   curl -s -d '{"holder": "me", "ttl_ms": 60000}' $n2/locks/demo; echo
-   curl -s -d '{"holder": "you", "ttl_ms": 60000}' $n3/locks/demo; echo
-   token=\$(curl -s $n1/locks/demo | sed 's/.*"token": *\([0-9]*\).*/\1/')
-   curl -s -X DELETE "$n3/locks/demo?token=\$token"; echo
-   tail $home/n1.log
-END
+say "6. $first has restarted and is healthy. Each job ran exactly once."
 
 say "7. Three hosts run baton agent with the five jobs of $home/jobs.yaml; one fails on purpose"
 mkdir -p "$home/shop/sessions"
@@ -246,12 +238,14 @@ for job in backup check-backup compact expire-sessions; do
     run_job "$job" succeeded
 done
 run_job export-orders failed
-say "8. The agents stay up too. Open the dashboard at $n1/ or try:"
 cat <<END
-   export PATH="${baton%/*}:\$PATH"
-   export BATON_ENDPOINT=$endpoints
-   baton status
-   baton trigger compact --wait
-   deploy/quickstart.sh --stop
-README.md shows how to repair the failing job, and docs/tutorial.md how to write your own.
+8. The cluster and the agents stay up until you run deploy/quickstart.sh --stop. The dashboard is at $n1/.
+   export-orders fails because its target directory is missing. To see the failure and repair it:
+      export PATH="${baton%/*}:\$PATH" BATON_ENDPOINT=$endpoints
+      baton status
+      mkdir "$home/shop/exports"
+      baton trigger export-orders --wait
+9. Go on with README.md. In its first two requests, host-a gets a lock and host-b is refused:
+      curl localhost:7420/locks/report -d '{"holder": "host-a", "ttl_ms": 3600000}'
+      curl localhost:7420/locks/report -d '{"holder": "host-b", "ttl_ms": 3600000}'
 END

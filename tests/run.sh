@@ -80,6 +80,7 @@ steps() {
     step chart node - 'the Helm chart and the manifests' tests/deploy/kubernetes/run.sh
     step kubernetes kubernetes containers 'the chart, the manifests and the CronJob on a real Kubernetes (root)' tests/deploy/kubernetes/scenarios.sh
     step docs docs build 'the commands in the documentation (root)' tests/docs/run.sh
+    step quickstart docs build 'the commands that the quickstart prints (root)' tests/docs/quickstart.sh
 }
 
 # Each test would build the release that it needs, but then the compiler would starve the tests beside it. Only long tests run
@@ -112,7 +113,7 @@ DEFAULT_BACKGROUND='unit'
 EXTRA_ALONE='cost releases' # a busy CPU would change the counts of cost
 EXTRA='e2e-extra compat asan-unit asan-e2e asan-sim asan-fleet-sim fleet-sim unit-long'
 EXTRA_BESIDE='format shell spelling includes modules limits runner other-systems lint lint-self-test openapi openapi-types licenses alerts chart
-    workflow release-scripts web monitoring packages docs'
+    workflow release-scripts web monitoring packages docs quickstart'
 EXTRA_BACKGROUND='asan-build cppcheck tidy' # many small jobs, which also fill the CPU that a simulator's last seed leaves idle
 PARTS='languages cluster'
 SLOW='containers kubernetes'

@@ -36,11 +36,11 @@ def squeezed(text):
 
 
 def look_up(block):
-    """The first of the block's commands (or all of it, when it has none) that isn't in the test it names."""
-    test = ROOT / block.tested_by
-    if not test.is_file():
+    """The first of the block's commands (or all of it, when it has none) that isn't in a test it names."""
+    tests = [ROOT / name for name in block.tested_by.split(",")]
+    if not all(test.is_file() for test in tests):
         return f"there is no {block.tested_by}"
-    known = squeezed(test.read_text())
+    known = squeezed("\n".join(test.read_text() for test in tests))
     texts = [command.text for command in block.commands()] if block.language in ("console", "sh") else ["\n".join(block.lines)]
     for text in texts:
         if squeezed(text) not in known:

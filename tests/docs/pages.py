@@ -7,7 +7,8 @@
 and above a block may stand
 
     <!-- saved as FILE -->      the block is a file that later commands of the page use
-    <!-- tested by PATH -->     it needs ground that a plain machine hasn't: all its commands stand literally in that test
+    <!-- tested by PATH -->     it needs ground that a plain machine hasn't: all its commands stand literally in that test,
+                                or in one of several: PATH,PATH
 
 A block of any other language needs one of the two.
 """

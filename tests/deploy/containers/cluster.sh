@@ -1,5 +1,5 @@
 #!/bin/sh
-# The part of run.sh that happens in a network of its own: the image's properties, its static baton, the recipe for three hosts,
+# The part of run.sh that happens in a network of its own: the image's properties, the README's single node, its static baton, the recipe for three hosts,
 # then the cluster of compose.yaml.
 #
 #   cluster.sh IMAGE FOLDER    FOLDER: for what the test itself writes, on the tmpfs of run.sh
@@ -327,6 +327,7 @@ check 'it has no compiler, client, source or key' image_has_nothing_else
 check 'one node runs read-only without capabilities' one_node_runs_read_only
 check 'a port that is a flag is healthy' port_may_be_a_flag
 check 'it serves nobody unasked' refuses_to_serve_everybody_unasked
+. "$root/tests/deploy/containers/readme.sh"
 . "$root/tests/deploy/containers/static.sh"
 . "$root/tests/deploy/containers/production.sh"
 check 'compose brings three healthy nodes up' cluster_comes_up

@@ -1,5 +1,5 @@
 #!/bin/sh
-# Patches and reboots three hosts under systemd, with the job of the README and docs/guides/recipes.md. They are installed from the archive
+# Patches and reboots three hosts under systemd, with the job of docs/guides/recipes.md. They are installed from the archive
 # by the README's commands, and also run the nodes n1 to n3. Only the job's `verify` is replaced. Triggers start four rounds: a clean
 # one, one with obstacles, one in which the canary doesn't boot, and one in which a host returns without its service.
 #
@@ -198,15 +198,6 @@ set_default() {
     each "$hosts" on "sed -i '/^defaults:/a\\  $1' /etc/baton/agent.yaml; grep '$1' /etc/baton/agent.yaml; systemctl restart baton-agent"
 }
 
-# job_words PAGE: the patch job without comments and line breaks.
-job_words() {
-    saved_block "$1" patch.yaml | sed 's/ #.*//' | xargs | tee /dev/stderr
-}
-
-readme_has_the_recipe() {
-    [ "$(job_words README.md)" = "$(job_words docs/guides/recipes.md)" ]
-}
-
 # The time zone keeps the job's own firing, on Sunday night, out of the test.
 job_is_added() {
     each "$hosts" on 'install -D -m 644 -t /etc/systemd/system/baton-agent.service.d /usr/local/share/doc/baton/examples/as-root.conf
@@ -338,7 +329,6 @@ next_finishes_after_repair() {
         within 300 has_succeeded "$third" 4 && rebooted db-1 "$second" "$third" && each "$hosts" is_patched 5 && is_green
 }
 
-step "the README's job is the recipe" readme_has_the_recipe
 step 'three hosts boot' hosts_boot
 step "the README's commands give each host a node, a notifier and an agent" cluster_is_set_up
 step 'each host gets the recipe, and a job that runs every minute' job_is_added
