@@ -47,11 +47,19 @@ def test_a_terminal_says_that_the_result_of_a_planned_expiry_was_not_reported() 
     fields = {"occurrence": "@firing", "timetable": {"cron": "0 0 1 1 *"}, "release": False}
     client.done("schedule", "set", job, "--cron", "0 0 1 1 *", "--timezone", "UTC")
     client.done("trigger", job)
-    equal(node.acquire(job, ttl_ms=200, **fields).json.get("release"), False, "the grant")
+    grant = node.acquire(job, ttl_ms=200, **fields).json
+    equal(grant.get("release"), False, "the grant")
     wait_for(lambda: node.request("GET", f"/status/{job}").json.get("unreported"), "the lock expires")
-    for command in ("status", "history", "firings", "show"):
+    for command in ("status", "history", "firings", "show", "runs"):
         check("result not reported" in client.on_terminal(command, job, columns=200), command)
         check("reported" not in client.done(command, job), f"{command} in a pipe")
+    summary = client.done("history", "--since", "1d")
+    check(f"{job}\t1\t0\t-\t-" in summary, summary)
+
+    node.request("DELETE", f"/locks/{job}?token={grant['token']}&exit_code=0")
+    for command, duration in (("show", "took"), ("runs", "TOOK"), ("history", "DURATION")):
+        shown = client.on_terminal(command, job, columns=200)
+        check("succeeded" in shown and duration not in shown, f"after a late report, the TTL is no duration:\n{shown}")
 
 
 def test_a_terminal_gets_everyday_words_and_each_fact_once() -> None:

@@ -92,6 +92,14 @@ bool show_is_skipped(const json_t *firing)
     return text_is_same(json_string_value(json_object_get(firing, "reason")), "skipped");
 }
 
+bool show_was_left_to_expire(const json_t *run)
+{
+    /* A run that its holder released as `ended` never gets a late outcome. */
+    bool has_ended = text_is_same(json_string_value(json_object_get(run, "outcome")), "ended");
+    return json_is_true(json_object_get(run, "unreported")) ||
+           (has_ended && json_is_string(json_object_get(run, "late_outcome")));
+}
+
 enum table_colour show_value(const struct output *output, const struct show_field *field, const json_t *object,
                              char *text, size_t size)
 {

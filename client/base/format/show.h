@@ -57,5 +57,7 @@ enum table_colour show_value(const struct output *output, const struct show_fiel
 
 /* A firing that was skipped on purpose is missed, but is not shown as a problem. */
 bool show_is_skipped(const json_t *firing);
+/* Whether a run's lock expired as its holder had announced. The run's length is then the TTL, not the job's duration. */
+bool show_was_left_to_expire(const json_t *run);
 
 #endif

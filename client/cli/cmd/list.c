@@ -37,11 +37,26 @@ static void holders_print(struct request *request, struct table *table, const js
     }
 }
 
-static void last_run_print(struct request *request, struct table *table, const json_t *run)
+/* A terminal learns that the holder reported no result, and is not shown the lock's length as that of the job. */
+static json_t *run_summary(const struct output *output, json_t *run)
+{
+    static const struct part parts[] = {
+        {"", "outcome", SHOW_OUTCOME, ""}, {"", "unreported", SHOW_UNREPORTED, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+    if (!output->is_terminal || !show_was_left_to_expire(run)) {
+        return json_incref(run);
+    }
+    char outcome[64];
+    phrase(output, parts, run, outcome, sizeof outcome);
+    json_t *summary = json_copy(run);
+    (void)json_object_set_new(summary, "outcome", json_string(outcome));
+    (void)json_object_del(summary, "duration_ms");
+    return summary;
+}
+
+static void last_run_print(struct request *request, struct table *table, json_t *run)
 {
     static const struct part parts[] = {
         {"", "outcome", SHOW_OUTCOME, ""},
-        {"", "unreported", SHOW_UNREPORTED, ""},
         {"then reported as ", "late_outcome", SHOW_OUTCOME, ""},
         {"", "holder", SHOW_TEXT, ""},
         {"token ", "token", SHOW_NUMBER, ""},
@@ -57,7 +72,9 @@ static void last_run_print(struct request *request, struct table *table, const j
     static const struct show_field outcome = {"", "outcome", SHOW_OUTCOME, false};
     char text[2048];
     enum table_colour colour = show_value(&request->output, &outcome, run, text, sizeof text);
-    phrase(&request->output, parts, run, text, sizeof text);
+    json_t *summary = run_summary(&request->output, run);
+    phrase(&request->output, parts, summary, text, sizeof text);
+    json_decref(summary);
     line(table, colour, "last run", text);
 }
 
@@ -231,8 +248,10 @@ int command_runs(int argc, char **argv)
     if (request_open(&request, &usage, argc, argv)) {
         struct show_field brief[BRIEF_COLUMNS + 1] = {0};
         memcpy(brief, run_fields, BRIEF_COLUMNS * sizeof *brief);
-        const struct list_layout layout = {
-            .fields = is_brief ? brief : run_fields, .none = "nothing has run", .base_columns = BRIEF_COLUMNS};
+        const struct list_layout layout = {.fields = is_brief ? brief : run_fields,
+                                           .none = "nothing has run",
+                                           .base_columns = BRIEF_COLUMNS,
+                                           .summarize = run_summary};
         runs_print(&request, request.arguments.list[0], limit, &layout);
     }
     return request_close(&request);

@@ -59,10 +59,10 @@ static void row_add(json_t *rows, json_t *row, const char *result, char *note, c
 static void row_describe_end(json_t *row, char *note, const struct output *output)
 {
     static const struct show_field exit_code = {"exit code ", "exit_code", SHOW_NUMBER, false};
-    if (field_flag(row, "unreported")) { /* the lock lasted for its TTL, however long the job took */
+    if (show_was_left_to_expire(row)) {
         (void)json_object_del(row, "duration_ms");
-        note_add(note, output, &(struct show_field){"", "unreported", SHOW_UNREPORTED, false}, row);
     }
+    note_add(note, output, &(struct show_field){"", "unreported", SHOW_UNREPORTED, false}, row);
     if (field_number(row, "exit_code") != 0) {
         note_add(note, output, &exit_code, row);
     }
@@ -162,14 +162,15 @@ void history_add_firings(struct request *request, const char *id, const json_t *
     }
 }
 
-static bool rows_have_run(const json_t *rows, const json_t *run)
+/* NULL: no row has the run's fencing token. */
+static json_t *rows_find_run(const json_t *rows, const json_t *run)
 {
     for (size_t i = 0; i < json_array_size(rows); i++) {
         if (field_number(json_array_get(rows, i), "token") == field_number(run, "token")) {
-            return true;
+            return json_array_get(rows, i);
         }
     }
-    return false;
+    return NULL;
 }
 
 /* A lock that was left to expire has the outcome `ended`, and counts as a success until its holder reports otherwise. */
@@ -179,7 +180,7 @@ static const char *run_result(const json_t *run)
     if (strcmp(late, "succeeded") == 0 || field_flag(run, "unreported")) {
         return "succeeded";
     }
-    return result_has_string(run, "outcome", "ended") && late[0] != 0 ? late : result_string(run, "outcome");
+    return show_was_left_to_expire(run) ? late : result_string(run, "outcome");
 }
 
 void history_add_runs(struct request *request, const char *id, json_t *rows)
@@ -191,7 +192,11 @@ void history_add_runs(struct request *request, const char *id, json_t *rows)
         const char *result = run_result(run);
         const char *message = result_string(run, "message");
         char note[NOTE_BYTES] = "";
-        if (rows_have_run(rows, run) || (strcmp(result, "abandoned") == 0 && message[0] == 0)) {
+        json_t *firing = rows_find_run(rows, run);
+        if (firing != NULL && show_was_left_to_expire(run)) { /* after a late report, only the run tells */
+            (void)json_object_del(firing, "duration_ms");
+        }
+        if (firing != NULL || (strcmp(result, "abandoned") == 0 && message[0] == 0)) {
             continue;
         }
         (void)json_object_set_new(run, "kind", json_string("run"));

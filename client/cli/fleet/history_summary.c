@@ -70,7 +70,7 @@ static json_t *job_summarize(const json_t *job, const json_t *rows, const struct
         oldest_ms = oldest_ms == 0 || first_ms < oldest_ms ? first_ms : oldest_ms;
         if (at_ms >= since_ms && result_has_string(row, "result", "succeeded")) {
             successes++;
-            if (!field_flag(row, "unreported")) {
+            if (json_is_integer(json_object_get(row, "duration_ms"))) {
                 durations_ms[n++] = field_number(row, "duration_ms");
             }
         } else if (at_ms >= since_ms) {
