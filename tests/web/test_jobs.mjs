@@ -76,6 +76,33 @@ export async function each_attempt_of_a_firing_is_listed_once() {
     await close(page);
 }
 
+export async function a_lock_that_is_left_to_expire_is_a_success_until_a_failure_is_reported() {
+    const { at } = await shared();
+    const id = unique("unreported");
+    await request("PUT", `${at}/schedules/${id}`, { safety_margin_ms: 0 });
+    const acquire = async (holder, ttl) => (await request("POST", `${at}/locks/${id}`, { holder, ttl_ms: ttl, release: false })).json.token;
+    const first = await acquire("host-b", 600000);
+    const page = await open(`${at}/#/jobs/${id}`);
+    const runRow = page.getByRole("region", { name: "History" }).locator("tbody tr", { hasText: "host-a" });
+    await live(page);
+    await page.locator("#job .chip", { hasText: "held until it expires" }).waitFor();
+    await request("DELETE", `${at}/locks/${id}?token=${first}&outcome=abandoned`);
+
+    const token = await acquire("host-a", 100);
+    await runRow.getByText("result not reported").waitFor();
+    equal(await runRow.locator(".state").innerText(), "succeeded", "the presumed result");
+    await page.locator("#job dd", { hasText: "result not reported" }).waitFor();
+    await page.locator("#job .run.succeeded[title*='result not reported']").waitFor();
+    await page.locator(".activity li", { hasText: `${id} was left to expire by host-a` }).waitFor({ state: "attached" });
+
+    await request("DELETE", `${at}/locks/${id}?token=${token}&exit_code=3`);
+    await pageState(page, "failing");
+    await runRow.locator(".state", { hasText: "failed" }).waitFor();
+    await page.locator("#job .run.failed").waitFor();
+    await purge(at, [id]);
+    await close(page);
+}
+
 export async function the_timeline_shows_missed_and_planned_firings() {
     const { at } = await shared();
     const prefix = unique("firings");

@@ -87,6 +87,18 @@ const MEMBER_REASONS = {
 
 export const UNREPORTED = "result not reported";
 
+/**
+ * Whether the lock expired as its holder had announced. The run's length is then the TTL, not the job's duration.
+ * @param {Run} run
+ */
+export const wasLeftToExpire = (run) => Boolean(run.unreported) || (run.outcome === "ended" && run.late_outcome !== null);
+
+/**
+ * A lock that was left to expire counts as a success until its holder reports otherwise.
+ * @param {Run} run
+ */
+export const runResult = (run) => (wasLeftToExpire(run) ? run.late_outcome ?? "succeeded" : run.outcome);
+
 /** @param {Firing} firing */
 const isOfMember = (firing) => Boolean(firing.host ?? firing.job);
 

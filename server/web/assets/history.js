@@ -1,7 +1,7 @@
 // A job's history, as `baton history` has it: firings, runs and admin actions in one table, and the durations as a chart.
 import { duration, moment } from "./clock.js";
 import { el } from "./dom.js";
-import { detailsCell, isExcused, notesOf, plannedText, rerunButton, rerunLinks, scrolling, stateText, UNREPORTED } from "./firings.js";
+import { detailsCell, isExcused, notesOf, plannedText, rerunButton, rerunLinks, runResult, scrolling, stateText, UNREPORTED, wasLeftToExpire } from "./firings.js";
 import { holderName } from "./holders.js";
 import { reasonSuffix } from "./reasons.js";
 import { readLocal, stateChip } from "./status.js";
@@ -70,7 +70,7 @@ const firingRow = (firing, run) => ({
     at: firing.started_at ?? firing.planned_at,
     host: firing.host ?? firing.holder,
     lateMs: Date.parse(firing.started_at ?? "") - Date.parse(firing.planned_at),
-    tookMs: firing.unreported ? NaN : Date.parse(firing.ended_at ?? "") - Date.parse(firing.started_at ?? ""),
+    tookMs: firing.unreported || (run && wasLeftToExpire(run)) ? NaN : Date.parse(firing.ended_at ?? "") - Date.parse(firing.started_at ?? ""),
     result: stateText(firing),
     notes: [firing.count > 1 && plannedText(firing), ...notesOf(firing), ...(run ? runNotes(run) : [])],
     message: firing.message ?? run?.message,
@@ -82,7 +82,8 @@ const firingRow = (firing, run) => ({
  * @returns {Row}
  */
 const runRow = (run) => ({
-    at: run.acquired_at, host: run.holder, lateMs: NaN, tookMs: run.unreported ? NaN : run.duration_ms ?? NaN, result: run.outcome, message: run.message,
+    at: run.acquired_at, host: run.holder, lateMs: NaN, tookMs: wasLeftToExpire(run) ? NaN : run.duration_ms ?? NaN,
+    result: runResult(run), message: run.message,
     notes: [run.unreported && UNREPORTED, run.exit_code && `exit code ${run.exit_code}`, ...runNotes(run), run.occurrence && `occurrence ${run.occurrence}`],
 });
 

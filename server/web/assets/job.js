@@ -5,7 +5,7 @@ import { read } from "./api.js";
 import { Axis } from "./axis.js";
 import { duration, endOf, fromNow, moment } from "./clock.js";
 import { el, patch, put } from "./dom.js";
-import { errorOf, explained, problemText, UNREPORTED } from "./firings.js";
+import { errorOf, explained, problemText, runResult, UNREPORTED } from "./firings.js";
 import { historyParts, listActions } from "./history.js";
 import { holderName } from "./holders.js";
 import { HOST_STATES } from "./hosts.js";
@@ -177,7 +177,7 @@ function hostLanes(job, runs, span) {
     const rows = [...new Set([...hosts.keys(), ...runs.map((run) => run.holder)])].sort().map((name) => {
         const host = hosts.get(name);
         const recent = isRolling(job) && host ? job.recent.filter((record) => record.host === name)
-            : runs.filter((run) => run.holder === name).map((run) => ({ ...run, state: run.unreported ? "succeeded" : run.outcome, started_at: run.acquired_at }));
+            : runs.filter((run) => run.holder === name).map((run) => ({ ...run, state: runResult(run), started_at: run.acquired_at }));
         return el("li", {},
             el("span", { class: "what" }, holderName(name), host?.state && stateChip(host.rebooting ? "rebooting" : host.state, HOST_STATES),
                 host?.drained && stateChip("drained", HOST_STATES)),
