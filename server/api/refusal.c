@@ -19,8 +19,7 @@ static const struct refusal_row refusals[] = {
      "The API token is bound to a different holder than this lock's. Use that holder's token."},
     {OUTCOME_IDEMPOTENCY_CONFLICT, "its Idempotency-Key was used for a different request",
      "The Idempotency-Key was used with another holder, TTL, estimate, occurrence, metadata or release. Use a new key "
-     "for a new "
-     "request, and send retries unchanged."},
+     "for a new request, and send retries unchanged."},
     {OUTCOME_GRANT_ENDED, "the grant for its Idempotency-Key has ended",
      "The grant for this Idempotency-Key has ended. Use a new key to acquire the lock again."},
     {OUTCOME_TTL_TOO_SHORT, "the TTL is shorter than the estimated duration and its safety margin",
