@@ -180,6 +180,15 @@ static void read_done(struct replica_read *read, enum operation_status status)
     request_answer(request, status, NULL);
 }
 
+/* An older build lacks the newer routes and fields, so no such command reaches its replica. */
+static bool api_accepts(uint32_t build, const struct contract_command *command)
+{
+    if (command->body.lets_expire) {
+        return build >= RULES_VERSION_PLANNED_EXPIRY;
+    }
+    return command->kind < CONTRACT_HEARTBEAT || build >= RULES_VERSION_FLEET;
+}
+
 static void request_arrives(void *arg)
 {
     struct request *request = arg;
@@ -189,9 +198,8 @@ static void request_arrives(void *arg)
     bool is_dropped = request->is_delayed && member->cluster->quiet; /* the final checks need a state at rest */
     if (member->state != MEMBER_UP || member->replica == NULL || is_dropped) {
         request_answer(request, OPERATION_NO_LEADER, NULL); /* it takes nothing more */
-    } else if (request->sending != NULL && request->sending->command.kind >= CONTRACT_HEARTBEAT &&
-               member->node->build < RULES_VERSION_FLEET) {
-        request_answer(request, OPERATION_NOT_READY, NULL); /* its API has no such route */
+    } else if (request->sending != NULL && !api_accepts(member->node->build, &request->sending->command)) {
+        request_answer(request, OPERATION_NOT_READY, NULL);
     } else if (request->sending == NULL) {
         request->read.done = read_done;
         request->read.data = request;

@@ -162,6 +162,7 @@ struct sending *make_acquire(struct client *client)
     body->has_ttl = !rng_chance(rng, body->estimate_ms > 0 ? 500 : 30);
     body->ttl_ms = body->has_ttl ? draw_ttl(rng, &cluster->terms[schedule], body->estimate_ms) : 0;
     sending->command.is_provisional = rng_chance(rng, 50);
+    body->lets_expire = !sending->command.is_provisional && cluster->n_keys % 16 == 0;
     sending->wait_ms = rng_chance(rng, 350) ? draw_wait(rng) : 0;
     return sending;
 }

@@ -71,6 +71,13 @@ static const struct command round_commands[] = {
     {COMMAND_TRIGGER, .trigger = {TEXT("j@b"), .idempotency_key = TEXT("n")}},
 };
 
+static const struct command script_commands[] = {
+    {COMMAND_PUT_TIMETABLE, .put_timetable = {TEXT("c"), TEXT("a"), HOURLY}},
+    {COMMAND_TRIGGER, .trigger = {TEXT("c"), .idempotency_key = TEXT("k")}},
+    {COMMAND_ACQUIRE, .acquire = {TEXT("c"), TEXT("a"), .idempotency_key = TEXT("k"), .has_ttl = true, .ttl_ms = 90000,
+                                  .wants_firing = true, .lets_expire = true}},
+};
+
 /* The commands of one feature version, and their golden files. */
 struct script {
     uint32_t rules_version;
@@ -85,6 +92,8 @@ static const struct script scripts[] = {
      "chunks_rolling"},
     {RULES_VERSION_ROUNDS, round_commands, sizeof round_commands / sizeof round_commands[0], "entry_rounds",
      "chunks_rounds"},
+    {RULES_VERSION_PLANNED_EXPIRY, script_commands, sizeof script_commands / sizeof script_commands[0], "entry_scripts",
+     "chunks_scripts"},
 };
 #define N_SCRIPTS (sizeof scripts / sizeof scripts[0])
 

@@ -1,4 +1,4 @@
-/* The state that feature version 6 adds: what load refuses, and that the rest is part of the digest. */
+/* The state that feature versions 6 to 8 add: what load refuses, and that the rest is part of the digest. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -66,6 +66,11 @@ SOUND(CHANGE_DEFINE)
     X(to_be_skipped, record.skip_s = T0_S)
 SINCE_VERSION_7(CHANGE_DEFINE)
 
+#define SINCE_VERSION_8(X)                                                                                             \
+    X(lets_expire, runs[1].lets_expire = true)                                                                         \
+    X(takes_triggers, runs[0].takes_triggers = true)
+SINCE_VERSION_8(CHANGE_DEFINE)
+
 #define UNSOUND(X)                                                                                                     \
     X(all_percent, (OWN.parallel = PARALLEL_ALL, OWN.parallel_is_percent = true))                                      \
     X(unknown_staging, OWN.staging = STAGING_REPORTED + 1)                                                             \
@@ -107,6 +112,8 @@ SINCE_VERSION_7(CHANGE_DEFINE)
     X(request_of_no_phase, grants[0].reboot.sequence = 1)                                                              \
     X(unknown_obstacle, (waiting(specimen), grants[0].reboot.obstacle.kind = REBOOT_OBSTACLE_KINDS))                   \
     X(long_obstacle, (waiting(specimen), grants[0].reboot.obstacle.name = long_slice(LIMIT_NAME_BYTES + 1)))           \
+    X(planned_expiry_that_failed, runs[0].lets_expire = true)                                                          \
+    X(unreported_but_open, record.is_unreported = true)                                                                \
     X(early_round, record.continues_s = -1)
 UNSOUND(CHANGE_DEFINE)
 
@@ -140,6 +147,20 @@ static void newer_state_needs_version_7_and_is_in_the_digest(void **state)
     expect_hostile(open_under_version_6, changes, sizeof changes / sizeof changes[0]);
 }
 
+static void open_under_version_7(struct specimen *specimen)
+{
+    open_member(specimen);
+    specimen->numbers.rules_version = 7;
+}
+
+static void the_state_of_scripts_needs_version_8_and_is_in_the_digest(void **state)
+{
+    (void)state;
+    static const struct change changes[] = {SINCE_VERSION_8(CHANGE_ROW)};
+    expect_sound(open_member, changes, sizeof changes / sizeof changes[0]);
+    expect_hostile(open_under_version_7, changes, sizeof changes / sizeof changes[0]);
+}
+
 static void unsound_state_is_refused(void **state)
 {
     (void)state;
@@ -152,6 +173,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(new_state_needs_version_6_and_is_in_the_digest),
         cmocka_unit_test(newer_state_needs_version_7_and_is_in_the_digest),
+        cmocka_unit_test(the_state_of_scripts_needs_version_8_and_is_in_the_digest),
         cmocka_unit_test(unsound_state_is_refused),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
