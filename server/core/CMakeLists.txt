@@ -75,6 +75,7 @@ baton_room(core
         status/history.c
         status/job.c
         status/job_hosts.c
+        status/late_retry.c
         status/lost.c
         status/member_walk.c
         status/notes.c

@@ -12,6 +12,7 @@
 #define STATUS_STOPPED_MS 30000  /* for the agent of a member to restart */
 #define STATUS_OVERRUN_MS 60000  /* added to the multiple of the expected duration */
 #define STATUS_START_MS   30000  /* for another host to start a firing that one could not */
+#define STATUS_RETRY_MS   90000  /* for the next attempt to begin, after the retry delay */
 #define STATUS_DETAILS    20u    /* recent firings, upcoming ones, and hosts */
 #define STATUS_NAMED      3u     /* hosts in a note */
 #define STATUS_RECENT     100u   /* recent firings of all hosts of a rolling job */
@@ -95,6 +96,9 @@ struct job_cause {
     struct ancestors ancestors;
 };
 
+/* Of a firing that is a problem although it has attempts left. NONE also if no host will ask for another. */
+enum next_attempt { NEXT_ATTEMPT_NONE, NEXT_ATTEMPT_LATE, NEXT_ATTEMPT_RUNNING };
+
 /* A firing, or a run that is shown as one. */
 struct job_firing {
     struct firing_view view;
@@ -105,6 +109,7 @@ struct job_firing {
     bool has_expired;        /* of a run */
     bool is_unreturned;      /* of a problem: its lock expired during a reboot */
     struct slice occurrence; /* of a run; absent: none */
+    enum next_attempt next_attempt;
 };
 
 /* The member has declined because its stage command failed. */

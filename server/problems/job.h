@@ -20,6 +20,9 @@ const char *job_describe_cause(const struct job_status *job, struct buffer *text
 struct slice job_cause_host(const struct job_status *job);                         /* absent: none, or unknown */
 const char *job_firing_code(const struct job_firing *problem);
 
+enum next_attempt job_next_attempt(const struct job_status *job); /* of the firing that is the job's cause */
+bool job_is_being_retried(const struct job_status *job);          /* a run is under way that may end the problem */
+
 /* Whether the problem ends when somebody runs the job's script by hand, and the script gets a firing. No agent would take one. */
 bool job_awaits_script(const struct job_status *job);
 

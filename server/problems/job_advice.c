@@ -198,6 +198,13 @@ static bool round_is_unfinished(const struct job_status *job)
            (n_left > 1 || counts[ROUND_MISSED] > 0 || (is_under_way && n_left == 0) || problem_is_missed_turn(job));
 }
 
+/* The turn is still open, so `trigger --remaining` would leave its host out. But that host may never ask for it again. */
+static bool turn_may_be_dropped(const struct job_status *job)
+{
+    return job_next_attempt(job) == NEXT_ATTEMPT_LATE ||
+           (job_missed_for(job, FIRING_REASON_COOLING_DOWN) && job->history.problem.is_open);
+}
+
 /* Whether an open firing waits for ancestors, none of which runs. It starts once they succeed, and another trigger would wait too. */
 static bool job_awaits_idle_ancestors(const struct job_status *job)
 {
@@ -224,7 +231,7 @@ static void advise_rerun(struct advice *advice, const struct job_status *job)
         advise_ancestors(advice, job);
         return;
     }
-    if (round_is_unfinished(job)) {
+    if (round_is_unfinished(job) && !turn_may_be_dropped(job)) {
         advice_add(advice, trigger_of_remaining(job));
         return;
     }
@@ -282,7 +289,7 @@ static void advise_for_failure(struct advice *advice, const struct job_status *j
     const struct retry_facts *retry = &job->cause.retry;
     if (retry->state == RETRY_SKIPPED) {
         advise_for_skipped(advice, action_on_culprit(ADVISE_TRIGGER, job));
-    } else if (job->cause.kind == CAUSE_HALT && retry->state == RETRY_RUNNING) {
+    } else if (job_is_being_retried(job)) {
         advise_looking(advice, action_on_culprit(ADVISE_HISTORY, job));
     } else if (job_awaits_script(job)) {
         advise_for_script(advice, job);

@@ -193,15 +193,28 @@ static const char *describe_cause(const struct job_status *job, struct buffer *t
     return job_firing_code(&job->history.problem);
 }
 
-static void describe_retry(const struct job_cause *cause, struct buffer *text)
+enum next_attempt job_next_attempt(const struct job_status *job)
 {
-    const struct retry_facts *retry = &cause->retry;
+    return job->cause.kind == CAUSE_LAST_PROBLEM ? job->history.problem.next_attempt : NEXT_ATTEMPT_NONE;
+}
+
+bool job_is_being_retried(const struct job_status *job)
+{
+    return job_next_attempt(job) == NEXT_ATTEMPT_RUNNING ||
+           (job->cause.kind == CAUSE_HALT && job->cause.retry.state == RETRY_RUNNING);
+}
+
+static void describe_retry(const struct job_status *job, struct buffer *text)
+{
+    const struct retry_facts *retry = &job->cause.retry;
     if (retry->is_away && retry->is_unfinished && retry->state == RETRY_WAITING) {
         buffer_printf(text, " A retry waits for that host.");
     } else if (!retry->is_away && retry->state == RETRY_SKIPPED) {
         buffer_printf(text, " A retry was skipped by skip_if.");
-    } else if (!retry->is_away && retry->state == RETRY_RUNNING && cause->kind == CAUSE_HALT) {
+    } else if (!retry->is_away && job_is_being_retried(job)) {
         buffer_printf(text, " A retry is running.");
+    } else if (job_next_attempt(job) == NEXT_ATTEMPT_LATE) {
+        buffer_printf(text, " No retry started in time, but one may still follow.");
     }
 }
 
@@ -229,7 +242,7 @@ static void describe_script_retry(const struct job_status *job, struct buffer *t
 const char *job_describe_cause(const struct job_status *job, struct buffer *text)
 {
     const char *code = describe_cause(job, text);
-    describe_retry(&job->cause, text);
+    describe_retry(job, text);
     if (job_awaits_script(job)) {
         describe_script_retry(job, text);
     }

@@ -224,3 +224,8 @@ int64_t reboots_postpone_overdue(const struct lock_table *table, int64_t wall_ms
     uint64_t expected_ms = table->draft.image.timetable.info.expected_every_ms;
     return postpone(table, SCOPE_AWAITED_HOSTS, wall_ms, MIN(expected_ms, DELAY_MOST_MS));
 }
+
+int64_t reboots_postpone_retry(const struct lock_table *table, int64_t wall_ms, uint64_t within_ms)
+{
+    return postpone(table, SCOPE_OWN_HOSTS, wall_ms, within_ms);
+}

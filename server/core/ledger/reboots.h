@@ -21,5 +21,7 @@ void reboots_explain_miss(const struct lock_table *table, struct firing_image *r
  * the present reboot lasts. A reboot that begins after such a time changes nothing. */
 int64_t reboots_postpone_loss(const struct lock_table *table, const struct firing_image *record, int64_t wall_ms);
 int64_t reboots_postpone_overdue(const struct lock_table *table, int64_t wall_ms);
+/* The same for the time at which a retry is late. After its reboot, a host has `within_ms` to begin the retry. */
+int64_t reboots_postpone_retry(const struct lock_table *table, int64_t wall_ms, uint64_t within_ms);
 
 #endif

@@ -24,6 +24,9 @@ static inline bool derivation_has_reached(struct derivation *derivation, uint64_
     return now_ms >= at_ms;
 }
 
+/* No agent can come back while the service is down. If `due_wall_ms` came during a long outage or just after it, agents first get a
+ * full time-out. Returns the cluster time at which that ends; 0: there is none. */
+uint64_t outage_grace_end_ms(const struct derivation *derivation, int64_t due_wall_ms);
 /* Whether the time for an agent or a notifier to return is over. An outage of the service extends it. */
 bool return_is_overdue(struct derivation *derivation, int64_t due_wall_ms);
 
@@ -79,6 +82,15 @@ typedef void failure_visit(void *arg, const struct firing_image *failure, const 
 void job_visit_failures(struct schedule_draft *draft, const struct job_history *history, failure_visit *visit,
                         void *arg);
 bool job_has_run_outside_ledger(struct schedule_draft *draft);
+
+/* ---- late_retry.c ---- */
+
+struct late_retry {
+    int64_t since_wall_ms;                /* when the first of a firing's retries was late; 0: none has been */
+    const struct run_image *last_failure; /* the firing's newest attempt that has ended; NULL: none is kept */
+};
+/* For a firing that has not succeeded. */
+struct late_retry firing_find_late_retry(struct derivation *derivation, const struct firing_image *record);
 
 /* ---- lost.c ---- */
 

@@ -1,4 +1,5 @@
 /* A job's problems and successes: by its ledger if it has a timetable, else by its kept runs. */
+#include "base/min_max.h"
 #include "core/ledger/declarers.h"
 #include "core/ledger/reboots.h"
 #include "core/ledger/settle.h"
@@ -179,6 +180,7 @@ struct judged_firing {
     struct firing_view view;
     bool is_open;
     bool is_awaited;
+    enum next_attempt next_attempt;
 };
 
 bool firing_is_excused(const struct firing_image *record, bool is_member)
@@ -216,6 +218,45 @@ static bool firing_may_be_unstartable(const struct firing_image *record)
 {
     return record->reason == FIRING_REASON_COULD_NOT_START ||
            (record->reason == FIRING_REASON_NOBODY_ASKED && firing_is_waiting(record));
+}
+
+/* The record of a running firing describes the attempt that runs. This one shows the failure before it. */
+static struct firing_image record_with_failure(const struct firing_image *record, const struct run_image *failure)
+{
+    struct firing_image shown = *record;
+    shown.reason = firing_reason_of_failure(failure);
+    shown.token = failure->token;
+    shown.holder = failure->holder;
+    shown.started_wall_ms = failure->acquired_wall_ms;
+    shown.ended_wall_ms = failure->ended_wall_ms;
+    shown.has_exit_code = failure->report.has_exit_code;
+    shown.exit_code = failure->report.exit_code;
+    return shown;
+}
+
+/* A late retry makes the firing a problem until an attempt succeeds. `judged` may already have it as lost, or as closed. */
+static void judge_retries(struct derivation *derivation, const struct firing_image *record,
+                          struct judged_firing *judged)
+{
+    const struct late_retry late = firing_find_late_retry(derivation, record);
+    if (late.since_wall_ms == 0) {
+        return;
+    }
+    if (judged->verdict == VERDICT_PROBLEM) {
+        judged->first_wall_ms = MIN(judged->first_wall_ms, late.since_wall_ms);
+        if (judged->is_open) {
+            judged->wall_ms = MIN(judged->wall_ms, late.since_wall_ms);
+        }
+        return;
+    }
+    judged->verdict = VERDICT_PROBLEM;
+    judged->first_wall_ms = judged->wall_ms = late.since_wall_ms;
+    judged->next_attempt = NEXT_ATTEMPT_LATE;
+    if (record->state == FIRING_RUNNING) {
+        judged->next_attempt = NEXT_ATTEMPT_RUNNING;
+        judged->view.record = record_with_failure(record, late.last_failure);
+    }
+    judged->view.record.state = FIRING_FAILED;
 }
 
 /* A firing that was a problem stays one while it runs. An open one that `is_superseded` by a newer success is none. */
@@ -256,6 +297,9 @@ static struct judged_firing firing_judge(struct derivation *derivation, const st
     judged.first_wall_ms = judged.view.record.reason == FIRING_REASON_COULD_NOT_START
                                ? record->first_s * 1000
                                : judged.wall_ms - (record->planned_s - record->first_s) * 1000;
+    if (!is_superseded) {
+        judge_retries(derivation, record, &judged);
+    }
     return judged;
 }
 
@@ -295,6 +339,7 @@ static void history_set_problem(struct job_history *history, const struct deriva
     history->problem_wall_ms = judged->wall_ms;
     history->problem.is_open = judged->is_open || ledger_has_open_rerun(draft, position);
     history->problem.is_awaited = judged->is_awaited;
+    history->problem.next_attempt = judged->next_attempt;
     history->problem.view = record->state == FIRING_OPEN ? judged->view : firing_view_of(draft, record);
     if (!derivation->is_brief && record->state == FIRING_MISSED && record->reason == FIRING_REASON_COULD_NOT_START) {
         show_failed_start(&draft->image, &history->problem.view);

@@ -21,9 +21,7 @@ static void status_add_cause(void *arg, int64_t since_wall_ms, struct job_cause 
     }
 }
 
-/* No agent can come back while the service is down. If `due_wall_ms` came during a long outage or just after it, agents first get a
- * full time-out. Returns the cluster time at which that ends; 0: there is none. */
-static uint64_t outage_grace_end_ms(const struct derivation *derivation, int64_t due_wall_ms)
+uint64_t outage_grace_end_ms(const struct derivation *derivation, int64_t due_wall_ms)
 {
     const struct downtime *downtime = &derivation->table->numbers.downtime;
     for (size_t i = downtime->n_outages; i-- > 0;) {

@@ -176,7 +176,6 @@ SCENARIO(a_sound_check_that_the_end_of_the_window_overtakes_is_no_decline)
     expect_firing("backup", "03:00", "{'state': 'missed', 'reason': 'group_full'}");
 }
 
-/* Status cannot tell this retry from one that waits for its group, so it would not report it as lost. */
 SCENARIO(a_retry_in_a_group_waits_for_its_condition)
 {
     program_install("a", "is-ready", 0, 0);

@@ -67,7 +67,8 @@ void write_file(const char *path, struct slice content);
 /* The newest call that applies to a host counts. A command that runs keeps its duration and exit code. */
 void program_install(const char *host, const char *name, int64_t duration_ms, int exit_code);
 void program_print(const char *host, const char *name, const char *output); /* a check that exits with 0 */
-void program_break(const char *host, const char *name);                     /* its file is there, but it cannot start */
+void program_remove(const char *host, const char *name);
+void program_break(const char *host, const char *name); /* its file is there, but it cannot start */
 
 struct execution {
     const char *host;

@@ -38,6 +38,11 @@ void program_print(const char *host, const char *name, const char *output)
     program_add((struct program){host, name, PROGRAM_WORKS, CHECK_MS, 0, output});
 }
 
+void program_remove(const char *host, const char *name)
+{
+    program_add((struct program){.host = host, .name = name, .state = PROGRAM_MISSING});
+}
+
 void program_break(const char *host, const char *name)
 {
     program_add((struct program){.host = host, .name = name, .state = PROGRAM_BROKEN});

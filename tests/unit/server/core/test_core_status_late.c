@@ -61,7 +61,7 @@ static void expect_failing_from(struct fixture *f, int64_t s, bool fails)
     expect_state(f, fails ? "failing" : before);
 }
 
-static void a_retry_that_no_host_takes_is_lost_unless_it_is_of_a_trigger(void **state)
+static void a_retry_that_no_host_takes_is_a_problem_also_of_a_trigger(void **state)
 {
     (void)state;
     for (int is_trigger = 0; is_trigger <= 1; is_trigger++) {
@@ -72,7 +72,7 @@ static void a_retry_that_no_host_takes_is_lost_unless_it_is_of_a_trigger(void **
         expect_code(fixture_apply(&f, &ask), OUTCOME_DONE);
         firings_at(&f, 20);
         expect_code(fixture_release(&f, "job", f.outcome.grant.token, RUN_FAILED), OUTCOME_DONE);
-        expect_failing_from(&f, 20 + 10 + 60 + 30, !is_trigger);
+        expect_failing_from(&f, 20 + 10 + 90, true);
         fixture_close(&f);
     }
 }
@@ -263,7 +263,7 @@ static void a_pause_makes_a_one_time_job_overdue_until_it_gets_another_time(void
 int main(void)
 {
     const struct CMUnitTest tests[] = {
-        cmocka_unit_test(a_retry_that_no_host_takes_is_lost_unless_it_is_of_a_trigger),
+        cmocka_unit_test(a_retry_that_no_host_takes_is_a_problem_also_of_a_trigger),
         cmocka_unit_test(a_declined_firing_is_lost_unless_its_job_has_parents),
         cmocka_unit_test(only_triggers_and_jobs_with_stages_wait_out_a_cooldown),
         cmocka_unit_test(a_firing_without_its_stage_shows_as_missed_once_it_is_lost),
