@@ -9,6 +9,7 @@
 # BATON_PLANTED_ROUNDS says how often each is looked for (1).
 #
 # The mistakes named fleet-* are for the fleet simulator instead, which must find a new breach with its 16 fixed seeds.
+# Those named scenario-* must fail a scenario.
 # The last line is `N passed, N failed`.
 set -u
 cd "$(dirname "$0")/../.." || exit 1
@@ -65,9 +66,21 @@ look_in_fleet() {
     echo "ok      $1: ${breach#BREACH }"
 }
 
+# look_in_scenarios NAME
+look_in_scenarios() {
+    { cmake --preset release -B "$home" -DBATON_PLANT="$1" && cmake --build "$home" -j "$jobs" --target test_fleet_scenarios; } >"$home/build.log" 2>&1 ||
+        { echo "FAILED  $1: it isn't built, $home/build.log" && return 1; }
+    "$home/tests/fleet/scenarios/test_fleet_scenarios" >"$home/$1.txt" 2>&1
+    failure=$(grep -m 1 '^FAILED' "$home/$1.txt") || { echo "FAILED  $1: all scenarios pass" && return 1; }
+    echo "ok      $1: ${failure#FAILED }"
+}
+
 # look_for NAME: fails unless it is found each time.
 look_for() {
-    case $1 in fleet-*) look_in_fleet "$1"; return ;; esac
+    case $1 in
+    fleet-*) look_in_fleet "$1"; return ;;
+    scenario-*) look_in_scenarios "$1"; return ;;
+    esac
     if ! build mistaken "$1" >"$home/build.log" 2>&1; then
         echo "FAILED  $1: it isn't built, $home/build.log"
         return 1

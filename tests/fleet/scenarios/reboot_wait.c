@@ -92,6 +92,21 @@ SCENARIO(a_forced_trigger_reboots_during_a_pause)
     expect_int(execution_count("systemctl"), 1);
 }
 
+SCENARIO(a_trigger_without_force_does_not_reboot_during_a_pause)
+{
+    program_install("a", "systemctl", 100, 0);
+    agent_start("a", "jobs: [{job: patch, " MANUAL ", " REBOOTS "}]");
+    baton_ok("trigger patch");
+    advance_to("02:57:30");
+    pause_job("patch");
+    advance_to("03:00");
+    expect_phase("waiting_to_reboot");
+    expect_int(execution_count("systemctl"), 0);
+    resume_job("patch");
+    advance_to("03:01");
+    expect_int(execution_count("systemctl"), 1);
+}
+
 SCENARIO(a_waiting_turn_shares_the_reboot_of_another_job)
 {
     struct agent *a = start_with("window: 5h, drain: 1d", "- {job: firmware, cron: '2 3 * * *', " REBOOTS "}\n");

@@ -121,6 +121,17 @@ SCENARIO(a_trigger_that_could_not_start_does_not_run_after_a_restart)
     expect_runs("invoices trigger on a at 03:00");
 }
 
+SCENARIO(a_revoked_firing_does_not_start_again_after_a_restart)
+{
+    struct agent *a = agent_start("a", BACKUP(NIGHTLY ", window: 1h, attempts: 2"));
+    advance_to("03:00:10");
+    baton_ok("revoke backup --reason test");
+    advance_to("03:02");
+    expect_firing("backup", "03:00", "{'state': 'open', 'attempts': 1}");
+    restart(a);
+    expect_runs("backup 03:00 on a at 03:00");
+}
+
 SCENARIO(a_skip_holds_after_a_restart_that_is_still_on_time)
 {
     program_install("a", "is-primary", 0, 0);
