@@ -182,6 +182,31 @@ struct fact grant_find_overrun(const struct history *history, const struct job *
     return overrun;
 }
 
+/* When the member's last turn was possibly a skip, while another host has succeeded within `every_ms`. Excuse: intended. */
+static struct spans member_find_covered_skips(const struct history *history, const struct job *job, int host,
+                                              int64_t every_ms)
+{
+    struct arena *arena = history->arena;
+    struct spans skips = {0};
+    struct spans turns = {0};
+    struct spans covered = {0};
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        if (history->machines[i].host == host) {
+            skips = spans_unite(arena, skips, job->holds[i][HOLD_SKIP]);
+        }
+    }
+    for (size_t i = 0; i < job->grant_count; i++) {
+        const struct run *run = job->grants[i]->run;
+        if (job->grants[i]->host == host && run_is_attempt(run)) {
+            spans_add(arena, &turns, run->unlocked_ms, time_add(run->unlocked_ms, 1));
+        } else if (job->grants[i]->host != host) {
+            spans_add(arena, &covered, run->recorded_success_ms,
+                      time_add(run->recorded_success_ms, every_ms + EDGE_MS));
+        }
+    }
+    return spans_intersect(arena, spans_latch(arena, skips, turns), covered);
+}
+
 /* Excuse: postponed. */
 struct fact member_find_overdue(const struct history *history, const struct job *job, int host)
 {
@@ -207,6 +232,9 @@ struct fact member_find_overdue(const struct history *history, const struct job 
         watched = spans_subtract(arena, watched, history->hosts[host].drained.possibly);
         struct spans late = spans_delay(arena, watched, every_ms);
         late = spans_subtract(arena, late, spans_prolong(arena, history->reboots, time_min(every_ms, HOUR_MS)));
+        if (version->spec->is_rolling) {
+            late = spans_subtract(arena, late, member_find_covered_skips(history, job, host, every_ms));
+        }
         overdue.surely = spans_unite(arena, overdue.surely, late);
         struct spans claimed = spans_intersect(arena, version->claimed, member->listed.possibly);
         claimed = spans_latch(arena, claimed, job->settled);

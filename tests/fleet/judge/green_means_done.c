@@ -1,6 +1,6 @@
 /* Promise 5. Within 2 minutes of a job being halted or overrunning, or of its newest due firing failing or being lost, status
- * exits with 1 and names the true cause, unless that is paused, drained or skipped. The same holds for a rejected file, for
- * clones, and for alerts that can't be delivered. */
+ * exits with 1 and names the true cause, unless that is paused, drained or skipped. The same holds for a retry that is
+ * due and does not begin, for a rejected file, for clones, and for alerts that can't be delivered. */
 #include <string.h>
 
 #include "causes.h"
@@ -188,14 +188,14 @@ static bool turn_is_excused(const struct history *history, const struct firing *
 
 /* Excuse: intended. */
 static void turn_judge_problem(const struct verdict *verdict, const struct firing *firing, int turn, const char *kind,
-                               struct span span)
+                               struct spans spans)
 {
     const struct history *history = verdict->history;
     struct arena *arena = history->arena;
     const struct job *job = &history->jobs[firing->job];
     struct problem problem = {
         .kind = kind, .job = firing->job, .machine = NONE, .causes = CAUSES_ALL, .firing = firing};
-    problem.spans = spans_subtract(arena, spans_make(arena, span.from_ms, span.to_ms), job->paused.possibly);
+    problem.spans = spans_subtract(arena, spans, job->paused.possibly);
     if (firing->spec->is_rolling) {
         problem.machine = turn;
         problem.spans =
@@ -209,29 +209,68 @@ static void turn_judge_problem(const struct verdict *verdict, const struct firin
     problem_judge(verdict, &problem);
 }
 
+/* From the end of each retry delay until the next attempt begins. Excuse: planned-reboot. */
+static struct spans turn_find_awaited_retries(const struct history *history, const struct firing *firing, int turn)
+{
+    struct arena *arena = history->arena;
+    const struct job *job = &history->jobs[firing->job];
+    struct spans awaited = {0};
+    int attempts = 0;
+    for (size_t i = 0; i < job->grant_count; i++) {
+        const struct grant *grant = job->grants[i];
+        if (grant->firing == firing && firing_find_turn(firing, grant->host) == turn && run_is_attempt(grant->run)) {
+            spans_truncate(&awaited, grant->run->granted_ms);
+            if (++attempts < firing->spec->attempts) {
+                spans_add(arena, &awaited, time_add(grant->run->unlocked_ms, firing->spec->retry_delay_ms), NEVER);
+            }
+        }
+    }
+    return awaited.count > 0 ? spans_subtract(arena, awaited, spans_prolong(arena, history->reboots, NOTICE_MS))
+                             : awaited;
+}
+
+static void turn_judge_retries(const struct verdict *verdict, const struct firing *firing, int index)
+{
+    const struct history *history = verdict->history;
+    const struct turn *turn = &firing->turns[index];
+    struct spans awaited = turn_find_awaited_retries(history, firing, index);
+    spans_truncate(&awaited, time_min(time_min(turn->recorded_ms, turn->cancelled_ms), firing->closes_ms));
+    if (awaited.count > 0) {
+        spans_truncate(&awaited, turn_find_successor(history, firing, index));
+        turn_judge_problem(verdict, firing, index, "late-retry", awaited);
+    }
+}
+
 static void turn_judge_outcome(const struct verdict *verdict, const struct firing *firing, int index)
 {
     const struct history *history = verdict->history;
     const struct turn *turn = &firing->turns[index];
-    if (!turn->is_owed || turn->succeeded_ms != NEVER || turn->cancelled_ms != NEVER || firing->rerun_ms != 0) {
+    if (!turn->is_owed || firing->rerun_ms != 0) {
         return;
     }
     if (turn->granted_ms < firing->due_ms - ON_TIME_MS) {
         return; /* it was not the newest due firing when it failed. Excuse: wrong-clock. */
     }
+    if (turn->attempts > 0 && firing->spec->attempts > 1) {
+        turn_judge_retries(verdict, firing, index);
+    }
+    if (turn->succeeded_ms != NEVER || turn->cancelled_ms != NEVER) {
+        return;
+    }
+    struct arena *arena = history->arena;
     int64_t until_ms = turn_find_successor(history, firing, index);
     if (turn->attempts > 0) {
-        turn_judge_problem(verdict, firing, index, "failed", (struct span){turn_find_end(firing, index), until_ms});
+        turn_judge_problem(verdict, firing, index, "failed", spans_make(arena, turn_find_end(firing, index), until_ms));
         return;
     }
     if (!turn_is_excused(history, firing, index, firing->closes_ms)) {
-        turn_judge_problem(verdict, firing, index, "lost", (struct span){firing->closes_ms, until_ms});
+        turn_judge_problem(verdict, firing, index, "lost", spans_make(arena, firing->closes_ms, until_ms));
     }
     int64_t abandoned_ms = turn_find_abandonment(history, firing, index);
     if (firing->closes_ms <= time_min(history->journal->end_ms, firing->settled_until_ms) && abandoned_ms != NEVER &&
         !turn_is_excused(history, firing, index, abandoned_ms)) {
         turn_judge_problem(verdict, firing, index, "given-up",
-                           (struct span){abandoned_ms, time_min(firing->closes_ms, until_ms)});
+                           spans_make(arena, abandoned_ms, time_min(firing->closes_ms, until_ms)));
     }
 }
 

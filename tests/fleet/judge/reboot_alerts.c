@@ -99,9 +99,13 @@ static bool firing_explains_alert(const struct history *history, const struct re
 {
     for (int i = 0; i < MACHINES_MAX; i++) {
         const struct turn *turn = &firing->turns[i];
+        /* A miss is reported when its window closes, even if a later firing has succeeded by then. */
+        bool has_just_closed = firing->closes_ms <= at_ms + EDGE_MS && firing->closes_ms >= at_ms - ECHO_MS;
+        bool has_recovered =
+            job_find_recovery(&history->jobs[firing->job], i, firing->due_ms, turn->unlocked_ms) < at_ms - ECHO_MS;
         if (!turn->is_possible ||
             (turn->attempts == 1 && turn->granted_ms < at_ms - ECHO_MS && turn->recorded_ms <= turn->unlocked_ms) ||
-            job_find_recovery(&history->jobs[firing->job], i, firing->due_ms, turn->unlocked_ms) < at_ms - ECHO_MS) {
+            (has_recovered && !has_just_closed)) {
             continue;
         }
         bool has_failed = turn->attempts > 1 ||

@@ -144,8 +144,11 @@ static void wait_judge_end(const struct verdict *verdict, const struct grant *gr
         wait_is_disturbed(history, grant, end_ms)) {
         return;
     }
-    int64_t limit_ms = time_max(run->ended_ms + grant->spec->verify_timeout_ms,
-                                grant->spec->window_ms > 0 ? grant->firing->closes_ms : 0);
+    bool is_at =
+        grant->spec->period_ms == 0 && grant->spec->offset_ms != NEVER; /* its `window` is an hour by default */
+    bool has_window = grant->spec->window_ms > 0 || is_at;
+    int64_t limit_ms =
+        time_max(run->ended_ms + grant->spec->verify_timeout_ms, has_window ? grant->firing->closes_ms : 0);
     struct spans idle =
         spans_subtract(arena, spans_make(arena, run->ended_ms, end_ms), wait_find_reasons(history, grant));
     struct breach breach = breach_make_for_grant("4.wrong-wait-for-reboot", grant, run->granted_ms);

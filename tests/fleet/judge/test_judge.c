@@ -558,6 +558,15 @@ static void wait_outlasts_window(struct builder *builder, bool is_broken)
     add_vain_wait(builder, A, is_broken ? 125 : 120);
 }
 
+static void wait_outlasts_default_window(struct builder *builder, bool is_broken)
+{
+    add_action(builder, 60, VERB_PAUSE, JOB, NONE);
+    add_vain_wait(builder, A, 120);
+    builder->job->window_ms = 0;
+    builder->job->period_ms = is_broken ? DAY_MS : 0;
+    builder->job->offset_ms = is_broken ? builder->job->offset_ms : minute(DUE);
+}
+
 static void host_without_node_waits(struct builder *builder, bool is_broken)
 {
     place_nodes(builder, 3);
@@ -620,6 +629,23 @@ static void failure_is_shown_late(struct builder *builder, bool is_broken)
     add_run(builder, JOB, A, 60, 61, COMMAND_FAILED);
     add_probes(builder, 0, is_broken ? 64 : 63, "ok", "");
     add_probes(builder, 64, END, "failing", "exit_code");
+}
+
+static void retry_never_begins(struct builder *builder, bool is_broken)
+{
+    builder->job->attempts = 2;
+    builder->job->retry_delay_ms = 10 * MINUTE_MS;
+    add_run(builder, JOB, A, 60, 61, COMMAND_FAILED);
+    add_probes(builder, 0, is_broken ? 74 : 73, "ok", "");
+    add_probes(builder, 74, END, "failing", "exit_code");
+}
+
+static void retry_succeeds_late(struct builder *builder, bool is_broken)
+{
+    builder->job->attempts = 2;
+    add_run(builder, JOB, A, 60, 61, COMMAND_FAILED);
+    add_run(builder, JOB, A, is_broken ? 70 : 62, 80, COMMAND_SUCCEEDED);
+    add_probes(builder, 0, END, "ok", "");
 }
 
 static void rerun_hides_failure(struct builder *builder, bool is_broken)
@@ -806,6 +832,14 @@ static void reboot_costs_a_firing(struct builder *builder, bool is_broken)
     add_message(builder, 66, "failing", false);
 }
 
+static void window_closes_after_recovery(struct builder *builder, bool is_broken)
+{
+    add_action(builder, 70, VERB_TRIGGER, JOB, NONE)->trigger = 1;
+    add_run(builder, JOB, B, 70, 71, COMMAND_SUCCEEDED)->firing = (struct firing_id){.trigger = 1};
+    add_reboot(builder, OTHER, A, 118, 130);
+    add_message(builder, is_broken ? 128 : 121, "failing", true);
+}
+
 static void waiting_host_is_a_problem(struct builder *builder, bool is_broken)
 {
     add_vain_wait(builder, A, 120);
@@ -874,6 +908,17 @@ static void success_is_overdue(struct builder *builder, bool is_broken)
     builder->job->expected_every_ms = (is_broken ? 2 : 12) * HOUR_MS;
     add_action(builder, 10, VERB_DRAIN, NONE, B);
     add_action(builder, 10, VERB_DRAIN, NONE, C);
+    add_run(builder, JOB, A, 60, 61, COMMAND_SUCCEEDED);
+    add_probes(builder, 0, END, "ok", "");
+}
+
+static void skipping_host_is_overdue(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    builder->job->has_skip_if = true;
+    builder->job->expected_every_ms = 11 * HOUR_MS + 30 * MINUTE_MS;
+    add_action(builder, 10, VERB_DRAIN, NONE, C);
+    add_condition(builder, 10, B, CONDITION_SKIPS, !is_broken);
     add_run(builder, JOB, A, 60, 61, COMMAND_SUCCEEDED);
     add_probes(builder, 0, END, "ok", "");
 }
@@ -1013,6 +1058,7 @@ static const struct test_case cases[] = {
     CASE(remaining_omits_newcomer, "4.firing-not-started", "remaining"),
     CASE(wait_ends_inside_window, "4.wrong-wait-for-reboot", "given-up-early"),
     CASE(wait_outlasts_window, "4.wrong-wait-for-reboot", "past-limit"),
+    CASE(wait_outlasts_default_window, "4.wrong-wait-for-reboot", "past-limit"),
     CASE(host_without_node_waits, "4.wrong-wait-for-reboot", "no-reason"),
     CASE(outage_stops_upgrade, "4.upgrade-stopped", "outage"),
     CASE(turn_ends_at_boot, "4.healthy-host-failed", "rebooted"),
@@ -1021,6 +1067,8 @@ static const struct test_case cases[] = {
     CASE(attempt_is_left, "4.attempt-not-used", "single"),
     CASE(failed_canary_is_drained, "4.firing-not-started", "rolling"),
     CASE(failure_is_shown_late, "5.problem-not-shown", "failed"),
+    CASE(retry_never_begins, "5.problem-not-shown", "late-retry"),
+    CASE(retry_succeeds_late, "5.problem-not-shown", "late-retry"),
     CASE(rerun_hides_failure, "5.problem-not-shown", "older-rerun-succeeded"),
     CASE(two_triggers_share_a_run, "5.problem-not-shown", "triggered"),
     CASE(all_hosts_decline, "5.problem-not-shown", "given-up"),
@@ -1043,6 +1091,7 @@ static const struct test_case cases[] = {
     CASE(late_host_keeps_its_lock, "5.problem-not-shown", "unreturned"),
     CASE(node_of_rebooting_host_is_missed, "5.reboot-raises-alert", "cluster"),
     CASE(reboot_costs_a_firing, "5.reboot-raises-alert", "message"),
+    CASE(window_closes_after_recovery, "5.reboot-raises-alert", "message"),
     CASE(waiting_host_is_a_problem, "5.reboot-raises-alert", "status"),
     CASE(rebooting_host_is_down, "5.false-cause", "rebooting"),
     CASE(advice_changes_nothing, "5.advice-does-not-clear", "cause-exit_code"),
@@ -1053,6 +1102,7 @@ static const struct test_case cases[] = {
     CASE(miss_blames_other_host, "5.false-host", "cause-nobody_asked"),
     CASE(drain_hides_loss, "5.problem-not-shown", "lost"),
     CASE(success_is_overdue, "5.problem-not-shown", "overdue"),
+    CASE(skipping_host_is_overdue, "5.problem-not-shown", "overdue"),
     CASE(acknowledgement_ends, "5.wrong-exit-code", "failed"),
     CASE(advice_is_refused, "5.advice-fails", "next-is-trigger"),
     CASE(resume_before_expiry, "5.coming-halt-not-named", "rolling"),
