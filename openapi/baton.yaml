@@ -1981,7 +1981,9 @@ paths:
       tags: [freezes]
       security: [{token: [admin]}, {}]
       summary: Lift a freeze
-      description: Deletes the freeze with exactly this scope. Other freezes that cover the same schedules stay active.
+      description: >-
+        Deletes the freeze with exactly this scope. Other freezes that cover the same schedules stay active. If it is the
+        freeze of a restore, a planned pause of `*` that has begun takes its place, from feature version 8 on.
       parameters:
         - name: starts_at
           in: query
@@ -6301,7 +6303,9 @@ components:
           description: When the freeze was created. For a planned pause, that is 1 ms before its start.
           $ref: "#/components/schemas/Instant"
         expires_at:
-          description: When the freeze expires unless it is lifted.
+          description: >-
+            When the freeze expires unless it is lifted. Time without a leader postpones that only for the freeze of a restore
+            or its replacement, for one that was set without an agreed wall clock, and before feature version 8.
           $ref: "#/components/schemas/Instant"
         starts_at:
           description: Only if the request has it. The response then describes the planned pause.

@@ -42,6 +42,7 @@ static const struct field freeze_image_fields[] = {
     {"ttl_ms", .value = MEMBER(freeze_image, ttl_ms), .rule = &freeze_ttl_rule},
     {"deadline_ms", .value = MEMBER(freeze_image, deadline_ms)},
     {"created_wall_ms", .value = MEMBER(freeze_image, created_wall_ms)},
+    {"end_wall_ms", .value = MEMBER(freeze_image, end_wall_ms)},
 };
 const struct layout freeze_image_layout = {&wire__freeze_image__descriptor, sizeof(struct freeze_image),
                                            FIELDS(freeze_image_fields)};
@@ -61,6 +62,7 @@ static const struct field drain_image_fields[] = {
     {"drain", .layout = &drain_terms_layout},
     {"deadline_ms", .value = MEMBER(drain_image, deadline_ms)},
     {"created_wall_ms", .value = MEMBER(drain_image, created_wall_ms)},
+    {"end_wall_ms", .value = MEMBER(drain_image, end_wall_ms)},
 };
 const struct layout drain_image_layout = {&wire__drain_image__descriptor, sizeof(struct drain_image),
                                           FIELDS(drain_image_fields)};

@@ -69,6 +69,7 @@ baton_room(core
         model/schedule_pack.c
         model/timetable.c
         model/verdict.c
+        model/wall_end.c
         restore.c
         status/acknowledgement.c
         status/ancestors.c

@@ -9,6 +9,7 @@
 
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
+#include "core/model/wall_end.h"
 #include "core/store/fleet.h"
 #include "core/store/freezes.h"
 #include "core/store/group.h"
@@ -373,6 +374,14 @@ static void chain_groups(struct buffer *bytes, const struct lock_table *table)
     }
 }
 
+/* State without such an end keeps the hash that it had before feature version 8. */
+static void add_wall_end(struct buffer *bytes, int64_t end_wall_ms)
+{
+    if (end_wall_ms != WALL_END_NONE) {
+        add_number(bytes, (uint64_t)end_wall_ms);
+    }
+}
+
 static void chain_freezes(struct buffer *bytes, const struct lock_table *table)
 {
     struct freeze_image image;
@@ -386,6 +395,7 @@ static void chain_freezes(struct buffer *bytes, const struct lock_table *table)
         add_number(bytes, image.ttl_ms);
         add_number(bytes, image.deadline_ms);
         add_number(bytes, (uint64_t)image.created_wall_ms);
+        add_wall_end(bytes, image.end_wall_ms);
         close_link(bytes);
     }
 }
@@ -449,6 +459,7 @@ static void chain_fleet_item(void *arg, const struct fleet_item *item)
         add_number(bytes, item->drain.ttl_ms);
         add_number(bytes, item->drain.deadline_ms);
         add_number(bytes, (uint64_t)item->drain.created_wall_ms);
+        add_wall_end(bytes, item->drain.end_wall_ms);
     } else if (item->kind == FLEET_JOB_LIST) {
         add_slice(bytes, item->list.jobs);
         add_number(bytes, (uint64_t)item->list.lost_wall_ms);

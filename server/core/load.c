@@ -420,7 +420,7 @@ enum error lock_table_load_freeze(struct lock_table *table, const struct freeze_
         table->freezes.by_scope.count >= LIMIT_FREEZES || freezes_find(table, image->scope) != NULL) {
         return ERROR_CORRUPT;
     }
-    freezes_add(table, image);
+    freezes_put(table, image);
     return ERROR_NONE;
 }
 

@@ -198,13 +198,19 @@ uint64_t lock_table_next_deadline(const struct lock_table *table)
     return lock_ms < forget_ms ? lock_ms : forget_ms;
 }
 
+bool lock_table_is_due_by_wall(const struct lock_table *table, int64_t wall_ms)
+{
+    return planned_pauses_are_due(table, wall_ms) || freezes_have_ended_by(table, wall_ms) ||
+           drains_have_ended_by(table, wall_ms);
+}
+
 /* Whether the start of such an entry would do more than move the time. */
 static bool advance_has_effect(const struct lock_table *table, const struct apply_context *context)
 {
     return context->now_ms < table->numbers.now_ms || context->now_ms > TABLE_TIME_MAX_MS ||
            !table_wall_is_sound(context->wall_ms) || lock_table_next_deadline(table) <= context->now_ms ||
            (context->wall_is_agreed &&
-            (table->numbers.downtime.has_new_leader || lock_table_has_due_pause(table, context->wall_ms)));
+            (table->numbers.downtime.has_new_leader || lock_table_is_due_by_wall(table, context->wall_ms)));
 }
 
 bool lock_table_refuses(struct lock_table *table, const struct apply_context *context,
@@ -227,8 +233,13 @@ static void apply_leader(struct lock_table *table, const struct leader_command *
 static void apply_rules(struct lock_table *table, const struct rules_command *command)
 {
     CHECK(command->version <= rules_version_newest());
-    if (table->numbers.rules_version < command->version) {
+    uint32_t before = table->numbers.rules_version;
+    if (before < command->version) {
         table->numbers.rules_version = command->version;
+    }
+    if (before < RULES_VERSION_WALL_END && command->version >= RULES_VERSION_WALL_END) {
+        freezes_fix_wall_ends(table);
+        drains_fix_wall_ends(table);
     }
 }
 

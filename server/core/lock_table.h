@@ -30,7 +30,8 @@ struct lock_table *lock_table_open(void);        /* empty, time 0, next token 1;
 void lock_table_close(struct lock_table *table); /* NULL is allowed; nothing may be frozen */
 
 /* Begins an entry: moves the state's time, and ends every lock whose deadline it has reached (in order of deadline, then
- * token), and after them every freeze (in order of deadline, then scope). Called once for each entry, before its commands. */
+ * token), and after them every freeze (in order of deadline, then those that only the wall clock ends; ties by scope). Called once
+ * for each entry, before its commands. */
 void lock_table_advance(struct lock_table *table, const struct apply_context *context);
 
 /* Applies one command of the entry begun last (with its context) and fills `outcome`, whose slices are valid until the
@@ -47,8 +48,8 @@ uint64_t lock_table_next_deadline(const struct lock_table *table);
 /* … and the same but for forgetting, which is about days, and with the ends of freezes and drains: the leader proposes a tick then.
  * UINT64_MAX: none. (What is overdue, or has cooled down, changes nothing in the table, so no tick is needed for it.) */
 uint64_t lock_table_next_lock_deadline(const struct lock_table *table);
-/* Whether an entry with this agreed time would begin or drop a planned pause. */
-bool lock_table_has_due_pause(const struct lock_table *table, int64_t wall_ms);
+/* Whether an entry with this agreed time would begin or drop a planned pause, or end a freeze or a drain. */
+bool lock_table_is_due_by_wall(const struct lock_table *table, int64_t wall_ms);
 
 /* The latest state time up to `until_ms` by which no more than `most` schedules lose a lock or are forgotten; but what comes
  * first is in it in any case, with all that comes in the same millisecond. */

@@ -6,6 +6,7 @@
 #include "core/store/downtime.h"
 #include "core/store/fleet.h"
 #include "core/store/freezes.h"
+#include "core/store/planned_pauses.h"
 #include "core/store/table.h"
 
 #define TOKENS_PER_S (1ull << 20) /* more than any cluster ever grants in a second */
@@ -43,6 +44,8 @@ void lock_table_revive(struct lock_table *table, const struct revival *revival)
     numbers->next_member_id++;
     numbers->change = (struct member_change){0}; /* it was wanted of other members */
     nodes_clear(table);
+    /* Lifting the restore's freeze begins the plans of its scope again, which must not undo an earlier resume. */
+    planned_pauses_drop_resumed(table, slice_of("*"));
     freezes_force(table, &(struct freeze_image){.scope = slice_of("*"),
                                                 .actor = slice_of(REVIVAL_ACTOR),
                                                 .reason = revival->reason,

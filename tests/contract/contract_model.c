@@ -35,7 +35,14 @@ void contract_model_close(struct contract_model *model)
 
 void contract_model_set_rules(struct contract_model *model, uint32_t version)
 {
+    bool brings_wall_ends = model->rules < 8 && version >= 8;
     model->rules = version;
+    for (size_t i = 0; brings_wall_ends && i < CONTRACT_FREEZES; i++) {
+        model_set_wall_end(model, &model->freezes[i]);
+    }
+    for (size_t i = 0; brings_wall_ends && i < model->n_drains; i++) {
+        model_set_wall_end(model, &model->drains[i]);
+    }
 }
 
 /* ---- finding ---- */
@@ -167,6 +174,29 @@ static bool is_wider(const char *a, const char *b)
     return is_prefix && (b[strlen(b) - 1] != '*' || strlen(a) < strlen(b));
 }
 
+void model_set_wall_end(const struct contract_model *model, struct contract_freeze *freeze)
+{
+    freeze->has_wall_end = model->rules >= 8 && model->wall_is_agreed && freeze->ttl_ms != 0;
+    if (freeze->has_wall_end) {
+        freeze->end_wall_ms = model->wall_ms + (int64_t)(freeze->deadline_ms - model->now_ms);
+    }
+}
+
+uint64_t contract_model_time_left_ms(const struct contract_model *model, const struct contract_freeze *freeze)
+{
+    int64_t left_ms = (int64_t)freeze->deadline_ms - (int64_t)model->now_ms;
+    if (freeze->has_wall_end && model->wall_is_agreed && freeze->end_wall_ms - model->wall_ms < left_ms) {
+        left_ms = freeze->end_wall_ms - model->wall_ms;
+    }
+    return left_ms > 0 ? (uint64_t)left_ms : 0;
+}
+
+static uint64_t freeze_end_ms(const struct contract_model *model, const struct contract_freeze *freeze)
+{
+    uint64_t end_ms = model->now_ms + contract_model_time_left_ms(model, freeze);
+    return end_ms < freeze->deadline_ms ? end_ms : freeze->deadline_ms;
+}
+
 static const struct contract_freeze *freeze_over(const struct contract_model *model, const char *schedule)
 {
     const struct contract_freeze *last = NULL;
@@ -175,8 +205,9 @@ static const struct contract_freeze *freeze_over(const struct contract_model *mo
         if (freeze->scope[0] == '\0' || !is_in_scope(freeze->scope, schedule)) {
             continue;
         }
-        bool is_later = last == NULL || freeze->deadline_ms > last->deadline_ms ||
-                        (freeze->deadline_ms == last->deadline_ms && is_wider(freeze->scope, last->scope));
+        uint64_t end_ms = freeze_end_ms(model, freeze);
+        bool is_later = last == NULL || end_ms > freeze_end_ms(model, last) ||
+                        (end_ms == freeze_end_ms(model, last) && is_wider(freeze->scope, last->scope));
         last = is_later ? freeze : last;
     }
     return last;
@@ -493,14 +524,26 @@ static void expire(struct contract_model *model)
     }
 }
 
-static struct contract_freeze *next_to_thaw(struct contract_model *model)
+/* Those whose deadline is reached go first, by deadline; then the others, by their end on the wall clock. */
+static bool ends_before(const struct contract_model *model, const struct contract_freeze *a,
+                        const struct contract_freeze *b)
+{
+    bool has_deadline_passed = a->deadline_ms <= model->now_ms || b->deadline_ms <= model->now_ms;
+    if (has_deadline_passed && a->deadline_ms != b->deadline_ms) {
+        return a->deadline_ms < b->deadline_ms;
+    }
+    if (!has_deadline_passed && a->end_wall_ms != b->end_wall_ms) {
+        return a->end_wall_ms < b->end_wall_ms;
+    }
+    return strcmp(a->scope, b->scope) < 0;
+}
+
+struct contract_freeze *model_next_over(const struct contract_model *model, struct contract_freeze *freezes, size_t n)
 {
     struct contract_freeze *next = NULL;
-    for (int i = 0; i < CONTRACT_FREEZES; i++) {
-        struct contract_freeze *freeze = &model->freezes[i];
-        bool is_next = next == NULL || freeze->deadline_ms < next->deadline_ms ||
-                       (freeze->deadline_ms == next->deadline_ms && strcmp(freeze->scope, next->scope) < 0);
-        if (freeze->scope[0] != '\0' && is_next) {
+    for (struct contract_freeze *freeze = freezes; freeze < freezes + n; freeze++) {
+        bool is_over = freeze->ttl_ms != 0 && contract_model_time_left_ms(model, freeze) == 0;
+        if (is_over && (next == NULL || ends_before(model, freeze, next))) {
             next = freeze;
         }
     }
@@ -510,7 +553,7 @@ static struct contract_freeze *next_to_thaw(struct contract_model *model)
 static void thaw(struct contract_model *model)
 {
     struct contract_freeze *freeze;
-    while ((freeze = next_to_thaw(model)) != NULL && freeze->deadline_ms <= model->now_ms) {
+    while ((freeze = model_next_over(model, model->freezes, CONTRACT_FREEZES)) != NULL) {
         model_tell(model, CONTRACT_EVENT_FREEZE, freeze->scope)->is_gone = true;
         memset(freeze, 0, sizeof *freeze);
         model->counts.thawed++;

@@ -207,6 +207,8 @@ struct contract_freeze {
     uint64_t ttl_ms;
     uint64_t deadline_ms;
     int64_t created_wall_ms;
+    bool has_wall_end;   /* the agreed wall clock ends it too … */
+    int64_t end_wall_ms; /* … at this time */
 };
 
 /* A policy and what is remembered beside it. */
@@ -423,6 +425,7 @@ size_t contract_model_holders(const struct contract_model *model, const char *sc
 bool contract_model_policy(const struct contract_model *model, const char *schedule,
                            struct contract_policy_answer *policy);
 bool contract_model_group(const struct contract_model *model, const char *name, struct contract_group_answer *group);
+uint64_t contract_model_time_left_ms(const struct contract_model *model, const struct contract_freeze *freeze);
 bool contract_model_freeze(const struct contract_model *model, const char *scope, struct contract_freeze *freeze);
 bool contract_model_drain(const struct contract_model *model, const char *host, struct contract_freeze *drain);
 bool contract_model_is_frozen(const struct contract_model *model, const char *schedule);

@@ -501,6 +501,7 @@ void model_put_freeze(struct contract_model *model, const struct contract_comman
     }
     *freeze = (struct contract_freeze){
         .ttl_ms = command->ttl_ms, .deadline_ms = model->now_ms + command->ttl_ms, .created_wall_ms = model->wall_ms};
+    model_set_wall_end(model, freeze);
     model_text(freeze->scope, command->name);
     model_text(freeze->actor, command->actor);
     model_text(freeze->reason, command->reason);

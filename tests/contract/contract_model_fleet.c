@@ -446,7 +446,7 @@ struct contract_freeze *model_next_drain_to_end(const struct contract_model *mod
 void model_end_drains(struct contract_model *model)
 {
     struct contract_freeze *drain;
-    while ((drain = model_next_drain_to_end(model)) != NULL && drain->deadline_ms <= model->now_ms) {
+    while ((drain = model_next_over(model, model->drains, model->n_drains)) != NULL) {
         end_drain(model, drain);
         model->counts.drains_over++;
     }
@@ -473,6 +473,7 @@ void model_put_drain(struct contract_model *model, const struct contract_command
                                  .ttl_ms = command->ttl_ms,
                                  .deadline_ms = command->ttl_ms == 0 ? UINT64_MAX : model->now_ms + command->ttl_ms,
                                  .created_wall_ms = model->wall_ms};
+    model_set_wall_end(model, drain);
     model_text(drain->scope, command->name);
     model_text(drain->actor, command->actor);
     model_text(drain->reason, command->reason);

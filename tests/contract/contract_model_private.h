@@ -159,6 +159,10 @@ bool model_is_notifier(const struct contract_model *model, const struct contract
 bool model_limits_ttl(const struct contract_model *model, const struct contract_schedule *schedule);
 uint64_t model_notifier_ttl_ms(uint64_t asked_ms, uint64_t minimum_ms); /* since rules 6 */
 /* The freeze in scope that ends last, of several (the contract leaves it open) the widest; or else that of its job; NULL: none. */
+/* Gives a freeze or a drain its end by the wall clock, if the rules and the entry allow that. */
+void model_set_wall_end(const struct contract_model *model, struct contract_freeze *freeze);
+/* Of these freezes or drains, the next that the current entry ends; NULL: none. */
+struct contract_freeze *model_next_over(const struct contract_model *model, struct contract_freeze *freezes, size_t n);
 const struct contract_freeze *model_freeze_of(const struct contract_model *model, const char *schedule);
 
 /* The run stops running; its slot is another matter. */

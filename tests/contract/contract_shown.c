@@ -102,7 +102,7 @@ static void show_freeze_of(const struct contract_model *model, const struct cont
 {
     struct contract_entry now = contract_model_time(model);
     bool is_endless = freeze->ttl_ms == 0;
-    uint64_t remaining_ms = is_endless ? 365 * CONTRACT_DAY_MS : freeze->deadline_ms - now.now_ms;
+    uint64_t remaining_ms = is_endless ? 365 * CONTRACT_DAY_MS : contract_model_time_left_ms(model, freeze);
     struct contract_shown_freeze shown = {
         .scope = piece_of(freeze->is_drain ? "*" : freeze->scope),
         .is_drain = freeze->is_drain,

@@ -147,6 +147,8 @@ static void follow_drains(struct audit *audit, const struct contract_command *co
     struct contract_freeze kept;
     if (command->kind == CONTRACT_PUT_DRAIN) {
         drain_of(audit, command->name)->until_ms = command->ttl_ms == 0 ? UINT64_MAX : now_ms + command->ttl_ms;
+        drain_of(audit, command->name)->until_wall_ms =
+            command->ttl_ms == 0 ? INT64_MAX : audit->hearing.wall_ms + (int64_t)command->ttl_ms;
         audit->counts->drains++;
     } else if (command->kind == CONTRACT_DELETE_DRAIN ||
                (command->kind == CONTRACT_FORGET_HOST && !contract_model_drain(audit->model, command->name, &kept))) {
@@ -154,6 +156,15 @@ static void follow_drains(struct audit *audit, const struct contract_command *co
     } else if (command->kind == CONTRACT_ACQUIRE && !outcome->repeated &&
                now_ms < drain_of(audit, command->body.holder)->until_ms) {
         sim_fail(audit->world, "%s is drained, and gets token %" PRIu64, command->body.holder, outcome->grant.token);
+    }
+}
+
+void audit_end_drains_by_wall(struct audit *audit, int64_t agreed_wall_ms)
+{
+    for (struct followed_drain *drain = audit->drains; drain < audit->drains + CONTRACT_DRAINS; drain++) {
+        if (drain->until_wall_ms <= agreed_wall_ms) {
+            drain->until_ms = 0;
+        }
     }
 }
 

@@ -99,6 +99,7 @@ struct followed_agent {       /* in real time */
 struct followed_drain {
     char holder[CONTRACT_TEXT]; /* "": this place is free */
     uint64_t until_ms;          /* in cluster time */
+    int64_t until_wall_ms;      /* the agreed wall clock may end it from then on */
 };
 
 struct ask {
@@ -243,6 +244,7 @@ void audit_heartbeat_sent(struct audit *audit, const struct contract_command *he
 /* `index` is that of the table that the answer came from. */
 void audit_heartbeat_answered(struct audit *audit, const struct audit_answer *answer, uint64_t index);
 /* Of the first node to apply an index, after the model has applied the command. */
+void audit_end_drains_by_wall(struct audit *audit, int64_t agreed_wall_ms);
 void audit_follow_hosts(struct audit *audit, const struct contract_command *command, const struct outcome *outcome);
 /* A leader has served undisturbed since `healthy_ns`. */
 void audit_watch_hosts(struct audit *audit, uint64_t healthy_ns);

@@ -5,6 +5,7 @@
 
 #include "audit_private.h"
 #include "base/checksum.h"
+#include "core/model/feature_version.h"
 #include "core/model/released_outcome.h"
 
 #define TERMS_STEP   64u
@@ -123,6 +124,9 @@ void audit_begins(struct audit *audit, struct lock_table *table, const struct ap
     move_time(audit, &entry);
     audit->hearing.now_ms = contract_model_time(audit->model).now_ms;
     audit_check_wall_clock(audit, context);
+    if (context->wall_is_agreed && audit->rules_in_force >= RULES_VERSION_WALL_END) {
+        audit_end_drains_by_wall(audit, context->wall_ms);
+    }
 }
 
 static void note_application(struct audit *audit, struct ask *ask, const char *code, uint64_t fingerprint)

@@ -86,7 +86,7 @@ void apply_put_ack(struct lock_table *table, bool no_growth, const struct comman
         return;
     }
     const struct action_image *kept = &acks_find(table, ack.subject)->image;
-    uint64_t ttl_ms = ack_deadline_ms(kept) - kept->at_ms;
+    uint64_t ttl_ms = ack_ttl_ms(kept);
     outcome->has_ack = true;
     outcome->ack = (struct ack_view){.job = kept->subject,
                                      .actor = kept->origin.actor,
@@ -99,7 +99,7 @@ void apply_put_ack(struct lock_table *table, bool no_growth, const struct comman
 void apply_delete_ack(struct lock_table *table, struct slice job, struct outcome *outcome)
 {
     struct table_action *ack = acks_find(table, job);
-    if (ack == NULL || ack_deadline_ms(&ack->image) <= table->numbers.now_ms) {
+    if (ack == NULL || ack_end_ms(table, &ack->image) <= table->numbers.now_ms) {
         outcome->code = OUTCOME_NOT_FOUND;
         return;
     }

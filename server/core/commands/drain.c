@@ -1,5 +1,6 @@
 /* The commands that put and delete a drain. */
 #include "core/commands/apply.h"
+#include "core/model/wall_end.h"
 #include "core/store/draft.h"
 #include "core/store/fleet.h"
 #include "core/store/view.h"
@@ -7,13 +8,13 @@
 void apply_put_drain(struct lock_table *table, bool no_growth, const struct put_drain_command *command,
                      struct outcome *outcome)
 {
-    const struct drain_image image = {.host = command->host,
-                                      .actor = command->actor,
-                                      .reason = command->reason,
-                                      .ttl_ms = command->ttl_ms,
-                                      .deadline_ms = command->ttl_ms == 0 ? SCHEDULE_NEVER_MS
-                                                                          : table->numbers.now_ms + command->ttl_ms,
-                                      .created_wall_ms = table->numbers.wall_ms};
+    uint64_t deadline_ms = command->ttl_ms == 0 ? SCHEDULE_NEVER_MS : table->numbers.now_ms + command->ttl_ms;
+    struct drain_image image = {.host = command->host,
+                                .actor = command->actor,
+                                .reason = command->reason,
+                                .ttl_ms = command->ttl_ms,
+                                .deadline_ms = deadline_ms,
+                                .created_wall_ms = table->numbers.wall_ms};
     const char *field = drain_image_bad_field(&image);
     if (field != NULL) {
         outcome_refuse_field(outcome, field);
@@ -27,6 +28,7 @@ void apply_put_drain(struct lock_table *table, bool no_growth, const struct put_
         outcome->code = OUTCOME_CAPACITY;
         return;
     }
+    image.end_wall_ms = wall_end_of_deadline(&table->numbers, deadline_ms);
     const struct table_drain *drain = drains_put(table, &image);
     outcome->has_freeze = true;
     outcome->freeze = drain_view_of(table, drain);

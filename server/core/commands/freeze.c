@@ -1,6 +1,8 @@
 /* The commands that put and delete a freeze or a planned pause. */
 #include "core/commands/apply.h"
 
+#include "core/model/feature_version.h"
+#include "core/model/wall_end.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
 #include "core/store/freezes.h"
@@ -74,12 +76,12 @@ static void cancel_pause(struct lock_table *table, const struct delete_freeze_co
 void apply_put_freeze(struct lock_table *table, bool no_growth, const struct put_freeze_command *command,
                       struct outcome *outcome)
 {
-    const struct freeze_image image = {.scope = command->scope,
-                                       .actor = command->actor,
-                                       .reason = command->reason,
-                                       .ttl_ms = command->ttl_ms,
-                                       .deadline_ms = table->numbers.now_ms + command->ttl_ms,
-                                       .created_wall_ms = table->numbers.wall_ms};
+    struct freeze_image image = {.scope = command->scope,
+                                 .actor = command->actor,
+                                 .reason = command->reason,
+                                 .ttl_ms = command->ttl_ms,
+                                 .deadline_ms = table->numbers.now_ms + command->ttl_ms,
+                                 .created_wall_ms = table->numbers.wall_ms};
     const char *field = freeze_image_bad_field(&image);
     if (field != NULL) {
         outcome_refuse_field(outcome, field);
@@ -89,7 +91,7 @@ void apply_put_freeze(struct lock_table *table, bool no_growth, const struct put
         plan_pause(table, no_growth, command, outcome);
         return;
     }
-    struct table_freeze *before = freezes_find(table, command->scope);
+    const struct table_freeze *before = freezes_find(table, command->scope);
     if (before != NULL && outlasts(before, &image)) {
         outcome->has_freeze = true;
         outcome->freeze = freeze_view_of(table, before);
@@ -99,10 +101,12 @@ void apply_put_freeze(struct lock_table *table, bool no_growth, const struct put
         outcome->code = OUTCOME_CAPACITY;
         return;
     }
-    if (before != NULL) {
-        freezes_remove(table, before);
+    /* A freeze that replaces that of a restore takes over its duty, which a step of the wall clock must not cut short. */
+    bool replaces_restore = before != NULL && before == freezes_find_of_restore(table);
+    if (!replaces_restore && !freeze_image_is_of_restore(&image)) {
+        image.end_wall_ms = wall_end_of_deadline(&table->numbers, image.deadline_ms);
     }
-    freezes_add(table, &image);
+    freezes_put(table, &image);
     outcome->has_freeze = true;
     outcome->freeze = freeze_view_of(table, freezes_find(table, command->scope));
     event_tell_freeze(table, &outcome->freeze, false);
@@ -119,7 +123,11 @@ void apply_delete_freeze(struct lock_table *table, const struct delete_freeze_co
         outcome->code = OUTCOME_NOT_FOUND;
         return;
     }
+    bool is_of_restore = freeze == freezes_find_of_restore(table);
     show_copy(table, freeze_view_of(table, freeze), outcome);
     freezes_remove(table, freeze);
     event_tell_freeze(table, &outcome->freeze, true);
+    if (is_of_restore && table->numbers.rules_version >= RULES_VERSION_KEPT_PLANS) {
+        planned_pauses_begin_again(table, command->scope);
+    }
 }

@@ -94,6 +94,10 @@
 #define RULES_VERSION_PLANNED_EXPIRY     8u
 /* A run records whether its client would take a trigger, which decides the advice for a job without an agent. */
 #define RULES_VERSION_SCRIPT_ADVICE      8u
+/* A pause, a drain and an acknowledgement also end when the agreed wall clock reaches their end. */
+#define RULES_VERSION_WALL_END           8u
+/* Lifting the freeze of a restore leaves a planned pause of all jobs in force. */
+#define RULES_VERSION_KEPT_PLANS         8u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

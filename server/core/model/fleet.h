@@ -186,6 +186,7 @@ struct drain_image {
     uint64_t ttl_ms;      /* 0: it has no end … */
     uint64_t deadline_ms; /* … and this is UINT64_MAX */
     int64_t created_wall_ms;
+    int64_t end_wall_ms; /* see wall_end.h; since rules 8 */
 };
 
 /* Where a node of the cluster runs (commands/node.c). Since rules 7. */

@@ -173,6 +173,7 @@ struct freeze_image {
     uint64_t ttl_ms;
     uint64_t deadline_ms; /* state time */
     int64_t created_wall_ms;
+    int64_t end_wall_ms; /* see wall_end.h; since rules 8 */
 };
 
 /* The same instant, however it is written, or the same bytes. */

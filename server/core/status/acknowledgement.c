@@ -244,7 +244,7 @@ const struct action_image *job_find_ack(const struct derivation *derivation, con
 {
     const struct table_action *stored =
         summary->wants_causes && state_is_problem(status->state) ? acks_find(derivation->table, status->id) : NULL;
-    if (stored == NULL || derivation->now.now_ms >= ack_deadline_ms(&stored->image)) {
+    if (stored == NULL || derivation->now.now_ms >= ack_end_ms(derivation->table, &stored->image)) {
         return NULL;
     }
     const struct action_image *ack = &stored->image;
@@ -263,7 +263,7 @@ struct slice status_next_acknowledged(const struct lock_table *table, struct sli
     struct ordered_cursor at =
         ordered_seek(&table->fleet.acks, &(struct action_image){.number = 1, .kind = ACTION_ACK, .subject = after});
     for (const struct table_action *ack; (ack = actions_next(&at)) != NULL;) {
-        if (now.now_ms < ack_deadline_ms(&ack->image)) {
+        if (now.now_ms < ack_end_ms(table, &ack->image)) {
             return ack->image.subject;
         }
     }

@@ -1,5 +1,6 @@
 #include "core/store/actions.h"
 
+#include "core/model/wall_end.h"
 #include "core/store/draft.h"
 #include "core/store/slab.h"
 #include "core/store/view.h"
@@ -154,9 +155,16 @@ const char *ack_bad_field(const struct action_image *ack)
     return ack->causes.len == 0 || ack->causes.len % ACK_CAUSE_BYTES != 0 ? "causes" : NULL;
 }
 
-uint64_t ack_deadline_ms(const struct action_image *ack)
+uint64_t ack_ttl_ms(const struct action_image *ack)
 {
-    return ack->at_ms + (ack->ttl_ms != 0 ? ack->ttl_ms : LIMIT_ACK_MS);
+    return ack->ttl_ms != 0 ? ack->ttl_ms : LIMIT_ACK_MS;
+}
+
+/* The end is not stored, so it also counts if it was dated without an agreed time. An early end only shows a problem again. */
+uint64_t ack_end_ms(const struct lock_table *table, const struct action_image *ack)
+{
+    uint64_t ttl_ms = ack_ttl_ms(ack);
+    return wall_end_limit_deadline(&table->numbers, ack->at_ms + ttl_ms, ack->wall_ms + (int64_t)ttl_ms);
 }
 
 struct table_action *acks_find(const struct lock_table *table, struct slice job)
@@ -180,7 +188,7 @@ static void acks_remove_expired(struct lock_table *table)
     struct ordered_cursor at = ordered_first(&table->fleet.acks);
     for (struct table_action *ack = actions_next(&at), *next; ack != NULL; ack = next) {
         next = actions_next(&at);
-        if (ack_deadline_ms(&ack->image) > table->numbers.now_ms) {
+        if (ack_end_ms(table, &ack->image) > table->numbers.now_ms) {
             continue;
         }
         acks_remove(table, ack);

@@ -22,8 +22,9 @@ bool actions_load(struct lock_table *table, const struct action_image *image); /
 uint64_t actions_check(const struct lock_table *table);                        /* returns the counted bytes */
 
 const char *ack_bad_field(const struct action_image *ack); /* NULL: none */
-uint64_t ack_deadline_ms(const struct action_image *ack);
-struct table_action *acks_find(const struct lock_table *table, struct slice job); /* also one that has expired */
+uint64_t ack_ttl_ms(const struct action_image *ack);
+uint64_t ack_end_ms(const struct lock_table *table, const struct action_image *ack); /* by the earlier clock */
+struct table_action *acks_find(const struct lock_table *table, struct slice job);    /* also one that has expired */
 /* Replaces the job's. Expired ones are removed once the limit is reached. False: there is no room. */
 bool acks_put(struct lock_table *table, const struct action_image *ack);
 void acks_remove(struct lock_table *table, struct table_action *ack); /* NULL: nothing */

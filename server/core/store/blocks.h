@@ -54,17 +54,19 @@ struct table_freeze {
     uint64_t ttl_ms;
     uint64_t deadline_ms;
     int64_t created_wall_ms;
+    int64_t end_wall_ms;
     uint16_t scope_len;
     uint16_t actor_len;
     uint16_t reason_len;
     uint8_t texts[]; /* scope, actor, reason */
 };
 
-/* Both sets have the addresses of freezes. `prefixes` says how many scopes are the beginning of ids, by its length ("*":
+/* The sets have the addresses of freezes. `prefixes` says how many scopes are the beginning of ids, by its length ("*":
  * 0), so that only such as there are are looked for. */
 struct table_freezes {
     struct ordered by_scope;
     struct ordered by_deadline;
+    struct ordered by_wall_end; /* only those that have one */
     uint16_t prefixes[LIMIT_NAME_BYTES];
 };
 

@@ -1,4 +1,5 @@
-/* Drains, by their host and by their deadline. */
+/* Drains, by their host, by their deadline and by their wall-clock end. */
+#include "core/model/wall_end.h"
 #include "core/store/event.h"
 #include "core/store/fleet.h"
 #include "core/store/pools.h"
@@ -32,12 +33,21 @@ static int compare_deadlines(const void *unused, uint64_t a, uint64_t b)
     return a_ms == b_ms ? compare_hosts(unused, a, b) : (a_ms > b_ms) - (a_ms < b_ms);
 }
 
+static int compare_wall_ends(const void *unused, uint64_t a, uint64_t b)
+{
+    int64_t a_ms = drain_at(a)->image.end_wall_ms;
+    int64_t b_ms = drain_at(b)->image.end_wall_ms;
+    return a_ms == b_ms ? compare_hosts(unused, a, b) : (a_ms > b_ms) - (a_ms < b_ms);
+}
+
 void drains_open(struct lock_table *table)
 {
     static const struct ordered_order hosts = {.compare = compare_hosts, .compare_probe = compare_host_probe};
     static const struct ordered_order deadlines = {.compare = compare_deadlines};
+    static const struct ordered_order wall_ends = {.compare = compare_wall_ends};
     ordered_init(&table->fleet.drains, &hosts, NULL);
     ordered_init(&table->fleet.drains_by_deadline, &deadlines, NULL);
+    ordered_init(&table->fleet.drains_by_wall_end, &wall_ends, NULL);
 }
 
 struct table_drain *drains_find(const struct lock_table *table, struct slice host)
@@ -83,10 +93,11 @@ struct freeze_view drain_view_of(const struct lock_table *table, const struct ta
                                .created_wall_ms = image->created_wall_ms,
                                .is_drain = true,
                                .is_endless = image->ttl_ms == 0};
+    uint64_t end_ms = wall_end_limit_deadline(&table->numbers, image->deadline_ms, image->end_wall_ms);
     if (view.is_endless) {
         view.ttl_ms = view.remaining_ms = LIMIT_FREEZE_MS;
-    } else if (image->deadline_ms > table->numbers.now_ms) {
-        view.remaining_ms = image->deadline_ms - table->numbers.now_ms;
+    } else if (end_ms > table->numbers.now_ms) {
+        view.remaining_ms = end_ms - table->numbers.now_ms;
     }
     view.expires_wall_ms = table->numbers.wall_ms + (int64_t)view.remaining_ms;
     return view;
@@ -96,6 +107,9 @@ static void unlink_drain(struct lock_table *table, const struct table_drain *dra
 {
     CHECK(ordered_remove(&table->fleet.drains, (uintptr_t)drain));
     CHECK(ordered_remove(&table->fleet.drains_by_deadline, (uintptr_t)drain));
+    if (drain->image.end_wall_ms != WALL_END_NONE) {
+        CHECK(ordered_remove(&table->fleet.drains_by_wall_end, (uintptr_t)drain));
+    }
     table->state_bytes -= drain_count_bytes(&drain->image);
 }
 
@@ -115,6 +129,9 @@ struct table_drain *drains_put(struct lock_table *table, const struct drain_imag
     }
     CHECK(ordered_insert(&table->fleet.drains, (uintptr_t)drain));
     CHECK(ordered_insert(&table->fleet.drains_by_deadline, (uintptr_t)drain));
+    if (drain->image.end_wall_ms != WALL_END_NONE) {
+        CHECK(ordered_insert(&table->fleet.drains_by_wall_end, (uintptr_t)drain));
+    }
     table->state_bytes += drain_count_bytes(&drain->image);
     pools_update_host(table, drain->image.host);
     return drain;
@@ -142,21 +159,42 @@ void drains_end(struct lock_table *table, struct table_drain *drain)
 
 /* ---- time ---- */
 
-static struct table_drain *first_to_end(const struct lock_table *table)
+static struct table_drain *first_of(const struct ordered *set)
 {
-    struct ordered_cursor at = ordered_first(&table->fleet.drains_by_deadline);
+    struct ordered_cursor at = ordered_first(set);
     return drains_next(&at);
 }
 
 uint64_t drains_next_ms(const struct lock_table *table)
 {
-    const struct table_drain *first = first_to_end(table);
+    const struct table_drain *first = first_of(&table->fleet.drains_by_deadline);
     return first == NULL ? SCHEDULE_NEVER_MS : first->image.deadline_ms;
+}
+
+bool drains_have_ended_by(const struct lock_table *table, int64_t wall_ms)
+{
+    const struct table_drain *first = first_of(&table->fleet.drains_by_wall_end);
+    return first != NULL && first->image.end_wall_ms <= wall_ms;
 }
 
 void drains_end_due(struct lock_table *table)
 {
     while (drains_next_ms(table) <= table->numbers.now_ms) {
-        drains_end(table, first_to_end(table));
+        drains_end(table, first_of(&table->fleet.drains_by_deadline));
+    }
+    while (table->numbers.wall_is_agreed && drains_have_ended_by(table, table->numbers.wall_ms)) {
+        drains_end(table, first_of(&table->fleet.drains_by_wall_end));
+    }
+}
+
+void drains_fix_wall_ends(struct lock_table *table)
+{
+    struct ordered_cursor at = ordered_first(&table->fleet.drains);
+    for (const struct table_drain *drain; (drain = drains_next(&at)) != NULL;) {
+        struct drain_image image = drain->image;
+        image.end_wall_ms = wall_end_of_deadline(&table->numbers, image.deadline_ms);
+        drain = drains_put(table, &image);
+        at = ordered_seek(&table->fleet.drains, &drain->image.host); /* the replacement has invalidated the cursor */
+        (void)drains_next(&at);
     }
 }

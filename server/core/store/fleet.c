@@ -2,6 +2,7 @@
 #include "core/store/fleet.h"
 
 #include "core/model/feature_version.h"
+#include "core/model/wall_end.h"
 #include "core/store/actions.h"
 #include "core/store/draft.h"
 #include "core/store/planned_pauses.h"
@@ -21,6 +22,7 @@ void fleet_close(struct lock_table *table)
 {
     ordered_close(&table->fleet.listings);
     ordered_close(&table->fleet.drains_by_deadline);
+    ordered_close(&table->fleet.drains_by_wall_end);
     ordered_close_and_free(&table->fleet.agents);
     ordered_close_and_free(&table->fleet.lists);
     ordered_close_and_free(&table->fleet.drains);
@@ -144,10 +146,12 @@ bool lock_table_frozen_next_fleet_item(struct lock_table_frozen *frozen, struct 
 
 static bool drain_is_sound(const struct drain_image *image, const struct table_image *numbers)
 {
-    bool ends_in_time = image->ttl_ms == 0 ? image->deadline_ms == SCHEDULE_NEVER_MS
-                                           : image->deadline_ms > numbers->now_ms &&
-                                                 image->deadline_ms - numbers->now_ms <= image->ttl_ms;
-    return drain_image_bad_field(image) == NULL && ends_in_time && table_wall_is_sound(image->created_wall_ms);
+    bool ends_in_time =
+        image->ttl_ms == 0
+            ? image->deadline_ms == SCHEDULE_NEVER_MS && image->end_wall_ms == WALL_END_NONE
+            : image->deadline_ms > numbers->now_ms && image->deadline_ms - numbers->now_ms <= image->ttl_ms;
+    return drain_image_bad_field(image) == NULL && ends_in_time && table_wall_is_sound(image->created_wall_ms) &&
+           wall_end_is_sound(numbers, image->end_wall_ms);
 }
 
 static bool agent_is_sound(const struct agent_image *image)
@@ -275,5 +279,6 @@ uint64_t fleet_check(const struct lock_table *table)
     ordered_check(&fleet->agents);
     ordered_check(&fleet->listings);
     ordered_check(&fleet->drains_by_deadline);
+    ordered_check(&fleet->drains_by_wall_end);
     return bytes;
 }

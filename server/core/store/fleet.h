@@ -1,7 +1,7 @@
 /* fleet: how agents, job lists and drains lie in memory. Private to core.
  *
  *   agents, by host and name ──▶ job_list (by hash; has a chain of its agents) ◀── listings, by schedule id
- *   drains, by host and by deadline
+ *   drains, by host, by deadline and by wall-clock end
  *
  * Like freezes they are blocks that a frozen image may read. Agents and drains are replaced rather than changed; of a list the
  * image keeps a copy of the two numbers that change. */
@@ -116,9 +116,12 @@ uint64_t drain_count_bytes(const struct drain_image *image);
 struct freeze_view drain_view_of(const struct lock_table *table, const struct table_drain *drain);
 struct table_drain *drains_put(struct lock_table *table, const struct drain_image *image); /* replaces the host's */
 void drains_tell(struct lock_table *table, const struct table_drain *drain, bool is_gone);
-void drains_end(struct lock_table *table, struct table_drain *drain); /* with its event */
-uint64_t drains_next_ms(const struct lock_table *table);              /* SCHEDULE_NEVER_MS: none */
+void drains_end(struct lock_table *table, struct table_drain *drain);       /* with its event */
+uint64_t drains_next_ms(const struct lock_table *table);                    /* SCHEDULE_NEVER_MS: none */
+bool drains_have_ended_by(const struct lock_table *table, int64_t wall_ms); /* whether that agreed time ends one */
 void drains_end_due(struct lock_table *table);
+/* Gives the drains of an older feature version the wall-clock end that they show now. */
+void drains_fix_wall_ends(struct lock_table *table);
 
 /* ---- nodes.c ---- */
 

@@ -16,7 +16,8 @@ struct table_fleet {
     struct ordered listings;
     struct ordered drains;
     struct ordered drains_by_deadline;
-    struct ordered removals; /* oldest first */
+    struct ordered drains_by_wall_end; /* only those that have one */
+    struct ordered removals;           /* oldest first */
     struct ordered removals_by_job;
     struct ordered pauses; /* planned ones, by scope and start */
     struct ordered pauses_by_due;

@@ -9,6 +9,7 @@
 #include <string.h>
 
 #include "core/model/feature_version.h"
+#include "core/model/wall_end.h"
 #include "core/store/event.h"
 #include "core/store/paging.h"
 #include "core/store/pools.h"
@@ -61,16 +62,27 @@ static int compare_deadlines(const void *unused, uint64_t a, uint64_t b)
 
 static const struct ordered_order order_of_deadlines = {.compare = compare_deadlines};
 
+static int compare_wall_ends(const void *unused, uint64_t a, uint64_t b)
+{
+    int64_t a_ms = freeze_at(a)->end_wall_ms;
+    int64_t b_ms = freeze_at(b)->end_wall_ms;
+    return a_ms == b_ms ? compare_scopes(unused, a, b) : (a_ms > b_ms) - (a_ms < b_ms);
+}
+
+static const struct ordered_order order_of_wall_ends = {.compare = compare_wall_ends};
+
 void freezes_open(struct lock_table *table)
 {
     ordered_init(&table->freezes.by_scope, &order_of_scopes, NULL);
     ordered_init(&table->freezes.by_deadline, &order_of_deadlines, NULL);
+    ordered_init(&table->freezes.by_wall_end, &order_of_wall_ends, NULL);
 }
 
 void freezes_close(struct lock_table *table)
 {
     ordered_close_and_free(&table->freezes.by_scope);
     ordered_close(&table->freezes.by_deadline);
+    ordered_close(&table->freezes.by_wall_end);
 }
 
 /* ---- scopes ---- */
@@ -92,9 +104,10 @@ struct table_freeze *freezes_find(const struct lock_table *table, struct slice s
     return ordered_find(&table->freezes.by_scope, &scope, &address) ? freeze_at(address) : NULL;
 }
 
-static const struct table_freeze *later_of(const struct table_freeze *wider, const struct table_freeze *narrower)
+static const struct table_freeze *later_of(const struct lock_table *table, const struct table_freeze *wider,
+                                           const struct table_freeze *narrower)
 {
-    bool is_later = wider == NULL || (narrower != NULL && narrower->deadline_ms > wider->deadline_ms);
+    bool is_later = wider == NULL || (narrower != NULL && freeze_end_ms(table, narrower) > freeze_end_ms(table, wider));
     return is_later ? narrower : wider;
 }
 
@@ -109,19 +122,23 @@ static const struct table_freeze *find_over_id(const struct lock_table *table, s
     for (size_t len = 0; len < LIMIT_NAME_BYTES && len <= schedule_id.len; len++) {
         scope[len] = '*';
         if (freezes->prefixes[len] > 0) {
-            last = later_of(last, freezes_find(table, (struct slice){.base = scope, .len = len + 1}));
+            last = later_of(table, last, freezes_find(table, (struct slice){.base = scope, .len = len + 1}));
         }
         if (len < schedule_id.len) {
             scope[len] = schedule_id.base[len];
         }
     }
-    return later_of(last, freezes_find(table, schedule_id));
+    return later_of(table, last, freezes_find(table, schedule_id));
 }
 
 const struct table_freeze *freezes_find_of_restore(const struct lock_table *table)
 {
     const struct table_freeze *freeze = freezes_find(table, slice_of("*"));
-    return freeze != NULL && slice_equal(freeze_image_of(freeze).actor, slice_of(REVIVAL_ACTOR)) ? freeze : NULL;
+    if (freeze == NULL) {
+        return NULL;
+    }
+    const struct freeze_image image = freeze_image_of(freeze);
+    return freeze_image_is_of_restore(&image) ? freeze : NULL;
 }
 
 const struct table_freeze *freezes_find_over(const struct lock_table *table, struct slice schedule_id)
@@ -142,8 +159,19 @@ struct freeze_image freeze_image_of(const struct table_freeze *freeze)
                                  .reason = {.base = actor + freeze->actor_len, .len = freeze->reason_len},
                                  .ttl_ms = freeze->ttl_ms,
                                  .deadline_ms = freeze->deadline_ms,
-                                 .created_wall_ms = freeze->created_wall_ms};
+                                 .created_wall_ms = freeze->created_wall_ms,
+                                 .end_wall_ms = freeze->end_wall_ms};
     return image;
+}
+
+bool freeze_image_is_of_restore(const struct freeze_image *image)
+{
+    return slice_equal(image->scope, slice_of("*")) && slice_equal(image->actor, slice_of(REVIVAL_ACTOR));
+}
+
+uint64_t freeze_end_ms(const struct lock_table *table, const struct table_freeze *freeze)
+{
+    return wall_end_limit_deadline(&table->numbers, freeze->deadline_ms, freeze->end_wall_ms);
 }
 
 struct freeze_view freeze_view_of(const struct lock_table *table, const struct table_freeze *freeze)
@@ -154,8 +182,9 @@ struct freeze_view freeze_view_of(const struct lock_table *table, const struct t
                                .reason = image.reason,
                                .ttl_ms = image.ttl_ms,
                                .created_wall_ms = image.created_wall_ms};
-    if (image.deadline_ms > table->numbers.now_ms) { /* or it ends just now */
-        view.remaining_ms = image.deadline_ms - table->numbers.now_ms;
+    uint64_t end_ms = freeze_end_ms(table, freeze);
+    if (end_ms > table->numbers.now_ms) { /* or it ends just now */
+        view.remaining_ms = end_ms - table->numbers.now_ms;
     }
     view.expires_wall_ms = table->numbers.wall_ms + (int64_t)view.remaining_ms;
     return view;
@@ -179,7 +208,7 @@ bool freeze_image_is_sound(const struct freeze_image *image, const struct table_
 {
     return freeze_image_bad_field(image) == NULL && image->deadline_ms > numbers->now_ms &&
            image->deadline_ms <= numbers->now_ms + image->ttl_ms && image->deadline_ms >= image->ttl_ms &&
-           table_wall_is_sound(image->created_wall_ms);
+           table_wall_is_sound(image->created_wall_ms) && wall_end_is_sound(numbers, image->end_wall_ms);
 }
 
 /* That of everything counts nothing, so that it finds room in a full state, too: whoever restores one has to freeze it. */
@@ -199,23 +228,45 @@ static void count_prefix(struct lock_table *table, const struct table_freeze *fr
     }
 }
 
-void freezes_add(struct lock_table *table, const struct freeze_image *image)
+static struct table_freeze *freeze_new(const struct lock_table *table, const struct freeze_image *image)
 {
     size_t len = image->scope.len + image->actor.len + image->reason.len;
     struct table_freeze *freeze = table_block_new(table, offsetof(struct table_freeze, texts) + len);
     freeze->ttl_ms = image->ttl_ms;
     freeze->deadline_ms = image->deadline_ms;
     freeze->created_wall_ms = image->created_wall_ms;
+    freeze->end_wall_ms = image->end_wall_ms;
     freeze->scope_len = (uint16_t)image->scope.len;
     freeze->actor_len = (uint16_t)image->actor.len;
     freeze->reason_len = (uint16_t)image->reason.len;
     memcpy(freeze->texts, image->scope.base, image->scope.len);
     memcpy(freeze->texts + image->scope.len, image->actor.base, image->actor.len);
     memcpy(freeze->texts + image->scope.len + image->actor.len, image->reason.base, image->reason.len);
+    return freeze;
+}
+
+/* The image's texts may be those of the freeze that it replaces. */
+static const struct table_freeze *store(struct lock_table *table, const struct freeze_image *image)
+{
+    struct table_freeze *freeze = freeze_new(table, image);
+    struct table_freeze *before = freezes_find(table, image->scope);
+    uint64_t bytes = freeze_image_count_bytes(image);
+    if (before != NULL) {
+        freezes_remove(table, before);
+    }
     CHECK(ordered_insert(&table->freezes.by_scope, (uintptr_t)freeze));
     CHECK(ordered_insert(&table->freezes.by_deadline, (uintptr_t)freeze));
+    if (freeze->end_wall_ms != WALL_END_NONE) {
+        CHECK(ordered_insert(&table->freezes.by_wall_end, (uintptr_t)freeze));
+    }
     count_prefix(table, freeze, 1);
-    table->state_bytes += freeze_image_count_bytes(image);
+    table->state_bytes += bytes;
+    return freeze;
+}
+
+void freezes_put(struct lock_table *table, const struct freeze_image *image)
+{
+    (void)store(table, image);
 }
 
 void freezes_remove(struct lock_table *table, struct table_freeze *freeze)
@@ -225,31 +276,62 @@ void freezes_remove(struct lock_table *table, struct table_freeze *freeze)
     count_prefix(table, freeze, -1);
     CHECK(ordered_remove(&table->freezes.by_scope, (uintptr_t)freeze));
     CHECK(ordered_remove(&table->freezes.by_deadline, (uintptr_t)freeze));
+    if (freeze->end_wall_ms != WALL_END_NONE) {
+        CHECK(ordered_remove(&table->freezes.by_wall_end, (uintptr_t)freeze));
+    }
     table_block_discard(table, &freeze->block);
 }
 
 /* ---- time ---- */
 
-static struct table_freeze *first_to_end(const struct lock_table *table)
+static struct table_freeze *first_of(const struct ordered *set)
 {
-    struct ordered_cursor at = ordered_first(&table->freezes.by_deadline);
+    struct ordered_cursor at = ordered_first(set);
     uint64_t address;
     return ordered_next(&at, &address) ? freeze_at(address) : NULL;
 }
 
 uint64_t freezes_next_ms(const struct lock_table *table)
 {
-    const struct table_freeze *first = first_to_end(table);
+    const struct table_freeze *first = first_of(&table->freezes.by_deadline);
     return first == NULL ? SCHEDULE_NEVER_MS : first->deadline_ms;
+}
+
+bool freezes_have_ended_by(const struct lock_table *table, int64_t wall_ms)
+{
+    const struct table_freeze *first = first_of(&table->freezes.by_wall_end);
+    return first != NULL && first->end_wall_ms <= wall_ms;
+}
+
+static void end_first_of(struct lock_table *table, const struct ordered *set)
+{
+    struct table_freeze *freeze = first_of(set);
+    const struct freeze_view view = freeze_view_of(table, freeze);
+    event_tell_freeze(table, &view, true);
+    freezes_remove(table, freeze);
 }
 
 void freezes_end_due(struct lock_table *table)
 {
     while (freezes_next_ms(table) <= table->numbers.now_ms) {
-        struct table_freeze *freeze = first_to_end(table);
-        const struct freeze_view view = freeze_view_of(table, freeze);
-        event_tell_freeze(table, &view, true);
-        freezes_remove(table, freeze);
+        end_first_of(table, &table->freezes.by_deadline);
+    }
+    while (table->numbers.wall_is_agreed && freezes_have_ended_by(table, table->numbers.wall_ms)) {
+        end_first_of(table, &table->freezes.by_wall_end);
+    }
+}
+
+void freezes_fix_wall_ends(struct lock_table *table)
+{
+    struct ordered_cursor at = ordered_first(&table->freezes.by_scope);
+    for (struct freeze_image image; freezes_next(&at, &image);) {
+        if (freeze_image_is_of_restore(&image)) {
+            continue;
+        }
+        image.end_wall_ms = wall_end_of_deadline(&table->numbers, image.deadline_ms);
+        const struct slice scope = scope_of(store(table, &image));
+        at = ordered_seek(&table->freezes.by_scope, &scope); /* the replacement has invalidated the cursor */
+        (void)freezes_next(&at, &image);
     }
 }
 
@@ -258,17 +340,14 @@ void freezes_end_due(struct lock_table *table)
 void freezes_force(struct lock_table *table, const struct freeze_image *image)
 {
     struct freeze_image forced = *image;
-    struct table_freeze *before = freezes_find(table, image->scope);
+    const struct table_freeze *before = freezes_find(table, image->scope);
     if (before == NULL && table->freezes.by_scope.count >= LIMIT_FREEZES) {
-        before = first_to_end(table);
-    } else if (before != NULL && before->deadline_ms > image->deadline_ms) {
+        freezes_remove(table, first_of(&table->freezes.by_deadline));
+    } else if (before != NULL && freeze_end_ms(table, before) > image->deadline_ms) {
         forced.deadline_ms = before->deadline_ms;
         forced.ttl_ms = before->ttl_ms;
     }
-    if (before != NULL) {
-        freezes_remove(table, before);
-    }
-    freezes_add(table, &forced);
+    freezes_put(table, &forced);
 }
 
 /* ---- asking ---- */
@@ -350,9 +429,11 @@ uint64_t freezes_check(const struct lock_table *table)
     uint16_t prefixes[LIMIT_NAME_BYTES] = {0};
     ordered_check(&freezes->by_scope);
     ordered_check(&freezes->by_deadline);
+    ordered_check(&freezes->by_wall_end);
     CHECK(freezes->by_scope.count == freezes->by_deadline.count && freezes->by_scope.count <= LIMIT_FREEZES);
     CHECK(freezes->by_scope.count == 0 || table->numbers.rules_version >= RULES_VERSION_GROUPS);
     uint64_t bytes = 0;
+    uint64_t n_wall_ends = 0;
     uint64_t address;
     struct ordered_cursor at = ordered_first(&freezes->by_deadline);
     while (ordered_next(&at, &address)) {
@@ -361,8 +442,9 @@ uint64_t freezes_check(const struct lock_table *table)
         CHECK(freeze_image_is_sound(&image, &table->numbers) && freeze->block.epoch <= table->epoch);
         CHECK(freezes_find(table, image.scope) == freeze);
         bytes += freeze_image_count_bytes(&image);
+        n_wall_ends += image.end_wall_ms != WALL_END_NONE;
         prefixes[image.scope.len - 1] = (uint16_t)(prefixes[image.scope.len - 1] + is_prefix_scope(image.scope));
     }
-    CHECK(memcmp(prefixes, freezes->prefixes, sizeof prefixes) == 0);
+    CHECK(memcmp(prefixes, freezes->prefixes, sizeof prefixes) == 0 && n_wall_ends == freezes->by_wall_end.count);
     return bytes;
 }

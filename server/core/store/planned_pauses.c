@@ -1,6 +1,7 @@
 #include "core/store/planned_pauses.h"
 
 #include "core/model/feature_version.h"
+#include "core/model/wall_end.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
 #include "core/store/freezes.h"
@@ -150,6 +151,12 @@ static const struct planned_pause *store(struct lock_table *table, const struct 
 
 /* ---- beginning ---- */
 
+/* After an outage, one entry can end a freeze and begin a plan although there was a time between the two. */
+static bool has_gap_before(const struct planned_pause *pause, const struct table_freeze *before)
+{
+    return before->end_wall_ms != WALL_END_NONE && before->end_wall_ms < pause->start_s * 1000 - DRIFT_MS;
+}
+
 /* The plan is not over. It extends a freeze of its scope that would end earlier. */
 static void begin(struct lock_table *table, const struct planned_pause *pause, int64_t created_wall_ms)
 {
@@ -164,14 +171,17 @@ static void begin(struct lock_table *table, const struct planned_pause *pause, i
                                  .deadline_ms = table->numbers.now_ms + ttl_ms,
                                  .created_wall_ms = created_wall_ms};
     const struct table_freeze *before = freezes_find(table, pause->scope);
-    if (before != NULL) {
-        if (before->deadline_ms >= image.deadline_ms) {
+    if (before != NULL && !has_gap_before(pause, before)) {
+        if (freeze_end_ms(table, before) >= image.deadline_ms) {
             return;
         }
         image.created_wall_ms = before->created_wall_ms;
         if (before == freezes_find_of_restore(table)) { /* it must go on refusing forced triggers */
             image.actor = slice_of(REVIVAL_ACTOR);
         }
+    }
+    if (!freeze_image_is_of_restore(&image)) {
+        image.end_wall_ms = wall_end_of_deadline(&table->numbers, image.deadline_ms);
     }
     freezes_force(table, &image);
     const struct freeze_view view = freeze_view_of(table, freezes_find(table, pause->scope));
@@ -185,22 +195,33 @@ static const struct planned_pause *first_due(const struct lock_table *table, int
     return pause != NULL && due_ms(pause) <= wall_ms ? pause : NULL;
 }
 
-bool lock_table_has_due_pause(const struct lock_table *table, int64_t wall_ms)
+bool planned_pauses_are_due(const struct lock_table *table, int64_t wall_ms)
 {
     return table->fleet.pauses.count > 0 && first_due(table, wall_ms) != NULL;
 }
 
-/* A plan that starts just after a freeze which ends now. Ends follow cluster time, so consecutive pauses could otherwise have a gap. */
-static const struct planned_pause *find_successor(const struct lock_table *table)
+/* A plan that starts just after a freeze which ends now. Ends also follow cluster time, so consecutive pauses could otherwise have
+ * a gap. `freezes` is one of the sets that are ordered by end. */
+static const struct planned_pause *find_successor(const struct lock_table *table, const struct ordered *freezes)
 {
-    struct ordered_cursor at = ordered_first(&table->freezes.by_deadline);
-    for (struct freeze_image freeze; freezes_next(&at, &freeze) && freeze.deadline_ms <= table->numbers.now_ms;) {
+    struct ordered_cursor at = ordered_first(freezes);
+    for (struct freeze_image freeze; freezes_next(&at, &freeze);) {
+        if (wall_end_limit_deadline(&table->numbers, freeze.deadline_ms, freeze.end_wall_ms) > table->numbers.now_ms) {
+            break;
+        }
         const struct planned_pause *pause = find_from(table, freeze.scope, table->numbers.wall_ms / 1000 + 1);
         if (pause != NULL && !pause->has_begun && due_ms(pause) <= table->numbers.wall_ms + DRIFT_MS) {
             return pause;
         }
     }
     return NULL;
+}
+
+static void begin_successors(struct lock_table *table, const struct ordered *freezes)
+{
+    for (const struct planned_pause *pause; (pause = find_successor(table, freezes)) != NULL;) {
+        begin(table, pause, created_ms(pause));
+    }
 }
 
 void planned_pauses_advance(struct lock_table *table)
@@ -215,8 +236,41 @@ void planned_pauses_advance(struct lock_table *table)
             begin(table, pause, created_ms(pause));
         }
     }
-    for (const struct planned_pause *pause; (pause = find_successor(table)) != NULL;) {
-        begin(table, pause, created_ms(pause));
+    begin_successors(table, &table->freezes.by_deadline);
+    begin_successors(table, &table->freezes.by_wall_end);
+}
+
+/* ---- restores ---- */
+
+/* The scope's first plan that has begun and starts at `start_s` or later; NULL: none. */
+static const struct planned_pause *find_begun_from(const struct lock_table *table, struct slice scope, int64_t start_s)
+{
+    const struct planned_pause *pause = find_from(table, scope, start_s);
+    while (pause != NULL && !pause->has_begun) {
+        pause = find_from(table, scope, pause->start_s + 1);
+    }
+    return pause;
+}
+
+/* Without an agreed wall clock the plans stay pending, and block as such. */
+void planned_pauses_begin_again(struct lock_table *table, struct slice scope)
+{
+    for (const struct planned_pause *pause = find_begun_from(table, scope, 0); pause != NULL;) {
+        struct planned_pause pending = *pause;
+        pending.has_begun = false;
+        (void)store(table, &pending);
+        pause = find_begun_from(table, scope, pending.start_s);
+    }
+    planned_pauses_advance(table);
+}
+
+void planned_pauses_drop_resumed(struct lock_table *table, struct slice scope)
+{
+    if (freezes_find(table, scope) != NULL) {
+        return;
+    }
+    for (const struct planned_pause *pause; (pause = find_begun_from(table, scope, 0)) != NULL;) {
+        planned_pauses_remove(table, pause);
     }
 }
 

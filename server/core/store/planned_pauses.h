@@ -22,6 +22,13 @@ bool planned_pauses_admit_scope(const struct lock_table *table, struct slice sco
 bool planned_pauses_put(struct lock_table *table, const struct planned_pause *pause);
 void planned_pauses_remove(struct lock_table *table, const struct planned_pause *pause);
 
+/* Begins the scope's plans again that have begun, after the freeze that stood for them was deleted for another reason. */
+void planned_pauses_begin_again(struct lock_table *table, struct slice scope);
+/* Drops the scope's plans that have begun, if the scope has no freeze. */
+void planned_pauses_drop_resumed(struct lock_table *table, struct slice scope);
+
+bool planned_pauses_are_due(const struct lock_table *table, int64_t wall_ms); /* one would begin or be dropped */
+
 /* Begins the plans that are due, and drops those that are over. It must precede freezes_end_due. */
 void planned_pauses_advance(struct lock_table *table);
 

@@ -326,10 +326,10 @@ static bool has_requests(const struct replica *replica)
            operations->foreign.first != NULL || refusals_first_overturned(replica) != NULL;
 }
 
-/* An entry in flight may begin it already. */
-static bool pause_needs_entry(struct replica *replica, int64_t wall_ms)
+/* Pauses and drains begin and end only in an entry. One that is in flight may do that already. */
+static bool wall_needs_entry(struct replica *replica, int64_t wall_ms)
 {
-    return lock_table_has_due_pause(replica->table, wall_ms) &&
+    return lock_table_is_due_by_wall(replica->table, wall_ms) &&
            replica->raft.last_applied == raft_last_index(&replica->raft);
 }
 
@@ -337,7 +337,7 @@ static bool pause_needs_entry(struct replica *replica, int64_t wall_ms)
 static bool needs_entry(struct replica *replica, struct stamp stamp)
 {
     return reads_want_barrier(replica) || clock_tick_due(replica) ||
-           (stamp.wall.is_agreed && (!replica->clock.told_agreed || pause_needs_entry(replica, stamp.wall.ms)));
+           (stamp.wall.is_agreed && (!replica->clock.told_agreed || wall_needs_entry(replica, stamp.wall.ms)));
 }
 
 /* False: there was nothing to do. Ticks and time-outs are few, and go first so that they always fit. */

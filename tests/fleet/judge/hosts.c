@@ -20,14 +20,14 @@ void fact_end(struct fact *fact, const struct journal_entry *entry)
     spans_truncate(&fact->possibly, entry->at_ms + EDGE_MS);
 }
 
-/* Time without a leader does not count towards the end, and a change of leader may delay it further.
+/* An end that falls into an outage takes effect once the cluster is back.
  * Excuse: late-end. */
 static int64_t action_find_latest_end(const struct history *history, const struct action *action)
 {
     if (action->until_ms == NEVER || spans_cover(history->service, action->began_ms, action->until_ms)) {
         return action->until_ms;
     }
-    return spans_advance(history->service, action->began_ms, action->until_ms - action->began_ms + GRACE_MS);
+    return spans_advance(history->service, action->until_ms, GRACE_MS);
 }
 
 void fact_begin(const struct history *history, struct fact *fact, const struct journal_entry *entry)

@@ -117,14 +117,85 @@ static void no_refusal_is_decided_without_the_entry_that_begins_a_pause(void **s
     assert_false(lock_table_refuses(f->table, &f->context, &acquire, NULL));
 }
 
+static void a_pause_that_ends_by_the_wall_clock_leaves_no_gap_before_the_next(void **state)
+{
+    struct fixture *f = *state;
+    fixture_put_freeze(f, "job", 99500);
+    plan(f, "job", 100, 200);
+    f->wall_ahead_ms += 99500;
+    expect_code(fixture_try(f, NULL), OUTCOME_FROZEN);
+}
+
+static void an_outage_moves_no_end_and_joins_no_separate_pauses(void **state)
+{
+    struct fixture *f = *state;
+    fixture_put_freeze(f, "job", 1000000);
+    plan(f, "job", 1100, 1200);
+    f->wall_ahead_ms += 1150000;
+    fixture_tick(f);
+    assert_int_equal(freeze_of(f, "job").created_wall_ms, (BASE_S + 1100) * 1000 - 1);
+    assert_int_equal(freeze_of(f, "job").remaining_ms, 50000);
+    f->wall_ahead_ms += 50000;
+    expect_code(fixture_try(f, NULL), OUTCOME_DONE);
+}
+
+static void restore(struct fixture *f)
+{
+    lock_table_revive(f->table, &(struct revival){.wall_ms = f->context.wall_ms, .reason = slice_of("restored")});
+}
+
 static void a_plan_outlasts_a_restore_and_extends_its_freeze(void **state)
 {
     struct fixture *f = *state;
     plan(f, "*", 10, 1000000);
-    lock_table_revive(f->table, &(struct revival){.wall_ms = f->context.wall_ms, .reason = slice_of("restored")});
+    restore(f);
     move_to(f, 10);
     expect_text(freeze_of(f, "*").actor, REVIVAL_ACTOR);
     assert_int_equal(freeze_of(f, "*").remaining_ms, 999990000);
+    f->wall_ahead_ms += 1000000000;
+    expect_code(fixture_try(f, NULL), OUTCOME_FROZEN);
+}
+
+static void lifting_the_pause_of_a_restore_leaves_a_planned_pause_in_force(void **state)
+{
+    struct fixture *f = *state;
+    plan(f, "*", 10, 100); /* begins before the backup */
+    plan(f, "*", 20, 1000000);
+    plan(f, "*", 2000000, 3000000);
+    move_to(f, 10);
+    restore(f);
+    move_to(f, 20);
+    expect_text(fixture_delete_freeze(f, "*")->freeze.actor, REVIVAL_ACTOR);
+    expect_text(freeze_of(f, "*").actor, "ops");
+    assert_int_equal(freeze_of(f, "*").created_wall_ms, (BASE_S + 10) * 1000 - 1);
+    assert_int_equal(freeze_of(f, "*").expires_wall_ms, (BASE_S + 1000000) * 1000);
+    fixture_delete_freeze(f, "*");
+    expect_code(fixture_try(f, NULL), OUTCOME_DONE);
+}
+
+static void a_planned_pause_stays_in_force_if_the_clocks_disagree_at_the_lifting(void **state)
+{
+    struct fixture *f = *state;
+    plan(f, "*", 10, 100);
+    restore(f);
+    move_to(f, 10);
+    f->wall_is_agreed = false;
+    fixture_delete_freeze(f, "*");
+    expect_code(fixture_try(f, NULL), OUTCOME_FROZEN);
+}
+
+static void a_restore_does_not_bring_back_a_planned_pause_that_was_resumed(void **state)
+{
+    struct fixture *f = *state;
+    plan(f, "*", 10, 100);
+    plan(f, "*", 50, 60);
+    move_to(f, 10);
+    fixture_delete_freeze(f, "*");
+    restore(f);
+    fixture_delete_freeze(f, "*");
+    expect_code(fixture_try(f, NULL), OUTCOME_DONE);
+    move_to(f, 50);
+    assert_int_equal(freeze_of(f, "*").remaining_ms, 10000);
 }
 
 static void plans_are_limited_and_reserve_the_places_of_their_freezes(void **state)
@@ -203,6 +274,15 @@ int main(void)
         cmocka_unit_test_setup_teardown(a_clock_without_agreement_blocks_but_uses_up_no_plan, set_up, tear_down),
         cmocka_unit_test_setup_teardown(no_refusal_is_decided_without_the_entry_that_begins_a_pause, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_plan_outlasts_a_restore_and_extends_its_freeze, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(a_pause_that_ends_by_the_wall_clock_leaves_no_gap_before_the_next, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(an_outage_moves_no_end_and_joins_no_separate_pauses, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(lifting_the_pause_of_a_restore_leaves_a_planned_pause_in_force, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(a_planned_pause_stays_in_force_if_the_clocks_disagree_at_the_lifting, set_up,
+                                        tear_down),
+        cmocka_unit_test_setup_teardown(a_restore_does_not_bring_back_a_planned_pause_that_was_resumed, set_up,
+                                        tear_down),
         cmocka_unit_test_setup_teardown(plans_are_limited_and_reserve_the_places_of_their_freezes, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_plan_needs_its_feature_version_and_loads_once, set_up, tear_down),
         cmocka_unit_test_setup_teardown(a_plan_with_another_reason_replaces_the_known_one, set_up, tear_down),
