@@ -215,6 +215,9 @@ int request_by_name(int argc, char **argv, const struct named *named)
         request.names_job = named->names_job;
         request_record(&request, named->method, request_path(named->path, request.arguments.list[0], ""), NULL,
                        named->fields);
+        if (named->follow_up != NULL) {
+            named->follow_up(&request);
+        }
     }
     return request_close(&request);
 }

@@ -87,7 +87,8 @@ struct named {
     const char *path; /* in front of the name */
     const char *what; /* "there is no WHAT NAME" */
     bool names_job;
-    const struct show_field *fields; /* NULL: a success prints nothing without --json */
+    const struct show_field *fields;            /* NULL: a success prints nothing without --json */
+    void (*follow_up)(struct request *request); /* called after the request, also a failed one; may be NULL */
 };
 int request_by_name(int argc, char **argv, const struct named *named);
 

@@ -3,6 +3,7 @@
 #include "cli/api/listing.h"
 #include "cli/api/suggest.h"
 #include "cli/cmd/command.h"
+#include "cli/fleet/fleet.h"
 #include "lib/result.h"
 
 static const struct show_field record_fields[] = {
@@ -84,7 +85,8 @@ int command_unfreeze(int argc, char **argv)
                         .method = "DELETE",
                         .path = "/freezes/",
                         .what = "freeze",
-                        .names_job = true});
+                        .names_job = true,
+                        .follow_up = fleet_warn_if_all_stay_paused});
 }
 
 int command_freezes(int argc, char **argv)

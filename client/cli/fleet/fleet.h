@@ -2,6 +2,8 @@
 #ifndef BATON_CLI_FLEET_FLEET_H
 #define BATON_CLI_FLEET_FLEET_H
 
+struct request;
+
 /* argv[0] is the subcommand's name. They return the exit code. */
 int fleet_status(int argc, char **argv);
 int fleet_next(int argc, char **argv);
@@ -17,5 +19,8 @@ int fleet_ack(int argc, char **argv);
 int fleet_unack(int argc, char **argv);
 int fleet_history(int argc, char **argv);
 int fleet_report(int argc, char **argv);
+
+/* After a request has ended the pause that its argument names: says so if that was a restore's and a planned one remains. */
+void fleet_warn_if_all_stay_paused(struct request *request);
 
 #endif

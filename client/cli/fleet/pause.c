@@ -63,6 +63,26 @@ static bool time_check_quotes(const struct arguments *arguments, const char *opt
 
 /* ---- pause ---- */
 
+/* Repeating a plan does not undo a resume, so that a list of holidays can be applied at any time. The response looks like a
+ * success, though, and the user must learn that jobs start. */
+static void plan_warn_if_resumed(struct request *request, const json_t *plan)
+{
+    const char *scope = result_string(plan, "scope");
+    long long remaining_ms = field_number(plan, "remaining_ms");
+    bool is_under_way = remaining_ms > 0 && remaining_ms < field_number(plan, "ttl_ms");
+    if (!json_is_false(json_object_get(plan, "changed")) || !is_under_way) {
+        return;
+    }
+    json_t *freeze = request_try(request, "GET", request_path("/freezes/", scope, ""));
+    if (freeze == NULL && request->code == 0) {
+        command_complain(
+            "%.256s is not paused: this pause has begun and was ended early, and planning it again changes "
+            "nothing; baton pause without --from pauses it now",
+            scope);
+    }
+    json_decref(freeze);
+}
+
 static void jobs_pause(struct request *request, const json_t *body)
 {
     static const struct show_field fields[] = {
@@ -89,6 +109,9 @@ static void jobs_pause(struct request *request, const json_t *body)
     }
     if (is_planned && request->code == 0 && field_number(json_array_get(freezes, 0), "remaining_ms") == 0) {
         command_complain("this pause is already over, so nothing was changed");
+    }
+    for (size_t i = 0; i < json_array_size(freezes); i++) {
+        plan_warn_if_resumed(request, json_array_get(freezes, i));
     }
     json_decref(freezes);
 }
@@ -177,6 +200,17 @@ static int64_t pauses_end(struct request *request, const char *id)
     return count;
 }
 
+void fleet_warn_if_all_stay_paused(struct request *request)
+{
+    if (request->code != 0 || strcmp(request->arguments.list[0], "*") != 0) {
+        return;
+    }
+    json_t *freeze = request_peek(request->client, request_path("/freezes/", "*", ""));
+    json_t *all_jobs = json_pack("{s:o?}", "freeze", freeze);
+    (void)status_item_warn_of_pause(&request->output, all_jobs, "all jobs are still", "");
+    json_decref(all_jobs);
+}
+
 static void job_resume(struct request *request, const char *id, bool is_halt, const char *without)
 {
     int64_t count = without != NULL ? halt_leave_out(request, without)
@@ -186,6 +220,7 @@ static void job_resume(struct request *request, const char *id, bool is_halt, co
         return;
     }
     request_print(request, json_pack("{s:I}", "resumed", (json_int_t)count), NULL);
+    fleet_warn_if_all_stay_paused(request);
     char lead[512];
     (void)snprintf(lead, sizeof lead, "%.256s is still", id);
     json_t *job = lookup_peek_job(request, id);

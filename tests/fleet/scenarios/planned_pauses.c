@@ -72,12 +72,29 @@ SCENARIO_WITH_NODES(repeating_a_plan_changes_nothing_before_during_or_after_it, 
     expect_int(planned_count(), 1);
     advance_to("03:10");
     expect_int(baton("resume bill --from " AT("03:00"))->exit_code, 1);
+    expect_text(errors_of(baton(PLAN " --for 2h")), "");
     baton_ok("resume bill");
-    baton_ok(PLAN " --for 2h");
+    const struct process *repeat = baton(PLAN " --for 2h");
+    expect_int(repeat->exit_code, 0);
+    expect_contains(errors_of(repeat), "bill is not paused");
     advance_to("05:01");
     expect_contains(errors_of(baton(PLAN " --for 2h")), "already over");
     expect_runs("bill 04:00 on a at 04:00", "bill 05:00 on a at 05:00");
     expect_int(count_of(baton_ok("history bill"), "pause planned"), 1);
+}
+
+SCENARIO(lifting_the_pause_of_a_restore_says_that_a_planned_pause_remains)
+{
+    static const char *const commands[] = {"resume '*'", "unfreeze '*'"};
+    baton_ok("pause '*' --from " AT("02:00") " --for 2h --actor alice");
+    for (size_t i = 0; i < sizeof commands / sizeof commands[0]; i++) {
+        http("PUT /freezes/* {'actor': 'batond', 'reason': 'restored', 'ttl_ms': 604800000}");
+        const struct process *lifting = baton("%s", commands[i]);
+        expect_int(lifting->exit_code, 0);
+        expect_contains(errors_of(lifting), "all jobs are still paused by alice");
+    }
+    expect_text(errors_of(baton("resume '*'")), "");
+    expect(http("GET /freezes/*") == NULL);
 }
 
 SCENARIO(a_plan_can_be_cancelled_or_start_in_the_past)
