@@ -8,6 +8,7 @@
 #include "lib/acquire_body.h"
 #include "lib/call.h"
 #include "lib/result.h"
+#include "run/firing/wait_table.h"
 #include "run/record/record.h"
 
 /* The service's limits. */
@@ -38,10 +39,10 @@ static json_t *source_render(const struct config_job *job)
  * that is refused unless it waits for a window. */
 static bool details_add_request_limits(json_t *details, const struct config_job *job)
 {
-    const struct spec *spec = &job->spec;
+    const struct firing_rules rules = pending_rules(job);
     json_int_t on_time_ms = FIRING_ON_TIME_MS + (json_int_t)pending_patience_ms(job);
     bool catches_up = config_job_catches_up(job);
-    bool waits = spec->window_ms != 0 && !spec->skips_if_blocked;
+    bool waits = wait_table_limit_ms(&rules, WAIT_FOR_PAUSE) == WAIT_FOREVER;
     return json_object_set_new(details, "first_request_within_ms", json_integer(catches_up ? 0 : on_time_ms)) == 0 &&
            json_object_set_new(details, "last_request_within_ms", json_integer(waits ? 0 : on_time_ms)) == 0;
 }

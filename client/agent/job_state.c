@@ -7,6 +7,7 @@
 
 #include "base/clock.h"
 #include "run/firing/times.h"
+#include "run/firing/wait_table.h"
 
 enum { SECOND_MS = 1000, YEAR_S = 366 * 86400 };
 enum { WITHDRAWAL_MS = 500 }; /* for the service to learn that a timetable is withdrawn */
@@ -383,22 +384,27 @@ void job_state_declared(struct job_state *job_state, int64_t changed_ms)
     }
 }
 
+/* Whether a host that met the obstacle would still be asking `late_ms` after the planned instant. */
+static bool still_waits(const struct config_job *job, enum wait_obstacle obstacle, int64_t late_ms)
+{
+    const struct firing_rules rules = pending_rules(job);
+    return (uint64_t)late_ms < wait_table_limit_ms(&rules, obstacle);
+}
+
 static bool is_worth_resuming(const struct config_job *job, enum job_state_progress progress, int64_t late_ms)
 {
-    bool waits = job->spec.window_ms != 0 && !job->spec.skips_if_blocked;
     switch (progress) {
     case JOB_STATE_UNASKED: /* no other host, or no later firing, makes up for it */
         return job->spec.is_rolling || timetable_is_at(&job->timetable);
     case JOB_STATE_SKIPPED: /* a parent that was skipped may still succeed */
         return job->spec.constraints.after != NULL;
     case JOB_STATE_BLOCKED: /* the service closes a turn that a pause has skipped */
-        return waits || job->spec.is_rolling;
+        return still_waits(job, WAIT_FOR_EARLIER_RUN, late_ms);
     case JOB_STATE_REBOOTING:
-        return waits || spec_has_constraints(&job->spec) || timetable_is_at(&job->timetable) ||
-               late_ms < (int64_t)firing_reboot_wait_ms(job->spec.jitter_ms, job->spec.wait_ms);
-    case JOB_STATE_REFUSED:
+        return still_waits(job, WAIT_FOR_REBOOT, late_ms) || timetable_is_at(&job->timetable);
+    case JOB_STATE_REFUSED: /* the firing may have been waiting for its turn before that */
     case JOB_STATE_WAITING:
-        return waits || spec_has_constraints(&job->spec) || job->limit != NULL;
+        return still_waits(job, job->limit != NULL ? WAIT_FOR_LIMIT : WAIT_FOR_SLOT, late_ms);
     default:
         return true;
     }

@@ -15,28 +15,40 @@ uint64_t pending_patience_ms(const struct config_job *job)
     return spec->jitter_ms + spec->wait_ms + checks_ms;
 }
 
-/* A trigger waits out a run that is under way: an operator asked for it, and no later firing makes up for it. */
+struct firing_rules pending_rules(const struct config_job *job)
+{
+    const struct spec *spec = &job->spec;
+    return (struct firing_rules){
+        .has_timetable = true,
+        .has_window = spec->window_ms != 0 && !spec->skips_if_blocked,
+        .stands_by = true,
+        .asks_in_batches = true,
+        .is_member = spec->is_rolling,
+        .has_constraints = spec_has_constraints(spec),
+        .has_checks = spec_has_checks(spec),
+        .has_stage = spec_has_stage(spec),
+        .reports_stage = spec->stage != NULL,
+        .attempts = spec->attempts,
+        .retry_delay_ms = spec->retry_delay_ms,
+        .wait_ms = spec->wait_ms,
+        .jitter_ms = spec->jitter_ms,
+        .pause_wait_ms = spec->is_rolling ? pending_patience_ms(job) : 0,
+    };
+}
+
 void pending_apply_job(struct pending *pending, const struct config_job *job)
 {
     struct firing *firing = &pending->firing;
     bool has_window = job->spec.window_ms != 0;
-    firing->rules = (struct firing_rules){
-        .has_timetable = true,
-        .has_window = has_window && !job->spec.skips_if_blocked,
-        .stands_by = true,
-        .asks_in_batches = true,
-        .is_member = job->spec.is_rolling,
-        /* The service enforces those that an edit removes until it has the new declaration. */
-        .has_constraints = firing->rules.has_constraints || spec_has_constraints(&job->spec),
-        .has_checks = spec_has_checks(&job->spec),
-        .has_stage = spec_has_stage(&job->spec),
-        .reports_stage = job->spec.stage != NULL,
-        .attempts = job->spec.attempts,
-        .retry_delay_ms = job->spec.retry_delay_ms,
-        .wait_ms = pending->is_trigger ? PENDING_TRIGGER_WINDOW_MS : job->spec.wait_ms,
-        .jitter_ms = pending->is_trigger ? 0 : job->spec.jitter_ms,
-        .pause_wait_ms = job->spec.is_rolling ? pending_patience_ms(job) : 0,
-    };
+    bool had_constraints = firing->rules.has_constraints;
+    firing->rules = pending_rules(job);
+    /* The service enforces constraints that an edit removes until it has the new declaration. */
+    firing->rules.has_constraints |= had_constraints;
+    /* A trigger waits out a run that is under way: an operator asked for it, and no later firing makes up for it. */
+    if (pending->is_trigger) {
+        firing->rules.wait_ms = PENDING_TRIGGER_WINDOW_MS;
+        firing->rules.jitter_ms = 0;
+    }
     firing->due_ms = firing->planned_ms;
     firing->window_end_ms =
         has_window ? firing->planned_ms + (int64_t)job->spec.window_ms : pending->ends_s * SECOND_MS;

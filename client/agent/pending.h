@@ -65,6 +65,9 @@ struct pending {
 /* For how long after a firing's instant the job's own settings may keep a host asking for it, if it has no window. */
 uint64_t pending_patience_ms(const struct config_job *job);
 
+/* The rules for a planned firing of `job`. */
+struct firing_rules pending_rules(const struct config_job *job);
+
 /* Derives its window and rules from `job`; again after an edit. */
 void pending_apply_job(struct pending *pending, const struct config_job *job);
 

@@ -31,7 +31,7 @@
  *
  * A firing begins in WAITING. *Back* is to WAITING, or to DONE if the firing is *over*: a response has settled it, it is
  * cancelled, or its window has closed. A grant is *unwanted* if the firing is over or behind another, its limit is full, or its
- * job was edited after the request.
+ * job was edited after the request. wait_table.h says for how long a refusal leaves the firing unsettled.
  *
  * The agent's `baton run` has a firing of its own, which goes from WAITING to STARTING with GRANTED. It does the yielding, and
  * the agent sees that as ENDING. */
@@ -227,7 +227,5 @@ uint64_t firing_check_ms(const struct firing *firing, int64_t wall_ms);
 
 /* For how long after its planned instant a firing is on time. */
 uint64_t firing_on_time_ms(uint64_t jitter_ms, uint64_t wait_ms);
-/* For how long after its planned instant a firing without a window or constraints waits for the reboot of its host. */
-uint64_t firing_reboot_wait_ms(uint64_t jitter_ms, uint64_t wait_ms);
 
 #endif

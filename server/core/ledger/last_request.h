@@ -1,6 +1,6 @@
 /* last_request: until when hosts ask for an open firing, unless a reboot delays them. Private to core.
  *
- * Agents declare for how long they ask; client/run/firing/firing.c has their side of these rules. */
+ * Agents declare for how long they ask; client/run/firing/wait_table.c has their side of these rules. */
 #ifndef BATON_CORE_LEDGER_LAST_REQUEST_H
 #define BATON_CORE_LEDGER_LAST_REQUEST_H
 

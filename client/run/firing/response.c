@@ -1,0 +1,233 @@
+#include "run/firing/response.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "lib/acquire.h"
+#include "lib/result.h"
+#include "run/firing/refusal.h"
+#include "run/firing/standby.h"
+#include "run/firing/times.h"
+
+enum {
+    POLLING_MS = 10000, /* most jobs end sooner, and their standbys then need no connection of their own */
+    POLL_PAUSE_MS = 1000,
+    POLL_PAUSE_LEAST_MS = 100,
+    PROMPT_REPORTS = 8, /* later ones are delayed, since a stage that keeps changing makes all hosts report again */
+};
+
+/* ---- refusals ---- */
+
+/* Several times within a short window, and when the other host's lock or the retry delay ends. Polls for a last attempt become
+ * rarer. */
+static void plan_attempt_poll(const struct step *step, const struct baton_result *result)
+{
+    struct firing *firing = step->firing;
+    uint64_t pause_ms = POLL_PAUSE_MS;
+    if (standby_awaits_last_attempt(firing)) {
+        pause_ms += 2 * (FIRING_LAST_ATTEMPT_MS - (firing->last_attempt_until_ms - step->now->boot_ms));
+    }
+    pause_ms = MIN(pause_ms, MAX(step->left_ms / 4, POLL_PAUSE_LEAST_MS));
+    if (result->remaining_ms > 0) {
+        pause_ms = MIN(pause_ms, result->remaining_ms);
+    }
+    step_ask_after(step, MIN(pause_ms, step_time_until(step, firing->standby_until_ms)));
+}
+
+/* The pause grows with the wait, and is up to a quarter shorter so that hosts drift apart. */
+static void plan_turn_poll(const struct step *step)
+{
+    struct firing *firing = step->firing;
+    uint64_t waited_ms = step->now->boot_ms + POLLING_MS - firing->poll_until_ms;
+    uint64_t pause_ms = MIN(acquire_poll_pause_ms(waited_ms), MAX(step->left_ms / 4, POLL_PAUSE_LEAST_MS));
+    pause_ms -= firing_times_mix(firing->seed + step->now->boot_ms) % (pause_ms / 4);
+    step_ask_after(step, MIN(pause_ms, step_time_until(step, firing->standby_until_ms)));
+}
+
+/* An agent's polls share a batch, while each queued request needs a connection. */
+static bool polls_for_attempt(const struct step *step)
+{
+    const struct firing *firing = step->firing;
+    bool is_short_wait = step->now->boot_ms < firing->poll_until_ms || standby_awaits_last_attempt(firing);
+    return step->rules->asks_in_batches && !firing->is_blocked && is_short_wait;
+}
+
+static void plan_next_request(const struct step *step, const struct firing_response *response)
+{
+    struct firing *firing = step->firing;
+    bool was_queued = firing->queues;
+    firing->queues = false;
+    if (firing->poll_until_ms == 0) {
+        firing->poll_until_ms = step->now->boot_ms + POLLING_MS;
+    }
+    if (polls_for_attempt(step)) {
+        plan_attempt_poll(step, response->result);
+        return;
+    }
+    /* The service has a queue for this obstacle. A request that has just come back from it pauses, so that it cannot spin. */
+    if (!refusal_is_frozen(response->result)) {
+        firing->queues = true;
+        if (was_queued) {
+            step_back_off(step, firing->backoffs++, firing->standby_until_ms);
+        }
+        return;
+    }
+    /* Other hosts or jobs may be waiting for this turn, so the host should notice the obstacle's end soon. */
+    if (step->rules->is_member || standby_awaits_turn(step, response)) {
+        plan_turn_poll(step);
+        return;
+    }
+    step_back_off(step, firing->backoffs++, firing->standby_until_ms);
+}
+
+/* The last request is a skip, or the later stages would wait for this host once the pause or drain has ended. */
+static void give_up_turn(const struct step *step)
+{
+    struct firing *firing = step->firing;
+    step_reset_standby(step);
+    firing->is_settled = false;
+    firing->decline = (struct decline){DECLINE_SKIP, .message = "it came due during a pause or drain"};
+}
+
+static void handle_refusal(const struct step *step, const struct firing_response *response)
+{
+    struct firing *firing = step->firing;
+    firing->standby_until_ms = standby_until_ms(step, response);
+    firing->is_blocked = refusal_is_blocked(response->result);
+    firing->is_settled = step_time_until(step, firing->standby_until_ms) == 0;
+    if (!firing->is_settled) {
+        plan_next_request(step, response);
+    } else if (step->rules->has_stage && refusal_is_freeze(response->result)) {
+        give_up_turn(step);
+    }
+}
+
+/* ---- outages ---- */
+
+static void handle_outage(struct step *step, const struct baton_result *result)
+{
+    struct firing *firing = step->firing;
+    uint64_t until_ms = standby_outage_until_ms(step, result);
+    uint64_t left_ms = step_time_until(step, until_ms);
+    /* Another host has the firing, so the last refusal stands. */
+    step->decision.is_silent = standby_awaits_last_attempt(firing);
+    firing->is_blocked = firing->is_blocked || firing->standby_until_ms == 0;
+    firing->is_settled = left_ms == 0;
+    firing->queues = firing->queues && !step->rules->asks_in_batches;
+    step_back_off(step, 0, until_ms);
+    /* The service may have said when to ask again. */
+    firing->ask_ms = MAX(firing->ask_ms, step->now->boot_ms + MIN(result->remaining_ms, left_ms));
+}
+
+/* Whether a decline that did not reach the service is left unrecorded. */
+static bool drops_decline(const struct step *step)
+{
+    const struct firing *firing = step->firing;
+    if (firing->decline.reason == DECLINE_NONE) {
+        return false;
+    }
+    /* No check follows a skip, and the later stages wait for it. */
+    if (firing->decline.reason == DECLINE_SKIP && step->rules->has_stage && step_is_persistent(step)) {
+        return false;
+    }
+    /* Only a standby repeats its decline, and only until the next check is due. */
+    return !step->rules->stands_by || step->now->boot_ms >= firing->declined_ms + FIRING_RECHECK_MS;
+}
+
+/* ---- declines and stages ---- */
+
+/* A firing that waits for its turn is checked again even within a short window. */
+static uint64_t recheck_ms(const struct step *step, const struct firing_response *response)
+{
+    if (!standby_awaits_turn(step, response)) {
+        return FIRING_RECHECK_MS;
+    }
+    return MIN(MAX(step->left_ms / 4, POLL_PAUSE_MS), FIRING_RECHECK_MS);
+}
+
+static void handle_decline_response(const struct step *step, const struct firing_response *response)
+{
+    struct firing *firing = step->firing;
+    uint64_t pause_ms = recheck_ms(step, response);
+    bool goes_on = standby_outlasts_decline(step, response);
+    if (firing->decline.reason == DECLINE_BUSY) {
+        /* The firing asks as soon as its `limit` has a slot. Until then it only repeats the decline. */
+        firing->busy_until_ms = firing->declined_ms + pause_ms;
+    } else {
+        /* Another check needs a window that it still fits into. */
+        goes_on = goes_on && step->rules->has_timetable && step->left_ms > pause_ms;
+        firing->ask_ms = firing->declined_ms + pause_ms;
+    }
+    firing->is_settled = !goes_on;
+    firing->is_blocked = true;
+    firing->decline = (struct decline){0};
+}
+
+static void handle_stage_report(struct step *step)
+{
+    struct firing *firing = step->firing;
+    firing->is_checked = false;
+    step->decision.is_silent = true;
+    if (firing->decline.is_error) {
+        firing->decline.reason = DECLINE_CONDITION;
+        firing->declined_ms = step->now->boot_ms;
+    } else if (++firing->stage_reports > PROMPT_REPORTS) {
+        step_back_off(step, (firing->stage_reports - PROMPT_REPORTS) / PROMPT_REPORTS, WAIT_FOREVER);
+    }
+}
+
+bool response_reports_stage_failure(const struct firing *firing)
+{
+    return firing->decline.reason == DECLINE_CONDITION && firing->decline.is_of_stage && !firing->declines_plainly;
+}
+
+/* ---- all responses ---- */
+
+/* Whether the request's idempotency key belongs to a grant that has ended, and the host may draw another. */
+static bool replaces_key(const struct step *step, const struct firing_response *response)
+{
+    if (strcmp(response->result->code, "grant_ended") != 0) {
+        return false;
+    }
+    if (step->rules->stands_by) {
+        return true;
+    }
+    /* A caller that chose the key wants to know what became of its grant. */
+    if (step->rules->has_own_key) {
+        return false;
+    }
+    /* So does any other caller, if the grant ended in another way than by expiry. */
+    bool has_expired = result_has_string(json_object_get(response->problem, "run"), "outcome", "expired");
+    return has_expired || step_is_persistent(step);
+}
+
+void response_handle(struct step *step, const struct firing_response *response)
+{
+    const struct baton_result *result = response->result;
+    struct firing *firing = step->firing;
+    firing->fresh_until_ms = 0;
+    if (result->status == BATON_UNAVAILABLE && !drops_decline(step)) {
+        handle_outage(step, result);
+        return;
+    }
+    firing->heard_ms = step->now->boot_ms;
+    standby_note_progress(step, response);
+    if (!firing->is_rerun && strcmp(result->blocked_by, "rerun") == 0) {
+        /* The trigger is a rerun, and the next request says that this host can run one. */
+        firing->is_rerun = step->decision.is_silent = true;
+    } else if (response_reports_stage_failure(firing) && strcmp(result->code, "invalid_field") == 0) {
+        /* Nodes up to 0.6.0 do not know `stage_failed`. */
+        firing->declines_plainly = step->decision.is_silent = true;
+    } else if (firing->decline.reason != DECLINE_NONE) {
+        handle_decline_response(step, response);
+    } else if (step->rules->reports_stage && refusal_wants_stage(result)) {
+        handle_stage_report(step);
+    } else if (replaces_key(step, response) && step_retry_grant(step)) {
+        step->decision.needs_new_key = true;
+    } else if (step->rules->asks_in_batches && refusal_kind_of(result) == REFUSAL_UNAVAILABLE) {
+        /* An agent outlasts an error of the service, such as a full disk. */
+        step_back_off(step, firing->backoffs++, WAIT_FOREVER);
+    } else {
+        handle_refusal(step, response);
+    }
+}

@@ -1,0 +1,263 @@
+#include "run/firing/standby.h"
+
+#include <string.h>
+#include <sys/param.h>
+
+#include "lib/acquire.h"
+#include "lib/result.h"
+#include "run/firing/refusal.h"
+#include "shared/time/datetime.h"
+
+enum { EXPIRY_LAG_MS = 1500 }; /* by which the service may end a lock late */
+
+/* ---- which obstacle ---- */
+
+/* Only an agent tells a drain from a pause. */
+static bool is_agent_drained(const struct step *step, const struct firing_response *response)
+{
+    return step->rules->asks_in_batches && json_is_true(json_object_get(response->problem, "drained"));
+}
+
+static bool is_agent_retry(const struct step *step)
+{
+    return step->rules->asks_in_batches && step->rules->attempts > 1 && step->firing->is_attempted;
+}
+
+/* Whether a pause or drain has begun since the firing came due. A service of 0.5.0 does not say when it began, but a host that was
+ * waiting until the end of the window must have been in the round before. */
+static bool interrupts_round(const struct step *step, const struct firing_response *response)
+{
+    int64_t began_s = 0;
+    if (step->firing->standby_until_ms == WAIT_FOREVER) {
+        return true;
+    }
+    return datetime_parse(result_string(response->problem, "created_at"), &began_s) &&
+           began_s * 1000 >= step->firing->due_ms;
+}
+
+static enum wait_obstacle obstacle_of_drain(const struct step *step, const struct firing_response *response)
+{
+    bool was_waiting = step->rules->is_member ? interrupts_round(step, response) : step->firing->awaits_turn;
+    if (was_waiting) {
+        return WAIT_FOR_DRAIN_IN_TURN;
+    }
+    return is_agent_retry(step) ? WAIT_FOR_DRAIN_IN_RETRY : WAIT_FOR_DRAIN;
+}
+
+/* The service gives all of these the code `frozen`. */
+static enum wait_obstacle obstacle_of_frozen(const struct step *step, const struct firing_response *response)
+{
+    /* A `baton run` would not survive the reboot, so for it that is one more halt. */
+    if (step->rules->asks_in_batches && refusal_is_own_reboot(response->result)) {
+        return WAIT_FOR_REBOOT;
+    }
+    if (refusal_is_constraint(response->result)) {
+        return WAIT_FOR_PARENT;
+    }
+    if (is_agent_drained(step, response)) {
+        return obstacle_of_drain(step, response);
+    }
+    return interrupts_round(step, response) ? WAIT_FOR_PAUSE_IN_ROUND : WAIT_FOR_PAUSE;
+}
+
+/* A service of 0.3.0 does not say how many attempts are left. */
+static bool is_last_attempt(const struct baton_result *result)
+{
+    bool is_running = (result->facts & BATON_RETRY_DELAY) == 0;
+    return is_running && (result->facts & BATON_ATTEMPTS_KNOWN) != 0 && result->attempts_left == 0;
+}
+
+static enum wait_obstacle obstacle_of(const struct step *step, const struct firing_response *response)
+{
+    const struct baton_result *result = response->result;
+    if (refusal_is_own_firing(result)) {
+        return is_last_attempt(result) ? WAIT_FOR_LAST_ATTEMPT : WAIT_FOR_ATTEMPT;
+    }
+    if (!refusal_is_blocked(result)) {
+        return WAIT_FOR_NOTHING;
+    }
+    if (refusal_is_frozen(result)) {
+        return obstacle_of_frozen(step, response);
+    }
+    if (refusal_is_constraint(result)) {
+        return WAIT_FOR_SLOT;
+    }
+    if (strcmp(result->code, "cooling_down") == 0) {
+        return step->rules->has_stage ? WAIT_FOR_MIN_HOLD_IN_STAGE : WAIT_FOR_MIN_HOLD;
+    }
+    return WAIT_FOR_EARLIER_RUN;
+}
+
+/* A refusal for a drain does not change the record. */
+void standby_note_progress(const struct step *step, const struct firing_response *response)
+{
+    struct firing *firing = step->firing;
+    const struct baton_result *result = response->result;
+    firing->is_attempted = firing->is_attempted || refusal_is_own_firing(result);
+    if (refusal_kind_of(result) == REFUSAL_SKIP && !is_agent_drained(step, response)) {
+        bool is_constraint =
+            step->rules->has_constraints && refusal_is_constraint(result) && !refusal_is_own_reboot(result);
+        firing->awaits_turn = is_constraint || firing->decline.reason == DECLINE_BUSY;
+    }
+}
+
+/* ---- until when ---- */
+
+/* For the limits that count from the planned instant. */
+static uint64_t limit_until_ms(const struct step *step, enum wait_obstacle obstacle)
+{
+    uint64_t limit_ms = wait_table_limit_ms(step->rules, obstacle);
+    if (limit_ms == 0 || limit_ms == WAIT_FOREVER) {
+        return limit_ms;
+    }
+    return step_after_planned(step, limit_ms);
+}
+
+/* 0: the obstacle is no turn, or the host has waited long enough. */
+static uint64_t turn_until_ms(const struct step *step, enum wait_obstacle obstacle)
+{
+    if (wait_table_find(step->rules, obstacle) != WAIT_TURN && obstacle != WAIT_FOR_REBOOT) {
+        return 0;
+    }
+    bool has_own_limit = wait_table_limit_ms(step->rules, obstacle) != 0;
+    return has_own_limit ? limit_until_ms(step, obstacle) : step->firing->wait_until_ms;
+}
+
+/* The wait begins anew for each holder. */
+static uint64_t last_attempt_until_ms(const struct step *step, const struct firing_response *response)
+{
+    struct firing *firing = step->firing;
+    uint64_t token;
+    (void)result_number(response->problem, "token", &token);
+    if (token != firing->last_attempt_token || firing->last_attempt_until_ms == 0) {
+        firing->last_attempt_token = token;
+        firing->last_attempt_until_ms = step->now->boot_ms + FIRING_LAST_ATTEMPT_MS;
+    }
+    return firing->last_attempt_until_ms;
+}
+
+static uint64_t obstacle_until_ms(const struct step *step, const struct firing_response *response,
+                                  enum wait_obstacle obstacle)
+{
+    switch (wait_table_find(step->rules, obstacle)) {
+    case WAIT_BRIEFLY:
+        return last_attempt_until_ms(step, response);
+    case WAIT_LAPSE:
+        return step->now->boot_ms + response->result->remaining_ms + EXPIRY_LAG_MS;
+    default:
+        return limit_until_ms(step, obstacle);
+    }
+}
+
+/* A lock or slot that another firing holds may come free soon, so the holder has rows of its own. */
+static uint64_t holder_until_ms(const struct step *step, const struct firing_response *response)
+{
+    const json_t *holder = json_array_get(json_object_get(response->problem, "holders"), 0);
+    uint64_t until_ms = 0;
+    if (refusal_is_own_firing(response->result) || !json_is_string(json_object_get(holder, "occurrence"))) {
+        return 0;
+    }
+    if (step->rules->attempts > 1) {
+        until_ms = obstacle_until_ms(step, response, WAIT_FOR_EARLIER_FIRING);
+    }
+    if (json_is_true(json_object_get(holder, "provisional"))) {
+        uint64_t lapse_ms = obstacle_until_ms(step, response, WAIT_FOR_UNCONFIRMED_GRANT);
+        until_ms = MAX(until_ms, lapse_ms);
+    }
+    return until_ms;
+}
+
+uint64_t standby_until_ms(const struct step *step, const struct firing_response *response)
+{
+    const struct baton_result *result = response->result;
+    enum wait_obstacle obstacle = obstacle_of(step, response);
+    if (obstacle == WAIT_FOR_NOTHING) {
+        return 0;
+    }
+    /* Enough other hosts stand by for the next attempt, and each one costs the service a connection. */
+    if ((result->facts & BATON_ENOUGH_STANDBYS) != 0) {
+        return 0;
+    }
+    uint64_t turn_ms = turn_until_ms(step, obstacle);
+    if (turn_ms != 0) {
+        return turn_ms;
+    }
+    /* A plain lock's only request has already waited in the service's queue, or met an obstacle that has no queue. */
+    if (step_is_plain_lock(step) && (step->firing->queues || refusal_is_frozen(result))) {
+        return 0;
+    }
+    uint64_t obstacle_ms = obstacle_until_ms(step, response, obstacle);
+    uint64_t holder_ms = holder_until_ms(step, response);
+    return MAX(MAX(obstacle_ms, holder_ms), step->firing->wait_until_ms);
+}
+
+bool standby_awaits_turn(const struct step *step, const struct firing_response *response)
+{
+    return turn_until_ms(step, obstacle_of(step, response)) != 0;
+}
+
+bool standby_awaits_last_attempt(const struct firing *firing)
+{
+    return firing->standby_until_ms != 0 && firing->standby_until_ms == firing->last_attempt_until_ms;
+}
+
+/* ---- outages ---- */
+
+static uint64_t service_until_ms(const struct step *step, const struct baton_result *result)
+{
+    const struct firing *firing = step->firing;
+    /* A service that is too old for the request may stay so for long, and only a standby waits for its upgrade. */
+    bool persists = acquire_awaits_upgrade(NULL, result) ? step->rules->stands_by : step_is_persistent(step);
+    if (!persists) {
+        /* A plain lock's only request has already used up its `wait`. */
+        return step_is_plain_lock(step) ? 0 : firing->wait_until_ms;
+    }
+    /* An outage is no reason to wait longer for an attempt that another host has. */
+    if (standby_awaits_last_attempt(firing)) {
+        return firing->standby_until_ms;
+    }
+    /* Without a timetable no window would end the wait. */
+    if (!step->rules->has_timetable) {
+        return firing->heard_ms + FIRING_WAIT_MOST_MS;
+    }
+    return limit_until_ms(step, WAIT_FOR_SERVICE);
+}
+
+/* A firing that was waiting for its turn goes on waiting. */
+uint64_t standby_outage_until_ms(const struct step *step, const struct baton_result *result)
+{
+    uint64_t until_ms = service_until_ms(step, result);
+    return step->rules->has_constraints ? MAX(until_ms, step->firing->standby_until_ms) : until_ms;
+}
+
+/* ---- declines ---- */
+
+static enum wait_obstacle obstacle_of_decline(const struct step *step)
+{
+    switch (step->firing->decline.reason) {
+    case DECLINE_SKIP:
+        return WAIT_FOR_SKIP_IF;
+    case DECLINE_BUSY:
+        return WAIT_FOR_LIMIT;
+    default:
+        return is_agent_retry(step) ? WAIT_FOR_ONLY_IF_IN_RETRY : WAIT_FOR_ONLY_IF;
+    }
+}
+
+bool standby_outlasts_decline(const struct step *step, const struct firing_response *response)
+{
+    const struct baton_result *result = response->result;
+    /* The firing has succeeded or failed elsewhere, or its window has closed. */
+    if (refusal_kind_of(result) == REFUSAL_SKIP && obstacle_of(step, response) == WAIT_FOR_NOTHING) {
+        return false;
+    }
+    /* A `baton run` reports a rejected request with its exit code. */
+    if (!step->rules->asks_in_batches && refusal_is_rejection(result)) {
+        return false;
+    }
+    /* A condition may come to hold while the firing has to wait anyway, as for a parent. */
+    if (step->firing->decline.reason == DECLINE_CONDITION && standby_awaits_turn(step, response)) {
+        return true;
+    }
+    return wait_table_find(step->rules, obstacle_of_decline(step)) != WAIT_NO;
+}

@@ -1,0 +1,66 @@
+#include "run/firing/step.h"
+
+#include <sys/param.h>
+
+#include "run/firing/times.h"
+
+enum {
+    PAUSE_FIRST_MS = 250, /* doubled with each backoff */
+    PAUSE_DOUBLINGS = 5,
+    UNUSED_GRANTS_MAX = 3, /* in a row, unless the host is persistent */
+};
+
+uint64_t step_time_until(const struct step *step, uint64_t until_ms)
+{
+    return until_ms > step->now->boot_ms ? MIN(until_ms - step->now->boot_ms, step->left_ms) : 0;
+}
+
+uint64_t step_after_planned(const struct step *step, uint64_t ms)
+{
+    int64_t left_ms = step->firing->planned_ms + step->firing->early_ms + (int64_t)ms - step->now->wall_ms;
+    return left_ms > 0 ? step->now->boot_ms + (uint64_t)left_ms : 0;
+}
+
+void step_ask_after(const struct step *step, uint64_t pause_ms)
+{
+    step->firing->ask_ms = step->now->boot_ms + pause_ms;
+}
+
+/* Half to one and a half times the pause, so that hosts drift apart. That is shorter than a failed host waits for this one. */
+void step_back_off(const struct step *step, unsigned doublings, uint64_t until_ms)
+{
+    uint64_t pause_ms = (uint64_t)PAUSE_FIRST_MS << MIN(doublings, PAUSE_DOUBLINGS);
+    pause_ms = MIN(pause_ms, MAX(step->left_ms / 4, PAUSE_FIRST_MS));
+    uint64_t drawn_ms = firing_times_mix(step->firing->seed + step->now->boot_ms) % pause_ms;
+    step_ask_after(step, MIN(pause_ms / 2 + drawn_ms, step_time_until(step, until_ms)));
+}
+
+void step_reset_standby(const struct step *step)
+{
+    step->firing->standby_until_ms = 0;
+    step->firing->queues = false;
+    step->firing->is_checked = false;
+}
+
+bool step_retry_grant(struct step *step)
+{
+    struct firing *firing = step->firing;
+    if (++firing->unused_grants >= UNUSED_GRANTS_MAX) {
+        if (!step_is_persistent(step)) {
+            return false;
+        }
+        step_back_off(step, firing->backoffs++, WAIT_FOREVER);
+    }
+    step->decision.is_silent = true;
+    return true;
+}
+
+bool step_is_plain_lock(const struct step *step)
+{
+    return !step->rules->stands_by && !step->rules->has_timetable;
+}
+
+bool step_is_persistent(const struct step *step)
+{
+    return wait_table_find(step->rules, WAIT_FOR_SERVICE) != WAIT_NO;
+}

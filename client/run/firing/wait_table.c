@@ -1,0 +1,138 @@
+/* The service predicts some of these cells, to tell when a firing is lost (core/ledger/last_request.c) and when a pause or drain has
+ * ended a host's turn (core/ledger/skips.c). It must be right about older agents too, so a host may never give up sooner than a
+ * released version does. */
+#include "run/firing/wait_table.h"
+
+#include <sys/param.h>
+
+enum { HOUR_MS = 3600000 };
+
+struct row {
+    enum wait_limit plain;   /* every job */
+    enum wait_limit window;  /* an explicit `window`, without `if_blocked: skip` */
+    enum wait_limit linked;  /* `group` or `after`, unless the job has rounds */
+    enum wait_limit rolling; /* `hosts: each`, with a timetable */
+};
+
+/* clang-format off */
+static const struct row table[WAIT_OBSTACLES] = {
+    /*                              plain             window        linked        rolling */
+
+    /* No host can run the job during an outage, so a late start is better than none. */
+    [WAIT_FOR_SERVICE]           = {WAIT_WINDOW,      WAIT_WINDOW,  WAIT_WINDOW,  WAIT_WINDOW},
+    /* The attempt may fail, and another host should make the next one. */
+    [WAIT_FOR_ATTEMPT]           = {WAIT_WINDOW,      WAIT_WINDOW,  WAIT_WINDOW,  WAIT_WINDOW},
+    /* The last attempt passes to another host only if its holder never starts it. */
+    [WAIT_FOR_LAST_ATTEMPT]      = {WAIT_BRIEFLY,     WAIT_BRIEFLY, WAIT_BRIEFLY, WAIT_BRIEFLY},
+
+    /* No other host makes up for a member, so it waits for its own run of the last round. */
+    [WAIT_FOR_EARLIER_RUN]       = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_TURN},
+    /* The holder may be dead, and its lock must not cost this firing too. */
+    [WAIT_FOR_EARLIER_FIRING]    = {WAIT_ON_TIME,     WAIT_WINDOW,  WAIT_ON_TIME, WAIT_TURN},
+    /* The grant's response may have been lost, so that nothing runs under it. */
+    [WAIT_FOR_UNCONFIRMED_GRANT] = {WAIT_LAPSE,       WAIT_WINDOW,  WAIT_LAPSE,   WAIT_TURN},
+    /* The policy is there to thin out starts. */
+    [WAIT_FOR_MIN_HOLD]          = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_NO},
+    /* The later stages wait for this host. */
+    [WAIT_FOR_MIN_HOLD_IN_STAGE] = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_TURN},
+
+    /* Taking turns is what these keys ask for. A plain job meets these obstacles only through a policy or another host's file. */
+    [WAIT_FOR_SLOT]              = {WAIT_NO,          WAIT_WINDOW,  WAIT_TURN,    WAIT_TURN},
+    [WAIT_FOR_PARENT]            = {WAIT_NO,          WAIT_WINDOW,  WAIT_TURN,    WAIT_TURN},
+    [WAIT_FOR_LIMIT]             = {WAIT_WINDOW,      WAIT_WINDOW,  WAIT_WINDOW,  WAIT_WINDOW},
+
+    /* A pause is meant to skip firings. A member still asks for as long as its own settings could have delayed it. */
+    [WAIT_FOR_PAUSE]             = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_DELAYS},
+    /* A round that has begun should not end with only some of its hosts done. */
+    [WAIT_FOR_PAUSE_IN_ROUND]    = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_TURN},
+    /* A short drain must not cost a member its turn. After a long one, a start would be a surprise. */
+    [WAIT_FOR_DRAIN]             = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_HOUR},
+    /* A refusal for a drain leaves the firing's record as it was, so the service still counts on this host. */
+    [WAIT_FOR_DRAIN_IN_TURN]     = {WAIT_TURN,        WAIT_TURN,    WAIT_TURN,    WAIT_TURN},
+    /* The service counts on hosts to keep asking for each retry of a job with constraints. */
+    [WAIT_FOR_DRAIN_IN_RETRY]    = {WAIT_NO,          WAIT_WINDOW,  WAIT_TURN,    WAIT_HOUR},
+    /* A planned reboot must not cost the host's other jobs a firing. */
+    [WAIT_FOR_REBOOT]            = {WAIT_HOUR_DELAYS, WAIT_TURN,    WAIT_TURN,    WAIT_TURN},
+
+    /* The condition may come to hold. Without a window, the firing is left to the other hosts, if there can be any. */
+    [WAIT_FOR_ONLY_IF]           = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_WINDOW},
+    /* As for a drain before a retry. */
+    [WAIT_FOR_ONLY_IF_IN_RETRY]  = {WAIT_NO,          WAIT_WINDOW,  WAIT_WINDOW,  WAIT_WINDOW},
+    /* The check has found that there is nothing to do. */
+    [WAIT_FOR_SKIP_IF]           = {WAIT_NO,          WAIT_NO,      WAIT_NO,      WAIT_NO},
+    /* An operator may repair the host. Otherwise as for only_if. */
+    [WAIT_FOR_PROGRAM]           = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_WINDOW},
+};
+/* clang-format on */
+
+static enum wait_limit row_find_longest(const struct row *row, const struct firing_rules *rules)
+{
+    enum wait_limit limit = row->plain;
+    if (rules->has_window) {
+        limit = MAX(limit, row->window);
+    }
+    if (rules->is_member && rules->has_timetable) {
+        limit = MAX(limit, row->rolling);
+    } else if (rules->has_constraints) {
+        limit = MAX(limit, row->linked);
+    }
+    return limit;
+}
+
+/* Cron starts a `baton run` on every host, and those that are refused should exit. So it stands by only if it is told to, and
+ * otherwise waits only where no other host could take its place. */
+static bool waits_without_standby(const struct firing_rules *rules, enum wait_obstacle obstacle, enum wait_limit limit)
+{
+    if (obstacle == WAIT_FOR_SERVICE) {
+        return rules->is_member && rules->has_window;
+    }
+    return limit == WAIT_TURN || obstacle == WAIT_FOR_ONLY_IF;
+}
+
+enum wait_limit wait_table_find(const struct firing_rules *rules, enum wait_obstacle obstacle)
+{
+    enum wait_limit limit = row_find_longest(&table[obstacle], rules);
+    return rules->stands_by || waits_without_standby(rules, obstacle, limit) ? limit : WAIT_NO;
+}
+
+static uint64_t turn_limit_ms(const struct firing_rules *rules, enum wait_obstacle obstacle)
+{
+    /* If --wait is the only limit that `baton run` was given, that is what its user wants. */
+    if (rules->wait_ms > 0 && !rules->has_window && !rules->stands_by) {
+        return 0;
+    }
+    if (rules->has_timetable) {
+        return WAIT_FOREVER;
+    }
+    /* Without a timetable there is no window. A member still waits for a slot, or most hosts would never run the job. */
+    bool awaits_slot = rules->is_member && rules->wait_ms == 0 && obstacle == WAIT_FOR_SLOT;
+    return awaits_slot ? HOUR_MS : 0;
+}
+
+uint64_t wait_table_limit_ms(const struct firing_rules *rules, enum wait_obstacle obstacle)
+{
+    switch (wait_table_find(rules, obstacle)) {
+    case WAIT_NO:
+    case WAIT_BRIEFLY:
+    case WAIT_LAPSE:
+        break;
+    case WAIT_DELAYS:
+        return rules->pause_wait_ms;
+    case WAIT_ON_TIME:
+        return firing_on_time_ms(rules->jitter_ms, rules->wait_ms);
+    case WAIT_HOUR:
+        return HOUR_MS;
+    case WAIT_HOUR_DELAYS:
+        return HOUR_MS + rules->jitter_ms + rules->wait_ms;
+    case WAIT_WINDOW:
+        return WAIT_FOREVER;
+    case WAIT_TURN:
+        return turn_limit_ms(rules, obstacle);
+    }
+    return 0;
+}
+
+uint64_t firing_on_time_ms(uint64_t jitter_ms, uint64_t wait_ms)
+{
+    return FIRING_ON_TIME_MS + jitter_ms + wait_ms;
+}
