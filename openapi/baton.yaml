@@ -257,7 +257,8 @@ paths:
         `frozen`, `lock_held`, `cooling_down`, `group_full`, `capacity`. Within `frozen`: `rerun`, freezes, the drain, a decline
         as `skipped`, `stage_report`, `reboot`, `halt` and `host_down`, the parents, any other decline. After the schedule's own
         `cooling_down`: `stage`, the job's slots and pauses, the group's, then `order`. Constraints that cannot be stored are
-        `capacity` before any of these. `start_within_ms` is checked after `rerun`.
+        `capacity` before any of these. `start_within_ms` is checked after `rerun`. With `skip_overlap`, `lock_held` follows
+        `stage_report`.
 
         **Rolling jobs**: only the holder `HOST` can acquire `JOB@HOST` (400). The policy, enforced timetable and freezes of `JOB`
         bind all members, and a grant of plain `JOB` takes one of the job's slots. A member without `group` or `after` is bound by
@@ -5091,6 +5092,12 @@ components:
             The grant may live beside others that were acquired with `overlap`, also of the same holder: up to 256, or the
             `slots` of a policy. Not compared in a retry. Before cluster feature version 5 it is an `unknown_field`. Default: false.
           type: [boolean, "null"]
+        skip_overlap: &acquire_skip_overlap
+          description: >-
+            If other runs hold the lock, the firing gets the reason `skipped` instead of `previous_running`, and is no problem.
+            The response is still `lock_held`. It has no effect on a trigger or a further attempt. Not compared in a retry.
+            Before cluster feature version 8 it is an `unknown_field`. Default: false.
+          type: [boolean, "null"]
         release: &acquire_release
           description: >-
             False: the holder will let the lock expire, and the expiry counts as a success. It is an `invalid_field` with
@@ -5231,6 +5238,7 @@ components:
               decline: *acquire_decline
               message: *acquire_message
               overlap: *acquire_overlap
+              skip_overlap: *acquire_skip_overlap
               release: *acquire_release
               reruns: *acquire_reruns
               start_within_ms: *acquire_start_within

@@ -155,7 +155,8 @@ static bool needs_single_route(const struct acquire_item *item)
 {
     return item->reply.result.http_status == 400 &&
            (item->reply.response == NULL || acquire_body_is_restricted(item->body) ||
-            json_object_get(item->body, "overlap") != NULL || json_object_get(item->body, "start_within_ms") != NULL);
+            json_object_get(item->body, "overlap") != NULL || json_object_get(item->body, "skip_overlap") != NULL ||
+            json_object_get(item->body, "start_within_ms") != NULL);
 }
 
 /* Those that it leaves without a reply are to be sent one by one. */

@@ -28,6 +28,7 @@ struct firing_rules pending_rules(const struct config_job *job)
         .has_checks = spec_has_checks(spec),
         .has_stage = spec_has_stage(spec),
         .reports_stage = spec->stage != NULL,
+        .skips_overlap = spec->overlap == OVERLAP_SKIP,
         .attempts = spec->attempts,
         .retry_delay_ms = spec->retry_delay_ms,
         .wait_ms = spec->wait_ms,
@@ -48,6 +49,7 @@ void pending_apply_job(struct pending *pending, const struct config_job *job)
     if (pending->is_trigger) {
         firing->rules.wait_ms = PENDING_TRIGGER_WINDOW_MS;
         firing->rules.jitter_ms = 0;
+        firing->rules.skips_overlap = false;
     }
     firing->due_ms = firing->planned_ms;
     firing->window_end_ms =

@@ -74,7 +74,8 @@ static struct baton_request request_of(const struct pending *pending, struct req
         .estimated_duration_ms = pending->job->spec.estimate_ms,
         .occurrence = pending->firing.name,
         .wait_ms = pending->request.item.wait_ms,
-        .flags = BATON_STANDBY | BATON_KEEP_TIMETABLE | (pending->job->spec.may_overlap ? BATON_OVERLAP : 0u),
+        .flags =
+            BATON_STANDBY | BATON_KEEP_TIMETABLE | (pending->job->spec.overlap == OVERLAP_ALLOW ? BATON_OVERLAP : 0u),
         .timetable = &parts->timetable,
         .constraints = spec_has_constraints(&pending->job->spec) ? &parts->constraints : NULL,
     };
@@ -347,6 +348,10 @@ void request_log_refusal(struct agent *agent, struct pending *pending)
     run_describe_refusal(&options, &reply->result, text, sizeof text);
     if (refusal.skip == SKIP_FROZEN && !refusal.is_drained) {
         add_resume_hint(reply->response, text, sizeof text);
+    }
+    if (firing_skips_overlap(&pending->firing, &reply->result)) {
+        refusal = (struct outcome){.skip = SKIP_SKIPPED, .is_conditional = true};
+        (void)snprintf(text, sizeof text, "an earlier run holds the lock");
     }
     result_clean(refusal.text, sizeof refusal.text, text);
     firing_record_refusal(agent, pending, &refusal);

@@ -142,7 +142,24 @@ static enum baton_status send_overlapping(struct baton *client, json_t *body, st
     return status;
 }
 
-/* Nodes up to 0.6.0 reject `start_within_ms`, so there the host's clock decides. */
+/* Sends a body that has `field`. False: the service is too old for the request, and the field was removed for another try. */
+static bool send_with_field(struct baton *client, const char *field, struct baton_call *call, json_t *body,
+                            json_t **response, struct baton_result *result)
+{
+    uint64_t begin_ns = deadline_now_ns();
+    (void)baton_call(client, call, response, result);
+    if (!has_unknown_field(result) && !is_node_too_old(body, result)) {
+        acquire_accept_unrecorded_decline(body, result);
+        return true;
+    }
+    (void)json_object_del(body, field);
+    json_decref(*response);
+    shorten(call, client, begin_ns);
+    return false;
+}
+
+/* Nodes up to 0.7.0 reject `skip_overlap`, and record such a skip as a miss; the response says that it was dropped. Nodes up to 0.6.0
+ * reject `start_within_ms`, so there the host's clock decides. */
 enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_call *call, json_t **response,
                                struct baton_result *result)
 {
@@ -150,18 +167,18 @@ enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_
     call->body = body;
     call->may_repeat = true;
     call->is_acquire = true;
-    if (json_object_get(body, "start_within_ms") != NULL) {
-        uint64_t begin_ns = deadline_now_ns();
-        (void)baton_call(client, call, response, result);
-        if (!has_unknown_field(result) && !is_node_too_old(body, result)) {
-            acquire_accept_unrecorded_decline(body, result);
-            return result->status;
-        }
-        (void)json_object_del(body, "start_within_ms");
-        json_decref(*response);
-        shorten(call, client, begin_ns);
+    bool skips_overlap = json_object_get(body, "skip_overlap") != NULL;
+    if (skips_overlap && send_with_field(client, "skip_overlap", call, body, response, result)) {
+        return result->status;
     }
-    return send_overlapping(client, body, call, response, result);
+    if (json_object_get(body, "start_within_ms") == NULL ||
+        !send_with_field(client, "start_within_ms", call, body, response, result)) {
+        (void)send_overlapping(client, body, call, response, result);
+    }
+    if (skips_overlap) {
+        (void)json_object_set_new(*response, "skip_overlap", json_false());
+    }
+    return result->status;
 }
 
 static struct baton_lock *lock_open(struct baton *client, const struct baton_request *request,

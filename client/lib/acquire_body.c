@@ -187,6 +187,7 @@ static const char *fill(json_t *body, const struct baton_request *request)
         !put_number(body, "estimated_duration_ms", request->estimated_duration_ms) ||
         !put_flag(body, "provisional", true) || !put_flag(body, "reruns", (request->flags & BATON_RERUNS) != 0) ||
         !put_flag(body, "overlap", (request->flags & BATON_OVERLAP) != 0) ||
+        !put_flag(body, "skip_overlap", (request->flags & ACQUIRE_SKIP_OVERLAP) != 0) ||
         !put_flag(body, "standby", (request->flags & (request->wait_ms > 0 ? BATON_STANDBY : BATON_KEEP_ORDER)) != 0)) {
         return "no memory for the request";
     }

@@ -6,6 +6,9 @@
 
 #include "baton.h"
 
+/* A bit of baton_request.flags for baton's own programs: the field `skip_overlap`. */
+enum { ACQUIRE_SKIP_OVERLAP = 1 << 30 };
+
 /* To be decref'd. NULL: the request is invalid, and `result` says why. */
 json_t *acquire_body_make(const char *holder, const struct baton_request *request, struct baton_result *result);
 

@@ -124,5 +124,9 @@ void acquire_each_warning(const struct baton_request *request, const struct acqu
     if (reply->lock != NULL && json_is_false(json_object_get(reply->response, "overlap"))) {
         tell(&listener, "no_overlap", "the job runs without overlap until all nodes of the service are upgraded");
     }
+    if (reply->lock != NULL && json_is_false(json_object_get(reply->response, "skip_overlap"))) {
+        tell(&listener, "no_overlap",
+             "a firing that is skipped for overlap counts as missed until all nodes of the service are upgraded");
+    }
     check_conflicts(&listener, json_object_get(timetable, "conflicts"));
 }

@@ -69,7 +69,7 @@ void ask_open(struct ask *ask, struct run *run)
                     .idempotency_key = options->key,
                     .flags = (run_options_serve_firing(options) ? BATON_STANDBY : 0u) |
                              (options->spec.is_rolling && run->firing.rules.has_timetable ? BATON_KEEP_ORDER : 0u) |
-                             (options->spec.may_overlap ? BATON_OVERLAP : 0u) |
+                             (options->spec.overlap == OVERLAP_ALLOW ? BATON_OVERLAP : 0u) |
                              (options->keeps_timetable ? BATON_KEEP_TIMETABLE : 0u),
                     .timetable = run->firing.rules.has_timetable ? &run->naming.declaration : NULL},
         .ttl = ttl_choose(options),

@@ -219,7 +219,7 @@ static void conclude_refused(struct loop *loop)
     run_refuse(run, result);
     bool was_told_to_wait =
         run->options.spec.wait_ms > 0 || run->options.spec.window_ms > 0 || run->firing.rules.has_constraints;
-    bool has_waited_in_vain = loop->has_waited && was_told_to_wait &&
+    bool has_waited_in_vain = loop->has_waited && was_told_to_wait && !firing_skips_overlap(&run->firing, result) &&
                               strcmp(result->blocked_by, "parent_skipped") != 0 &&
                               run_options_serve_firing(&run->options) && refusal_is_blocked(result) &&
                               (result->facts & BATON_ENOUGH_STANDBYS) == 0;

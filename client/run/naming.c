@@ -145,6 +145,7 @@ static bool place_in_time(struct naming *naming, struct firing *firing, const st
     }
     naming->is_by_clock = naming->is_by_clock && !naming->awaits_trigger;
     firing->is_rerun = naming->awaits_trigger; /* or the service would name no rerun */
+    firing->rules.skips_overlap = firing->rules.skips_overlap && !naming->awaits_trigger;
     if (naming->is_by_clock) {
         clock_format_s(planned_s, firing->name);
     }
@@ -171,6 +172,7 @@ bool naming_open(struct naming *naming, struct firing *firing, const struct run_
                   .has_checks = spec_has_checks(&options->spec),
                   .has_stage = spec_has_stage(&options->spec),
                   .reports_stage = options->spec.stage != NULL,
+                  .skips_overlap = options->spec.overlap == OVERLAP_SKIP,
                   .attempts = options->spec.attempts,
                   .retry_delay_ms = options->spec.retry_delay_ms,
                   .wait_ms = options->spec.wait_ms},

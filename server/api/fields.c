@@ -93,6 +93,7 @@ static const struct field_row stop_fields[] = {
     {"reruns", FIELD_FLAG, .at = AT(command.acquire.knows_reruns)},                                                    \
     {"release", FIELD_FLAG, .at = AT(release), .given_at = AT(has_release)},                                           \
     {"overlap", FIELD_FLAG, .at = AT(command.acquire.may_overlap)},                                                    \
+    {"skip_overlap", FIELD_FLAG, .at = AT(command.acquire.skips_overlap)},                                             \
     {"start_within_ms", FIELD_NUMBER, .min = 1, .max = LIMIT_NUMBER_MAX, .at = AT(command.acquire.start_within_ms)},   \
     {"provisional", FIELD_FLAG, .at = AT(command.acquire.is_provisional), .given_at = AT(wants_notes)}
 /* clang-format on */

@@ -187,6 +187,7 @@ static const struct field acquire_fields[] = {
     {"has_stage_failed", .value = MEMBER(acquire_command, has_stage_failed)},
     {"start_within_ms", .value = MEMBER(acquire_command, start_within_ms), .rule = &estimate_rule},
     {"lets_expire", .value = MEMBER(acquire_command, lets_expire)},
+    {"skips_overlap", .value = MEMBER(acquire_command, skips_overlap)},
 };
 const struct layout acquire_layout = {&wire__acquire__descriptor, sizeof(struct acquire_command),
                                       FIELDS(acquire_fields),     .is_valid = acquire_is_valid,

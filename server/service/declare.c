@@ -96,6 +96,9 @@ static bool check_feature_version(struct request *request)
     if (needed < RULES_VERSION_ROUNDS && command->kind == COMMAND_ACQUIRE && command->acquire.may_overlap) {
         /* As from an older node, so that the client asks again without the field. */
         api_render_problem(API_UNKNOWN_FIELD, "overlap", "Upgrade all nodes to use overlap, or leave it out.", &answer);
+    } else if (command->kind == COMMAND_ACQUIRE && command->acquire.skips_overlap) {
+        api_render_problem(API_UNKNOWN_FIELD, "skip_overlap", "Upgrade all nodes to use skip_overlap, or leave it out.",
+                           &answer);
     } else {
         request_count_unproposed(request, OPERATION_NOT_READY);
         api_render_too_new(needed, awaited, &answer);

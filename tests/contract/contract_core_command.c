@@ -123,6 +123,7 @@ static struct command make_acquire(const struct contract_command *from, struct d
                                         .constraints = core_constraints(&from->constraints),
                                         .knows_reruns = from->knows_reruns,
                                         .may_overlap = from->may_overlap,
+                                        .skips_overlap = from->skips_overlap,
                                         .lets_expire = from->body.lets_expire,
                                         .decline = decline,
                                         .has_stage = from->has_stage,

@@ -150,6 +150,7 @@ void draw_rolling_acquire(struct contract_draw *draw, const struct contract_mode
     command->body.lets_expire =
         draw->rules >= 8 && !command->is_provisional && !command->has_constraints && draw->keys % 4 == 0;
     command->may_overlap = draw->keys / 32 % 3 == 1; /* in stretches, so that such grants meet */
+    command->skips_overlap = draw->rules >= 8 && draw->keys % 3 == 0;
     draw_firing(draw, model, command);
     if (!draw->time.no_growth && !percent(draw, draw->dissent_percent)) {
         use_common_timetable(&command->declaration.definition);

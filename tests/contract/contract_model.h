@@ -124,6 +124,7 @@ struct contract_command {
     bool has_constraints;
     bool knows_reruns;
     bool may_overlap;
+    bool skips_overlap;
     bool is_standby;
     bool has_declaration;                    /* of an acquire */
     struct contract_declaration declaration; /* by body.holder; of a delete only is_admin */

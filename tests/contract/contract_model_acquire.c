@@ -15,6 +15,7 @@ struct terms {
     char occurrence[CONTRACT_TEXT]; /* as it was sent, or as the service named it */
     bool is_named;
     bool is_elsewhere; /* the firing has been granted as another instant */
+    bool is_overlap_skip;
     struct model_turn turn;
 };
 
@@ -283,12 +284,38 @@ static bool must_cool_down(const struct contract_model *model, struct contract_s
     return answer->cool_ms > 0;
 }
 
+static bool is_held(const struct contract_model *model, const struct contract_schedule *schedule,
+                    const struct contract_command *command)
+{
+    return schedule != NULL &&
+           (holds_a_slot(schedule, command) ||
+            model_live(schedule) >= contract_model_own_slots(model, schedule->id, command->may_overlap));
+}
+
+/* Only the first attempt of a firing that is no trigger is skipped. */
+static bool is_overlap_skip(struct contract_model *model, const struct terms *terms)
+{
+    const struct contract_command *command = terms->turn.command;
+    struct contract_schedule *schedule = model_schedule(model, command->name);
+    if (!command->skips_overlap || !is_held(model, schedule, command)) {
+        return false;
+    }
+    const struct contract_occurrence *occurrence = model_occurrence(schedule, terms->occurrence);
+    return model_trigger_named(schedule, terms->occurrence) == NULL &&
+           (occurrence == NULL || occurrence->attempts == 0);
+}
+
 /* What does not matter to a host that skips the firing. */
-static const char *refuse_unless_skipped(struct contract_model *model, struct model_turn *turn,
+static const char *refuse_unless_skipped(struct contract_model *model, struct terms *terms,
                                          struct contract_answer *answer)
 {
+    struct model_turn *turn = &terms->turn;
     const char *holder = turn->command->body.holder;
     const char *refusal = model_refuse_report(model, turn, answer);
+    terms->is_overlap_skip = refusal == NULL && is_overlap_skip(model, terms);
+    if (terms->is_overlap_skip) {
+        return refuse_held(model, turn->command->name, answer);
+    }
     if (refusal == NULL && model_is_rebooting(model, holder) &&
         !model_is_notifier(model, model_schedule(model, turn->command->name))) {
         refusal = model_block(answer, (struct model_obstacle){"reboot", turn->in_force.job, holder});
@@ -313,7 +340,7 @@ static const char *refuse_blocked(struct contract_model *model, struct contract_
     bool skips = command->decline != NULL && model_text_equal(command->decline, "skipped");
     const char *refusal = refuse_frozen(model, command, is_forced ? BY_DRAINS : BY_FREEZES | BY_DRAINS, answer);
     if (refusal == NULL && !skips) {
-        refusal = refuse_unless_skipped(model, &terms->turn, answer);
+        refusal = refuse_unless_skipped(model, terms, answer);
     }
     if (refusal == NULL && command->decline != NULL) {
         refusal = model_block(answer, (struct model_obstacle){"declined", job, command->body.holder});
@@ -326,9 +353,7 @@ static const char *refuse_slot(struct contract_model *model, struct contract_sch
                                const struct contract_command *command, struct terms *terms,
                                struct contract_answer *answer)
 {
-    if (schedule != NULL &&
-        (holds_a_slot(schedule, command) ||
-         model_live(schedule) >= contract_model_own_slots(model, schedule->id, command->may_overlap))) {
+    if (is_held(model, schedule, command)) {
         return refuse_held(model, schedule->id, answer);
     }
     if (schedule != NULL && must_cool_down(model, schedule, terms, answer)) {
@@ -533,6 +558,9 @@ static bool replaces(const struct contract_model *model, const struct contract_s
         (model->rules >= 7 && model_text_equal(firing->reason, "rebooting"))) {
         return !model_text_equal(firing->reason, reason);
     }
+    if (model_text_equal(reason, "skipped") && notes->blocked_by == NULL) { /* for an earlier run */
+        return strstr("skipped could_not_start declined", firing->reason) == NULL;
+    }
     if (model_text_equal(reason, "drained") || model_text_equal(reason, "skipped")) {
         bool is_inherited = notes->blocked_by != NULL && model_text_equal(notes->blocked_by, "parent_skipped");
         return model_text_equal(firing->reason, "nobody_asked") ||
@@ -561,6 +589,10 @@ static void record_refusal(struct contract_model *model, const struct terms *ter
     char message[CONTRACT_TEXT] = "";
     const char *reason = answer->notes.blocked_by != NULL ? reason_of_obstacle(model, &terms->turn, answer, message)
                                                           : reason_of_code(answer, message);
+    if (terms->is_overlap_skip) {
+        model_text(message, "an earlier run held the lock");
+        reason = "skipped";
+    }
     if (reason == NULL) {
         return;
     }

@@ -22,6 +22,9 @@ static uint64_t hash_key(uint64_t hash, const struct key *key, const void *membe
     case KEY_SWITCH:
         text = *(const bool *)member ? key->words[1] : NULL;
         break;
+    case KEY_MODE:
+        text = *(const unsigned *)member != 0 ? key->words[*(const unsigned *)member] : NULL;
+        break;
     case KEY_DURATION:
     case KEY_NUMBER:
     case KEY_HOST_COUNT:

@@ -106,7 +106,9 @@ bool job_keys_check_values(struct loader *loader, const struct value *mapping)
     struct spec_reader reader = job_keys_reader(loader, &job);
     for (const struct key *key = spec_keys; key->name != NULL; key++) {
         const struct value *value = keys_get(mapping, key);
-        if (value == NULL || (key->type != KEY_DURATION && key->type != KEY_NUMBER && key->type != KEY_SWITCH)) {
+        bool is_scalar =
+            key->type == KEY_DURATION || key->type == KEY_NUMBER || key->type == KEY_SWITCH || key->type == KEY_MODE;
+        if (value == NULL || !is_scalar) {
             continue;
         }
         reader.label = value->key;

@@ -2,6 +2,7 @@
 
 #include <sys/param.h>
 
+#include "lib/acquire_body.h"
 #include "lib/result.h"
 #include "run/firing/refusal.h"
 #include "run/firing/response.h"
@@ -42,6 +43,7 @@ void firing_amend_request(const struct firing *firing, struct baton_request *req
         response_reports_stage_failure(firing) ? "stage_failed" : decline_reason_name(firing->decline.reason);
     request->message = request->decline != NULL ? result_nonempty(firing->decline.message) : NULL;
     request->flags |= firing->is_rerun ? BATON_RERUNS : 0u;
+    request->flags |= firing->rules.skips_overlap ? ACQUIRE_SKIP_OVERLAP : 0u;
     if (firing->rules.reports_stage) {
         constraints->stage = firing->stage.is_known ? firing->stage.number : BATON_NO_STAGE;
     }
@@ -309,6 +311,7 @@ static enum firing_state next_state(struct step *step, const struct firing_respo
     case FIRING_GRANTED:
         return handle_grant(step);
     case FIRING_CONFIRMED:
+        step->firing->is_attempted = true;
         return is_over(step) ? FIRING_RETURNING : FIRING_RUNNING;
     case FIRING_STARTED:
         step->firing->is_attempted = true;

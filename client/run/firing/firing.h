@@ -122,6 +122,7 @@ struct firing_rules {
     bool has_checks;      /* only_if, skip_if or a stage command */
     bool has_stage;       /* a number or a command: the later stages wait until it has run or skipped */
     bool reports_stage;   /* it has a stage command */
+    bool skips_overlap;   /* `overlap: skip`, unless the firing is a trigger */
     uint64_t attempts;
     uint64_t retry_delay_ms;
     uint64_t wait_ms;
@@ -212,6 +213,9 @@ bool firing_awaits_slot(const struct firing *firing);
 
 /* Whether it is WAITING, and neither a pause nor the host holds it there. The slot is not considered. */
 bool firing_is_due(const struct firing *firing, const struct firing_host *host);
+
+/* Whether `result` refuses it for an earlier run, and the job asks to skip such a firing. */
+bool firing_skips_overlap(const struct firing *firing, const struct baton_result *result);
 
 /* Sets the decline, flags and stage of its next request, which then borrows from `firing`. `constraints` are the request's. */
 void firing_amend_request(const struct firing *firing, struct baton_request *request,

@@ -67,6 +67,13 @@ static bool is_last_attempt(const struct baton_result *result)
     return is_running && (result->facts & BATON_ATTEMPTS_KNOWN) != 0 && result->attempts_left == 0;
 }
 
+/* A firing that has failed is owed its further attempts. */
+bool firing_skips_overlap(const struct firing *firing, const struct baton_result *result)
+{
+    return firing->rules.skips_overlap && !firing->is_attempted && strcmp(result->code, "lock_held") == 0 &&
+           !refusal_is_own_firing(result);
+}
+
 static enum wait_obstacle obstacle_of(const struct step *step, const struct firing_response *response)
 {
     const struct baton_result *result = response->result;
@@ -85,7 +92,7 @@ static enum wait_obstacle obstacle_of(const struct step *step, const struct firi
     if (strcmp(result->code, "cooling_down") == 0) {
         return step->rules->has_stage ? WAIT_FOR_MIN_HOLD_IN_STAGE : WAIT_FOR_MIN_HOLD;
     }
-    return WAIT_FOR_EARLIER_RUN;
+    return firing_skips_overlap(step->firing, result) ? WAIT_FOR_OVERLAP : WAIT_FOR_EARLIER_RUN;
 }
 
 /* A refusal for a drain does not change the record. */
@@ -157,7 +164,7 @@ static uint64_t holder_until_ms(const struct step *step, const struct firing_res
     if (refusal_is_own_firing(response->result) || !json_is_string(json_object_get(holder, "occurrence"))) {
         return 0;
     }
-    if (step->rules->attempts > 1) {
+    if (step->rules->attempts > 1 && !firing_skips_overlap(step->firing, response->result)) {
         until_ms = obstacle_until_ms(step, response, WAIT_FOR_EARLIER_FIRING);
     }
     if (json_is_true(json_object_get(holder, "provisional"))) {
@@ -253,6 +260,10 @@ bool standby_outlasts_decline(const struct step *step, const struct firing_respo
     }
     /* A `baton run` reports a rejected request with its exit code. */
     if (!step->rules->asks_in_batches && refusal_is_rejection(result)) {
+        return false;
+    }
+    /* The firing is skipped whatever the checks say, once the job's `wait` is over. */
+    if (firing_skips_overlap(step->firing, result) && standby_until_ms(step, response) <= step->now->boot_ms) {
         return false;
     }
     /* A condition may come to hold while the firing has to wait anyway, as for a parent. */

@@ -29,8 +29,10 @@ static const struct row table[WAIT_OBSTACLES] = {
     [WAIT_FOR_EARLIER_RUN]       = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_TURN},
     /* The holder may be dead, and its lock must not cost this firing too. */
     [WAIT_FOR_EARLIER_FIRING]    = {WAIT_ON_TIME,     WAIT_WINDOW,  WAIT_ON_TIME, WAIT_TURN},
-    /* The grant's response may have been lost, so that nothing runs under it. */
-    [WAIT_FOR_UNCONFIRMED_GRANT] = {WAIT_LAPSE,       WAIT_WINDOW,  WAIT_LAPSE,   WAIT_TURN},
+    /* The grant's response may have been lost, so that nothing runs under it. This is a minimum, also with `overlap: skip`. */
+    [WAIT_FOR_UNCONFIRMED_GRANT] = {WAIT_LAPSE,       WAIT_LAPSE,   WAIT_LAPSE,   WAIT_LAPSE},
+    /* The job asks to drop such a firing, and the service has recorded it as skipped. */
+    [WAIT_FOR_OVERLAP]           = {WAIT_NO,          WAIT_NO,      WAIT_NO,      WAIT_NO},
     /* The policy is there to thin out starts. */
     [WAIT_FOR_MIN_HOLD]          = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_NO},
     /* The later stages wait for this host. */

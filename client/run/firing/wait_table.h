@@ -18,6 +18,7 @@ enum wait_obstacle {
     WAIT_FOR_EARLIER_RUN,
     WAIT_FOR_EARLIER_FIRING,    /* holds the lock or the group's slot, and this job has several attempts */
     WAIT_FOR_UNCONFIRMED_GRANT, /* of another firing */
+    WAIT_FOR_OVERLAP,           /* an earlier run, with `overlap: skip` */
     WAIT_FOR_MIN_HOLD,
     WAIT_FOR_MIN_HOLD_IN_STAGE,
     WAIT_FOR_SLOT,   /* of the job or its group; also the pause between two turns, and an earlier stage */

@@ -23,7 +23,10 @@ static void describe(const struct key *key, struct spec_option *option)
                               : key->type == KEY_COMMAND  ? "LINE"
                                                           : "N";
     const char *preset = (key->flags & KEY_BARE_OPTION) == 0 ? key_describe_default(key) : NULL;
-    if (key->words[0] != NULL) {
+    if (key->type == KEY_MODE) {
+        (void)snprintf(option->placeholder, sizeof option->placeholder, "%s|%s|%s", key->words[0], key->words[1],
+                       key->words[2]);
+    } else if (key->words[0] != NULL) {
         (void)snprintf(option->placeholder, sizeof option->placeholder, "%s|%s", key->words[0], key->words[1]);
     } else {
         (void)snprintf(option->placeholder, sizeof option->placeholder, "%s", placeholder);

@@ -49,8 +49,9 @@ const struct key spec_keys[] = {
      .option = "wait", .variable = "BATON_WAIT", .most = HOUR_MS, .too_long = "the service limits waiting to 1h"},
     {"if_blocked", KEY_SWITCH, AT(skips_if_blocked), "skip treats a blocked firing as if it had no window",
      .words = {"wait", "skip"}},
-    {"overlap", KEY_SWITCH, AT(may_overlap), "allow starts a firing while earlier ones run", KEY_IN_REQUEST,
-     .option = "overlap", .words = {"forbid", "allow"}},
+    {"overlap", KEY_MODE, AT(overlap), "while an earlier run goes on, allow starts a firing, and skip skips it",
+     KEY_IN_REQUEST, .option = "overlap",
+     .words = {[OVERLAP_FORBID] = "forbid", [OVERLAP_ALLOW] = "allow", [OVERLAP_SKIP] = "skip"}},
 
     /* failures */
     {"attempts", KEY_NUMBER, AT(attempts), "how often one firing may start, on any host; the other hosts stand by",
@@ -151,6 +152,6 @@ const struct key *key_find(const struct key *table, const char *name)
 
 const char *key_describe_default(const struct key *key)
 {
-    const char *preset = key->type == KEY_SWITCH ? key->words[0] : key->preset;
+    const char *preset = key->type == KEY_SWITCH || key->type == KEY_MODE ? key->words[0] : key->preset;
     return key->preset_help != NULL ? key->preset_help : preset;
 }

@@ -19,6 +19,7 @@ enum key_type {
     KEY_ID,         /* const char *, with the prefix */
     KEY_CHOICE,     /* const char *: one of `words` */
     KEY_SWITCH,     /* bool: the second of `words`. The first is the default. */
+    KEY_MODE,       /* an enum: the index of one of three `words`. The first is the default. */
     KEY_DURATION,   /* uint64_t, in milliseconds */
     KEY_NUMBER,     /* uint64_t */
     KEY_HOST_COUNT, /* uint64_t: a number or BATON_PERCENT; if `least` is 1, also BATON_PARALLEL_ALL */
@@ -59,7 +60,7 @@ struct key {
     const char *variable;    /* read if the option is not given */
 
     /* The range: of a number or a duration, of a text's bytes, or of a list's entries. A maximum of 0 is none. */
-    const char *words[2];
+    const char *words[3];
     uint64_t least, most;
     uint64_t file_most;   /* replaces `most` in files */
     const char *too_long; /* the error for a duration above `most` */

@@ -73,6 +73,17 @@ static bool read_choice(struct spec_reader *reader, const struct key *key, const
                : fail(reader, ": \"%.60s\" is neither %s nor %s", text, key->words[0], key->words[1]);
 }
 
+static bool read_mode(struct spec_reader *reader, const struct key *key, const char *text, unsigned *mode)
+{
+    for (unsigned i = 0; i < sizeof key->words / sizeof key->words[0]; i++) {
+        if (strcasecmp(text, key->words[i]) == 0) {
+            *mode = i;
+            return true;
+        }
+    }
+    return fail(reader, " is %s, %s or %s, not \"%.100s\"", key->words[0], key->words[1], key->words[2], text);
+}
+
 static bool read_duration(struct spec_reader *reader, const struct key *key, const char *text, uint64_t *ms)
 {
     if (!duration_parse(text, ms)) {
@@ -255,6 +266,8 @@ bool spec_read(struct spec_reader *reader, const struct key *key, const char *te
         return *text_member != NULL;
     case KEY_SWITCH:
         return read_choice(reader, key, text, member);
+    case KEY_MODE:
+        return read_mode(reader, key, text, member);
     case KEY_DURATION:
         return read_duration(reader, key, text, member);
     case KEY_NUMBER:

@@ -60,6 +60,8 @@ static bool is_same_member(enum key_type type, const void *a, const void *b)
         return text_is_same(*(const char *const *)a, *(const char *const *)b);
     case KEY_SWITCH:
         return *(const bool *)a == *(const bool *)b;
+    case KEY_MODE:
+        return *(const unsigned *)a == *(const unsigned *)b;
     case KEY_DURATION:
     case KEY_NUMBER:
     case KEY_HOST_COUNT:

@@ -9,6 +9,8 @@
 #include "baton.h"
 #include "run/spec/keys.h"
 
+enum overlap { OVERLAP_FORBID, OVERLAP_ALLOW, OVERLAP_SKIP };
+
 /* A key with neither a value nor a default leaves its member zero. Lists end with NULL, and are never empty. */
 struct spec {
     const char *id; /* with the prefix */
@@ -18,7 +20,8 @@ struct spec {
     const char *cron, *every, *timezone;
     uint64_t window_ms, estimate_ms, margin_ms, ttl_ms, wait_ms, jitter_ms, expected_every_ms;
     uint64_t attempts, retry, retry_delay_ms;
-    bool makes_up, skips_if_blocked, may_overlap;
+    bool makes_up, skips_if_blocked;
+    enum overlap overlap;
     bool is_rolling;
     bool means_either_day;                /* only silences a warning */
     struct baton_constraints constraints; /* what the service enforces */

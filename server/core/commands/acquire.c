@@ -60,6 +60,9 @@ static enum firing_reason reason_of_refusal(const struct acquisition *acquisitio
     case OUTCOME_COOLING_DOWN:
         return FIRING_REASON_COOLING_DOWN;
     case OUTCOME_LOCK_HELD:
+        if (acquisition->is_overlap_skip) {
+            return FIRING_REASON_SKIPPED;
+        }
         return acquisition->history.is_running ? FIRING_REASON_NONE : FIRING_REASON_PREVIOUS_RUNNING;
     default:
         return FIRING_REASON_NONE;
@@ -92,6 +95,9 @@ static struct slice message_of_refusal(const struct acquisition *acquisition)
     if (acquisition->code == OUTCOME_INVALID_FIELD && acquisition->has_two_groups) {
         return slice_of("the policy and the job name different groups");
     }
+    if (acquisition->is_overlap_skip) {
+        return slice_of("an earlier run held the lock");
+    }
     if (is_halted_by_other_job(acquisition)) {
         return slice_of("halted by another job of its group");
     }
@@ -109,6 +115,7 @@ struct traces acquire_leave_traces(const struct acquisition *acquisition)
         request.message = message_of_refusal(acquisition);
         request.cause = cause_of_refusal(acquisition);
         request.is_of_parent = acquisition->code == OUTCOME_PARENT_SKIPPED;
+        request.is_overlap_skip = acquisition->is_overlap_skip;
         request.is_frozen_skip = acquisition->command->decline == FIRING_REASON_SKIPPED &&
                                  (acquisition->code == OUTCOME_FROZEN || acquisition->drain != NULL);
         enum firing_reason reason = reason_of_refusal(acquisition);

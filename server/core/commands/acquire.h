@@ -37,6 +37,7 @@ struct acquisition {
     bool restates;           /* the previewed constraints are invalid, or would change something */
     uint64_t minimum_ms;     /* TTL_TOO_SHORT, TTL_TOO_LONG */
     uint64_t remaining_ms;   /* with outcome_is_delay */
+    bool is_overlap_skip;    /* LOCK_HELD */
     bool is_retry_delay;     /* COOLING_DOWN */
     bool is_below_floor;     /* OCCURRENCE_DONE */
     bool is_too_early;       /* OUTSIDE_WINDOW: the client's instant is far ahead */

@@ -466,6 +466,16 @@ static bool acquire_refuses_slot(struct acquisition *acquisition)
     return refuse(acquisition, OUTCOME_LOCK_HELD);
 }
 
+/* A firing that is skipped for an earlier run has no need of its parents or conditions, so this check precedes theirs. A trigger and a
+ * further attempt are owed a run, and are never skipped. */
+static bool acquire_refuses_overlap(struct acquisition *acquisition)
+{
+    bool may_skip =
+        acquisition->command->skips_overlap && acquisition->trigger.number == 0 && acquisition->history.attempts == 0;
+    acquisition->is_overlap_skip = may_skip && acquire_refuses_slot(acquisition);
+    return acquisition->is_overlap_skip;
+}
+
 /* ---- cooling_down ---- */
 
 /* The newest run is always kept. One that never started was granted after the cool-down of those before it. */
@@ -639,8 +649,9 @@ static bool acquire_refuses_conditions(struct acquisition *acquisition)
 {
     enum firing_reason decline = acquisition->command->decline;
     return acquire_refuses_request(acquisition, decline == FIRING_REASON_SKIPPED, OUTCOME_DECLINED) ||
-           acquire_refuses_stage_report(acquisition) || acquire_refuses_rebooting_host(acquisition) ||
-           acquire_refuses_halt(acquisition) || acquire_refuses_parents(acquisition) ||
+           acquire_refuses_stage_report(acquisition) || acquire_refuses_overlap(acquisition) ||
+           acquire_refuses_rebooting_host(acquisition) || acquire_refuses_halt(acquisition) ||
+           acquire_refuses_parents(acquisition) ||
            acquire_refuses_request(acquisition, decline != FIRING_REASON_NONE, OUTCOME_DECLINED);
 }
 

@@ -16,6 +16,8 @@ static const uint32_t replaces[] = {
     [SOURCE_SKIP_AFTER_GRANT] = ANY_REASON & ~(REASON(COULD_NOT_START) | REASON(DECLINED) | REASON(SERVICE_DOWN)),
     /* The later stages wait for the member until its record has this reason. */
     [SOURCE_SKIP_IN_STAGE] = ANY_REASON,
+    /* These two reasons show that the lock was free for the firing, so the earlier run is not why it has not started. */
+    [SOURCE_OVERLAP_SKIP] = ANY_REASON & ~(REASON(COULD_NOT_START) | REASON(DECLINED)),
     [SOURCE_UNUSED_GRANT] = REASON(NOBODY_ASKED) | REASON(DRAINED) | REASON(SKIPPED),
     [SOURCE_SKIPPED_PARENT] = REASON(NOBODY_ASKED) | REASON(DEPENDENCY),
     [SOURCE_DRAINED_IN_QUEUE] = REASON(GROUP_FULL) | REASON(STAGE),

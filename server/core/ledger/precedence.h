@@ -14,6 +14,7 @@ enum reason_source {
     SOURCE_DECLINE,          /* `declined` or `hosts_busy`, in an acquire or a release */
     SOURCE_SKIP_AFTER_GRANT, /* `skipped` in a release */
     SOURCE_SKIP_IN_STAGE,    /* `skipped` by a member that declares a stage, in an acquire or a release */
+    SOURCE_OVERLAP_SKIP,     /* an acquire with `skip_overlap` met an earlier run; since feature version 8 */
     SOURCE_UNUSED_GRANT,     /* a grant lapsed, or was abandoned without a report */
     SOURCE_SKIPPED_PARENT,   /* an acquire was refused because a parent was skipped */
     SOURCE_DRAINED_IN_QUEUE, /* the window closed on a member that was drained while it waited; since feature version 6 */

@@ -421,6 +421,15 @@ static bool note_is_outdated(const struct lock_table *table, const struct firing
            slice_is_present(request->message) && differs;
 }
 
+static enum reason_source source_of_refusal(const struct lock_table *table, const struct firing_request *request,
+                                            enum firing_reason reason)
+{
+    if (is_skip_in_stage(table, reason)) {
+        return SOURCE_SKIP_IN_STAGE;
+    }
+    return request->is_overlap_skip ? SOURCE_OVERLAP_SKIP : reason_source_of_refusal(reason, request->is_of_parent);
+}
+
 bool firing_note_refusal(struct lock_table *table, const struct firing_request *request, enum firing_reason reason)
 {
     struct schedule_draft *draft = &table->draft;
@@ -429,9 +438,7 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
     bool has_changed = position == LEDGER_NONE && open_for_refusal(table, request);
     position = has_changed ? ledger_find(draft, request->key) : position;
     struct firing_image *record = position == LEDGER_NONE ? NULL : &draft->firings[position];
-    enum reason_source source = is_skip_in_stage(table, reason)
-                                    ? SOURCE_SKIP_IN_STAGE
-                                    : reason_source_of_refusal(reason, request->is_of_parent);
+    enum reason_source source = source_of_refusal(table, request, reason);
     if (record != NULL && record->reason == FIRING_REASON_REBOOTING &&
         table->numbers.rules_version >= RULES_VERSION_REBOOT_DELAYS) {
         source = SOURCE_AFTER_REBOOT;

@@ -29,6 +29,7 @@ struct firing_request {
     struct slice message;       /* of a refusal; absent: none */
     struct refusal_cause cause; /* kept only with a message */
     bool is_of_parent;          /* the reason of the refusal is passed on from a parent */
+    bool is_overlap_skip;       /* the firing is skipped because an earlier run holds the lock */
     bool is_frozen_skip;        /* the host skips the firing, and was refused for a pause or drain */
 };
 

@@ -142,6 +142,8 @@ struct acquire_command {
     /* Since rules 8, and part of the fingerprint: the holder will not release the lock ("release": false). The expiry then ends
      * the run as RUN_ENDED, and counts as a success until the holder reports something else. */
     bool lets_expire;
+    /* Since rules 8, and no part of the fingerprint: if other runs hold the lock, a planned firing is skipped rather than missed. */
+    bool skips_overlap;
 };
 
 /* What the holder of a grant does after its command has succeeded. Since rules 6; the last one, which no renewal can state, since 7. */

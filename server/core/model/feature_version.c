@@ -66,6 +66,9 @@ static uint32_t version_needed_by_acquire(const struct acquire_command *acquire)
     if (acquire->lets_expire) {
         return RULES_VERSION_PLANNED_EXPIRY;
     }
+    if (acquire->skips_overlap) {
+        return RULES_VERSION_SKIP_OVERLAP;
+    }
     if (acquire->declaration != NULL && timetable_needs_calendar(&acquire->declaration->definition)) {
         return RULES_VERSION_CALENDAR;
     }

@@ -98,6 +98,8 @@
 #define RULES_VERSION_WALL_END           8u
 /* Lifting the freeze of a restore leaves a planned pause of all jobs in force. */
 #define RULES_VERSION_KEPT_PLANS         8u
+/* An acquire can ask that its firing counts as skipped if an earlier run holds the lock. */
+#define RULES_VERSION_SKIP_OVERLAP       8u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -4,13 +4,25 @@
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
 
-/* Whether the host skipped the last firing that was decided and not excused. */
+static bool run_outlasts_firing(const struct schedule_image *image, const struct firing_image *record)
+{
+    for (const struct grant_image *grant = image->grants; grant < image->grants + image->n_grants; grant++) {
+        const struct run_image *run = job_started_run(image, grant);
+        if (run != NULL && run->acquired_wall_ms < record->planned_s * 1000) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the host skipped the last firing that was decided and not excused. A skip for the host's own unfinished run doesn't count,
+ * since that run may hang. */
 static bool member_is_skipping(struct schedule_draft *draft)
 {
     for (size_t i = 0; ledger_reach(draft, i); i++) {
         const struct firing_image *record = &draft->firings[i];
         if (record->reason == FIRING_REASON_SKIPPED) {
-            return true;
+            return !run_outlasts_firing(&draft->image, record);
         }
         if (firing_is_closed(record) && !record->is_ahead && !firing_is_excused(record, true)) {
             break;

@@ -145,7 +145,7 @@ static void an_unknown_name_gets_the_nearest(void **state)
         {ACQUIRE, NULL, "{\"hodler\":1}", "mean holder?"},
         {ACQUIRE, NULL, "{\"owner\":1}",
          "accepts holder, ttl_ms, estimated_duration_ms, occurrence, metadata, timetable, constraints, stage, "
-         "decline, message, reruns, overlap, start_within_ms, provisional, wait_ms, standby."},
+         "decline, message, reruns, release, overlap, skip_overlap, start_within_ms, provisional, wait_ms, standby."},
         {PUT, NULL, "{\"margin\":1}", "mean safety_margin_ms,"},
         {PUT, NULL, "{\"ttl_ms\":1}", "mean max_ttl_ms,"},
         {PUT, NULL, "{\"\":1}", "expected_every_ms, description."},

@@ -111,6 +111,7 @@ void assert_acquire_firing_equal(const struct acquire_command *a, const struct a
     SAME(has_stage_failed);
     SAME(start_within_ms);
     SAME(lets_expire);
+    SAME(skips_overlap);
     SAME(decline);
     SAME_SLICE(decline_message);
     SAME(has_constraints);

@@ -23,6 +23,7 @@ static const char *sample_of(const struct key *key)
 {
     switch (key->type) {
     case KEY_SWITCH:
+    case KEY_MODE:
     case KEY_CHOICE:
         return key->words[1];
     case KEY_DURATION:

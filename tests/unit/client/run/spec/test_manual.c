@@ -31,7 +31,9 @@ static void print_values(FILE *out, const struct key *key)
         [KEY_CUSTOM] = "Mapping",
     };
     unsigned long long most = key->file_most != 0 ? key->file_most : key->most;
-    if (key->words[0] != NULL) {
+    if (key->type == KEY_MODE) {
+        (void)fprintf(out, "`%s`, `%s`, `%s`", key->words[0], key->words[1], key->words[2]);
+    } else if (key->words[0] != NULL) {
         (void)fprintf(out, "`%s`, `%s`", key->words[0], key->words[1]);
     } else if (key->type == KEY_NUMBER || key->type == KEY_HOST_COUNT) {
         const char *others = key->least > 0 ? ", a percentage, `all`" : ", a percentage";
