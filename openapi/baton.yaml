@@ -6442,6 +6442,9 @@ components:
         expected_every_ms:
           description: Only if it was declared. The longest time without a success.
           $ref: "#/components/schemas/Milliseconds"
+        last_request_within_ms:
+          description: Only if it was declared, and is not 0. For how long after a firing's instant its hosts ask again after a refusal.
+          $ref: "#/components/schemas/Milliseconds"
         description: &timetable_description
           description: Only if it was declared. What the job does.
           type: string
@@ -6498,6 +6501,7 @@ components:
         triggers: {$ref: "#/components/schemas/Timetable/properties/triggers"}
         estimated_duration_ms: {$ref: "#/components/schemas/Timetable/properties/estimated_duration_ms"}
         expected_every_ms: {$ref: "#/components/schemas/Timetable/properties/expected_every_ms"}
+        last_request_within_ms: {$ref: "#/components/schemas/Timetable/properties/last_request_within_ms"}
         description: *timetable_description
         source: {$ref: "#/components/schemas/Timetable/properties/source"}
         deleted:

@@ -47,7 +47,7 @@ void pending_apply_job(struct pending *pending, const struct config_job *job)
     firing->rules.has_constraints |= had_constraints;
     /* A trigger waits out a run that is under way: an operator asked for it, and no later firing makes up for it. */
     if (pending->is_trigger) {
-        firing->rules.wait_ms = PENDING_TRIGGER_WINDOW_MS;
+        firing->rules.wait_ms = FIRING_TRIGGER_WAIT_MS;
         firing->rules.jitter_ms = 0;
         firing->rules.skips_overlap = false;
     }

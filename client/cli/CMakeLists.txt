@@ -55,6 +55,7 @@ add_library(baton_command STATIC
     fleet/period.c
     fleet/problems.c
     fleet/report.c
+    fleet/round_timing.c
     fleet/status.c
     fleet/status_item.c
     fleet/trigger.c

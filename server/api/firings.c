@@ -130,6 +130,9 @@ static void put_info(struct json_writer *json, const struct job_info *info)
     if (info->expected_every_ms != 0) {
         json_put_number(json, "expected_every_ms", info->expected_every_ms);
     }
+    if (info->last_request_within_ms != 0) {
+        json_put_number(json, "last_request_within_ms", info->last_request_within_ms);
+    }
     if (info->description.len > 0) {
         json_put_text(json, "description", info->description);
     }

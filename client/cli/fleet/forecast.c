@@ -99,12 +99,13 @@ struct forecast *forecast_open(const struct forecast_options *options)
 }
 
 /* How long the hosts of a rolling job take in turn, if each takes `host_ms`. */
-static int64_t round_duration_ms(const json_t *status, int64_t host_ms)
+static int64_t round_duration_ms(const json_t *status, int64_t host_ms, int64_t least_turns)
 {
     const json_t *constraints = json_object_get(status, "constraints");
     int64_t hosts = field_number(json_object_get(status, "round"), "total");
     int64_t parallel = field_number(constraints, "parallel"); /* 0: all */
     int64_t turns = hosts > 0 && parallel > 0 ? (hosts + parallel - 1) / parallel : 1;
+    turns = turns > least_turns ? turns : least_turns;
     return turns * host_ms + (turns - 1) * field_number(constraints, "pause_ms");
 }
 
@@ -136,7 +137,7 @@ static int64_t job_unpaused_s(const struct job *job, int64_t at_s)
     return at_s;
 }
 
-static struct job *job_new(const json_t *status, const struct timetable *timetable)
+static struct job *job_new(const json_t *status, const struct timetable *timetable, int64_t least_turns)
 {
     int64_t usual_ms = field_number(status, "usual_duration_ms");
     int64_t duration_ms = usual_ms > 0 ? usual_ms : field_number(status, "estimated_duration_ms");
@@ -146,7 +147,7 @@ static struct job *job_new(const json_t *status, const struct timetable *timetab
                           json_object_get(status, "usual_duration_ms"), "estimated_duration_ms",
                           json_object_get(status, "estimated_duration_ms"), "group", json_object_get(status, "group")));
     if (rolling_is_job(status)) {
-        duration_ms = round_duration_ms(status, duration_ms);
+        duration_ms = round_duration_ms(status, duration_ms, least_turns);
         bool is_known = duration_ms > 0 && json_is_object(json_object_get(status, "round"));
         json_object_set_new(job->row, "hosts", json_string("each"));
         json_object_set_new(job->row, "round_duration_ms", is_known ? json_integer(duration_ms) : json_null());
@@ -160,7 +161,7 @@ static struct job *job_new(const json_t *status, const struct timetable *timetab
     return job;
 }
 
-bool forecast_add(struct forecast *forecast, const json_t *status, char *why, size_t why_size)
+bool forecast_add(struct forecast *forecast, const json_t *status, int64_t least_turns, char *why, size_t why_size)
 {
     const struct forecast_options *options = &forecast->options;
     bool is_listed = strncmp(result_string(status, "id"), options->prefix, strlen(options->prefix)) == 0 &&
@@ -174,7 +175,7 @@ bool forecast_add(struct forecast *forecast, const json_t *status, char *why, si
     if (!lookup_timetable(status, &forecast->zones, options->now_s, &timetable, why, why_size)) {
         return false;
     }
-    struct job *job = job_new(status, &timetable);
+    struct job *job = job_new(status, &timetable, least_turns);
     struct job **list = is_grouped ? &forecast->grouped : &forecast->ungrouped;
     job->next = *list;
     *list = job;

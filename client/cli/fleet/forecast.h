@@ -24,8 +24,9 @@ struct forecast;
 
 struct forecast *forecast_open(const struct forecast_options *options);
 
-/* `job` is an item of GET /status. False: its timetable cannot be evaluated on this host, and `why` says why not. */
-bool forecast_add(struct forecast *forecast, const json_t *job, char *why, size_t why_size);
+/* `job` is an item of GET /status. The round of a rolling job takes at least `least_turns` turns in a row, whatever its `parallel`.
+ * False: its timetable cannot be evaluated on this host, and `why` says why not. */
+bool forecast_add(struct forecast *forecast, const json_t *job, int64_t least_turns, char *why, size_t why_size);
 
 /* After the last job was added: the next firing as a new object, or NULL at the end. */
 json_t *forecast_next(struct forecast *forecast);

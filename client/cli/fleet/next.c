@@ -74,10 +74,12 @@ static void slots_read(struct request *request, json_t *slots)
     pages_close(&pages);
 }
 
-static void job_add(struct forecast *forecast, const json_t *job)
+static void job_add(struct request *request, struct forecast *forecast, const json_t *job, const json_t *slots)
 {
     char why[512];
-    if (!forecast_add(forecast, job, why, sizeof why)) {
+    bool shares_slots = rolling_is_job(job) && result_string(job, "group")[0] != 0;
+    int64_t least_turns = shares_slots ? next_round_count_group_turns(request, job, slots) : 0;
+    if (!forecast_add(forecast, job, least_turns, why, sizeof why)) {
         command_complain("%s is left out: %s", result_string(job, "id"), why);
     }
 }
@@ -108,18 +110,20 @@ static void next_show(struct request *request, struct forecast_options options, 
     options.until_s =
         span_ms == OPTION_ABSENT ? default_until_s(named, options.now_s) : options.now_s + (int64_t)(span_ms / 1000);
     options.slots = json_object();
+    slots_read(request, options.slots);
     struct forecast *forecast = forecast_open(&options);
     for (const json_t *job; (job = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
         if (named == NULL || !result_has_string(job, "id", options.id)) {
-            job_add(forecast, job);
+            job_add(request, forecast, job, options.slots);
         }
     }
     if (named != NULL) { /* the list lacks JOB@HOST */
-        job_add(forecast, named);
+        job_add(request, forecast, named, options.slots);
     }
     pages_close(&pages);
-    slots_read(request, options.slots);
-    json_t *round = request->code == 0 && rolling_is_job(named) ? next_round_read(request, named, options.now_s) : NULL;
+    json_t *round = request->code == 0 && rolling_is_job(named)
+                        ? next_round_read(request, named, options.slots, options.now_s)
+                        : NULL;
     if (request->code == 0) {
         firings_print(request, forecast, limit, round);
     }
@@ -153,7 +157,7 @@ int fleet_next(int argc, char **argv)
             "\n"
             "With JOB, it lists only that job, and looks as far as its next firing. For a rolling job, the hosts of\n"
             "that round follow in their order; equal numbers may go in any order. A warning says if the round\n"
-            "exceeds its window.\n"
+            "exceeds its window, counting the slots of its groups and the wait for pauses and drains.\n"
             "\n"
             "In a pipe, the columns are planned instant, job, duration, group and note. Those of a host are order,\n"
             "host, stage and note.",

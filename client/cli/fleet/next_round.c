@@ -1,4 +1,4 @@
-/* The service supplies each host's stage and rank. This file only looks ahead at pauses and drains, and adds up the turns. */
+/* The service supplies each host's stage and rank. This file only looks ahead at pauses and drains, and has the turns timed. */
 #include "cli/fleet/next_round.h"
 
 #include <stdlib.h>
@@ -6,37 +6,63 @@
 #include <sys/param.h>
 
 #include "base/format/phrase.h"
+#include "base/run_defaults.h"
 #include "cli/api/rolling.h"
 #include "cli/fleet/lookup.h"
+#include "cli/fleet/round_timing.h"
 #include "lib/result.h"
+#include "run/firing/wait_table.h"
 #include "shared/system/errors.h"
 #include "shared/time/datetime.h"
 #include "shared/time/duration.h"
-
-enum { DRAIN_DELAY_S = 3600 }; /* for so long, a firing without a window outlasts a drain */
 
 #define NEVER_S  INT64_MAX
 #define NO_STAGE INT64_MAX
 
 struct turn {
+    const struct plan *plan;
     json_t *host; /* its part of the result */
-    bool is_left_out;
-    int64_t stage;
+    char member[BATON_NAME_MAX + 1];
+    const char *exclusion; /* why the host gets no turn; NULL: it gets one */
+    bool has_agent;
     int64_t rank;
+    int64_t drain_end_s;
+    int64_t free_ms; /* when its pause and drain are over, from the round's beginning */
+    struct round_turn timing;
+};
+
+struct group {
+    const char *name;
+    struct round_slots slots;
+    int64_t n_hosts; /* that get a turn */
 };
 
 struct plan {
     struct request *request;
     const json_t *job;
-    int64_t planned_s; /* NEVER_S: only a trigger starts it */
+    const json_t *slots; /* of each group, by its name */
+    int64_t planned_s;   /* NEVER_S: only a trigger starts it */
     int64_t begin_s;
     json_t *pauses;     /* those in force, then the planned ones by start */
     json_t *timetables; /* by the member's id */
     struct turn *turns;
     size_t n_turns;
+    struct group *groups; /* with room for one per host */
+    size_t n_groups;
+    int64_t n_ungrouped; /* of the hosts that get a turn */
     int64_t n_undrained;
     int64_t window_ms; /* the longest that a host has set; 0: none */
+    bool is_skipped;   /* a pause of the whole job outlasts an agent's wait, which ends the round for all agents */
 };
+
+static void *checked_calloc(size_t count, size_t size)
+{
+    void *memory = calloc(count + 1, size);
+    if (memory == NULL) {
+        abort();
+    }
+    return memory;
+}
 
 static int64_t instant_or(const json_t *object, const char *key, int64_t otherwise_s)
 {
@@ -52,10 +78,9 @@ static bool scope_covers(const char *scope, const char *id)
     return strncmp(scope, id, len) == 0 && (scope[len] == '*' || id[len] == 0);
 }
 
-/* The first instant of the round at which the member is not paused. */
-static int64_t pause_end_s(const struct plan *plan, const char *member)
+/* The first instant from `at_s` on at which the member is not paused. */
+static int64_t pause_end_s(const struct plan *plan, const char *member, int64_t at_s)
 {
-    int64_t at_s = plan->begin_s;
     for (size_t i = 0; i < json_array_size(plan->pauses); i++) {
         const json_t *pause = json_array_get(plan->pauses, i);
         const char *scope = result_string(pause, "scope");
@@ -78,25 +103,80 @@ static int64_t drain_end_s(const struct plan *plan, const json_t *row)
     return end_s;
 }
 
-/* When a host's pause and drain are over. */
-struct holds {
-    int64_t pause_end_s;
-    int64_t drain_end_s;
-};
+static int64_t turn_find_free_ms(const void *context, int64_t at_ms)
+{
+    const struct turn *turn = context;
+    int64_t begin_s = turn->plan->begin_s;
+    int64_t free_s = pause_end_s(turn->plan, turn->member, MAX(begin_s + at_ms / 1000, turn->drain_end_s));
+    return free_s == NEVER_S ? ROUND_NEVER_MS : MAX(at_ms, (free_s - begin_s) * 1000);
+}
 
-/* Why the host gets no turn; NULL: it gets one. */
-static const char *exclusion_of(const struct plan *plan, const json_t *row, const json_t *timetable, struct holds holds)
+/* The window of a host that has not set one. */
+static int64_t default_window_ms(const struct plan *plan)
+{
+    const json_t *following = json_array_get(json_object_get(plan->job, "upcoming"), 1);
+    int64_t following_s;
+    return datetime_parse(json_string_value(following), &following_s) ? (following_s - plan->begin_s) * 1000
+                                                                      : TIMETABLE_AT_WINDOW_MS;
+}
+
+/* A job's `margin` is not declared. It is taken for the default, unless the window is too short for that. */
+static int64_t last_start_ms(const struct plan *plan, const json_t *timetable)
 {
     int64_t window_ms = field_number(timetable, "window_ms");
-    int64_t last_start_s = plan->begin_s + MAX(0, window_ms - field_number(plan->job, "estimated_duration_ms")) / 1000;
+    if (window_ms == 0) {
+        return default_window_ms(plan);
+    }
+    int64_t spare_ms = MAX(0, window_ms - field_number(plan->job, "estimated_duration_ms"));
+    return spare_ms >= RUN_MARGIN_MS ? spare_ms - RUN_MARGIN_MS : spare_ms;
+}
+
+/* What the host's timetable tells of its settings. An agent that does not wait for a window declares `last_request_within_ms`: the
+ * time for which a firing is on time, including the job's delays. */
+static struct firing_rules turn_infer_rules(const struct turn *turn, const json_t *timetable)
+{
+    int64_t within_ms = field_number(timetable, "last_request_within_ms");
+    uint64_t delays_ms = (uint64_t)MAX(within_ms - FIRING_ON_TIME_MS, 0);
+    bool is_trigger = turn->plan->planned_s == NEVER_S;
+    return (struct firing_rules){.has_timetable = true,
+                                 .has_window = field_number(timetable, "window_ms") > 0 && within_ms == 0,
+                                 .stands_by = turn->has_agent || field_number(timetable, "max_attempts") > 1,
+                                 .is_member = true,
+                                 .has_constraints = true,
+                                 .wait_ms = is_trigger && turn->has_agent ? FIRING_TRIGGER_WAIT_MS : delays_ms,
+                                 .pause_wait_ms = delays_ms};
+}
+
+/* Whether the host gives the round up before an obstacle ends at `end_s`. */
+static bool turn_gives_up(const struct turn *turn, const json_t *timetable, enum wait_obstacle obstacle, int64_t end_s)
+{
+    const struct firing_rules rules = turn_infer_rules(turn, timetable);
+    uint64_t wait_ms = MAX(wait_table_limit_ms(&rules, obstacle), rules.wait_ms);
+    wait_ms = MIN(wait_ms, (uint64_t)last_start_ms(turn->plan, timetable));
+    return end_s > turn->plan->begin_s + (int64_t)(wait_ms / 1000);
+}
+
+/* Only the turn of an agent that waits for less than its window is closed early by the service. */
+static bool turn_ends_round(const struct turn *turn, const json_t *timetable)
+{
+    const struct plan *plan = turn->plan;
+    int64_t job_pause_end_s = pause_end_s(plan, result_string(plan->job, "id"), plan->begin_s);
+    return plan->planned_s != NEVER_S && field_number(timetable, "last_request_within_ms") > 0 &&
+           turn_gives_up(turn, timetable, WAIT_FOR_PAUSE, job_pause_end_s);
+}
+
+static const char *turn_find_exclusion(const struct turn *turn, const json_t *row, const json_t *timetable)
+{
+    const struct plan *plan = turn->plan;
     const char *agent = result_string(row, "agent");
-    if (holds.drain_end_s > (window_ms > 0 ? last_start_s : plan->begin_s + DRAIN_DELAY_S)) {
+    /* `baton run` takes a drain for a pause. */
+    if (turn_gives_up(turn, timetable, turn->has_agent ? WAIT_FOR_DRAIN : WAIT_FOR_PAUSE, turn->drain_end_s)) {
         return "drained";
     }
-    if (holds.pause_end_s > last_start_s) {
+    if (turn_gives_up(turn, timetable, WAIT_FOR_PAUSE, pause_end_s(plan, turn->member, plan->begin_s))) {
         return "paused";
     }
-    if (agent[0] != 0 && strcmp(agent, "up") != 0 && !field_flag(row, "rebooting")) {
+    if (turn->has_agent && strcmp(agent, "up") != 0 && !field_flag(row, "rebooting")) {
         return agent;
     }
     if (timetable == NULL) {
@@ -113,38 +193,90 @@ static json_t *end_new(const struct plan *plan, int64_t end_s)
 /* `row` is from GET /report. */
 static void plan_add_host(struct plan *plan, const json_t *row)
 {
-    char member[BATON_NAME_MAX + 1] = "";
-    (void)name_member(result_string(plan->job, "id"), result_string(row, "host"), member, NULL);
-    const json_t *timetable = json_object_get(plan->timetables, member);
-    const struct holds holds = {pause_end_s(plan, member), drain_end_s(plan, row)};
-    const char *exclusion = exclusion_of(plan, row, timetable, holds);
+    struct turn *turn = &plan->turns[plan->n_turns++];
     json_t *stage = json_object_get(row, "stage");
-    plan->turns[plan->n_turns++] = (struct turn){
-        .host = json_pack("{s:s, s:n, s:O?, s:b, s:s?, s:b, s:o, s:o}", "host", result_string(row, "host"), "order",
-                          "stage", stage, "reports_stage",
-                          result_has_string(json_object_get(timetable, "constraints"), "stage", "reported"), "left_out",
-                          exclusion, "halts", field_flag(row, "halts"), "paused_until",
-                          end_new(plan, holds.pause_end_s), "drained_until", end_new(plan, holds.drain_end_s)),
-        .is_left_out = exclusion != NULL,
-        .stage = json_is_integer(stage) ? json_integer_value(stage) : NO_STAGE,
-        .rank = field_number(row, "rank")};
-    plan->n_undrained += timetable != NULL && holds.drain_end_s <= plan->begin_s;
-    if (exclusion == NULL) {
+    *turn = (struct turn){.plan = plan,
+                          .has_agent = result_string(row, "agent")[0] != 0,
+                          .rank = field_number(row, "rank"),
+                          .drain_end_s = drain_end_s(plan, row),
+                          .timing.stage = json_is_integer(stage) ? json_integer_value(stage) : NO_STAGE};
+    (void)name_member(result_string(plan->job, "id"), result_string(row, "host"), turn->member, NULL);
+    const json_t *timetable = json_object_get(plan->timetables, turn->member);
+    turn->exclusion = turn_find_exclusion(turn, row, timetable);
+    turn->free_ms = turn_find_free_ms(turn, 0);
+    turn->host = json_pack("{s:s, s:n, s:O?, s:b, s:n, s:b, s:o, s:o}", "host", result_string(row, "host"), "order",
+                           "stage", stage, "reports_stage",
+                           result_has_string(json_object_get(timetable, "constraints"), "stage", "reported"),
+                           "left_out", "halts", field_flag(row, "halts"), "paused_until",
+                           end_new(plan, pause_end_s(plan, turn->member, plan->begin_s)), "drained_until",
+                           end_new(plan, turn->drain_end_s));
+    plan->n_undrained += timetable != NULL && turn->drain_end_s <= plan->begin_s;
+    plan->is_skipped = plan->is_skipped || turn_ends_round(turn, timetable);
+}
+
+/* A host without a group of its own is bound by the job's. "": there is none. */
+static const char *group_name_of(const json_t *job, const json_t *timetable)
+{
+    const char *own = result_string(json_object_get(timetable, "constraints"), "group");
+    return own[0] != 0 ? own : result_string(job, "group");
+}
+
+static int64_t group_count_slots(const json_t *slots, const char *name)
+{
+    return MAX(field_number(slots, name), 1);
+}
+
+/* NULL for "". */
+static struct round_slots *plan_join_group(struct plan *plan, const char *name)
+{
+    if (name[0] == 0) {
+        plan->n_ungrouped++;
+        return NULL;
+    }
+    struct group *group = plan->groups;
+    while (group->name != NULL && strcmp(group->name, name) != 0) {
+        group++;
+    }
+    if (group->name == NULL) {
+        *group = (struct group){.name = name, .slots.count = group_count_slots(plan->slots, name)};
+        plan->n_groups++;
+    }
+    group->n_hosts++;
+    return &group->slots;
+}
+
+/* After all hosts were added. */
+static void plan_admit_hosts(struct plan *plan)
+{
+    for (struct turn *turn = plan->turns; turn < plan->turns + plan->n_turns; turn++) {
+        const json_t *timetable = json_object_get(plan->timetables, turn->member);
+        if (turn->exclusion == NULL && turn->has_agent && plan->is_skipped) {
+            turn->exclusion = "paused";
+        }
+        if (turn->exclusion != NULL) {
+            json_object_set_new(turn->host, "left_out", json_string(turn->exclusion));
+            continue;
+        }
         plan->window_ms = MAX(plan->window_ms, field_number(timetable, "window_ms"));
+        turn->timing.group = plan_join_group(plan, group_name_of(plan->job, timetable));
     }
 }
 
 /* ---- order and length ---- */
 
+/* Before the turns are timed, all starts are 0. */
 static int turn_compare(const void *left, const void *right)
 {
     const struct turn *a = left;
     const struct turn *b = right;
-    if (a->is_left_out != b->is_left_out) {
-        return a->is_left_out ? 1 : -1;
+    if ((a->exclusion == NULL) != (b->exclusion == NULL)) {
+        return a->exclusion != NULL ? 1 : -1;
     }
-    if (a->stage != b->stage) {
-        return a->stage < b->stage ? -1 : 1;
+    if (a->timing.start_ms != b->timing.start_ms) {
+        return a->timing.start_ms < b->timing.start_ms ? -1 : 1;
+    }
+    if (a->timing.stage != b->timing.stage) {
+        return a->timing.stage < b->timing.stage ? -1 : 1;
     }
     if (a->rank != b->rank) {
         return a->rank < b->rank ? -1 : 1;
@@ -152,17 +284,23 @@ static int turn_compare(const void *left, const void *right)
     return strcmp(result_string(a->host, "host"), result_string(b->host, "host"));
 }
 
-/* Hosts of equal stage and rank share a number, since the first to ask goes first. */
-static void plan_sort(struct plan *plan)
+/* Of two such hosts, the first to ask goes first. */
+static bool turns_are_tied(const struct turn *a, const struct turn *b)
+{
+    return a->timing.stage == b->timing.stage && a->rank == b->rank && a->free_ms == b->free_ms;
+}
+
+/* Sorts the timed turns by their starts. Tied hosts share a number. */
+static void plan_number_turns(struct plan *plan)
 {
     struct turn *turns = plan->turns;
     qsort(turns, plan->n_turns, sizeof *turns, turn_compare);
     size_t first = 0;
-    for (size_t i = 0; i < plan->n_turns && !turns[i].is_left_out; i++) {
-        if (turns[i].stage != turns[first].stage || turns[i].rank != turns[first].rank) {
+    for (size_t i = 0; i < plan->n_turns && turns[i].exclusion == NULL; i++) {
+        if (!turns_are_tied(&turns[i], &turns[first])) {
             first = i;
         }
-        if (turns[i].stage != NO_STAGE || !field_flag(turns[i].host, "reports_stage")) {
+        if (turns[i].timing.stage != NO_STAGE || !field_flag(turns[i].host, "reports_stage")) {
             json_object_set_new(turns[i].host, "order", json_integer((json_int_t)first + 1));
         }
     }
@@ -181,36 +319,34 @@ static int64_t plan_parallel(const struct plan *plan)
     return MAX(count, 1);
 }
 
-/* Stages do not overlap, and a slot pauses between two hosts. */
-static int64_t plan_duration_ms(const struct plan *plan, int64_t host_ms)
+/* How many hosts the groups let run at a time. INT64_MAX: no group has fewer slots than hosts. */
+static int64_t plan_count_group_slots(const struct plan *plan)
 {
-    int64_t parallel = plan_parallel(plan);
-    int64_t pause_ms = field_number(json_object_get(plan->job, "constraints"), "pause_ms");
-    int64_t sum_ms = 0;
-    int64_t stage_first = 0;
-    for (int64_t i = 0; i < (int64_t)plan->n_turns && !plan->turns[i].is_left_out; i++) {
-        if (plan->turns[i].stage != plan->turns[stage_first].stage) {
-            stage_first = i;
-        }
-        if ((i - stage_first) % parallel == 0) {
-            sum_ms += host_ms;
-        }
-        if (i > 0 && i % parallel == 0) {
-            sum_ms += pause_ms;
-        }
+    int64_t count = plan->n_ungrouped;
+    bool is_limited = false;
+    for (const struct group *group = plan->groups; group < plan->groups + plan->n_groups; group++) {
+        count += MIN(group->slots.count, group->n_hosts);
+        is_limited = is_limited || group->slots.count < group->n_hosts;
     }
-    return sum_ms;
+    return is_limited ? count : INT64_MAX;
 }
 
-static int64_t plan_window_ms(const struct plan *plan)
+/* Sets each turn's start, and returns the length of the round; 0: unknown. */
+static int64_t plan_time_turns(struct plan *plan, int64_t host_ms)
 {
-    const json_t *following = json_array_get(json_object_get(plan->job, "upcoming"), 1);
-    int64_t following_s;
-    if (plan->window_ms > 0) {
-        return plan->window_ms;
+    struct round_timing timing = {.turns = checked_calloc(plan->n_turns, sizeof(struct round_turn *)),
+                                  .parallel.count = plan_parallel(plan),
+                                  .turn_ms = host_ms,
+                                  .pause_ms = field_number(json_object_get(plan->job, "constraints"), "pause_ms"),
+                                  .find_free_ms = turn_find_free_ms};
+    qsort(plan->turns, plan->n_turns, sizeof *plan->turns, turn_compare);
+    for (struct turn *turn = plan->turns; turn < plan->turns + plan->n_turns && turn->exclusion == NULL; turn++) {
+        turn->timing.context = turn;
+        timing.turns[timing.n_turns++] = &turn->timing;
     }
-    return datetime_parse(json_string_value(following), &following_s) ? (following_s - plan->begin_s) * 1000
-                                                                      : TIMETABLE_AT_WINDOW_MS;
+    int64_t duration_ms = round_timing_run(&timing);
+    free((void *)timing.turns);
+    return host_ms > 0 || timing.pause_ms > 0 ? duration_ms : 0;
 }
 
 static json_t *duration_new(int64_t ms)
@@ -219,19 +355,26 @@ static json_t *duration_new(int64_t ms)
 }
 
 /* Takes over the hosts of the turns. */
-static json_t *plan_render(const struct plan *plan)
+static json_t *plan_render(struct plan *plan)
 {
     int64_t estimate_ms = field_number(plan->job, "estimated_duration_ms");
     int64_t host_ms = estimate_ms > 0 ? estimate_ms : field_number(plan->job, "usual_duration_ms");
-    int64_t duration_ms = plan_duration_ms(plan, host_ms);
+    int64_t duration_ms = plan_time_turns(plan, host_ms);
+    int64_t window_ms = plan->window_ms > 0 ? plan->window_ms : default_window_ms(plan);
+    int64_t parallel = plan_parallel(plan);
+    int64_t group_slots = plan_count_group_slots(plan);
+    plan_number_turns(plan);
     json_t *hosts = json_array();
     for (size_t i = 0; i < plan->n_turns; i++) {
         json_array_append_new(hosts, plan->turns[i].host);
     }
-    return json_pack("{s:O?, s:I, s:o, s:o, s:I, s:b, s:o}", "planned_at", json_object_get(plan->job, "next_at"),
-                     "parallel", (json_int_t)plan_parallel(plan), "host_duration_ms", duration_new(host_ms),
-                     "duration_ms", duration_new(duration_ms), "window_ms", (json_int_t)plan_window_ms(plan),
-                     "exceeds_window", duration_ms > plan_window_ms(plan), "hosts", hosts);
+    return json_pack(
+        "{s:O?, s:I, s:b, s:o, s:o, s:I, s:b, s:o}", "planned_at", json_object_get(plan->job, "next_at"), "parallel",
+        (json_int_t)MIN(parallel, group_slots), "limited_by_groups",
+        group_slots<parallel, "host_duration_ms", duration_new(host_ms), "duration_ms", duration_new(duration_ms),
+                    "window_ms", (json_int_t)window_ms, "exceeds_window", duration_ms>
+            window_ms,
+        "hosts", hosts);
 }
 
 /* ---- reading ---- */
@@ -262,7 +405,23 @@ static json_t *timetables_read(struct request *request, const char *id)
     return by_id;
 }
 
-json_t *next_round_read(struct request *request, const json_t *job, int64_t now_s)
+int64_t next_round_count_group_turns(struct request *request, const json_t *job, const json_t *slots)
+{
+    json_t *members = rolling_members(request, result_string(job, "id"));
+    json_t *counts = json_object();
+    int64_t most = 0;
+    for (size_t i = 0; i < json_array_size(members); i++) {
+        const char *name = group_name_of(job, json_array_get(members, i));
+        int64_t n_hosts = field_number(counts, name) + 1;
+        json_object_set_new(counts, name, json_integer(n_hosts));
+        most = MAX(most, howmany(n_hosts, group_count_slots(slots, name)));
+    }
+    json_decref(counts);
+    json_decref(members);
+    return most;
+}
+
+json_t *next_round_read(struct request *request, const json_t *job, const json_t *slots, int64_t now_s)
 {
     const char *id = result_string(job, "id");
     json_t *rows = list_read(request, request_path("/report?schedule=", id, ""), "rows");
@@ -274,21 +433,21 @@ json_t *next_round_read(struct request *request, const json_t *job, int64_t now_
     }
     struct plan plan = {.request = request,
                         .job = job,
+                        .slots = slots,
                         .planned_s = instant_or(job, "next_at", NEVER_S),
                         .begin_s = instant_or(job, "next_at", now_s),
-                        .turns = calloc(json_array_size(rows) + 1, sizeof(struct turn))};
-    if (plan.turns == NULL) {
-        abort();
-    }
+                        .turns = checked_calloc(json_array_size(rows), sizeof(struct turn)),
+                        .groups = checked_calloc(json_array_size(rows), sizeof(struct group))};
     plan.timetables = timetables_read(request, id);
     plan.pauses = list_read(request, request_path("/freezes", "", ""), "freezes");
     (void)json_array_extend(plan.pauses, json_object_get(job, "planned_pauses"));
     for (size_t i = 0; i < json_array_size(rows); i++) {
         plan_add_host(&plan, json_array_get(rows, i));
     }
-    plan_sort(&plan);
+    plan_admit_hosts(&plan);
     json_t *round = plan_render(&plan);
     free(plan.turns);
+    free(plan.groups);
     json_decref(plan.pauses);
     json_decref(plan.timetables);
     json_decref(rows);
@@ -353,8 +512,9 @@ void next_round_print(struct request *request, const json_t *round)
     listing_print_response(request, json_pack("{s:O}", "hosts", json_object_get(round, "hosts")), "hosts", &layout);
     if (field_flag(round, "exceeds_window") && output_flush(&request->output)) {
         command_complain(
-            "warning: the round needs %s with parallel %lld, which exceeds its window of %s: raise window or parallel",
+            "warning: the round needs %s with parallel %lld, which exceeds its window of %s: raise window or %s",
             DURATION_TEXT(duration_coarse((uint64_t)field_number(round, "duration_ms"))),
-            (long long)field_number(round, "parallel"), DURATION_TEXT((uint64_t)field_number(round, "window_ms")));
+            (long long)field_number(round, "parallel"), DURATION_TEXT((uint64_t)field_number(round, "window_ms")),
+            field_flag(round, "limited_by_groups") ? "the slots of its groups (baton group set)" : "parallel");
     }
 }

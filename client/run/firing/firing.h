@@ -51,6 +51,7 @@ enum {
     FIRING_LAST_ATTEMPT_MS = 10000, /* to stand by for another host's last attempt: twice a provisional grant's life */
     FIRING_RECHECK_MS = 30000,      /* after a decline */
     FIRING_WAIT_MOST_MS = 3600000,  /* of one request */
+    FIRING_TRIGGER_WAIT_MS = 3600000, /* the `wait` of an agent's trigger */
 };
 
 enum firing_state {

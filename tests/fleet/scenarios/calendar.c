@@ -64,7 +64,7 @@ SCENARIO(next_says_who_is_left_out_when_the_round_is_due)
     baton_ok("pause patch@d --for 1w");
     baton_ok("pause patch@e --from 2027-03-03T00:00:00Z --for 1d");
     const char *shown = baton_ok("next patch");
-    expect_contains(shown, "\n1\ta\t-\t-\n1\tb\t-\tpaused until 2027-03-03T04:");
+    expect_contains(shown, "\n1\ta\t-\t-\n2\tb\t-\tpaused until 2027-03-03T04:");
     expect_contains(shown, "\n-\tc\t-\tleft out: drained\n-\td\t-\tleft out: paused until 2027-03-08");
     expect_contains(shown, "\n-\te\t-\tleft out: paused until 2027-03-04");
     expect_contains(shown, "\n-\tf\t-\tleft out: agent stopped");
@@ -84,4 +84,71 @@ SCENARIO(next_warns_of_a_round_that_exceeds_its_window)
     baton_ok("drain e");
     expect_json(json_loads(baton_ok("next patch --json"), 0, NULL),
                 "{'round': {'duration_ms': 2700000, 'exceeds_window': false}}");
+}
+
+SCENARIO(next_counts_the_slots_and_pauses_of_each_group)
+{
+#define RACK(name) PATCH("cron: '0 4 * * *', window: 150s, estimate: 1m, parallel: all, pause: 40s, group: " name)
+    agent_start("a1", RACK("a"));
+    agent_start("a2", RACK("a"));
+    agent_start("b1", RACK("b"));
+    agent_start("b2", RACK("b"));
+    struct process *next = baton("next patch --json");
+    expect_json(json_loads(output_of(next), 0, NULL), "{'round': {'parallel': 2, 'duration_ms': 160000}}");
+    expect_contains(errors_of(baton("next patch")), "raise window or the slots of its groups");
+    baton_ok("group set a --slots 2");
+    expect_json(json_loads(baton_ok("next patch --json"), 0, NULL),
+                "{'round': {'parallel': 3, 'duration_ms': 160000}}");
+    baton_ok("group set b --slots 2");
+    expect_json(json_loads(baton_ok("next patch --json"), 0, NULL), "{'round': {'parallel': 4, 'duration_ms': 60000}}");
+    baton_ok("group set b --slots 1");
+    advance_to("04:10");
+    expect_int(execution_count(NULL), 3); /* as the warning said */
+    const json_t *firing = json_array_get(json_object_get(json_loads(baton_ok("next --json"), 0, NULL), "firings"), 0);
+    expect_between(json_integer_value(json_object_get(firing, "round_duration_ms")), 160000, 165000);
+}
+
+SCENARIO(next_knows_which_hosts_outlast_a_pause)
+{
+    static const struct {
+        const char *job;
+        const char *keys;
+        bool runs;
+    } jobs[] = {{"plain", "", false},
+                {"waits", ", wait: 10m", true},
+                {"brief", ", wait: 2m", false},
+                {"jitters", ", jitter: 10m", true},
+                {"window", ", window: 1h", true},
+                {"narrow", ", window: 320s", false},
+                {"skips", ", window: 1h, if_blocked: skip", false},
+                {"mixed", ", wait: 10m", false}};
+    enum { JOBS = sizeof jobs / sizeof jobs[0] };
+    const char *yaml = "defaults: {hosts: each, shell: work 1s}\njobs:\n";
+    for (size_t i = 0; i < JOBS; i++) {
+        yaml = format("%s- {job: %s, " NIGHTLY "%s}\n", yaml, jobs[i].job, jobs[i].keys);
+    }
+    agent_start("a", yaml);
+    agent_start("b", "jobs: [{job: mixed, hosts: each, " NIGHTLY ", shell: work 1s}]");
+    for (size_t i = 0; i < JOBS; i++) {
+        baton_ok("pause %s --until 2027-03-01T03:05:00Z", jobs[i].job);
+        expect_contains(baton_ok("next %s", jobs[i].job), jobs[i].runs ? "\n1\ta\t" : "\n-\ta\t-\tleft out: paused");
+    }
+    advance_to("03:15");
+    for (size_t i = 0; i < JOBS; i++) {
+        expect_text(attempts_of(format("%s@a", jobs[i].job)), jobs[i].runs ? "a succeeded" : "");
+    }
+}
+
+SCENARIO(next_counts_a_pause_that_interrupts_the_round)
+{
+    for (int stage = 1; stage <= 3; stage++) {
+        agent_start(format("h%d", stage), format(PATCH("cron: '0 4 * * *', estimate: 1m, stage: %d"), stage));
+    }
+    baton_ok("drain h1 --until 2027-03-01T04:00:30Z");
+    baton_ok("pause patch --from 2027-03-01T04:01:30Z --until 2027-03-01T04:10:00Z");
+    expect_json(json_loads(baton_ok("next patch --json"), 0, NULL),
+                "{'round': {'duration_ms': 660000, 'hosts': [{'host': 'h2'}, {'host': 'h1'}, {'host': 'h3'}]}}");
+    advance_to("04:12");
+    expect_runs("patch@h2 04:00 on h2 at 04:00", "patch@h1 04:00 on h1 next",
+                "patch@h3 04:00 on h3 at 04:10..04:10:10");
 }
