@@ -81,7 +81,8 @@ static bool read_mode(struct spec_reader *reader, const struct key *key, const c
             return true;
         }
     }
-    return fail(reader, " is %s, %s or %s, not \"%.100s\"", key->words[0], key->words[1], key->words[2], text);
+    /* The default comes last, as for a switch. */
+    return fail(reader, " is %s, %s or %s, not \"%.100s\"", key->words[2], key->words[1], key->words[0], text);
 }
 
 static bool read_duration(struct spec_reader *reader, const struct key *key, const char *text, uint64_t *ms)

@@ -126,7 +126,7 @@ SCENARIO(baton_run_skips_an_overlap_silently)
     advance_to("03:11");
     expect_firing("poll", "03:05", SKIPPED);
     baton_ok("status");
-    expect_contains(errors_of(baton("run poll --overlap never -- true")), "is forbid, allow or skip, not \"never\"");
+    expect_contains(errors_of(baton("run poll --overlap never -- true")), "is skip, allow or forbid, not \"never\"");
 }
 
 SCENARIO_WITH_FEATURE_VERSION(an_older_cluster_records_an_overlap_skip_as_a_miss, 7)
