@@ -5425,6 +5425,16 @@ components:
           type: [string, "null"]
           enum: [file, over_limit, cron_changed, null]
           examples: [file]
+        rejected_prefix:
+          description: >-
+            What the ids of the rejected file's jobs begin with; ignored unless `rejected` is about a file. Lists and the status then
+            show the agent under this prefix, as far as the API token covers it, even if `jobs` has no such id. Default: the token's
+            prefixes if the request has no jobs, and otherwise none. Before cluster feature version 8 it is an `unknown_field`.
+          examples: [shop.]
+          type: [string, "null"]
+          minLength: 1
+          maxLength: 256
+          pattern: "^[A-Za-z0-9._:@~-]*$"
         clock_error_ms:
           description: >-
             By how much the host's clock is wrong, if that keeps firings from starting. Status shows it as the note `host_clock`. Ignored
@@ -7508,6 +7518,10 @@ components:
           const: true
         takes_host_facts:
           description: Only from cluster feature version 7 on. Heartbeats may have `boot_id` and `warnings`.
+          type: boolean
+          const: true
+        takes_rejected_prefix:
+          description: Only from cluster feature version 8 on. Heartbeats may have `rejected_prefix`.
           type: boolean
           const: true
         ignored:

@@ -191,13 +191,14 @@ struct api_request {
     struct origin origin;     /* of an admin's request; the service completes it, and copies it into the command */
     struct list_query list;   /* the lists; `limit` alone counts for the runs */
     struct api_filter filter;
-    uint64_t n_ignored_jobs; /* of a heartbeat: outside its token's prefixes */
-    bool only_overdue;       /* of the schedules */
-    bool only_triggered;     /* of the timetables */
-    bool purges;             /* API_SCHEDULE_DELETE */
-    bool has_enforced;       /* API_TIMETABLE_PUT: the body names the field */
-    bool wants_text;         /* the body is a form, and the client doesn't ask for JSON */
-    bool has_release;        /* an acquire: the body names the field, with this value */
+    uint64_t n_ignored_jobs;      /* of a heartbeat: outside its token's prefixes */
+    struct slice rejected_prefix; /* of a heartbeat; the service turns it into the report's prefixes */
+    bool only_overdue;            /* of the schedules */
+    bool only_triggered;          /* of the timetables */
+    bool purges;                  /* API_SCHEDULE_DELETE */
+    bool has_enforced;            /* API_TIMETABLE_PUT: the body names the field */
+    bool wants_text;              /* the body is a form, and the client doesn't ask for JSON */
+    bool has_release;             /* an acquire: the body names the field, with this value */
     bool release;
     bool wants_notes; /* the acquire has a field that came with timetables, so its response may have such members */
     struct api_inline_timetable timetable;

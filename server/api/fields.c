@@ -189,6 +189,7 @@ static const struct field_row heartbeat_fields[] = {
      .at = REPORT(definitions)},
     {"rejected", FIELD_TEXT, .min = 1, .max = LIMIT_REASON_BYTES, .at = REPORT(rejection)},
     {"rejected_kind", FIELD_REJECTION, .at = REPORT(rejection_kind)},
+    {"rejected_prefix", FIELD_NAME, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(rejected_prefix)},
     {"clock_error_ms", FIELD_NUMBER, .max = LIMIT_NUMBER_MAX, .at = REPORT(clock_error_ms)},
     {"boot_id", FIELD_VISIBLE, .min = 1, .max = LIMIT_NAME_BYTES, .at = REPORT(boot_id)},
     {"warnings", FIELD_CANNOT_START, .max = LIMIT_CANNOT_START, .at = REPORT(warnings)},

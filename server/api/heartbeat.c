@@ -233,6 +233,7 @@ void api_render_heartbeat(const struct api_request *request, const struct fleet_
     json_put_flag(&json, "drained", notes->is_drained);
     json_put_flag_if_set(&json, "takes_details", cluster.takes_details);
     json_put_flag_if_set(&json, "takes_host_facts", cluster.takes_host_facts);
+    json_put_flag_if_set(&json, "takes_rejected_prefix", cluster.takes_rejected_prefix);
     if (cluster.agreed_wall_ms > 0) {
         json_put_number(&json, "cluster_time_ms", (uint64_t)cluster.agreed_wall_ms);
     }

@@ -21,6 +21,7 @@ struct api_triggers {
 struct api_cluster_facts {
     bool takes_details;
     bool takes_host_facts;
+    bool takes_rejected_prefix;
     int64_t agreed_wall_ms; /* 0: there is no agreed time */
 };
 void api_render_heartbeat(const struct api_request *request, const struct fleet_notes *notes,

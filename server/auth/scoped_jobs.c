@@ -62,6 +62,36 @@ size_t job_scope_count(const struct job_scope *scope, const struct job_list *lis
     return count;
 }
 
+bool job_scope_has_agent(const struct job_scope *scope, const struct agent_view *agent)
+{
+    bool has_agent = job_scope_is_whole(scope) || job_scope_seek(scope, agent->jobs, 0) < job_list_size(agent->jobs);
+    struct slice rejected = agent->image->rejection_prefixes;
+    for (struct slice prefix, both; !has_agent && prefixes_next(&rejected, &prefix);) {
+        const struct slice *nearest = prefix_from(scope, prefix);
+        has_agent = nearest != NULL && prefixes_meet(*nearest, prefix, &both);
+    }
+    return has_agent;
+}
+
+bool prefixes_join(const struct slice *prefixes, size_t n, struct arena *arena, struct slice *joined)
+{
+    size_t len = 0;
+    for (size_t i = 0; i < n; i++) {
+        len += prefixes[i].len + 1;
+    }
+    uint8_t *at = arena_alloc(arena, len);
+    if (at == NULL) {
+        return false;
+    }
+    *joined = (struct slice){.base = at, .len = len};
+    for (size_t i = 0; i < n; i++) {
+        memcpy(at, prefixes[i].base, prefixes[i].len);
+        at += prefixes[i].len;
+        *at++ = '*';
+    }
+    return true;
+}
+
 /* ---- merging ---- */
 
 struct cursor {

@@ -3,6 +3,7 @@
 #ifndef BATON_AUTH_SCOPED_JOBS_H
 #define BATON_AUTH_SCOPED_JOBS_H
 
+#include "base/arena.h"
 #include "core/hosts.h"
 #include "core/model/permit.h"
 
@@ -19,6 +20,11 @@ bool job_scope_covers(const struct job_scope *scope, struct slice id);
 /* The position of the first covered job from `position` on; the list's size if there is none. */
 size_t job_scope_seek(const struct job_scope *scope, const struct job_list *list, size_t position);
 size_t job_scope_count(const struct job_scope *scope, const struct job_list *list);
+/* Whether the agent has a covered job, or has rejected a file that may have one. The whole scope also has every other agent. */
+bool job_scope_has_agent(const struct job_scope *scope, const struct agent_view *agent);
+
+/* The prefixes as a command has them, each followed by '*'. False: the arena is full. */
+bool prefixes_join(const struct slice *prefixes, size_t n, struct arena *arena, struct slice *joined);
 
 /* Why the agent has rejected its file; absent: it has not. The text may be about any of its jobs, so `permit` must cover all. */
 struct slice permit_view_rejection(const struct permit *permit, const struct agent_view *agent);

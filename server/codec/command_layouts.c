@@ -516,6 +516,7 @@ static const struct field agent_report_fields[] = {
     {"clock_error_ms", .value = MEMBER(heartbeat_command, report.clock_error_ms)},
     {"boot_id", .value = MEMBER(heartbeat_command, report.boot_id), .rule = &holder_rule},
     {"warnings", .value = MEMBER(heartbeat_command, report.warnings), .rule = &cannot_start_rule},
+    {"rejection_prefixes", .value = MEMBER(heartbeat_command, report.rejection_prefixes)},
 };
 static const struct layout agent_report_layout = {&wire__agent_report__descriptor, sizeof(struct heartbeat_command),
                                                   FIELDS(agent_report_fields), .is_empty = heartbeat_is_short};

@@ -111,6 +111,7 @@ static const struct field agent_report_fields[] = {
     {"clock_error_ms", .value = MEMBER(agent_image, clock_error_ms)},
     {"boot_id", .value = MEMBER(agent_image, boot_id), .rule = &holder_rule},
     {"warnings", .value = MEMBER(agent_image, warnings), .rule = &cannot_start_rule},
+    {"rejection_prefixes", .value = MEMBER(agent_image, rejection_prefixes)},
 };
 static const struct layout agent_report_layout = {&wire__agent_report__descriptor, sizeof(struct agent_image),
                                                   FIELDS(agent_report_fields), .from_wire = agent_report_from_wire};

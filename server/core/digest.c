@@ -428,6 +428,9 @@ static void add_agent(struct buffer *bytes, const struct agent_image *agent)
         add_slice(bytes, agent->boot_id);
         add_slice(bytes, agent->warnings);
     }
+    if (slice_is_present(agent->rejection_prefixes)) {
+        add_slice(bytes, agent->rejection_prefixes);
+    }
 }
 
 static void add_action(struct buffer *bytes, const struct action_image *action)

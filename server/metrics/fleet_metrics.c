@@ -131,7 +131,7 @@ static bool count_host(void *arg, const struct host_view *host)
     const struct agent_image *deciding = NULL;
     for (size_t i = 0; i < host->n_agents; i++) {
         const struct agent_view *agent = &host->agents[i];
-        if (sees_all || job_scope_seek(&step->scope, agent->jobs, 0) < job_list_size(agent->jobs)) {
+        if (job_scope_has_agent(&step->scope, agent)) {
             count_agent(metrics, host, agent->image);
             deciding = agent_deciding(deciding, agent->image);
         }

@@ -44,8 +44,11 @@ void request_render_heartbeat(const struct request *request, const struct fleet_
         table != NULL && replica_rules_wait_for(request->service->replica, RULES_VERSION_REPORTS) == NULL;
     bool takes_host_facts =
         table != NULL && replica_rules_wait_for(request->service->replica, RULES_VERSION_HOST_FACTS) == NULL;
+    bool takes_rejected_prefix =
+        table != NULL && replica_rules_wait_for(request->service->replica, RULES_VERSION_REJECTION_PREFIXES) == NULL;
     const struct replica_wall_time now = replica_wall_time(request->service->replica);
-    const struct api_cluster_facts cluster = {takes_details, takes_host_facts, now.is_agreed ? now.ms : 0};
+    const struct api_cluster_facts cluster = {takes_details, takes_host_facts, takes_rejected_prefix,
+                                              now.is_agreed ? now.ms : 0};
     api_render_heartbeat(&request->parsed, notes, &triggers, cluster, answer);
 }
 

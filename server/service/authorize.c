@@ -169,21 +169,7 @@ static const char *refuse_read(const struct permit *permit, const struct api_req
 static bool bind_prefixes(struct request *request, struct slice *prefixes)
 {
     const struct token *token = request->token;
-    size_t len = 0;
-    for (size_t i = 0; i < token->permit.n_prefixes; i++) {
-        len += token->prefixes[i].len + 1;
-    }
-    uint8_t *at = arena_alloc(&request->arena, len);
-    if (at == NULL) {
-        return false;
-    }
-    *prefixes = (struct slice){.base = at, .len = len};
-    for (size_t i = 0; i < token->permit.n_prefixes; i++) {
-        memcpy(at, token->prefixes[i].base, token->prefixes[i].len);
-        at += token->prefixes[i].len;
-        *at++ = '*';
-    }
-    return true;
+    return prefixes_join(token->prefixes, token->permit.n_prefixes, &request->arena, prefixes);
 }
 
 /* The state machine counts the schedules, so the quota holds through every node and across restarts. */

@@ -2,7 +2,9 @@
 
 #include <stdio.h>
 
+#include "auth/scoped_jobs.h"
 #include "core/model/feature_version.h"
+#include "core/model/legacy_text.h"
 #include "cron/definition.h"
 #include "service/response.h"
 #include "service/routes.h"
@@ -214,6 +216,37 @@ static bool refuse_as_unknown(struct request *request, const char *field, const 
     return false;
 }
 
+/* Readers find an agent by its jobs, but a file that was never valid has added none. Its problem is therefore shown under the prefix
+ * that the agent names, within those of its API token. An agent without any job gets all of the token's. False: the arena is full. */
+static bool bind_rejection_prefixes(struct request *request)
+{
+    struct agent_report *report = &request->parsed.command.heartbeat.report;
+    const struct slice named = request->parsed.rejected_prefix;
+    struct job_scope scope;
+    job_scope_init(&scope, token_permit(request->token), named);
+    bool has_rejected_file =
+        slice_is_present(report->rejection) && agent_report_rejection(report).kind == REJECTION_FILE;
+    bool is_found_by_jobs = report->jobs.len > 0 && !slice_is_present(named);
+    if (!has_rejected_file || is_found_by_jobs || scope.n == 0 || job_scope_is_whole(&scope)) {
+        return true;
+    }
+    return prefixes_join(scope.prefixes, scope.n, &request->arena, &report->rejection_prefixes);
+}
+
+static bool prepare_rejection(struct request *request)
+{
+    if (replica_rules_wait_for(request->service->replica, RULES_VERSION_REJECTION_PREFIXES) != NULL) {
+        return !slice_is_present(request->parsed.rejected_prefix) ||
+               refuse_as_unknown(request, "rejected_prefix",
+                                 "Upgrade all nodes to use rejected_prefix, or leave it out.");
+    }
+    if (!bind_rejection_prefixes(request)) {
+        request_refuse(request, API_FORBIDDEN, "The request is too large. Send a smaller request.");
+        return false;
+    }
+    return true;
+}
+
 static bool prepare_heartbeat(struct request *request)
 {
     if (cluster_lacks_start_window(request)) {
@@ -233,7 +266,7 @@ static bool prepare_heartbeat(struct request *request)
     if (needed >= RULES_VERSION_CAUSES && cluster_lacks_causes(request)) {
         return refuse_as_unknown(request, "rejected_kind", "Upgrade all nodes to use rejected_kind, or leave it out.");
     }
-    return true;
+    return prepare_rejection(request);
 }
 
 static bool prepare_freeze(struct request *request)

@@ -39,7 +39,7 @@ static bool host_select(const struct job_scope *scope, const struct host_view *w
     for (size_t i = 0; i < whole->n_agents; i++) {
         const struct agent_view *agent = &whole->agents[i];
         size_t n_jobs = job_list_size(agent->jobs);
-        if (!is_whole && !(is_own && n_jobs == 0) && job_scope_seek(scope, agent->jobs, 0) == n_jobs) {
+        if (!(is_own && n_jobs == 0) && !job_scope_has_agent(scope, agent)) {
             continue;
         }
         host->agents[host->n_agents++] = *agent;

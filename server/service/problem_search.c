@@ -93,7 +93,7 @@ static bool visit_host(void *arg, const struct host_view *whole)
     struct host_view host = *whole;
     host.n_agents = 0;
     for (const struct agent_view *agent = whole->agents; agent < whole->agents + whole->n_agents; agent++) {
-        if (sees_all || job_scope_seek(&search->scope, agent->jobs, 0) < job_list_size(agent->jobs)) {
+        if (job_scope_has_agent(&search->scope, agent)) {
             host.agents[host.n_agents++] = *agent;
             search->quiet_since_wall_ms = MAX(search->quiet_since_wall_ms, agent->image->last_down_wall_ms);
         }

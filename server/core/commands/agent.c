@@ -91,6 +91,7 @@ static struct heartbeat_command heartbeat_expand(const struct lock_table *table,
         command.report.definitions = agent->list->image.definitions;
         command.report.rejection = given->report.rejection;
         command.report.rejection_kind = given->report.rejection_kind;
+        command.report.rejection_prefixes = given->report.rejection_prefixes;
         /* It may be a second process beside the one that is up. If that has died instead, it times out. */
         command.is_stopping = given->is_stopping && agent->image.state != AGENT_UP;
     }
@@ -228,6 +229,7 @@ static bool adopt_report(struct lock_table *table, bool no_growth, const struct 
     reported.instance = report->instance;
     reported.rejection = report->rejection;
     reported.rejection_kind = report->rejection_kind;
+    reported.rejection_prefixes = report->rejection_prefixes;
     reported.clock_error_ms = report->clock_error_ms;
     reported.boot_id = report->boot_id;
     reported.warnings = report->warnings;

@@ -158,6 +158,9 @@ static uint32_t version_needed_by_trigger(const struct trigger_command *trigger)
 
 static uint32_t version_needed_by_heartbeat(const struct heartbeat_command *heartbeat)
 {
+    if (slice_is_present(heartbeat->report.rejection_prefixes)) {
+        return RULES_VERSION_REJECTION_PREFIXES;
+    }
     if (agent_report_has_host_facts(&heartbeat->report)) {
         return RULES_VERSION_HOST_FACTS;
     }

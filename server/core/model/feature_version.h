@@ -100,6 +100,8 @@
 #define RULES_VERSION_KEPT_PLANS         8u
 /* An acquire can ask that its firing counts as skipped if an earlier run holds the lock. */
 #define RULES_VERSION_SKIP_OVERLAP       8u
+/* An agent's rejected file has prefixes, under which its problem is shown although the agent lists no job there. */
+#define RULES_VERSION_REJECTION_PREFIXES 8u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

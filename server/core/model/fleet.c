@@ -72,6 +72,17 @@ static bool job_messages_are_sound(struct slice lines)
     return slice_is_present(lines) && lines.len == 0 && n <= LIMIT_CANNOT_START;
 }
 
+static bool prefixes_are_sound(struct slice prefixes)
+{
+    size_t n = 0;
+    for (struct slice prefix; prefixes_next(&prefixes, &prefix); n++) {
+        if (prefix.len < 1 || prefix.len > LIMIT_NAME_BYTES) {
+            return false;
+        }
+    }
+    return prefixes.len == 0 && n >= 1 && n <= LIMIT_TOKEN_PREFIXES;
+}
+
 const char *agent_report_field_out_of_range(const struct agent_report *report)
 {
     size_t n_jobs;
@@ -94,6 +105,10 @@ const char *agent_report_field_out_of_range(const struct agent_report *report)
     if ((unsigned)report->rejection_kind > REJECTION_CRON_CHANGED ||
         (report->rejection_kind != REJECTION_UNSTATED && !slice_is_present(report->rejection))) {
         return "rejected_kind";
+    }
+    if (slice_is_present(report->rejection_prefixes) &&
+        (!slice_is_present(report->rejection) || !prefixes_are_sound(report->rejection_prefixes))) {
+        return "rejected_prefix";
     }
     if (report->instance > LIMIT_NUMBER_MAX) {
         return "instance";
@@ -120,7 +135,7 @@ static uint64_t optional_text_hash(struct slice text)
 
 uint64_t agent_revision(const struct agent_report *report, uint64_t jobs_hash)
 {
-    uint8_t bytes[80];
+    uint8_t bytes[88];
     bytes_put_u64(bytes, checksum_64(report->version.base, report->version.len));
     bytes_put_u64(bytes + 8, report->forget_after_ms);
     bytes_put_u64(bytes + 16, jobs_hash);
@@ -131,10 +146,13 @@ uint64_t agent_revision(const struct agent_report *report, uint64_t jobs_hash)
     bytes_put_u64(bytes + 56, report->clock_error_ms);
     bytes_put_u64(bytes + 64, optional_text_hash(report->boot_id));
     bytes_put_u64(bytes + 72, optional_text_hash(report->warnings));
+    bytes_put_u64(bytes + 80, optional_text_hash(report->rejection_prefixes));
     /* A report that an older feature version can hold keeps the revision that it had there. */
-    size_t len = sizeof bytes;
-    if (report->rejection_kind == REJECTION_UNSTATED && report->clock_error_ms == 0 &&
-        !agent_report_has_host_facts(report)) {
+    size_t len = 80;
+    if (slice_is_present(report->rejection_prefixes)) {
+        len = sizeof bytes;
+    } else if (report->rejection_kind == REJECTION_UNSTATED && report->clock_error_ms == 0 &&
+               !agent_report_has_host_facts(report)) {
         bool fits_rules_5 = report->instance == 0 && report->rejection.len == 0;
         len = fits_rules_5 ? 32 : 48;
     }

@@ -54,6 +54,9 @@ struct agent_report {
     uint64_t clock_error_ms; /* in either direction, since a firing was refused for it */
     struct slice boot_id;    /* of its kernel; 1 … LIMIT_NAME_BYTES */
     struct slice warnings;   /* what is likely to fail in jobs that can start; lines as in `cannot_start` */
+    /* Since rules 8, and only with a rejection. The prefixes, each followed by '*', under which the rejected file may have jobs
+     * that `jobs` lacks. */
+    struct slice rejection_prefixes;
 };
 static inline bool agent_report_has_host_facts(const struct agent_report *report)
 {
@@ -144,6 +147,8 @@ struct agent_image {
     uint64_t clock_error_ms;
     struct slice boot_id;
     struct slice warnings;
+    /* Since rules 8. */
+    struct slice rejection_prefixes;
 };
 
 /* Its `jobs` are empty: an image refers to them by `jobs_hash`. */
@@ -158,7 +163,8 @@ static inline struct agent_report agent_report_of(const struct agent_image *agen
                                  .rejection_kind = agent->rejection_kind,
                                  .clock_error_ms = agent->clock_error_ms,
                                  .boot_id = agent->boot_id,
-                                 .warnings = agent->warnings};
+                                 .warnings = agent->warnings,
+                                 .rejection_prefixes = agent->rejection_prefixes};
 }
 
 static inline bool agent_has_clone(const struct agent_image *agent, int64_t wall_ms)

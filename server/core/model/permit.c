@@ -111,6 +111,9 @@ static const char *refuse_heartbeat(const struct permit *permit, const struct he
     for (struct slice prefixes = heartbeat->prefixes; is_covered && prefixes_next(&prefixes, &name);) {
         is_covered = permit_covers(permit, name);
     }
+    for (struct slice prefixes = heartbeat->report.rejection_prefixes; is_covered && prefixes_next(&prefixes, &name);) {
+        is_covered = permit_covers(permit, name);
+    }
     for (struct slice jobs = heartbeat->report.jobs; is_covered && lines_next(&jobs, &name);) {
         is_covered = permit_covers(permit, name);
     }

@@ -118,7 +118,7 @@ void agents_find_sharers(const struct lock_table *table, const struct table_agen
 uint64_t agent_count_bytes(const struct agent_image *image)
 {
     return COUNTED_AGENT_BYTES + image->host.len + image->name.len + image->version.len + image->cannot_start.len +
-           image->rejection.len + image->boot_id.len + image->warnings.len;
+           image->rejection.len + image->boot_id.len + image->warnings.len + image->rejection_prefixes.len;
 }
 
 /* 0 means that an agent is available, so a clock at or before 1970 dates the loss 1. */
@@ -173,9 +173,9 @@ static struct table_agent *agent_new(const struct lock_table *table, const struc
                                   .image = *image,
                                   .revision = agent_revision(&report, image->jobs_hash),
                                   .list = job_lists_find(table, image->jobs_hash)};
-    struct slice *texts[] = {&agent->image.host,         &agent->image.name,      &agent->image.version,
-                             &agent->image.cannot_start, &agent->image.rejection, &agent->image.boot_id,
-                             &agent->image.warnings};
+    struct slice *texts[] = {
+        &agent->image.host,      &agent->image.name,    &agent->image.version,  &agent->image.cannot_start,
+        &agent->image.rejection, &agent->image.boot_id, &agent->image.warnings, &agent->image.rejection_prefixes};
     uint8_t *at = agent->texts;
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; at += texts[i++]->len) {
         *texts[i] = text_keep(at, *texts[i]);

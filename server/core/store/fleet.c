@@ -205,6 +205,8 @@ static bool load_agent(struct lock_table *table, const struct agent_image *image
            (image->rejection_kind == REJECTION_UNSTATED || table->numbers.rules_version >= RULES_VERSION_CAUSES) &&
            (image->clock_error_ms == 0 || table->numbers.rules_version >= RULES_VERSION_START_WINDOW) &&
            (!agent_report_has_host_facts(&report) || table->numbers.rules_version >= RULES_VERSION_HOST_FACTS) &&
+           (!slice_is_present(report.rejection_prefixes) ||
+            table->numbers.rules_version >= RULES_VERSION_REJECTION_PREFIXES) &&
            table->fleet.agents.count < LIMIT_AGENTS && agents_count_of(table, image->host) < LIMIT_HOST_AGENTS &&
            agents_find(table, image->host, image->name) == NULL && job_lists_find(table, image->jobs_hash) != NULL &&
            table_has_room_for(table, agent_count_bytes(image)) && agents_load(table, image) != NULL;

@@ -116,6 +116,19 @@ static void host_facts_keep_their_bytes_and_need_rules_7(void **state)
     assert_int_equal(rules_version_needed(&entry.commands[1]), RULES_VERSION_HOST_FACTS);
 }
 
+static void the_prefixes_of_a_rejection_survive_the_log_and_need_rules_8(void **state)
+{
+    struct fixture *f = *state;
+    struct command newer = commands[1];
+    newer.heartbeat.report.rejection = slice_of("a.yaml:1: invalid YAML");
+    newer.heartbeat.report.rejection_prefixes = slice_of("db.*web.*");
+    struct entry entry = {.rules_version = RULES_VERSION_REJECTION_PREFIXES, .commands = &newer, .n_commands = 1};
+    entry_encode(&entry, &f->body);
+    assert_int_equal(entry_decode(buffer_slice(&f->body), &f->sample_arena, &entry, NULL), ERROR_NONE);
+    assert_true(slice_equal(entry.commands[0].heartbeat.report.rejection_prefixes, slice_of("db.*web.*")));
+    assert_int_equal(rules_version_needed(&entry.commands[0]), RULES_VERSION_REJECTION_PREFIXES);
+}
+
 static struct lock_table *table_of_commands(void)
 {
     struct lock_table *table = lock_table_open();
@@ -214,6 +227,8 @@ int main(void)
                                         fixture_teardown),
         cmocka_unit_test_setup_teardown(causes_keep_their_bytes_and_need_rules_7, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(host_facts_keep_their_bytes_and_need_rules_7, fixture_setup, fixture_teardown),
+        cmocka_unit_test_setup_teardown(the_prefixes_of_a_rejection_survive_the_log_and_need_rules_8, fixture_setup,
+                                        fixture_teardown),
         cmocka_unit_test_setup_teardown(a_snapshot_keeps_all_of_it, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(a_frame_has_a_bounded_number_of_agents, fixture_setup, fixture_teardown),
         cmocka_unit_test_setup_teardown(a_health_report_is_bounded, fixture_setup, fixture_teardown),
