@@ -9,6 +9,7 @@ add_library(baton_agent STATIC
     condition.c
     declaration.c
     dispatch.c
+    file_errors.c
     firing_log.c
     hook.c
     job_state.c

@@ -70,7 +70,10 @@ static void print_firings(const struct config_job *job, int64_t now_s)
 
 static bool print_errors(const struct config *config)
 {
-    bool has_errors = false;
+    bool has_errors = config->error_count > 0;
+    for (int i = 0; i < config->error_count; i++) {
+        command_complain("%s", config->errors[i].message);
+    }
     for (int i = 0; i < config->job_count; i++) {
         if (config->jobs[i].error != NULL) {
             command_complain("%s", config->jobs[i].error);
@@ -182,6 +185,7 @@ static void end(struct agent *agent)
     stop_detach(agent);
     given_up_close(&agent->given_up);
     agent_free_job_states(agent);
+    json_decref(agent->kept_jobs);
     config_close(agent->config);
     (void)close(agent->signals);
     (void)close(agent->clock);

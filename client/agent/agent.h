@@ -56,14 +56,16 @@ struct agent {
     int64_t early_ms;                 /* what follows from it for the host's clock as it is now */
     int64_t loaded_s;                 /* when the configuration in force was read */
     char refused[CONFIG_WHY_BYTES];   /* why the last reload was refused; "": it wasn't */
-    char rejection[CONFIG_WHY_BYTES]; /* the same for the service, unless placeholder jobs tell it */
-    uint64_t instance;                /* of this process, for the service to find clones */
-    struct web *web;                  /* NULL: none */
-    int signals;                      /* signalfd */
-    int clock;                        /* timerfd that tells when somebody sets the wall clock */
-    int channels;                     /* epoll set of the children's channels */
-    int checks;                       /* epoll set of the running checks */
-    struct pending *children;         /* those that have a process */
+    char rejection[CONFIG_WHY_BYTES]; /* the same for the service; if there is none, a copy of `adopted.stale` */
+    json_t *kept_jobs;                /* see file_errors.c */
+    enum rejection_support rejection_support;
+    uint64_t instance;        /* of this process, for the service to find clones */
+    struct web *web;          /* NULL: none */
+    int signals;              /* signalfd */
+    int clock;                /* timerfd that tells when somebody sets the wall clock */
+    int channels;             /* epoll set of the children's channels */
+    int checks;               /* epoll set of the running checks */
+    struct pending *children; /* those that have a process */
     struct hook *hooks;
     struct survivor *survivors;
     struct sync *sync;
@@ -131,6 +133,15 @@ void condition_decline_as_busy(struct agent *agent, struct pending *pending);
  * stored one instead. False: errno says why. */
 bool launch_start(const struct agent *agent, struct pending *pending, json_t *turn);
 
+/* file_errors.c */
+/* Before `config` is put in force: sets `kept_jobs`, an object by schedule with the `problem`, `since_s` and, if known, `file` of each. */
+void file_errors_keep_jobs(struct agent *agent, const struct config *config);
+void file_errors_describe(const struct config *config, char text[CONFIG_WHY_BYTES]); /* "": there is none */
+/* The prefix of a rejected file, if the agent lists no job that has it; else NULL. */
+const char *file_errors_unlisted_prefix(const struct agent *agent);
+/* False: the service needs no placeholder job. */
+bool file_errors_name_placeholder(const struct agent *agent, char id[BATON_NAME_MAX + 1]);
+
 /* obstacles.c */
 struct obstacles *obstacles_open(const char *agent_name); /* NULL: errno says why */
 void obstacles_close(struct obstacles *obstacles);        /* NULL is allowed */
@@ -165,6 +176,7 @@ void request_compare(const struct agent *agent, struct pending *pending);
 /* declaration.c: the jobs and timetables of the configuration in force. */
 void agent_declare(struct agent *agent);
 void agent_declare_rejection(struct agent *agent, const char *rejection); /* after a reload */
+void agent_set_rejection_support(struct agent *agent, enum rejection_support support);
 /* At the start, where no configuration is in force. It does nothing unless the file or the environment names the service. */
 void agent_declare_failed_start(const struct agent *agent, const char *rejection);
 

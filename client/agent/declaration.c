@@ -78,13 +78,29 @@ static json_t *declaration_render(const struct agent *agent, const struct job_st
         json_decref(entry);
         return NULL;
     }
+    (void)json_object_set_new(entry, "file", json_string(job->file->absolute)); /* unless the path is not UTF-8 */
     return entry;
+}
+
+/* The entries of the ids that have no job in the configuration: the kept ones, and the placeholder. NULL: no memory. */
+static json_t *unloaded_render(const struct agent *agent)
+{
+    json_t *timetables = json_deep_copy(agent->kept_jobs);
+    char id[BATON_NAME_MAX + 1];
+    if (file_errors_name_placeholder(agent, id)) {
+        const struct baton_timetable never = {.cron = "@manual", .timezone = "UTC"};
+        (void)json_object_set_new(timetables, id,
+                                  json_pack("{s:o, s:{s:s}}", "body",
+                                            acquire_body_timetable(&never, agent->config->holder), "details",
+                                            "description", "an error in a job file"));
+    }
+    return timetables;
 }
 
 /* Jobs with an error go first, so that they fit into any heartbeat. NULL: no memory. */
 static json_t *timetables_render(const struct agent *agent)
 {
-    json_t *timetables = json_object();
+    json_t *timetables = unloaded_render(agent);
     for (int pass = 0; pass < 2; pass++) {
         for (int i = 0; i < agent->job_state_count; i++) {
             const struct job_state *job_state = agent->job_states[i];
@@ -103,10 +119,22 @@ static int compare_ids(const void *a, const void *b)
     return strcmp(*(const char *const *)a, *(const char *const *)b);
 }
 
-/* The hashes of the jobs, in ascending order of their ids. NULL: there are none, or no memory. */
+/* NULL: the id is only kept, or is the placeholder. */
+static const struct config_job *job_of(const struct agent *agent, const char *schedule)
+{
+    const struct job_state *job_state = agent_find_job_state(agent, schedule);
+    return job_state != NULL ? job_state->job : NULL;
+}
+
+/* The hashes of the jobs, in ascending order of their ids. NULL: there are none, one is unknown, or no memory. */
 static json_t *definitions_render(const struct agent *agent, const json_t *ids)
 {
     size_t count = json_array_size(ids);
+    for (size_t i = 0; i < count; i++) {
+        if (job_of(agent, json_string_value(json_array_get(ids, i))) == NULL) {
+            return NULL;
+        }
+    }
     const char **sorted = count > 0 ? calloc(count, sizeof *sorted) : NULL;
     char *digits = sorted != NULL ? malloc(count * DEFINITION_DIGITS + 1) : NULL;
     json_t *definitions = NULL;
@@ -117,7 +145,7 @@ static json_t *definitions_render(const struct agent *agent, const json_t *ids)
         qsort((void *)sorted, count, sizeof *sorted, compare_ids);
         for (size_t i = 0; i < count; i++) {
             (void)snprintf(digits + i * DEFINITION_DIGITS, DEFINITION_DIGITS + 1, "%04x",
-                           (unsigned)config_job_hash(agent_find_job_state(agent, sorted[i])->job));
+                           (unsigned)config_job_hash(job_of(agent, sorted[i])));
         }
         definitions = json_string(digits);
     }
@@ -135,14 +163,36 @@ static json_t *rejection_render(const char *kind, const char *rejection)
     return text[0] != 0 ? json_pack("{s:s, s:s}", "rejected", text, "rejected_kind", kind) : json_object();
 }
 
-/* A heartbeat has room for one rejection. `agent->rejection` is a copy of the report about cron's files unless a reload has failed. */
+static json_t *file_rejection_render(const struct agent *agent, const char *rejection)
+{
+    json_t *members = rejection_render("file", rejection);
+    const char *prefix = file_errors_unlisted_prefix(agent);
+    if (prefix != NULL && agent->rejection_support == REJECTIONS_WITH_PREFIX) {
+        (void)json_object_set_new(members, "rejected_prefix", json_string(prefix));
+    }
+    return members;
+}
+
+static bool has_failed_reload(const struct agent *agent)
+{
+    return agent->rejection[0] != 0 && strcmp(agent->rejection, agent->adopted.stale) != 0;
+}
+
+/* A heartbeat has room for one rejection, so the most serious one goes first. */
 static json_t *rejection_choose(const struct agent *agent, const char *limit)
 {
-    if (agent->rejection[0] == 0) {
-        return rejection_render("over_limit", limit);
+    if (has_failed_reload(agent)) {
+        return file_rejection_render(agent, agent->rejection);
     }
-    bool is_about_cron = strcmp(agent->rejection, agent->adopted.stale) == 0;
-    return rejection_render(is_about_cron ? "cron_changed" : "file", agent->rejection);
+    if (agent->config->error_count > 0) {
+        char errors[CONFIG_WHY_BYTES];
+        file_errors_describe(agent->config, errors);
+        return file_rejection_render(agent, errors);
+    }
+    if (agent->rejection[0] != 0) {
+        return rejection_render("cron_changed", agent->rejection);
+    }
+    return rejection_render("over_limit", limit);
 }
 
 /* The full form of a heartbeat, with as many jobs as fit. */
@@ -152,11 +202,15 @@ static json_t *heartbeat_render(struct agent *agent, json_t *timetables)
     json_t *ids = json_array();
     size_t bytes = 0;
     for (void *at = json_object_iter(timetables); at != NULL; at = json_object_iter_next(timetables, at)) {
-        struct job_state *job_state = agent_find_job_state(agent, json_object_iter_key(at));
-        bytes += strlen(job_state->schedule) + 1;
-        job_state->is_unlisted = bytes > HEARTBEAT_ID_BYTES_MAX || json_array_size(ids) == HEARTBEAT_JOBS_MAX;
-        if (!job_state->is_unlisted) {
-            (void)json_array_append_new(ids, json_string(job_state->schedule));
+        const char *schedule = json_object_iter_key(at);
+        bytes += strlen(schedule) + 1;
+        bool fits = bytes <= HEARTBEAT_ID_BYTES_MAX && json_array_size(ids) < HEARTBEAT_JOBS_MAX;
+        if (fits) {
+            (void)json_array_append_new(ids, json_string(schedule));
+        }
+        struct job_state *job_state = agent_find_job_state(agent, schedule);
+        if (job_state != NULL) {
+            job_state->is_unlisted = !fits;
         }
     }
     char limit[256] = "";
@@ -199,7 +253,18 @@ void agent_declare(struct agent *agent)
 void agent_declare_rejection(struct agent *agent, const char *rejection)
 {
     (void)snprintf(agent->rejection, sizeof agent->rejection, "%s", rejection);
-    sync_amend_heartbeat(agent->sync, rejection_render("file", rejection));
+    sync_amend_heartbeat(agent->sync, file_rejection_render(agent, rejection));
+}
+
+/* Every start learns the support anew, and most reports don't depend on it. */
+void agent_set_rejection_support(struct agent *agent, enum rejection_support support)
+{
+    bool involves_refusal = agent->rejection_support == REJECTIONS_REFUSED || support == REJECTIONS_REFUSED;
+    bool has_rejection = agent->config->error_count > 0 || has_failed_reload(agent);
+    agent->rejection_support = support;
+    if (has_rejection && (involves_refusal || file_errors_unlisted_prefix(agent) != NULL)) {
+        agent_declare(agent);
+    }
 }
 
 /* A heartbeat without jobs leaves those that the service knows from the agent's last run. */

@@ -168,12 +168,18 @@ void obstacles_reset(struct obstacles *obstacles)
     obstacles->due_ms = 0;
 }
 
+static void list_add_id(const char *id, const char *message, json_t *list)
+{
+    if (json_array_size(list) < REPORTED_MAX) {
+        (void)json_array_append_new(list, json_pack("{s:s, s:o}", "id", id, "message", message_of(message)));
+    }
+}
+
 /* `message` may be NULL. The service takes only jobs that the heartbeat lists. */
 static void list_add(const struct agent *agent, int job_index, const char *message, json_t *list)
 {
-    if (message != NULL && json_array_size(list) < REPORTED_MAX && !agent->job_states[job_index]->is_unlisted) {
-        (void)json_array_append_new(list, json_pack("{s:s, s:o}", "id", agent->config->jobs[job_index].schedule,
-                                                    "message", message_of(message)));
+    if (message != NULL && !agent->job_states[job_index]->is_unlisted) {
+        list_add_id(agent->config->jobs[job_index].schedule, message, list);
     }
 }
 
@@ -212,8 +218,16 @@ static json_t *warnings_list(const struct agent *agent)
 json_t *obstacles_report(const struct agent *agent)
 {
     json_t *list = json_array();
+    char placeholder[BATON_NAME_MAX + 1];
+    if (file_errors_name_placeholder(agent, placeholder)) {
+        list_add_id(placeholder, agent->config->errors[0].problem, list);
+    }
     list_append(agent, true, list);
     list_append(agent, false, list);
+    json_t *kept = agent->kept_jobs;
+    for (void *at = json_object_iter(kept); at != NULL; at = json_object_iter_next(kept, at)) {
+        list_add_id(json_object_iter_key(at), result_string(json_object_iter_value(at), "problem"), list);
+    }
     return json_pack("{s:o, s:o}", "cannot_start", list, "warnings", warnings_list(agent));
 }
 

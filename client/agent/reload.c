@@ -97,6 +97,10 @@ static json_t *previous_ids(const struct agent *agent)
     for (int i = 0; i < agent->config->job_count; i++) {
         (void)json_object_set_new(ids, agent->job_states[i]->schedule, json_integer(agent->job_states[i]->since_s));
     }
+    json_t *kept = agent->kept_jobs;
+    for (void *at = json_object_iter(kept); at != NULL; at = json_object_iter_next(kept, at)) {
+        (void)json_object_set(ids, json_object_iter_key(at), json_object_get(json_object_iter_value(at), "since_s"));
+    }
     return ids;
 }
 
@@ -227,19 +231,28 @@ static bool give_jobs(const struct agent *agent, struct job_state **job_states, 
     return may_have_edits;
 }
 
+static void log_error(struct agent *agent, const struct config_error *error)
+{
+    bool has_old_text = error->file->text != NULL && text_is_same(error->message, error->file->error);
+    (void)snprintf(agent->refused, sizeof agent->refused, "%s", error->problem);
+    log_event(&agent->log, LOG_ERROR,
+              has_old_text ? "configuration rejected, keeping the previous one" : "jobs not loaded", "reason",
+              error->message, NULL);
+}
+
 static void log_errors(struct agent *agent)
 {
+    const struct config *config = agent->config;
     agent->refused[0] = 0;
     memcpy(agent->rejection, agent->adopted.stale, sizeof agent->rejection);
-    for (int i = 0; i < agent->config->job_count; i++) {
-        const struct config_job *job = &agent->config->jobs[i];
+    for (int i = 0; i < config->job_count; i++) {
+        const struct config_job *job = &config->jobs[i];
         if (job->error != NULL) {
-            bool is_kept = job->file->text != NULL && text_is_same(job->error, job->file->error);
-            (void)snprintf(agent->refused, sizeof agent->refused, "%s", job->problem);
-            log_event(&agent->log, LOG_ERROR,
-                      is_kept ? "configuration rejected, keeping the previous one" : "jobs not loaded", "reason",
-                      job->error, NULL);
+            log_error(agent, &(struct config_error){job->file, .problem = job->problem, .message = job->error});
         }
+    }
+    for (int i = 0; i < config->error_count; i++) {
+        log_error(agent, &config->errors[i]);
     }
 }
 
@@ -287,6 +300,7 @@ bool agent_take_config(struct agent *agent, struct config *config)
         return false;
     }
     bool may_have_edits = give_jobs(agent, job_states, config);
+    file_errors_keep_jobs(agent, config);
     int count = config->job_count;
     for (int i = 0; i < agent->job_state_count; i++) {
         struct job_state *job_state = agent->job_states[i];

@@ -11,11 +11,11 @@ enum { POLL_MS = 1000, QUIET_POLLS = 4 };
 static bool has_user_appeared(const struct config *config)
 {
     bool is_found = false;
-    for (int i = 0; !is_found && i < config->job_count; i++) {
-        const struct config_job *job = &config->jobs[i];
+    for (int i = 0; !is_found && i < config->error_count; i++) {
+        const struct config_error *error = &config->errors[i];
         char why[256];
-        struct user *user = job->awaited_user != NULL ? user_open(job->awaited_user, why, sizeof why) : NULL;
-        is_found = user != NULL || (job->file->unknown_uid != 0 && getpwuid(job->file->unknown_uid) != NULL);
+        struct user *user = error->awaited_user != NULL ? user_open(error->awaited_user, why, sizeof why) : NULL;
+        is_found = user != NULL || (error->file->unknown_uid != 0 && getpwuid(error->file->unknown_uid) != NULL);
         user_close(user);
     }
     return is_found;

@@ -74,7 +74,7 @@ def test_included_files_are_watched() -> None:
         write(site.root / "jobs.d/.new", jobs("new")).rename(b)
         c.unlink()
         site.wait_status(f"{a}:1: the file is invalid")
-        wait_for(lambda: {job for job in site.jobs() if "error" not in job} == {"main", "a", "new"}, "the others have changed", pause=0.1)
+        site.wait_jobs("main", "a", "new")
 
 
 def test_a_repeated_config_is_a_warning() -> None:
@@ -109,15 +109,15 @@ def test_an_invalid_file_is_a_problem_until_it_is_corrected() -> None:
     site = Site()
     tab = write(site.root / "shop", "61 * * * * true\n")
     with site.agent(site.root) as host, Webhook() as webhook:
-        site.wait_status("failing", "/shop:1: the file is invalid")
-        (job,) = site.jobs()
+        site.wait_status("file_rejected", "/shop:1: the file is invalid")
+        equal(site.jobs(), set(), "the jobs")
         with Notifier(site.nodes, "--prefix", site.prefix, "--webhook-file", webhook.url_file):
-            message = webhook.wait(site.prefix + job, "failing")
+            message = webhook.wait(f"{host.name}/file_rejected", "degraded")
         check(f"{tab}:1: the file is invalid" in message["text"], message)
         write(tab, yearly("shop"))
         host.reload()
         site.wait_jobs("shop")
-        check("failing" not in site.status(), "the problem is gone")
+        check("file_rejected" not in site.status(), "the problem is gone")
 
 
 def test_a_config_map_is_reloaded_as_file_directory_and_yaml() -> None:
@@ -293,6 +293,6 @@ def test_spool_files_and_lines_start_when_their_user_appears() -> None:
                 with passwd.open("a") as accounts:
                     accounts.write(f"{name}:x:{uid}:{uid}::/:/bin/sh\n")
                 wait_for(lambda name=name: name in lines_of(out / name), f"a job runs as {name}")
-            wait_for(lambda: "cron.error" not in site.status(), "the errors are gone", pause=0.2)
+            wait_for(lambda: "file_rejected" not in site.status(), "the errors are gone", pause=0.2)
         finally:
             host.kill()

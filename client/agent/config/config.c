@@ -135,6 +135,7 @@ void config_close(struct config *config)
     }
     files_close(&config->files);
     free(config->jobs);
+    free(config->errors);
     zone_cache_close(&config->zones);
     free((void *)config->warnings);
     client_arena_close(config->arena);

@@ -60,9 +60,9 @@ struct config_job {
     struct spec spec; /* its `cron` may come from a parent, or have gained the DST marker */
     const struct config_file *file;
     const char *prefix; /* of its file; NULL: none */
-    /* Set in a job that never starts, and shows an error in the status: a YAML job whose command has a tag, or the placeholder
-     * of a rejected file or line. The service gets only `problem`, which quotes nothing. */
-    const char *problem, *error, *awaited_user;
+    /* Set in a YAML job whose command has a tag, and which therefore never starts. The service gets only `problem`, which quotes
+     * nothing. */
+    const char *problem, *error;
 
     const char *schedule; /* what this host locks: the id, or ID@HOST if the job is rolling */
     int line;             /* where the job begins in the file */
@@ -80,6 +80,16 @@ struct config_job {
     bool checks_expiry;         /* nothing starts while the account of `user` has expired */
     bool mails_only_failure;
     const char *mailer; /* the path of sendmail; NULL: no mail */
+};
+
+/* An error that has cost only one crontab, included file or job. */
+struct config_error {
+    const struct config_file *file;
+    const char *prefix; /* of that file; NULL: none */
+    const char *job;    /* the id of the job that was left out; NULL: the error is about the file, or the id is taken */
+    const char *problem;      /* "FILE:LINE: cause" for the service, which quotes nothing */
+    const char *message;      /* for this host's log */
+    const char *awaited_user; /* the unknown user that is the cause; else NULL */
 };
 
 struct config {
@@ -101,6 +111,8 @@ struct config {
     bool logs_json;
     struct config_job *jobs;
     int job_count;
+    struct config_error *errors;
+    int error_count;
     struct config_limit *limits;
     int limit_count;
     struct zone_cache zones; /* jobs point to them */

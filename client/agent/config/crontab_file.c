@@ -354,12 +354,17 @@ static void derive_id(const struct loader *loader, const struct crontab_item *it
              ++level < sizeof scopes / sizeof scopes[0]);
 }
 
+static struct value *id_of_next_job(const struct reader *reader)
+{
+    struct value *id = value_get(&reader->settings, "schedule");
+    return id != NULL ? id : value_get(&reader->settings, "job");
+}
+
 /* Gives the next job its legacy id if it is to use that. `baton adopt` writes derived ids into comments, so those count too. */
 static bool choose_id(struct reader *reader, const struct crontab_item *item, const char **legacy_id)
 {
     struct loader *loader = reader->loader;
-    struct value *id = value_get(&reader->settings, "schedule");
-    id = id != NULL ? id : value_get(&reader->settings, "job");
+    struct value *id = id_of_next_job(reader);
     char legacy[CRONTAB_ID_BYTES];
     if (crontab_id_is_legacy(item, id->text)) {
         loader_warn(loader, id->place,
@@ -403,11 +408,15 @@ static bool skip_line(struct reader *reader, const struct crontab_item *item, co
     struct loader *loader = reader->loader;
     const char *user = loader->accounts != accounts && loader->accounts->user == NULL ? loader->accounts->name : NULL;
     const char *summary = user != NULL ? "its user is unknown or not available to the agent" : loader->line_error;
-    if (!loader->options->is_tolerant || summary == NULL ||
-        !crontabs_add_problem(loader, item->line, summary, loader->why)) {
+    bool is_tolerated = loader->options->is_tolerant && summary != NULL;
+    struct config_error *error = is_tolerated ? loader_add_error(loader, item->line, summary, loader->why) : NULL;
+    if (error == NULL) {
         return false;
     }
-    loader->config->jobs[loader->config->job_count - 1].awaited_user = user;
+    char id[2 * BATON_NAME_MAX + 1];
+    (void)snprintf(id, sizeof id, "%s%s", error->prefix != NULL ? error->prefix : "", id_of_next_job(reader)->text);
+    error->job = client_arena_copy(&loader->config->arena, id);
+    error->awaited_user = user;
     loader->line_error = NULL;
     reader->settings = (struct value){0};
     return true;

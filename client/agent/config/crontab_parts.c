@@ -1,10 +1,7 @@
-/* What one crontab may add to the configuration besides its jobs: agent keys, and placeholders for its errors. */
-#include <inttypes.h>
-#include <stdio.h>
+/* What one crontab may add to the configuration besides its jobs: the agent's own keys. */
 #include <string.h>
 
 #include "agent/config/loader.h"
-#include "agent/crontab/crontab.h"
 #include "shared/system/text.h"
 
 bool crontabs_check_rights(struct loader *loader, int line, const char *key)
@@ -47,25 +44,4 @@ bool crontabs_add_settings(struct loader *loader, const struct value *agent)
         return true;
     }
     return identity_read_prefix(loader, value_get(agent, "prefix"));
-}
-
-bool crontabs_add_problem(struct loader *loader, int line, const char *summary, const char *error)
-{
-    char id[CRONTAB_ID_BYTES];
-    char text[CONFIG_WHY_BYTES];
-    struct value keys = {.place = {loader->file.file, line}};
-    (void)snprintf(text, sizeof text, line > 0 ? "%s:%d" : "%s", loader->source->absolute, line);
-    (void)snprintf(text + strlen(text), sizeof text - strlen(text), ": %s", summary);
-    (void)snprintf(id, sizeof id, "cron.error-%08" PRIx32, (uint32_t)crontab_hash(CRONTAB_HASH_START, text));
-    if (job_is_defined(loader, id)) { /* YAML can have several jobs in a line */
-        return true;
-    }
-    if (value_add(loader, &keys, "job", id, line) == NULL ||
-        value_add(loader, &keys, "description", summary, line) == NULL ||
-        value_add(loader, &keys, "cron", "@manual", line) == NULL) {
-        return false;
-    }
-    struct config_job *job = job_read(loader, &keys, NULL, NULL, "exit 78");
-    return job != NULL && (job->problem = client_arena_copy(&loader->config->arena, text)) != NULL &&
-           (job->error = client_arena_copy(&loader->config->arena, error)) != NULL;
 }

@@ -33,7 +33,7 @@ static bool read_jobs(struct loader *loader, const struct config_file *file)
         loader_warn(loader, loader->file, "it doesn't exist, and is read when it appears");
         return true;
     }
-    return file->error == NULL || crontabs_add_problem(loader, file->error_line, file->summary, file->error);
+    return file->error == NULL || loader_add_error(loader, file->error_line, file->summary, file->error) != NULL;
 }
 
 bool crontabs_read(struct loader *loader, const struct config_files *files)

@@ -51,6 +51,27 @@ void loader_warn(struct loader *loader, struct place place, const char *format, 
     }
 }
 
+struct config_error *loader_add_error(struct loader *loader, int line, const char *summary, const char *message)
+{
+    struct config *config = loader->config;
+    char problem[CONFIG_WHY_BYTES];
+    int len = snprintf(problem, sizeof problem, line > 0 ? "%.400s:%d" : "%.400s", loader->source->absolute, line);
+    (void)snprintf(problem + len, sizeof problem - (size_t)len, ": %s", summary);
+    const struct config_error error = {.file = loader->source,
+                                       .prefix = config->prefix,
+                                       .problem = client_arena_copy(&config->arena, problem),
+                                       .message = client_arena_copy(&config->arena, message)};
+    struct config_error *errors = error.problem != NULL && error.message != NULL
+                                      ? array_grow(config->errors, config->error_count, sizeof error)
+                                      : NULL;
+    if (errors == NULL) {
+        return NULL;
+    }
+    config->errors = errors;
+    errors[config->error_count] = error;
+    return &errors[config->error_count++];
+}
+
 struct value *value_add(struct loader *loader, struct value *parent, const char *key, const char *text, int line)
 {
     struct value *value = client_arena_alloc(&loader->arena, sizeof *value);

@@ -82,6 +82,9 @@ bool loader_fail(struct loader *loader, struct place place, const char *format, 
 void loader_warn(struct loader *loader, struct place place, const char *format, ...)
     __attribute__((format(printf, 3, 4)));
 
+/* Appends an error of the file that is being read. `summary` quotes nothing. The result is valid until the next call. */
+struct config_error *loader_add_error(struct loader *loader, int line, const char *summary, const char *message);
+
 /* Appends a text, or an empty mapping if `text` is NULL, to `parent`. It borrows `key` and copies `text`. */
 struct value *value_add(struct loader *loader, struct value *parent, const char *key, const char *text, int line);
 struct value *value_get(const struct value *mapping, const char *key); /* NULL: no such key, or no mapping */
@@ -204,8 +207,6 @@ bool crontabs_read(struct loader *loader, const struct config_files *files);
 bool crontabs_add_settings(struct loader *loader, const struct value *agent);
 /* Refuses a setting through which a user's own crontab would affect others. */
 bool crontabs_check_rights(struct loader *loader, int line, const char *key);
-/* Appends a placeholder job. */
-bool crontabs_add_problem(struct loader *loader, int line, const char *summary, const char *error);
 
 /* ---- settings.c ---- */
 

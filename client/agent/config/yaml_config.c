@@ -88,10 +88,15 @@ static bool read_job(struct loader *loader, const struct document *document, str
     return job != NULL && tags_check_job(loader, mapping, document->defaults, job);
 }
 
-/* Follows loader_fail, and reports its error in place of one job. */
-static bool skip_job(struct loader *loader, int line, const char *summary)
+/* Follows loader_fail, and reports its error in place of one job. `id` is that of struct config_error. */
+static bool skip_job(struct loader *loader, int line, const char *summary, const char *id)
 {
-    return loader->options->is_tolerant && crontabs_add_problem(loader, line, summary, loader->why);
+    struct config_error *error =
+        loader->options->is_tolerant ? loader_add_error(loader, line, summary, loader->why) : NULL;
+    if (error != NULL) {
+        error->job = id;
+    }
+    return error != NULL;
 }
 
 /* ---- included files ---- */
@@ -140,7 +145,7 @@ static bool read_included_job(struct loader *loader, struct config_files *files,
     if (loader->accounts != accounts && loader->accounts->user == NULL) {
         document->file->awaited_user = client_arena_copy(&files->arena, loader->accounts->name);
     }
-    return loader->is_id_taken && skip_job(loader, mapping->place.line, loader->line_error);
+    return loader->is_id_taken && skip_job(loader, mapping->place.line, loader->line_error, NULL);
 }
 
 /* A new object with the path of each job's file, by id. */
@@ -187,11 +192,11 @@ static bool read_included_jobs(struct loader *loader, struct config_files *files
 static bool report_rejected(struct loader *loader, const struct config_file *file)
 {
     select_file(loader, file);
-    if (!crontabs_add_problem(loader, file->error_line, file->summary, file->error)) {
-        return false;
+    struct config_error *error = loader_add_error(loader, file->error_line, file->summary, file->error);
+    if (error != NULL) {
+        error->awaited_user = file->awaited_user;
     }
-    loader->config->jobs[loader->config->job_count - 1].awaited_user = file->awaited_user;
-    return true;
+    return error != NULL;
 }
 
 /* Whether the job is in force and its own file has changed. A typo in `after` must not remove it. */
@@ -220,7 +225,7 @@ static bool skip_jobs_without_timetable(struct loader *loader)
             "after: \"%.60s\" is not loaded from any file, so job \"%.60s\" needs a timetable: either cron or every",
             job.spec.constraints.after[0], job.spec.id);
         if (is_edited(loader->options->previous, &job) ||
-            !skip_job(loader, job.line, "after: the job whose timetable it takes is not loaded")) {
+            !skip_job(loader, job.line, "after: the job whose timetable it takes is not loaded", job.spec.id)) {
             return false;
         }
     }

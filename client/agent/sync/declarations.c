@@ -30,23 +30,25 @@ static bool is_wanted(const json_t *pair, const char *holder, const json_t *time
            json_object_get(timetables, json_string_value(json_array_get(pair, 1))) != NULL;
 }
 
-/* Appends [holder, schedule, since_s] for each declaration. */
-static void pairs_append(json_t *pairs, const struct declarations *declarations, const char *holder)
+/* Appends [holder, schedule, since_s, file] for each timetable. The file may be missing. */
+static void pairs_append(json_t *pairs, json_t *timetables, const char *holder)
 {
-    for (size_t i = 0; i < declarations->count; i++) {
-        const struct declaration *declaration = &declarations->list[i];
-        (void)json_array_append_new(pairs, json_pack("[ssI]", holder, declaration->schedule, declaration->since_s));
+    for (void *at = json_object_iter(timetables); at != NULL; at = json_object_iter_next(timetables, at)) {
+        const json_t *entry = json_object_iter_value(at);
+        (void)json_array_append_new(pairs, json_pack("[ssIO*]", holder, json_object_iter_key(at),
+                                                     json_integer_value(json_object_get(entry, "since_s")),
+                                                     json_object_get(entry, "file")));
     }
 }
 
 /* All that the service may know from this agent. A lost write only costs a withdrawal, so it isn't synced. */
-static void state_save(struct sync *sync, const char *holder)
+static void state_save(struct sync *sync, const char *holder, json_t *timetables)
 {
     if (sync->state_file == NULL) {
         return;
     }
     json_t *pairs = json_copy(sync->declarations.withdrawals);
-    pairs_append(pairs, &sync->declarations, holder);
+    pairs_append(pairs, timetables, holder);
     if (!state_file_write(sync->state_file, pairs)) {
         char text[512];
         (void)snprintf(text, sizeof text, "%.400s: %m", sync->state_file);
@@ -84,6 +86,24 @@ json_t *sync_saved_ids(const struct sync *sync)
     return ids;
 }
 
+json_t *sync_saved_jobs(const struct sync *sync, const char *holder)
+{
+    json_t *jobs = json_object();
+    for (size_t i = 0; i < json_array_size(sync->saved); i++) {
+        json_t *pair = json_array_get(sync->saved, i);
+        const char *saved_holder;
+        const char *schedule;
+        json_int_t since_s; /* a withdrawal has none */
+        if (json_unpack(pair, "[ssI]", &saved_holder, &schedule, &since_s) == 0 && strcmp(saved_holder, holder) == 0 &&
+            name_is_schedule(schedule)) {
+            (void)json_object_set_new(jobs, schedule,
+                                      json_pack("{s:I, s:o*}", "since_s", since_s, "file",
+                                                json_string(json_string_value(json_array_get(pair, 3)))));
+        }
+    }
+    return jobs;
+}
+
 /* Appends either the timetables that are new or differ from sync's own, or the others. */
 static void list_append(struct sync *sync, json_t *timetables, bool wants_changed)
 {
@@ -93,8 +113,11 @@ static void list_append(struct sync *sync, json_t *timetables, bool wants_change
         const struct declaration declaration = {.schedule = json_object_iter_key(at),
                                                 .has_legacy_id = legacy != NULL,
                                                 .body = json_object_get(entry, "body"),
-                                                .details = json_object_get(entry, "details"),
-                                                .since_s = json_integer_value(json_object_get(entry, "since_s"))};
+                                                .details = json_object_get(entry, "details")};
+        if (declaration.body == NULL) {
+            (void)json_object_del(sync->declarations.resumed, declaration.schedule); /* it may miss firings */
+            continue;
+        }
         const json_t *previous = json_object_get(sync->timetables, declaration.schedule);
         bool is_changed = !json_equal(declaration.body, json_object_get(previous, "body"));
         if (is_changed == wants_changed) {
@@ -110,7 +133,11 @@ void declarations_replace(struct sync *sync, const char *holder, json_t *timetab
 {
     struct declarations *declarations = &sync->declarations;
     if (sync->client != NULL) {
-        pairs_append(declarations->withdrawals, declarations, baton_holder(sync->client));
+        for (void *at = json_object_iter(sync->timetables); at != NULL;
+             at = json_object_iter_next(sync->timetables, at)) {
+            (void)json_array_append_new(declarations->withdrawals,
+                                        json_pack("[ss]", baton_holder(sync->client), json_object_iter_key(at)));
+        }
     }
     for (size_t i = json_array_size(declarations->withdrawals); i-- > 0;) {
         const json_t *pair = json_array_get(declarations->withdrawals, i);
@@ -132,7 +159,7 @@ void declarations_replace(struct sync *sync, const char *holder, json_t *timetab
     }
     declarations->paused_until_ms = 0;
     declarations->failures = 0;
-    state_save(sync, holder);
+    state_save(sync, holder, timetables);
 }
 
 void declarations_reconcile(struct sync *sync, const json_t *schedules)
@@ -152,7 +179,7 @@ void declarations_reconcile(struct sync *sync, const json_t *schedules)
             }
         }
     }
-    state_save(sync, holder);
+    state_save(sync, holder, sync->timetables);
 }
 
 void declarations_confirm(struct sync *sync)
@@ -462,7 +489,7 @@ static void withdraw_first(struct sync *sync)
     }
     (void)json_array_remove(withdrawals, 0);
     if (json_array_size(withdrawals) == 0) {
-        state_save(sync, baton_holder(sync->client));
+        state_save(sync, baton_holder(sync->client), sync->timetables);
     }
 }
 

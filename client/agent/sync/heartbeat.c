@@ -134,11 +134,11 @@ static bool body_remove(json_t *body, const char *const *keys)
     return json_object_size(body) < size;
 }
 
-/* Repeats the call without the fields of feature version 7, and then without those of 6, if the service doesn't know them. */
+/* Repeats the call without the fields of feature version 7 and later, and then without those of 6, if the service doesn't know them. */
 static enum baton_status post(struct identity *identity, struct baton_call call, json_t **response,
                               struct baton_result *result)
 {
-    static const char *const host_facts[] = {"boot_id", "warnings", "clock_error_ms", NULL};
+    static const char *const host_facts[] = {"boot_id", "warnings", "clock_error_ms", "rejected_prefix", NULL};
     static const char *const details[] = {"instance", "displaced", "definitions", "rejected", "rejected_kind", NULL};
     json_t *body = json_copy((json_t *)call.body);
     call.body = body;
@@ -275,6 +275,14 @@ static void compare_clocks(struct heartbeat *heartbeat, const json_t *response, 
     }
 }
 
+static enum rejection_support rejection_support_of(const struct identity *identity, const json_t *response)
+{
+    if (json_is_true(json_object_get(response, "takes_rejected_prefix"))) {
+        return REJECTIONS_WITH_PREFIX;
+    }
+    return identity->lacks_details ? REJECTIONS_REFUSED : REJECTIONS_WITHOUT_PREFIX;
+}
+
 static void handle_success(struct heartbeat *heartbeat, json_t *response, const struct baton_result *result)
 {
     struct heartbeat_news *news = &heartbeat->news;
@@ -296,6 +304,7 @@ static void handle_success(struct heartbeat *heartbeat, json_t *response, const 
         heartbeat->is_changed = true;
     }
     news->lacks_details = heartbeat->current.lacks_details;
+    news->rejection_support = rejection_support_of(&heartbeat->current, response);
     heartbeat->has_epoch = heartbeat->current.is_known = true;
     heartbeat->epoch = epoch;
     result_clean(heartbeat->revision, sizeof heartbeat->revision, result_string(response, "revision"));
@@ -377,8 +386,8 @@ static bool recall(struct heartbeat *heartbeat, struct baton_result *result)
     struct baton_call call = {
         .method = "GET", .path = path, .may_repeat = true, .timeout_ms = TIMEOUT_MS, .is_one_round = true};
     json_t *host = NULL;
-    if (baton_call(heartbeat->current.client, &call, &host, result) == BATON_OK &&
-        is_only_absent_agent(host, result_string(body, "agent"))) {
+    if (baton_call(heartbeat->current.client, &call, &host, result) == BATON_OK) {
+        heartbeat->news.owns_former_jobs = is_only_absent_agent(host, result_string(body, "agent"));
         heartbeat->news.former_jobs = json_deep_copy(json_object_get(host, "jobs"));
     }
     json_decref(host);

@@ -14,6 +14,14 @@
 /* A short outage changes no state. */
 enum heartbeat_state { HEARTBEAT_UNKNOWN, HEARTBEAT_ACCEPTED, HEARTBEAT_UNSUPPORTED, HEARTBEAT_FAILING };
 
+/* What the service takes of a report about a rejected file. */
+enum rejection_support {
+    REJECTIONS_UNKNOWN,
+    REJECTIONS_REFUSED,        /* up to feature version 5 */
+    REJECTIONS_WITHOUT_PREFIX, /* 6 and 7 */
+    REJECTIONS_WITH_PREFIX,
+};
+
 struct heartbeat_news {
     bool is_pending; /* the first heartbeat of the newest configuration has not ended yet */
     enum heartbeat_state state;
@@ -23,16 +31,18 @@ struct heartbeat_news {
     bool is_drained;
     int64_t booted_ms;  /* the cluster's time at this host's boot, if the host's clock is over a minute ahead; else 0 */
     bool lacks_details; /* the service has refused the fields of feature version 6 */
-    bool has_namesake;  /* another agent keeps registering under the same host and name */
+    enum rejection_support rejection_support;
+    bool has_namesake;      /* another agent keeps registering under the same host and name */
     unsigned declare_round; /* changes whenever the timetables have to be declared again */
     bool has_more_triggers; /* than fit into a response */
     json_t *triggers;       /* of the newest response, or NULL; whoever reads the news owns them */
     json_t *former_jobs;    /* see heartbeat_open; given once, and owned likewise */
+    bool owns_former_jobs;  /* none of them is that of another agent that is not up */
 };
 
 struct heartbeat;
 
-/* With `recalls`, it reads the jobs that the agent had at its last stop, before the first heartbeat replaces them. NULL: errno says
+/* With `recalls`, it reads the host's jobs before the first heartbeat replaces those of this agent. NULL: errno says
  * why. */
 struct heartbeat *heartbeat_open(bool recalls);
 

@@ -1,4 +1,6 @@
 /* What the responses to heartbeats mean for the sync thread: declarations to repeat, triggers, and changes to log. */
+#include <fnmatch.h>
+
 #include "agent/sync/sync_private.h"
 #include "lib/result.h"
 
@@ -31,6 +33,9 @@ static void report_changes(struct sync *sync, const struct heartbeat_news *old, 
     if (news->booted_ms != old->booted_ms) {
         sync_notify(sync, &(struct sync_notice){.kind = SYNC_CLOCK, .booted_ms = news->booted_ms});
     }
+    if (news->rejection_support != old->rejection_support) {
+        sync_notify(sync, &(struct sync_notice){.kind = SYNC_SUPPORT, .rejection_support = news->rejection_support});
+    }
     if (news->is_drained != old->is_drained) {
         inform(sync, news->is_drained ? "host drained: no job starts until baton undrain" : "host undrained", "");
     }
@@ -38,6 +43,28 @@ static void report_changes(struct sync *sync, const struct heartbeat_news *old, 
         sync_warn(sync, "another agent has the same holder and name", "",
                   "they overwrite each other's list of jobs: give each its own \"name\" or \"holder\"");
     }
+}
+
+bool sync_is_placeholder(const char *schedule)
+{
+    return fnmatch("*" SYNC_PLACEHOLDER "????????", schedule, 0) == 0;
+}
+
+/* An agent that has lost its state file learns from the host's jobs what to withdraw. An agent without a state directory withdraws
+ * only placeholders. */
+static void take_former_jobs(struct sync *sync, const json_t *jobs)
+{
+    json_t *placeholders = json_array();
+    for (size_t i = 0; i < json_array_size(jobs); i++) {
+        json_t *id = json_array_get(jobs, i);
+        if (json_is_string(id) && sync_is_placeholder(json_string_value(id))) {
+            (void)json_array_append(placeholders, id);
+        } else if (json_is_string(id) && sync->news.owns_former_jobs && sync->state_file != NULL) {
+            (void)json_array_append(sync->former_jobs, id);
+        }
+    }
+    declarations_reconcile(sync, placeholders);
+    json_decref(placeholders);
 }
 
 uint64_t presence_work(struct sync *sync)
@@ -54,9 +81,14 @@ uint64_t presence_work(struct sync *sync)
         declarations_resume(sync);
     }
     if (news->former_jobs != NULL) {
-        declarations_reconcile(sync, news->former_jobs);
+        take_former_jobs(sync, news->former_jobs);
         json_decref(news->former_jobs);
         news->former_jobs = NULL;
+    }
+    /* Any of them may be a job of a rejected file. */
+    if (json_array_size(sync->former_jobs) > 0 && !sync->listing.has_rejected_file) {
+        declarations_reconcile(sync, sync->former_jobs);
+        (void)json_array_clear(sync->former_jobs);
     }
     if (news->has_response && !old.has_response) {
         sync->orphans_due_ms = 0;

@@ -109,6 +109,7 @@ static void sync_free(struct sync *sync)
     (void)close(sync->wake);
     (void)close(sync->notices[1]);
     json_decref(sync->saved);
+    json_decref(sync->former_jobs);
     json_decref(sync->orphans);
     json_decref(sync->successes);
     json_decref(sync->next_successes);
@@ -138,13 +139,13 @@ struct sync *sync_open(const char *directory, const struct state_owner *owner)
                           .mutex = PTHREAD_MUTEX_INITIALIZER};
     json_object_seed(0); /* before a second thread makes objects */
     sync->successes = json_array();
+    sync->former_jobs = json_array();
     sync->state_file = directory != NULL ? state_file_claim(directory, owner, &sync->state_lock) : NULL;
     sync->saved = sync->state_file != NULL ? json_load_file(sync->state_file, 0, NULL) : NULL;
     atomic_init(&sync->may_have_orphans, true);
-    bool has_lost_state = sync->state_file != NULL && sync->saved == NULL;
     bool is_ready = sync->wake >= 0 && pipe2(sync->notices, O_CLOEXEC) == 0 &&
                     fcntl(sync->notices[0], F_SETFL, O_NONBLOCK) == 0 &&
-                    (sync->heartbeat = heartbeat_open(has_lost_state)) != NULL;
+                    (sync->heartbeat = heartbeat_open(sync->saved == NULL)) != NULL;
     int error = is_ready ? pthread_create(&sync->thread, NULL, sync_run, sync) : errno;
     if (error == 0) {
         return sync;
@@ -174,7 +175,8 @@ bool sync_configure(struct sync *sync, struct baton *client, json_t *timetables,
         return false;
     }
     struct listing listing = {.is_complete =
-                                  json_array_size(json_object_get(heartbeat, "jobs")) == json_object_size(timetables)};
+                                  json_array_size(json_object_get(heartbeat, "jobs")) == json_object_size(timetables),
+                              .has_rejected_file = result_has_string(heartbeat, "rejected_kind", "file")};
     result_clean(listing.agent, sizeof listing.agent, result_string(heartbeat, "agent"));
     heartbeat_configure(sync->heartbeat, second, heartbeat);
     (void)pthread_mutex_lock(&sync->mutex);

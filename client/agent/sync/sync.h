@@ -11,10 +11,15 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "agent/sync/heartbeat.h"
 #include "agent/sync/state_file.h"
 #include "baton.h"
 
 #define SYNC_RECORDS "locks" /* within the state directory */
+
+/* Agents up to 0.7.0 report an error in a file as a job whose id has this, followed by 8 hexadecimal digits. */
+#define SYNC_PLACEHOLDER "cron.error-"
+bool sync_is_placeholder(const char *schedule);
 
 enum sync_kind {
     SYNC_DECLARED,    /* `is_accepted`, `changed_age_ms`, and `text` if something is wrong with it */
@@ -27,6 +32,7 @@ enum sync_kind {
     SYNC_TURN,      /* the record that `text` names has a stored turn, and no process */
     SYNC_LEGACY_ID, /* `schedule` is a legacy id that is to be used, if `count` is 1, or no longer */
     SYNC_CLOCK,     /* `booted_ms` of heartbeat.h has changed */
+    SYNC_SUPPORT,   /* `rejection_support` has changed */
     SYNC_WARNING,   /* `message` and `text` */
     SYNC_INFO,      /* the same, and nothing is wrong */
 };
@@ -46,6 +52,7 @@ struct sync_notice {
     bool awaits_reboot;
     bool has_message; /* with its reason */
     int64_t booted_ms;
+    enum rejection_support rejection_support;
     uint64_t attempts;
     uint64_t count;
     const char *message; /* static */
@@ -62,6 +69,8 @@ void sync_close(struct sync *sync); /* reports the agent as stopped, and withdra
 
 /* What an earlier run had declared: an object of `since_s` by schedule id, to be decref'd. NULL: there is no state file. */
 json_t *sync_saved_ids(const struct sync *sync);
+/* Likewise the jobs that it had as `holder` when it ended. Each is an object with `since_s` and, if that is known, `file`. */
+json_t *sync_saved_jobs(const struct sync *sync, const char *holder);
 
 /* After a `baton run` was killed: its lock is released once its job is gone. */
 void sync_find_orphans(struct sync *sync);
@@ -77,8 +86,10 @@ const char *sync_records(const struct sync *sync);
 
 /* Sends `heartbeat`, which is in the full form. Then declares `timetables`, an object by schedule id, and withdraws what was
  * declared before and isn't in it. Each value has the PUT's `body`, the `details` that a 0.4.0 node doesn't take in it, and
- * `since_s` for the state file. That of a line with a legacy id has `legacy`: its `id`, whether it `is_used`, and a `prefix` under
- * which to look for it. Takes over all three arguments. False: one is NULL or memory ran out, and nothing has changed. */
+ * `since_s` and `file` for the state file. That of a line with a legacy id has `legacy`: its `id`, whether it `is_used`, and a `prefix`
+ * under which to look for it. A value without a `body` is neither declared nor withdrawn.
+ *
+ * Takes over all three arguments. False: one is NULL or memory ran out, and nothing has changed. */
 bool sync_configure(struct sync *sync, struct baton *client, json_t *timetables, json_t *heartbeat);
 
 void sync_amend_heartbeat(struct sync *sync, json_t *members); /* see heartbeat_amend */

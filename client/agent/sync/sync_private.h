@@ -17,7 +17,6 @@ struct declaration {
     const char *schedule; /* all three borrowed from sync->timetables */
     json_t *body;
     json_t *details;
-    json_int_t since_s;
     bool has_legacy_id;
     uint64_t due_ms;
     bool is_answered; /* the loop has had its SYNC_DECLARED */
@@ -62,6 +61,7 @@ struct feed {
 struct listing {
     char agent[BATON_NAME_MAX + 1];
     bool is_complete; /* it has every job */
+    bool has_rejected_file;
 };
 
 struct sync {
@@ -89,8 +89,9 @@ struct sync {
     struct heartbeat_news news;
     struct declarations declarations;
     struct feed feed;
-    json_t *orphans;   /* an array: the paths of the records to watch */
-    json_t *successes; /* to report, as in `next_successes` */
+    json_t *former_jobs; /* an array: those that the service had from this agent, which has lost its state file */
+    json_t *orphans;     /* an array: the paths of the records to watch */
+    json_t *successes;   /* to report, as in `next_successes` */
     uint64_t orphans_due_ms;
     bool may_have_lost_turns;
     atomic_bool may_have_orphans; /* set by the loop */

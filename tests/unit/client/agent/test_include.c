@@ -62,7 +62,7 @@ static int tear_down(void **state)
     return nftw(directory, remove_entry, 4, FTW_DEPTH | FTW_PHYS);
 }
 
-/* Loads or reloads. Lists each file's jobs after the first letter of its name, with ! for an error. */
+/* Loads or reloads. Lists each file's jobs after the first letter of its name, and then ! for each error. */
 static const char *load(void)
 {
     static char text[256];
@@ -81,7 +81,14 @@ static const char *load(void)
             size_t len = strlen(text);
             if (job->file == &config->files.list[i]) {
                 (void)snprintf(text + len, sizeof text - len, "%s%c:%s", len > 0 ? " " : "",
-                               basename(job->file->path)[0], job->problem != NULL ? "!" : job->spec.id);
+                               basename(job->file->path)[0], job->spec.id);
+            }
+        }
+        for (int j = 0; j < config->error_count; j++) {
+            size_t len = strlen(text);
+            if (config->errors[j].file == &config->files.list[i]) {
+                (void)snprintf(text + len, sizeof text - len, "%s%c:!", len > 0 ? " " : "",
+                               basename(config->files.list[i].path)[0]);
             }
         }
     }
@@ -90,7 +97,7 @@ static const char *load(void)
 
 static const char *last_problem(void)
 {
-    return config->jobs[config->job_count - 1].problem + strlen(directory);
+    return config->errors[config->error_count - 1].problem + strlen(directory);
 }
 
 static void test_patterns(void **state)
@@ -167,7 +174,7 @@ static void test_an_error_costs_only_its_file(void **state)
         assert_non_null(strstr(last_problem(), "/d/a.yaml"));
         assert_null(strstr(last_problem(), "secret"));
     }
-    assert_string_equal(config->jobs[2].awaited_user, "secret");
+    assert_string_equal(config->errors[0].awaited_user, "secret");
     assert_int_equal(chmod("d/a.yaml", 0666), 0);
     assert_string_equal(load(), "a:x a:! b:y");
     assert_non_null(strstr(last_problem(), "chmod go-w"));
@@ -197,12 +204,12 @@ static void test_a_name_stays_with_its_file(void **state)
     put("d/b.yaml", JOBS(JOB("x")));
     assert_string_equal(load(), "b:p.x");
     put("d/a.yaml", JOBS(JOB("x") JOB("y")));
-    assert_string_equal(load(), "a:! a:p.y b:p.x");
+    assert_string_equal(load(), "a:p.y a:! b:p.x");
     assert_string_equal(load(), "a:p.y a:! b:p.x");
     put("d/b.yaml", "jobs: []");
     assert_string_equal(load(), "a:p.y a:p.x");
     put("main.yaml", INCLUDE "prefix: p.\n" JOBS(JOB("x")));
-    assert_string_equal(load(), "m:p.x a:! a:p.y");
+    assert_string_equal(load(), "m:p.x a:p.y a:!");
 }
 
 static void test_after_across_files(void **state)
