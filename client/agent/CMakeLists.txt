@@ -9,7 +9,6 @@ add_library(baton_agent STATIC
     condition.c
     declaration.c
     dispatch.c
-    file_errors.c
     firing_log.c
     hook.c
     job_state.c
@@ -42,7 +41,14 @@ add_library(baton_agent STATIC
     sync/presence.c
     sync/state_file.c
     sync/sync.c
+    tasks/host_files.c
+    tasks/kept_output.c
+    tasks/load.c
+    tasks/preparation.c
+    tasks/state_writer.c
+    tasks/task.c
     warnings/commands.c
+    warnings/file_errors.c
     warnings/reboot_checks.c
     watch.c)
 target_include_directories(baton_agent PUBLIC ${PROJECT_SOURCE_DIR}/client)

@@ -157,10 +157,11 @@ static int begin(struct agent *agent, struct config *config)
     process_raise_file_limit();
     agent->sync = sync_start(config);
     agent->link = link_open();
+    agent->tasks = tasks_open();
     agent->obstacles = obstacles_open(config->name);
     config = agent->sync != NULL ? legacy_ids_restore(agent, config) : config;
     if (agent->signals < 0 || agent->clock < 0 || agent->channels < 0 || agent->checks < 0 || agent->sync == NULL ||
-        agent->link == NULL || agent->obstacles == NULL || !agent_take_config(agent, config)) {
+        agent->link == NULL || agent->tasks == NULL || agent->obstacles == NULL || !agent_take_config(agent, config)) {
         command_complain("the agent can't start: %s", strerror(errno));
         config_close(config);
         return EXIT_OUTPUT;
@@ -176,13 +177,30 @@ static int begin(struct agent *agent, struct config *config)
     return EXIT_DONE;
 }
 
+/* A file that hangs delays the end only briefly. */
+static void end_tasks(struct agent *agent)
+{
+    enum { PATIENCE_MS = 1000 };
+    watch_close(&agent->watch);
+    task_close(&agent->host_files.task);
+    tasks_await(agent->tasks, PATIENCE_MS);
+    state_writer_close(&agent->given_up_writer, agent->tasks, &agent->log);
+    state_writer_close(&agent->reboot_checks_writer, agent->tasks, &agent->log);
+    tasks_await(agent->tasks, PATIENCE_MS);
+}
+
 static void end(struct agent *agent)
 {
     web_close(agent->web);
     sync_close(agent->sync);
     link_close(agent->link);
+    if (agent->tasks != NULL) {
+        end_tasks(agent);
+    }
     obstacles_close(agent->obstacles);
+    agent->obstacles = NULL;
     stop_detach(agent);
+    tasks_close(agent->tasks);
     given_up_close(&agent->given_up);
     agent_free_job_states(agent);
     json_decref(agent->kept_jobs);
@@ -323,7 +341,7 @@ int command_agent(int argc, char **argv)
     agent.began = agent.now = clock_now();
     agent.instance = (uint64_t)agent.now.wall_ms * 1000 + (uint64_t)getpid() % 1000;
     agent.options.is_check = checks.is_wanted;
-    watch_reset(&agent);
+    watch_open(&agent);
     struct config *config = config_load_first(&agent.options, agent.now.wall_ms / 1000, why, &verdict);
     agent.log.is_json = verdict.logs_json;
     command_log_to(agent.log.is_json && !checks.is_wanted ? log_complaint : NULL, &agent.log);

@@ -1,7 +1,7 @@
 /* agent: what the parts of `baton agent` share: its configuration, and what it knows of each job.
  *
  * One loop (loop.c) owns all of it. It wakes for a signal, a clock that was set, a request for its page, an event of a
- * `baton run`, a notice of the sync thread, a response of the link, or a time that has come. Each file below calls only those
+ * `baton run`, a notice of the sync thread, a response of the link, the end of a task, or a time that has come. Each file below calls only those
  * that precede it. */
 #ifndef BATON_AGENT_AGENT_H
 #define BATON_AGENT_AGENT_H
@@ -18,6 +18,10 @@
 #include "agent/monitor/web.h"
 #include "agent/sync/given_up.h"
 #include "agent/sync/sync.h"
+#include "agent/tasks/host_files.h"
+#include "agent/tasks/load.h"
+#include "agent/tasks/preparation.h"
+#include "agent/tasks/state_writer.h"
 #include "base/log/log.h"
 #include "base/words.h"
 #include "run/job/user.h"
@@ -31,13 +35,14 @@ struct watch {
     json_t *changing; /* by path: the poll at which a changed file counts as complete */
     json_int_t polls;
     uint64_t due_ms;
+    struct task *poll, *load;                           /* at most one of them */
+    bool has_signal, has_other_ids, has_settled_change; /* each asks for a load */
 };
 
 /* For an agent that runs the lines of `baton adopt`. */
 struct adopted {
     bool is_active;
     struct receipts receipts;
-    uint64_t polls, due_ms;
     char stale[CONFIG_WHY_BYTES]; /* how cron's files differ from the agent's; "": they don't */
 };
 
@@ -57,7 +62,7 @@ struct agent {
     int64_t loaded_s;                 /* when the configuration in force was read */
     char refused[CONFIG_WHY_BYTES];   /* why the last reload was refused; "": it wasn't */
     char rejection[CONFIG_WHY_BYTES]; /* the same for the service; if there is none, a copy of `adopted.stale` */
-    json_t *kept_jobs;                /* see file_errors.c */
+    json_t *kept_jobs;                /* see warnings/file_errors.h */
     enum rejection_support rejection_support;
     uint64_t instance;        /* of this process, for the service to find clones */
     struct web *web;          /* NULL: none */
@@ -70,6 +75,9 @@ struct agent {
     struct survivor *survivors;
     struct sync *sync;
     struct link *link;
+    struct tasks *tasks;
+    struct host_files host_files;
+    struct state_writer given_up_writer, reboot_checks_writer;
     struct obstacles *obstacles;
     struct given_up given_up;
     uint64_t unrivalled_runs; /* in a row, of any job, without a firing that another host had */
@@ -113,18 +121,20 @@ void firing_log_timetable(struct agent *agent, struct job_state *job_state, cons
 
 /* hook.c */
 enum { HOOK_LIMIT_MS = 60000 };
-/* The variables of a check or of on_failure: those of the firing, then what the job's command gets. */
-void hook_add_environment(struct words *environment, const struct pending *pending, const struct config *config,
-                          const struct config_job *job, const struct user *user, const struct words *file_variables);
-/* `input` is a file that becomes its standard input, or -1. The caller closes it. */
-void hook_start(struct agent *agent, const struct pending *pending, const struct outcome *outcome, int input);
+/* A check or on_failure gets the variables of the firing, and then those of the job's command in their order of precedence. */
+void hook_add_firing(struct words *environment, const struct pending *pending, const struct config *config,
+                     const struct config_job *job);
+void hook_add_job(struct words *environment, const struct preparation *preparation);
+/* `*input` is a file for its standard input, or -1. A hook that takes the file sets it to -1. */
+void hook_start(struct agent *agent, const struct pending *pending, const struct outcome *outcome, int *input);
 void hooks_reap(struct agent *agent, pid_t pid, int wait_status);
-/* Kills those that are over their limit. Returns the time until the next limit. */
+/* Starts those that are prepared, and kills those that are over their limit. Returns the time until the next limit. */
 uint64_t hooks_tend(struct agent *agent, bool kills_all);
 
 /* condition.c. Each result goes to firing_decide. */
-void condition_start(struct agent *agent, struct pending *pending); /* sets pending->check, or declines */
-void condition_poll(struct agent *agent, struct pending *pending);  /* clears it once the check has ended */
+void condition_start(struct agent *agent, struct pending *pending); /* sets its `preparation` or `check`, or declines */
+void condition_poll(struct agent *agent, struct pending *pending);  /* clears each once it has ended */
+void condition_stop(struct agent *agent, struct pending *pending);  /* while it has one of them */
 void condition_decline(struct agent *agent, struct pending *pending, const struct decline *decline);
 void condition_decline_as_busy(struct agent *agent, struct pending *pending);
 
@@ -133,19 +143,9 @@ void condition_decline_as_busy(struct agent *agent, struct pending *pending);
  * stored one instead. False: errno says why. */
 bool launch_start(const struct agent *agent, struct pending *pending, json_t *turn);
 
-/* file_errors.c */
-/* Before `config` is put in force: sets `kept_jobs`, an object by schedule with the `problem`, `since_s` and, if known, `file` of each. */
-void file_errors_keep_jobs(struct agent *agent, const struct config *config);
-void file_errors_describe(const struct config *config, char text[CONFIG_WHY_BYTES]); /* "": there is none */
-/* The prefix of a rejected file, if the agent lists no job that has it; else NULL. */
-const char *file_errors_unlisted_prefix(const struct agent *agent);
-/* False: the service needs no placeholder job. */
-bool file_errors_name_placeholder(const struct agent *agent, char id[BATON_NAME_MAX + 1]);
-
 /* obstacles.c */
 struct obstacles *obstacles_open(const char *agent_name); /* NULL: errno says why */
 void obstacles_close(struct obstacles *obstacles);        /* NULL is allowed */
-int obstacles_fd(const struct obstacles *obstacles);      /* readable when a check has ended */
 void obstacles_reset(struct obstacles *obstacles);        /* after a load: forgets failed starts, and checks at once */
 json_t *obstacles_report(const struct agent *agent);      /* a heartbeat's `cannot_start` and `warnings` */
 void obstacles_record_reboot_check(struct agent *agent, const struct config_job *job, int exit_code);
@@ -210,8 +210,8 @@ bool report_answer(void *context, const char *path, struct web_page *page);
 
 /* Puts `config` in force, and keeps what goes on: runs, counts, and what waits. False: no memory, and nothing has changed. */
 bool agent_take_config(struct agent *agent, struct config *config);
-/* Reads the file again; what is wrong with it is logged, and the old configuration stays. */
-void agent_reload(struct agent *agent);
+/* Puts the result of the load in force. If that was rejected, the reason is logged, and the old configuration stays. */
+void agent_reload(struct agent *agent, struct load *load);
 /* Opens the page where the configuration wants it, unless it is there. False: `why` says what is in the way. */
 bool agent_open_web(struct agent *agent, const char *listen_before, char *why, size_t why_size);
 /* Removes the edited crontab lines whose due firings have ended. */
@@ -224,7 +224,7 @@ void agent_forget_job_states(struct agent *agent);
 
 /* legacy_ids.c */
 void legacy_ids_set(struct agent *agent, const char *id, bool is_used);
-void legacy_ids_apply(struct agent *agent); /* puts in force what has been set */
+void legacy_ids_apply(struct agent *agent, struct load *load); /* the LOAD_SAME_TEXTS that has followed */
 /* At the start: returns `config`, or replaces it by one with the legacy ids that the agent's last run used. */
 struct config *legacy_ids_restore(struct agent *agent, struct config *config);
 
@@ -235,11 +235,9 @@ void agent_resume_turn(struct agent *agent, const char *record);
 void agent_read_notices(struct agent *agent);
 
 /* watch.c */
-void watch_reset(struct agent *agent); /* before all files are read */
+void watch_open(struct agent *agent); /* before the first load */
 void watch_close(struct watch *watch);
 uint64_t watch_work(struct agent *agent); /* returns the time until the next poll */
-/* Confirms the files of `baton adopt`, and compares them with cron's. Returns the time until it is due again. */
-uint64_t watch_adopted(struct agent *agent);
 
 /* loop.c: until a signal asks for the end, and then until nothing runs any more. */
 void agent_loop(struct agent *agent);

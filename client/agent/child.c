@@ -64,8 +64,8 @@ static void handle_phase(struct agent *agent, struct pending *pending, const cha
               pending->firing.name, "phase", phase, NULL);
 }
 
-/* `output` is a file with the end of what the command printed, or -1. */
-static void end_attempt(struct agent *agent, struct pending *pending, const struct outcome *outcome, int output)
+/* `output` is a file with the end of what the command printed, or -1. on_failure may take it. */
+static void end_attempt(struct agent *agent, struct pending *pending, const struct outcome *outcome, int *output)
 {
     pending->child.attempt = *outcome;
     pending->child.has_stored_turn = false;
@@ -96,7 +96,7 @@ static void handle_exit(struct agent *agent, struct pending *pending, const json
     }
 }
 
-static void handle_event(struct agent *agent, struct pending *pending, const json_t *event, int output)
+static void handle_event(struct agent *agent, struct pending *pending, const json_t *event, int *output)
 {
     const char *kind = result_string(event, "event");
     struct outcome outcome;
@@ -111,7 +111,7 @@ static void handle_event(struct agent *agent, struct pending *pending, const jso
         handle_start(agent, pending, &outcome);
     } else if (strcmp(kind, "phase") == 0) {
         handle_phase(agent, pending, result_string(event, "phase"));
-    } else if (strcmp(kind, "reboot_if") == 0) {
+    } else if (strcmp(kind, "reboot_if") == 0 && agent->obstacles != NULL) {
         obstacles_record_reboot_check(agent, pending->job,
                                       (int)json_integer_value(json_object_get(event, "exit_code")));
     } else if (strcmp(kind, "output") == 0) {
@@ -151,7 +151,7 @@ static void read_channel(struct agent *agent, struct pending *pending)
             return;
         }
         json_t *event = json_loadb(bytes, (size_t)len, 0, NULL);
-        handle_event(agent, pending, event, output);
+        handle_event(agent, pending, event, &output);
         json_decref(event);
         if (output >= 0) {
             (void)close(output);
@@ -193,7 +193,7 @@ static enum firing_event handle_crash(struct agent *agent, struct pending *pendi
         crash.has_run = true;
         crash.token = attempt->token;
         crash.attempt = attempt->attempt;
-        end_attempt(agent, pending, &crash, -1);
+        end_attempt(agent, pending, &crash, &(int){-1});
         if (!pending->child.is_resumed) { /* else it would be started again and again */
             sync_find_orphans(agent->sync);
         }

@@ -5,7 +5,6 @@
 #include "agent/agent.h"
 #include "lib/result.h"
 #include "run/check.h"
-#include "run/spec/environment_file.h"
 
 void condition_decline(struct agent *agent, struct pending *pending, const struct decline *decline)
 {
@@ -33,53 +32,86 @@ static void pass(struct agent *agent, struct pending *pending, const struct decl
 }
 
 /* Only the holder of a lock can report could_not_start, so the host asks for it. A stage command can't wait until then. */
-static void defer_checks(struct agent *agent, struct pending *pending, const char *why)
+static void defer_checks(struct agent *agent, struct pending *pending, const struct preparation *preparation)
 {
     struct decline verdict = {0};
-    if (pending->job_state->job->spec.stage != NULL) {
+    if (preparation->job->spec.stage != NULL) {
         verdict = (struct decline){.is_error = true, .is_of_stage = true};
-        (void)snprintf(verdict.message, sizeof verdict.message, "stage can't start: %.140s", why);
+        (void)snprintf(verdict.message, sizeof verdict.message, "stage can't start: %.140s", preparation->file.message);
         result_make_utf8(verdict.message);
     }
     pass(agent, pending, &verdict);
 }
 
-void condition_start(struct agent *agent, struct pending *pending)
+/* Uses the job as it was when its preparation began. An edit since then withdraws the check. */
+static void start_checks(struct agent *agent, struct pending *pending, struct preparation *preparation)
 {
-    const struct config_job *job = pending->job_state->job;
-    struct environment_file file = {0};
-    pending->has_deferred_checks = !environment_file_read(&file, job->spec.environment_file, config_job_owner(job));
+    const struct config_job *job = preparation->job;
+    pending->has_deferred_checks = !preparation->is_file_read;
     if (pending->has_deferred_checks) {
-        defer_checks(agent, pending, file.message);
+        defer_checks(agent, pending, preparation);
         return;
     }
     struct decline decline = {.reason = DECLINE_CONDITION, .message = "the check can't be started: out of memory"};
-    struct user *user =
-        job->spec.user != NULL ? user_open(job->spec.user, decline.message, sizeof decline.message) : NULL;
     struct words environment = {0};
-    hook_add_environment(&environment, pending, agent_config_of(agent, pending->job_state), job, user, &file.variables);
-    environment_file_close(&file);
-    bool has_expired = job->checks_expiry && user_has_expired(user, decline.message, sizeof decline.message);
-    if (!environment.is_broken && !has_expired && (job->spec.user == NULL || user != NULL)) {
+    hook_add_firing(&environment, pending, preparation->config, job);
+    hook_add_job(&environment, preparation);
+    if (preparation->lacks_user || preparation->has_expired) {
+        result_clean(decline.message, sizeof decline.message, preparation->why);
+    } else if (!environment.is_broken) {
         uint64_t left_ms = firing_check_ms(&pending->firing, agent->now.wall_ms);
         pending->check = check_start(&(struct check_options){.only_if = job->spec.only_if,
                                                              .skip_if = job->spec.skip_if,
                                                              .stage = job->spec.stage,
                                                              .environment = environment.list,
                                                              .user = job->spec.user,
+                                                             .account = preparation->user,
                                                              .directory = job->spec.directory,
                                                              .is_directory_optional = job->is_directory_optional,
                                                              .left_ms = left_ms},
                                      &decline);
+        preparation->user = NULL;
     }
     words_close(&environment);
-    user_close(user);
     if (pending->check == NULL) {
         condition_decline(agent, pending, &decline);
         return;
     }
     /* It only wakes the loop. If this fails, the result is read at the loop's next turn. */
     (void)epoll_ctl(agent->checks, EPOLL_CTL_ADD, check_fd(pending->check), &(struct epoll_event){.events = EPOLLIN});
+}
+
+static void poll_preparation(struct agent *agent, struct pending *pending)
+{
+    struct preparation *preparation = task_result(pending->preparation);
+    if (preparation != NULL) {
+        start_checks(agent, pending, preparation);
+        task_close(&pending->preparation);
+    }
+}
+
+void condition_start(struct agent *agent, struct pending *pending)
+{
+    const struct job_state *job_state = pending->job_state;
+    pending->preparation = preparation_start(agent->tasks, agent_config_of(agent, job_state), job_state->job);
+    if (pending->preparation == NULL) {
+        condition_decline(
+            agent, pending,
+            &(struct decline){.reason = DECLINE_CONDITION,
+                              .is_error = true,
+                              .message = "the check can't be started: too many lookups of its user or file hang"});
+    }
+    poll_preparation(agent, pending);
+}
+
+void condition_stop(struct agent *agent, struct pending *pending)
+{
+    if (pending->check != NULL) {
+        check_stop(pending->check);
+    } else {
+        task_close(&pending->preparation);
+        pending_tell(pending, FIRING_ABORTED, &agent->now);
+    }
 }
 
 struct output_context {
@@ -96,7 +128,8 @@ static void log_output(void *context, const char *key, const char *output)
 void condition_poll(struct agent *agent, struct pending *pending)
 {
     struct decline decline;
-    if (!check_poll(pending->check, &decline)) {
+    poll_preparation(agent, pending);
+    if (pending->check == NULL || !check_poll(pending->check, &decline)) {
         return;
     }
     (void)epoll_ctl(agent->checks, EPOLL_CTL_DEL, check_fd(pending->check), NULL);

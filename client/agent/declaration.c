@@ -5,6 +5,7 @@
 
 #include "agent/agent.h"
 #include "agent/sync/heartbeat.h"
+#include "agent/warnings/file_errors.h"
 #include "lib/acquire_body.h"
 #include "lib/call.h"
 #include "lib/result.h"
@@ -87,7 +88,7 @@ static json_t *unloaded_render(const struct agent *agent)
 {
     json_t *timetables = json_deep_copy(agent->kept_jobs);
     char id[BATON_NAME_MAX + 1];
-    if (file_errors_name_placeholder(agent, id)) {
+    if (file_errors_name_placeholder(agent->config, agent->rejection_support, id)) {
         const struct baton_timetable never = {.cron = "@manual", .timezone = "UTC"};
         (void)json_object_set_new(timetables, id,
                                   json_pack("{s:o, s:{s:s}}", "body",
@@ -166,7 +167,7 @@ static json_t *rejection_render(const char *kind, const char *rejection)
 static json_t *file_rejection_render(const struct agent *agent, const char *rejection)
 {
     json_t *members = rejection_render("file", rejection);
-    const char *prefix = file_errors_unlisted_prefix(agent);
+    const char *prefix = file_errors_unlisted_prefix(agent->config);
     if (prefix != NULL && agent->rejection_support == REJECTIONS_WITH_PREFIX) {
         (void)json_object_set_new(members, "rejected_prefix", json_string(prefix));
     }
@@ -262,7 +263,7 @@ void agent_set_rejection_support(struct agent *agent, enum rejection_support sup
     bool involves_refusal = agent->rejection_support == REJECTIONS_REFUSED || support == REJECTIONS_REFUSED;
     bool has_rejection = agent->config->error_count > 0 || has_failed_reload(agent);
     agent->rejection_support = support;
-    if (has_rejection && (involves_refusal || file_errors_unlisted_prefix(agent) != NULL)) {
+    if (has_rejection && (involves_refusal || file_errors_unlisted_prefix(agent->config) != NULL)) {
         agent_declare(agent);
     }
 }

@@ -1,11 +1,9 @@
 /* Does what the state of each pending firing says, without blocking: checks go to condition.c, requests to the link, and grants to
  * a `baton run`. Their results come back as events. */
-#include <errno.h>
 #include <string.h>
 #include <sys/param.h>
 
 #include "agent/agent.h"
-#include "run/check.h"
 
 /* A grant lapses unless its process confirms it within 5 s. On a busy host, further grants would only make all of them late. */
 enum { STARTS_MOST = 64, START_MS = 5000 };
@@ -132,8 +130,8 @@ static void give_up(struct agent *agent, struct pending *pending)
 
 static void abort_step(struct agent *agent, struct pending *pending)
 {
-    if (pending->check != NULL) {
-        check_stop(pending->check);
+    if (pending->check != NULL || pending->preparation != NULL) {
+        condition_stop(agent, pending);
     } else if (pending->child.pid != 0) {
         child_drain(pending);
     } else {
@@ -188,11 +186,12 @@ static uint64_t advance_job(struct agent *agent, struct job_state *job_state)
     uint64_t wake_ms = UINT64_MAX;
     for (struct pending *pending = job_state->pendings, *next; pending != NULL; pending = next) {
         next = pending->next;
+        if (pending->firing.state != FIRING_WAITING) {
+            tend_step(agent, pending);
+        }
         if (pending->firing.state == FIRING_WAITING) {
             uint64_t step_ms = begin_step(agent, pending);
             wake_ms = MIN(wake_ms, step_ms);
-        } else {
-            tend_step(agent, pending);
         }
         if (pending->firing.state == FIRING_DONE) {
             give_up(agent, pending);
@@ -236,9 +235,7 @@ void dispatch_plan(struct agent *agent)
                 pending_cancel(pending, "the agent is stopping");
             }
             cancel_if_given_up(agent, pending);
-            if (pending->check != NULL) {
-                condition_poll(agent, pending);
-            }
+            condition_poll(agent, pending);
             prompt_predecessor(agent, pending);
         }
     }
@@ -285,9 +282,8 @@ uint64_t dispatch_work(struct agent *agent)
         wake_ms = MIN(wake_ms, job_ms);
     }
     uint64_t flushed_ms = flush(agent, is_throttled ? 1 : STARTS_MOST);
-    if (!given_up_save(&agent->given_up, agent->now.wall_ms)) {
-        log_event(&agent->log, LOG_WARNING, "state file not written", "file", agent->given_up.path, "reason",
-                  strerror(errno), NULL);
+    if (given_up_take_change(&agent->given_up, agent->now.wall_ms)) {
+        state_writer_put(&agent->given_up_writer, agent->given_up.path, agent->given_up.firings);
     }
     return MIN(wake_ms, flushed_ms);
 }

@@ -7,19 +7,23 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/wait.h>
+#include <unistd.h>
 
 #include "agent/agent.h"
 #include "agent/process.h"
 #include "base/clock.h"
 #include "base/sandbox.h"
 #include "run/output/relay.h"
-#include "run/spec/environment_file.h"
 
 enum { HOOKS_PER_SCHEDULE = 8 };
 
+/* A hook first waits for its preparation, and then has a process. Its time limit covers both. */
 struct hook {
     struct hook *next;
-    pid_t pid;
+    struct task *preparation;
+    struct words environment;
+    int input;            /* -1: none */
+    pid_t pid;            /* 0: not started yet */
     uint64_t deadline_ms; /* CLOCK_BOOTTIME */
     bool was_killed;
     char schedule[BATON_NAME_MAX + 1];
@@ -51,10 +55,11 @@ static void add_facts(struct words *environment, const struct outcome *outcome)
     add_number(environment, "BATON_EXIT_CODE", outcome->exit_code);
 }
 
-/* What the job's command gets, in the same order of precedence. */
-static void add_job(struct words *environment, const struct config_job *job, const struct user *user,
-                    const struct words *file_variables)
+void hook_add_job(struct words *environment, const struct preparation *preparation)
 {
+    const struct config_job *job = preparation->job;
+    const struct user *user = preparation->user;
+    const struct words *file_variables = &preparation->file.variables;
     for (size_t i = 0; i < file_variables->count; i++) {
         if (config_job_allows_override(job, file_variables->list[i])) {
             words_set(environment, file_variables->list[i]);
@@ -81,8 +86,8 @@ static void add_job(struct words *environment, const struct config_job *job, con
     }
 }
 
-void hook_add_environment(struct words *environment, const struct pending *pending, const struct config *config,
-                          const struct config_job *job, const struct user *user, const struct words *file_variables)
+void hook_add_firing(struct words *environment, const struct pending *pending, const struct config *config,
+                     const struct config_job *job)
 {
     char planned_at[CLOCK_TEXT_BYTES];
     clock_format_s(pending->planned_at_s, planned_at);
@@ -93,7 +98,6 @@ void hook_add_environment(struct words *environment, const struct pending *pendi
     if (job->prefix != NULL) {
         words_add(environment, "BATON_PREFIX=%s", job->prefix);
     }
-    add_job(environment, job, user, file_variables);
 }
 
 /* What it prints is labelled like the job's output. Its relay ends by itself, and the agent's loop reaps it. */
@@ -119,42 +123,46 @@ static pid_t start_process(const struct hook *hook, const struct config *config,
     return pid;
 }
 
-/* False: `why` says why not. */
-static bool start(struct hook *hook, const struct pending *pending, const struct outcome *outcome, int input, char *why,
-                  size_t why_size)
+/* The hook also runs without the environment file, whose absence may be the failure to report. False: that was logged. */
+static bool start(struct agent *agent, struct hook *hook, const struct preparation *preparation)
 {
-    const struct config *config = pending->config;
-    const struct config_job *job = pending->job;
-    struct user *user = job->spec.user != NULL ? user_open(job->spec.user, why, why_size) : NULL;
-    if (job->spec.user != NULL && user == NULL) {
+    const struct config_job *job = preparation->job;
+    if (preparation->lacks_user) {
+        warn(agent, hook->schedule, hook->occurrence, preparation->why);
         return false;
     }
     struct words arguments = {0};
-    struct words environment = {0};
     for (char **word = job->spec.on_failure; *word != NULL; word++) {
         words_add(&arguments, "%s", *word);
     }
-    add_facts(&environment, outcome);
-    struct environment_file file = {0};
-    /* It also runs without the file, whose absence may be the failure to report. */
-    (void)environment_file_read(&file, job->spec.environment_file, config_job_owner(job));
-    hook_add_environment(&environment, pending, config, job, user, &file.variables);
-    environment_file_close(&file);
-    hook->pid = start_process(hook, config, job,
+    hook_add_job(&hook->environment, preparation);
+    hook->pid = start_process(hook, preparation->config, job,
                               (struct process){.program = job->spec.on_failure[0],
                                                .arguments = &arguments,
-                                               .environment = &environment,
-                                               .input_fd = input,
-                                               .user = user,
+                                               .environment = &hook->environment,
+                                               .input_fd = hook->input,
+                                               .user = preparation->user,
                                                .directory = job->spec.directory});
-    (void)snprintf(why, why_size, "it can't be started: %s", strerror(errno));
+    if (hook->pid < 0) {
+        char why[256];
+        (void)snprintf(why, sizeof why, "it can't be started: %s", strerror(errno));
+        warn(agent, hook->schedule, hook->occurrence, why);
+    }
     words_close(&arguments);
-    words_close(&environment);
-    user_close(user);
     return hook->pid > 0;
 }
 
-void hook_start(struct agent *agent, const struct pending *pending, const struct outcome *outcome, int input)
+static void hook_free(struct hook *hook)
+{
+    task_close(&hook->preparation);
+    words_close(&hook->environment);
+    if (hook->input >= 0) {
+        (void)close(hook->input);
+    }
+    free(hook);
+}
+
+void hook_start(struct agent *agent, const struct pending *pending, const struct outcome *outcome, int *input)
 {
     const struct config_job *job = pending->job;
     const char *occurrence = pending->firing.name;
@@ -166,19 +174,23 @@ void hook_start(struct agent *agent, const struct pending *pending, const struct
         warn(agent, job->schedule, occurrence, "not started: too many earlier ones are still running");
         return;
     }
-    char why[256] = "out of memory";
-    struct hook *hook = malloc(sizeof *hook);
-    if (hook != NULL) {
-        *hook = (struct hook){.next = agent->hooks, .deadline_ms = agent->now.boot_ms + HOOK_LIMIT_MS};
-        (void)snprintf(hook->schedule, sizeof hook->schedule, "%s", job->schedule);
-        (void)snprintf(hook->occurrence, sizeof hook->occurrence, "%s", occurrence);
-        if (start(hook, pending, outcome, input, why, sizeof why)) {
-            agent->hooks = hook;
-            return;
-        }
+    struct task *preparation = preparation_start(agent->tasks, pending->config, job);
+    struct hook *hook = preparation != NULL ? malloc(sizeof *hook) : NULL;
+    if (hook == NULL) {
+        task_close(&preparation);
+        warn(agent, job->schedule, occurrence, "not started: too many lookups of its user or file hang");
+        return;
     }
-    warn(agent, job->schedule, occurrence, why);
-    free(hook);
+    *hook = (struct hook){.next = agent->hooks,
+                          .preparation = preparation,
+                          .input = *input,
+                          .deadline_ms = agent->now.boot_ms + HOOK_LIMIT_MS};
+    *input = -1;
+    (void)snprintf(hook->schedule, sizeof hook->schedule, "%s", job->schedule);
+    (void)snprintf(hook->occurrence, sizeof hook->occurrence, "%s", occurrence);
+    add_facts(&hook->environment, outcome);
+    hook_add_firing(&hook->environment, pending, pending->config, job);
+    agent->hooks = hook;
 }
 
 static void report(struct agent *agent, const struct hook *hook, int wait_status)
@@ -201,23 +213,46 @@ void hooks_reap(struct agent *agent, pid_t pid, int wait_status)
         if (hook->pid == pid) {
             report(agent, hook, wait_status);
             *link = hook->next;
-            free(hook);
+            hook_free(hook);
             return;
         }
     }
 }
 
+/* False: it will never have a process. */
+static bool tend(struct agent *agent, struct hook *hook, bool is_over)
+{
+    const struct preparation *preparation = task_result(hook->preparation);
+    if (hook->pid == 0 && is_over) {
+        warn(agent, hook->schedule, hook->occurrence, "not started: its user or environment_file was not read in time");
+        return false;
+    }
+    if (preparation != NULL && !start(agent, hook, preparation)) {
+        return false;
+    }
+    if (preparation != NULL) {
+        task_close(&hook->preparation);
+    }
+    if (is_over && !hook->was_killed) {
+        (void)kill(-hook->pid, SIGKILL);
+        hook->was_killed = true;
+    }
+    return true;
+}
+
 uint64_t hooks_tend(struct agent *agent, bool kills_all)
 {
     uint64_t wake_ms = UINT64_MAX;
-    for (struct hook *hook = agent->hooks; hook != NULL; hook = hook->next) {
-        if (!hook->was_killed && (kills_all || hook->deadline_ms <= agent->now.boot_ms)) {
-            (void)kill(-hook->pid, SIGKILL);
-            hook->was_killed = true;
+    for (struct hook **link = &agent->hooks, *hook; (hook = *link) != NULL;) {
+        if (!tend(agent, hook, kills_all || hook->deadline_ms <= agent->now.boot_ms)) {
+            *link = hook->next;
+            hook_free(hook);
+            continue;
         }
         if (!hook->was_killed && hook->deadline_ms - agent->now.boot_ms < wake_ms) {
             wake_ms = hook->deadline_ms - agent->now.boot_ms;
         }
+        link = &hook->next;
     }
     return wake_ms;
 }

@@ -6,22 +6,6 @@
 
 #include "agent/agent.h"
 
-/* Reads no file. NULL: `why` says why. */
-static struct config *load_again(const struct agent *agent, const struct config *config, char why[CONFIG_WHY_BYTES])
-{
-    struct config_options options = agent->options;
-    struct config_verdict verdict;
-    json_t *kept = config_stamps(&options, config);
-    for (int i = 0; i < config->files.count; i++) {
-        (void)json_object_set_new_nocheck(kept, config->files.list[i].path, json_true());
-    }
-    options.previous = config;
-    options.changing = kept;
-    struct config *again = config_load_first(&options, agent->now.wall_ms / 1000, why, &verdict);
-    json_decref(kept);
-    return again;
-}
-
 void legacy_ids_set(struct agent *agent, const char *id, bool is_used)
 {
     json_t **ids = &agent->options.legacy_ids;
@@ -41,8 +25,15 @@ struct config *legacy_ids_restore(struct agent *agent, struct config *config)
         }
     }
     json_decref(saved);
-    char why[CONFIG_WHY_BYTES];
-    struct config *again = agent->options.legacy_ids != NULL ? load_again(agent, config, why) : NULL;
+    struct load *load = agent->options.legacy_ids != NULL
+                            ? load_open(LOAD_SAME_TEXTS, &agent->options, config, NULL, agent->now.wall_ms / 1000)
+                            : NULL;
+    if (load == NULL) {
+        return config;
+    }
+    load_run(load);
+    struct config *again = load_take_config(load);
+    load_close(load);
     config_close(again != NULL ? config : NULL);
     return again != NULL ? again : config;
 }
@@ -62,21 +53,20 @@ static int64_t cancel_held(const struct agent *agent, struct job_state *job_stat
 }
 
 /* A held firing moves to the new id when the legacy id has gone. In the other direction, the legacy id's ledger says what is due. */
-void legacy_ids_apply(struct agent *agent)
+void legacy_ids_apply(struct agent *agent, struct load *load)
 {
-    char why[CONFIG_WHY_BYTES] = "out of memory";
     char rejection[CONFIG_WHY_BYTES];
     json_t *moved = json_object();
     for (int i = 0; i < agent->config->job_count; i++) {
         const struct config_job *job = &agent->config->jobs[i];
         bool is_used = job->legacy_id != NULL && strcmp(job->legacy_id, job->spec.id) == 0;
-        if (job->legacy_id != NULL && is_used != (json_object_get(agent->options.legacy_ids, job->legacy_id) != NULL)) {
+        if (job->legacy_id != NULL && is_used != (json_object_get(load->options.legacy_ids, job->legacy_id) != NULL)) {
             int64_t planned_s = cancel_held(agent, agent->job_states[i]);
             (void)json_object_set_new(moved, job->legacy_id, json_integer(is_used ? planned_s : 0));
         }
     }
     memcpy(rejection, agent->rejection, sizeof rejection);
-    struct config *config = json_object_size(moved) > 0 ? load_again(agent, agent->config, why) : NULL;
+    struct config *config = json_object_size(moved) > 0 ? load_take_config(load) : NULL;
     if (config != NULL && agent_take_config(agent, config)) {
         for (int i = 0; i < config->job_count; i++) {
             const char *id = config->jobs[i].legacy_id;
@@ -90,7 +80,7 @@ void legacy_ids_apply(struct agent *agent)
             agent_declare_rejection(agent, rejection);
         }
     } else if (json_object_size(moved) > 0) {
-        log_event(&agent->log, LOG_ERROR, "lines whose id has changed do not run", "reason", why, NULL);
+        log_event(&agent->log, LOG_ERROR, "lines whose id has changed do not run", "reason", load->why, NULL);
         config_close(config);
     }
     json_decref(moved);

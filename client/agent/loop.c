@@ -1,4 +1,4 @@
-/* The agent's one loop: it waits, reads the clocks, signals and channels, and lets each part act. */
+/* The agent's one loop: it waits, reads the clocks, signals and channels, and lets each part act. What may wait for a disk is a task (tasks/task.h). */
 #include <poll.h>
 #include <signal.h>
 #include <sys/param.h>
@@ -11,9 +11,10 @@
 #include "base/clock.h"
 
 enum {
-    LOOK_MOST_MS = 30000, /* new zone rules, and a step of the clock that nobody announces, are noticed so late */
+    LOOK_MOST_MS = 30000, /* a step of the clock that nobody announces is noticed so late */
     TICK_MS = 50,         /* timeouts end on a multiple of this, so that the requests of many firings share a batch */
     STEP_LEAST_MS = 1000,
+    STEP_FAR_MS = 86400000,
 };
 
 /* A timer that never fires, and is cancelled when somebody sets the wall clock or the machine wakes up. */
@@ -28,11 +29,15 @@ static void read_time(struct agent *agent)
     struct moment now = clock_now();
     int64_t set_ms = now.wall_ms - agent->now.wall_ms - (int64_t)(now.boot_ms - agent->now.boot_ms);
     agent->now = now;
-    zone_cache_refresh(&agent->config->zones, now.wall_ms / 1000);
     if (set_ms > -STEP_LEAST_MS && set_ms < STEP_LEAST_MS) {
         return;
     }
     log_event(&agent->log, LOG_INFO, "the clock was set", "by_s", LOG_NUMBER(set_ms / 1000), NULL);
+    if (set_ms < -STEP_FAR_MS ||
+        set_ms > STEP_FAR_MS) { /* no job can be planned until the zones' tables cover the new time */
+        zone_cache_refresh(&agent->config->zones, now.wall_ms / 1000);
+        host_files_reset(&agent->host_files, agent->config);
+    }
     dispatch_compare_clocks(agent);
     for (int i = 0; i < agent->config->job_count; i++) {
         struct job_state *job_state = agent->job_states[i];
@@ -64,10 +69,17 @@ static void read_signals(struct agent *agent)
                 stop_begin(agent, (int)info.ssi_signo);
             }
         } else if (!agent->stops) {
-            dispatch_plan(agent); /* what was due up to now is so by the old timetable */
-            watch_reset(agent);
-            agent_reload(agent);
+            agent->watch.has_signal = true;
         }
+    }
+}
+
+static void collect_tasks(struct agent *agent)
+{
+    tasks_collect(agent->tasks);
+    for (const char *subject; (subject = tasks_take_hung(agent->tasks, agent->now.boot_ms)) != NULL;) {
+        log_event(&agent->log, LOG_WARNING, "file access hangs", "for", subject, "hint",
+                  "check this host's mounts and its directory service", NULL);
     }
 }
 
@@ -75,16 +87,18 @@ static void read_signals(struct agent *agent)
 static int work(struct agent *agent)
 {
     uint64_t watch_ms = watch_work(agent);
-    uint64_t adopted_ms = watch_adopted(agent);
+    uint64_t files_ms = host_files_work(&agent->host_files, agent->tasks, agent->config, &agent->now);
     agent_end_retirements(agent);
     uint64_t survivors_ms = survivors_prune(agent);
     uint64_t check_ms = obstacles_work(agent);
     uint64_t firings_ms = dispatch_work(agent);
     uint64_t hooks_ms = hooks_tend(agent, false);
     uint64_t stop_ms = agent->stops && !agent->detaches ? stop_tend(agent) : UINT64_MAX;
+    uint64_t given_up_ms = state_writer_work(&agent->given_up_writer, agent->tasks, &agent->log);
+    uint64_t reboot_checks_ms = state_writer_work(&agent->reboot_checks_writer, agent->tasks, &agent->log);
     uint64_t timeout_ms = MIN(MIN(firings_ms, hooks_ms), MIN(stop_ms, LOOK_MOST_MS));
     timeout_ms = MIN(MIN(timeout_ms, watch_ms), MIN(check_ms, survivors_ms));
-    timeout_ms = MIN(timeout_ms, adopted_ms);
+    timeout_ms = MIN(MIN(timeout_ms, files_ms), MIN(given_up_ms, reboot_checks_ms));
     agent_forget_job_states(agent);
     uint64_t due_ms = (agent->now.boot_ms + timeout_ms + TICK_MS - 1) / TICK_MS * TICK_MS;
     uint64_t now_ms = clock_boot_ms(); /* starting many jobs takes a while */
@@ -104,7 +118,7 @@ void agent_loop(struct agent *agent)
             {.fd = agent->checks, .events = POLLIN},
             {.fd = sync_fd(agent->sync), .events = POLLIN},
             {.fd = link_fd(agent->link), .events = POLLIN},
-            {.fd = obstacles_fd(agent->obstacles), .events = POLLIN},
+            {.fd = tasks_fd(agent->tasks), .events = POLLIN},
             {.fd = agent->web != NULL ? web_fd(agent->web) : -1, .events = POLLIN},
         };
         (void)poll(fds, sizeof fds / sizeof fds[0], timeout_ms);
@@ -112,6 +126,7 @@ void agent_loop(struct agent *agent)
             watch_clock(agent);
         }
         read_time(agent);
+        collect_tasks(agent);
         children_read(agent);
         read_signals(agent);
         agent_read_notices(agent);

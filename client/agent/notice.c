@@ -126,17 +126,12 @@ static void handle_notice(struct agent *agent, const struct sync_notice *notice)
 void agent_read_notices(struct agent *agent)
 {
     struct sync_notice notice;
-    bool has_other_ids = false;
     for (int i = 0; i < NOTICES_PER_TURN && sync_read(agent->sync, &notice); i++) {
         if (notice.kind == SYNC_LEGACY_ID) {
             legacy_ids_set(agent, notice.schedule, notice.count > 0);
-            has_other_ids = true;
+            agent->watch.has_other_ids = true;
         } else {
             handle_notice(agent, &notice);
         }
-    }
-    if (has_other_ids && !agent->stops) {
-        dispatch_plan(agent); /* what was due up to now is so under the old ids */
-        legacy_ids_apply(agent);
     }
 }

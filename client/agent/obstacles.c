@@ -1,24 +1,20 @@
 /* The jobs that this host cannot start, and what is likely to fail in the others, for the heartbeat's `cannot_start` and
  * `warnings`.
  *
- * A check looks for each job's user, environment file, directory and program, after a load and then periodically. It runs on a thread of its own,
+ * A check looks for each job's user, environment file, directory and program, after a load and then periodically. It is a task,
  * since a network file system or a directory service can hang. What it cannot see, such as a missing interpreter, shows when a
  * start fails. */
-#include <errno.h>
-#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/eventfd.h>
 #include <sys/stat.h>
-#include <unistd.h>
 
 #include "agent/agent.h"
 #include "agent/config/program.h"
 #include "agent/config/reboot.h"
 #include "agent/warnings/commands.h"
+#include "agent/warnings/file_errors.h"
 #include "agent/warnings/reboot_checks.h"
-#include "lib/client.h"
 #include "lib/result.h"
 #include "run/spec/environment_file.h"
 #include "shared/system/text.h"
@@ -26,7 +22,6 @@
 enum {
     CHECK_MS = 10000,
     CHECK_PER_JOB_MS = 10,
-    CHECK_END_MS = 1000,
     REPORTED_MAX = 16, /* both as the service has them */
     MESSAGE_BYTES_MAX = 256,
 };
@@ -38,12 +33,13 @@ struct obstacles {
     json_t *warnings; /* of the last check: an array for each schedule */
     struct reboot_checks reboot_checks;
     uint64_t due_ms;
+    struct task *task; /* of a struct inspection; NULL: none */
+};
 
-    pthread_t thread;
-    int done;              /* eventfd: the thread is about to end */
-    struct config *config; /* retained while the thread reads it; NULL: there is no thread */
-    json_t *result;        /* the thread's `found` */
-    json_t *new_warnings;
+struct inspection {
+    struct config *config; /* retained */
+    json_t *found;
+    json_t *warnings;
 };
 
 static json_t *message_of(const char *text)
@@ -77,10 +73,10 @@ static bool share_environment_file(const struct config_job *a, const struct conf
     return a->file == b->file && text_is_same(a->spec.environment_file, b->spec.environment_file);
 }
 
-static void *check_jobs(void *context)
+static void check_jobs(void *data)
 {
-    struct obstacles *obstacles = context;
-    const struct config *config = obstacles->config;
+    struct inspection *inspection = data;
+    const struct config *config = inspection->config;
     struct user *user = NULL;
     struct environment_file file = {0};
     bool is_file_read = false;
@@ -95,23 +91,21 @@ static void *check_jobs(void *context)
             is_file_read = environment_file_read(&file, job->spec.environment_file, config_job_owner(job));
         }
         if (!is_file_read) {
-            (void)json_object_set_new(obstacles->result, job->schedule, message_of(file.message));
+            (void)json_object_set_new(inspection->found, job->schedule, message_of(file.message));
         } else if ((job->spec.user != NULL && user == NULL) ||
                    (job->checks_expiry && user_has_expired(user, why, sizeof why)) ||
                    !check_files(job, user, &file.variables, why)) {
-            (void)json_object_set_new(obstacles->result, job->schedule, message_of(why));
+            (void)json_object_set_new(inspection->found, job->schedule, message_of(why));
         } else if (job->problem == NULL) {
             json_t *warnings = commands_find_warnings(config, job, user);
             if (file.message[0] != 0) {
                 (void)json_array_append_new(warnings, message_of(file.message));
             }
-            (void)json_object_set_new(obstacles->new_warnings, job->schedule, warnings);
+            (void)json_object_set_new(inspection->warnings, job->schedule, warnings);
         }
     }
     user_close(user);
     environment_file_close(&file);
-    (void)eventfd_write(obstacles->done, 1);
-    return NULL;
 }
 
 /* ---- the loop's side ---- */
@@ -119,8 +113,7 @@ static void *check_jobs(void *context)
 struct obstacles *obstacles_open(const char *agent_name)
 {
     struct obstacles *obstacles = calloc(1, sizeof *obstacles);
-    if (obstacles == NULL || (obstacles->done = eventfd(0, EFD_CLOEXEC | EFD_NONBLOCK)) < 0) {
-        free(obstacles);
+    if (obstacles == NULL) {
         return NULL;
     }
     obstacles->failed = json_object();
@@ -128,13 +121,13 @@ struct obstacles *obstacles_open(const char *agent_name)
     return obstacles;
 }
 
-static void check_forget(struct obstacles *obstacles)
+static void inspection_free(void *data)
 {
-    config_close(obstacles->config);
-    json_decref(obstacles->result);
-    json_decref(obstacles->new_warnings);
-    obstacles->config = NULL;
-    obstacles->result = obstacles->new_warnings = NULL;
+    struct inspection *inspection = data;
+    config_close(inspection->config);
+    json_decref(inspection->found);
+    json_decref(inspection->warnings);
+    free(inspection);
 }
 
 void obstacles_close(struct obstacles *obstacles)
@@ -142,24 +135,12 @@ void obstacles_close(struct obstacles *obstacles)
     if (obstacles == NULL) {
         return;
     }
-    if (obstacles->config != NULL) {
-        if (poll(&(struct pollfd){.fd = obstacles->done, .events = POLLIN}, 1, CHECK_END_MS) != 1) {
-            return; /* the check hangs, and keeps its memory until the process ends */
-        }
-        (void)pthread_join(obstacles->thread, NULL);
-        check_forget(obstacles);
-    }
+    task_close(&obstacles->task);
     json_decref(obstacles->found);
     json_decref(obstacles->failed);
     json_decref(obstacles->warnings);
     reboot_checks_close(&obstacles->reboot_checks);
-    (void)close(obstacles->done);
     free(obstacles);
-}
-
-int obstacles_fd(const struct obstacles *obstacles)
-{
-    return obstacles->done;
 }
 
 void obstacles_reset(struct obstacles *obstacles)
@@ -219,7 +200,7 @@ json_t *obstacles_report(const struct agent *agent)
 {
     json_t *list = json_array();
     char placeholder[BATON_NAME_MAX + 1];
-    if (file_errors_name_placeholder(agent, placeholder)) {
+    if (file_errors_name_placeholder(agent->config, agent->rejection_support, placeholder)) {
         list_add_id(placeholder, agent->config->errors[0].problem, list);
     }
     list_append(agent, true, list);
@@ -234,9 +215,8 @@ json_t *obstacles_report(const struct agent *agent)
 void obstacles_record_reboot_check(struct agent *agent, const struct config_job *job, int exit_code)
 {
     struct reboot_checks *checks = &agent->obstacles->reboot_checks;
-    if (!reboot_checks_record(checks, job, exit_code)) {
-        log_event(&agent->log, LOG_WARNING, "state file not written", "file", checks->path, "reason", strerror(errno),
-                  NULL);
+    if (reboot_checks_record(checks, job, exit_code)) {
+        state_writer_put(&agent->reboot_checks_writer, checks->path, checks->broken);
     }
     sync_amend_heartbeat(agent->sync, obstacles_report(agent));
 }
@@ -255,20 +235,20 @@ void obstacles_record_attempt(struct agent *agent, const char *schedule, const s
 }
 
 /* A start that failed for a cause that the last check saw is over when that cause is. */
-static void apply_result(struct agent *agent)
+static void apply_result(struct agent *agent, const struct inspection *inspection)
 {
     struct obstacles *obstacles = agent->obstacles;
     for (int i = 0; i < agent->config->job_count; i++) {
         const char *schedule = agent->config->jobs[i].schedule;
-        agent_find_job_state(agent, schedule)->cannot_start = json_object_get(obstacles->result, schedule) != NULL;
+        agent_find_job_state(agent, schedule)->cannot_start = json_object_get(inspection->found, schedule) != NULL;
         if (json_object_get(obstacles->found, schedule) != NULL) {
             (void)json_object_del(obstacles->failed, schedule);
         }
     }
     json_decref(obstacles->found);
-    obstacles->found = json_incref(obstacles->result);
+    obstacles->found = json_incref(inspection->found);
     json_decref(obstacles->warnings);
-    obstacles->warnings = json_incref(obstacles->new_warnings);
+    obstacles->warnings = json_incref(inspection->warnings);
     sync_amend_heartbeat(agent->sync, obstacles_report(agent));
 }
 
@@ -276,22 +256,21 @@ uint64_t obstacles_work(struct agent *agent)
 {
     struct obstacles *obstacles = agent->obstacles;
     uint64_t now_ms = agent->now.boot_ms;
-    eventfd_t count;
-    if (obstacles->config != NULL && eventfd_read(obstacles->done, &count) == 0) {
-        (void)pthread_join(obstacles->thread, NULL);
-        if (obstacles->config == agent->config) {
-            apply_result(agent);
+    struct inspection *inspection = task_result(obstacles->task);
+    if (inspection != NULL) {
+        if (inspection->config == agent->config) {
+            apply_result(agent, inspection);
         }
-        check_forget(obstacles);
+        task_close(&obstacles->task);
     }
-    if (obstacles->config == NULL && now_ms >= obstacles->due_ms) {
+    if (obstacles->task == NULL && now_ms >= obstacles->due_ms) {
         obstacles->due_ms = now_ms + CHECK_MS + (uint64_t)agent->config->job_count * CHECK_PER_JOB_MS;
-        obstacles->config = config_retain(agent->config);
-        obstacles->result = json_object();
-        obstacles->new_warnings = json_object();
-        if (!client_start_thread(&obstacles->thread, check_jobs, obstacles)) {
-            check_forget(obstacles);
+        inspection = malloc(sizeof *inspection);
+        if (inspection != NULL) {
+            *inspection = (struct inspection){config_retain(agent->config), json_object(), json_object()};
         }
+        obstacles->task = task_start(agent->tasks, (struct task_work){"the users, directories and programs of the jobs",
+                                                                      check_jobs, inspection_free, inspection});
     }
-    return obstacles->config != NULL ? UINT64_MAX : obstacles->due_ms - now_ms;
+    return obstacles->task != NULL ? UINT64_MAX : obstacles->due_ms - now_ms;
 }

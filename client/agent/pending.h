@@ -8,6 +8,7 @@
 #include "agent/config/config.h"
 #include "agent/link.h"
 #include "agent/outcome.h"
+#include "agent/tasks/task.h"
 #include "run/check.h"
 #include "run/firing/firing.h"
 #include "run/ttl.h"
@@ -57,7 +58,8 @@ struct pending {
     struct ttl ttl;
 
     struct link_request request;
-    struct check *check; /* NULL: none runs */
+    struct task *preparation; /* of its checks; NULL: none is under way */
+    struct check *check;      /* NULL: none runs */
     struct check_log check_log;
     struct child child;
 };

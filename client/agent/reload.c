@@ -7,7 +7,8 @@
 
 #include "agent/agent.h"
 #include "agent/config/reboot.h"
-#include "run/output/archive.h"
+#include "agent/tasks/kept_output.h"
+#include "agent/warnings/file_errors.h"
 #include "shared/system/text.h"
 
 static void job_state_free(struct agent *agent, struct job_state *job_state)
@@ -256,20 +257,22 @@ static void log_errors(struct agent *agent)
     }
 }
 
-static enum archive_retention retention_of(const void *agent, const char *schedule)
+static json_t *keeps_render(const struct agent *agent)
 {
-    const struct job_state *job_state = agent_find_job_state(agent, schedule);
-    if (job_state == NULL) {
-        return ARCHIVE_ORPHAN;
+    json_t *keeps = json_object();
+    for (int i = 0; i < agent->job_state_count; i++) {
+        const struct job_state *job_state = agent->job_states[i];
+        bool is_kept = job_state->job == NULL || job_state->job->spec.keep_output > 0;
+        (void)json_object_set_new(keeps, job_state->schedule, json_boolean(is_kept));
     }
-    return job_state->job != NULL && job_state->job->spec.keep_output == 0 ? ARCHIVE_DELETE : ARCHIVE_KEEP;
+    return keeps;
 }
 
 static void tend_archive(struct agent *agent)
 {
     char path[PATH_MAX];
     if (state_directory_find(path)) {
-        archive_sweep(path, retention_of, agent);
+        kept_output_sweep(agent->tasks, path, keeps_render(agent));
         return;
     }
     for (int i = 0; i < agent->config->job_count; i++) {
@@ -293,6 +296,33 @@ static void stamp_new_files(struct watch *watch, const struct config_files *file
     }
 }
 
+/* A new object by schedule, as from sync_saved_jobs. A host that has changed its name has had none. */
+static json_t *former_jobs(const struct agent *agent, const char *holder)
+{
+    if (agent->config == NULL) {
+        return sync_saved_jobs(agent->sync, holder);
+    }
+    if (strcmp(agent->config->holder, holder) != 0) {
+        return NULL;
+    }
+    json_t *jobs = json_deep_copy(agent->kept_jobs);
+    for (int i = 0; i < agent->config->job_count; i++) {
+        const struct config_job *job = &agent->config->jobs[i];
+        (void)json_object_set_new(jobs, job->schedule,
+                                  json_pack("{s:I, s:o*}", "since_s", (json_int_t)agent->job_states[i]->since_s, "file",
+                                            json_string(job->file->absolute)));
+    }
+    return jobs;
+}
+
+static void keep_unloaded_jobs(struct agent *agent, const struct config *config)
+{
+    json_t *former = config->error_count > 0 ? former_jobs(agent, config->holder) : NULL;
+    json_decref(agent->kept_jobs);
+    agent->kept_jobs = file_errors_keep_jobs(config, former);
+    json_decref(former);
+}
+
 bool agent_take_config(struct agent *agent, struct config *config)
 {
     struct job_state **job_states = job_states_gather(agent, config);
@@ -300,7 +330,7 @@ bool agent_take_config(struct agent *agent, struct config *config)
         return false;
     }
     bool may_have_edits = give_jobs(agent, job_states, config);
-    file_errors_keep_jobs(agent, config);
+    keep_unloaded_jobs(agent, config);
     int count = config->job_count;
     for (int i = 0; i < agent->job_state_count; i++) {
         struct job_state *job_state = agent->job_states[i];
@@ -335,6 +365,7 @@ bool agent_take_config(struct agent *agent, struct config *config)
     struct baton_result failure;
     link_configure(agent->link, agent_open_client(config, &failure), &failure);
     obstacles_reset(agent->obstacles);
+    host_files_reset(&agent->host_files, agent->config);
     agent_declare(agent);
     return true;
 }
@@ -375,32 +406,30 @@ bool agent_open_web(struct agent *agent, const char *listen_before, char *why, s
     return true;
 }
 
-void agent_reload(struct agent *agent)
+void agent_reload(struct agent *agent, struct load *load)
 {
-    char why[CONFIG_WHY_BYTES];
+    char *why = load->why;
     char *listen_before = agent->config->listen != NULL ? strdup(agent->config->listen) : NULL;
-    struct config_verdict verdict;
-    agent->options.previous = agent->config;
-    struct config *config = config_load_first(&agent->options, agent->now.wall_ms / 1000, why, &verdict);
+    struct config *config = load_take_config(load);
     /* A new path that leads to no secret is more likely a typo, and would stop the jobs that run now. */
     bool is_typo = config != NULL && config->awaited != NULL &&
                    !(text_is_same(config->token_file, agent->config->token_file) &&
                      text_is_same(config->ca_file, agent->config->ca_file));
     if (config != NULL && (is_typo || !agent_take_config(agent, config))) {
-        (void)snprintf(why, sizeof why, "%s", is_typo ? config->awaited : "out of memory");
-        (void)snprintf(verdict.rejection, sizeof verdict.rejection, "%.400s: %s", config->path,
+        (void)snprintf(why, sizeof load->why, "%s", is_typo ? config->awaited : "out of memory");
+        (void)snprintf(load->verdict.rejection, sizeof load->verdict.rejection, "%.400s: %s", config->path,
                        is_typo ? "its token_file or ca_file is missing or empty" : "out of memory");
         config_close(config);
         config = NULL;
     }
     if (config == NULL) {
         (void)snprintf(agent->refused, sizeof agent->refused, "%s", why);
-        agent_declare_rejection(agent, verdict.rejection);
+        agent_declare_rejection(agent, load->verdict.rejection);
         log_event(&agent->log, LOG_ERROR, "configuration rejected, keeping the previous one", "reason", why, NULL);
     } else if (!config->files.is_single || config->files.count == 0 || config->files.list[0].error == NULL) {
         log_event(&agent->log, LOG_INFO, "configuration reloaded", "file", agent->options.paths[0], "jobs",
                   LOG_NUMBER(config->job_count), NULL);
-        if (!agent_open_web(agent, listen_before, why, sizeof why)) {
+        if (!agent_open_web(agent, listen_before, why, sizeof load->why)) {
             log_event(&agent->log, LOG_ERROR, "monitoring endpoint not started", "reason", why, NULL);
         }
     }

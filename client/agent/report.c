@@ -7,8 +7,6 @@
 
 #include "agent/agent.h"
 #include "base/clock.h"
-#include "lib/client.h"
-#include "lib/result.h"
 
 /* For monitoring, a firing runs from its first request on, unless that is refused. */
 static bool is_running(const struct pending *pending)
@@ -65,11 +63,8 @@ static json_t *reasons_render(const struct agent *agent)
                        agent->refused);
         (void)json_array_append_new(reasons, json_string(text));
     }
-    const struct baton_options options = config_client_options(agent->config);
-    struct baton_result files;
-    if (client_check_files(&options, &files) != SECRET_OK) {
-        result_make_utf8(files.text);
-        (void)json_array_append_new(reasons, json_string(files.text));
+    if (agent->host_files.credentials_fault[0] != 0) {
+        (void)json_array_append_new(reasons, json_string(agent->host_files.credentials_fault));
     }
     for (int i = 0; i < agent->job_state_count; i++) {
         if (agent->job_states[i]->lacks_service) {

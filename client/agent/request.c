@@ -194,23 +194,23 @@ static bool draw_key(struct agent *agent, struct pending *pending)
     return true;
 }
 
-static bool add_agent_fields(const struct pending *pending, json_t *body)
+static bool add_agent_fields(const struct agent *agent, const struct pending *pending, json_t *body)
 {
     int64_t within_ms = pending_start_within_ms(pending, pending->job);
     if (within_ms > 0 && json_object_set_new(body, "start_within_ms", json_integer(within_ms)) != 0) {
         return false;
     }
     return pending->job->spec.reboot_if == NULL ||
-           json_object_set_new(body, "metadata", sync_turn_owner(pending->config->name)) == 0;
+           json_object_set_new(body, "metadata", sync_turn_owner(agent->sync, pending->config->name)) == 0;
 }
 
 /* NULL: `failure` says why. */
-static json_t *body_of(const struct pending *pending, struct baton_result *failure)
+static json_t *body_of(const struct agent *agent, const struct pending *pending, struct baton_result *failure)
 {
     struct request_parts parts;
     const struct baton_request request = request_of(pending, &parts);
     json_t *body = acquire_body_make(pending->config->holder, &request, failure);
-    if (body != NULL && !add_agent_fields(pending, body)) {
+    if (body != NULL && !add_agent_fields(agent, pending, body)) {
         (void)result_set(failure, BATON_INVALID, "no memory for the request");
         json_decref(body);
         return NULL;
@@ -231,7 +231,7 @@ void request_send(struct agent *agent, struct pending *pending, uint64_t wait_ms
         item->repeat_until_ns = (agent->now.boot_ms + firing_left_ms(&pending->firing, agent->now.wall_ms)) * NS_PER_MS;
         item->reply = (struct acquire_reply){0};
         json_decref(item->body);
-        item->body = body_of(pending, &failure);
+        item->body = body_of(agent, pending, &failure);
     }
     if (item->body != NULL) {
         link_ask(agent->link, &pending->request);

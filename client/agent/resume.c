@@ -1,6 +1,5 @@
 /* A turn that an earlier process has stored for a reboot (run/reboot.c) goes on in a new `baton run`. It has the keys that its
  * job has now, and fails if that no longer has reboot_if. */
-#include <stdio.h>
 #include <string.h>
 
 #include "agent/agent.h"
@@ -60,13 +59,14 @@ static void start(struct agent *agent, const struct record_lock *lock, json_t *t
 
 void agent_resume_turn(struct agent *agent, const char *record)
 {
-    char path[PATH_MAX];
-    struct record_content stored;
-    (void)snprintf(path, sizeof path, "%s/%s", sync_records(agent->sync), record);
-    record_read(path, &stored);
-    json_t *turn = json_object_get(stored.notes, "turn");
-    if (json_is_object(turn) && is_own(agent, stored.lock.schedule, turn) && !has_process(agent, stored.lock.token)) {
-        start(agent, &stored.lock, turn);
+    json_t *stored = sync_take_turn(agent->sync, record);
+    struct record_lock lock = {.token = (uint64_t)json_integer_value(json_array_get(stored, 1))};
+    json_t *turn = json_array_get(stored, 2);
+    if (turn != NULL) {
+        result_clean(lock.schedule, sizeof lock.schedule, json_string_value(json_array_get(stored, 0)));
+        if (is_own(agent, lock.schedule, turn) && !has_process(agent, lock.token)) {
+            start(agent, &lock, turn);
+        }
     }
-    json_decref(stored.notes);
+    json_decref(stored);
 }

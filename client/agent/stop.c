@@ -114,9 +114,12 @@ static void follow_runs(struct agent *agent)
 {
     agent->stops = false;
     for (uint64_t wake_ms = 0; has_runs(agent) || agent->hooks != NULL;) {
-        struct pollfd fds[] = {{.fd = agent->channels, .events = POLLIN}, {.fd = agent->signals, .events = POLLIN}};
+        struct pollfd fds[] = {{.fd = agent->channels, .events = POLLIN},
+                               {.fd = agent->signals, .events = POLLIN},
+                               {.fd = tasks_fd(agent->tasks), .events = POLLIN}};
         (void)poll(fds, sizeof fds / sizeof fds[0], (int)MIN(wake_ms, INT_MAX));
         agent->now = clock_now();
+        tasks_collect(agent->tasks);
         children_read(agent);
         for (struct signalfd_siginfo info; read(agent->signals, &info, sizeof info) > 0;) {
             if (info.ssi_signo == SIGTERM || info.ssi_signo == SIGQUIT || info.ssi_signo == SIGINT) {

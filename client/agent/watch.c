@@ -1,5 +1,7 @@
-/* Reloads each file once it has changed and then stayed the same for a while. Polling also sees renames, swapped symbolic links
- * and network file systems. */
+/* Decides when the agent's files are read again: after a signal, after a change of the legacy ids, and once a file has changed and then
+ * stayed the same for a while. Polling also sees renames, swapped symbolic links and network file systems.
+ *
+ * Polls and loads are tasks. Only one of them runs at a time, so the configuration in force stays the same meanwhile. */
 #include <pwd.h>
 #include <stdlib.h>
 #include <string.h>
@@ -7,6 +9,22 @@
 #include "agent/agent.h"
 
 enum { POLL_MS = 1000, QUIET_POLLS = 4 };
+
+#define SUBJECT "the agent's files"
+
+/* ---- a poll, on the thread of its task ---- */
+
+struct poll {
+    struct config_options options; /* only for its paths */
+    struct config *config;         /* retained */
+    bool is_thorough;              /* it also looks at accounts and at cron's files */
+    json_t *stamps;                /* NULL: the files are not watched */
+    bool has_user_appeared;
+
+    const char **confirmed; /* the base names of the adopted files that run; NULL: the agent has none */
+    struct receipts receipts;
+    char stale[CONFIG_WHY_BYTES];
+};
 
 static bool has_user_appeared(const struct config *config)
 {
@@ -21,17 +39,60 @@ static bool has_user_appeared(const struct config *config)
     return is_found;
 }
 
-void watch_close(struct watch *watch)
+static void poll_run(void *data)
 {
-    json_decref(watch->stamps);
-    json_decref(watch->changing);
+    struct poll *poll = data;
+    if (poll->config->is_watched) {
+        poll->stamps = config_stamps(&poll->options, poll->config);
+        poll->has_user_appeared = poll->is_thorough && has_user_appeared(poll->config);
+    }
+    if (poll->confirmed != NULL) {
+        receipts_set(&poll->receipts, poll->confirmed);
+    }
+    if (poll->confirmed != NULL && poll->is_thorough) {
+        moved_describe_stale(poll->stale, sizeof poll->stale);
+    }
 }
 
-void watch_reset(struct agent *agent)
+/* ---- a poll, on the loop ---- */
+
+static void poll_free(void *data)
 {
-    watch_close(&agent->watch);
-    agent->adopted.polls = agent->adopted.due_ms = 0;
-    agent->watch = (struct watch){.stamps = config_stamps(&agent->options, agent->config), .changing = json_object()};
+    struct poll *poll = data;
+    receipts_withdraw(&poll->receipts);
+    free((void *)poll->confirmed);
+    json_decref(poll->stamps);
+    config_close(poll->config);
+    free(poll);
+}
+
+static const char **list_confirmed(const struct agent *agent)
+{
+    const char **names = calloc((size_t)agent->config->job_count + 1, sizeof *names);
+    for (int i = 0, count = 0; names != NULL && i < agent->config->job_count; i++) {
+        const struct config_job *job = &agent->config->jobs[i];
+        if (job->problem == NULL && agent->job_states[i]->is_accepted) {
+            names[count++] = basename(job->file->path);
+        }
+    }
+    return names;
+}
+
+/* The poll holds the receipts until it ends. */
+static void begin_poll(struct agent *agent)
+{
+    struct poll *poll = calloc(1, sizeof *poll);
+    if (poll != NULL) {
+        poll->options = agent->options;
+        poll->config = config_retain(agent->config);
+        poll->is_thorough = agent->watch.polls % QUIET_POLLS == 0;
+        poll->confirmed = agent->adopted.is_active ? list_confirmed(agent) : NULL;
+        poll->receipts = agent->adopted.receipts;
+        agent->adopted.receipts = (struct receipts){0};
+        memcpy(poll->stale, agent->adopted.stale, sizeof poll->stale);
+    }
+    agent->watch.poll = task_start(agent->tasks, (struct task_work){SUBJECT, poll_run, poll_free, poll});
+    agent->watch.due_ms = agent->now.boot_ms + POLL_MS;
 }
 
 static void mark_changes(struct watch *watch, json_t *stamps, const json_t *others)
@@ -44,14 +105,13 @@ static void mark_changes(struct watch *watch, json_t *stamps, const json_t *othe
     }
 }
 
-/* Owns `stamps`. True: a file has stopped changing. */
-static bool watch_poll(struct watch *watch, json_t *stamps)
+/* True: a file has stopped changing. */
+static bool compare_stamps(struct watch *watch, json_t *stamps)
 {
-    watch->polls++;
     mark_changes(watch, stamps, watch->stamps);
     mark_changes(watch, watch->stamps, stamps);
     json_decref(watch->stamps);
-    watch->stamps = stamps;
+    watch->stamps = json_incref(stamps);
     size_t count = json_object_size(watch->changing);
     for (void *at = json_object_iter(watch->changing), *next; at != NULL; at = next) {
         next = json_object_iter_next(watch->changing, at);
@@ -62,75 +122,120 @@ static bool watch_poll(struct watch *watch, json_t *stamps)
     return json_object_size(watch->changing) < count;
 }
 
-uint64_t watch_work(struct agent *agent)
-{
-    struct watch *watch = &agent->watch;
-    if (agent->stops || !agent->config->is_watched) {
-        return UINT64_MAX;
-    }
-    if (agent->now.boot_ms >= watch->due_ms) {
-        watch->due_ms = agent->now.boot_ms + POLL_MS;
-        if (watch_poll(watch, config_stamps(&agent->options, agent->config)) ||
-            (watch->polls % QUIET_POLLS == 0 && has_user_appeared(agent->config))) {
-            dispatch_plan(agent);
-            agent->options.changing = watch->changing;
-            agent_reload(agent);
-            agent->options.changing = NULL;
-        }
-    }
-    return watch->due_ms - agent->now.boot_ms;
-}
-
-/* ---- the files of `baton adopt` ---- */
-
-static void confirm_files(struct agent *agent)
-{
-    const char **names = calloc((size_t)agent->config->job_count + 1, sizeof *names);
-    if (names == NULL) {
-        return;
-    }
-    for (int i = 0, count = 0; i < agent->config->job_count; i++) {
-        const struct config_job *job = &agent->config->jobs[i];
-        if (job->problem == NULL && agent->job_states[i]->is_accepted) {
-            names[count++] = basename(job->file->path);
-        }
-    }
-    receipts_set(&agent->adopted.receipts, names);
-    free((void *)names);
-}
-
 /* The report shares its place in the heartbeat with a rejected reload, which goes first. */
-static void compare_with_cron(struct agent *agent)
+static void report_stale_lines(struct agent *agent, const char stale[CONFIG_WHY_BYTES])
 {
-    char *stale = agent->adopted.stale;
-    char before[sizeof agent->adopted.stale];
-    memcpy(before, stale, sizeof before);
-    moved_describe_stale(stale, sizeof before);
-    if (strcmp(before, stale) == 0) {
+    if (strcmp(agent->adopted.stale, stale) == 0) {
         return;
     }
     if (stale[0] != 0) {
         log_event(&agent->log, LOG_WARNING, "cron's files have changed", "reason", stale, NULL);
     }
-    if (strcmp(agent->rejection, before) == 0) {
+    bool has_failed_reload = strcmp(agent->rejection, agent->adopted.stale) != 0;
+    memcpy(agent->adopted.stale, stale, sizeof agent->adopted.stale);
+    if (!has_failed_reload) {
         memcpy(agent->rejection, stale, sizeof agent->rejection);
         agent_declare(agent);
     }
 }
 
-uint64_t watch_adopted(struct agent *agent)
+static void end_poll(struct agent *agent, struct poll *poll)
 {
-    struct adopted *adopted = &agent->adopted;
-    if (!adopted->is_active || agent->stops) {
-        receipts_withdraw(&adopted->receipts);
+    struct watch *watch = &agent->watch;
+    watch->polls++;
+    if (poll->stamps != NULL && (compare_stamps(watch, poll->stamps) || poll->has_user_appeared)) {
+        watch->has_settled_change = true;
+    }
+    agent->adopted.receipts = poll->receipts;
+    poll->receipts = (struct receipts){0};
+    report_stale_lines(agent, poll->stale);
+    task_close(&watch->poll);
+}
+
+/* ---- loads ---- */
+
+/* Owns `stamps`. */
+static void restart_polls(struct watch *watch, json_t *stamps)
+{
+    json_decref(watch->stamps);
+    json_decref(watch->changing);
+    watch->stamps = stamps;
+    watch->changing = json_object();
+    watch->polls = 0;
+    watch->due_ms = 0;
+}
+
+/* The wish stays if the task can't start. */
+static void begin_load(struct agent *agent, enum load_kind kind, bool *is_wanted)
+{
+    struct watch *watch = &agent->watch;
+    struct load *load = load_open(kind, &agent->options, agent->config, watch->changing, agent->now.wall_ms / 1000);
+    watch->load = task_start(agent->tasks, (struct task_work){SUBJECT, load_run, load_close, load});
+    *is_wanted = watch->load == NULL;
+}
+
+static void end_load(struct agent *agent, struct load *load)
+{
+    dispatch_plan(agent); /* what was due up to now is so by the old timetables and ids */
+    if (load->kind == LOAD_ALL) {
+        restart_polls(&agent->watch, json_incref(load->stamps));
+    }
+    if (load->kind == LOAD_SAME_TEXTS) {
+        legacy_ids_apply(agent, load);
+    } else {
+        agent_reload(agent, load);
+    }
+    task_close(&agent->watch.load);
+}
+
+/* ---- both ---- */
+
+void watch_open(struct agent *agent)
+{
+    restart_polls(&agent->watch, config_stamps(&agent->options, NULL));
+}
+
+void watch_close(struct watch *watch)
+{
+    task_close(&watch->poll);
+    task_close(&watch->load);
+    json_decref(watch->stamps);
+    json_decref(watch->changing);
+    *watch = (struct watch){0};
+}
+
+/* Returns the time until the next poll. */
+static uint64_t begin_task(struct agent *agent)
+{
+    struct watch *watch = &agent->watch;
+    if (watch->has_other_ids && !agent->stops) { /* first, since only this load moves held firings to their new ids */
+        begin_load(agent, LOAD_SAME_TEXTS, &watch->has_other_ids);
+    } else if (watch->has_signal) { /* it came before any stop, and may raise a job's `drain` */
+        watch->has_settled_change = false;
+        begin_load(agent, LOAD_ALL, &watch->has_signal);
+    } else if (watch->has_settled_change && !agent->stops) {
+        begin_load(agent, LOAD_SETTLED, &watch->has_settled_change);
+    } else if (agent->stops || (!agent->config->is_watched && !agent->adopted.is_active)) {
         return UINT64_MAX;
+    } else if (agent->now.boot_ms < watch->due_ms) {
+        return watch->due_ms - agent->now.boot_ms;
+    } else {
+        begin_poll(agent);
     }
-    if (agent->now.boot_ms >= adopted->due_ms) {
-        adopted->due_ms = agent->now.boot_ms + POLL_MS;
-        confirm_files(agent);
-        if (adopted->polls++ % QUIET_POLLS == 0) {
-            compare_with_cron(agent);
-        }
+    return POLL_MS;
+}
+
+uint64_t watch_work(struct agent *agent)
+{
+    struct watch *watch = &agent->watch;
+    if (task_result(watch->poll) != NULL) {
+        end_poll(agent, task_result(watch->poll));
     }
-    return adopted->due_ms - agent->now.boot_ms;
+    if (task_result(watch->load) != NULL) {
+        end_load(agent, task_result(watch->load));
+    }
+    if (agent->stops) {
+        receipts_withdraw(&agent->adopted.receipts);
+    }
+    return watch->poll == NULL && watch->load == NULL ? begin_task(agent) : UINT64_MAX;
 }

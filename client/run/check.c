@@ -197,7 +197,7 @@ static bool copy_words(struct words *words, char *const *list)
 /* False: `why` says why not. */
 static bool check_open(struct check *check, const struct check_options *options, char *why, size_t why_size)
 {
-    *check = (struct check){.events = epoll_create1(EPOLL_CLOEXEC), .stage_pipe = {-1, -1}};
+    *check = (struct check){.events = epoll_create1(EPOLL_CLOEXEC), .stage_pipe = {-1, -1}, .user = options->account};
     check->is_directory_optional = options->is_directory_optional;
     uint64_t left_ms = MIN(MAX(options->left_ms, 2 * DECLINE_MS), FIRING_WAIT_MOST_MS);
     check->end_ns = deadline_now_ns() + (left_ms - DECLINE_MS) * NS_PER_MS;
@@ -210,13 +210,17 @@ static bool check_open(struct check *check, const struct check_options *options,
         (void)snprintf(why, why_size, "%s", strerror(errno));
         return false;
     }
-    return options->user == NULL || (check->user = user_open(options->user, why, why_size)) != NULL;
+    return options->user == NULL || check->user != NULL ||
+           (check->user = user_open(options->user, why, why_size)) != NULL;
 }
 
 struct check *check_start(const struct check_options *options, struct decline *decline)
 {
     char why[256] = "out of memory";
     struct check *check = malloc(sizeof *check);
+    if (check == NULL) {
+        user_close(options->account);
+    }
     if (check == NULL || !check_open(check, options, why, sizeof why)) {
         *decline = decline_unstarted(options->skip_if != NULL   ? STEP_SKIP_IF
                                      : options->only_if != NULL ? STEP_ONLY_IF

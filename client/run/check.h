@@ -16,6 +16,7 @@ struct check_options {
     char *const *stage;
     char *const *environment; /* all that they get */
     const char *user;         /* NULL: the caller */
+    struct user *account;     /* of `user`, which the check takes over; NULL: it looks that up, and may wait */
     const char *directory;    /* NULL: the caller's */
     bool is_directory_optional;
     uint64_t left_ms; /* from firing_check_ms; the check times out shortly before */

@@ -49,17 +49,28 @@ static void state_save(struct sync *sync, const char *holder, json_t *timetables
     }
     json_t *pairs = json_copy(sync->declarations.withdrawals);
     pairs_append(pairs, timetables, holder);
-    if (!state_file_write(sync->state_file, pairs)) {
+    bool is_written = state_file_write(sync->state_file, pairs);
+    if (!is_written && sync->declarations.save_due_ms == SYNC_NEVER) {
         char text[512];
         (void)snprintf(text, sizeof text, "%.400s: %m", sync->state_file);
         sync_warn(sync, "state file not written", "", text);
     }
+    sync->declarations.save_due_ms = is_written ? SYNC_NEVER : clock_boot_ms() + STATE_FILE_RETRY_MS;
     json_decref(pairs);
+}
+
+uint64_t declarations_retry_save(struct sync *sync)
+{
+    if (clock_boot_ms() >= sync->declarations.save_due_ms) {
+        state_save(sync, baton_holder(sync->client), sync->timetables);
+    }
+    return sync->declarations.save_due_ms;
 }
 
 void declarations_open(struct sync *sync)
 {
     struct declarations *declarations = &sync->declarations;
+    declarations->save_due_ms = SYNC_NEVER;
     declarations->resumed = json_object();
     declarations->legacy = json_object();
     declarations->doubted = json_array();

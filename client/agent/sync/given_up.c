@@ -4,7 +4,6 @@
 #include <stdio.h>
 #include <unistd.h>
 
-#include "agent/sync/state_file.h"
 #include "baton.h"
 
 enum { KEY_BYTES = 3 * BATON_NAME_MAX };
@@ -54,13 +53,12 @@ static void forget_ended(json_t *firings, int64_t wall_ms)
     }
 }
 
-/* It is not synced, because a slow disk would stall the loop. */
-bool given_up_save(struct given_up *given_up, int64_t wall_ms)
+bool given_up_take_change(struct given_up *given_up, int64_t wall_ms)
 {
     if (!given_up->has_changed) {
-        return true;
+        return false;
     }
     given_up->has_changed = false;
     forget_ended(given_up->firings, wall_ms);
-    return given_up->path[0] == 0 || state_file_write(given_up->path, given_up->firings);
+    return true;
 }

@@ -31,7 +31,7 @@ void given_up_close(struct given_up *given_up);
 void given_up_add(struct given_up *given_up, struct given_up_key key, int64_t window_end_ms);
 bool given_up_has(const struct given_up *given_up, struct given_up_key key);
 
-/* After a change, forgets those whose windows have ended, and writes the rest. False: errno says why. */
-bool given_up_save(struct given_up *given_up, int64_t wall_ms);
+/* True once after each change: `firings` is then to be written, and has lost those whose windows have ended. */
+bool given_up_take_change(struct given_up *given_up, int64_t wall_ms);
 
 #endif

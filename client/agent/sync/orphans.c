@@ -145,11 +145,16 @@ static bool report_successes(struct sync *sync, struct baton_result *result)
 }
 
 /* A turn waits for the first heartbeat, or its end would show the host as down. */
-static bool offer_turn(struct sync *sync, const char *path)
+static bool offer_turn(struct sync *sync, const char *path, const struct record_content *record)
 {
     struct sync_notice notice = {.kind = SYNC_TURN};
     if (sync->news.has_response) {
         result_clean(notice.text, sizeof notice.text, strrchr(path, '/') + 1);
+        json_t *stored = json_pack("[sIo]", record->lock.schedule, (json_int_t)record->lock.token,
+                                   json_deep_copy(json_object_get(record->notes, "turn")));
+        (void)pthread_mutex_lock(&sync->mutex);
+        (void)json_object_set_new(sync->turns, notice.text, stored);
+        (void)pthread_mutex_unlock(&sync->mutex);
         sync_notify(sync, &notice);
     }
     return sync->news.has_response;
@@ -167,7 +172,7 @@ static bool settle(struct sync *sync, const char *path, struct baton_result *res
                    name_is_schedule(record.lock.schedule);
     bool is_settled = state != RECORD_ALIVE;
     if (is_ours && has_turn) {
-        is_settled = offer_turn(sync, path);
+        is_settled = offer_turn(sync, path, &record);
     } else if (is_ours && json_is_integer(exit_code)) {
         is_settled = report_success(sync, &record.lock, (int)json_integer_value(exit_code), result);
     } else if (is_ours) {
@@ -181,7 +186,7 @@ static bool settle(struct sync *sync, const char *path, struct baton_result *res
 }
 
 /* Both ids are confidential. A copy of a virtual machine differs at least in the second. */
-static uint32_t hash_machine_ids(void)
+uint32_t orphans_hash_machine(void)
 {
     static const char *const paths[] = {"/etc/machine-id", "/sys/class/dmi/id/product_uuid"};
     uint64_t hash = 0;
@@ -198,9 +203,9 @@ static uint32_t hash_machine_ids(void)
     return (uint32_t)hash;
 }
 
-json_t *sync_turn_owner(const char *agent)
+json_t *sync_turn_owner(const struct sync *sync, const char *agent)
 {
-    return json_pack("{s:s, s:o}", "agent", agent, "machine", json_sprintf("%08" PRIx32, hash_machine_ids()));
+    return json_pack("{s:s, s:o}", "agent", agent, "machine", json_sprintf("%08" PRIx32, sync->machine_hash));
 }
 
 /* Scripts, other agents and cloned machines may use the same holder. Without a phase, the command may have left processes that nothing can
@@ -211,7 +216,7 @@ static bool is_own_turn(const struct sync *sync, const json_t *grant)
         !result_has_string(grant, "holder", baton_holder(sync->client))) {
         return false;
     }
-    json_t *owner = sync_turn_owner(sync->listing.agent);
+    json_t *owner = sync_turn_owner(sync, sync->listing.agent);
     bool is_own = json_equal(json_object_get(grant, "metadata"), owner);
     json_decref(owner);
     return is_own;

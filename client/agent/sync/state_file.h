@@ -11,6 +11,8 @@
 
 #define STATE_FILE_LOCKS "timetables-*.json.lock" /* a pattern */
 
+enum { STATE_FILE_RETRY_MS = 10000 }; /* after a write that has failed */
+
 struct state_owner {
     const char *name;
     const char *path;  /* of its first file or directory; "": that does not exist */

@@ -85,7 +85,9 @@ static void *sync_run(void *context)
             (void)poll(&(struct pollfd){.fd = sync->wake, .events = POLLIN}, 1, -1);
             continue;
         }
-        uint64_t due_ms = work(sync);
+        uint64_t work_ms = work(sync);
+        uint64_t save_ms = declarations_retry_save(sync);
+        uint64_t due_ms = MIN(work_ms, save_ms);
         uint64_t now_ms = clock_boot_ms();
         sync->client->n_wake_fds = 2; /* only here: during a request, nobody would clear the heartbeat's descriptor */
         client_turn(sync->client, due_ms > now_ms ? due_ms - now_ms : 0);
@@ -111,6 +113,7 @@ static void sync_free(struct sync *sync)
     json_decref(sync->saved);
     json_decref(sync->former_jobs);
     json_decref(sync->orphans);
+    json_decref(sync->turns);
     json_decref(sync->successes);
     json_decref(sync->next_successes);
     (void)close(sync->state_lock);
@@ -136,9 +139,11 @@ struct sync *sync_open(const char *directory, const struct state_owner *owner)
                           .notices = {-1, -1},
                           .state_lock = -1,
                           .records = path_in(directory, SYNC_RECORDS),
+                          .machine_hash = orphans_hash_machine(),
                           .mutex = PTHREAD_MUTEX_INITIALIZER};
     json_object_seed(0); /* before a second thread makes objects */
     sync->successes = json_array();
+    sync->turns = json_object();
     sync->former_jobs = json_array();
     sync->state_file = directory != NULL ? state_file_claim(directory, owner, &sync->state_lock) : NULL;
     sync->saved = sync->state_file != NULL ? json_load_file(sync->state_file, 0, NULL) : NULL;
@@ -232,6 +237,15 @@ void sync_report_success(struct sync *sync, const char *schedule, const char *ho
                                 json_pack("[s, s, I, i]", schedule, holder, (json_int_t)token, exit_code));
     (void)pthread_mutex_unlock(&sync->mutex);
     (void)eventfd_write(sync->wake, 1);
+}
+
+json_t *sync_take_turn(struct sync *sync, const char *record)
+{
+    (void)pthread_mutex_lock(&sync->mutex);
+    json_t *turn = json_incref(json_object_get(sync->turns, record));
+    (void)json_object_del(sync->turns, record);
+    (void)pthread_mutex_unlock(&sync->mutex);
+    return turn;
 }
 
 const char *sync_records(const struct sync *sync)

@@ -79,7 +79,10 @@ void sync_find_orphans(struct sync *sync);
 void sync_report_success(struct sync *sync, const char *schedule, const char *holder, uint64_t token, int exit_code);
 
 /* The `metadata` by which the agent of this name, on this machine, recognizes a turn whose record is lost. NULL: no memory. */
-json_t *sync_turn_owner(const char *agent);
+json_t *sync_turn_owner(const struct sync *sync, const char *agent);
+
+/* After SYNC_TURN: [schedule, fencing token, turn] from that record, to be decref'd. NULL: it was taken already. */
+json_t *sync_take_turn(struct sync *sync, const char *record);
 
 /* The directory for run/record/record.h; NULL: there is none. */
 const char *sync_records(const struct sync *sync);

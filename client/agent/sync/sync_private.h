@@ -34,6 +34,7 @@ struct declarations {
     json_t *doubted;           /* schedules that were withdrawn just after an outage */
     uint64_t doubted_until_ms; /* then they are withdrawn again */
     uint64_t paused_until_ms;
+    uint64_t save_due_ms;   /* SYNC_NEVER unless the last write of the state file has failed */
     unsigned failures;      /* requests without an answer, in a row */
     unsigned lone_failures; /* of those, the last ones during which the service served locks */
     int blocked_by;         /* the HTTP status that refuses every declaration, once it was warned of; 0: none */
@@ -71,15 +72,17 @@ struct sync {
     struct heartbeat *heartbeat; /* used by both threads */
     int state_lock;
     char *state_file;
-    char *records; /* a directory, or NULL; read by both threads */
-    json_t *saved; /* its content at the start, or NULL; read by both threads */
+    char *records;         /* a directory, or NULL; read by both threads */
+    json_t *saved;         /* its content at the start, or NULL; read by both threads */
+    uint32_t machine_hash; /* likewise */
 
-    pthread_mutex_t mutex; /* for these six, and for replacing `client` */
+    pthread_mutex_t mutex; /* for these seven, and for replacing `client` */
     struct baton *next_client;
     json_t *next_timetables;
     struct listing next_listing;
     json_t *next_doubted;   /* an array of schedules, or NULL */
     json_t *next_successes; /* an array of [schedule, holder, token, exit code], or NULL */
+    json_t *turns;          /* for the loop: [schedule, token, turn] by the name of the record */
     bool is_closing;
 
     struct baton *client; /* NULL: not configured yet */
@@ -117,6 +120,7 @@ void declarations_repeat(struct sync *sync);  /* as at the start */
 void declarations_confirm(struct sync *sync); /* again, but only a missing or orphaned timetable is replaced */
 void declarations_resume(struct sync *sync);  /* likewise, after another read of the open firings */
 uint64_t declarations_work(struct sync *sync);
+uint64_t declarations_retry_save(struct sync *sync);
 void declarations_close(struct sync *sync);
 
 /* history.c: reads what the cluster has of a schedule, and sends SYNC_HISTORY and SYNC_OPEN. Unless it returns BATON_OK, `result`
@@ -132,6 +136,7 @@ const json_t *legacy_find(const struct sync *sync, const char *schedule); /* of 
 uint64_t presence_work(struct sync *sync);
 
 /* orphans.c */
+uint32_t orphans_hash_machine(void);
 uint64_t orphans_work(struct sync *sync);
 
 /* feed.c */

@@ -4,7 +4,6 @@
 
 #include "agent/config/reboot.h"
 #include "agent/crontab/crontab.h"
-#include "agent/sync/state_file.h"
 
 /* Too short to confirm a guess of a secret in the check. */
 static uint16_t check_hash(const struct config_job *job)
@@ -38,10 +37,9 @@ bool reboot_checks_record(struct reboot_checks *checks, const struct config_job 
     if (exit_code > 1) {
         (void)json_object_set_new(checks->broken, job->schedule,
                                   json_pack("{s:i, s:i}", "exit_code", exit_code, "hash", (int)check_hash(job)));
-    } else if (json_object_del(checks->broken, job->schedule) != 0) {
         return true;
     }
-    return checks->path[0] == 0 || state_file_write(checks->path, checks->broken);
+    return json_object_del(checks->broken, job->schedule) == 0;
 }
 
 json_t *reboot_checks_warning(const struct reboot_checks *checks, const struct config_job *job)

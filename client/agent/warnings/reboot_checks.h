@@ -17,7 +17,7 @@ struct reboot_checks {
 void reboot_checks_open(struct reboot_checks *checks, const char *agent_name);
 void reboot_checks_close(struct reboot_checks *checks);
 
-/* False: the file was not written, and errno says why. */
+/* True: `broken` is to be written to the file. */
 bool reboot_checks_record(struct reboot_checks *checks, const struct config_job *job, int exit_code);
 
 /* A new message. NULL: the check works, or has been edited since. */

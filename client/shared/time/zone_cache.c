@@ -35,14 +35,22 @@ static bool zone_update(struct zone_cache_entry *cached, const char *name, int64
     return true;
 }
 
+static struct zone_cache_entry *find(const struct zone_cache *cache, const char *name)
+{
+    struct zone_cache_entry *cached = cache->newest;
+    while (cached != NULL && strcasecmp(cached->zone.name, name) != 0) {
+        cached = cached->older;
+    }
+    return cached;
+}
+
 const struct zone *zone_cache_get(struct zone_cache *cache, const char *name, int64_t now_s, char *why, size_t why_size)
 {
-    for (const struct zone_cache_entry *cached = cache->newest; cached != NULL; cached = cached->older) {
-        if (strcasecmp(cached->zone.name, name) == 0) {
-            return &cached->zone;
-        }
+    struct zone_cache_entry *cached = find(cache, name);
+    if (cached != NULL) {
+        return &cached->zone;
     }
-    struct zone_cache_entry *cached = calloc(1, sizeof *cached);
+    cached = calloc(1, sizeof *cached);
     if (cached == NULL) {
         (void)snprintf(why, why_size, "out of memory");
         return NULL;
@@ -62,6 +70,22 @@ void zone_cache_refresh(struct zone_cache *cache, int64_t now_s)
         char why[256];
         if (cached->checked_s != now_s) {
             (void)zone_update(cached, cached->zone.name, now_s, why, sizeof why); /* on failure the old rules stay */
+        }
+    }
+}
+
+void zone_cache_copy(struct zone_cache *to, const struct zone_cache *from)
+{
+    for (const struct zone_cache_entry *source = from->newest; source != NULL; source = source->older) {
+        struct zone_cache_entry *target = find(to, source->zone.name);
+        if (target == NULL && (target = malloc(sizeof *target)) != NULL) {
+            target->older = to->newest;
+            to->newest = target;
+        }
+        if (target != NULL) {
+            target->zone = source->zone;
+            target->checked_s = source->checked_s;
+            target->file = source->file;
         }
     }
 }

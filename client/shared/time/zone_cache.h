@@ -18,6 +18,9 @@ const struct zone *zone_cache_get(struct zone_cache *cache, const char *name, in
  * one stat for an unchanged zone. A zone whose file is missing or damaged keeps its rules. */
 void zone_cache_refresh(struct zone_cache *cache, int64_t now_s);
 
+/* Gives `to` the rules of each zone of `from`, in place if it has that zone. So another thread can refresh a copy. */
+void zone_cache_copy(struct zone_cache *to, const struct zone_cache *from);
+
 void zone_cache_close(struct zone_cache *cache);
 
 #endif

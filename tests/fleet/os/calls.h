@@ -113,10 +113,12 @@ REPLACED(closedir);
 REPLACED(fopen);
 REPLACED(fstat);
 REPLACED(fsync);
+REPLACED(getpwnam_r);
 REPLACED(memfd_create);
 REPLACED(open);
 REPLACED(opendir);
 REPLACED(readdir);
+REPLACED(rename);
 REPLACED(stat);
 
 /* job.c */

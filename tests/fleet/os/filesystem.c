@@ -26,6 +26,14 @@ static bool is_program_path(const char *path)
     return strncmp(path, OS_PROGRAMS, strlen(OS_PROGRAMS)) == 0;
 }
 
+static void await_disk(const char *path)
+{
+    const struct machine *machine = os.process->machine;
+    while (machine->hung_path != NULL && strncmp(path, machine->hung_path, strlen(machine->hung_path)) == 0) {
+        thread_wait(NULL, NULL, SIM_S);
+    }
+}
+
 /* Simulated processes run as root, so the files belong to root, whoever runs the tests. */
 static int give_to_root(int result, struct stat *status)
 {
@@ -37,6 +45,7 @@ int os_stat(const char *path, struct stat *status)
 {
     const struct os_process *process;
     char *rest;
+    await_disk(path);
     if (is_program_path(path)) {
         *status = (struct stat){.st_mode = S_IFREG | 0755};
         return os.options.hooks.has_program(os.process->machine, path + strlen(OS_PROGRAMS)) ? 0 : fail_as_missing();
@@ -50,6 +59,7 @@ int os_stat(const char *path, struct stat *status)
 
 int os_access(const char *path, int mode)
 {
+    await_disk(path);
     return is_program_path(path) ? os_stat(path, &(struct stat){0}) : access(path, mode);
 }
 
@@ -75,6 +85,7 @@ FILE *os_fopen(const char *path, const char *mode)
     const struct os_process *process;
     char *rest;
     const char *id = machine_id_in(path);
+    await_disk(path);
     if (id == NULL && !is_process_path(path, &process, &rest)) {
         return fopen(path, mode);
     }
@@ -100,7 +111,20 @@ int os_open(const char *path, int flags, ...)
     va_start(arguments, flags);
     mode_t mode = (flags & O_CREAT) != 0 ? va_arg(arguments, mode_t) : 0;
     va_end(arguments);
+    await_disk(path);
     return descriptor_track_real(open(path, flags, mode));
+}
+
+int os_rename(const char *from, const char *to)
+{
+    await_disk(to);
+    return rename(from, to);
+}
+
+int os_getpwnam_r(const char *name, struct passwd *entry, char *strings, size_t size, struct passwd **found)
+{
+    await_disk("/etc/passwd");
+    return getpwnam_r(name, entry, strings, size, found);
 }
 
 int os_memfd_create(const char *name, unsigned flags)

@@ -21,6 +21,7 @@ struct machine {
     char host[16];           /* its host name */
     int64_t skew_ms;         /* of its wall clock */
     unsigned loss_per_mille; /* of the responses that it should get */
+    const char *hung_path;   /* calls for paths that begin with it wait until it is NULL again */
     bool is_on;
     bool is_frozen;
     bool is_cut_off;

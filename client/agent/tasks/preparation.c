@@ -1,0 +1,37 @@
+#include "agent/tasks/preparation.h"
+
+#include <stdlib.h>
+
+static void prepare(void *data)
+{
+    struct preparation *preparation = data;
+    const struct config_job *job = preparation->job;
+    preparation->is_file_read =
+        environment_file_read(&preparation->file, job->spec.environment_file, config_job_owner(job));
+    if (job->spec.user != NULL) {
+        preparation->user = user_open(job->spec.user, preparation->why, sizeof preparation->why);
+        preparation->lacks_user = preparation->user == NULL;
+        preparation->has_expired =
+            job->checks_expiry && user_has_expired(preparation->user, preparation->why, sizeof preparation->why);
+    }
+}
+
+static void preparation_free(void *data)
+{
+    struct preparation *preparation = data;
+    environment_file_close(&preparation->file);
+    user_close(preparation->user);
+    config_close(preparation->config);
+    free(preparation);
+}
+
+struct task *preparation_start(struct tasks *tasks, struct config *config, const struct config_job *job)
+{
+    struct preparation *preparation = malloc(sizeof *preparation);
+    if (preparation != NULL) {
+        *preparation = (struct preparation){.config = config_retain(config), .job = job, .is_file_read = true};
+    }
+    bool needs_host = job->spec.user != NULL || job->spec.environment_file != NULL;
+    return task_start(tasks,
+                      (struct task_work){job->schedule, needs_host ? prepare : NULL, preparation_free, preparation});
+}

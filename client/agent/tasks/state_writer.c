@@ -1,0 +1,89 @@
+#include "agent/tasks/state_writer.h"
+
+#include <errno.h>
+#include <stdlib.h>
+#include <string.h>
+
+#include "agent/sync/state_file.h"
+#include "base/clock.h"
+
+struct write {
+    json_t *content;
+    int error; /* an errno value; 0: it was written */
+    char path[];
+};
+
+static void write_run(void *data)
+{
+    struct write *write = data;
+    if (!state_file_write(write->path, write->content)) {
+        write->error = errno != 0 ? errno : EIO;
+    }
+}
+
+static void write_free(void *data)
+{
+    struct write *write = data;
+    json_decref(write->content);
+    free(write);
+}
+
+void state_writer_put(struct state_writer *writer, const char *path, const json_t *content)
+{
+    if (path[0] != 0) {
+        json_decref(writer->unwritten);
+        writer->unwritten = json_deep_copy(content);
+        writer->path = path;
+        writer->due_ms = 0;
+    }
+}
+
+static void begin_write(struct state_writer *writer, struct tasks *tasks, uint64_t now_ms)
+{
+    struct write *write = calloc(1, sizeof *write + strlen(writer->path) + 1);
+    if (write != NULL) {
+        write->content = json_incref(writer->unwritten);
+        memcpy(write->path, writer->path, strlen(writer->path) + 1);
+    }
+    writer->task = task_start(tasks, (struct task_work){writer->path, write_run, write_free, write});
+    writer->due_ms = now_ms + STATE_FILE_RETRY_MS;
+}
+
+static void end_write(struct state_writer *writer, const struct write *write, struct log *log)
+{
+    if (write->error != 0 && !writer->has_failed) {
+        log_event(log, LOG_WARNING, "state file not written", "file", write->path, "reason", strerror(write->error),
+                  NULL);
+    }
+    writer->has_failed = write->error != 0;
+    if (write->error == 0 && write->content == writer->unwritten) {
+        json_decref(writer->unwritten);
+        writer->unwritten = NULL;
+    }
+    task_close(&writer->task);
+}
+
+uint64_t state_writer_work(struct state_writer *writer, struct tasks *tasks, struct log *log)
+{
+    const struct write *write = task_result(writer->task);
+    if (write != NULL) {
+        end_write(writer, write, log);
+    }
+    if (writer->unwritten == NULL || writer->task != NULL) {
+        return UINT64_MAX;
+    }
+    uint64_t now_ms = clock_boot_ms();
+    if (now_ms >= writer->due_ms) {
+        begin_write(writer, tasks, now_ms);
+    }
+    return writer->due_ms - now_ms;
+}
+
+void state_writer_close(struct state_writer *writer, struct tasks *tasks, struct log *log)
+{
+    writer->due_ms = 0;
+    (void)state_writer_work(writer, tasks, log);
+    task_close(&writer->task);
+    json_decref(writer->unwritten);
+    writer->unwritten = NULL;
+}
