@@ -3,7 +3,6 @@
 #ifndef BATON_AUTH_SCOPED_JOBS_H
 #define BATON_AUTH_SCOPED_JOBS_H
 
-#include "base/arena.h"
 #include "core/hosts.h"
 #include "core/model/permit.h"
 
