@@ -256,10 +256,14 @@ SCENARIO(a_firing_still_waits_after_its_host_briefly_went_back_to_waiting)
                                        "- {job: second, cron: '1 3 * * *', shell: work 6m}\n"
                                        "- {job: backup, cron: '2 3 * * *', only_if: is-primary, shell: work 1s}\n");
     start_notifier();
+    advance_to("03:04:59");
+    proxy_hold("backup"); /* a request that came during the pause would rightly be granted */
     advance_to("03:05");
     pause_job("patch");
     advance_to("03:05:02");
     resume_job("patch");
+    advance_to("03:05:04");
+    proxy_pass();
     stay_green_for(3 * MINUTE_MS);
     expect_firing("backup", "03:02", "{'awaits_reboot': true}");
     shut_down(a);
