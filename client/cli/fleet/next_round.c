@@ -368,13 +368,12 @@ static json_t *plan_render(struct plan *plan)
     for (size_t i = 0; i < plan->n_turns; i++) {
         json_array_append_new(hosts, plan->turns[i].host);
     }
-    return json_pack(
-        "{s:O?, s:I, s:b, s:o, s:o, s:I, s:b, s:o}", "planned_at", json_object_get(plan->job, "next_at"), "parallel",
-        (json_int_t)MIN(parallel, group_slots), "limited_by_groups",
-        group_slots<parallel, "host_duration_ms", duration_new(host_ms), "duration_ms", duration_new(duration_ms),
-                    "window_ms", (json_int_t)window_ms, "exceeds_window", duration_ms>
-            window_ms,
-        "hosts", hosts);
+    bool is_limited_by_groups = group_slots < parallel;
+    bool exceeds_window = duration_ms > window_ms;
+    return json_pack("{s:O?, s:I, s:b, s:o, s:o, s:I, s:b, s:o}", "planned_at", json_object_get(plan->job, "next_at"),
+                     "parallel", (json_int_t)MIN(parallel, group_slots), "limited_by_groups", is_limited_by_groups,
+                     "host_duration_ms", duration_new(host_ms), "duration_ms", duration_new(duration_ms), "window_ms",
+                     (json_int_t)window_ms, "exceeds_window", exceeds_window, "hosts", hosts);
 }
 
 /* ---- reading ---- */
