@@ -28,7 +28,7 @@ struct firing_rules pending_rules(const struct config_job *job)
         .has_checks = spec_has_checks(spec),
         .has_stage = spec_has_stage(spec),
         .reports_stage = spec->stage != NULL,
-        .skips_overlap = spec->overlap == OVERLAP_SKIP,
+        .skips_overlap = spec_skips_overlap(spec),
         .attempts = spec->attempts,
         .retry_delay_ms = spec->retry_delay_ms,
         .wait_ms = spec->wait_ms,

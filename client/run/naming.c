@@ -172,7 +172,7 @@ bool naming_open(struct naming *naming, struct firing *firing, const struct run_
                   .has_checks = spec_has_checks(&options->spec),
                   .has_stage = spec_has_stage(&options->spec),
                   .reports_stage = options->spec.stage != NULL,
-                  .skips_overlap = options->spec.overlap == OVERLAP_SKIP,
+                  .skips_overlap = spec_skips_overlap(&options->spec),
                   .attempts = options->spec.attempts,
                   .retry_delay_ms = options->spec.retry_delay_ms,
                   .wait_ms = options->spec.wait_ms},

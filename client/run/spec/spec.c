@@ -15,6 +15,12 @@ bool spec_has_stage(const struct spec *spec)
     return spec->stage != NULL || (spec->constraints.flags & BATON_FIXED_STAGE) != 0;
 }
 
+/* A skipped turn counts as finished, so the later stages would start while this host's earlier run still goes on. */
+bool spec_skips_overlap(const struct spec *spec)
+{
+    return spec->overlap == OVERLAP_SKIP && !spec_has_stage(spec);
+}
+
 bool spec_has_checks(const struct spec *spec)
 {
     return spec->only_if != NULL || spec->skip_if != NULL || spec->stage != NULL;

@@ -49,6 +49,7 @@ struct spec {
 bool spec_has_constraints(const struct spec *spec);
 bool spec_has_checks(const struct spec *spec);         /* only_if, skip_if or a stage command */
 bool spec_has_stage(const struct spec *spec);          /* a number or a command */
+bool spec_skips_overlap(const struct spec *spec);      /* `overlap: skip`, and no stage */
 bool spec_has_default_reboot(const struct spec *spec); /* its reboot_command is [systemctl, reboot] */
 bool spec_is_success(const struct spec *spec, int exit_code);
 

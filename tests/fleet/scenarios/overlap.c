@@ -97,6 +97,15 @@ SCENARIO(overlap_skip_does_not_hide_a_run_that_hangs)
     expect_status("turns", "failing");
 }
 
+SCENARIO(overlap_skip_lets_no_stage_pass_a_canary_that_still_runs)
+{
+    const char *keys = "job: patch, every: 5m, hosts: each, parallel: 2, overlap: skip, shell: work 7m";
+    agent_start("canary", format("jobs: [{%s, stage: 1}]", keys));
+    agent_start("db", format("jobs: [{%s, stage: 2}]", keys));
+    advance_to("03:06:30");
+    expect_int(execution_count(NULL), 1);
+}
+
 SCENARIO(overlap_skip_does_not_hide_a_dead_hosts_lock)
 {
     const char *yaml = POLL("ttl: 8m, shell: work 9m");
