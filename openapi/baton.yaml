@@ -3572,7 +3572,8 @@ components:
               summary: There is no quorum
               value:
                 kind: no_leader
-                value: No leader is known, so nothing was changed. Send the request again, here or to another node.
+                value: No leader is known, so nothing was changed. Send the request again, here or to another node. If this lasts,
+                  check that a majority of the nodes is running and connected.
     HealthServing:
       description: The node is serving; `status` is `ok` or `degraded`.
       headers:
@@ -4607,7 +4608,8 @@ components:
         title: The cluster has no leader
         status: 503
         code: no_leader
-        detail: No leader is known, so nothing was changed. Send the request again, here or to another node.
+        detail: No leader is known, so nothing was changed. Send the request again, here or to another node. If this lasts,
+          check that a majority of the nodes is running and connected.
     not_ready:
       summary: The node is starting
       value:

@@ -94,6 +94,7 @@ static void note_leader(struct replica *replica, uint64_t leader)
     if (!replica->has_ready_index && leader != 0 && (leader == raft->id || replica->guards.leader_commit > 0)) {
         replica->has_ready_index = true;
         replica->ready_index = leader == raft->id ? raft->commit_index : replica->guards.leader_commit;
+        replica->replay_index = raft_last_index(&replica->raft);
     }
 }
 

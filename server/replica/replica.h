@@ -274,8 +274,8 @@ struct replica_status {
 };
 /* Valid until the next loop turn. */
 void replica_status(struct replica *replica, struct replica_status *status);
-/* Which member keeps the rules from being raised to `version`, as a sentence; NULL when none does. Valid until the next
- * call. */
+/* Which member keeps the rules from being raised to `version`, as a sentence. Valid until the next call. NULL when none
+ * does, and also while this node has no leader or is catching up: it then can't know the cluster's version. */
 const char *replica_rules_wait_for(struct replica *replica, uint32_t version);
 const char *replica_role_name(enum replica_role role); /* "follower", … */
 

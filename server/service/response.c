@@ -226,12 +226,26 @@ static const char *not_ready_detail(const struct request *request)
                            "see GET /health for the reason.";
 }
 
+static bool node_awaits_leader(const struct service *service)
+{
+    if (service->stopping || service->replica == NULL) {
+        return false;
+    }
+    struct replica_status status;
+    replica_status(service->replica, &status);
+    return status.leader == NULL && (status.role == REPLICA_FOLLOWER || status.role == REPLICA_CANDIDATE);
+}
+
 void request_refuse_status(struct request *request, enum operation_status status)
 {
+    if (status == OPERATION_NOT_READY && node_awaits_leader(request->service)) {
+        status = OPERATION_NO_LEADER;
+    }
     switch (status) {
     case OPERATION_NO_LEADER:
         request_refuse(request, API_NO_LEADER,
-                       "No leader is known, so nothing was changed. Send the request again, here or to another node.");
+                       "No leader is known, so nothing was changed. Send the request again, here or to another node. "
+                       "If this lasts, check that a majority of the nodes is running and connected.");
         return;
     case OPERATION_NOT_READY:
         request_refuse(request, API_NOT_READY, not_ready_detail(request));

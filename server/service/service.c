@@ -126,13 +126,10 @@ static void request_refuse_closed(struct request *request)
 /* Why the cluster doesn't have this route yet; NULL: it has, or this node can't tell before it has caught up. */
 static const char *request_awaited_upgrade(const struct request *request)
 {
-    struct replica *replica = request->service->replica;
-    if (!api_route_is_of_fleet(request->parsed.route) || replica_rules_wait_for(replica, RULES_VERSION_FLEET) == NULL) {
+    if (!api_route_is_of_fleet(request->parsed.route)) {
         return NULL;
     }
-    struct replica_status status;
-    replica_status(replica, &status);
-    return status.caught_up ? replica_rules_wait_for(replica, RULES_VERSION_FLEET) : NULL;
+    return replica_rules_wait_for(request->service->replica, RULES_VERSION_FLEET);
 }
 
 static void request_refuse_too_old(struct request *request)

@@ -93,9 +93,18 @@ uint32_t feature_version_due(struct replica *replica, uint32_t proposed)
     return all > in_force && all > proposed ? all : 0;
 }
 
+/* A restarted node begins with the version of its snapshot, and applies the rest of its log only once a leader has committed it. A new
+ * leader's commit index can be that low too, so a follower may be ready before then. */
+static bool table_is_current(struct replica *replica)
+{
+    const struct raft *raft = &replica->raft;
+    return replica_running(replica) && replica->seen_ready &&
+           (raft->last_applied >= replica->replay_index || raft->last_applied == raft_last_index(&replica->raft));
+}
+
 const char *replica_rules_wait_for(struct replica *replica, uint32_t version)
 {
-    if (!replica_running(replica) || feature_version_in_force(replica) >= version) {
+    if (!table_is_current(replica) || feature_version_in_force(replica) >= version) {
         return NULL;
     }
     const char *silent = NULL;

@@ -117,7 +117,8 @@ struct replica {
     uint64_t leader_changes;
     uint64_t leader_changed_ns;
     bool has_ready_index;
-    raft_index ready_index; /* committed when this process first heard of a leader */
+    raft_index ready_index;  /* committed when this process first heard of a leader */
+    raft_index replay_index; /* the end of this node's log at that time */
 
     enum closing_step closing;
     bool leaving; /* proposes nothing more: leadership is being handed over */

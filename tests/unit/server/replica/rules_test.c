@@ -250,6 +250,42 @@ static void member_that_said_nothing_yet_is_waited_for(void **state)
 }
 
 /* A spare gets no entries, but may be given a role at any time. */
+/* A restarted node's table has version 1 until a leader commits the log again. */
+static void node_that_replays_its_log_blames_no_member(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    open_with_rules(&cluster, 915, (const uint32_t[]){2, 2, 2}, 3);
+    for (unsigned i = 0; i < 3; i++) {
+        node_kill(&cluster.nodes[i], SIM_KILLED);
+    }
+    node_start(&cluster.nodes[0]);
+    cluster_run(&cluster, 5000);
+    assert_int_equal(rules_of(&cluster.nodes[0]), 1);
+    assert_null(waits_for(&cluster.nodes[0]));
+    node_start(&cluster.nodes[1]);
+    for (unsigned ms = 0; !all_have_rules_2(&cluster); ms++) {
+        assert_true(ms < 10000);
+        assert_null(waits_for(&cluster.nodes[0]));
+        assert_null(waits_for(&cluster.nodes[1]));
+        cluster_run(&cluster, 1);
+    }
+    cluster_close(&cluster);
+}
+
+static void node_without_a_majority_blames_no_member(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    open_with_rules(&cluster, 916, (const uint32_t[]){2, 1, 1}, 3);
+    assert_non_null(waits_for(&cluster.nodes[0]));
+    node_kill(&cluster.nodes[1], SIM_KILLED);
+    node_kill(&cluster.nodes[2], SIM_KILLED);
+    cluster_run(&cluster, 5000);
+    assert_null(waits_for(&cluster.nodes[0]));
+    cluster_close(&cluster);
+}
+
 static void spare_is_waited_for(void **state)
 {
     (void)state;
@@ -526,6 +562,8 @@ int main(void)
         cmocka_unit_test(what_needs_newer_rules_is_refused_by_whoever_is_asked),
         cmocka_unit_test(leader_refuses_what_is_passed_on_too_early),
         cmocka_unit_test(member_that_said_nothing_yet_is_waited_for),
+        cmocka_unit_test(node_that_replays_its_log_blames_no_member),
+        cmocka_unit_test(node_without_a_majority_blames_no_member),
         cmocka_unit_test(spare_is_waited_for),
         cmocka_unit_test(member_that_is_away_keeps_what_it_said),
         cmocka_unit_test(member_that_is_gone_for_good_is_not_waited_for),

@@ -105,6 +105,21 @@ static void an_old_cluster_refuses_what_it_cannot_enforce(void **state)
     rig_close(&rig);
 }
 
+/* The replica refuses at once what its table doesn't allow yet, even if the table only waits for a leader. */
+static void a_node_without_a_leader_names_the_majority(void **state)
+{
+    (void)state;
+    struct rig rig;
+    struct exchange exchange;
+    rig_open(&rig, LIMIT_REQUESTS);
+    rig.replica.status = (struct replica_status){.role = REPLICA_CANDIDATE};
+    (void)proposed(&rig, &exchange, "POST", "/locks/a", "{\"holder\": \"h\", \"release\": false}");
+    fake_replica_decide(&rig.replica, OPERATION_NOT_READY, NULL);
+    assert_true(exchange_body_has(&exchange, "\"no_leader\"") && exchange_body_has(&exchange, "majority"));
+    exchange_close(&exchange);
+    rig_close(&rig);
+}
+
 static void the_query_is_copied_into_the_command(void **state)
 {
     (void)state;
@@ -319,6 +334,7 @@ int main(void)
         cmocka_unit_test(an_old_cluster_gets_requests_without_the_new_fields),
         cmocka_unit_test(an_old_cluster_gets_a_timetable_without_the_dst_marker),
         cmocka_unit_test(an_old_cluster_refuses_what_it_cannot_enforce),
+        cmocka_unit_test(a_node_without_a_leader_names_the_majority),
         cmocka_unit_test(the_query_is_copied_into_the_command),
         cmocka_unit_test(without_tokens_a_host_is_no_admin),
         cmocka_unit_test(only_a_leader_that_has_caught_up_counts_misses),

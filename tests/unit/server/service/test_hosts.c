@@ -192,12 +192,6 @@ static void an_old_cluster_has_no_hosts_and_gets_no_new_fields(void **state)
         fake_replica_decide(&rig.replica, OPERATION_NO_LEADER, NULL);
         exchange_close(&exchange);
     }
-
-    rig.replica.status.caught_up = false; /* its table may lack the entry that raised the version */
-    rig_ask(&rig, &exchange, "GET", "/hosts", "");
-    fake_replica_decide_read(&rig.replica, OPERATION_NOT_READY);
-    assert_int_equal(exchange.status, 503);
-    exchange_close(&exchange);
 }
 
 /* ---- problems ---- */
