@@ -1,8 +1,10 @@
 /* What a host waits for before it reboots. The open draft is the member that asks. */
 #include "core/commands/phase.h"
 #include "core/hosts.h"
+#include "core/model/feature_version.h"
 #include "core/model/ledger.h"
 #include "core/store/draft.h"
+#include "core/store/fleet.h"
 #include "core/store/freezes.h"
 #include "core/store/index.h"
 #include "core/store/job.h"
@@ -79,20 +81,69 @@ struct other_voters {
     struct voter_tally missing;
 };
 
+/* Which hosts a node counts on. Containers have the boot id of their machine, so several hosts can have that of a node. */
+enum placement {
+    ON_MATCHED_HOST, /* only on lock_table_node_host */
+    ON_SAME_KERNEL,  /* also on every host with an agent that has the node's boot id */
+};
+
+/* Absent if boot ids don't count, or the node has reported none. */
+static struct slice counted_boot_id(const struct lock_table *table, struct slice node, enum placement placement)
+{
+    const struct node_image *image = placement == ON_SAME_KERNEL ? nodes_find(table, node) : NULL;
+    return image != NULL ? image->boot_id : slice_of(NULL);
+}
+
+static bool node_is_on(const struct lock_table *table, struct slice node, enum placement placement, struct slice host)
+{
+    const struct slice boot_id = counted_boot_id(table, node, placement);
+    struct ordered_cursor at = agents_seek(table, host);
+    for (const struct table_agent *agent; slice_is_present(boot_id) && (agent = agents_next_of(&at, host)) != NULL;) {
+        if (slice_equal(agent->image.boot_id, boot_id)) {
+            return true;
+        }
+    }
+    return slice_equal(lock_table_node_host(table, node), host);
+}
+
+/* Whether `holds` is true for one of the node's hosts. Visits all agents. */
+static bool node_has_host(const struct lock_table *table, struct slice node, enum placement placement,
+                          bool (*holds)(const struct lock_table *table, struct slice host))
+{
+    const struct slice boot_id = counted_boot_id(table, node, placement);
+    struct ordered_cursor at = ordered_first(&table->fleet.agents);
+    for (const struct table_agent *agent; slice_is_present(boot_id) && (agent = agents_next(&at)) != NULL;) {
+        if (slice_equal(agent->image.boot_id, boot_id) && holds(table, agent->image.host)) {
+            return true;
+        }
+    }
+    return holds(table, lock_table_node_host(table, node));
+}
+
+static bool host_has_voter(const struct lock_table *table, struct slice host, const struct reboot_request *request,
+                           enum placement placement)
+{
+    for (size_t i = 0; i < request->n_voters; i++) {
+        if (node_is_on(table, request->voters[i].node, placement, host)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static struct other_voters count_other_voters(const struct lock_table *table, struct slice own_host,
-                                              const struct reboot_request *request)
+                                              const struct reboot_request *request, enum placement placement)
 {
     struct other_voters others = {0};
     for (size_t i = 0; i < request->n_voters; i++) {
         const struct voter_fact *voter = &request->voters[i];
-        const struct slice host = lock_table_node_host(table, voter->node);
-        if (slice_equal(host, own_host)) {
+        if (node_is_on(table, voter->node, placement, own_host)) {
             continue;
         }
         struct voter_tally *tally = &others.missing;
-        if (voter->is_up && !host_may_go_down(table, host)) {
+        if (voter->is_up && !node_has_host(table, voter->node, placement, host_may_go_down)) {
             tally = &others.staying;
-        } else if (host_is_rebooting(table, host)) {
+        } else if (node_has_host(table, voter->node, placement, host_is_rebooting)) {
             tally = &others.rebooting;
         }
         tally->count++;
@@ -101,21 +152,37 @@ static struct other_voters count_other_voters(const struct lock_table *table, st
     return others;
 }
 
-static struct reboot_obstacle find_needed_node(const struct lock_table *table, struct slice host,
-                                               const struct reboot_request *request)
+static struct reboot_obstacle check_majority(const struct lock_table *table, struct slice host,
+                                             const struct reboot_request *request, enum placement placement)
 {
-    const struct other_voters others = count_other_voters(table, host, request);
+    if (!host_has_voter(table, host, request, placement)) {
+        return no_obstacle;
+    }
+    const struct other_voters others = count_other_voters(table, host, request, placement);
     size_t n_others = others.staying.count + others.rebooting.count + others.missing.count;
     size_t majority = request->n_voters / 2 + 1;
-    bool has_voter = n_others < request->n_voters;
     bool can_keep_majority = n_others >= majority;
-    if (!has_voter || !can_keep_majority || others.staying.count >= majority) {
+    if (!can_keep_majority || others.staying.count >= majority) {
         return no_obstacle;
     }
     if (others.staying.count + others.rebooting.count >= majority) {
         return (struct reboot_obstacle){REBOOT_AWAITS_REBOOTING_NODE, others.rebooting.last};
     }
     return (struct reboot_obstacle){REBOOT_AWAITS_MISSING_NODE, others.missing.last};
+}
+
+/* Boot ids only add reasons to wait. If all nodes run in containers on one kernel, no host can keep the majority by boot id, but the
+ * hosts that have the nodes' names still take turns. */
+static struct reboot_obstacle find_needed_node(const struct lock_table *table, struct slice host,
+                                               const struct reboot_request *request)
+{
+    if (table->numbers.rules_version >= RULES_VERSION_SHARED_BOOT_IDS) {
+        const struct reboot_obstacle obstacle = check_majority(table, host, request, ON_SAME_KERNEL);
+        if (obstacle.kind != REBOOT_AWAITS_NOTHING) {
+            return obstacle;
+        }
+    }
+    return check_majority(table, host, request, ON_MATCHED_HOST);
 }
 
 /* ---- a pause ---- */

@@ -102,6 +102,8 @@
 #define RULES_VERSION_SKIP_OVERLAP       8u
 /* An agent's rejected file has prefixes, under which its problem is shown although the agent lists no job there. */
 #define RULES_VERSION_REJECTION_PREFIXES 8u
+/* A reboot's check of the majority counts a node on every host that has its boot id. */
+#define RULES_VERSION_SHARED_BOOT_IDS    8u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

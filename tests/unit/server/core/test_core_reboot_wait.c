@@ -8,6 +8,7 @@
 #include <stdio.h>
 
 #include "core/hosts.h"
+#include "core/model/feature_version.h"
 #include "core/model/permit.h"
 #include "firings.h"
 
@@ -110,6 +111,81 @@ static void a_node_counts_as_gone_from_the_permission_until_it_is_back(void **st
     fixture_close(&f);
 }
 
+static void put_node(struct fixture *f, const char *name, const char *boot_id)
+{
+    const struct command put = {COMMAND_PUT_NODE, .put_node = {slice_of(name), slice_of(boot_id)}};
+    expect_code(fixture_apply(f, &put), OUTCOME_DONE);
+}
+
+static void put_agent(struct fixture *f, const char *host, const char *boot_id)
+{
+    const struct agent_report report = {.version = slice_of("1"),
+                                        .forget_after_ms = HOUR_MS,
+                                        .jobs = slice_of(""),
+                                        .cannot_start = slice_of(""),
+                                        .boot_id = slice_of(boot_id)};
+    const struct heartbeat_command heartbeat = {.host = slice_of(host), .agent = slice_of("main"), .report = report};
+    expect_code(fixture_apply(f, &(struct command){COMMAND_HEARTBEAT, .heartbeat = heartbeat}), OUTCOME_DONE);
+}
+
+/* The machine db has the node a, and a container with an agent of its own. */
+static void open_with_container(struct fixture *f, uint32_t rules_version)
+{
+    firings_open_under(f, rules_version, (struct timetable_definition){0});
+    put_node(f, "a", "x");
+    put_agent(f, "db", "x");
+    put_agent(f, "container", "x");
+    assert_false(slice_is_present(lock_table_node_host(f->table, slice_of("a"))));
+}
+
+static void from_version_8_a_node_counts_on_every_host_with_its_boot_id(void **state)
+{
+    (void)state;
+    static const char *const hosts[] = {"db", "container"};
+    for (uint32_t version = 7; version <= 8; version++) {
+        for (size_t i = 0; i < sizeof hosts / sizeof hosts[0]; i++) {
+            struct fixture f;
+            open_with_container(&f, version);
+            const struct turn turn = begin_turn(&f, hosts[i]);
+            assert_int_equal(ask(&f, &turn, 1, "++-").awaits_locks, version == 8);
+            assert_false(ask(&f, &turn, 2, "+++").awaits_locks);
+            fixture_close(&f);
+        }
+    }
+}
+
+static void a_node_counts_as_gone_while_any_host_with_its_boot_id_reboots(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_with_container(&f, rules_version_newest());
+    const struct turn db = begin_turn(&f, "db");
+    const struct turn b = begin_turn(&f, "b");
+    assert_false(ask(&f, &db, 1, "+++").awaits_locks);
+    expect_wait(ask(&f, &b, 1, "+++"), REBOOT_AWAITS_REBOOTING_NODE, "a");
+    expect_wait(ask(&f, &b, 2, "-++"), REBOOT_AWAITS_REBOOTING_NODE, "a");
+    (void)renew(&f, &db, PHASE_VERIFYING, (struct reboot_request){0});
+    assert_false(ask(&f, &b, 3, "+++").awaits_locks);
+    fixture_close(&f);
+}
+
+/* By boot id alone, each of these hosts would have the whole cluster, and could never keep the majority. */
+static void containers_with_the_names_of_nodes_still_wait(void **state)
+{
+    (void)state;
+    static const char *const names[] = {"a", "b", "c"};
+    struct fixture f;
+    firings_open(&f);
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        put_node(&f, names[i], "x");
+        put_agent(&f, names[i], "x");
+    }
+    const struct turn a = begin_turn(&f, "a");
+    expect_wait(ask(&f, &a, 1, "++-"), REBOOT_AWAITS_MISSING_NODE, "c");
+    assert_false(ask(&f, &a, 2, "+++").awaits_locks);
+    fixture_close(&f);
+}
+
 static void only_a_newer_request_changes_a_permitted_reboot(void **state)
 {
     (void)state;
@@ -189,6 +265,9 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_host_waits_only_if_that_keeps_the_majority),
         cmocka_unit_test(a_node_counts_as_gone_from_the_permission_until_it_is_back),
+        cmocka_unit_test(from_version_8_a_node_counts_on_every_host_with_its_boot_id),
+        cmocka_unit_test(a_node_counts_as_gone_while_any_host_with_its_boot_id_reboots),
+        cmocka_unit_test(containers_with_the_names_of_nodes_still_wait),
         cmocka_unit_test(only_a_newer_request_changes_a_permitted_reboot),
         cmocka_unit_test(without_a_sequence_a_grant_neither_shrinks_nor_goes_back),
         cmocka_unit_test(a_repeated_request_gets_no_permission_that_the_first_did_not),
