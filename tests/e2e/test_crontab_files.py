@@ -237,6 +237,21 @@ def test_files_and_keys_that_would_gain_rights_are_refused() -> None:
 
 
 @marks.root
+def test_a_users_crontab_does_not_reboot_the_host() -> None:
+    site = Site()
+    with open_directory() as out:
+        jobs = {"own": "reboot_if=true", "default": ""}
+        text = "".join(f"# baton: job={name} hosts=each {keys}\n@every 1s echo >>{out}/{name}\n" for name, keys in jobs.items())
+        tab = write(site.root / "nobody", f"# baton defaults: reboot_if=true reboot_command=true\n{text}", NOBODY, 0o600)
+        with site.agent(tab, STATE_DIRECTORY=str(out)):
+            wait_for(lambda: all(len(lines_of(out / name)) >= 2 for name in jobs), "both jobs have run twice")
+        warning = 'reboot_if is ignored in the crontab of user "nobody"'
+        equal(baton("agent", f"--crontab={tab}", "--check").stderr.count(warning), 2, "the warnings")
+        write(tab, "# baton: hosts=each reboot_command=true\n@daily true\n", NOBODY, 0o600)
+        check(warning in baton("agent", f"--crontab={tab}", "--set", "reboot_if=true", "--check").stderr, "a default of the agent")
+
+
+@marks.root
 def test_all_that_a_users_crontab_starts_runs_as_that_user() -> None:
     site = Site()
     with open_directory() as out:

@@ -84,6 +84,13 @@ static bool fail_needs_each(struct loader *loader, const struct value *value)
     return loader_fail(loader, value->place, "%s needs hosts: each: add that, or remove %s", value->key, value->key);
 }
 
+/* A host that reboots starts no job of any user, so a user's own crontab can't ask for that, not even through a default from --set. */
+static bool is_withheld(const struct key *key, const struct config_job *job)
+{
+    return config_job_owner(job) != NULL &&
+           (strcmp(key->name, "reboot_if") == 0 || strcmp(key->name, "reboot_command") == 0);
+}
+
 bool job_keys_read(struct loader *loader, const struct value *mapping, const struct value *defaults,
                    struct config_job *job)
 {
@@ -92,7 +99,7 @@ bool job_keys_read(struct loader *loader, const struct value *mapping, const str
         if (!spec_takes(&job->spec, key) && own != NULL) {
             return fail_needs_each(loader, own);
         }
-        if (spec_takes(&job->spec, key) && key->type != KEY_CUSTOM &&
+        if (spec_takes(&job->spec, key) && key->type != KEY_CUSTOM && !is_withheld(key, job) &&
             !read_key(loader, key, mapping, own != NULL ? own : keys_get(defaults, key), job)) {
             return false;
         }

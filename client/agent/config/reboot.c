@@ -55,7 +55,15 @@ void reboot_check_job(struct loader *loader, const struct value *mapping, const 
                       const struct config_job *job, const struct user *user)
 {
     const struct value *command = value_get(mapping, "reboot_command");
+    const struct value *check = value_or_default(mapping, defaults, "reboot_if");
     char why[PROGRAM_WHY_BYTES];
+    if (config_job_owner(job) != NULL && job->spec.is_rolling && !value_is_off(check)) {
+        loader_warn(loader, mapping->place,
+                    "reboot_if is ignored in the crontab of user \"%s\", since a reboot holds back all jobs of the "
+                    "host: remove it, or move the job to a file of root",
+                    config_job_owner(job));
+        return;
+    }
     if (job->spec.reboot_if == NULL) {
         if (command != NULL) {
             loader_warn(loader, command->place, "reboot_command has no effect without reboot_if");
@@ -69,7 +77,7 @@ void reboot_check_job(struct loader *loader, const struct value *mapping, const 
     if (loader->options->is_portable) {
         return;
     }
-    const struct place place = value_or_default(mapping, defaults, "reboot_if")->place;
+    const struct place place = check->place;
     if (!unit_is_elsewhere(loader->config) && !reboot_can_store(why)) {
         loader_warn(loader, place, "%s", why);
     }
