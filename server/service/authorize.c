@@ -230,13 +230,14 @@ static bool host_is_foreign(const struct lock_table *table, const struct permit 
     return host.n_agents > 0;
 }
 
-/* A reboot holds back all jobs of its host. Both parts of JOB@HOST may contain an @, and this node may not have the lock yet. */
+/* A reboot holds back all jobs of its host. Both parts of JOB@HOST may contain an @, and this node may not have the lock yet.
+ * A bound API token can renew only its holder's locks, so it reaches no other host. */
 static bool request_reboots_foreign_host(const struct request *request, const struct permit *permit)
 {
     const struct command *command = &request->parsed.command;
     struct replica *replica = request->service->replica;
     if (command->kind != COMMAND_RENEW || command->renew.phase != PHASE_REBOOTING || permit_covers_all(permit) ||
-        replica == NULL || replica_table(replica) == NULL) {
+        slice_is_present(permit->holder) || replica == NULL || replica_table(replica) == NULL) {
         return false;
     }
     const struct slice id = command->renew.schedule_id;
@@ -277,7 +278,7 @@ static const char *request_refuse_permit(struct request *request, const struct p
     const char *refused = permit_refuse(permit, &parsed->command);
     if (refused == NULL && request_reboots_foreign_host(request, permit)) {
         return "The token's prefixes cover no job of this host's agents, so it can't reboot the host. Use a token that "
-               "covers one.";
+               "covers one, or that is bound to this host.";
     }
     return refused;
 }

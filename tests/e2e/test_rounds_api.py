@@ -123,19 +123,21 @@ def test_one_host_reboots_at_a_time_and_gets_no_new_lock() -> None:
         equal(done(enter(node, firmware, "rebooting"))["phase"], "rebooting", "once the first reboot is over")
 
 
-def test_a_token_reboots_no_host_whose_agents_have_only_other_jobs() -> None:
+def test_an_unbound_token_reboots_no_host_whose_agents_have_only_other_jobs() -> None:
     tokens = TokenFile()
-    web = bearer(tokens.add("web", "lock", "web.*"))
+    web, bound = bearer(tokens.add("web", "lock", "web.*")), bearer(tokens.add("own", "lock", "web.*", "own"))
+    cases = (("db", ["db.dump"], web, 403), ("both", ["db.dump", "web.sync"], web, 200), ("bare", None, web, 200),
+             ("own", ["db.dump"], bound, 200), ("other", ["db.dump"], bound, 403))
     with Guarded(tokens) as cluster:
         node = cluster.start().followers()[0]
-        for host, jobs, status in (("db", ["db.dump"], 403), ("both", ["db.dump", "web.sync"], 200), ("bare", None, 200)):
+        for host, jobs, token, status in cases:
             if jobs is not None:
                 done(beat(node, host, jobs=jobs))
             job = f"web.patch-{host}"
             join(node, job, host)
             lock = granted(ask(node, job, host))
             done(node.status(f"{job}@{host}"))  # so that this node has applied the heartbeat
-            answer = node.request("POST", f"/locks/{job}@{host}/renew", {"token": lock["token"], "phase": "rebooting"}, web)
+            answer = node.request("POST", f"/locks/{job}@{host}/renew", {"token": lock["token"], "phase": "rebooting"}, token)
             equal(answer.status, status, host)
 
 
