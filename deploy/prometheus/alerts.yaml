@@ -289,11 +289,16 @@ groups:
           summary: "{{ $labels.schedule }} is overdue: it hasn't succeeded for longer than its policy expects"
           runbook_url: docs/operations/monitoring.md#batonscheduleoverdue
 
-      # A failed attempt that is repeated with success in the meantime is nobody's business.
+      # Failed runs are no problem while `baton status` accepts them: the next attempt is not yet late, the job is paused, or the host of
+      # a rolling job is drained. `job_id` finds the job of such a host's schedule, JOB@HOST.
       - alert: BatonScheduleFailing
         expr: |
-          max by (cluster, schedule) (baton_schedule_consecutive_failures) > 0
-            unless on (cluster, schedule) max_over_time(baton_job_acknowledged[2m])
+          max without (job_id) (label_replace(
+            max by (cluster, schedule) (baton_schedule_consecutive_failures) > 0,
+            "job_id", "$1", "schedule", "([^@]+).*"
+          ) unless on (cluster, job_id) label_replace(
+            max_over_time(baton_job_acknowledged[2m]) or baton_job_state{state=~"ok|new|paused"}, "job_id", "$1", "schedule", "([^@]+).*"
+          ))
         for: 15m
         labels:
           severity: warning
@@ -344,8 +349,9 @@ groups:
           summary: "A lock was force-released through {{ $labels.instance }}: make sure that its job has stopped"
           runbook_url: docs/operations/monitoring.md#batonforcedrelease
 
+      # `baton status` notes a pause after the same week. A planned pause counts from its start.
       - alert: BatonFreezeTooLong
-        expr: time() - max by (cluster, scope) (baton_freeze_created_timestamp_seconds) > 86400
+        expr: time() - max by (cluster, scope) (baton_freeze_created_timestamp_seconds) > 7 * 86400
         labels:
           severity: warning
         annotations:
@@ -367,15 +373,22 @@ groups:
   - name: baton-firings
     rules:
       # What an outage made a schedule miss is recorded afterwards, and may be old by then.
+      # As in `baton status`, a firing may be skipped on purpose, by a pause (`frozen`), or by the drain of a rolling job's host.
+      # The counters can't tell that drain from a plain job's, which BatonJobFailing reports, as it does an `@at` job's pause.
       - alert: BatonFiringMissed
         expr: |
           max without (job_id) (label_replace(
-            time() - max by (cluster, schedule, reason) (max_over_time(baton_schedule_last_missed_timestamp_seconds[15m])) < 900
+            time() - max by (cluster, schedule, reason) (
+              max_over_time(baton_schedule_last_missed_timestamp_seconds{reason!~"frozen|drained"}[15m])
+                or max_over_time(baton_schedule_last_missed_timestamp_seconds{reason="drained", schedule!~".*@.*"}[15m])
+            ) < 900
               or time() - max by (cluster, schedule, reason) (
                 baton_schedule_last_missed_timestamp_seconds{reason="service_down"}
                   unless on (cluster, schedule, reason) baton_schedule_last_missed_timestamp_seconds offset 15m
               ) < 7 * 86400
-              or on (cluster, reason) sum by (cluster, reason) (increase(baton_firings_missed_total{reason!~"skipped|rebooting"}[14m])) > 0,
+              or on (cluster, reason) sum by (cluster, reason) (
+                increase(baton_firings_missed_total{reason!~"skipped|rebooting|frozen|drained"}[14m])
+              ) > 0,
             "job_id", "$1", "schedule", "([^@]+).*"
           ) unless on (cluster, job_id) label_replace(
             max_over_time(baton_job_acknowledged[15m]), "job_id", "$1", "schedule", "([^@]+).*"

@@ -28,13 +28,14 @@ tests:
               summary: "No backup was taken of cluster kept for more than a day"
               runbook_url: docs/operations/monitoring.md#batonbackupstale
 
-  - name: a freeze is forgotten, and another one is an hour old
+  # The pauses began six and three days before the first sample.
+  - name: a pause is forgotten, and another one lasts for a holiday of four days
     interval: 10m
     input_series:
       - series: baton_freeze_created_timestamp_seconds{cluster="c", instance="n1", scope="db.*"}
-        values: "0x180"
+        values: "-518400x180"
       - series: baton_freeze_created_timestamp_seconds{cluster="c", instance="n1", scope="web"}
-        values: "_x144 86400x20"
+        values: "-259200x180"
     alert_rule_test:
       - eval_time: 24h
         alertname: BatonFreezeTooLong
@@ -44,7 +45,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c, scope: "db.*"}
             exp_annotations:
-              summary: "db.* has been paused for 1d 1h 0m 0s: its jobs don't run"
+              summary: "db.* has been paused for 7d 1h 0m 0s: its jobs don't run"
               runbook_url: docs/operations/monitoring.md#batonfreezetoolong
 
   - name: a healthy cluster for two days, with a backup each night, jobs, and a change of leader

@@ -441,6 +441,47 @@ tests:
               summary: "nightly fails: 3 consecutive runs without a success"
               runbook_url: docs/operations/monitoring.md#batonschedulefailing
 
+  - name: failed runs raise no alert in a pause, on a drained host or if acknowledged, nor until a retry is late
+    interval: 1m
+    input_series:
+      - series: baton_schedule_consecutive_failures{cluster="c", instance="n1", schedule="report"}
+        values: "1x40"
+      - series: baton_job_state{cluster="c", instance="n1", schedule="report", state="paused"}
+        values: "1x40"
+      - series: baton_schedule_consecutive_failures{cluster="c", instance="n1", schedule="compact@drained"}
+        values: "1x40"
+      - series: baton_job_state{cluster="c", instance="n1", schedule="compact", state="ok"}
+        values: "1x40"
+      - series: baton_schedule_consecutive_failures{cluster="c", instance="n1", schedule="patch@db-1"}
+        values: "1x40"
+      - series: baton_job_state{cluster="c", instance="n1", schedule="patch", state="failing"}
+        values: "1x40"
+      - series: baton_job_acknowledged{cluster="c", instance="n1", schedule="patch", state="failing"}
+        values: "1x40"
+      - series: baton_schedule_consecutive_failures{cluster="c", instance="n1", schedule="import"}
+        values: "1x40"
+      - series: baton_job_state{cluster="c", instance="n1", schedule="import", state="ok"}
+        values: "1x20 stale"
+      - series: baton_job_state{cluster="c", instance="n1", schedule="import", state="failing"}
+        values: "_x21 1x19"
+    alert_rule_test:
+      - {eval_time: 20m, alertname: BatonScheduleFailing, exp_alerts: []}
+      - {eval_time: 20m, alertname: BatonJobFailing, exp_alerts: []}
+      - eval_time: 21m
+        alertname: BatonJobFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, schedule: import}
+            exp_annotations:
+              summary: "import is failing"
+              runbook_url: docs/operations/monitoring.md#batonjobfailing
+      - eval_time: 36m
+        alertname: BatonScheduleFailing
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, schedule: import}
+            exp_annotations:
+              summary: "import fails: 1 consecutive runs without a success"
+              runbook_url: docs/operations/monitoring.md#batonschedulefailing
+
   - name: a lock with a policy expires, one without, and none
     interval: 1m
     input_series:
@@ -573,6 +614,34 @@ tests:
           - exp_labels: {severity: warning, cluster: c, reason: service_down}
             exp_annotations:
               summary: "A firing in cluster c was missed: service_down"
+              runbook_url: docs/operations/monitoring.md#batonfiringmissed
+
+  # `skip_if` and `overlap: skip` both count as skipped, and have no series by schedule.
+  - name: firings are skipped on purpose, by a pause and by a drain, and only a plain job's drain is a problem
+    interval: 1m
+    input_series:
+      - series: baton_schedule_last_missed_timestamp_seconds{cluster="c", instance="n1", schedule="report", reason="frozen"}
+        values: "_x2 120x10"
+      - series: baton_schedule_last_missed_timestamp_seconds{cluster="c", instance="n1", schedule="patch@db-1", reason="drained"}
+        values: "_x2 120x10"
+      - series: baton_schedule_last_missed_timestamp_seconds{cluster="c", instance="n1", schedule="backup", reason="drained"}
+        values: "_x8 480x4"
+      - series: baton_firings_missed_total{cluster="c", instance="n1", reason="frozen"}
+        values: "0 0 1x10"
+      - series: baton_firings_missed_total{cluster="c", instance="n1", reason="drained"}
+        values: "0 0 1x5 2x4"
+      - series: baton_firings_missed_total{cluster="c", instance="n1", reason="skipped"}
+        values: "0+1x12"
+    alert_rule_test:
+      - eval_time: 7m
+        alertname: BatonFiringMissed
+        exp_alerts: []
+      - eval_time: 10m
+        alertname: BatonFiringMissed
+        exp_alerts:
+          - exp_labels: {severity: warning, cluster: c, schedule: backup, reason: drained}
+            exp_annotations:
+              summary: "A firing of backup was missed: drained"
               runbook_url: docs/operations/monitoring.md#batonfiringmissed
 
   - name: a firing failed, and later one of a schedule without series
