@@ -426,24 +426,59 @@ two_kernels_are_left() {
     [ "$(on n3 'dpkg -l "linux-image-1*"' | awk '$1 == "ii" { print $3 }' | xargs | tee /dev/stderr)" = '7 8' ]
 }
 
+# check_names JOB TEXT: the job fails, and status quotes this output.
+check_names() {
+    fails "$1" && ! admin "status $1" >"$scratch/status" && tee /dev/stderr <"$scratch/status" | grep -q "$2"
+}
+
+# The new shop needs the installed libshop removed.
+kept_back_package_is_reported() {
+    admin 'trigger patch-check --wait' && publish_deb "$shared/debs" libshop2 9 'Breaks: libshop' 'Replaces: libshop' &&
+        publish_deb "$shared/debs" shop 9 'Depends: libshop2' && admin 'trigger patch --wait' && is_patched 8 &&
+        check_names patch-check 'apt keeps back: shop' && admin 'status patch'
+}
+
+# First the package itself is held, although it can't be upgraded anyway. Then only its library is.
+apt_hold_is_fine() {
+    on n3 'apt-mark hold shop' && admin 'trigger patch-check --wait' && on n3 'apt-mark unhold shop; apt-mark hold libshop' &&
+        publish 10 && admin 'trigger patch --wait' && is_patched 8 && admin 'trigger patch-check --wait'
+}
+
 # ---- With dnf: on n4 ----
 
-# publish_rpm NAME VERSION
+# publish_rpm NAME VERSION [TAG]
 publish_rpm() {
-    printf '%s\n' "Name: $1" "Version: $2" 'Release: 1' 'Summary: test' 'License: none' 'BuildArch: noarch' %description %files >"$shared/spec" &&
+    printf '%s\n' "Name: $1" "Version: $2" 'Release: 1' 'Summary: test' 'License: none' 'BuildArch: noarch' "${3:-}" %description %files >"$shared/spec" &&
         on n4 'rpmbuild --quiet -bb --define "_rpmdir /shared/rpms" /shared/spec; createrepo_c -q /shared/rpms'
 }
 
-# Debian's dnf-plugins-core also enables the plugin `local`, whose repository doesn't exist.
+# Debian's dnf-plugins-core also enables the plugin `local`, whose repository doesn't exist. `best` is RHEL's default.
 dnf_is_set_up() {
     publish_rpm shop 1 && on n4 'echo 1 >/etc/baton/stage; mkdir -p /etc/yum.repos.d; sed -i "s/^enabled.*/enabled = false/" /etc/dnf/plugins/local.conf
-        printf "[test]\nname=test\nbaseurl=file:///shared/rpms\ngpgcheck=0\n" >/etc/yum.repos.d/test.repo; dnf install -y shop' &&
-        add n4 dnf dnf.yaml 'job: patch' 'job: dnf' pg_isready true
+        printf "[test]\nname=test\nbaseurl=file:///shared/rpms\ngpgcheck=0\n" >/etc/yum.repos.d/test.repo; dnf install -y shop
+        printf "[main]\nbest=True\n" >/etc/dnf/dnf.conf' &&
+        add n4 dnf dnf.yaml 'job: patch' 'job: dnf' 'job: patch' 'job: dnf' pg_isready true 'retry_delay: 30s' 'retry_delay: 1s' \
+            'retry_delay: 30s' 'retry_delay: 1s'
 }
 
 # n4 would stay off after a reboot.
 dnf_upgrades() {
     publish_rpm shop 2 && admin 'trigger dnf --wait' && on n4 'dnf list --installed shop-2'
+}
+
+dnf_retries_a_download() {
+    rpm=$shared/rpms/noarch/shop-3-1.noarch.rpm
+    publish_rpm shop 3 && mv "$rpm" "$rpm.away" && begin download admin 'trigger dnf --wait' && agent_logs n4 'shop-3-1.noarch.rpm' &&
+        mv "$rpm.away" "$rpm" && end download && on n4 'dnf list --installed shop-3'
+}
+
+skipped_package_is_reported() {
+    admin 'trigger dnf-check --wait' && publish_rpm shop 4 'Requires: missing' && admin 'trigger dnf --wait' &&
+        check_names dnf-check 'nothing provides missing' && admin 'status dnf'
+}
+
+dnf_hold_is_fine() {
+    on n4 'echo excludepkgs=shop >>/etc/dnf/dnf.conf' && admin 'trigger dnf-check --wait'
 }
 
 # dnf_fails_without PATH REASON
@@ -492,8 +527,13 @@ step 'apt: it finishes after dpkg was killed while configuring' upgrade_is_finis
     'dpkg --unpack libshop.deb shop.deb; KILL_DPKG=1 dpkg --force-confold --configure -a'
 step 'apt: a broken package fails the turn, and its next version installs' broken_package_fails
 step 'apt: two of eight kernels are left' two_kernels_are_left
+step 'apt: a kept-back package fails the check, and not the turn' kept_back_package_is_reported
+step 'apt: a hold fails neither' apt_hold_is_fine
 step 'dnf: a host has an RPM' dnf_is_set_up
 step 'dnf: its upgrade causes no reboot' dnf_upgrades
+step 'dnf: a failed download is retried' dnf_retries_a_download
+step 'dnf: a skipped package fails the check, and not the turn' skipped_package_is_reported
+step 'dnf: an excluded package passes the check' dnf_hold_is_fine
 step 'dnf: a missing repository fails the turn' dnf_fails_without /shared/rpms 'exit.code'
 step 'dnf: a missing plugin fails the turn without a reboot' dnf_fails_without /usr/lib/python3/dist-packages/dnf-plugins/needs_restarting.py unverified
 step 'dnf: a new glibc causes one reboot' dnf_reboots
