@@ -1,7 +1,8 @@
 #!/bin/sh
-# Patches and reboots three hosts under systemd, with the job of docs/guides/recipes.md. They are installed from the archive
-# by the README's commands, and also run the nodes n1 to n3. Only the job's `verify` is replaced. Triggers start four rounds: a clean
-# one, one with obstacles, one in which the canary doesn't boot, and one in which a host returns without its service.
+# Patches and reboots three hosts under systemd, with the jobs of docs/guides/recipes.md. They are installed from the archive
+# by the README's commands, and also run the nodes n1 to n3. Only the recipe's `pg_isready` is replaced. After a round with nothing
+# to upgrade, triggers start six more: a slow but clean one, one with obstacles, one in which the canary doesn't boot, one in which a
+# host returns without its service, one in which the canary crashes after its turn, and one that breaks the canary's node.
 #
 #   tests/deploy/packages/reboots.sh        ends with a line `N passed, N failed`
 #
@@ -14,7 +15,7 @@ scratch=$root/build/packages-test/reboots
 debs=$scratch/repository
 suite=$(. /etc/os-release && printf %s "$VERSION_CODENAME")
 hosts='db-1 db-2 db-3'
-DEADLINE_SECONDS=2400
+DEADLINE_SECONDS=3000
 # shellcheck source=tests/deploy/packages/support.sh
 . "$here/support.sh"
 # shellcheck source=tests/deploy/packages/systems.sh
@@ -81,6 +82,7 @@ rebooted() {
 # ---- the patches ----
 
 # publish VERSION: the package of a small server that takes a while to start. Each upgrade lasts while /run/hold exists, and asks for a reboot.
+# If /run/break-node exists, the upgrade instead removes a library that batond needs.
 publish() {
     package=$scratch/deb/shop
     install -D /dev/stdin "$package/usr/bin/shop" <<'END'
@@ -104,7 +106,13 @@ END
     install -D /dev/stdin "$package/DEBIAN/postinst" <<'END'
 #!/bin/sh
 while [ -e /run/hold ]; do sleep 0.2; done
-if [ -z "$2" ]; then systemctl enable --now shop; else touch /run/reboot-required; fi
+if [ -z "$2" ]; then
+    systemctl enable --now shop
+elif [ -e /run/break-node ]; then
+    rm /usr/local/lib/baton/server/libuv.so.* && { systemctl restart batond || :; }
+else
+    touch /run/reboot-required
+fi
 END
     publish_deb "$debs" shop "$1"
 }
@@ -137,9 +145,14 @@ status_says() {
     [ $? = 1 ] && tee /dev/stderr <"$scratch/status" | grep -qE "$1"
 }
 
-# Runs the first command that status has printed, as it stands.
+# What status has printed after each "Next:".
+next_commands() {
+    tr -d '\r' <"$scratch/status" | sed -n 's/^ *Next: //p'
+}
+
+# Runs the first of these, as it stands.
 follow_next() {
-    next=$(tr -d '\r' <"$scratch/status" | sed -n 's/^ *Next: //p' | head -n 1)
+    next=$(next_commands | head -n 1)
     echo "$next" | grep . && on admin "$next"
 }
 
@@ -217,22 +230,35 @@ inhibit() {
         within 30 prints archiver on "$1" 'systemd-inhibit --list'
 }
 
-# ---- round 1: clean ----
+# ---- round 1: clean, but slow after a quiet week ----
+
+# Without an estimate, a run would now count as stuck after `guessed_limit` seconds, or sooner.
+week_is_quiet() {
+    began=$(date +%s)
+    on admin 'baton trigger patch --wait' && guessed_limit=$((3 * ($(date +%s) - began + 1) + 60)) &&
+        on admin 'baton trigger patch-check --wait' && each "$hosts" has_succeeded 1 && each "$hosts" is_patched 1
+}
+
+# A notifier reports within 10 s.
+slow_upgrade_raises_no_alert() {
+    each "$hosts" inhibit delay && on db-1 'touch /run/hold' && begin_round 2 && on admin 'baton trigger patch' &&
+        within 120 prints half-configured on db-1 'dpkg -s shop' && dpkg=$(pgrep -x dpkg) && sleep $((guessed_limit + 15)) &&
+        on admin 'baton status' && ! messages | grep . && kill -0 "$dpkg"
+}
 
 # db-2 stays away for a firing of tidy, and for longer than the 30 s after which a missing agent or node is reported.
 round_is_clean() {
     echo 65 >"$scratch/db-2.delay"
-    each "$hosts" inhibit delay && begin_round 2 && on admin 'baton trigger patch' && within 600 watch_round >/dev/null &&
-        rm "$scratch/db-2.delay" || return 1
+    on db-1 'rm /run/hold' && within 600 watch_round >/dev/null && rm "$scratch/db-2.delay" || return 1
     grep -E '^(job|host|agent)' "$scratch/seen" | sort -u | tee "$scratch/states"
-    ! grep -vE '^job\s+\w+\s+(new|ok)\s' "$scratch/states" && grep -q 'db-2 rebooting' "$scratch/states" &&
+    ! grep -vE '^job\s+\S+\s+(new|ok)\s' "$scratch/states" && grep -q 'db-2 rebooting' "$scratch/states" &&
         grep -q 'waits for stage 1' "$scratch/states" && is_green && each "$hosts" is_patched 2
 }
 
 watch_round() {
     sleep 1
     on admin 'baton status' >>"$scratch/seen"
-    [ "$(wc -l <"$scratch/reboots")" -ge 3 ] && each "$hosts" has_succeeded 1
+    [ "$(wc -l <"$scratch/reboots")" -ge 3 ] && each "$hosts" has_succeeded 2
 }
 
 # The hosts of a stage keep this order in later rounds.
@@ -272,7 +298,7 @@ majority_is_kept() {
 }
 
 obstacles_cost_nothing() {
-    on db-2 'systemctl stop inhibitor' && within 600 each "$hosts" has_succeeded 2 && rebooted db-1 "$second" "$third" &&
+    on db-2 'systemctl stop inhibitor' && within 600 each "$hosts" has_succeeded 3 && rebooted db-1 "$second" "$third" &&
         each "$hosts" is_patched 3 && is_green && ! messages | grep 'Job patch'
 }
 
@@ -308,7 +334,7 @@ next_patches_no_other_host() {
 }
 
 round_goes_on_after_repair() {
-    switch_on db-1 && within 600 each "$hosts" has_succeeded 3 && rebooted db-1 "$second" "$third" && each "$hosts" is_patched 4 &&
+    switch_on db-1 && within 600 each "$hosts" has_succeeded 4 && rebooted db-1 "$second" "$third" && each "$hosts" is_patched 4 &&
         is_green && within 120 prints 'patch has recovered' messages
 }
 
@@ -326,13 +352,46 @@ round_is_halted() {
 
 next_finishes_after_repair() {
     on "$second" 'rm /var/lib/shop-corrupt; systemctl restart shop' && within 30 on "$second" shop-ready && follow_next &&
-        within 300 has_succeeded "$third" 4 && rebooted db-1 "$second" "$third" && each "$hosts" is_patched 5 && is_green
+        within 300 has_succeeded "$third" 5 && rebooted db-1 "$second" "$third" && each "$hosts" is_patched 5 && is_green
+}
+
+# ---- round 5: the canary crashes after its turn ----
+
+# The minute between two turns is time enough to notice that the canary is down.
+canary_crashes() {
+    each "$hosts" on 'sed -i "/job: patch$/a\    pause: 1m" /etc/baton/agent.yaml; systemctl restart baton-agent' && is_green &&
+        begin_round 6 && on admin 'baton trigger patch' && within 600 rebooted db-1 && within 300 has_succeeded db-1 6 &&
+        kill -KILL "$(cat "$scratch/db-1.leader")" && within 180 job_says 'db-2.*halted'
+}
+
+# Any problem's advice could let the round go on, such as a drain for the sake of another job.
+no_next_patches_another_host() {
+    status_says 'db-1.* down' && next_commands >"$scratch/commands" && grep . "$scratch/commands" || return 1
+    while read -r command; do
+        on admin "$command"
+    done <"$scratch/commands"
+    sleep 45
+    rebooted db-1 && each 'db-2 db-3' is_patched 5
+}
+
+# This polls the cluster and not the hosts: a command that enters a host during its shutdown can block the reboot.
+round_goes_on_after_restart() {
+    switch_on db-1 && within 600 each "$hosts" has_succeeded 6 && each "$hosts" is_patched 6 && is_green
+}
+
+# ---- round 6: the upgrade breaks the canary's node ----
+
+broken_node_halts_the_round() {
+    on db-1 'touch /run/break-node' && begin_round 7 && on admin 'baton trigger patch' && within 400 status_says 'batond does not start' &&
+        status_says halted && prints unverified on admin 'baton firings patch@db-1' && each 'db-2 db-3' is_patched 6
 }
 
 step 'three hosts boot' hosts_boot
 step "the README's commands give each host a node, a notifier and an agent" cluster_is_set_up
 step 'each host gets the recipe, and a job that runs every minute' job_is_added
-step 'round 1 patches all hosts despite inhibitors in mode delay, and no job or host ever has a problem' round_is_clean
+step 'in a quiet week there is nothing to upgrade' week_is_quiet
+step "in round 1 the canary's upgrade is slow, and raises no alert" slow_upgrade_raises_no_alert
+step 'the round patches all hosts despite inhibitors in mode delay, and no job or host ever has a problem' round_is_clean
 step 'the canary rebooted first, and no host while another was away' rebooted_in_turn
 step 'no message is sent' stays_silent
 step "in round 2 the canary waits for apt's lock" apt_waits_for_its_lock
@@ -348,6 +407,10 @@ step 'the round goes on when the canary is repaired' round_goes_on_after_repair
 step 'in round 4 a host returns without its service' service_stays_away
 step "it is unverified, the round halts, and the message has the check's last lines" round_is_halted
 step 'after the repair, the command after "Next:" finishes the round' next_finishes_after_repair
+step 'in round 5 the canary crashes after its turn' canary_crashes
+step 'no command after "Next:" patches another host' no_next_patches_another_host
+step 'the round goes on when the canary is started' round_goes_on_after_restart
+step "in round 6 the upgrade breaks the canary's batond, and reaches no other host" broken_node_halts_the_round
 if [ "$failed" -gt 0 ]; then
     on admin 'baton status; baton status patch' 2>&1
     messages
