@@ -528,6 +528,18 @@ static void unack_type(struct incident *incident)
     operator_type("baton unack %s", job_name(incident));
 }
 
+/* Its minimum time between starts may hold back only a retry or a trigger, or several firings. */
+static bool policy_type(struct incident *incident)
+{
+    operator_type("baton schedule set %s --min-hold %" PRId64 "s", job_name(incident), draw_span(30, 3 * 3600));
+    return true;
+}
+
+static void policy_rm_type(struct incident *incident)
+{
+    operator_type("baton schedule rm %s", job_name(incident));
+}
+
 static bool drain_type(struct incident *incident)
 {
     operator_type("baton drain %s", incident->host->machine.host);
@@ -605,6 +617,7 @@ const struct event_kind event_kinds[] = {
     {"read", read_type, .end = NULL},
     /* The fixed seeds draw only the kinds above. */
     {"planned pause", planned_pause_type, resume_type, .is_intended = true, .most_ms = 6 * HOUR_MS},
+    {"policy", policy_type, policy_rm_type, .most_ms = 12 * HOUR_MS},
 };
 const size_t event_kind_count = sizeof event_kinds / sizeof event_kinds[0];
 

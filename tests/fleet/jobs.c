@@ -47,6 +47,8 @@ static void times_draw(struct job_plan *plan)
     spec->retry_delay_ms = draw_optional(spec->attempts > 1 ? 50 : 0, 5 * SECOND_MS, 5 * MINUTE_MS);
     spec->max_runtime_ms = draw_optional(20, 2 * plan->usual_ms, 8 * plan->usual_ms);
     spec->jitter_ms = draw_optional(15, SECOND_MS, MINUTE_MS);
+    spec->wait_ms = draw_optional(20, 10 * SECOND_MS, 20 * MINUTE_MS);
+    spec->skips_if_blocked = spec->window_ms != 0 && chance(20);
     spec->drain_ms = draw_optional(40, 10 * SECOND_MS, 30 * MINUTE_MS);
     int64_t gap_ms = spec->period_ms != 0 ? spec->period_ms : 3 * HOUR_MS;
     spec->expected_every_ms = draw_optional(20, 2 * gap_ms, 4 * gap_ms);
@@ -337,10 +339,12 @@ void job_render(struct buffer *text, const struct job_spec *spec, const char *na
     duration_render(text, "retry_delay", spec->retry_delay_ms);
     duration_render(text, "max_runtime", spec->max_runtime_ms);
     duration_render(text, "jitter", spec->jitter_ms);
+    duration_render(text, "wait", spec->wait_ms);
     duration_render(text, "drain", spec->drain_ms);
     duration_render(text, "expected_every", spec->expected_every_ms);
     constraints_render(text, spec);
     key_render(text, spec->allows_overlap, "overlap: allow");
+    key_render(text, spec->skips_if_blocked, "if_blocked: skip");
     key_render(text, spec->runs_misfire, "misfire: run");
     key_render(text, spec->reports_output, "report_output: true");
     key_render(text, spec->has_limit, "limit: heavy");

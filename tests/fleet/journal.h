@@ -53,10 +53,12 @@ struct job_spec {
     int64_t retry_delay_ms;
     int64_t max_runtime_ms;
     int64_t jitter_ms;
+    int64_t wait_ms;
     int64_t drain_ms;
     int64_t expected_every_ms;
     int attempts;
     bool allows_overlap;
+    bool skips_if_blocked;
     bool runs_misfire;
     bool reports_output;
     bool is_rolling; /* hosts: each */
@@ -149,6 +151,8 @@ enum verb {
     VERB_HOST_RM,
     VERB_ACK,
     VERB_UNACK,
+    VERB_SET_POLICY, /* schedule set --min-hold */
+    VERB_RM_POLICY,
     VERB_RUN,  /* a one-off `baton run JOB` on a holder that has no agent, possibly with --after or --group */
     VERB_READ, /* any command that changes nothing */
 };
@@ -165,6 +169,7 @@ struct action {
     bool is_without;       /* --without HOST */
     int64_t from_ms;       /* the instant of --from; 0: none */
     int64_t until_ms;      /* of a pause, freeze, drain or acknowledgement; NEVER: no end was given */
+    int64_t min_hold_ms;   /* of a policy */
     int64_t rerun_ms;      /* the instant of --firing; 0: none */
     uint64_t trigger;      /* N of the `trigger-N` that it opened */
     bool is_advice;    /* it is the "Next:" of a finding, as printed, and the operator has repaired what caused that */

@@ -64,6 +64,13 @@ static void command_read_word(struct command *command, const char *word, const c
         command->waits = true;
     } else if (strcmp(word, "--force") == 0) {
         action->is_forced = true;
+    } else if (strcmp(word, "--min-hold") == 0) {
+        action->verb = VERB_SET_POLICY;
+        action->min_hold_ms = strtol(value, NULL, 10) * SECOND_MS;
+    } else if (strcmp(word, "rm") == 0 && strcmp(command->words[1], "schedule") == 0) {
+        action->verb = VERB_RM_POLICY;
+    } else if (strcmp(word, "--timetable") == 0) { /* that leaves the policy alone */
+        action->verb = VERB_READ;
     } else if (strcmp(word, "--for") == 0) {
         command->for_ms = strtol(value, NULL, 10) * SECOND_MS;
     } else if (strcmp(word, "--from") == 0) {

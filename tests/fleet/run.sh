@@ -20,6 +20,7 @@ fi
 "$program" --from 17 --seeds 2 --hours 24 --hosts 2 --jobs 8 --nodes 1 --event 'command hangs' "$@" || exit
 # The first seeds have few reboots of hosts with nodes.
 "$program" --from 4 --patching "$@" || exit
-# They have no planned pauses.
+# They have no planned pauses, and no policies.
+"$program" --from 2 --hours 12 --hosts 3 --jobs 8 --nodes 1 --event policy "$@" || exit
 "$program" --from 2 --seeds 3 --hours 12 --hosts 3 --jobs 8 --nodes 1 --event 'planned pause' "$@" || exit
 exec "$program" --from 1 --seeds "${BATON_FLEET_SEEDS:-16}" --workers "$(nproc)" "$@"

@@ -44,11 +44,17 @@ int64_t holds_find_first(const struct spans all[HOLD_COUNT], unsigned holds, int
     return first_ms;
 }
 
-/* The holds at which a host may give the firing up, by the reference of the agent. Excuse: may-not-wait. */
+/* The holds at which a host may give the firing up, by the reference of the agent. Excuse: may-not-wait, no-window. */
 static unsigned firing_find_final_holds(const struct firing *firing)
 {
     unsigned holds = HOLD_BIT(HOLD_SKIP) | HOLD_BIT(HOLD_CLOCK);
-    if (firing->spec->window_ms > 0 || firing->spec->is_rolling) {
+    if (spec_waits_for_window(firing->spec)) {
+        return holds;
+    }
+    if (firing->id.trigger == 0 && firing->spec->stage_key == STAGE_KEY_NONE) {
+        holds |= HOLD_BIT(HOLD_MIN_HOLD);
+    }
+    if (firing->spec->is_rolling) {
         return holds;
     }
     holds |= HOLD_BIT(HOLD_NO_PROGRAM) | HOLD_BIT(HOLD_DECLINE);
@@ -89,7 +95,8 @@ static int64_t firing_find_catch_up(const struct history *history, const struct 
 {
     const struct job_spec *spec = firing->spec;
     if (firing->id.trigger != 0 || spec->period_ms == 0 ||
-        (spec->window_ms > 0 && firing_was_requested(history, firing) && !firing_may_be_skipped(history, firing))) {
+        (spec_waits_for_window(spec) && firing_was_requested(history, firing) &&
+         !firing_may_be_skipped(history, firing))) {
         return NEVER;
     }
     return spec->is_rolling || spec->runs_misfire ? firing->due_ms + spec->period_ms : 0;
@@ -101,7 +108,8 @@ static int64_t firing_find_wait_limit(const struct firing *firing, struct spans 
 {
     int64_t began_ms = spans_find_next(hold, firing->due_ms - EDGE_MS);
     int64_t limit_ms = firing->due_ms + HOUR_MS - NOTICE_MS;
-    bool applies = firing->spec->window_ms == 0 && firing->id.trigger == 0 && began_ms <= firing->due_ms + NOTICE_MS;
+    bool applies =
+        !spec_waits_for_window(firing->spec) && firing->id.trigger == 0 && began_ms <= firing->due_ms + NOTICE_MS;
     return applies && spans_find_end(hold, began_ms) >= limit_ms ? limit_ms : NEVER;
 }
 
@@ -127,7 +135,7 @@ int64_t firing_find_patience(const struct history *history, const struct firing 
     const struct spans *holds = job->holds[machine];
     const struct job_spec *spec = firing->spec;
     int64_t from_ms = firing->due_ms - EDGE_MS;
-    if (spec->window_ms == 0 && firing->id.trigger == 0 &&
+    if (!spec_waits_for_window(spec) && firing->id.trigger == 0 &&
         spans_touch(holds[HOLD_PAUSE], from_ms, firing->due_ms + spec->jitter_ms + NOTICE_MS)) {
         return 0; /* a member waits only for a pause that begins during its wait */
     }

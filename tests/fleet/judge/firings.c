@@ -16,6 +16,16 @@ int64_t spec_find_window(const struct job_spec *spec, struct firing_id id)
     return id.trigger == 0 && spec->period_ms > 0 ? spec->period_ms : HOUR_MS;
 }
 
+bool spec_waits_for_window(const struct job_spec *spec)
+{
+    return spec->window_ms > 0 && !spec->skips_if_blocked;
+}
+
+int64_t spec_find_on_time(const struct job_spec *spec)
+{
+    return ON_TIME_MS + spec->jitter_ms + spec->wait_ms;
+}
+
 bool firing_reruns_older(const struct firing *later, const struct firing *firing)
 {
     const struct job_spec *spec = firing->spec;

@@ -154,8 +154,8 @@ static int64_t turn_find_successor(const struct history *history, const struct f
 static int64_t turn_find_abandonment(const struct history *history, const struct firing *firing, int turn)
 {
     const struct job_spec *spec = firing->spec;
-    bool may_wait =
-        spec->window_ms > 0 || spec->is_rolling || spec->parent_count > 0 || spec->has_limit || firing->id.trigger != 0;
+    bool may_wait = spec_waits_for_window(spec) || spec->is_rolling || spec->parent_count > 0 || spec->has_limit ||
+                    firing->id.trigger != 0;
     for (int i = 0; i < history->journal->machine_count; i++) {
         const struct spans *holds = history->jobs[firing->job].holds[i];
         int64_t asked_ms = firing->due_ms + spec->jitter_ms + EDGE_MS;
@@ -163,7 +163,10 @@ static int64_t turn_find_abandonment(const struct history *history, const struct
         may_wait |= holds_find_first(holds, waits, firing->due_ms) <= asked_ms;
     }
     int64_t at_ms =
-        may_wait ? turn_find_chance(history, firing, turn, false).at_ms : firing->due_ms + spec->jitter_ms + ON_TIME_MS;
+        may_wait ? turn_find_chance(history, firing, turn, false).at_ms : firing->due_ms + spec_find_on_time(spec);
+    if (spec->wait_ms > 0) {
+        at_ms = time_max(at_ms, firing->due_ms + spec_find_on_time(spec));
+    }
     for (int i = 0; i < history->journal->machine_count && at_ms != NEVER; i++) {
         const struct machine *machine = &history->machines[i];
         if (turn_has_machine(history, firing, turn, i) && spans_touch(machine->alive, firing->due_ms, at_ms) &&

@@ -10,7 +10,7 @@
 #define EDGE_MS     (2 * SECOND_MS)  /* clock skew and the latency of a request */
 #define NOTICE_MS   (45 * SECOND_MS) /* 30 s without a heartbeat, the 10 s between two, and a retry */
 #define GRACE_MS    (2 * MINUTE_MS)  /* the "2 minutes" of promises 4 and 5 */
-#define ON_TIME_MS  MINUTE_MS        /* a firing is on time for so long, plus its jitter */
+#define ON_TIME_MS  MINUTE_MS        /* a firing is on time for so long, plus its jitter and wait */
 #define MARGIN_MS   (30 * SECOND_MS) /* the default of the key `margin` */
 #define RECOVERY_MS (3 * HOUR_MS)    /* of the calm, for the operator to follow a chain of advice */
 
@@ -133,6 +133,7 @@ enum hold {
     HOLD_DRAIN,
     HOLD_HALT,
     HOLD_OWN_RUN,
+    HOLD_MIN_HOLD,
     HOLD_PARALLEL,
     HOLD_GROUP,
     HOLD_LIMIT,
@@ -259,6 +260,12 @@ int64_t grant_find_reboot(const struct history *history, const struct grant *gra
 
 /* The window of a firing, with the defaults. */
 int64_t spec_find_window(const struct job_spec *spec, struct firing_id id);
+
+/* Whether a host waits until the window ends for a firing that is blocked or declined. */
+bool spec_waits_for_window(const struct job_spec *spec);
+
+/* How long after its instant a firing is on time. */
+int64_t spec_find_on_time(const struct job_spec *spec);
 
 /* Whether `later` reruns a firing that is older than `firing`. */
 bool firing_reruns_older(const struct firing *later, const struct firing *firing);

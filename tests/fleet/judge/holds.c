@@ -143,6 +143,31 @@ static struct spans job_find_halts(const struct history *history, int index, int
     return halts;
 }
 
+/* While a policy is in force, its minimum time follows each start. In a rolling job, that is a start on the same host. */
+static struct spans job_find_min_holds(const struct history *history, int index, const struct job_spec *spec, int host)
+{
+    struct arena *arena = history->arena;
+    const struct journal *journal = history->journal;
+    const struct job *job = &history->jobs[index];
+    struct spans holds = {0};
+    for (const struct journal_entry *entry = journal->entries; entry < journal->entries + journal->entry_count;
+         entry++) {
+        const struct action *policy = entry_find_action(entry, VERB_SET_POLICY);
+        if ((policy == NULL && entry_find_action(entry, VERB_RM_POLICY) == NULL) || entry->action->job != index) {
+            continue;
+        }
+        spans_truncate(&holds, entry->at_ms + EDGE_MS);
+        for (size_t i = 0; policy != NULL && i < job->grant_count; i++) {
+            const struct run *run = job->grants[i]->run;
+            if (run_is_attempt(run) && (!spec->is_rolling || job->grants[i]->host == host)) {
+                spans_add(arena, &holds, time_max(run->granted_ms, policy->began_ms),
+                          run->granted_ms + policy->min_hold_ms + EDGE_MS);
+            }
+        }
+    }
+    return holds;
+}
+
 static void hold_add(struct arena *arena, struct spans *hold, const struct version *version, struct spans spans)
 {
     *hold = spans_unite(arena, *hold, spans_intersect(arena, version->claimed, spans));
@@ -166,6 +191,7 @@ static void job_add_key_holds(struct history *history, int index, const struct v
         hold_add(arena, &holds[HOLD_HALT], version,
                  spans_subtract(arena, halts, job->members[machine->host].failed.surely));
         hold_add(arena, &holds[HOLD_OWN_RUN], version, job_find_own_runs(arena, job, spec, machine->host));
+        hold_add(arena, &holds[HOLD_MIN_HOLD], version, job_find_min_holds(history, index, spec, machine->host));
         hold_add(arena, &holds[HOLD_PARALLEL], version, full);
         hold_add(arena, &holds[HOLD_REBOOT], version, reboots);
         hold_add(arena, &holds[HOLD_GROUP], version, group_full);

@@ -13,7 +13,8 @@ static bool spec_equals(const struct job_spec *a, const struct job_spec *b)
 {
     bool has_same_times = a->period_ms == b->period_ms && a->offset_ms == b->offset_ms &&
                           a->window_ms == b->window_ms && a->estimate_ms == b->estimate_ms &&
-                          a->jitter_ms == b->jitter_ms && a->runs_misfire == b->runs_misfire &&
+                          a->jitter_ms == b->jitter_ms && a->wait_ms == b->wait_ms &&
+                          a->skips_if_blocked == b->skips_if_blocked && a->runs_misfire == b->runs_misfire &&
                           a->expected_every_ms == b->expected_every_ms;
     bool has_same_attempts =
         a->attempts == b->attempts && a->retry_delay_ms == b->retry_delay_ms && a->allows_overlap == b->allows_overlap;

@@ -72,7 +72,7 @@ static void grant_judge_skipped_round(const struct verdict *verdict, const struc
 {
     const struct history *history = verdict->history;
     const struct firing *firing = grant->firing;
-    int64_t until_ms = firing->due_ms + firing->spec->jitter_ms + ON_TIME_MS + EDGE_MS;
+    int64_t until_ms = firing->due_ms + spec_find_on_time(firing->spec) + EDGE_MS;
     if (firing->spec->is_rolling && firing->spec->window_ms == 0 && firing->id.trigger == 0 &&
         grant->run->granted_ms > until_ms &&
         spans_cover(history->jobs[firing->job].paused.surely, firing->due_ms, until_ms) &&

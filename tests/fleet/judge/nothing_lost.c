@@ -12,7 +12,8 @@ static const char *const hold_names[HOLD_COUNT] = {
     [HOLD_HALT] = "halt",        [HOLD_OWN_RUN] = "run",        [HOLD_PARALLEL] = "turn",
     [HOLD_GROUP] = "group",      [HOLD_LIMIT] = "limit",        [HOLD_DECLINE] = "only-if",
     [HOLD_SKIP] = "skip-if",     [HOLD_NO_PROGRAM] = "program", [HOLD_OWN_REBOOT] = "own-reboot",
-    [HOLD_REBOOT] = "reboot",    [HOLD_STAGE] = "stage",        [HOLD_CLOCK] = "clock"};
+    [HOLD_REBOOT] = "reboot",    [HOLD_STAGE] = "stage",        [HOLD_CLOCK] = "clock",
+    [HOLD_MIN_HOLD] = "min-hold"};
 
 /* ---- firings ---- */
 

@@ -85,7 +85,7 @@ static bool job_is_yet_to_fire(const struct history *history, int index, int64_t
 /* Whether a pause may have made the hosts give up a firing that was still waiting. Excuse: no-window. */
 static bool firing_is_ended_by_pause(const struct history *history, const struct firing *firing, int64_t until_ms)
 {
-    if (firing->spec->window_ms > 0 || firing->spec->is_rolling || firing->id.trigger != 0 ||
+    if (spec_waits_for_window(firing->spec) || firing->spec->is_rolling || firing->id.trigger != 0 ||
         firing_count_attempts(firing) > 0) {
         return false;
     }

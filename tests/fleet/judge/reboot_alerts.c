@@ -75,7 +75,8 @@ static struct reboots reboots_find(const struct history *history)
 /* Whether a turn that never started met anything but reboots and a pause. Excuse: closed-window, crowded-out. */
 static bool miss_is_explained(const struct history *history, const struct firing *firing, int64_t at_ms)
 {
-    static const enum hold holds[] = {HOLD_HALT, HOLD_GROUP, HOLD_LIMIT, HOLD_DECLINE, HOLD_NO_PROGRAM, HOLD_STAGE};
+    static const enum hold holds[] = {HOLD_HALT,       HOLD_GROUP, HOLD_LIMIT,   HOLD_DECLINE,
+                                      HOLD_NO_PROGRAM, HOLD_STAGE, HOLD_MIN_HOLD};
     const struct job *job = &history->jobs[firing->job];
     const struct job_spec *spec = firing->spec;
     int64_t until_ms = time_min(firing->closes_ms, at_ms);

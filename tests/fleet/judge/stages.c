@@ -141,7 +141,7 @@ static struct part member_find_part(const struct history *history, const struct 
     struct spans waiting = spans_make(arena, firing->due_ms, turn->granted_ms);
     if (turn->attempts == 0) {
         unsigned refused = HOLD_BIT(HOLD_DECLINE) | HOLD_BIT(HOLD_GROUP) | HOLD_BIT(HOLD_PARALLEL) |
-                           HOLD_BIT(HOLD_REBOOT) | HOLD_BIT(HOLD_HALT);
+                           HOLD_BIT(HOLD_REBOOT) | HOLD_BIT(HOLD_HALT) | HOLD_BIT(HOLD_MIN_HOLD);
         waiting = spans_unite(arena, silent, host_find_holds(history, firing, host, refused, window));
     }
     struct spans excused = spans_unite(arena, member->paused.surely, history->hosts[host].drained.surely);

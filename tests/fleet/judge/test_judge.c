@@ -417,6 +417,19 @@ static void pause_ends_in_window(struct builder *builder, bool is_broken)
     add_action(builder, 50, VERB_PAUSE, JOB, NONE)->until_ms = minute(is_broken ? 115 : 118);
 }
 
+static void blocked_firing_is_skipped(struct builder *builder, bool is_broken)
+{
+    builder->job->skips_if_blocked = !is_broken;
+    add_action(builder, 50, VERB_PAUSE, JOB, NONE)->until_ms = minute(70);
+}
+
+static void min_hold_fills_window(struct builder *builder, bool is_broken)
+{
+    add_action(builder, 5, VERB_SET_POLICY, JOB, NONE)->min_hold_ms = 2 * HOUR_MS;
+    add_run(builder, JOB, A, 10, 11, COMMAND_SUCCEEDED)->firing.planned_ms = minute(DUE - DAY);
+    add_action(builder, is_broken ? 100 : 125, VERB_RM_POLICY, JOB, NONE);
+}
+
 static void agents_start_late(struct builder *builder, bool is_broken)
 {
     builder->job->runs_misfire = is_broken;
@@ -676,6 +689,12 @@ static void all_hosts_decline(struct builder *builder, bool is_broken)
         add_condition(builder, 10, machine, CONDITION_DECLINES, true);
     }
     add_probes(builder, 0, END, "ok", "");
+}
+
+static void wait_delays_loss(struct builder *builder, bool is_broken)
+{
+    all_hosts_decline(builder, true);
+    builder->job->wait_ms = (is_broken ? END - 70 : END) * MINUTE_MS;
 }
 
 static void parent_was_paused(struct builder *builder, bool is_broken)
@@ -1043,6 +1062,8 @@ static const struct test_case cases[] = {
     CASE(leader_moves, "3.stage-not-reported", "after-change"),
     CASE(stage_is_not_checked_again, "3.stage-not-reported", "before-start"),
     CASE(pause_ends_in_window, "4.firing-not-started", "waited-for-pause"),
+    CASE(blocked_firing_is_skipped, "4.firing-not-started", "waited-for-pause"),
+    CASE(min_hold_fills_window, "4.firing-not-started", "waited-for-min-hold"),
     CASE(agents_start_late, "4.firing-not-started", "waited-for-agent"),
     CASE(clone_starts_after_skip, "4.firing-not-started", "clone"),
     CASE(clocks_stay_wrong, "4.firing-not-started", "single"),
@@ -1072,6 +1093,7 @@ static const struct test_case cases[] = {
     CASE(rerun_hides_failure, "5.problem-not-shown", "older-rerun-succeeded"),
     CASE(two_triggers_share_a_run, "5.problem-not-shown", "triggered"),
     CASE(all_hosts_decline, "5.problem-not-shown", "given-up"),
+    CASE(wait_delays_loss, "5.problem-not-shown", "wait"),
     CASE(parent_was_paused, "5.problem-not-shown", "parent-paused"),
     CASE(pause_ends_wait_of_parent, "5.problem-not-shown", "parent-paused"),
     CASE(halt_is_not_shown, "5.problem-not-shown", "halted"),
