@@ -7296,12 +7296,14 @@ components:
           maxItems: 2048
           items: {type: string, maxLength: 256}
         next:
-          description: The commands that end it once the fault is repaired, in order, quoted for a shell.
+          description: >-
+            The commands that end it once the fault is repaired, in order, quoted for a shell. They are always safe, so they only
+            show where to look if no safe command would end it.
           type: array
           maxItems: 8192
           items: {type: string, maxLength: 4096}
         alternative:
-          description: Only if there is one. A further command, after its purpose.
+          description: Only if there is one. A further command, after its purpose and what it will cause.
           type: string
           maxLength: 4096
         acknowledged:
@@ -7363,7 +7365,7 @@ components:
                 type: [string, "null"]
                 maxLength: 256
         purpose:
-          description: Only in `alternative_action`. When to prefer it, in words.
+          description: Only in `alternative_action`. When to prefer it and what it will cause, in words.
           type: string
           maxLength: 256
     JobList:

@@ -82,6 +82,7 @@ baton_room(core
         status/notes.c
         status/notifiers.c
         status/overdue.c
+        status/pending_run.c
         status/report.c
         status/removed_jobs.c
         status/retry.c

@@ -54,17 +54,33 @@ struct ancestors {
         bool is_rolling;
         bool has_round;   /* of its last planned instant, which a later edit of the timetable can prevent */
         bool is_scripted; /* as in struct job_status */
+        bool is_pending;  /* it is running or waiting to run, so it needs no trigger */
+        bool lacks_host;  /* a host that has a stage is absent */
     } list[STATUS_ANCESTORS];
     size_t count;
-    bool has_running; /* one of them holds a lock */
+};
+
+/* What decides which firings of its parents a firing waits for. */
+struct waiting_firing {
+    int64_t at_s;     /* its instant, or the one that it repeats; 0: a trigger that is opened now */
+    uint64_t trigger; /* 0: it is planned */
+    bool is_rerun;
+};
+
+/* The runs that a schedule has without a further trigger. */
+struct pending_run {
+    bool is_running;              /* and no newer firing has ended */
+    bool is_waiting;              /* a host is expected to ask for an open firing */
+    struct waiting_firing firing; /* the newest such firing; else zero */
 };
 
 /* What has become of a new run since the problem. */
 enum retry_state { RETRY_NONE, RETRY_WAITING, RETRY_RUNNING, RETRY_SKIPPED };
 
-/* What decides whether to advise a trigger. A job that is not rolling has only the first four. */
+/* What decides whether to advise a trigger. A job that is not rolling has only the members up to `job`. */
 struct retry_facts {
     enum retry_state state;
+    struct pending_run pending;
     bool awaits_parent;   /* an open firing was last refused as `dependency` */
     bool has_open_firing; /* that a request for the current firing would get */
     struct slice job;
@@ -75,6 +91,9 @@ struct retry_facts {
     struct slice freeze_scope;    /* absent: it is not paused */
     bool is_unfinished;           /* the host's last turn has failed, or still has its lock */
     bool is_unfinished_elsewhere; /* the same in another job, if the host is away */
+    bool has_stage;
+    bool has_other_failures;     /* other hosts of the job have failed too */
+    struct slice missing_canary; /* an absent host of an earlier stage; absent: none */
 };
 
 struct job_cause {
@@ -339,11 +358,13 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
 struct ancestor_query {
     const struct permit *permit;
     struct slice after; /* the parents */
-    /* A timetable's last instant up to now, which the core can't compute. 0: there is none. */
-    int64_t (*last_instant_s)(void *arg, const struct timetable_definition *definition);
+    struct waiting_firing child;
+    struct status_time now;
+    /* A timetable's last instant up to `at_s`, which the core can't compute. 0: there is none. */
+    int64_t (*last_instant_s)(void *arg, const struct timetable_definition *definition, int64_t at_s);
     void *arg;
 };
-/* The jobs to trigger so that a child can start: the parents that have not succeeded, and the ancestors that those would wait for. */
+/* The jobs that keep a child from starting: the parents that have not succeeded, and the ancestors that those would wait for. */
 struct ancestors status_find_ancestors(struct lock_table *table, const struct ancestor_query *query);
 
 /* Makes the summary collect the causes for a new acknowledgement. Call it before the first step. */

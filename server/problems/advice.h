@@ -1,4 +1,7 @@
-/* advice: the actions that end a problem, as data. Status prints each as a command line after "Next:". */
+/* advice: the actions that end a problem, as data. Status prints each as a command line after "Next:".
+ *
+ * These actions are always safe. They never kill a run whose host may be alive, never run a job a second time that is waiting to run,
+ * and never continue a round past a missing host. A command that does is the alternative, whose purpose says what it will cause. */
 #ifndef BATON_PROBLEMS_ADVICE_H
 #define BATON_PROBLEMS_ADVICE_H
 
@@ -48,6 +51,10 @@ struct advised_action {
 /* The action that ends the freeze of this scope. */
 struct advised_action advised_end_of_freeze(struct slice scope);
 
+/* The purposes of the alternatives that give up on a host. Each says what the command will cause. */
+#define PURPOSE_OF_DRAIN   "If it stays away, so that the other hosts run its rolling jobs without it"
+#define PURPOSE_OF_HOST_RM "If it stays away, to forget it, so that the other hosts run its rolling jobs without it"
+
 /* Calls `visit` for each option that is set, in the order of the command line. A flag has an absent value. */
 void advised_action_visit_options(const struct advised_action *action,
                                   void (*visit)(void *arg, const char *name, struct slice value), void *arg);
@@ -59,7 +66,7 @@ void advised_action_render(const struct advised_action *action, struct buffer *l
 struct advice {
     struct buffer actions; /* to be taken in this order */
     struct advised_action alternative;
-    const char *purpose;   /* of the alternative, a literal; NULL: there is none */
+    const char *purpose;   /* of the alternative, a literal without a colon; NULL: there is none */
     bool bars_triggers;    /* the actions of its effects must not trigger the job either */
     size_t n_root_actions; /* the first ones are about another job, which has its own if it has a problem */
     struct arena texts;

@@ -34,7 +34,7 @@ static void add_down_host(struct problem_list *list, const struct host_facts *ho
     problem->is_absence = true;
     advice_add(&problem->advice, (struct advised_action){ADVISE_HOSTS, .host = host->name});
     if (is_down) {
-        advice_set_alternative(&problem->advice, "If it stays away",
+        advice_set_alternative(&problem->advice, PURPOSE_OF_DRAIN,
                                (struct advised_action){ADVISE_DRAIN, .host = host->name});
     }
 }
@@ -62,7 +62,8 @@ static void add_rejection(struct problem_list *list, const struct agent_facts *f
     buffer_printf(&problem->text, "%s Fix the file, check it with `baton agent --check`, and %s the agent.",
                   is_sentence ? "" : ".", agent->state == AGENT_UP ? "reload" : "start");
     if (agent->state != AGENT_UP) {
-        advice_set_alternative(&problem->advice, "If that agent is not to run again",
+        advice_set_alternative(&problem->advice,
+                               "If that agent is not to run again, so that rolling jobs go on without it",
                                (struct advised_action){ADVISE_HOST_RM, .host = agent->host});
     }
 }

@@ -14,6 +14,10 @@ void job_add_notes(const struct job_status *job, struct problem_list *list);
 /* Also for a job that is paused, or about to have a problem. The caller closes it. */
 struct advice job_advice(const struct job_status *job);
 
+/* For tests: the name of the rule that gives this advice (NULL: none applies), and of each rule in order (NULL after the last). */
+const char *job_advice_rule(const struct job_status *job);
+const char *job_advice_rule_at(size_t position);
+
 /* ---- job_cause.c ---- */
 
 const char *job_describe_cause(const struct job_status *job, struct buffer *text); /* sentences; returns the code */

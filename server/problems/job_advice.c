@@ -1,6 +1,13 @@
-/* The safest action that ends a job's problem once its fault is repaired. An action only reads where the repair alone ends the
- * problem, or where nothing could take a trigger. */
+/* The advice for a job comes from the first rule that applies. The table `rules` at the end of this file has their order.
+ *
+ * A rule's actions end the problem once its fault is repaired. They only show where to look if the repair alone ends the problem, or
+ * if the command that ends it is not safe (see advice.h). That command is then the rule's alternative. */
 #include "problems/job.h"
+
+#define PURPOSE_OF_GOING_ON "To go on without that host, so that the other hosts run the job"
+#define PURPOSE_OF_WAIVER   "To go on without a success there, so that the other hosts run the job"
+
+/* ---- actions ---- */
 
 static bool job_has_members(const struct job_status *job)
 {
@@ -22,14 +29,9 @@ static struct advised_action action_on_culprit(enum advice_verb verb, const stru
     return action;
 }
 
-static struct advised_action action_on_host(enum advice_verb verb, const struct job_status *job)
+static struct advised_action action_on_host(enum advice_verb verb, struct slice host)
 {
-    return (struct advised_action){verb, .host = job->cause.holder};
-}
-
-static struct advised_action trigger_of_remaining(const struct job_status *job)
-{
-    return (struct advised_action){ADVISE_TRIGGER, .job = job->id, .remaining = true};
+    return (struct advised_action){verb, .host = host};
 }
 
 static struct advised_action action_on_retry(enum advice_verb verb, const struct retry_facts *retry)
@@ -37,142 +39,50 @@ static struct advised_action action_on_retry(enum advice_verb verb, const struct
     return (struct advised_action){verb, .job = retry->job, .host = retry->host};
 }
 
-/* Another trigger would be skipped too, or run the job twice. */
-static void advise_looking(struct advice *advice, struct advised_action action)
+static struct advised_action trigger_of_remaining(const struct job_status *job)
+{
+    return (struct advised_action){ADVISE_TRIGGER, .job = job->id, .remaining = true};
+}
+
+/* For a job that must not be triggered now, not even for the sake of its children. */
+static void add_look(struct advice *advice, struct advised_action action)
 {
     advice_add(advice, action);
     advice->bars_triggers = true;
 }
 
-static void advise_for_skipped(struct advice *advice, struct advised_action trigger)
-{
-    advise_looking(advice, (struct advised_action){ADVISE_HISTORY, .job = trigger.job, .host = trigger.host});
-    advice_set_alternative(advice, "Once skip_if lets it run", trigger);
-}
-
-static void advise_readmission(struct advice *advice, const struct retry_facts *retry)
+/* Ends the drain and the pause that would keep a host from running the job. */
+static void add_readmission(struct advice *advice, const struct retry_facts *retry)
 {
     if (retry->is_drained) {
-        advice_add(advice, (struct advised_action){ADVISE_UNDRAIN, .host = retry->host});
+        advice_add(advice, action_on_host(ADVISE_UNDRAIN, retry->host));
     }
     if (slice_is_present(retry->freeze_scope)) {
         advice_add(advice, advised_end_of_freeze(retry->freeze_scope));
     }
 }
 
-/* A job may have killed the host, and must not get to the next one. A drain applies to all jobs, so no other job advises one either. */
-static void advise_for_absence(struct advice *advice, const struct retry_facts *retry, bool halts)
+static bool run_is_pending(const struct retry_facts *retry)
 {
-    const struct advised_action look = {ADVISE_HOSTS, .host = retry->host};
-    const struct advised_action drain = {ADVISE_DRAIN, .host = retry->host};
-    const struct advised_action waiver = {ADVISE_RESUME, .job = retry->job, .without = retry->host};
-    if (retry->is_unfinished && retry->has_agent) {
-        advise_readmission(advice, retry);
-        if (retry->state == RETRY_WAITING) {
-            advise_looking(advice, look);
-        } else {
-            advice_add(advice, action_on_retry(ADVISE_TRIGGER, retry));
-        }
-        advice_set_alternative(advice, "To go on without that host, so that the other hosts run the job", waiver);
-    } else if (retry->is_unfinished_elsewhere) {
-        advice_add(advice, look);
-        advice_set_alternative(advice, "If it stays away", drain);
-    } else {
-        advice_add(advice, halts ? waiver : drain);
-    }
+    return retry->pending.is_waiting || retry->pending.is_running;
 }
 
-/* Of several failed hosts, the operator repairs the one that the cause names. */
-static struct halt_status halt_to_end(const struct job_status *job)
+static struct advised_action history_of(struct advised_action trigger)
 {
-    struct halt_status halt = job->halt;
-    if (job->cause.kind == CAUSE_HALT && slice_equal(halt.job, job->id) && !job->is_caused_by_plain) {
-        halt.host = job->cause.holder;
-        halt.reason = job->history.problem.view.record.reason;
-        halt.retry = job->cause.retry;
-    }
-    return halt;
+    return (struct advised_action){ADVISE_HISTORY, .job = trigger.job, .host = trigger.host};
 }
 
-/* Lets the other hosts go on without a success of the one that halts them. Other failures stay. */
-static struct advised_action waiver_of_halt(const struct job_status *job, const struct halt_status *halt)
+static void add_look_at_skip(struct advice *advice, struct advised_action trigger)
 {
-    struct advised_action waiver = {ADVISE_RESUME, .job = halt->job, .halt = true};
-    if (!slice_equal(halt->host, job->halt.host)) {
-        waiver.host = halt->host;
-    }
-    return waiver;
+    add_look(advice, history_of(trigger));
+    advice_set_alternative(advice, "Once skip_if lets it run", trigger);
 }
 
-/* If the window has closed, one trigger serves the failed host and those that it has held back. They still wait for its success. */
-static void advise_retry(struct advice *advice, const struct job_status *job, const struct halt_status *halt)
-{
-    const size_t *counts = job->round->counts;
-    bool has_closed_round = slice_equal(halt->job, job->id) && counts[ROUND_MISSED] > 0 &&
-                            counts[ROUND_WAITING] + counts[ROUND_RUNNING] == 0;
-    if (halt->retry.state == RETRY_RUNNING) {
-        advise_looking(advice, action_on_retry(ADVISE_HISTORY, &halt->retry));
-    } else {
-        advise_readmission(advice, &halt->retry);
-        advice_add(advice,
-                   has_closed_round ? trigger_of_remaining(job) : action_on_retry(ADVISE_TRIGGER, &halt->retry));
-    }
-    advice_set_alternative(advice,
-                           has_closed_round ? "To let later rounds go on without a success there"
-                                            : "To go on without a success there",
-                           waiver_of_halt(job, halt));
-}
+/* ---- running the job again ---- */
 
-/* A success on the failed host is the safer way to end the halt, so it comes first if that host has an agent. */
-static void advise_for_halt(struct advice *advice, const struct job_status *job, const struct halt_status *halt)
+static bool round_is_under_way(const struct job_status *job)
 {
-    const struct advised_action retry = action_on_retry(ADVISE_TRIGGER, &halt->retry);
-    if (halt->retry.is_away) {
-        advise_for_absence(advice, &halt->retry, true);
-    } else if (halt->reason == FIRING_REASON_NONE) { /* an absence in another team's job */
-        advice_add(advice, (struct advised_action){ADVISE_DRAIN, .host = halt->host});
-    } else if (halt->retry.state == RETRY_SKIPPED) {
-        advise_for_skipped(advice, retry);
-    } else if (halt->retry.has_agent) {
-        advise_retry(advice, job, halt);
-    } else {
-        advice_add(advice, waiver_of_halt(job, halt));
-        if (slice_equal(halt->job, job->id)) {
-            advice_set_alternative(advice, "To retry it first", retry);
-        }
-    }
-}
-
-/* The token keeps the action from revoking a later run. Only --force ends a revoked lock sooner, which is not safe. */
-static void advise_for_stuck(struct advice *advice, const struct job_status *job)
-{
-    struct advised_action revoke = action_on_culprit(ADVISE_REVOKE, job);
-    revoke.token = job->cause.token;
-    revoke.reason = slice_of("stuck");
-    if (job->cause.is_revoked) {
-        revoke.force = true;
-        advice_add(advice, action_on_host(ADVISE_HOSTS, job));
-        advice_set_alternative(advice, "If the job is certainly dead", revoke);
-    } else {
-        advice_add(advice, revoke);
-    }
-}
-
-/* Whether the cause names a host that is away, and still counts. A drain does not excuse a failure that halts. */
-static bool job_has_lost_host(const struct job_status *job)
-{
-    const struct job_cause *cause = &job->cause;
-    bool names_halt = job_missed_for(job, FIRING_REASON_HALTED) && slice_is_present(job->halt.host);
-    bool outlives_agent = cause->kind == CAUSE_OVERRUN && cause->agent == AGENT_STOPPED;
-    return cause->retry.is_away && !names_halt && !outlives_agent &&
-           (!cause->retry.is_drained || cause->kind == CAUSE_HALT);
-}
-
-/* The cause then only says that no host is left. */
-static bool last_host_died_in_turn(const struct job_status *job)
-{
-    const struct retry_facts *retry = &job->halt.retry;
-    return job->state == JOB_NO_HOST && slice_equal(job->halt.job, job->id) && retry->is_away && retry->is_unfinished;
+    return job->round->counts[ROUND_RUNNING] + job->round->counts[ROUND_WAITING] > 0;
 }
 
 /* Whether the job's problem is a turn that was missed in the newest round for all hosts, which a retry may have followed. */
@@ -185,17 +95,14 @@ static bool problem_is_missed_turn(const struct job_status *job)
            round->counts[ROUND_MISSED] > 0;
 }
 
-/* Whether to advise `trigger --remaining`: several hosts have to run again, or a round is under way, in which the host with the
- * problem may still have its turn. */
+/* Whether to advise `trigger --remaining`, which covers all hosts that have to run again. */
 static bool round_is_unfinished(const struct job_status *job)
 {
     const size_t *counts = job->round->counts;
-    size_t n_left = counts[ROUND_FAILED] + counts[ROUND_MISSED];
-    bool is_under_way = counts[ROUND_RUNNING] + counts[ROUND_WAITING] > 0;
     /* Its host may have succeeded in the round, and is then not among the remaining. */
     bool is_of_one_host = job->cause.kind == CAUSE_LAST_PROBLEM && job->history.problem.view.record.is_solo;
     return job_has_members(job) && !is_of_one_host &&
-           (n_left > 1 || counts[ROUND_MISSED] > 0 || (is_under_way && n_left == 0) || problem_is_missed_turn(job));
+           (counts[ROUND_FAILED] > 1 || counts[ROUND_MISSED] > 0 || problem_is_missed_turn(job));
 }
 
 /* The turn is still open, so `trigger --remaining` would leave its host out. But that host may never ask for it again. */
@@ -205,36 +112,17 @@ static bool turn_may_be_dropped(const struct job_status *job)
            (job_missed_for(job, FIRING_REASON_COOLING_DOWN) && job->history.problem.is_open);
 }
 
-/* Whether an open firing waits for ancestors, none of which runs. It starts once they succeed, and another trigger would wait too. */
-static bool job_awaits_idle_ancestors(const struct job_status *job)
-{
-    return job->cause.retry.awaits_parent && job->cause.ancestors.count > 0 && !job->cause.ancestors.has_running;
-}
-
-static void advise_ancestors(struct advice *advice, const struct job_status *job)
-{
-    for (size_t i = 0; i < job->cause.ancestors.count; i++) {
-        const struct ancestor *ancestor = &job->cause.ancestors.list[i];
-        advice_add(advice, (struct advised_action){ADVISE_TRIGGER, .job = ancestor->id,
-                                                   .remaining = ancestor->has_round, .wait = !ancestor->is_scripted});
-    }
-}
-
 /* Runs the firing again under its own name. One that is still open cannot be rerun, but a trigger makes up for it. So does a
  * host's turn in a rolling job, unless the turn was itself a rerun. */
 static void advise_rerun(struct advice *advice, const struct job_status *job)
 {
-    const struct job_firing *problem = &job->history.problem;
-    const struct firing_image *record = &problem->view.record;
-    bool is_rolling = slice_is_present(job->constraints.job);
-    if (job_awaits_idle_ancestors(job)) {
-        advise_ancestors(advice, job);
-        return;
-    }
     if (round_is_unfinished(job) && !turn_may_be_dropped(job)) {
         advice_add(advice, trigger_of_remaining(job));
         return;
     }
+    const struct job_firing *problem = &job->history.problem;
+    const struct firing_image *record = &problem->view.record;
+    bool is_rolling = slice_is_present(job->constraints.job);
     struct advised_action rerun = action_on_culprit(ADVISE_TRIGGER, job);
     if (job->cause.kind == CAUSE_LAST_PROBLEM && !problem->is_run && !problem->is_open) {
         rerun.firing_s = record->trigger != 0 || is_rolling ? record->rerun_of_s : record->planned_s;
@@ -242,40 +130,388 @@ static void advise_rerun(struct advice *advice, const struct job_status *job)
     advice_add(advice, rerun);
 }
 
-/* The parents' success lets the child start. Its trigger is opened only then, since its window may be shorter than their runs. A
- * rerun would wait for the parents' firings of that time. */
-static void advise_for_child(struct advice *advice, const struct job_status *job)
-{
-    advise_ancestors(advice, job);
-    advice_add(advice, round_is_unfinished(job) ? trigger_of_remaining(job) : action_on_culprit(ADVISE_TRIGGER, job));
-}
-
+/* In a round that is under way, a trigger for all hosts would run the waiting hosts twice. */
 static void advise_for_overdue(struct advice *advice, const struct job_status *job)
 {
-    if (job_awaits_idle_ancestors(job)) {
-        advise_ancestors(advice, job);
-    } else if (job->cause.n_others > 0) {
-        advice_add(advice, action_on_job(ADVISE_TRIGGER, job));
-    } else {
-        advice_add(advice, action_on_culprit(ADVISE_TRIGGER, job));
+    bool is_for_all = job->cause.n_others > 0 && !round_is_under_way(job);
+    advice_add(advice, is_for_all ? action_on_job(ADVISE_TRIGGER, job) : action_on_culprit(ADVISE_TRIGGER, job));
+}
+
+/* ---- pauses and drains ---- */
+
+static bool is_paused(const struct job_status *job)
+{
+    return slice_is_present(job->freeze.scope);
+}
+
+static void advise_for_pause(struct advice *advice, const struct job_status *job)
+{
+    advice_add(advice, advised_end_of_freeze(job->freeze.scope));
+    if (job->cause.kind == CAUSE_OVERDUE && job->has_agent && !run_is_pending(&job->cause.retry)) {
+        advise_for_overdue(advice, job);
     }
 }
 
-/* No agent of that host would run a trigger. It has the job under `baton run`, or has lost it without a withdrawal. */
-static void advise_for_unlisted(struct advice *advice, const struct job_status *job)
+static bool has_only_drained_hosts(const struct job_status *job)
 {
-    struct advised_action removal = action_on_culprit(ADVISE_SCHEDULE_RM, job);
-    removal.timetable = true;
-    advice_add(advice, action_on_culprit(ADVISE_FIRINGS, job));
-    advice_set_alternative(advice, "If that host no longer has the job", removal);
+    return job->state == JOB_NO_HOST && job->absent_host.is_drained;
 }
 
-/* A trigger would run the job a second time. */
-static void advise_awaiting_start(struct advice *advice, const struct job_status *job)
+static void advise_undrain(struct advice *advice, const struct job_status *job)
 {
-    advise_looking(advice, action_on_job(ADVISE_HISTORY, job));
-    advice_set_alternative(advice, "If it has not started a minute after the repair",
-                           action_on_job(ADVISE_TRIGGER, job));
+    advice_add(advice, action_on_host(ADVISE_UNDRAIN, job->absent_host.name));
+}
+
+/* ---- the host that halts the job ---- */
+
+static bool is_halted(const struct job_status *job)
+{
+    return slice_is_present(job->halt.host) && job->state != JOB_NO_HOST;
+}
+
+/* Of several failed hosts, the operator repairs the one that the cause names. */
+static bool cause_is_halt(const struct job_status *job)
+{
+    return job->cause.kind == CAUSE_HALT && slice_equal(job->halt.job, job->id) && !job->is_caused_by_plain;
+}
+
+static const struct retry_facts *halting_host(const struct job_status *job)
+{
+    return cause_is_halt(job) ? &job->cause.retry : &job->halt.retry;
+}
+
+static enum firing_reason halting_reason(const struct job_status *job)
+{
+    return cause_is_halt(job) ? job->history.problem.view.record.reason : job->halt.reason;
+}
+
+/* Lets the other hosts go on without a success of the failed host. The failures of other hosts stay. */
+static struct advised_action waiver_of(struct slice job_id, const struct retry_facts *failed)
+{
+    struct advised_action waiver = {ADVISE_RESUME, .job = job_id, .halt = true};
+    if (failed->has_other_failures) {
+        waiver.host = failed->host;
+    }
+    return waiver;
+}
+
+/* An exit code shows that the host has survived its turn. A host with a stage may be a canary, whose failure must not be passed.
+ * A job that no host has any more cannot do harm. */
+static bool waiver_is_safe(const struct job_status *job, const struct retry_facts *failed, enum firing_reason reason)
+{
+    bool has_no_hosts = !job->has_timetable && !job->is_member && slice_equal(failed->job, job->id);
+    return has_no_hosts || (reason == FIRING_REASON_EXIT_CODE && !failed->has_stage);
+}
+
+/* If the halt of another job in the group has cost this job a firing, this job runs again afterwards. */
+static void add_rerun_after_halt(struct advice *advice, const struct job_status *job)
+{
+    if (job_missed_for(job, FIRING_REASON_HALTED) && !slice_equal(job->halt.job, job->id) && job->has_agent &&
+        !run_is_pending(&job->cause.retry)) {
+        advice->n_root_actions = advice_size(advice);
+        advise_rerun(advice, job);
+    }
+}
+
+/* ---- missing hosts ---- */
+
+/* Whether the cause names a host that is away, and still counts. A drain does not excuse a failure that halts. */
+static bool cause_is_missing_host(const struct job_status *job)
+{
+    const struct job_cause *cause = &job->cause;
+    bool names_halt = job_missed_for(job, FIRING_REASON_HALTED) && slice_is_present(job->halt.host);
+    bool outlives_agent = cause->kind == CAUSE_OVERRUN && cause->agent == AGENT_STOPPED;
+    return cause->retry.is_away && !names_halt && !outlives_agent &&
+           (!cause->retry.is_drained || cause->kind == CAUSE_HALT);
+}
+
+/* The host of a rolling job that is away and has caused the problem, or NULL. */
+static const struct retry_facts *missing_host(const struct job_status *job)
+{
+    const struct retry_facts *halting = halting_host(job);
+    if (cause_is_missing_host(job)) {
+        return &job->cause.retry;
+    }
+    if (!halting->is_away || job->state == JOB_STUCK) {
+        return NULL;
+    }
+    /* Without any host, the cause does not say that the last one died in its turn. */
+    bool died_in_turn = slice_equal(job->halt.job, job->id) && halting->is_unfinished;
+    return is_halted(job) || died_in_turn ? halting : NULL;
+}
+
+static struct advised_action going_on_without(const struct retry_facts *missing)
+{
+    return (struct advised_action){ADVISE_RESUME, .job = missing->job, .without = missing->host};
+}
+
+static bool host_died_in_turn(const struct job_status *job)
+{
+    const struct retry_facts *missing = missing_host(job);
+    return missing != NULL && missing->is_unfinished && missing->has_agent;
+}
+
+static bool retry_awaits_dead_host(const struct job_status *job)
+{
+    return host_died_in_turn(job) && missing_host(job)->pending.is_waiting;
+}
+
+static void advise_awaiting_dead_host(struct advice *advice, const struct job_status *job)
+{
+    const struct retry_facts *missing = missing_host(job);
+    add_readmission(advice, missing);
+    add_look(advice, action_on_host(ADVISE_HOSTS, missing->host));
+    advice_set_alternative(advice, PURPOSE_OF_GOING_ON, going_on_without(missing));
+}
+
+/* The trigger waits for that host, and the other hosts wait for its success. */
+static void advise_retry_of_dead_host(struct advice *advice, const struct job_status *job)
+{
+    const struct retry_facts *missing = missing_host(job);
+    add_readmission(advice, missing);
+    advice_add(advice, action_on_retry(ADVISE_TRIGGER, missing));
+    advice_set_alternative(advice, PURPOSE_OF_GOING_ON, going_on_without(missing));
+    add_rerun_after_halt(advice, job);
+}
+
+static bool host_is_missing(const struct job_status *job)
+{
+    return missing_host(job) != NULL;
+}
+
+/* Nothing shows whether a job has taken the host down, even after a turn that succeeded. So the host always comes back first. */
+static void advise_start_of_host(struct advice *advice, const struct job_status *job)
+{
+    const struct retry_facts *missing = missing_host(job);
+    bool holds_others_back = job->constraints.halts || missing->has_stage || !cause_is_missing_host(job);
+    add_look(advice, action_on_host(ADVISE_HOSTS, missing->host));
+    if (holds_others_back && !missing->is_unfinished_elsewhere) {
+        advice_set_alternative(advice, PURPOSE_OF_GOING_ON, going_on_without(missing));
+    } else {
+        advice_set_alternative(advice, PURPOSE_OF_DRAIN, action_on_host(ADVISE_DRAIN, missing->host));
+    }
+}
+
+static bool canary_is_missing(const struct job_status *job)
+{
+    return job->state == JOB_FAILING && slice_is_present(job->cause.retry.missing_canary);
+}
+
+/* A trigger of one host ignores the stages. */
+static void advise_start_of_canary(struct advice *advice, const struct job_status *job)
+{
+    const struct slice canary = job->cause.retry.missing_canary;
+    add_look(advice, action_on_host(ADVISE_HOSTS, canary));
+    advice_set_alternative(advice, PURPOSE_OF_GOING_ON,
+                           (struct advised_action){ADVISE_RESUME, .job = job->cause.retry.job, .without = canary});
+}
+
+static bool drained_host_is_missing(const struct job_status *job)
+{
+    return job->state == JOB_FAILING && job->cause.retry.is_away;
+}
+
+static void advise_start_of_drained_host(struct advice *advice, const struct job_status *job)
+{
+    advice_add(advice, action_on_host(ADVISE_HOSTS, job->cause.holder));
+    advice_set_alternative(advice, PURPOSE_OF_HOST_RM, action_on_host(ADVISE_HOST_RM, job->cause.holder));
+}
+
+static bool no_host_can_start(const struct job_status *job)
+{
+    return job->state == JOB_NO_HOST || job->cause.kind == CAUSE_CANNOT_START;
+}
+
+static void advise_look_at_hosts(struct advice *advice, const struct job_status *job)
+{
+    advice_add(advice, (struct advised_action){ADVISE_HOSTS, .prefix = job->id});
+}
+
+/* ---- stuck runs ---- */
+
+/* The fencing token keeps the action from revoking a later run. */
+static struct advised_action revocation_of(const struct job_status *job)
+{
+    struct advised_action revoke = action_on_culprit(ADVISE_REVOKE, job);
+    revoke.token = job->cause.token;
+    revoke.reason = slice_of("stuck");
+    return revoke;
+}
+
+static bool lock_is_revoked(const struct job_status *job)
+{
+    return job->state == JOB_STUCK && job->cause.is_revoked;
+}
+
+static void advise_for_revoked_lock(struct advice *advice, const struct job_status *job)
+{
+    struct advised_action revoke = revocation_of(job);
+    revoke.force = true;
+    add_look(advice, action_on_host(ADVISE_HOSTS, job->cause.holder));
+    advice_set_alternative(advice, "If the job is certainly dead, since another run can then start at once", revoke);
+}
+
+static bool holder_is_down(const struct job_status *job)
+{
+    return job->state == JOB_STUCK && job->cause.kind == CAUSE_HOST_DOWN;
+}
+
+static void advise_for_down_holder(struct advice *advice, const struct job_status *job)
+{
+    add_look(advice, action_on_host(ADVISE_HOSTS, job->cause.holder));
+    advice_set_alternative(advice, "To give up on the run, which kills it if that host is still alive",
+                           revocation_of(job));
+}
+
+static bool run_overruns(const struct job_status *job)
+{
+    return job->state == JOB_STUCK;
+}
+
+static void advise_for_overrun(struct advice *advice, const struct job_status *job)
+{
+    add_look(advice, action_on_culprit(ADVISE_SHOW, job));
+    advice_set_alternative(advice, "To kill the run, which may leave its work half done", revocation_of(job));
+}
+
+/* ---- halts ---- */
+
+/* The API token does not cover the job in which that host is absent. */
+static bool is_halted_by_hidden_host(const struct job_status *job)
+{
+    return is_halted(job) && halting_reason(job) == FIRING_REASON_NONE;
+}
+
+static void advise_for_hidden_host(struct advice *advice, const struct job_status *job)
+{
+    add_look(advice, (struct advised_action){.verb = ADVISE_HOSTS});
+    advice_set_alternative(advice, PURPOSE_OF_DRAIN, action_on_host(ADVISE_DRAIN, job->halt.host));
+}
+
+static bool retry_of_halt_was_skipped(const struct job_status *job)
+{
+    return is_halted(job) && halting_host(job)->state == RETRY_SKIPPED;
+}
+
+static void advise_for_skipped_retry_of_halt(struct advice *advice, const struct job_status *job)
+{
+    add_look_at_skip(advice, action_on_retry(ADVISE_TRIGGER, halting_host(job)));
+}
+
+static bool halting_host_has_agent(const struct job_status *job)
+{
+    return is_halted(job) && halting_host(job)->has_agent;
+}
+
+static bool retry_of_halt_is_pending(const struct job_status *job)
+{
+    const struct retry_facts *failed = halting_host(job);
+    return halting_host_has_agent(job) && (run_is_pending(failed) || failed->state == RETRY_RUNNING);
+}
+
+static void advise_awaiting_retry_of_halt(struct advice *advice, const struct job_status *job)
+{
+    const struct retry_facts *failed = halting_host(job);
+    if (failed->state != RETRY_RUNNING) {
+        add_readmission(advice, failed);
+    }
+    add_look(advice, action_on_retry(ADVISE_HISTORY, failed));
+    advice_set_alternative(advice, PURPOSE_OF_WAIVER, waiver_of(job->halt.job, failed));
+}
+
+/* If the window has closed, one trigger serves the failed host and those that it has held back. They still wait for its success. */
+static void advise_retry_of_halt(struct advice *advice, const struct job_status *job)
+{
+    const struct retry_facts *failed = halting_host(job);
+    const struct advised_action waiver = waiver_of(job->halt.job, failed);
+    add_readmission(advice, failed);
+    if (slice_equal(job->halt.job, job->id) && job->round->counts[ROUND_MISSED] > 0 && !round_is_under_way(job)) {
+        advice_add(advice, trigger_of_remaining(job));
+        advice_set_alternative(advice, "To let later rounds go on without a success there", waiver);
+    } else {
+        advice_add(advice, action_on_retry(ADVISE_TRIGGER, failed));
+        advice_set_alternative(advice, PURPOSE_OF_WAIVER, waiver);
+    }
+    add_rerun_after_halt(advice, job);
+}
+
+static bool halt_is_safe_to_waive(const struct job_status *job)
+{
+    return is_halted(job) && waiver_is_safe(job, halting_host(job), halting_reason(job));
+}
+
+static void advise_waiver_of_halt(struct advice *advice, const struct job_status *job)
+{
+    advice_add(advice, waiver_of(job->halt.job, halting_host(job)));
+    if (slice_equal(job->halt.job, job->id)) {
+        advice_set_alternative(advice, "To retry it first", action_on_retry(ADVISE_TRIGGER, halting_host(job)));
+    }
+    add_rerun_after_halt(advice, job);
+}
+
+static void advise_look_at_halt(struct advice *advice, const struct job_status *job)
+{
+    add_look(advice, action_on_retry(ADVISE_HISTORY, halting_host(job)));
+    advice_set_alternative(advice, PURPOSE_OF_WAIVER, waiver_of(job->halt.job, halting_host(job)));
+}
+
+/* ---- parents ---- */
+
+static bool ancestor_needs_trigger(const struct ancestor *ancestor)
+{
+    return !ancestor->is_pending && !ancestor->lacks_host;
+}
+
+static void add_ancestors(struct advice *advice, const struct job_status *job)
+{
+    const struct ancestors *ancestors = &job->cause.ancestors;
+    for (const struct ancestor *ancestor = ancestors->list; ancestor < ancestors->list + ancestors->count; ancestor++) {
+        if (ancestor_needs_trigger(ancestor)) {
+            advice_add(advice,
+                       (struct advised_action){ADVISE_TRIGGER, .job = ancestor->id, .remaining = ancestor->has_round,
+                                               .wait = !ancestor->is_scripted});
+        }
+    }
+}
+
+static bool firing_awaits_ancestors(const struct job_status *job)
+{
+    return job->cause.retry.awaits_parent && job->cause.retry.pending.is_waiting && job->cause.ancestors.count > 0;
+}
+
+/* The open firing starts by itself once the ancestors have succeeded. */
+static void advise_for_waiting_child(struct advice *advice, const struct job_status *job)
+{
+    size_t n_before = advice_size(advice);
+    add_ancestors(advice, job);
+    if (advice_size(advice) == n_before) {
+        add_look(advice, (struct advised_action){ADVISE_HISTORY, .job = job->cause.ancestors.list[0].id});
+    }
+}
+
+static bool child_was_missed(const struct job_status *job)
+{
+    return job_missed_for(job, FIRING_REASON_DEPENDENCY);
+}
+
+/* The child's trigger comes last, since its window may be shorter than the ancestors' runs. A rerun would wait for the parents'
+ * firings of that time. */
+static void advise_for_missed_child(struct advice *advice, const struct job_status *job)
+{
+    add_ancestors(advice, job);
+    advice_add(advice, round_is_unfinished(job) ? trigger_of_remaining(job) : action_on_culprit(ADVISE_TRIGGER, job));
+}
+
+/* ---- other failures ---- */
+
+static bool retry_was_skipped(const struct job_status *job)
+{
+    return job->cause.retry.state == RETRY_SKIPPED;
+}
+
+static void advise_for_skipped_retry(struct advice *advice, const struct job_status *job)
+{
+    add_look_at_skip(advice, action_on_culprit(ADVISE_TRIGGER, job));
 }
 
 /* A script gets the open firing before any trigger, which would then be missed. It would not ask for a rerun either. */
@@ -284,35 +520,96 @@ static void advise_for_script(struct advice *advice, const struct job_status *jo
     advice_add(advice, action_on_job(job->cause.retry.has_open_firing ? ADVISE_FIRINGS : ADVISE_TRIGGER, job));
 }
 
-static void advise_for_failure(struct advice *advice, const struct job_status *job)
+/* The failure is within max_failures, or no host has the job any more. */
+static bool failed_host_cannot_retry(const struct job_status *job)
 {
-    const struct retry_facts *retry = &job->cause.retry;
-    if (retry->state == RETRY_SKIPPED) {
-        advise_for_skipped(advice, action_on_culprit(ADVISE_TRIGGER, job));
-    } else if (job_is_being_retried(job)) {
-        advise_looking(advice, action_on_culprit(ADVISE_HISTORY, job));
-    } else if (job_awaits_script(job)) {
-        advise_for_script(advice, job);
-    } else if (job->cause.kind == CAUSE_OVERDUE && job->has_timetable && job->has_agent) {
-        advise_for_overdue(advice, job);
-    } else if (job->cause.kind == CAUSE_HALT && !retry->has_agent && (job->has_agent || !job->has_timetable)) {
-        /* The failure is within max_failures, or no host has the job any more. */
-        const struct slice whole_job = job->is_member ? job->constraints.job : job->id;
-        advice_add(advice, (struct advised_action){ADVISE_RESUME, .job = whole_job, .halt = true});
-    } else if (job->cause.kind == CAUSE_LAST_PROBLEM && job->cause.is_unlisted && job->has_agent &&
-               !job->is_caused_by_plain) {
-        advise_for_unlisted(advice, job);
-    } else if (job_missed_for(job, FIRING_REASON_DEPENDENCY)) {
-        advise_for_child(advice, job);
-    } else if (job_missed_for(job, FIRING_REASON_DECLINED) && job->history.problem.view.record.state == FIRING_OPEN) {
-        /* The host tries its stage command again, and a trigger would ignore the stages. */
-        advice_add(advice, action_on_culprit(ADVISE_FIRINGS, job));
-    } else if (job->cause.kind == CAUSE_LAST_PROBLEM && job->history.problem.is_awaited && job->has_agent &&
-               !slice_is_present(job->constraints.job)) {
-        advise_awaiting_start(advice, job);
-    } else if (job->has_timetable && (job->has_agent || job_missed_for(job, FIRING_REASON_SERVICE_DOWN))) {
-        advise_rerun(advice, job);
-    } else if (job_missed_for(job, FIRING_REASON_GROUP_FULL) && slice_is_present(job->group)) {
+    return job->cause.kind == CAUSE_HALT && !job->cause.retry.has_agent && (job->has_agent || !job->has_timetable);
+}
+
+static void advise_waiver_of_failure(struct advice *advice, const struct job_status *job)
+{
+    const struct retry_facts *failed = &job->cause.retry;
+    const struct advised_action waiver = waiver_of(job->is_member ? job->constraints.job : job->id, failed);
+    if (waiver_is_safe(job, failed, job->history.problem.view.record.reason)) {
+        advice_add(advice, waiver);
+    } else {
+        add_look(advice, action_on_culprit(ADVISE_HISTORY, job));
+        advice_set_alternative(advice, PURPOSE_OF_WAIVER, waiver);
+    }
+}
+
+/* No agent of that host would run a trigger. It has the job under `baton run`, or has lost it without a withdrawal. */
+static bool host_does_not_list_job(const struct job_status *job)
+{
+    return job->cause.kind == CAUSE_LAST_PROBLEM && job->cause.is_unlisted && job->has_agent &&
+           !job->is_caused_by_plain;
+}
+
+static void advise_for_unlisted(struct advice *advice, const struct job_status *job)
+{
+    struct advised_action removal = action_on_culprit(ADVISE_SCHEDULE_RM, job);
+    removal.timetable = true;
+    advice_add(advice, action_on_culprit(ADVISE_FIRINGS, job));
+    advice_set_alternative(advice, "If that host no longer has the job, so that rounds go on without it", removal);
+}
+
+/* The host tries its stage command again, and a trigger would ignore the stages. */
+static bool stage_command_fails(const struct job_status *job)
+{
+    return job_missed_for(job, FIRING_REASON_DECLINED) && job->history.problem.view.record.state == FIRING_OPEN;
+}
+
+static void advise_look_at_turns(struct advice *advice, const struct job_status *job)
+{
+    advice_add(advice, action_on_culprit(ADVISE_FIRINGS, job));
+}
+
+static bool start_is_retried(const struct job_status *job)
+{
+    return job->cause.kind == CAUSE_LAST_PROBLEM && job->history.problem.is_awaited && job->has_agent;
+}
+
+static void advise_awaiting_start(struct advice *advice, const struct job_status *job)
+{
+    add_look(advice, action_on_culprit(ADVISE_HISTORY, job));
+    advice_set_alternative(advice, "If it has not started a minute after the repair, at the risk of a second run",
+                           action_on_culprit(ADVISE_TRIGGER, job));
+}
+
+static bool job_has_pending_run(const struct job_status *job)
+{
+    return job_is_being_retried(job) || (job->has_agent && run_is_pending(&job->cause.retry));
+}
+
+static void advise_awaiting_run(struct advice *advice, const struct job_status *job)
+{
+    add_look(advice, action_on_culprit(ADVISE_HISTORY, job));
+    advice_set_alternative(advice,
+                           job->cause.retry.pending.is_waiting
+                               ? "A run is already waiting to start. To run the job a second time"
+                               : "A run is already under way. To run the job a second time",
+                           action_on_culprit(ADVISE_TRIGGER, job));
+}
+
+static bool is_overdue(const struct job_status *job)
+{
+    return job->cause.kind == CAUSE_OVERDUE && job->has_timetable && job->has_agent;
+}
+
+static bool can_be_rerun(const struct job_status *job)
+{
+    return job->has_timetable && (job->has_agent || job_missed_for(job, FIRING_REASON_SERVICE_DOWN));
+}
+
+static bool is_failing(const struct job_status *job)
+{
+    return job->state == JOB_FAILING;
+}
+
+/* Nothing would take a trigger, so this shows what was in the way, or else the failure. */
+static void advise_without_agent(struct advice *advice, const struct job_status *job)
+{
+    if (job_missed_for(job, FIRING_REASON_GROUP_FULL) && slice_is_present(job->group)) {
         advice_add(advice, (struct advised_action){ADVISE_GROUP_GET, .group = job->group});
     } else if (job_missed_for(job, FIRING_REASON_PREVIOUS_RUNNING) && job->n_holders > 0) {
         advice_add(advice, action_on_job(ADVISE_SHOW, job));
@@ -321,47 +618,95 @@ static void advise_for_failure(struct advice *advice, const struct job_status *j
     }
 }
 
-/* The host that has to run again is drained and away. */
-static void advise_for_drained(struct advice *advice, const struct job_status *job)
+/* ---- the rules ---- */
+
+enum scope {
+    ANY_STATE,
+    FAILING, /* only in that state. The advice begins by ending a drain or pause of the host that has to run again */
+};
+
+static const struct rule {
+    const char *name;
+    enum scope scope;
+    bool (*applies)(const struct job_status *job);
+    void (*advise)(struct advice *advice, const struct job_status *job);
+} rules[] = {
+    {"paused", ANY_STATE, is_paused, advise_for_pause},
+    {"all hosts drained", ANY_STATE, has_only_drained_hosts, advise_undrain},
+
+    /* A round never goes on past a missing host. */
+    {"retry waits for a dead host", ANY_STATE, retry_awaits_dead_host, advise_awaiting_dead_host},
+    {"host died in its turn", ANY_STATE, host_died_in_turn, advise_retry_of_dead_host},
+    {"host is missing", ANY_STATE, host_is_missing, advise_start_of_host},
+    {"canary is missing", ANY_STATE, canary_is_missing, advise_start_of_canary},
+
+    /* A run that may be alive is never killed. */
+    {"lock is revoked", ANY_STATE, lock_is_revoked, advise_for_revoked_lock},
+    {"holder is down", ANY_STATE, holder_is_down, advise_for_down_holder},
+    {"overrun", ANY_STATE, run_overruns, advise_for_overrun},
+
+    /* A halt ends by a success of the failed host, if that host can run a trigger. */
+    {"halt by a hidden host", ANY_STATE, is_halted_by_hidden_host, advise_for_hidden_host},
+    {"halt with a skipped retry", ANY_STATE, retry_of_halt_was_skipped, advise_for_skipped_retry_of_halt},
+    {"halt with a pending retry", ANY_STATE, retry_of_halt_is_pending, advise_awaiting_retry_of_halt},
+    {"halt with an agent", ANY_STATE, halting_host_has_agent, advise_retry_of_halt},
+    {"halt that is safe to waive", ANY_STATE, halt_is_safe_to_waive, advise_waiver_of_halt},
+    {"halt without an agent", ANY_STATE, is_halted, advise_look_at_halt},
+
+    {"no host can start", ANY_STATE, no_host_can_start, advise_look_at_hosts},
+    {"drained host is missing", ANY_STATE, drained_host_is_missing, advise_start_of_drained_host},
+
+    /* A trigger alone would have no effect. */
+    {"retry was skipped", FAILING, retry_was_skipped, advise_for_skipped_retry},
+    {"script has to run", FAILING, job_awaits_script, advise_for_script},
+    {"failed host cannot retry", FAILING, failed_host_cannot_retry, advise_waiver_of_failure},
+    {"host does not list the job", FAILING, host_does_not_list_job, advise_for_unlisted},
+
+    /* A job that is waiting to run is never triggered. */
+    {"stage command fails", FAILING, stage_command_fails, advise_look_at_turns},
+    {"start is retried", FAILING, start_is_retried, advise_awaiting_start},
+    {"firing waits for a parent", FAILING, firing_awaits_ancestors, advise_for_waiting_child},
+    {"run is pending", FAILING, job_has_pending_run, advise_awaiting_run},
+
+    /* Otherwise the job runs again. */
+    {"overdue", FAILING, is_overdue, advise_for_overdue},
+    {"missed for a parent", FAILING, child_was_missed, advise_for_missed_child},
+    {"rerun", FAILING, can_be_rerun, advise_rerun},
+    {"no agent", FAILING, is_failing, advise_without_agent},
+};
+#define RULES (sizeof rules / sizeof rules[0])
+
+static const struct rule *rule_find(const struct job_status *job)
 {
-    advice_add(advice, action_on_host(ADVISE_HOSTS, job));
-    advice_set_alternative(advice, "If it stays away", action_on_host(ADVISE_HOST_RM, job));
+    for (const struct rule *rule = rules; rule < rules + RULES; rule++) {
+        if ((rule->scope == ANY_STATE || is_failing(job)) && rule->applies(job)) {
+            return rule;
+        }
+    }
+    return NULL;
 }
 
 struct advice job_advice(const struct job_status *job)
 {
     struct advice advice = {0};
-    bool has_halt = slice_is_present(job->halt.host);
-    if (slice_is_present(job->freeze.scope)) {
-        advice_add(&advice, advised_end_of_freeze(job->freeze.scope));
-        if (job->cause.kind == CAUSE_OVERDUE && job->has_agent) {
-            advise_for_overdue(&advice, job);
-        }
-    } else if (job->state == JOB_NO_HOST && job->absent_host.is_drained) {
-        advice_add(&advice, (struct advised_action){ADVISE_UNDRAIN, .host = job->absent_host.name});
-    } else if (job_has_lost_host(job)) {
-        advise_for_absence(&advice, &job->cause.retry, job->constraints.halts);
-    } else if (last_host_died_in_turn(job)) {
-        advise_for_absence(&advice, &job->halt.retry, true);
-    } else if (job->state == JOB_STUCK) {
-        advise_for_stuck(&advice, job);
-    } else if (has_halt && job->state != JOB_NO_HOST) {
-        const struct halt_status halt = halt_to_end(job);
-        advise_for_halt(&advice, job, &halt);
-        if (job_missed_for(job, FIRING_REASON_HALTED) && !slice_equal(job->halt.job, job->id) && job->has_agent &&
-            !advice_only_reads(&advice)) {
-            advice.n_root_actions = advice_size(&advice);
-            advise_rerun(&advice, job);
-        }
-    } else if (job->state == JOB_NO_HOST || job->cause.kind == CAUSE_CANNOT_START) {
-        advice_add(&advice, (struct advised_action){ADVISE_HOSTS, .prefix = job->id});
-    } else if (job->state == JOB_FAILING && job->cause.retry.is_away) {
-        advise_for_drained(&advice, job);
-    } else if (job->state == JOB_FAILING) {
-        if (job->cause.retry.has_agent || job->cause.kind == CAUSE_LAST_PROBLEM) {
-            advise_readmission(&advice, &job->cause.retry);
-        }
-        advise_for_failure(&advice, job);
+    const struct rule *rule = rule_find(job);
+    if (rule == NULL) {
+        return advice;
     }
+    if (rule->scope == FAILING && (job->cause.retry.has_agent || job->cause.kind == CAUSE_LAST_PROBLEM)) {
+        add_readmission(&advice, &job->cause.retry);
+    }
+    rule->advise(&advice, job);
     return advice;
+}
+
+const char *job_advice_rule(const struct job_status *job)
+{
+    const struct rule *rule = rule_find(job);
+    return rule != NULL ? rule->name : NULL;
+}
+
+const char *job_advice_rule_at(size_t position)
+{
+    return position < RULES ? rules[position].name : NULL;
 }

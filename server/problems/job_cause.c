@@ -81,9 +81,6 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
     const char *lead = job->cause.kind == CAUSE_HALT && job->is_halted ? "The job is halted because " : "";
     if (problem->is_unreturned) {
         buffer_printf(text, "%s%.*s did not return from its reboot in time.", lead, SLICE_PRINT(record->holder));
-        if (job->cause.retry.is_away) {
-            buffer_printf(text, " Repair that host first.");
-        }
         return;
     }
     const char *subject = lead[0] != 0                    ? "a run"
@@ -167,6 +164,10 @@ static const char *describe_cause(const struct job_status *job, struct buffer *t
                       cause->is_estimate ? "estimate" : "longest recent success");
         append_duration(text, cause->expected_ms);
         buffer_printf(text, ".");
+        if (!cause->is_estimate) {
+            buffer_printf(text,
+                          " That limit is only a guess from past runs: set `estimate` if the job can take longer.");
+        }
         return "overrun";
     case CAUSE_OVERDUE:
         if (cause->expected_ms == 0) {
@@ -202,6 +203,39 @@ bool job_is_being_retried(const struct job_status *job)
 {
     return job_next_attempt(job) == NEXT_ATTEMPT_RUNNING ||
            (job->cause.kind == CAUSE_HALT && job->cause.retry.state == RETRY_RUNNING);
+}
+
+static bool cause_is_firing(const struct job_status *job)
+{
+    return job->cause.kind == CAUSE_HALT || job->cause.kind == CAUSE_LAST_PROBLEM;
+}
+
+/* A stopped agent does not explain an overrun, since its jobs go on. */
+static void describe_missing_host(const struct job_status *job, struct buffer *text)
+{
+    const struct retry_facts *retry = &job->cause.retry;
+    if (job->cause.kind == CAUSE_OVERRUN) {
+        return;
+    }
+    if (retry->is_away && cause_is_firing(job) && job->history.problem.is_unreturned) {
+        buffer_printf(text, " Repair that host first.");
+    } else if (retry->is_away && !retry->is_drained) {
+        buffer_printf(text, " Start that host and its agent first.");
+    } else if (slice_is_present(retry->missing_canary)) {
+        buffer_printf(text, " A host of an earlier stage is missing, so start it first.");
+    }
+}
+
+/* The retry does not repeat the reboot if the update is already installed, so its success says nothing about the update. */
+static void describe_failed_reboot(const struct job_status *job, struct buffer *text)
+{
+    const struct job_firing *problem = &job->history.problem;
+    const struct firing_image *record = &problem->view.record;
+    bool has_failed = problem->is_unreturned || (record->has_rebooted && record->reason == FIRING_REASON_UNVERIFIED);
+    if (cause_is_firing(job) && has_failed) {
+        buffer_printf(text, " A retry may find nothing left to upgrade, and succeed. The other hosts then follow, so "
+                            "withdraw a bad update first.");
+    }
 }
 
 static void describe_retry(const struct job_status *job, struct buffer *text)
@@ -242,6 +276,8 @@ static void describe_script_retry(const struct job_status *job, struct buffer *t
 const char *job_describe_cause(const struct job_status *job, struct buffer *text)
 {
     const char *code = describe_cause(job, text);
+    describe_missing_host(job, text);
+    describe_failed_reboot(job, text);
     describe_retry(job, text);
     if (job_awaits_script(job)) {
         describe_script_retry(job, text);

@@ -95,8 +95,10 @@ static void explain_waiting_reboot(struct problem *problem, struct node_hosts ho
                   " Until it is started or removed, %.*s waits to reboot, so that baton keeps its majority.",
                   SLICE_PRINT(shown));
     advice_add(&problem->advice, (struct advised_action){ADVISE_START_NODE, .node = node});
-    advice_set_alternative(&problem->advice, "If it is gone for good, add a new node, then remove this one",
-                           (struct advised_action){ADVISE_MEMBER_RM, .node = node});
+    advice_set_alternative(
+        &problem->advice,
+        "If it is gone for good, add a new node, then remove this one, which lets the reboot go ahead",
+        (struct advised_action){ADVISE_MEMBER_RM, .node = node});
 }
 
 void members_add_own_health(const struct health_facts *facts, struct node_hosts hosts, struct problem_list *list)

@@ -32,8 +32,11 @@ static void problem_merge(struct problem *root, struct problem *effect)
         problem_add_affected_host(root, host);
     }
     advice_merge(&root->advice, &effect->advice);
-    if (root->is_absence &&
-        slice_is_present(effect->advice.alternative.without)) { /* a drain alone would leave a halt */
+    if (root->is_absence && slice_is_present(effect->advice.alternative.without)) {
+        if (!slice_is_present(root->advice.alternative.without)) {
+            buffer_printf(&root->text, " Start that host and its agent first.");
+        }
+        /* A drain alone would leave a halt. */
         advice_set_alternative(&root->advice, effect->advice.purpose, effect->advice.alternative);
     }
 }

@@ -69,11 +69,11 @@ static struct cron_definition cron_definition_of(const struct timetable_definiti
         .cron = definition->cron, .every_ms = definition->every_ms, .timezone = definition->timezone};
 }
 
-static int64_t find_last_instant_s(void *arg, const struct timetable_definition *definition)
+static int64_t find_last_instant_s(void *arg, const struct timetable_definition *definition, int64_t at_s)
 {
     struct service *service = arg;
     const struct cron_definition cron = cron_definition_of(definition);
-    return cron_definition_last_s(service->cron_cache, &cron, service_status_time(service).wall_ms);
+    return cron_definition_last_s(service->cron_cache, &cron, at_s * 1000);
 }
 
 static bool find_job(struct service *service, const struct job_summary *summary, struct status_time now,
@@ -84,7 +84,12 @@ static bool find_job(struct service *service, const struct job_summary *summary,
         job->cause.certificate_expired_s = service_certificate_lapse_s(service, silence_wall_ms(job));
     }
     if (is_job && (job_missed_for(job, FIRING_REASON_DEPENDENCY) || job->cause.retry.awaits_parent)) {
-        const struct ancestor_query query = {summary->permit, job->constraints.after, find_last_instant_s, service};
+        const struct ancestor_query query = {.permit = summary->permit,
+                                             .after = job->constraints.after,
+                                             .child = job->cause.retry.pending.firing,
+                                             .now = now,
+                                             .last_instant_s = find_last_instant_s,
+                                             .arg = service};
         job->cause.ancestors = status_find_ancestors(replica_table(service->replica), &query);
     }
     return is_job;

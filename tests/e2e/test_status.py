@@ -214,7 +214,7 @@ def test_status_shows_stages_a_reboot_and_a_host_that_is_gone() -> None:
 
     done(node.request("DELETE", f"/locks/{job}@{canary}?token={token}&outcome=failed&reason=unverified"))
     shown = done(node.request("GET", f"/status/{job}"))
-    text = f"The job is halted because a run was not verified on {canary}."
+    text = f"The job is halted because a run was not verified on {canary}. Start that host and its agent first."
     equal((shown["cause"], shown["halt"]["agent"]), ({"code": "unverified", "holder": canary, "text": text, "agent": "stopped"}, "stopped"), "the cause")
 
 

@@ -287,6 +287,24 @@ static bool advice_is_under_way(const struct finding *finding)
     return false;
 }
 
+/* A failed host that is gone or no longer has the job cannot retry, so the operator goes on without its success. */
+static bool waiver_follow(const struct finding *finding)
+{
+    if (strstr(finding->next, "baton history") != finding->next) {
+        return false;
+    }
+    const struct action *look = &command_parse(finding->next)->action;
+    if (look->job == NONE || look->machine == NONE) {
+        return false;
+    }
+    const struct host *host = &fleet.hosts[look->machine];
+    if (!host->is_retired && host->file->jobs[look->job].is_listed) {
+        return false;
+    }
+    operator_type("baton resume %s --halt", strrchr(finding->next, ' ') + 1);
+    return true;
+}
+
 /* "Next:" is for after the repair, which a retired host never gets. And once skip_if is repaired, its retry has to be repeated.
  * Returns whether the operator has chosen the alternative for one of these reasons. */
 static bool alternative_follow(const struct finding *finding)
@@ -294,6 +312,9 @@ static bool alternative_follow(const struct finding *finding)
     if (strstr(finding->cause, "skipped by skip_if") != NULL &&
         strstr(finding->next, "baton history") == finding->next) {
         operator_type("baton trigger %s", strrchr(finding->next, ' ') + 1);
+        return true;
+    }
+    if (waiver_follow(finding)) {
         return true;
     }
     bool is_job = strcmp(finding->kind, "job") == 0;

@@ -11,7 +11,6 @@ void legacy_status_advise(struct status_item *item, const json_t *job)
 {
     const json_t *cause = json_object_get(job, "cause");
     const json_t *halt = json_object_get(job, "halt");
-    const json_t *holders = json_object_get(job, "holders");
     const char *host = result_string(cause, "holder");
     bool is_rolling = json_is_object(json_object_get(job, "round")) && host[0] != 0;
     bool is_failing = result_has_string(job, "state", "failing");
@@ -22,17 +21,15 @@ void legacy_status_advise(struct status_item *item, const json_t *job)
         const char *scope = result_string(json_object_get(job, "freeze"), "scope");
         advice_set(item, strchr(scope, '*') == NULL ? "resume" : "unfreeze", scope, "");
     } else if (result_has_string(job, "state", "stuck")) {
-        char options[64];
-        (void)snprintf(options, sizeof options, " %lld --reason stuck",
-                       (long long)field_number(json_array_get(holders, 0), "token"));
-        advice_set(item, json_array_size(holders) == 1 ? "revoke" : "show", culprit,
-                   json_array_size(holders) == 1 ? options : "");
+        advice_set(item, "show", culprit, "");
     } else if (result_has_string(job, "state", "no_host") || (!is_failing && json_is_object(cause))) {
         advice_set(item, "hosts --prefix", item->name, "");
-    } else if (json_is_object(halt)) {
+    } else if (result_has_string(halt, "reason", "exit_code") && result_string(halt, "agent")[0] == 0) {
         advice_waive_halt(item, halt);
+    } else if (json_is_object(halt)) { /* the job may have taken that host down */
+        advice_set(item, "hosts", result_string(halt, "host"), "");
     } else if (is_failing && result_has_string(cause, "code", "host_down")) {
-        advice_set(item, "drain", host, "");
+        advice_set(item, "hosts", host, "");
     } else if (is_failing && result_string(job, "source")[0] != 0) { /* only agents declare one, and run triggers */
         advice_set(item, "trigger", culprit, "");
     } else if (is_failing) {

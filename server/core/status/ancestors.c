@@ -1,7 +1,8 @@
-/* Which jobs keep a child from starting. The parents are judged as for a trigger of the child, by their last planned instants. */
+/* Which jobs keep a child from starting. A job's parents are judged for its waiting firing, or else for a new trigger. */
 #include "core/ledger/parents.h"
 #include "core/status/derive.h"
 #include "core/store/job.h"
+#include "core/store/job_halt.h"
 #include "core/store/slab.h"
 
 /* 0: no member has a planned firing. */
@@ -26,21 +27,70 @@ static bool parent_is_scripted(struct lock_table *table, struct slice id)
     return job_is_scripted(table, &table->other.image);
 }
 
-/* `parent->id` is a line of `after`, so a newline follows it. Fills the other members. */
-static bool parent_blocks(struct lock_table *table, const struct ancestor_query *query, struct ancestor *parent)
+static bool job_holds_lock(struct lock_table *table, struct slice job)
 {
+    const struct table_node *plain = table_find(table, job);
+    size_t n_plain_grants = 0;
+    if (plain != NULL) {
+        schedule_unpack(table_schedule(table, plain), &table->other);
+        n_plain_grants = table->other.image.n_grants;
+    }
+    return n_plain_grants > 0 || pool_first(table, pool_of(POOL_GRANT, job), 0) != NULL;
+}
+
+/* Of a rolling job, that of the first undrained host that is waiting to run. */
+static struct pending_run job_find_pending_run(struct derivation *derivation, const struct ancestor *job)
+{
+    if (!job->is_rolling) {
+        return schedule_find_pending_run(derivation, job->id);
+    }
+    struct pending_run pending = {0};
+    struct pool_cursor at = pool_seek(derivation->table, pool_of(POOL_UNDRAINED, job->id), 0);
+    const struct pool_mark *mark;
+    for (size_t n = 0; !pending.is_waiting && n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL; n++) {
+        pending = schedule_find_pending_run(derivation, mark->entry->id);
+    }
+    return pending;
+}
+
+/* A job in the path of the search. */
+struct step {
+    struct ancestor job;
+    struct waiting_firing firing; /* for which its parents are judged */
+    struct slice unvisited;       /* of its parents */
+};
+
+/* Whether the job of `parent` keeps `child` from starting. If so, it describes the job, and finds its waiting firing. The job's id is
+ * a line of `after`, so a newline follows it. */
+static bool parent_blocks(struct lock_table *table, const struct ancestor_query *query,
+                          const struct waiting_firing *child, struct step *parent)
+{
+    struct ancestor *job = &parent->job;
     struct parent_query parents;
-    parents_find_plans(table, (struct slice){parent->id.base, parent->id.len + 1}, &parents);
+    parents_find_plans(table, (struct slice){job->id.base, job->id.len + 1}, &parents);
     const struct timetable_plan *plan = &parents.plans[0];
-    const int64_t instant_s = plan->hash != 0 ? query->last_instant_s(query->arg, &plan->definition) : 0;
-    const struct parent_facts facts = {.instants_s = {instant_s}};
+    bool is_open = child->at_s != 0;
+    const int64_t at_s = is_open ? child->at_s : query->now.wall_ms / 1000;
+    const int64_t instant_s = plan->hash != 0 ? query->last_instant_s(query->arg, &plan->definition, at_s) : 0;
+    const struct parent_facts facts = {.at_s = child->at_s, .instants_s = {instant_s}};
+    const struct child_firing firing = {
+        .facts = &facts, .trigger = is_open ? child->trigger : LIMIT_NUMBER_MAX, .is_rerun = child->is_rerun};
     struct slice blocking = {0};
-    (void)parents_judge(table, &parents, &(struct child_firing){.facts = &facts, .trigger = LIMIT_NUMBER_MAX},
-                        &blocking);
-    parent->is_rolling = job_is_rolling(table, parent->id);
-    parent->is_scripted = !parent->is_rolling && parent_is_scripted(table, parent->id);
-    parent->has_round = newest_round_s(table, parent->id) >= instant_s && parent->is_rolling;
-    return slice_is_present(blocking);
+    (void)parents_judge(table, &parents, &firing, &blocking);
+    if (!slice_is_present(blocking)) {
+        return false;
+    }
+    job->is_rolling = job_is_rolling(table, job->id);
+    job->is_scripted = !job->is_rolling && parent_is_scripted(table, job->id);
+    job->has_round = job->is_rolling && newest_round_s(table, job->id) == instant_s;
+    job->lacks_host = slice_is_present(job_absent_host_before(table, job->id, STAGE_LAST));
+    const struct pending_run pending =
+        job_find_pending_run(&(struct derivation){.table = table, .now = query->now}, job);
+    /* The hosts of a halted round wait for a trigger of the failed host. */
+    bool needs_retry = job->has_round && job_is_halted(table, job->id);
+    job->is_pending = job_holds_lock(table, job->id) || (pending.is_waiting && !needs_retry);
+    parent->firing = pending.firing;
+    return true;
 }
 
 static bool ancestors_include(const struct ancestors *ancestors, struct slice id)
@@ -60,39 +110,27 @@ static struct slice parents_of(struct lock_table *table, struct slice job)
     return job_constraints(table, job, &own).after;
 }
 
-static bool job_holds_lock(struct lock_table *table, struct slice job)
-{
-    const struct table_node *plain = table_find(table, job);
-    size_t n_plain_grants = 0;
-    if (plain != NULL) {
-        schedule_unpack(table_schedule(table, plain), &table->other);
-        n_plain_grants = table->other.image.n_grants;
-    }
-    return n_plain_grants > 0 || pool_first(table, pool_of(POOL_GRANT, job), 0) != NULL;
-}
-
 /* A depth-first search. Its path and its result share one bound, which also ends a cycle of parents. */
 struct ancestors status_find_ancestors(struct lock_table *table, const struct ancestor_query *query)
 {
     struct ancestors found = {0};
-    struct ancestor path[STATUS_ANCESTORS + 1];
-    struct slice unvisited[STATUS_ANCESTORS + 1] = {query->after}; /* the parents of each job in the path */
+    struct step path[STATUS_ANCESTORS + 1] = {{.firing = query->child, .unvisited = query->after}};
     for (size_t depth = 0;;) {
-        struct ancestor parent = {0};
-        if (depth + found.count < STATUS_ANCESTORS && lines_next(&unvisited[depth], &parent.id)) {
-            if (!ancestors_include(&found, parent.id) && parent_blocks(table, query, &parent)) {
+        struct step *child = &path[depth];
+        struct step parent = {0};
+        if (depth + found.count < STATUS_ANCESTORS && lines_next(&child->unvisited, &parent.job.id)) {
+            const struct slice id = parent.job.id;
+            if (!ancestors_include(&found, id) && parent_blocks(table, query, &child->firing, &parent)) {
+                parent.unvisited = permit_covers(query->permit, id) ? parents_of(table, id) : slice_of(NULL);
                 path[++depth] = parent;
-                unvisited[depth] =
-                    permit_covers(query->permit, parent.id) ? parents_of(table, parent.id) : slice_of(NULL);
             }
         } else if (depth == 0) {
             return found;
         } else {
-            parent = path[depth--];
-            if (!ancestors_include(&found, parent.id)) {
-                found.list[found.count++] = parent;
-                found.has_running |= job_holds_lock(table, parent.id);
+            if (!ancestors_include(&found, child->job.id)) {
+                found.list[found.count++] = child->job;
             }
+            depth--;
         }
     }
 }

@@ -133,8 +133,16 @@ size_t job_list_hosts(const struct lock_table *table, struct slice id, struct jo
 
 /* ---- retry.c ---- */
 
-/* Of a schedule, and in a rolling job of the host `name`; otherwise that is absent. Overwrites table->other. */
-struct retry_facts retry_find_facts(struct lock_table *table, struct slice id, struct slice name);
+/* Of a schedule, and in a rolling job of the host `name`; otherwise that is absent. Overwrites table->other. Leaves the schedule in
+ * the draft. */
+struct retry_facts retry_find_facts(struct derivation *derivation, struct slice id, struct slice name);
+struct slice job_absent_host_before(const struct lock_table *table, struct slice job,
+                                    uint32_t stage); /* absent: none */
+
+/* ---- pending_run.c ---- */
+
+struct pending_run schedule_find_pending_run(struct derivation *derivation,
+                                             struct slice id); /* leaves it in the draft */
 
 /* ---- notes.c ---- */
 

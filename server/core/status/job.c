@@ -168,8 +168,9 @@ static enum agent_state agent_state_of(const struct lock_table *table, struct sl
     return agent == NULL || host_is_rebooting(table, host) ? AGENT_UP : agent->state;
 }
 
-static void describe_halt(struct lock_table *table, const struct permit *permit, struct job_status *status)
+static void describe_halt(struct derivation *derivation, const struct permit *permit, struct job_status *status)
 {
+    struct lock_table *table = derivation->table;
     const struct slice job = schedule_job(&table->draft.image);
     struct constraints in_force = status->constraints;
     in_force.group = status->group;
@@ -196,7 +197,7 @@ static void describe_halt(struct lock_table *table, const struct permit *permit,
         status->halt.job = slice_of("*");
         status->halt.agent = AGENT_UP;
     } else {
-        status->halt.retry = retry_find_facts(table, halt.entry->id, halt.host);
+        status->halt.retry = retry_find_facts(derivation, halt.entry->id, halt.host);
     }
 }
 
@@ -212,15 +213,15 @@ static void describe_cause(struct lock_table *table, const struct job_summary *s
     }
 }
 
-static struct retry_facts find_retry(struct lock_table *table, const struct job_summary *summary,
+static struct retry_facts find_retry(struct derivation *derivation, const struct job_summary *summary,
                                      const struct job_status *status)
 {
     const struct job_cause *cause = &status->cause;
     if (!summary->is_rolling || !slice_is_present(cause->holder)) {
-        return retry_find_facts(table, status->id, status->is_member ? cause->holder : slice_of(NULL));
+        return retry_find_facts(derivation, status->id, status->is_member ? cause->holder : slice_of(NULL));
     }
     const struct name_copy *id = cause->kind == CAUSE_OVERDUE ? &overdue_hosts_of(summary)->id : &summary->worst;
-    return retry_find_facts(table, name_copy_get(id), cause->holder);
+    return retry_find_facts(derivation, name_copy_get(id), cause->holder);
 }
 
 static void describe_constraints(const struct lock_table *table, struct job_status *status)
@@ -305,7 +306,7 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
     if (summary->is_rolling && status->constraints.staging == STAGING_FIXED) { /* each host has its own */
         status->constraints.staging = STAGING_NONE;
     }
-    describe_halt(table, summary->permit, status);
+    describe_halt(&derivation, summary->permit, status);
     describe_cause(table, summary, status);
     if (freeze != NULL) {
         status->state = JOB_PAUSED;
@@ -326,7 +327,7 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
         describe_overdue(table, summary, status);
     }
     if (status->state == JOB_FAILING || status->state == JOB_STUCK) {
-        status->cause.retry = find_retry(table, summary, status);
+        status->cause.retry = find_retry(&derivation, summary, status);
     }
     status->absent_host = status->state == JOB_NO_HOST ? find_absent_host(table, summary) : (struct job_host){0};
     status->n_planned_pauses = planned_pauses_list(table, status->id, summary->is_rolling, status->planned_pauses);

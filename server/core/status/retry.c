@@ -69,16 +69,29 @@ static bool schedule_has_open_firing(const struct schedule_image *image)
     return false;
 }
 
-struct retry_facts retry_find_facts(struct lock_table *table, struct slice id, struct slice name)
+struct slice job_absent_host_before(const struct lock_table *table, struct slice job, uint32_t stage)
 {
+    struct pool_cursor at = pool_seek(table, pool_of(POOL_FAULT, job), 0);
+    const struct pool_mark *mark;
+    for (size_t n = 0; n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL && mark->value < stage; n++) {
+        if (mark->entry->is_absent) {
+            return mark->entry->host;
+        }
+    }
+    return slice_of(NULL);
+}
+
+struct retry_facts retry_find_facts(struct derivation *derivation, struct slice id, struct slice name)
+{
+    struct lock_table *table = derivation->table;
     struct retry_facts facts = {.host = name};
     const struct table_node *node = table_find(table, id);
     if (node == NULL) {
         return facts;
     }
-    const struct schedule_image *image = &table->other.image;
-    schedule_unpack(table_schedule(table, node), &table->other);
-    facts.state = retry_state_of(&table->other);
+    const struct schedule_image *image = &table->draft.image;
+    facts.pending = schedule_find_pending_run(derivation, id);
+    facts.state = retry_state_of(&table->draft);
     facts.awaits_parent = schedule_awaits_parent(image);
     facts.has_open_firing = schedule_has_open_firing(image);
     facts.job = schedule_job(image);
@@ -93,5 +106,10 @@ struct retry_facts retry_find_facts(struct lock_table *table, struct slice id, s
     facts.freeze_scope = freeze != NULL ? freeze_view_of(table, freeze).scope : slice_of(NULL);
     facts.is_unfinished = last_turn_is_unfinished(image);
     facts.is_unfinished_elsewhere = facts.is_away && !facts.is_unfinished && host_has_unfinished_turn(table, name);
+    if (schedule_has_job(image)) {
+        facts.has_stage = image->rolling.constraints.staging != STAGING_NONE;
+        facts.has_other_failures = pool_count(table, pool_of(POOL_HALT, facts.job), 0) > 1;
+        facts.missing_canary = job_absent_host_before(table, facts.job, rolling_stage(&image->rolling));
+    }
     return facts;
 }

@@ -189,7 +189,7 @@ export function askTrigger({ id, job, timetable }, done, instant, host) {
 export function askDrain(host, done) {
     question(`Drain ${host}`, {
         content: [
-            el("p", {}, "The host gets no new locks, so other hosts take its firings. Jobs that run there finish."),
+            el("p", {}, "The host gets no new locks, so other hosts take its firings, and rolling jobs go on without it. Jobs that run there finish."),
             lengthField(el("option", { value: "" }, "Until it is undrained")),
             ...whoAndWhy(),
         ],

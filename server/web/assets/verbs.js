@@ -46,6 +46,7 @@ function trigger({ job, host, id, options }) {
         text: [
             "Triggers an extra firing now.",
             remaining && "Only the hosts that have not succeeded in the newest round run it.",
+            Boolean(hosts) && "If a failed host succeeds, the hosts that wait for it follow. Withdraw a bad update first.",
             "firing" in options && `It repeats the firing of ${moment(options.firing)}.`,
             "wait" in options && "Wait until it has succeeded before you take the next step.",
         ],
@@ -98,7 +99,8 @@ function revoke({ id, options }) {
         verb: "Revoke",
         text: [force ? "The lock is freed immediately."
             : "Its host can no longer renew, and baton run stops the job. The lock stays held until it is released or expires; one without an expiry is freed at once."],
-        warning: force && "If the job still runs, a second one can run concurrently. First check that its process has exited or the host is off.",
+        warning: force ? "If the job still runs, a second one can run concurrently. First check that its process has exited or the host is off."
+            : "A job that still runs is killed, and may leave its work half done.",
         needsActor: true,
         send: (who) => postRevoke(id, { ...who, token: Number(options.token), force }),
     });

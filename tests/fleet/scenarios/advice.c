@@ -124,7 +124,9 @@ SCENARIO(a_stopped_host_that_has_missed_its_turn_is_not_among_the_remaining)
     agent_start("a", yaml);
     agent_stop(agent_start("b", yaml));
     advance_to("03:06");
-    expect_json(http("GET /status/patch"), "{'next_commands': ['baton drain b']}");
+    const json_t *job = http("GET /status/patch");
+    expect_json(job, "{'next_commands': ['baton hosts b']}");
+    expect_contains(json_text(job, "alternative"), "without it: baton drain b");
     baton_ok("drain b");
     baton_ok("status");
 }
@@ -174,5 +176,83 @@ SCENARIO(a_retry_that_was_skipped_is_not_advised_again)
         program_install("a", "is-holiday", 100, 1);
         baton_ok("trigger %s --wait", ids[i]);
     }
+    baton_ok("status");
+}
+
+SCENARIO(a_canary_that_dies_just_after_its_turn_is_started_first)
+{
+    static const char yaml[] =
+        "jobs: [{job: patch, " NIGHTLY ", hosts: each, window: 1h, pause: 2m, stage: %d, shell: work 1m}]";
+    agent_start("b", format(yaml, 2));
+    struct agent *canary = agent_start("a", format(yaml, 1));
+    advance_to("03:01:10");
+    machine_power_off(host("a"));
+    advance_to("03:05");
+    const json_t *job = http("GET /status/patch");
+    expect_json(job, "{'next_commands': ['baton hosts a'], 'alternative': '" GO_ON "'}");
+    expect_contains(json_text(json_object_get(job, "cause"), "text"), "Start that host and its agent first.");
+    expect_json(http("GET /status"), "{'problems': [{'next': ['baton hosts a'], 'alternative': '" GO_ON "'}]}");
+    expect_contains(json_text(json_array_get(json_object_get(http("GET /status"), "problems"), 0), "text"),
+                    "Start that host and its agent first.");
+    expect_int(execution_count("work"), 1);
+    machine_power_on(host("a"));
+    agent_launch(canary);
+    advance_to("03:08");
+    expect_int(execution_count("work"), 2);
+    baton_ok("status");
+}
+
+SCENARIO(the_retry_after_a_failed_reboot_comes_with_a_warning)
+{
+    start_canary("on_error: stop");
+    advance_to("03:02");
+    machine_power_off(host("a"));
+    advance_to("03:10");
+    expect_contains(output_of(baton("status")), "The other hosts then follow, so withdraw a bad update first.");
+}
+
+SCENARIO(an_overrun_says_that_its_limit_is_a_guess_and_is_not_killed)
+{
+    program_install("a", "upgrade", SECOND_MS, 0);
+    agent_start("a", "jobs: [{job: patch, " MANUAL ", shell: upgrade}]");
+    baton_ok("trigger patch --wait");
+    program_install("a", "upgrade", 3 * MINUTE_MS, 0);
+    trigger_job("patch");
+    advance_by(2 * MINUTE_MS);
+    const json_t *job = http("GET /status/patch");
+    expect_json(job, "{'state': 'stuck', 'next_commands': ['baton show patch']}");
+    expect_contains(json_text(json_object_get(job, "cause"), "text"), "a guess from past runs: set `estimate`");
+    expect_contains(json_text(job, "alternative"), "To kill the run");
+    advance_by(2 * MINUTE_MS);
+    baton_ok("status");
+}
+
+SCENARIO(a_job_or_parent_that_waits_for_its_group_is_not_triggered)
+{
+    agent_start("a", "jobs: [{job: invoice, cron: '0 3,4 * * *', group: db, shell: work 1s},"
+                     "       {job: mail, after: invoice, shell: fail 1s},"
+                     "       {job: export, cron: '0 3,4 * * *', group: db, shell: fail 1s}]");
+    advance_to("03:50");
+    peer_acquire("scrub", "'constraints': {'group': 'db'}");
+    advance_to("04:02");
+    expect_json(http("GET /status/mail"), "{'next_commands': ['baton history invoice']}");
+    expect_json(http("GET /status/export"), "{'next_commands': ['baton history export']}");
+}
+
+/* The trigger waits for the parent's firing of 03:00, which the success of 04:00 does not replace. */
+SCENARIO(a_waiting_child_gets_the_parent_that_its_own_firing_needs)
+{
+    program_install("a", "dump", SECOND_MS, 3);
+    program_install("a", "copy", SECOND_MS, 0);
+    agent_start("a", "jobs: [{job: dump, cron: '0 * * * *', shell: dump},"
+                     "       {job: copy, " NIGHTLY ", hosts: each, after: dump, window: 40m, shell: copy}]");
+    advance_to("03:50");
+    program_install("a", "dump", SECOND_MS, 0);
+    baton_ok("trigger copy --remaining");
+    advance_to("04:05");
+    expect_json(http("GET /status/copy"), "{'next_commands': ['baton trigger dump --wait']}");
+    baton_ok("trigger dump --wait");
+    advance_to("04:07");
+    expect_int(execution_count("copy"), 1);
     baton_ok("status");
 }

@@ -341,7 +341,7 @@ SCENARIO(a_late_retry_is_one_problem_until_an_attempt_succeeds)
     expect_contains(baton_ok("status backup"), "waits for another attempt");
     expect_contains(leader_metrics(), "{state=\"failing\"} 0");
     advance_to("03:03:33");
-    expect_problem("T03:03:30", " No retry started in time, but one may still follow.", "baton trigger backup");
+    expect_problem("T03:03:30", " No retry started in time, but one may still follow.", "baton history backup");
     expect_contains(leader_metrics(), "{state=\"failing\"} 1");
     advance_to("03:04");
     peer_release("other", token, "succeeded");

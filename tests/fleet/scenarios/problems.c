@@ -176,10 +176,11 @@ SCENARIO(a_revoked_lock_is_not_revoked_again)
     advance_to("03:05");
     host("a")->is_cut_off = true;
     baton_ok("drain a");
-    follow_advice("dump");
+    baton_ok("revoke dump 1 --reason stuck");
     expect_json(json_find(json_object_get(http("GET /status"), "jobs"), "id", "dump"),
                 "{'next_commands': ['baton hosts a'],"
-                " 'alternative': 'If the job is certainly dead: baton revoke dump 1 --reason stuck --force'}");
+                " 'alternative': 'If the job is certainly dead, since another run can then start at once: "
+                "baton revoke dump 1 --reason stuck --force'}");
     host("a")->is_cut_off = false;
     advance_to("03:40");
 }
@@ -298,14 +299,16 @@ SCENARIO(a_trigger_that_has_waited_makes_up_for_a_miss_also_once_that_is_closed)
     expect(entry_of("problems", "export") == NULL);
 }
 
-SCENARIO(the_advice_works_while_a_rerun_is_open)
+SCENARIO(a_rerun_that_is_open_is_not_advised_again)
 {
     program_install(EVERY_HOST, "export", SECOND_MS, 3);
     agent_start("a", "jobs: [{job: export, " NIGHTLY ", shell: export}]");
     advance_to("03:01");
     program_install(EVERY_HOST, "export", 30 * SECOND_MS, 0);
     baton_ok("trigger export --firing %s", occurrence_of("03:00"));
-    expect_json(entry_of("problems", "export"), "{'next': ['baton trigger export']}");
+    expect_json(entry_of("problems", "export"), "{'next': ['baton history export']}");
+    advance_by(MINUTE_MS);
+    baton_ok("status");
 }
 
 SCENARIO(the_advice_clears_a_miss_while_all_hosts_are_drained)
@@ -319,7 +322,7 @@ SCENARIO(the_advice_clears_a_miss_while_all_hosts_are_drained)
     baton_ok("drain a");
     baton_ok("drain b");
     expect_json(entry_of("problems", "patch"),
-                "{'next': ['baton hosts b'], 'alternative': 'If it stays away: baton host rm b'}");
+                "{'next': ['baton hosts b'], 'alternative_action': {'verb': 'host rm', 'host': 'b'}}");
     agent_launch(b);
     advance_to("03:07");
     expect_json(entry_of("problems", "patch"), "{'next': ['baton undrain b', 'baton trigger patch --remaining']}");
@@ -336,7 +339,8 @@ SCENARIO(a_member_that_only_a_vanished_clone_had_is_not_sent_a_trigger)
     advance_to("03:15");
     expect_json(http("GET /status/patch"),
                 "{'state': 'failing', 'cause': {'code': 'nobody_asked'}, 'next_commands': ['baton firings patch@b'], "
-                "'alternative': 'If that host no longer has the job: baton schedule rm patch@b --timetable'}");
+                "'alternative': 'If that host no longer has the job, so that rounds go on without it: "
+                "baton schedule rm patch@b --timetable'}");
     baton_ok("firings patch@b");
     baton_ok("schedule rm patch@b --timetable");
     expect_int(baton("status")->exit_code, 0);

@@ -125,7 +125,7 @@ SCENARIO(a_job_goes_on_without_a_forgotten_host_also_for_the_next_notifier)
     advance_to("02:59");
     expect_contains(json_text(webhook_message("patch", "failing"), "text"),
                     "Its agent on b has stopped, so the other hosts are halted.");
-    expect_text(next_command("patch"), "resume patch --without b");
+    expect_text(next_command("patch"), "hosts b");
     process_signal(first, SIGTERM);
     baton_ok("host rm b");
     baton_start("second", NOTIFY);
@@ -219,7 +219,7 @@ static void expect_parent_advised_until_it_runs(const char *first, const char *s
     expect_json(http("GET /status/diff"), "{'cause': {'code': 'nobody_asked', 'parent': null}}");
     baton_start("office", "%s", second);
     advance_to("04:34");
-    expect_lacks(next_command("diff"), "full");
+    expect_text(next_command("diff"), "history full");
     advance_to("04:37");
     expect_int(execution_count("work"), 2);
     baton_ok("status");

@@ -17,9 +17,9 @@ static void add_job(struct fixture *f, const char *id, struct slice after)
     expect_code(fixture_apply(f, &command), OUTCOME_DONE);
 }
 
-static int64_t last_instant_s(void *arg, const struct timetable_definition *definition)
+static int64_t last_instant_s(void *arg, const struct timetable_definition *definition, int64_t at_s)
 {
-    (void)arg;
+    (void)arg, (void)at_s;
     assert_int_equal(definition->every_ms, HOUR_MS);
     return T0_S;
 }

@@ -1,0 +1,80 @@
+/* Whether a schedule is going to run without a trigger. A trigger would then run it a second time. */
+#include "core/model/ledger.h"
+#include "core/status/derive.h"
+#include "core/store/draft.h"
+#include "core/store/group.h"
+#include "core/store/job.h"
+
+/* Whether other runs fill the draft's job or its group. */
+static bool draft_lacks_slot(const struct lock_table *table)
+{
+    const struct schedule_image *image = &table->draft.image;
+    const struct slice job = schedule_job(image);
+    const struct constraints in_force = job_constraints(table, job, &image->rolling.constraints);
+    struct policy policy;
+    bool has_policy_group =
+        job_policy(table, image->rolling.constraints.job, &policy) && slice_is_present(policy.group);
+    const struct slice name = has_policy_group ? policy.group : in_force.group;
+    const struct table_group *group = slice_is_present(name) ? groups_find(table, name) : NULL;
+    if (group != NULL && group->use->held >= group->slots) {
+        return true;
+    }
+    return schedule_has_job(image) ? job_count_grants(table, job) >= job_parallel(table, &in_force)
+                                   : image->n_grants > 0;
+}
+
+/* Whether a host can still be expected to ask for this firing. */
+static bool firing_is_expected(struct derivation *derivation, const struct firing_image *record)
+{
+    const struct lock_table *table = derivation->table;
+    if (!firing_is_to_come(record) || firing_lost_wall_ms(derivation, record) != 0) {
+        return false;
+    }
+    /* Unless the job is rolling, only a window makes the hosts ask again after a failed start or a pause. */
+    bool was_paused = record->reason == FIRING_REASON_FROZEN && record->trigger == 0;
+    if ((was_paused || record->reason == FIRING_REASON_COULD_NOT_START) && !schedule_has_job(&table->draft.image)) {
+        return firing_start_is_retried(derivation, record);
+    }
+    /* The hosts may have dropped a late retry, unless something else explains the delay. */
+    return firing_find_late_retry(derivation, record).since_wall_ms == 0 || draft_lacks_slot(table) ||
+           member_absent_agent(table, table->draft.image.id) != NULL;
+}
+
+static struct pending_run draft_find_pending_run(struct derivation *derivation)
+{
+    struct schedule_draft *draft = &derivation->table->draft;
+    struct pending_run pending = {0};
+    bool has_newer_result = false; /* the success of an older run would then clear no problem */
+    for (size_t i = 0; ledger_reach(draft, i); i++) {
+        const struct firing_image *record = &draft->firings[i];
+        if (record->is_ahead) {
+            continue;
+        }
+        if (firing_is_closed(record)) {
+            has_newer_result |= !firing_is_excused(record, schedule_has_job(&draft->image));
+        } else if (!firing_is_waiting(record)) {
+            pending.is_running |= !has_newer_result;
+        } else if (!firing_is_expected(derivation, record)) {
+            has_newer_result |= firing_lost_wall_ms(derivation, record) != 0;
+        } else if (!pending.is_waiting) {
+            pending.is_waiting = true;
+            pending.firing = (struct waiting_firing){
+                .at_s = record->rerun_of_s != 0 ? record->rerun_of_s : record->planned_s,
+                .trigger = record->trigger,
+                .is_rerun = record->rerun_of_s != 0,
+            };
+        }
+    }
+    return pending;
+}
+
+struct pending_run schedule_find_pending_run(struct derivation *derivation, struct slice id)
+{
+    struct lock_table *table = derivation->table;
+    const struct table_node *node = table_find(table, id);
+    if (node == NULL) {
+        return (struct pending_run){0};
+    }
+    table_reopen_draft(table, node);
+    return draft_find_pending_run(derivation);
+}

@@ -1,0 +1,235 @@
+/* Each row is the status of a job, the rule that applies to it, and the commands that the rule advises. */
+#include <setjmp.h>
+#include <stdarg.h>
+#include <stddef.h>
+#include <stdint.h>
+
+#include <cmocka.h>
+
+#include "problems/job.h"
+
+#define S(text)                                                                                                        \
+    {                                                                                                                  \
+        .base = (const uint8_t *)(text), .len = sizeof(text) - 1                                                       \
+    }
+#define PROBLEM(why) .history.problem.view.record.reason = FIRING_REASON_##why
+#define OPEN_PROBLEM .history.problem.view.record.state = FIRING_OPEN
+#define WITH_AGENT   .has_agent = true, .has_timetable = true
+#define WAITING      .cause.retry.pending.is_waiting = true
+
+#define FAILING(why) .state = JOB_FAILING, .cause.kind = CAUSE_LAST_PROBLEM, PROBLEM(why)
+#define STUCK(why)   .state = JOB_STUCK, .cause.kind = CAUSE_##why, .cause.holder = S("a"), .cause.token = 7
+
+/* The job is rolling, and its host `a` has caused its state. */
+#define ON_HOST_A                                                                                                      \
+    .constraints.job = S("j"), .cause.holder = S("a"), .cause.retry.job = S("j"), .cause.retry.host = S("a")
+#define A_HAS_AGENT .cause.retry.has_agent = true
+#define A_IS_DOWN                                                                                                      \
+    ON_HOST_A, A_HAS_AGENT, .state = JOB_FAILING, .cause.kind = CAUSE_MEMBER_DOWN, .cause.retry.is_away = true
+#define A_HAS_FAILED(why) ON_HOST_A, .state = JOB_FAILING, .cause.kind = CAUSE_HALT, PROBLEM(why)
+#define A_HALTS(why)      A_HAS_FAILED(why), .halt.job = S("j"), .halt.host = S("a")
+
+static const struct round no_round;
+static const struct round closed_round = {.counts = {[ROUND_FAILED] = 1, [ROUND_MISSED] = 2}};
+static const struct round open_round = {.counts = {[ROUND_WAITING] = 2}};
+
+struct row {
+    const char *rule;
+    const char *next;
+    const char *alternative;
+    struct job_status job;
+};
+
+static const struct row rows[] = {
+    {NULL, "", NULL, {.state = JOB_OK, WITH_AGENT}},
+    {"paused", "baton resume j", NULL, {.state = JOB_PAUSED, .freeze.scope = S("j")}},
+    {"paused",
+     "baton resume j && baton trigger j",
+     NULL,
+     {.state = JOB_FAILING, .cause.kind = CAUSE_OVERDUE, .freeze.scope = S("j"), WITH_AGENT}},
+    {"paused",
+     "baton resume j",
+     NULL,
+     {.state = JOB_FAILING, .cause.kind = CAUSE_OVERDUE, .freeze.scope = S("j"), WITH_AGENT, WAITING}},
+    {"all hosts drained", "baton undrain a", NULL, {.state = JOB_NO_HOST, .absent_host = {S("a"), .is_drained = true}}},
+
+    {"retry waits for a dead host",
+     "baton hosts a",
+     "baton resume j --without a",
+     {A_IS_DOWN, .cause.retry.is_unfinished = true, WAITING}},
+    {"host died in its turn",
+     "baton trigger j@a",
+     "baton resume j --without a",
+     {A_IS_DOWN, .cause.retry.is_unfinished = true}},
+    {"host is missing", "baton hosts a", "baton resume j --without a", {A_IS_DOWN, .constraints.halts = true}},
+    {"host is missing", "baton hosts a", "baton drain a", {A_IS_DOWN}},
+    {"canary is missing",
+     "baton hosts c",
+     "baton resume j --without c",
+     {A_HALTS(EXIT_CODE), A_HAS_AGENT, .cause.retry.missing_canary = S("c")}},
+
+    {"lock is revoked",
+     "baton hosts a",
+     "baton revoke j 7 --reason stuck --force",
+     {STUCK(OVERRUN), .cause.is_revoked = true}},
+    {"holder is down", "baton hosts a", "baton revoke j 7 --reason stuck", {STUCK(HOST_DOWN)}},
+    {"overrun", "baton show j", "baton revoke j 7 --reason stuck", {STUCK(OVERRUN)}},
+    {"overrun", "baton show j@a", "baton revoke j@a 7 --reason stuck", {STUCK(OVERRUN), .constraints.job = S("j")}},
+
+    {"halt by a hidden host",
+     "baton hosts",
+     "baton drain another-host",
+     {FAILING(HALTED), .halt.job = S("*"), .halt.host = S("another-host")}},
+    {"halt with a skipped retry",
+     "baton history j@a",
+     "baton trigger j@a",
+     {A_HALTS(EXIT_CODE), .cause.retry.state = RETRY_SKIPPED}},
+    {"halt with a pending retry",
+     "baton history j@a",
+     "baton resume j --halt",
+     {A_HALTS(EXIT_CODE), A_HAS_AGENT, WAITING}},
+    {"halt with an agent", "baton trigger j@a", "baton resume j --halt", {A_HALTS(EXIT_CODE), A_HAS_AGENT}},
+    {"halt with an agent",
+     "baton trigger j --remaining",
+     "baton resume j --halt",
+     {A_HALTS(EXIT_CODE), A_HAS_AGENT, .round = &closed_round}},
+    {"halt that is safe to waive",
+     "baton resume j --halt",
+     "baton trigger j@a",
+     {A_HALTS(EXIT_CODE), .has_timetable = true}},
+    {"halt that is safe to waive", "baton resume j --halt", "baton trigger j@a", {A_HALTS(HOLDER_LOST)}},
+    {"halt that is safe to waive",
+     "baton resume j@a --halt",
+     "baton trigger j@a",
+     {A_HALTS(EXIT_CODE), .cause.retry.has_other_failures = true}},
+    {"halt without an agent",
+     "baton history j@a",
+     "baton resume j --halt",
+     {A_HALTS(HOLDER_LOST), .has_timetable = true}},
+    {"halt without an agent",
+     "baton history j@a",
+     "baton resume j --halt",
+     {A_HALTS(EXIT_CODE), .has_timetable = true, .cause.retry.has_stage = true}},
+
+    {"no host can start", "baton hosts --prefix j", NULL, {.state = JOB_NO_HOST}},
+    {"drained host is missing", "baton hosts a", "baton host rm a", {A_IS_DOWN, .cause.retry.is_drained = true}},
+
+    {"retry was skipped",
+     "baton history j",
+     "baton trigger j",
+     {FAILING(EXIT_CODE), .cause.retry.state = RETRY_SKIPPED}},
+    {"script has to run", "baton trigger j", NULL, {FAILING(EXIT_CODE), .is_scripted = true}},
+    {"script has to run",
+     "baton firings j",
+     NULL,
+     {FAILING(EXIT_CODE), .is_scripted = true, .cause.retry.has_open_firing = true}},
+    {"failed host cannot retry", "baton resume j --halt", NULL, {A_HAS_FAILED(EXIT_CODE), WITH_AGENT}},
+    {"failed host cannot retry", "baton history j@a", "baton resume j --halt", {A_HAS_FAILED(HOLDER_LOST), WITH_AGENT}},
+    {"host does not list the job",
+     "baton firings j@a",
+     "baton schedule rm j@a --timetable",
+     {FAILING(NOBODY_ASKED), ON_HOST_A, WITH_AGENT, .cause.is_unlisted = true}},
+
+    {"stage command fails", "baton firings j@a", NULL, {FAILING(DECLINED), OPEN_PROBLEM, ON_HOST_A, WITH_AGENT}},
+    {"start is retried",
+     "baton history j",
+     "baton trigger j",
+     {FAILING(COULD_NOT_START), WITH_AGENT, .history.problem.is_awaited = true}},
+    {"firing waits for a parent",
+     "baton trigger p --wait",
+     NULL,
+     {FAILING(EXIT_CODE), WITH_AGENT, WAITING, .cause.retry.awaits_parent = true, .cause.ancestors = {{{S("p")}}, 1}}},
+    {"firing waits for a parent",
+     "baton history p",
+     NULL,
+     {FAILING(EXIT_CODE), WITH_AGENT, WAITING, .cause.retry.awaits_parent = true,
+      .cause.ancestors = {{{S("p"), .is_pending = true}}, 1}}},
+    {"run is pending", "baton history j", "baton trigger j", {FAILING(EXIT_CODE), WITH_AGENT, WAITING}},
+    {"run is pending",
+     "baton undrain a && baton history j@a",
+     "baton trigger j@a",
+     {FAILING(EXIT_CODE), ON_HOST_A, WITH_AGENT, WAITING, .cause.retry.is_drained = true}},
+
+    {"overdue",
+     "baton trigger j",
+     NULL,
+     {.state = JOB_FAILING, .cause.kind = CAUSE_OVERDUE, ON_HOST_A, WITH_AGENT, .cause.n_others = 1}},
+    {"overdue",
+     "baton trigger j@a",
+     NULL,
+     {.state = JOB_FAILING,
+      .cause.kind = CAUSE_OVERDUE,
+      ON_HOST_A,
+      WITH_AGENT,
+      .cause.n_others = 1,
+      .round = &open_round}},
+    {"missed for a parent",
+     "baton trigger q --wait && baton trigger j",
+     NULL,
+     {FAILING(DEPENDENCY), WITH_AGENT, .cause.ancestors = {{{S("p"), .is_pending = true}, {S("q")}}, 2}}},
+    {"rerun",
+     "baton trigger j --firing 1970-01-02T00:00:00Z",
+     NULL,
+     {FAILING(EXIT_CODE), WITH_AGENT, .history.problem.view.record.planned_s = 86400}},
+    {"rerun",
+     "baton trigger j --remaining",
+     NULL,
+     {FAILING(GROUP_FULL), ON_HOST_A, WITH_AGENT, .round = &closed_round}},
+    {"no agent", "baton runs j", NULL, {FAILING(EXIT_CODE)}},
+    {"no agent", "baton group get g", NULL, {FAILING(GROUP_FULL), .group = S("g")}},
+};
+#define ROWS (sizeof rows / sizeof rows[0])
+
+static void expect_commands(const struct advised_action *actions, size_t count, const char *wanted)
+{
+    struct buffer line = {0};
+    for (size_t i = 0; i < count; i++) {
+        buffer_printf(&line, "%s", i > 0 ? " && " : "");
+        advised_action_render(&actions[i], &line);
+    }
+    buffer_append(&line, "", 1);
+    assert_string_equal((const char *)line.base, wanted);
+    buffer_close(&line);
+}
+
+static void each_status_gets_its_advice(void **state)
+{
+    (void)state;
+    for (const struct row *row = rows; row < rows + ROWS; row++) {
+        struct job_status job = row->job;
+        job.id = slice_of("j");
+        job.round = job.round != NULL ? job.round : &no_round;
+        job.whole_round = job.round;
+        const char *rule = job_advice_rule(&job);
+        assert_string_equal(rule != NULL ? rule : "none", row->rule != NULL ? row->rule : "none");
+        struct advice advice = job_advice(&job);
+        size_t count = advice_size(&advice);
+        expect_commands(count > 0 ? advice_at(&advice, 0) : NULL, count, row->next);
+        expect_commands(&advice.alternative, advice.purpose != NULL, row->alternative != NULL ? row->alternative : "");
+        advice_close(&advice);
+    }
+}
+
+static void each_rule_has_a_row(void **state)
+{
+    (void)state;
+    const char *rule;
+    for (size_t position = 0; (rule = job_advice_rule_at(position)) != NULL; position++) {
+        bool has_row = false;
+        for (const struct row *row = rows; row < rows + ROWS; row++) {
+            has_row |= row->rule != NULL && strcmp(row->rule, rule) == 0;
+        }
+        if (!has_row) {
+            fail_msg("no row has the rule \"%s\"", rule);
+        }
+    }
+}
+
+int main(void)
+{
+    const struct CMUnitTest tests[] = {
+        cmocka_unit_test(each_status_gets_its_advice),
+        cmocka_unit_test(each_rule_has_a_row),
+    };
+    return cmocka_run_group_tests(tests, NULL, NULL);
+}
