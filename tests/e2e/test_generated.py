@@ -83,6 +83,11 @@ class Players:
             if fields.get("stage") == "reported" or 0 <= (fields.get("stage") or 0) <= LIMIT["STAGE"]:
                 fields.pop("stage", None)
         self.mend_constraints(request)
+        if request.body.get("release") is False:  # it excludes constraints, provisional grants and retries, also stored ones
+            if any(request.body.get(name) is not None for name in ("constraints", "provisional", "timetable")):
+                request.body["release"] = True
+            else:
+                request.names["schedule_id"] = unique("unreleased")
 
     def mend_renewLock(self, request):  # noqa: N802
         if request.body.get("phase") == "rebooting":  # only for a member of a rolling job
@@ -270,7 +275,7 @@ def test_requests_made_by_chance():
 PLANTED = (
     ("acquireLock", "maximum: 3600000\n", "maximum: 7200000\n"),  # refused, though allowed
     ("acquireLock", "maximum: 3600000\n", "maximum: 1800000\n"),  # taken, though not allowed
-    ("acquireLock", "required: [holder]\n", "required: [holder, occurrence]\n"),
+    ("acquireLock", "    AcquireRequest:\n", "    AcquireRequest:\n      required: [occurrence]\n"),
     ("acquireLock", "        wait_ms:\n", "        waits_ms:\n"),
     ("listLocks", "maximum: 1000\n        default: 1000", "maximum: 1001\n        default: 1000"),
     ("putGroup", "required: [name, slots, held, schedules]", "required: [name, slots, held, schedules, free]"),
