@@ -14,7 +14,8 @@ static struct fixture f;
 
 static struct retry_facts facts_of(const char *id)
 {
-    return retry_find_facts(f.table, slice_of(id), slice_of("h1"));
+    struct derivation derivation = {.table = f.table, .until_ms = UINT64_MAX};
+    return retry_find_facts(&derivation, slice_of(id), slice_of("h1"));
 }
 
 static void a_failed_host_that_reboots_is_not_away(void **state)
