@@ -144,10 +144,13 @@ static bool is_paused(const struct job_status *job)
     return slice_is_present(job->freeze.scope);
 }
 
+/* A trigger of one host ignores the stages, so it must wait while a canary is missing. */
 static void advise_for_pause(struct advice *advice, const struct job_status *job)
 {
+    const struct retry_facts *retry = &job->cause.retry;
+    bool may_trigger = job->has_agent && !run_is_pending(retry) && !slice_is_present(retry->missing_canary);
     advice_add(advice, advised_end_of_freeze(job->freeze.scope));
-    if (job->cause.kind == CAUSE_OVERDUE && job->has_agent && !run_is_pending(&job->cause.retry)) {
+    if (job->cause.kind == CAUSE_OVERDUE && may_trigger) {
         advise_for_overdue(advice, job);
     }
 }
