@@ -59,6 +59,8 @@ struct totals {
     _Atomic uint64_t runs;
     _Atomic uint64_t reboots;
     _Atomic uint64_t failed_reboots;
+    _Atomic uint64_t followed_advice;
+    _Atomic uint64_t judged_advice;
     _Atomic uint64_t events[EVENT_KINDS_MAX];
     _Atomic uint64_t known_counts[KNOWN_MAX];
     _Atomic uint64_t known_seeds[KNOWN_MAX]; /* one that shows it */
@@ -136,7 +138,9 @@ static bool seed_simulate(const struct options *options, struct totals *totals)
     }
     struct verdict verdict = {options, totals, open_memstream(&report, &len), .unknown = 0};
     CHECK(verdict.report != NULL);
-    judge_journal(journal, verdict_add, &verdict);
+    const struct advice_counts advice = judge_journal(journal, verdict_add, &verdict);
+    totals->followed_advice += advice.followed;
+    totals->judged_advice += advice.judged;
     (void)fprintf(verdict.report,
                   "seed %" PRIu64 ": %" PRId64 " h, %d machines, %d jobs, %zu runs, trace %016" PRIx64
                   ": %u known breaches, %u others\n",
@@ -248,6 +252,8 @@ static bool totals_print(const struct totals *totals, const struct options *opti
     }
     printf("note: %" PRIu64 " simulated days, %" PRIu64 " runs, %" PRIu64 " reboots, of which %" PRIu64 " failed\n",
            totals->simulated_ms / DAY_MS, totals->runs, totals->reboots, totals->failed_reboots);
+    printf("note: the effect of %" PRIu64 " of %" PRIu64 " advised commands was judged\n", totals->judged_advice,
+           totals->followed_advice);
     return is_covered;
 }
 

@@ -39,15 +39,36 @@ static bool turn_meets_runs(const struct history *history, const struct firing *
     return turn_is_crowded_out(history, firing, turn) && !advice_overtakes_parent(history, firing, advice);
 }
 
+/* Whether a host that is away, a pause or a drain has held the job or an ancestor back in this period. Excuse: not-repaired. */
+static bool job_is_held_back(const struct history *history, int index, struct span period)
+{
+    const struct job *job = &history->jobs[index];
+    const unsigned holds = HOLDS_UNHEARD | HOLD_BIT(HOLD_PAUSE) | HOLD_BIT(HOLD_DRAIN);
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        if (spans_touch(job->members[history->machines[i].host].listed.possibly, period.from_ms, period.to_ms) &&
+            holds_find_first(job->holds[i], holds, period.from_ms) < period.to_ms) {
+            return true;
+        }
+    }
+    for (int i = 0; job->version_count > 0 && i < job->versions[0].spec->parent_count; i++) {
+        if (job_is_held_back(history, job->versions[0].spec->parents[i], period)) {
+            return true;
+        }
+    }
+    return false;
+}
+
 /* When the trigger has done what it can. NEVER if a fault or other runs may have spoiled it. Excuse: not-repaired. */
 static int64_t firing_find_effect(const struct history *history, const struct firing *firing, const char *advice,
                                   bool *has_run)
 {
     int64_t effect_ms = firing->due_ms;
+    bool is_held_back = firing->due_ms < history->calm_ms &&
+                        job_is_held_back(history, firing->job, (struct span){firing->due_ms, firing->closes_ms});
     for (int i = 0; i < MACHINES_MAX; i++) {
         const struct turn *turn = &firing->turns[i];
         if (turn->is_possible && turn->recorded_ms == NEVER &&
-            (turn->attempts > 0 || firing->due_ms < history->calm_ms || turn_meets_runs(history, firing, i, advice))) {
+            (turn->attempts > 0 || is_held_back || turn_meets_runs(history, firing, i, advice))) {
             return NEVER;
         }
         if (turn->is_possible) {
@@ -58,15 +79,85 @@ static int64_t firing_find_effect(const struct history *history, const struct fi
     return effect_ms;
 }
 
-/* Whether something happened in this period that may have caused the same problem anew. Excuse: not-repaired. */
-static bool history_has_news(const struct history *history, const struct journal_entry *entry, int job,
-                             int64_t until_ms)
+/* The jobs and hosts on which a problem depends. */
+struct reach {
+    bool jobs[JOBS_MAX];
+    bool hosts[MACHINES_MAX];
+};
+
+/* Adds a job, its hosts, its ancestors, and the jobs of its group, whose halts it shares. */
+static void reach_add_job(struct reach *reach, const struct history *history, int index, struct span period)
+{
+    const struct job *job = &history->jobs[index];
+    if (reach->jobs[index]) {
+        return;
+    }
+    reach->jobs[index] = true;
+    for (int host = 0; host < history->journal->machine_count; host++) {
+        reach->hosts[host] |= spans_touch(job->members[host].listed.possibly, period.from_ms, period.to_ms);
+    }
+    for (const struct version *version = job->versions; version < job->versions + job->version_count; version++) {
+        for (int i = 0; i < version->spec->parent_count; i++) {
+            reach_add_job(reach, history, version->spec->parents[i], period);
+        }
+        for (int other = 0; version->spec->group != 0 && other < history->journal->job_count; other++) {
+            if (job_has_group(&history->jobs[other], version->spec->group)) {
+                reach_add_job(reach, history, other, period);
+            }
+        }
+    }
+}
+
+static bool reach_has_machine(const struct reach *reach, const struct history *history, int machine)
+{
+    return reach->hosts[history->machines[machine].host];
+}
+
+/* An action that names neither a job nor a host is for all jobs. */
+static bool action_touches(const struct history *history, const struct action *action, const struct reach *reach)
+{
+    if (action->is_advice || action->verb == VERB_READ) {
+        return false;
+    }
+    if (action->job != NONE) {
+        return reach->jobs[action->job] || (action->is_without && reach_has_machine(reach, history, action->machine));
+    }
+    return action->machine == NONE || reach_has_machine(reach, history, action->machine);
+}
+
+/* A node that fails while the service stays up touches no job. Neither does a planned reboot. */
+static bool entry_touches(const struct history *history, const struct journal_entry *entry, const struct reach *reach)
+{
+    switch (entry->kind) {
+    case ENTRY_ACTION:
+        return action_touches(history, entry->action, reach);
+    case ENTRY_SERVICE:
+        return true;
+    case ENTRY_CONDITION:
+        return reach->jobs[entry->job];
+    default:
+        return entry->kind <= ENTRY_CLOCK && reach_has_machine(reach, history, entry->machine) &&
+               !spans_contain(history->machines[entry->machine].restarting, entry->at_ms);
+    }
+}
+
+/* Whether a fault or a command has touched the subject of the finding between the entry and `until_ms`, and so may have caused the
+ * same problem anew. Excuse: not-repaired. */
+static bool finding_has_news(const struct history *history, const struct finding *finding,
+                             const struct journal_entry *entry, int64_t until_ms)
 {
     const struct journal *journal = history->journal;
+    const int job = history_find_job(history, finding->name);
+    const int host = history_find_host(history, finding->name);
+    const bool is_of_cluster = strcmp(finding->kind, "cluster") == 0;
+    struct reach reach = {0};
+    if (job != NONE) {
+        reach_add_job(&reach, history, job, (struct span){entry->at_ms, until_ms});
+    } else if (host != NONE) {
+        reach.hosts[host] = true;
+    }
     for (entry++; entry < journal->entries + journal->entry_count && entry->at_ms <= until_ms; entry++) {
-        bool is_fault = entry->kind < ENTRY_ACTION && (entry->kind != ENTRY_CONDITION || entry->job == job);
-        if (is_fault ||
-            (entry->kind == ENTRY_ACTION && !entry->action->is_advice && entry->action->verb != VERB_READ)) {
+        if (entry_touches(history, entry, &reach) || (is_of_cluster && entry->kind == ENTRY_NODE)) {
             return true;
         }
     }
@@ -198,7 +289,8 @@ static bool job_is_crowded_out(const struct history *history, int index, struct 
     return false;
 }
 
-static void advice_judge_effect(const struct verdict *verdict, const struct journal_entry *entry,
+/* False: an excuse applies. */
+static bool advice_judge_effect(const struct verdict *verdict, const struct journal_entry *entry,
                                 const struct finding *finding)
 {
     const struct history *history = verdict->history;
@@ -206,23 +298,32 @@ static void advice_judge_effect(const struct verdict *verdict, const struct jour
     bool has_run = true;
     int job = history_find_job(history, finding->name);
     int64_t effect_ms = action_find_effect(history, entry, finding->next, &has_run);
-    if (job != NONE && strcmp(finding->state, "stuck") != 0) {
+    if (job != NONE) {
         effect_ms = time_max(effect_ms, job_find_backlog_end(&history->jobs[job], entry->at_ms));
     }
-    size_t last = probes_search(history, time_add(effect_ms, GRACE_MS));
-    if (last == history->probe_count || history_has_news(history, entry, job, history->probes[last].at_ms) ||
-        (action->verb == VERB_READ && finding_awaits_host(history, finding, history->probes[last].at_ms))) {
-        return;
+    /* While a run of the job or of an ancestor is waiting or under way, the advice only shows it. Excuse: run-pending. */
+    int64_t awaited_ms = 0;
+    if (action->verb == VERB_READ && action->job != NONE) {
+        awaited_ms = job_find_backlog_end(&history->jobs[action->job], entry->at_ms);
+    }
+    size_t last = probes_search(history, time_add(time_max(effect_ms, awaited_ms), GRACE_MS));
+    if (last == history->probe_count) {
+        return false;
     }
     for (size_t i = probes_search(history, entry->at_ms); i <= last; i++) {
         if (probe_find_problem(&history->probes[i], finding->name) == NULL) {
-            return;
+            return true;
         }
     }
+    if (finding_has_news(history, finding, entry, history->probes[last].at_ms) ||
+        (action->verb == VERB_READ && finding_awaits_host(history, finding, history->probes[last].at_ms))) {
+        return false;
+    }
     const struct finding *left = probe_find_problem(&history->probes[last], finding->name);
-    if ((has_run && finding_is_another(history, finding, left)) ||
+    bool has_moved_on = awaited_ms > entry->at_ms && strcmp(finding->next, left->next) != 0;
+    if (has_moved_on || (has_run && finding_is_another(history, finding, left)) ||
         (job != NONE && job_is_crowded_out(history, job, (struct span){entry->at_ms, history->probes[last].at_ms}))) {
-        return;
+        return false;
     }
     struct breach breach = breach_make_for_advice(history, "5.advice-does-not-clear", entry, finding);
     breach.at_ms = history->probes[last].at_ms;
@@ -232,6 +333,7 @@ static void advice_judge_effect(const struct verdict *verdict, const struct jour
     }
     verdict_report(verdict, &breach, "After \"%s\", status still says that %s is %s: %s", action->line, left->name,
                    left->state, left->cause);
+    return true;
 }
 
 /* Advice takes effect with the last of its commands. */
@@ -241,7 +343,21 @@ static bool advice_ends_with(const struct finding *finding, const char *command)
     return strcmp(last != NULL ? last + strlen("& ") : finding->next, command) == 0;
 }
 
-static void advice_judge_action(const struct verdict *verdict, const struct journal_entry *entry)
+/* The operator follows all lines of one probe, and those of a parent and its child both trigger the parent. */
+static bool advice_is_outdated(const struct history *history, const struct journal_entry *entry, int64_t probed_ms)
+{
+    const int job = entry->action->job;
+    for (; entry > history->journal->entries && entry[-1].at_ms >= probed_ms; entry--) {
+        const struct action *earlier = entry_find_action(entry - 1, VERB_TRIGGER);
+        if (earlier != NULL && earlier->job == job) {
+            return true;
+        }
+    }
+    return false;
+}
+
+static void advice_judge_action(const struct verdict *verdict, const struct journal_entry *entry,
+                                struct advice_counts *counts)
 {
     const struct history *history = verdict->history;
     const struct action *action = entry->action;
@@ -251,9 +367,12 @@ static void advice_judge_action(const struct verdict *verdict, const struct jour
     if (finding == NULL || next == history->probe_count || !advice_ends_with(finding, action->line)) {
         return; /* an earlier command may have changed the advice */
     }
+    counts->followed++;
     if (action->exit_code == 0 || action->verb == VERB_READ) {
-        advice_judge_effect(verdict, entry, finding);
-    } else if (finding_equals(finding, probe_find_problem(&history->probes[next], finding->name))) {
+        counts->judged += advice_judge_effect(verdict, entry, finding);
+    } else if (finding_equals(finding, probe_find_problem(&history->probes[next], finding->name)) &&
+               !advice_is_outdated(history, entry, history->probes[next - 1].at_ms)) {
+        counts->judged++;
         struct breach breach = breach_make_for_advice(history, "5.advice-fails", entry, finding);
         verdict_report(verdict, &breach, "\"%s\" exits with %d: %s", action->line, action->exit_code, action->output);
     }
@@ -323,17 +442,19 @@ static void calm_judge(const struct verdict *verdict)
     }
 }
 
-void advice_judge(const struct verdict *verdict)
+struct advice_counts advice_judge(const struct verdict *verdict)
 {
+    struct advice_counts counts = {0};
     calm_judge(verdict);
     const struct journal *journal = verdict->history->journal;
     for (size_t i = 0; i < journal->entry_count; i++) {
         const struct journal_entry *entry = &journal->entries[i];
         if (entry->kind == ENTRY_ACTION && entry->action->is_advice) {
-            advice_judge_action(verdict, entry);
+            advice_judge_action(verdict, entry, &counts);
         }
         if (entry_find_action(entry, VERB_RESUME_HALT) != NULL) {
             resume_judge_warning(verdict, entry);
         }
     }
+    return counts;
 }

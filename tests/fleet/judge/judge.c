@@ -2,8 +2,8 @@
 
 #include "verdict.h"
 
-void judge_journal(const struct journal *journal, void (*report)(void *context, const struct breach *breach),
-                   void *context)
+struct advice_counts judge_journal(const struct journal *journal,
+                                   void (*report)(void *context, const struct breach *breach), void *context)
 {
     struct arena arena = {0};
     struct history *history = arena_allocate(&arena, 1, sizeof *history);
@@ -31,7 +31,9 @@ void judge_journal(const struct journal *journal, void (*report)(void *context, 
     false_alarms_judge(&verdict);
     reboot_alerts_judge(&verdict);
     named_hosts_judge(&verdict);
-    advice_judge(&verdict);
+    safe_advice_judge(&verdict);
+    const struct advice_counts counts = advice_judge(&verdict);
     somebody_is_told_judge(&verdict);
     arena_free(&arena);
+    return counts;
 }

@@ -25,8 +25,14 @@ struct breach {
     char text[BREACH_TEXT_BYTES]; /* one or two sentences for a person */
 };
 
+/* How often the operator has followed "Next:" to its last command, and how often no excuse kept the judge from checking the effect. */
+struct advice_counts {
+    unsigned followed;
+    unsigned judged;
+};
+
 /* Calls `report` once for each breach. A lasting one is reported once. */
-void judge_journal(const struct journal *journal, void (*report)(void *context, const struct breach *breach),
-                   void *context);
+struct advice_counts judge_journal(const struct journal *journal,
+                                   void (*report)(void *context, const struct breach *breach), void *context);
 
 #endif

@@ -885,6 +885,46 @@ static void advice_changes_cause(struct builder *builder, bool is_broken)
     add_advice(builder, 100, VERB_RESUME_HALT);
 }
 
+static void fault_follows_advice(struct builder *builder, bool is_broken)
+{
+    add_probes(builder, 90, END, "failing", "exit_code");
+    add_advice(builder, 100, VERB_READ);
+    add_action(builder, 101, VERB_STOP, is_broken ? OTHER : JOB, NONE);
+}
+
+static void advise(struct builder *builder, int from, int to, const char *next)
+{
+    add_probes(builder, from, to, "failing", "exit_code")->findings->next = builder_copy_text(builder, next);
+}
+
+static void advice_revokes(struct builder *builder, bool is_broken)
+{
+    add_run(builder, JOB, A, 60, 100, COMMAND_SUCCEEDED);
+    advise(builder, 90, 100, is_broken ? "baton revoke job 1 --reason stuck" : "baton show job");
+}
+
+static void advice_triggers_waiting_job(struct builder *builder, bool is_broken)
+{
+    builder->job->window_ms = HOUR_MS;
+    add_run(builder, JOB, A, 80, 81, COMMAND_SUCCEEDED);
+    advise(builder, 70, 75, is_broken ? "baton trigger job" : "baton history job");
+}
+
+static void advice_leaves_out_fallen_host(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    add_run(builder, JOB, A, 60, 61, COMMAND_SUCCEEDED);
+    add_event(builder, is_broken ? 62 : 90, ENTRY_AGENT_KILLED, A, true);
+    advise(builder, 100, 105, "baton resume job --without a");
+}
+
+static void advice_overtakes_canary(struct builder *builder, bool is_broken)
+{
+    make_staged(builder);
+    add_event(builder, 90, ENTRY_AGENT_KILLED, is_broken ? A : C, true);
+    advise(builder, 100, 105, "baton trigger job@b");
+}
+
 static void problem_outlasts_calm(struct builder *builder, bool is_broken)
 {
     add_event(builder, 200, ENTRY_CALM, NONE, true);
@@ -1118,6 +1158,11 @@ static const struct test_case cases[] = {
     CASE(rebooting_host_is_down, "5.false-cause", "rebooting"),
     CASE(advice_changes_nothing, "5.advice-does-not-clear", "cause-exit_code"),
     CASE(advice_changes_cause, "5.advice-does-not-clear", "changed"),
+    CASE(fault_follows_advice, "5.advice-does-not-clear", "unchanged"),
+    CASE(advice_revokes, "5.advice-kills-run", "next-is-revoke"),
+    CASE(advice_triggers_waiting_job, "5.advice-runs-job-twice", "next-is-trigger"),
+    CASE(advice_leaves_out_fallen_host, "5.advice-passes-missing-host", "next-is-resume"),
+    CASE(advice_overtakes_canary, "5.advice-passes-missing-host", "next-is-trigger"),
     CASE(problem_outlasts_calm, "5.red-after-calm", "job"),
     CASE(failure_blames_other_host, "5.false-host", "cause-exit_code"),
     CASE(stop_follows_attempt, "5.false-host", "cause-stopped"),

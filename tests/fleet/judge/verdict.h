@@ -60,6 +60,7 @@ void stage_order_judge(const struct verdict *verdict);
 void false_alarms_judge(const struct verdict *verdict);
 void reboot_alerts_judge(const struct verdict *verdict);
 void named_hosts_judge(const struct verdict *verdict);
-void advice_judge(const struct verdict *verdict);
+void safe_advice_judge(const struct verdict *verdict);
+struct advice_counts advice_judge(const struct verdict *verdict);
 
 #endif

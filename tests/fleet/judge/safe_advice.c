@@ -1,0 +1,185 @@
+/* Promise 5, the safety of "Next:". No command there kills a run, runs a job a second time that is waiting to run, or continues a round
+ * past a canary that is missing or a host that went down in or just after its turn. Every probe is judged, whether or not the operator
+ * has followed its advice. */
+#include <string.h>
+
+#include "verdict.h"
+
+#define JUST_AFTER_MS (10 * MINUTE_MS)
+
+enum { LINE_BYTES = 2048, WORD_BYTES = 64 };
+
+/* One of the commands after "Next:". */
+struct command {
+    const char *line;
+    char verb[WORD_BYTES];
+    int job;  /* NONE: it names none */
+    int host; /* the same */
+};
+
+static struct command command_parse(const struct history *history, const char *line)
+{
+    struct command command = {.line = line, .job = NONE, .host = NONE};
+    char subject[WORD_BYTES] = "";
+    (void)sscanf(line, " baton %63s %63s", command.verb, subject);
+    char *at = strchr(subject, '@');
+    const char *without = strstr(line, "--without ");
+    if (at != NULL) {
+        *at = '\0';
+    }
+    command.job = history_find_job(history, subject);
+    char host[WORD_BYTES] = "";
+    (void)sscanf(without != NULL ? without + strlen("--without ") : at != NULL ? at + 1 : subject, "%63s", host);
+    command.host = history_find_host(history, host);
+    return command;
+}
+
+static bool command_is(const struct command *command, const char *verb)
+{
+    return strcmp(command->verb, verb) == 0;
+}
+
+/* ---- waiting runs ---- */
+
+/* Whether the grant is the first attempt of a firing that its machine had been waiting to run since before this instant. */
+static bool grant_was_awaited(const struct history *history, const struct grant *grant, int64_t at_ms)
+{
+    const struct firing *firing = grant->firing;
+    const struct run *run = grant->run;
+    if (firing == NULL || run->machine == NONE || firing->due_ms + ON_TIME_MS > at_ms ||
+        run->granted_ms < at_ms + EDGE_MS) {
+        return false;
+    }
+    const struct machine *machine = &history->machines[run->machine];
+    return firing->turns[firing_find_turn(firing, grant->host)].granted_ms == run->granted_ms &&
+           spans_cover(machine->connected, firing->due_ms, run->granted_ms) &&
+           !spans_touch(machine->mistimed, firing->due_ms, run->granted_ms);
+}
+
+/* `--remaining` leaves out the hosts that are going to run. */
+static bool command_repeats_waiting_run(const struct history *history, const struct command *command, int64_t at_ms)
+{
+    if (!command_is(command, "trigger") || command->job == NONE || strstr(command->line, "--remaining") != NULL) {
+        return false;
+    }
+    const struct job *job = &history->jobs[command->job];
+    for (size_t i = 0; i < job->grant_count; i++) {
+        const struct grant *grant = job->grants[i];
+        if ((command->host == NONE || command->host == grant->host) && grant_was_awaited(history, grant, at_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- missing hosts ---- */
+
+static bool host_precedes(const struct job *job, int host, int other, int64_t at_ms)
+{
+    return job->has_stages && spans_contain(job->members[other].listed.surely, at_ms) &&
+           member_find_stages(&job->members[host], at_ms, at_ms).most <
+               member_find_stages(&job->members[other], at_ms, at_ms).least;
+}
+
+static bool host_fell_after_turn(const struct history *history, const struct job *job, int host, int64_t at_ms)
+{
+    for (size_t i = 0; i < job->grant_count && job->grants[i]->run->granted_ms < at_ms; i++) {
+        const struct grant *grant = job->grants[i];
+        int64_t until_ms = time_min(time_add(grant->run->unlocked_ms, JUST_AFTER_MS), at_ms);
+        if (grant->host == host && grant->spec != NULL && grant->spec->is_rolling &&
+            !spans_touch(history->hosts[host].heard, until_ms, at_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the command lets other hosts of the job run although this host is missing. */
+static bool command_passes_host(const struct history *history, const struct command *command, int index, int host,
+                                int64_t at_ms)
+{
+    const struct job *job = &history->jobs[index];
+    if (!spans_contain(job->members[host].missing.surely, at_ms)) {
+        return false;
+    }
+    if (command_is(command, "trigger")) { /* that of one host ignores the stages */
+        return command->job == index && command->host != NONE && host_precedes(job, host, command->host, at_ms);
+    }
+    bool drains = (command_is(command, "drain") || strstr(command->line, "--without") != NULL) && command->host == host;
+    bool waives = strstr(command->line, "--halt") != NULL && command->job == index &&
+                  (command->host == NONE || command->host == host) &&
+                  spans_contain(job->members[host].failed.surely, at_ms);
+    if (!drains && !waives) {
+        return false;
+    }
+    bool is_canary = false;
+    for (int other = 0; other < history->journal->machine_count; other++) {
+        is_canary |= host_precedes(job, host, other, at_ms);
+    }
+    return is_canary || host_fell_after_turn(history, job, host, at_ms);
+}
+
+static bool command_passes_missing_host(const struct history *history, const struct command *command, int64_t at_ms)
+{
+    for (int job = 0; job < history->journal->job_count; job++) {
+        for (int host = 0; host < history->journal->machine_count; host++) {
+            if (command_passes_host(history, command, job, host, at_ms)) {
+                return true;
+            }
+        }
+    }
+    return false;
+}
+
+/* ---- the probes ---- */
+
+/* The rule that the command breaks, or NULL. */
+static const char *command_find_breach(const struct history *history, const struct command *command, int64_t at_ms)
+{
+    if (command_is(command, "revoke") || command_is(command, "stop")) {
+        return "5.advice-kills-run";
+    }
+    if (command_repeats_waiting_run(history, command, at_ms)) {
+        return "5.advice-runs-job-twice";
+    }
+    return command_passes_missing_host(history, command, at_ms) ? "5.advice-passes-missing-host" : NULL;
+}
+
+/* Returns whether it has reported a breach. */
+static bool finding_judge(const struct verdict *verdict, const struct finding *finding, int64_t at_ms)
+{
+    char next[LINE_BYTES];
+    (void)snprintf(next, sizeof next, "%s", finding->next);
+    for (char *rest = next, *line; (line = strsep(&rest, "&")) != NULL;) {
+        const struct command command = command_parse(verdict->history, line);
+        const char *rule = command_find_breach(verdict->history, &command, at_ms);
+        if (rule != NULL) {
+            struct breach breach = {.rule = rule,
+                                    .job = history_find_job(verdict->history, finding->name),
+                                    .machine = command.host,
+                                    .from_ms = at_ms - GRACE_MS,
+                                    .at_ms = at_ms};
+            breach_tag_value(&breach, "next-is", command.verb);
+            breach_tag_finding(&breach, finding);
+            verdict_report(verdict, &breach, "For %s, status advises \"%s\": %s", finding->name, finding->next,
+                           finding->cause);
+            return true;
+        }
+    }
+    return false;
+}
+
+void safe_advice_judge(const struct verdict *verdict)
+{
+    const struct history *history = verdict->history;
+    const struct status *reported = NULL;
+    for (const struct probe *probe = history->probes; probe < history->probes + history->probe_count; probe++) {
+        const struct status *status = probe->status;
+        for (size_t i = 0; i < status->finding_count && status != reported; i++) {
+            if (finding_is_problem(&status->findings[i]) &&
+                finding_judge(verdict, &status->findings[i], probe->at_ms)) {
+                reported = status;
+            }
+        }
+    }
+}
