@@ -21,11 +21,24 @@ static void status_add_cause(void *arg, int64_t since_wall_ms, struct job_cause 
     }
 }
 
+/* The table records an outage only once the nodes agree on the time again. Until then, this node's clock measures it. */
+static struct outage unrecorded_outage(const struct derivation *derivation)
+{
+    const struct downtime *downtime = &derivation->table->numbers.downtime;
+    if (!downtime->has_new_leader || !downtime->has_anchor) {
+        return (struct outage){0};
+    }
+    int64_t passed_ms = (int64_t)(derivation->now.now_ms - downtime->anchor_ms);
+    int64_t lost_ms = derivation->now.wall_ms - downtime->anchor_wall_ms - passed_ms;
+    return (struct outage){.at_ms = downtime->anchor_ms, .lost_ms = lost_ms > 0 ? (uint64_t)lost_ms : 0};
+}
+
 uint64_t outage_grace_end_ms(const struct derivation *derivation, int64_t due_wall_ms)
 {
     const struct downtime *downtime = &derivation->table->numbers.downtime;
-    for (size_t i = downtime->n_outages; i-- > 0;) {
-        const struct outage *outage = &downtime->outages[i];
+    const struct outage newest = unrecorded_outage(derivation);
+    for (size_t i = downtime->n_outages + 1; i-- > 0;) {
+        const struct outage *outage = i == downtime->n_outages ? &newest : &downtime->outages[i];
         if (outage->lost_ms >= LIMIT_HEARTBEAT_MS) {
             int64_t age_ms = (int64_t)(derivation->now.now_ms - outage->at_ms + outage->lost_ms);
             return due_wall_ms > derivation->now.wall_ms - age_ms ? outage->at_ms + LIMIT_HEARTBEAT_MS : 0;

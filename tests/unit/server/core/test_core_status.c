@@ -328,6 +328,21 @@ static void agents_get_time_to_return_after_an_outage(void **state)
     fixture_close(&f);
 }
 
+static void agents_get_that_time_before_the_nodes_agree_on_the_clock(void **state)
+{
+    (void)state;
+    struct fixture f;
+    open_with_agents(&f);
+    firings_at(&f, 0);
+    time_out(&f, "h1");
+    time_out(&f, "h2");
+    entry_at(&f, 100);
+    f.wall_is_agreed = false;
+    outage(&f, 60);
+    expect_state(&f, "new");
+    fixture_close(&f);
+}
+
 /* ---- which schedules are jobs, and the scan ---- */
 
 static void a_deleted_timetable_leaves_no_job_until_it_runs_again(void **state)
@@ -845,6 +860,7 @@ int main(void)
         cmocka_unit_test(a_job_has_no_host_two_minutes_after_the_last_one_left),
         cmocka_unit_test(an_outage_makes_no_run_stuck),
         cmocka_unit_test(agents_get_time_to_return_after_an_outage),
+        cmocka_unit_test(agents_get_that_time_before_the_nodes_agree_on_the_clock),
         cmocka_unit_test(a_deleted_timetable_leaves_no_job_until_it_runs_again),
         cmocka_unit_test(a_scan_counts_what_it_covers_and_selects_by_its_filter),
         cmocka_unit_test(a_halt_blames_its_host_and_the_job_recovers_with_its_last_victim),
