@@ -137,7 +137,7 @@ static void null_is_for_what_may_be_none(void **state)
             }
         }
     }
-    assert_int_equal(nullable, 78);
+    assert_int_equal(nullable, 81);
 }
 
 /* ---- answers ---- */

@@ -44,6 +44,7 @@ static void assert_command_untouched(enum api_route route, enum command_kind kin
 static bool needs_policy(enum api_route route)
 {
     struct request request = {.service = &service, .parsed = {.route = route, .command.kind = COMMAND_ACQUIRE}};
+    request.parsed.command.acquire.holder = slice_of("h");
     assert_true(request_authorize(&request));
     return request.parsed.command.acquire.needs_policy;
 }
