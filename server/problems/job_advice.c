@@ -295,18 +295,29 @@ static void advise_start_of_host(struct advice *advice, const struct job_status 
     }
 }
 
+/* The host that has to run again, or NULL. */
+static const struct retry_facts *host_to_retry(const struct job_status *job)
+{
+    if (host_died_in_turn(job)) {
+        return missing_host(job);
+    }
+    return job->state == JOB_FAILING && !host_is_missing(job) ? &job->cause.retry : NULL;
+}
+
 static bool canary_is_missing(const struct job_status *job)
 {
-    return job->state == JOB_FAILING && slice_is_present(job->cause.retry.missing_canary);
+    const struct retry_facts *retry = host_to_retry(job);
+    return retry != NULL && slice_is_present(retry->missing_canary);
 }
 
 /* A trigger of one host ignores the stages. */
 static void advise_start_of_canary(struct advice *advice, const struct job_status *job)
 {
-    const struct slice canary = job->cause.retry.missing_canary;
+    const struct retry_facts *retry = host_to_retry(job);
+    const struct slice canary = retry->missing_canary;
     add_look(advice, action_on_host(ADVISE_HOSTS, canary));
     advice_set_alternative(advice, PURPOSE_OF_GOING_ON,
-                           (struct advised_action){ADVISE_RESUME, .job = job->cause.retry.job, .without = canary});
+                           (struct advised_action){ADVISE_RESUME, .job = retry->job, .without = canary});
 }
 
 static bool drained_host_is_missing(const struct job_status *job)
@@ -638,10 +649,10 @@ static const struct rule {
     {"all hosts drained", ANY_STATE, has_only_drained_hosts, advise_undrain},
 
     /* A round never goes on past a missing host. */
+    {"canary is missing", ANY_STATE, canary_is_missing, advise_start_of_canary},
     {"retry waits for a dead host", ANY_STATE, retry_awaits_dead_host, advise_awaiting_dead_host},
     {"host died in its turn", ANY_STATE, host_died_in_turn, advise_retry_of_dead_host},
     {"host is missing", ANY_STATE, host_is_missing, advise_start_of_host},
-    {"canary is missing", ANY_STATE, canary_is_missing, advise_start_of_canary},
 
     /* A run that may be alive is never killed. */
     {"lock is revoked", ANY_STATE, lock_is_revoked, advise_for_revoked_lock},

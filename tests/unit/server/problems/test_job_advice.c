@@ -61,6 +61,10 @@ static const struct row rows[] = {
       .cause.retry.missing_canary = S("a")}},
     {"all hosts drained", "baton undrain a", NULL, {.state = JOB_NO_HOST, .absent_host = {S("a"), .is_drained = true}}},
 
+    {"canary is missing",
+     "baton hosts c",
+     "baton resume j --without c",
+     {A_IS_DOWN, .cause.retry.is_unfinished = true, .cause.retry.missing_canary = S("c")}},
     {"retry waits for a dead host",
      "baton hosts a",
      "baton resume j --without a",
