@@ -5436,7 +5436,7 @@ components:
           type: [string, "null"]
           minLength: 1
           maxLength: 256
-          pattern: "^[A-Za-z0-9._:@~-]*$"
+          pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]*$"
         clock_error_ms:
           description: >-
             By how much the host's clock is wrong, if that keeps firings from starting. Status shows it as the note `host_clock`. Ignored

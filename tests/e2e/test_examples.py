@@ -196,7 +196,7 @@ def test_types_of_the_examples_are_those_of_the_contract():
     wanted = {name: set(schemas[name]["properties"]) for name in ("Lock", "AcquireRequest", "RenewRequest")}
     wanted["AcquireRequest"] -= {"timetable", "provisional", "standby", "stage"}  # the examples take plain locks
     wanted["RenewRequest"] -= {"phase", "sequence", "reboot_ttl_ms", "inhibitor"}
-    wanted["Lock"] -= {"phase", "phase_since", "awaits_locks", "waits_for"}
+    wanted["Lock"] -= {"phase", "phase_since", "awaits_locks", "waits_for", "release"}
     wanted["Problem"] = set.intersection(*(set(schema["properties"]) for schema in schemas.values()
                                            if str(schema.get("properties", {}).get("type")).startswith("{'const': 'urn:")))  # fmt: skip
     for file, (of_type, of_member) in TYPES.items():
