@@ -4,6 +4,7 @@ import re
 import subprocess
 
 import marks
+from clients import Reader
 from contract import FORM, TEXT
 from harness import ROOT, Node, check, equal, free_port, leader_and_follower, shared_cluster, unique, wait_for
 from openapi import CONTRACT
@@ -33,6 +34,20 @@ def test_a_form_takes_renews_and_reports_a_firing():
         equal(node.request("DELETE", f"{lock}?token={token}&exit_code=3").json["outcome"], "failed", "the run")
         check("no longer held" in line(send_form(node, f"{lock}/renew", f"token={token}"), 409), "a late renewal")
         equal(send_form(node, lock, form, {"Accept": "application/json"}).code, "attempts_exhausted", "the refusal in JSON")
+
+
+def test_a_lock_that_will_not_be_released_is_marked_in_responses_and_events():
+    node, held, brief = shared_cluster().nodes[0], unique("held"), unique("brief")
+    line(send_form(node, f"/locks/{held}", "ttl=1h&release=no"), 201)
+    equal(node.acquire(held).json["holders"][0]["release"], False, "the holder in a refusal")
+    equal(node.request("GET", f"/locks?prefix={held}").json["locks"][0]["release"], False, "the listed lock")
+
+    equal(node.request("PUT", f"/schedules/{brief}", {"safety_margin_ms": 0}).status, 200, "the policy")
+    with Reader(node, f"schedule={brief}") as reader:
+        line(send_form(node, f"/locks/{brief}", "ttl=1s&release=no"), 201)
+        events = {event.kind: event.data for event in reader.wait_kind("granted", "released")}
+    equal((events["granted"]["release"], events["released"]["unreported"]), (False, True), "the events")
+    equal(node.request("GET", f"/schedules/{brief}/runs").json["runs"][0]["unreported"], True, "the run")
 
 
 def test_a_form_passes_the_checks_of_the_service():

@@ -31,6 +31,13 @@ def declare(node: Node, job: str, **fields: object) -> Any:
     return done(node.request("PUT", f"/schedules/{job}/timetable", {"cron": "@yearly", **fields}))
 
 
+def test_a_deleted_timetable_shows_the_deadlines_that_it_had() -> None:
+    node, job = both()[0], unique("job")
+    declare(node, job, expected_every_ms=3600000, last_request_within_ms=60000)
+    deleted = done(node.request("DELETE", f"/schedules/{job}/timetable"))
+    equal((deleted["expected_every_ms"], deleted["last_request_within_ms"]), (3600000, 60000), "the last state")
+
+
 @marks.quick
 def test_a_host_is_listed_from_its_first_heartbeat_until_it_is_removed() -> None:
     for node, other in (both(), reversed(both())):
