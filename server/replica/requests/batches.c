@@ -133,12 +133,16 @@ static bool pack_waiter(struct replica *replica, struct packing *packing, struct
         return false;
     }
     struct waiter *waiter = OWNER_OF(called->first, struct waiter, turn);
+    const struct command command = {.kind = COMMAND_ACQUIRE, .acquire = waiter->command};
+    if (!feature_version_allows(replica, &command)) { /* a waiter bypasses the queues that check this */
+        wait_ops_answer(replica, waiter, OPERATION_NOT_READY, NULL);
+        return true;
+    }
     struct outcome outcome;
     if (wait_window_refuses(replica, packing->stamp.wall, waiter, &outcome)) {
         wait_ops_answer(replica, waiter, OPERATION_APPLIED, &outcome);
         return true;
     }
-    const struct command command = {.kind = COMMAND_ACQUIRE, .acquire = waiter->command};
     if (!packing_add(replica, packing, &command, &(struct item){.waiter = waiter})) {
         return false;
     }

@@ -53,6 +53,7 @@ void ask_wanted(struct node *node, struct ask *ask, const struct wanted *wanted)
                     .holder = slice_of(ask->holder),
                     .occurrence = wanted->occurrence == NULL ? (struct slice){0} : slice_of(ask->occurrence),
                     .idempotency_key = slice_of(ask->key),
+                    .lets_expire = wanted->lets_expire,
                     .has_ttl = true,
                     .ttl_ms = wanted->ttl_ms == 0 ? 600000 : wanted->ttl_ms},
     };

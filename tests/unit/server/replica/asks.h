@@ -15,6 +15,7 @@ struct wanted {
     const char *key;        /* NULL: one of its own */
     uint64_t ttl_ms;        /* 0: ten minutes */
     uint64_t wait_ms;
+    bool lets_expire;
 };
 void ask_wanted(struct node *node, struct ask *ask, const struct wanted *wanted);
 /* … and then waits until so many wait for the schedule. */

@@ -16,6 +16,9 @@ uint32_t rules_version_needed(const struct command *command)
     if (command->kind == COMMAND_RULES) {
         return command->rules.version;
     }
+    if (command->kind == COMMAND_ACQUIRE && command->acquire.lets_expire) {
+        return 3;
+    }
     return command->kind == COMMAND_PUT_SCHEDULE && rules_steered_newest > 1 ? 2 : 1;
 }
 

@@ -9,6 +9,7 @@
 
 #include <cmocka.h>
 
+#include "asks.h"
 #include "cluster.h"
 #include "codec/entry.h"
 #include "core/model/feature_version.h"
@@ -151,6 +152,21 @@ static void what_needs_newer_rules_is_refused_by_whoever_is_asked(void **state)
     restart_with_rules(&cluster.nodes[2], 2);
     cluster_wait(&cluster, 10000, all_have_rules_2, &cluster, "rules 2");
     expect_put(&cluster, leader, OPERATION_APPLIED);
+    cluster_close(&cluster);
+}
+
+/* A waiting acquire reaches the log through the leader's waiters, not through its queues of operations. */
+static void waiter_that_needs_newer_rules_is_refused(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    open_with_rules(&cluster, 917, (const uint32_t[]){3, 3, 2}, 3);
+    struct node *leader = let_another_lead(&cluster, &cluster.nodes[2]);
+    cluster_wait(&cluster, 10000, all_have_rules_2, &cluster, "rules 2");
+    struct ask ask;
+    ask_wanted(leader, &ask, &(struct wanted){.schedule = "job", .holder = "a", .wait_ms = 1000, .lets_expire = true});
+    ask_wait(&cluster, &ask);
+    assert_int_equal(ask.status, OPERATION_NOT_READY);
     cluster_close(&cluster);
 }
 
@@ -560,6 +576,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(rules_are_raised_when_the_last_member_knows_them),
         cmocka_unit_test(what_needs_newer_rules_is_refused_by_whoever_is_asked),
+        cmocka_unit_test(waiter_that_needs_newer_rules_is_refused),
         cmocka_unit_test(leader_refuses_what_is_passed_on_too_early),
         cmocka_unit_test(member_that_said_nothing_yet_is_waited_for),
         cmocka_unit_test(node_that_replays_its_log_blames_no_member),
