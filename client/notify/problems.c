@@ -88,6 +88,9 @@ static void subject_add_advice(struct subject *subject, const json_t *problem, j
 {
     json_t *details = subject->details != NULL ? json_loads(subject->details, 0, NULL) : NULL;
     if (details != NULL) {
+        if (subject->key[0] == SUBJECT_HOST) { /* only the problem's text says what the host's jobs need */
+            json_object_set(details, "text", json_object_get(problem, "text"));
+        }
         json_object_set(details, "next", json_object_get(problem, "next"));
         json_object_set(details, "alternative", json_object_get(problem, "alternative"));
         json_object_set(details, "affects", json_array_size(affected) > 0 ? affected : NULL);

@@ -11,6 +11,22 @@
 
 #define FORMAT(...) ((struct message_format){.body = __VA_ARGS__})
 
+/* Closes the observation. */
+static struct message first_message(struct observation *observation, struct message_format format)
+{
+    const struct rules rules = {.after = 1, .has_receiver = {true}};
+    struct record record = {0};
+    struct digest digest;
+    record_update(&record, &rules, observation);
+    assert_true(record_digest(&record, &rules, 0, observation->now_ms, &digest));
+    format.dashboard = "https://baton.example.org";
+    struct message message = message_of_digest(&format, &digest, observation);
+    digest_close(&digest);
+    record_clear(&record);
+    observation_close(observation);
+    return message;
+}
+
 /* The message about `count` jobs that have failed with this output. */
 static struct message failures(size_t count, const char *output, struct message_format format)
 {
@@ -24,17 +40,7 @@ static struct message failures(size_t count, const char *output, struct message_
         json_decref(job);
     }
     observation_apply_problems(&observation, NULL, "baton.notify");
-    const struct rules rules = {.after = 1, .has_receiver = {true}};
-    struct record record = {0};
-    struct digest digest;
-    record_update(&record, &rules, &observation);
-    assert_true(record_digest(&record, &rules, 0, observation.now_ms, &digest));
-    format.dashboard = "https://baton.example.org";
-    struct message message = message_of_digest(&format, &digest, &observation);
-    digest_close(&digest);
-    record_clear(&record);
-    observation_close(&observation);
-    return message;
+    return first_message(&observation, format);
 }
 
 static void test_a_message_names_job_firing_host_and_reason(void **state)
@@ -50,6 +56,27 @@ static void test_a_message_names_job_firing_host_and_reason(void **state)
     message = failures(1, NULL, FORMAT(BODY_MAIL));
     assert_non_null(strstr(message.body, "Any output is on that host.\n")); /* no agent, so no report_output */
     message_close(&message);
+}
+
+static void test_a_host_that_is_down_has_the_text_and_advice_of_its_problem(void **state)
+{
+    (void)state;
+    struct observation observation = {.now_ms = 1800000000000};
+    json_t *host = json_pack("{s:s, s:s, s:i, s:s, s:s}", "name", "db-1", "state", "down", "job_count", 1, "since",
+                             "2027-01-01T02:01:00Z", "last_seen_at", "2027-01-01T02:00:00Z");
+    json_t *problems = json_pack("[{s:s, s:s, s:s, s:s, s:[s], s:s}]", "kind", "host", "name", "db-1", "code", "down",
+                                 "text", "It is silent. Start it first.", "next", "baton hosts db-1", "alternative",
+                                 "To go on: baton resume patch --without db-1");
+    observation_add_host(&observation, host);
+    observation_apply_problems(&observation, problems, "baton.notify");
+    struct message message = first_message(&observation, FORMAT(BODY_MAIL));
+    assert_string_equal(message.body, "[baton] 1 new problem\n\n"
+                                      "Host db-1 is down: It is silent. Start it first.\n"
+                                      "Next: baton hosts db-1\n"
+                                      "To go on: baton resume patch --without db-1\n");
+    message_close(&message);
+    json_decref(problems);
+    json_decref(host);
 }
 
 static void test_output_has_no_markup(void **state)
@@ -211,6 +238,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_a_message_names_job_firing_host_and_reason),
+        cmocka_unit_test(test_a_host_that_is_down_has_the_text_and_advice_of_its_problem),
         cmocka_unit_test(test_output_has_no_markup),
         cmocka_unit_test(test_size_limits),
         cmocka_unit_test(test_each_format_has_its_body_and_limit),
