@@ -7,6 +7,15 @@
 #include "cli/fleet/lookup.h"
 #include "lib/result.h"
 
+/* The job may have taken that host down, so the command that goes on without it is only the alternative. */
+static void advise_look_at_halt(struct status_item *item, const json_t *halt)
+{
+    advice_waive_halt(item, halt);
+    (void)snprintf(item->retry, sizeof item->retry,
+                   "To go on without a success there, so that the other hosts run the job: %.900s", item->command);
+    advice_set(item, "hosts", result_string(halt, "host"), "");
+}
+
 void legacy_status_advise(struct status_item *item, const json_t *job)
 {
     const json_t *cause = json_object_get(job, "cause");
@@ -26,8 +35,8 @@ void legacy_status_advise(struct status_item *item, const json_t *job)
         advice_set(item, "hosts --prefix", item->name, "");
     } else if (result_has_string(halt, "reason", "exit_code") && result_string(halt, "agent")[0] == 0) {
         advice_waive_halt(item, halt);
-    } else if (json_is_object(halt)) { /* the job may have taken that host down */
-        advice_set(item, "hosts", result_string(halt, "host"), "");
+    } else if (json_is_object(halt)) {
+        advise_look_at_halt(item, halt);
     } else if (is_failing && result_has_string(cause, "code", "host_down")) {
         advice_set(item, "hosts", host, "");
     } else if (is_failing && result_string(job, "source")[0] != 0) { /* only agents declare one, and run triggers */
@@ -50,6 +59,9 @@ void legacy_status_add_jobs(json_t *problems, const json_t *page)
                 status_entries_add(problems, (struct status_entry){"job", item.name, result_string(cause, "code"),
                                                                    result_string(cause, "text"), item.command});
             (void)json_object_set(entry, "since", json_object_get(job, "since"));
+            if (item.retry[0] != 0) {
+                (void)json_object_set_new(entry, "alternative", json_string(item.retry));
+            }
             (void)json_array_append(json_object_get(entry, "jobs"), json_object_get(job, "id"));
         }
     }
