@@ -132,11 +132,17 @@ static void blame(struct retry_plan *plan, size_t at, const struct exchange *exc
     if (plan->findings[at].fault >= FAULT_CERTIFICATE && exchange->end == CURLE_SSL_CONNECT_ERROR) {
         return; /* a plain port rejects a handshake or just closes it, depending on its random bytes */
     }
-    memcpy(plan->why[at], exchange->why, sizeof plan->why[0]);
+    /* A node without a leader holds each request before it refuses, so the last attempt often ends in silence. */
+    bool fell_silent = plan->findings[at].has_refusal && exchange->end == EXCHANGE_RUNS && exchange->may_have_arrived;
+    if (!fell_silent) {
+        memcpy(plan->why[at], exchange->why, sizeof plan->why[0]);
+    }
     if (plan->findings[at].fault != exchange->fault) {
         plan->findings[at] = (struct finding){.fault = exchange->fault};
     }
     plan->findings[at].awaits_upgrade = exchange->awaits_upgrade;
+    plan->findings[at].has_refusal = fell_silent || exchange->http_status == 503;
+    plan->findings[at].fell_silent = fell_silent;
     plan->findings[at].count++;
 }
 
@@ -276,8 +282,9 @@ void retry_explain(const struct retry_plan *plan, char *text, size_t size)
     for (size_t i = 0; i < plan->client->n_endpoints && len < size; i++) {
         if (plan->why[i][0] != 0) {
             len -= len > 0 && text[len - 1] == '.' ? 1 : 0;
-            len += (size_t)snprintf(text + len, size - len, "%s%s: %s", len == 0 ? "" : "; ",
-                                    plan->client->endpoints[i].url, reason(plan, i));
+            len += (size_t)snprintf(
+                text + len, size - len, "%s%s: %s%s", len == 0 ? "" : "; ", plan->client->endpoints[i].url,
+                plan->findings[i].fell_silent ? "no response in time; it last responded: " : "", reason(plan, i));
         }
     }
     if (len == 0) {

@@ -13,6 +13,8 @@ struct finding {
     unsigned count;      /* in a row, since a probe last ran out of time */
     enum probe is_wrong; /* for the faults that take a probe to tell */
     bool awaits_upgrade; /* as in the latest exchange */
+    bool has_refusal;    /* the endpoint's `why` is the text of a 503 */
+    bool fell_silent;    /* after that 503 */
 };
 
 struct retry_plan {

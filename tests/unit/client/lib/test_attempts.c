@@ -136,6 +136,29 @@ static void test_the_errors_of_endpoints_are_joined_without_full_stops(void **st
     server_close(second);
 }
 
+static void refuse_then_stay_silent(struct server *server, int connection, size_t n)
+{
+    (void)server;
+    if (n == 0) {
+        server_reply(connection, 503, "", PROBLEM("no_leader"));
+    } else {
+        (void)poll(&(struct pollfd){.fd = connection, .events = POLLIN}, 1, -1); /* until the client hangs up */
+    }
+}
+
+static void test_silence_does_not_hide_the_refusal_before_it(void **state)
+{
+    (void)state;
+    struct server *server = server_open(refuse_then_stay_silent, NULL);
+    struct baton *client = open_at(server_url(server), NULL, NULL);
+    struct baton_result result;
+    struct baton_call call = {.method = "GET", .path = "/status", .timeout_ms = 2000, .may_repeat = true};
+    assert_int_equal(baton_call(client, &call, NULL, &result), BATON_UNAVAILABLE);
+    assert_non_null(strstr(result.text, "no response in time; it last responded: because"));
+    baton_close(client);
+    server_close(server);
+}
+
 static bool is_third_time(const void *context)
 {
     return ++*(int *)context == 3;
@@ -469,6 +492,7 @@ int main(void)
         cmocka_unit_test(test_what_may_have_taken_effect_is_repeated_with_its_key),
         cmocka_unit_test(test_retry_after_is_waited_out),
         cmocka_unit_test(test_the_errors_of_endpoints_are_joined_without_full_stops),
+        cmocka_unit_test(test_silence_does_not_hide_the_refusal_before_it),
         cmocka_unit_test(test_a_report_waits_for_retry_after_unless_that_outlasts_the_lock),
         cmocka_unit_test(test_what_may_not_be_repeated_is_sent_once),
         cmocka_unit_test(test_it_stays_with_the_endpoint_that_answers),
