@@ -232,10 +232,15 @@ static void describe_failed_reboot(const struct job_status *job, struct buffer *
     const struct job_firing *problem = &job->history.problem;
     const struct firing_image *record = &problem->view.record;
     bool has_failed = problem->is_unreturned || (record->has_rebooted && record->reason == FIRING_REASON_UNVERIFIED);
-    if (cause_is_firing(job) && has_failed) {
-        buffer_printf(text, " A retry may find nothing left to upgrade, and succeed. The other hosts then follow, so "
-                            "withdraw a bad update first.");
+    bool is_behind_no_host = job->cause.kind == CAUSE_NO_HOST && job->history.n_problems > 0;
+    if (!has_failed || !(cause_is_firing(job) || is_behind_no_host)) {
+        return;
     }
+    if (is_behind_no_host) {
+        buffer_printf(text, " The reboot of %.*s failed.", SLICE_PRINT(record->holder));
+    }
+    buffer_printf(text, " A retry may find nothing left to upgrade, and succeed. The other hosts then follow, so "
+                        "withdraw a bad update first.");
 }
 
 static void describe_retry(const struct job_status *job, struct buffer *text)

@@ -209,6 +209,11 @@ SCENARIO(the_retry_after_a_failed_reboot_comes_with_a_warning)
     machine_power_off(host("a"));
     advance_to("03:10");
     expect_contains(output_of(baton("status")), "The other hosts then follow, so withdraw a bad update first.");
+    machine_power_off(host("b"));
+    advance_to("03:20");
+    const json_t *job = http("GET /status/patch");
+    expect_json(job, "{'cause': {'code': 'no_host'}, 'next_commands': ['baton trigger patch@a']}");
+    expect_contains(json_text(json_object_get(job, "cause"), "text"), "The reboot of a failed. A retry may find");
 }
 
 SCENARIO(an_overrun_says_that_its_limit_is_a_guess_and_is_not_killed)
