@@ -54,7 +54,7 @@ struct ancestors {
         bool is_rolling;
         bool has_round;   /* of its last planned instant, which a later edit of the timetable can prevent */
         bool is_scripted; /* as in struct job_status */
-        bool is_pending;  /* it is running or waiting to run, so it needs no trigger */
+        bool is_pending;  /* it is running or may be waiting to run, so it gets no trigger */
         bool lacks_host;  /* a host that has a stage is absent */
     } list[STATUS_ANCESTORS];
     size_t count;
@@ -72,6 +72,7 @@ struct pending_run {
     bool is_running;              /* and no newer firing has ended */
     bool is_waiting;              /* a host is expected to ask for an open firing */
     struct waiting_firing firing; /* the newest such firing; else zero */
+    bool may_be_waiting;          /* a retry is late for no visible reason, so the hosts may have dropped it */
 };
 
 /* What has become of a new run since the problem. */

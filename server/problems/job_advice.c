@@ -67,6 +67,11 @@ static bool run_is_pending(const struct retry_facts *retry)
     return retry->pending.is_waiting || retry->pending.is_running;
 }
 
+static bool trigger_may_run_twice(const struct retry_facts *retry)
+{
+    return run_is_pending(retry) || retry->pending.may_be_waiting;
+}
+
 static struct advised_action history_of(struct advised_action trigger)
 {
     return (struct advised_action){ADVISE_HISTORY, .job = trigger.job, .host = trigger.host};
@@ -76,6 +81,12 @@ static void add_look_at_skip(struct advice *advice, struct advised_action trigge
 {
     add_look(advice, history_of(trigger));
     advice_set_alternative(advice, "Once skip_if lets it run", trigger);
+}
+
+static void add_look_at_late_retry(struct advice *advice, struct advised_action trigger)
+{
+    add_look(advice, history_of(trigger));
+    advice_set_alternative(advice, "If no host still waits to retry it, at the risk of a second run", trigger);
 }
 
 /* ---- running the job again ---- */
@@ -108,8 +119,7 @@ static bool round_is_unfinished(const struct job_status *job)
 /* The turn is still open, so `trigger --remaining` would leave its host out. But that host may never ask for it again. */
 static bool turn_may_be_dropped(const struct job_status *job)
 {
-    return job_next_attempt(job) == NEXT_ATTEMPT_LATE ||
-           (job_missed_for(job, FIRING_REASON_COOLING_DOWN) && job->history.problem.is_open);
+    return job_missed_for(job, FIRING_REASON_COOLING_DOWN) && job->history.problem.is_open;
 }
 
 /* Runs the firing again under its own name. One that is still open cannot be rerun, but a trigger makes up for it. So does a
@@ -148,7 +158,7 @@ static bool is_paused(const struct job_status *job)
 static void advise_for_pause(struct advice *advice, const struct job_status *job)
 {
     const struct retry_facts *retry = &job->cause.retry;
-    bool may_trigger = job->has_agent && !run_is_pending(retry) && !slice_is_present(retry->missing_canary);
+    bool may_trigger = job->has_agent && !trigger_may_run_twice(retry) && !slice_is_present(retry->missing_canary);
     advice_add(advice, advised_end_of_freeze(job->freeze.scope));
     if (job->cause.kind == CAUSE_OVERDUE && may_trigger) {
         advise_for_overdue(advice, job);
@@ -210,7 +220,7 @@ static bool waiver_is_safe(const struct job_status *job, const struct retry_fact
 static void add_rerun_after_halt(struct advice *advice, const struct job_status *job)
 {
     if (job_missed_for(job, FIRING_REASON_HALTED) && !slice_equal(job->halt.job, job->id) && job->has_agent &&
-        !run_is_pending(&job->cause.retry)) {
+        !trigger_may_run_twice(&job->cause.retry)) {
         advice->n_root_actions = advice_size(advice);
         advise_rerun(advice, job);
     }
@@ -433,6 +443,17 @@ static void advise_awaiting_retry_of_halt(struct advice *advice, const struct jo
     advice_set_alternative(advice, PURPOSE_OF_WAIVER, waiver_of(job->halt.job, failed));
 }
 
+static bool retry_of_halt_is_late(const struct job_status *job)
+{
+    return halting_host_has_agent(job) && halting_host(job)->pending.may_be_waiting;
+}
+
+static void advise_for_late_retry_of_halt(struct advice *advice, const struct job_status *job)
+{
+    add_readmission(advice, halting_host(job));
+    add_look_at_late_retry(advice, action_on_retry(ADVISE_TRIGGER, halting_host(job)));
+}
+
 /* If the window has closed, one trigger serves the failed host and those that it has held back. They still wait for its success. */
 static void advise_retry_of_halt(struct advice *advice, const struct job_status *job)
 {
@@ -508,12 +529,42 @@ static bool child_was_missed(const struct job_status *job)
     return job_missed_for(job, FIRING_REASON_DEPENDENCY);
 }
 
+static struct advised_action trigger_of_child(const struct job_status *job)
+{
+    return round_is_unfinished(job) ? trigger_of_remaining(job) : action_on_culprit(ADVISE_TRIGGER, job);
+}
+
+/* The first ancestor that is pending or lacks a host, or NULL. */
+static const struct ancestor *awaited_ancestor(const struct job_status *job)
+{
+    const struct ancestors *ancestors = &job->cause.ancestors;
+    for (const struct ancestor *ancestor = ancestors->list; ancestor < ancestors->list + ancestors->count; ancestor++) {
+        if (!ancestor_needs_trigger(ancestor)) {
+            return ancestor;
+        }
+    }
+    return NULL;
+}
+
+static bool missed_child_awaits_ancestor(const struct job_status *job)
+{
+    return child_was_missed(job) && awaited_ancestor(job) != NULL;
+}
+
+/* No command waits for that ancestor, so the window of a trigger could close before the ancestor succeeds. */
+static void advise_awaiting_ancestor(struct advice *advice, const struct job_status *job)
+{
+    add_look(advice, (struct advised_action){ADVISE_HISTORY, .job = awaited_ancestor(job)->id});
+    advice_set_alternative(advice, "To let it wait for its parents, at the risk of another miss",
+                           trigger_of_child(job));
+}
+
 /* The child's trigger comes last, since its window may be shorter than the ancestors' runs. A rerun would wait for the parents'
  * firings of that time. */
 static void advise_for_missed_child(struct advice *advice, const struct job_status *job)
 {
     add_ancestors(advice, job);
-    advice_add(advice, round_is_unfinished(job) ? trigger_of_remaining(job) : action_on_culprit(ADVISE_TRIGGER, job));
+    advice_add(advice, trigger_of_child(job));
 }
 
 /* ---- other failures ---- */
@@ -605,6 +656,16 @@ static void advise_awaiting_run(struct advice *advice, const struct job_status *
                            action_on_culprit(ADVISE_TRIGGER, job));
 }
 
+static bool retry_is_late(const struct job_status *job)
+{
+    return job->has_agent && job->cause.retry.pending.may_be_waiting;
+}
+
+static void advise_for_late_retry(struct advice *advice, const struct job_status *job)
+{
+    add_look_at_late_retry(advice, action_on_culprit(ADVISE_TRIGGER, job));
+}
+
 static bool is_overdue(const struct job_status *job)
 {
     return job->cause.kind == CAUSE_OVERDUE && job->has_timetable && job->has_agent;
@@ -663,6 +724,7 @@ static const struct rule {
     {"halt by a hidden host", ANY_STATE, is_halted_by_hidden_host, advise_for_hidden_host},
     {"halt with a skipped retry", ANY_STATE, retry_of_halt_was_skipped, advise_for_skipped_retry_of_halt},
     {"halt with a pending retry", ANY_STATE, retry_of_halt_is_pending, advise_awaiting_retry_of_halt},
+    {"halt with a late retry", ANY_STATE, retry_of_halt_is_late, advise_for_late_retry_of_halt},
     {"halt with an agent", ANY_STATE, halting_host_has_agent, advise_retry_of_halt},
     {"halt that is safe to waive", ANY_STATE, halt_is_safe_to_waive, advise_waiver_of_halt},
     {"halt without an agent", ANY_STATE, is_halted, advise_look_at_halt},
@@ -681,9 +743,11 @@ static const struct rule {
     {"start is retried", FAILING, start_is_retried, advise_awaiting_start},
     {"firing waits for a parent", FAILING, firing_awaits_ancestors, advise_for_waiting_child},
     {"run is pending", FAILING, job_has_pending_run, advise_awaiting_run},
+    {"retry is late", FAILING, retry_is_late, advise_for_late_retry},
 
     /* Otherwise the job runs again. */
     {"overdue", FAILING, is_overdue, advise_for_overdue},
+    {"missed for a parent that cannot be triggered", FAILING, missed_child_awaits_ancestor, advise_awaiting_ancestor},
     {"missed for a parent", FAILING, child_was_missed, advise_for_missed_child},
     {"rerun", FAILING, can_be_rerun, advise_rerun},
     {"no agent", FAILING, is_failing, advise_without_agent},

@@ -305,6 +305,22 @@ static bool waiver_follow(const struct finding *finding)
     return true;
 }
 
+/* A retry that is still late minutes after the repair may have been dropped, so the operator triggers the job instead of looking. */
+static bool late_retry_follow(const struct finding *finding)
+{
+    const char *look = strstr(finding->next, "baton history");
+    if (look == NULL || strstr(finding->cause, "No retry started in time") == NULL) {
+        return false;
+    }
+    for (char *rest = text_of(finding->next), *line; (line = strsep(&rest, "&")) != NULL && rest != NULL;) {
+        if (*line != 0) {
+            operator_type("%s", line);
+        }
+    }
+    operator_type("baton trigger %s", strrchr(look, ' ') + 1);
+    return true;
+}
+
 /* "Next:" is for after the repair, which a retired host never gets. And once skip_if is repaired, its retry has to be repeated.
  * Returns whether the operator has chosen the alternative for one of these reasons. */
 static bool alternative_follow(const struct finding *finding)
@@ -314,7 +330,7 @@ static bool alternative_follow(const struct finding *finding)
         operator_type("baton trigger %s", strrchr(finding->next, ' ') + 1);
         return true;
     }
-    if (waiver_follow(finding)) {
+    if (waiver_follow(finding) || late_retry_follow(finding)) {
         return true;
     }
     bool is_job = strcmp(finding->kind, "job") == 0;

@@ -45,11 +45,14 @@ static struct pending_run job_find_pending_run(struct derivation *derivation, co
         return schedule_find_pending_run(derivation, job->id);
     }
     struct pending_run pending = {0};
+    bool may_be_waiting = false;
     struct pool_cursor at = pool_seek(derivation->table, pool_of(POOL_UNDRAINED, job->id), 0);
     const struct pool_mark *mark;
     for (size_t n = 0; !pending.is_waiting && n < STEP_SCHEDULES && (mark = pool_next(&at)) != NULL; n++) {
         pending = schedule_find_pending_run(derivation, mark->entry->id);
+        may_be_waiting |= pending.may_be_waiting;
     }
+    pending.may_be_waiting = may_be_waiting;
     return pending;
 }
 
@@ -88,7 +91,7 @@ static bool parent_blocks(struct lock_table *table, const struct ancestor_query 
         job_find_pending_run(&(struct derivation){.table = table, .now = query->now}, job);
     /* The hosts of a halted round wait for a trigger of the failed host. */
     bool needs_retry = job->has_round && job_is_halted(table, job->id);
-    job->is_pending = job_holds_lock(table, job->id) || (pending.is_waiting && !needs_retry);
+    job->is_pending = job_holds_lock(table, job->id) || pending.may_be_waiting || (pending.is_waiting && !needs_retry);
     parent->firing = pending.firing;
     return true;
 }

@@ -41,7 +41,21 @@ static bool command_is(const struct command *command, const char *verb)
 
 /* ---- waiting runs ---- */
 
-/* Whether the grant is the first attempt of a firing that its machine had been waiting to run since before this instant. */
+/* Whether the attempt before this grant had ended by this instant, or there is none. */
+static bool grant_was_next(const struct job *job, const struct grant *grant, int64_t at_ms)
+{
+    const int turn = firing_find_turn(grant->firing, grant->host);
+    for (size_t i = 0; job->grants[i] != grant; i++) {
+        const struct grant *earlier = job->grants[i];
+        if (earlier->firing == grant->firing && firing_find_turn(earlier->firing, earlier->host) == turn &&
+            earlier->run->unlocked_ms + EDGE_MS > at_ms) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Whether the grant is an attempt of a firing that its machine had been waiting to run since before this instant. */
 static bool grant_was_awaited(const struct history *history, const struct grant *grant, int64_t at_ms)
 {
     const struct firing *firing = grant->firing;
@@ -51,8 +65,7 @@ static bool grant_was_awaited(const struct history *history, const struct grant 
         return false;
     }
     const struct machine *machine = &history->machines[run->machine];
-    return firing->turns[firing_find_turn(firing, grant->host)].granted_ms == run->granted_ms &&
-           spans_cover(machine->connected, firing->due_ms, run->granted_ms) &&
+    return spans_cover(machine->connected, firing->due_ms, run->granted_ms) &&
            !spans_touch(machine->mistimed, firing->due_ms, run->granted_ms);
 }
 
@@ -65,7 +78,8 @@ static bool command_repeats_waiting_run(const struct history *history, const str
     const struct job *job = &history->jobs[command->job];
     for (size_t i = 0; i < job->grant_count; i++) {
         const struct grant *grant = job->grants[i];
-        if ((command->host == NONE || command->host == grant->host) && grant_was_awaited(history, grant, at_ms)) {
+        if ((command->host == NONE || command->host == grant->host) && grant_was_awaited(history, grant, at_ms) &&
+            grant_was_next(job, grant, at_ms)) {
             return true;
         }
     }

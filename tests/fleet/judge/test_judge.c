@@ -910,6 +910,15 @@ static void advice_triggers_waiting_job(struct builder *builder, bool is_broken)
     advise(builder, 70, 75, is_broken ? "baton trigger job" : "baton history job");
 }
 
+static void advice_triggers_waiting_retry(struct builder *builder, bool is_broken)
+{
+    builder->job->window_ms = HOUR_MS;
+    builder->job->attempts = 2;
+    add_run(builder, JOB, A, 60, 61, COMMAND_FAILED);
+    add_run(builder, JOB, A, 80, 81, COMMAND_SUCCEEDED);
+    advise(builder, 70, 75, is_broken ? "baton trigger job" : "baton history job");
+}
+
 static void advice_leaves_out_fallen_host(struct builder *builder, bool is_broken)
 {
     make_rolling(builder->job);
@@ -1161,6 +1170,7 @@ static const struct test_case cases[] = {
     CASE(fault_follows_advice, "5.advice-does-not-clear", "unchanged"),
     CASE(advice_revokes, "5.advice-kills-run", "next-is-revoke"),
     CASE(advice_triggers_waiting_job, "5.advice-runs-job-twice", "next-is-trigger"),
+    CASE(advice_triggers_waiting_retry, "5.advice-runs-job-twice", "next-is-trigger"),
     CASE(advice_leaves_out_fallen_host, "5.advice-passes-missing-host", "next-is-resume"),
     CASE(advice_overtakes_canary, "5.advice-passes-missing-host", "next-is-trigger"),
     CASE(problem_outlasts_calm, "5.red-after-calm", "job"),

@@ -101,9 +101,13 @@ static const json_t *problem_of(const json_t *status, const struct cell *cell)
     return json_find(json_object_get(status, "problems"), "name", cell->job);
 }
 
-/* Without "baton". */
-static const char *first_command(const json_t *problem)
+/* Without "baton". The obstacle is gone, so a late retry has been dropped, and needs the alternative. */
+static const char *clearing_command(const json_t *problem)
 {
+    if (strstr(json_text(problem, "text"), "may still follow") != NULL) {
+        expect_contains(json_string_value(json_array_get(json_object_get(problem, "next"), 0)), "baton history");
+        return strstr(json_text(problem, "alternative"), "trigger");
+    }
     return json_string_value(json_array_get(json_object_get(problem, "next"), 0)) + strlen("baton ");
 }
 
@@ -167,7 +171,7 @@ static void play(const struct obstacle *obstacle)
     }
     for (struct cell *cell = cells; cell < cells + CELLS; cell++) {
         if (problem_of(last, cell) != NULL) {
-            baton_ok("%s", first_command(problem_of(last, cell)));
+            baton_ok("%s", clearing_command(problem_of(last, cell)));
         }
     }
     advance_by(20 * SECOND_MS);
@@ -349,7 +353,8 @@ SCENARIO(a_late_retry_is_one_problem_until_an_attempt_succeeds)
     expect_problem("T03:03:30", " A retry is running.", "baton history backup");
     program_install("a", "task", MINUTE_MS, 0);
     advance_to("03:05:30");
-    expect_problem("T03:03:30", " No retry started in time, but one may still follow.", "baton trigger backup");
+    expect_problem("T03:03:30", " No retry started in time, but one may still follow.", "baton history backup");
+    expect_contains(json_text(http("GET /status/backup"), "alternative"), "a second run: baton trigger backup");
     baton_ok("ack backup --reason known");
     advance_to("03:06:30");
     expect_contains(baton_ok("status"), "acknowledged");
@@ -357,6 +362,28 @@ SCENARIO(a_late_retry_is_one_problem_until_an_attempt_succeeds)
     expect_text(attempts_of("backup"), "a failed, a failed, a succeeded");
     expect_int(baton("status")->exit_code, 0);
     expect_text(webhook_changes(), "backup failing, backup ok");
+}
+
+SCENARIO(a_parent_with_a_late_retry_is_not_triggered_for_its_child)
+{
+    program_install("a", "task", SECOND_MS, 3);
+    only_if_set(false);
+    agent_start("a", "jobs: [{job: full, " NIGHTLY ", window: 6h, attempts: 2, retry_delay: 1m, only_if: is-ready,"
+                     "        command: [task]},"
+                     "       {job: diff, " NIGHTLY ", after: [full], window: 5m, shell: work 1s}]");
+    advance_to("03:00:30");
+    only_if_set(true);
+    advance_to("03:07");
+    expect_json(http("GET /status/full"), "{'next_commands': ['baton history full']}");
+    expect_json(http("GET /status/diff"), "{'next_commands': ['baton history full']}");
+    program_install("a", "task", SECOND_MS, 0);
+    only_if_set(false);
+    advance_to("03:09");
+    expect_json(http("GET /status/diff"), "{'next_commands': ['baton trigger diff']}");
+    baton_ok("trigger diff");
+    advance_to("03:10");
+    expect_int(execution_count("task"), 2);
+    baton_ok("status");
 }
 
 SCENARIO(a_job_without_an_agent_is_failing_when_its_retry_is_late)

@@ -16,6 +16,7 @@
 #define OPEN_PROBLEM .history.problem.view.record.state = FIRING_OPEN
 #define WITH_AGENT   .has_agent = true, .has_timetable = true
 #define WAITING      .cause.retry.pending.is_waiting = true
+#define LATE_RETRY   .cause.retry.pending.may_be_waiting = true
 
 #define FAILING(why) .state = JOB_FAILING, .cause.kind = CAUSE_LAST_PROBLEM, PROBLEM(why)
 #define STUCK(why)   .state = JOB_STUCK, .cause.kind = CAUSE_##why, .cause.holder = S("a"), .cause.token = 7
@@ -59,6 +60,10 @@ static const struct row rows[] = {
       .freeze.scope = S("j"),
       WITH_AGENT,
       .cause.retry.missing_canary = S("a")}},
+    {"paused",
+     "baton resume j",
+     NULL,
+     {.state = JOB_FAILING, .cause.kind = CAUSE_OVERDUE, .freeze.scope = S("j"), WITH_AGENT, LATE_RETRY}},
     {"all hosts drained", "baton undrain a", NULL, {.state = JOB_NO_HOST, .absent_host = {S("a"), .is_drained = true}}},
 
     {"canary is missing",
@@ -100,6 +105,7 @@ static const struct row rows[] = {
      "baton history j@a",
      "baton resume j --halt",
      {A_HALTS(EXIT_CODE), A_HAS_AGENT, WAITING}},
+    {"halt with a late retry", "baton history j@a", "baton trigger j@a", {A_HALTS(EXIT_CODE), A_HAS_AGENT, LATE_RETRY}},
     {"halt with an agent", "baton trigger j@a", "baton resume j --halt", {A_HALTS(EXIT_CODE), A_HAS_AGENT}},
     {"halt with an agent",
      "baton trigger j --remaining",
@@ -162,6 +168,11 @@ static const struct row rows[] = {
      "baton undrain a && baton history j@a",
      "baton trigger j@a",
      {FAILING(EXIT_CODE), ON_HOST_A, WITH_AGENT, WAITING, .cause.retry.is_drained = true}},
+    {"retry is late", "baton history j", "baton trigger j", {FAILING(EXIT_CODE), WITH_AGENT, LATE_RETRY}},
+    {"retry is late",
+     "baton history j",
+     "baton trigger j",
+     {.state = JOB_FAILING, .cause.kind = CAUSE_OVERDUE, WITH_AGENT, LATE_RETRY}},
 
     {"overdue",
      "baton trigger j",
@@ -176,10 +187,18 @@ static const struct row rows[] = {
       WITH_AGENT,
       .cause.n_others = 1,
       .round = &open_round}},
-    {"missed for a parent",
-     "baton trigger q --wait && baton trigger j",
-     NULL,
+    {"missed for a parent that cannot be triggered",
+     "baton history p",
+     "baton trigger j",
      {FAILING(DEPENDENCY), WITH_AGENT, .cause.ancestors = {{{S("p"), .is_pending = true}, {.id = S("q")}}, 2}}},
+    {"missed for a parent that cannot be triggered",
+     "baton history q",
+     "baton trigger j",
+     {FAILING(DEPENDENCY), WITH_AGENT, .cause.ancestors = {{{.id = S("p")}, {S("q"), .lacks_host = true}}, 2}}},
+    {"missed for a parent",
+     "baton trigger p --wait && baton trigger j",
+     NULL,
+     {FAILING(DEPENDENCY), WITH_AGENT, .cause.ancestors = {{{.id = S("p")}}, 1}}},
     {"rerun",
      "baton trigger j --firing 1970-01-02T00:00:00Z",
      NULL,
