@@ -4,7 +4,8 @@
 #   deploy/set-address.sh https://HOST/PATH EMAIL
 #
 # The URL is that of the git repository. The docs link to it, and the Go module becomes HOST/PATH/client/go, where `go get`
-# finds it. Programs that import the module must then use that path. EMAIL is the maintainers' address in the packages.
+# finds it. Programs that import the module must then use that path. EMAIL is the maintainers' address in the packages
+# and in SECURITY.md.
 set -eu
 cd "$(dirname "$0")/.."
 export LC_ALL=C
@@ -49,6 +50,7 @@ printf '%s\n' "$files" | while read -r file; do
     esac
 done
 sed -i "/^set(BATON_MAINTAINER /s/<[^>]*>/<$email>/" deploy/packages/CMakeLists.txt
+sed -i "s/<[^>]*@[^>]*>/<$email>/" SECURITY.md
 
 cat <<END
 Repository:  https://$address

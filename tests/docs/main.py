@@ -16,7 +16,7 @@ import pages
 
 HERE = pathlib.Path(__file__).resolve().parent
 ROOT = HERE.parent.parent
-PAGES = ["README.md", "CONTRIBUTING.md", "docs/**/*.md", "openapi/examples/README.md"]
+PAGES = ["README.md", "CONTRIBUTING.md", "SECURITY.md", "docs/**/*.md", "openapi/examples/README.md"]
 AT_ONCE = 8  # most of them wait for something
 PAGE_SECONDS = 180  # a page takes half a minute; the rest is for a busy machine
 FIRING_HOURS = range(4)  # the examples fire on the hour, from midnight to 03:00, by UTC or by local time
