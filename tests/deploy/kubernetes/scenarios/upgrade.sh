@@ -31,7 +31,8 @@ from_0_3_0() {
 }
 
 new_image() {
-    helm upgrade baton deploy/helm/baton --namespace baton --reset-then-reuse-values --set image.tag=0.7.1
+    local VERSION=0.7.1
+    helm upgrade baton deploy/helm/baton --namespace baton --reset-then-reuse-values --set image.tag="$VERSION"
 }
 
 to_new_image() {
