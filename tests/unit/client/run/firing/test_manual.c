@@ -38,10 +38,10 @@ static const char *const obstacles[WAIT_OBSTACLES] = {
     [WAIT_FOR_PAUSE_IN_ROUND] = "… and the pause began after the firing came due",
     [WAIT_FOR_DRAIN] = "The host is drained",
     [WAIT_FOR_DRAIN_IN_TURN] = "… while it waits for its turn, a job in `after` or its `limit`",
-    [WAIT_FOR_DRAIN_IN_RETRY] = "… before a further attempt",
+    [WAIT_FOR_DRAIN_IN_RETRY] = "… and the firing needs another attempt",
     [WAIT_FOR_REBOOT] = "The host is in a planned reboot",
     [WAIT_FOR_ONLY_IF] = "`only_if` does not pass",
-    [WAIT_FOR_ONLY_IF_IN_RETRY] = "… before a further attempt",
+    [WAIT_FOR_ONLY_IF_IN_RETRY] = "… and the firing needs another attempt",
     [WAIT_FOR_SKIP_IF] = "`skip_if` passes",
     [WAIT_FOR_PROGRAM] = "The program, user or directory is missing",
 };
