@@ -12,9 +12,11 @@ import urllib.request
 
 import harness
 import marks
+import metrics_page
 from fake_clock import fake_clock
 from harness import check, equal, free_port, shared_cluster, unique, wait_for
 from runs import environment
+from test_metrics import Exposition
 
 FIRED = 'echo "$BATON_SCHEDULE $BATON_OCCURRENCE $BATON_HOLDER" >>"$JOURNAL"'
 YEAR = time.gmtime().tm_year + 2  # of the agents' fake clocks; the service's real clock must not have passed their firings
@@ -234,6 +236,15 @@ def test_several_agents_on_one_host_need_no_ports():
 
 
 # ---- monitoring ----
+
+
+def test_the_manual_lists_the_metrics_of_agents() -> None:
+    agent = Agent([job(fresh(), every="1s")])
+    agent.wait_log("outcome=succeeded")
+    metrics = Exposition(agent.page("/metrics"))
+    equal(agent.stop(), 0, "exit code")
+    equal(set(metrics.types.items()) ^ metrics_page.types(metrics_page.AGENT), set(), f"differences from {metrics_page.PAGE}")
+    equal(metrics.labels() ^ metrics_page.labels(metrics_page.AGENT), set(), f"labels that differ from {metrics_page.PAGE}")
 
 
 @marks.other_programs

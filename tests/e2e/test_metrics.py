@@ -10,6 +10,7 @@ import time
 
 import cpu
 import marks
+import metrics_page
 from crowd import Crowd
 from harness import RULES, Cluster, check, equal, leader_and_follower, post_bytes, unique, wait_for
 from prometheus import Prometheus, tool
@@ -17,48 +18,12 @@ from prometheus import Prometheus, tool
 SAMPLE = re.compile(r'^([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\{(.*)\})? (-?[0-9.e+]+|\+Inf|NaN)$')
 LABEL = re.compile(r'([a-zA-Z_][a-zA-Z0-9_]*)="((?:[^"\\]|\\.)*)"(?:,|$)')
 
-# Of every node; "baton_tls_certificate_expiry_timestamp_seconds" as well where there is one: test_tls.
-FAMILIES = {
-    "baton_problem",
-    "baton_disk_slow", "baton_raft_members_rolled_back", "baton_clock_agreed", "baton_clock_offset_seconds",
-    "baton_timezone_mismatches",
-    "baton_build_info", "baton_raft_has_leader", "baton_raft_is_leader", "baton_raft_term", "baton_raft_commit_index",
-    "baton_raft_applied_index", "baton_raft_leader_changes_total", "baton_raft_peer_last_contact_seconds",
-    "baton_disk_write_duration_seconds", "baton_disk_io_info", "baton_disk_free_bytes", "baton_disk_low", "baton_disk_full", "baton_disk_log_bytes",
-    "baton_lock_acquire_total", "baton_lock_renewals_total", "baton_lock_releases_total", "baton_lock_expirations_total",
-    "baton_lock_revocations_total", "baton_lock_forced_releases_total", "baton_last_backup_timestamp_seconds", "baton_state_bytes",
-    "baton_http_requests_total", "baton_http_request_duration_seconds", "baton_http_connections",
-    "baton_http_long_requests", "baton_http_long_requests_limit", "baton_http_evictions_total",
-    "baton_requests_in_flight", "baton_operations_queued", "baton_loop_stall_seconds", "baton_rules_version",
-    "baton_log_lines_dropped_total", "process_cpu_seconds_total", "process_resident_memory_bytes",
-    "process_virtual_memory_bytes", "process_open_fds", "process_max_fds", "process_start_time_seconds",
-    "baton_event_readers", "baton_firings_missed_total", "baton_firings_failed_total", "baton_timetable_mismatches_total",
-}  # fmt: skip
 
-# What all nodes know alike, and the leader tells.
-LEADER_FAMILIES = {
-    "baton_raft_voters", "baton_raft_voters_reachable", "baton_waiting_requests", "baton_locks_held", "baton_schedules",
-    "baton_policies", "baton_groups", "baton_freezes", "baton_freeze_created_timestamp_seconds", "baton_events_total",
-    "baton_schedule_last_success_timestamp_seconds", "baton_schedule_last_run_duration_seconds", "baton_schedule_overdue",
-    "baton_schedule_frozen", "baton_schedule_consecutive_failures", "baton_schedule_last_expiry_timestamp_seconds",
-    "baton_schedule_estimate_risky", "baton_schedule_oldest_lock_timestamp_seconds", "baton_schedule_near_deadline",
-    "baton_schedules_left_out", "baton_reboot_locks", "baton_reboot_lock_oldest_timestamp_seconds",
-    "baton_timetables", "baton_timetables_left_out", "baton_schedule_next_firing_timestamp_seconds",
-    "baton_schedule_last_missed_timestamp_seconds", "baton_schedule_last_failed_timestamp_seconds",
-    "baton_schedule_timetable_conflicts", "baton_schedule_last_unplanned_timestamp_seconds",
-    "baton_jobs", "baton_job_state", "baton_hosts", "baton_hosts_drained", "baton_agents", "baton_agent_down",
-    "baton_host_rebooting", "baton_job_acknowledged",
-}  # fmt: skip
+class Exposition:
+    """A text of metrics: `types` by family, `values` by (name, labels)."""
 
-
-class Scrape:
-    """What one node says now: `types` by family, `values` by (name, labels)."""
-
-    def __init__(self, node):
-        answer = node.request("GET", "/metrics")
-        equal(answer.status, 200, "status")
-        equal(answer.headers["content-type"], "text/plain; version=0.0.4; charset=utf-8", "content type")
-        self.text = answer.body.decode()
+    def __init__(self, text: str):
+        self.text = text
         check(self.text.endswith("\n"), "the last line is a whole one")
         self.types, self.helps, self.values = {}, {}, {}
         for line in self.text.splitlines():
@@ -83,13 +48,27 @@ class Scrape:
     def has(self, name, **labels):
         return (name, tuple(sorted(labels.items()))) in self.values
 
+    def labels(self) -> set[tuple[str, str]]:
+        """Each family with each label that its series have."""
+        families = {f"{family}{ending}": family for family in self.types for ending in ("", "_bucket", "_sum", "_count")}
+        return {(families[name], label) for name, pairs in self.values for label, _ in pairs if label != "le"}
+
+
+class Scrape(Exposition):
+    """What one node says now."""
+
+    def __init__(self, node):
+        answer = node.request("GET", "/metrics")
+        equal(answer.status, 200, "status")
+        equal(answer.headers["content-type"], "text/plain; version=0.0.4; charset=utf-8", "content type")
+        super().__init__(answer.body.decode())
+
 
 def total(nodes, name, **labels):
     return sum(Scrape(node).get(name, **labels) for node in nodes)
 
 
 def check_helps(scrape: Scrape) -> None:
-    """The HELP texts are the only description of most metrics."""
     equal(set(scrape.helps), set(scrape.types), "each with its help")
     for name, text in scrape.helps.items():
         check(re.fullmatch(r"[A-Z0-9]\S* .+\.", text), f"the help of {name} is a sentence: {text!r}")
@@ -100,25 +79,33 @@ def check_metrics_used(scrape: Scrape) -> None:
     """`scrape` is a leader's."""
     top = pathlib.Path(__file__).resolve().parents[2]
     known = set(scrape.types) | {f"{name}_bucket" for name, kind in scrape.types.items() if kind == "histogram"}
-    for path in ("deploy/prometheus/alerts.yaml", "deploy/grafana/baton.json", "docs/operations/monitoring.md"):
+    for path in ("deploy/prometheus/alerts.yaml", "deploy/grafana/baton.json"):
         used = set(re.findall(r"\b(?:baton|process)_\w+", (top / path).read_text(encoding="utf-8")))
         check(used, f"{path} uses metrics")
         equal(used - known, set(), f"metrics in {path} that no node has")
 
 
-def test_alerts_dashboard_and_manual_use_only_metrics_that_exist() -> None:
+def test_alerts_and_dashboard_use_only_metrics_that_exist() -> None:
     leader, _ = leader_and_follower()
     check_metrics_used(Scrape(leader))
 
 
+def test_the_manual_lists_the_metrics_of_nodes() -> None:
+    """test_monitoring.py compares the labels, on a cluster that has TLS and a series of every family."""
+    needs_tls = {("baton_tls_certificate_expiry_timestamp_seconds", "gauge")}
+    for node in leader_and_follower():
+        scrape = Scrape(node)
+        headings = (metrics_page.NODE, metrics_page.LEADER) if scrape.get("baton_raft_is_leader") else (metrics_page.NODE,)
+        listed = metrics_page.types(*headings) - needs_tls
+        equal(set(scrape.types.items()) ^ listed, set(), f"differences from {metrics_page.PAGE}")
+
+
 @marks.other_programs
-def test_every_family_is_there_and_promtool_finds_nothing():
+def test_promtool_finds_nothing():
     promtool = tool("promtool")
     for node in leader_and_follower():
         node.acquire(unique("metrics"))  # so that there are series of HTTP
         scrape = Scrape(node)
-        leads = scrape.get("baton_raft_is_leader") == 1
-        equal(set(scrape.types), FAMILIES | LEADER_FAMILIES if leads else FAMILIES, "families")
         check_helps(scrape)
         result = subprocess.run([promtool, "check", "metrics"], input=scrape.text, capture_output=True, text=True, check=False)
         equal((result.returncode, result.stdout + result.stderr), (0, ""), "promtool")

@@ -10,6 +10,7 @@ import time
 import yaml
 
 import marks
+import metrics_page
 import test_rounds_api
 from harness import ROOT, check, equal, unique, wait_for
 from ledger import declare, granted, release
@@ -24,21 +25,6 @@ from test_tokens import TokenFile
 
 MARKS = (marks.long,)
 TOP = pathlib.Path(__file__).resolve().parents[2]
-# The metrics that have labels. Users' queries rely on these.
-LABELS = {
-    "baton_agent_down": "agent host", "baton_agents": "state", "baton_build_info": "version", "baton_disk_io_info": "mode",
-    "baton_events_total": "kind", "baton_firings_failed_total": "reason", "baton_firings_missed_total": "reason",
-    "baton_freeze_created_timestamp_seconds": "scope", "baton_host_rebooting": "host", "baton_hosts": "state",
-    "baton_http_request_duration_seconds": "method route", "baton_http_requests_total": "code method route",
-    "baton_job_acknowledged": "host schedule state", "baton_job_state": "schedule state", "baton_jobs": "state", "baton_lock_acquire_total": "result",
-    "baton_problem": "code kind name", "baton_raft_peer_last_contact_seconds": "peer", "baton_schedule_consecutive_failures": "schedule",
-    "baton_schedule_estimate_risky": "schedule", "baton_schedule_frozen": "schedule", "baton_schedule_last_expiry_timestamp_seconds": "schedule",
-    "baton_schedule_last_failed_timestamp_seconds": "reason schedule", "baton_schedule_last_missed_timestamp_seconds": "reason schedule",
-    "baton_schedule_last_run_duration_seconds": "schedule", "baton_schedule_last_success_timestamp_seconds": "schedule",
-    "baton_schedule_last_unplanned_timestamp_seconds": "schedule", "baton_schedule_near_deadline": "schedule",
-    "baton_schedule_next_firing_timestamp_seconds": "schedule", "baton_schedule_oldest_lock_timestamp_seconds": "schedule",
-    "baton_schedule_overdue": "schedule", "baton_schedule_timetable_conflicts": "schedule", "baton_timetable_mismatches_total": "kind",
-}  # fmt: skip
 
 
 class Watched(Guarded):
@@ -93,13 +79,9 @@ def check_metrics(cluster):
     """On a leader that had one of everything."""
     leader = Scrape(cluster.leader())
     check_helps(leader)
-    found = {}
-    for family in leader.types:
-        members = {f"{family}{ending}" for ending in ("", "_bucket", "_sum", "_count")}
-        labels = {label for name, pairs in leader.values if name in members for label, _ in pairs} - {"le"}
-        if labels:
-            found[family] = " ".join(sorted(labels))
-    equal(found, LABELS, "labels")
+    headings = (metrics_page.NODE, metrics_page.LEADER)
+    equal(set(leader.types.items()) ^ metrics_page.types(*headings), set(), f"differences from {metrics_page.PAGE}")
+    equal(leader.labels() ^ metrics_page.labels(*headings), set(), f"labels that differ from {metrics_page.PAGE}")
 
 
 def check_board(prometheus):
