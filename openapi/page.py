@@ -3,23 +3,18 @@
 
     page.py FILE
 
-One page that works without a script; its looks are in server/web/assets/docs.css.
+The page works without a script. Its looks are in server/web/assets/docs.css.
 """
 
 import collections
 import sys
 
 from contract import Contract, schemas_below
-from page_fields import called, fields, link, problem_code, table, type_of
-from page_text import block, command, escape, json_text, prose, words
+from page_fields import called, fields, folded, link, problem_code, type_of
+from page_markdown import prose, words
+from page_text import block, command, escape, json_text, table
 
 PROBLEM = "application/problem+json"
-ROLES = {
-    None: "Needs no token.",
-    "read": "With tokens on it needs one that may <code>read</code>.",
-    "lock": "With tokens on it needs one that may <code>lock</code>.",
-    "admin": "With tokens on it needs one of an <code>admin</code>.",
-}
 
 
 def section(level, name, title, *parts):
@@ -30,7 +25,7 @@ def section(level, name, title, *parts):
 def examples_of(response, kind):
     for example in response.examples[kind].values():
         text = example["value"] if isinstance(example["value"], str) else json_text(example["value"])
-        yield f"<figure><figcaption>{words(example['summary'])}</figcaption>{block(text)}</figure>"
+        yield f"<figure><figcaption>Example: {words(example['summary'])}</figcaption>{block(text)}</figure>"
 
 
 # ---- one operation ----
@@ -40,14 +35,18 @@ def parameters(operation):
     lines = []
     for parameter in [*operation.path_parameters, *operation.query.values(), *operation.headers.values()]:
         note = " <em>required</em>" if parameter.get("required") else ""
-        lines.append((f"<code>{escape(parameter['name'])}</code>", escape(parameter["in"]), type_of(parameter["schema"]) + note,
-                      words(parameter["description"])))  # fmt: skip
-    return table(("parameter", "in", "value", "what it is"), lines) if lines else ""
+        lines.append((f"<code>{escape(parameter['name'])}</code>", f"{escape(parameter['in'].capitalize())}: {type_of(parameter['schema'])}{note}",
+                      prose(parameter["description"])))  # fmt: skip
+    return "<h4>Parameters</h4>\n" + table(("Parameter", "Type", "Description"), lines) if lines else ""
 
 
 def request_body(operation):
-    bodies = (("Body", operation.body), ("Body as a form", operation.form))
-    return "\n".join(f"<h4>{title}</h4>\n{fields(schema, 'required')}" for title, schema in bodies if schema is not None)
+    if operation.body is not None:
+        yield "<h4>Request body</h4>"
+        yield prose(operation.body.get("description", ""))
+        yield fields(operation.body, "required")
+    if operation.form is not None:
+        yield folded("Fields of the form, which you can send instead of JSON", fields(operation.form, "required"))
 
 
 def headers_of(response):
@@ -58,16 +57,16 @@ def headers_of(response):
 
 def events_of(response):
     lines = [(f"<code>{escape(kind)}</code>", link(schema), words(schema["description"])) for kind, schema in response.events.items()]
-    return table(("event", "data", "what happened"), lines) if lines else ""
+    return table(("Event", "Data", "Description"), lines) if lines else ""
 
 
 def answers(operation):
     for status, response in operation.responses.items():
-        for kind, schema in response.content.items():
-            if kind != PROBLEM and not response.problems:
-                what = link(schema) if called(schema) else f"<code>{escape(kind)}</code>"
-                yield f"<p><strong>{status}</strong> {what}: {words(response.description)}{headers_of(response)}</p>"
-                yield events_of(response)
+        if not response.problems:
+            kinds = [link(schema) if called(schema) else f"<code>{escape(kind)}</code>" for kind, schema in response.content.items()]
+            yield f"<p><strong>{status}</strong> {words(response.description)} Body: {' or '.join(kinds)}.{headers_of(response)}</p>"
+            yield events_of(response)
+            for kind in response.content:
                 yield from examples_of(response, kind)
 
 
@@ -79,20 +78,33 @@ def common_codes(contract):
 
 
 def refusals(operation, common):
-    found = [(status, code, schema) for status, response in operation.responses.items() for code, schema in response.problems.items()]
-    own = [(str(status), link(schema), words(schema["description"])) for status, code, schema in found if code not in common]
+    own, usual = [], []
+    if any(response.problems for response in operation.responses.values()):
+        yield "<h4>Errors</h4>"
+    for status, response in operation.responses.items():
+        for code, schema in response.problems.items():
+            if code in common:
+                usual.append(f"{status} {link(schema)}")
+            else:  # the description of a response with one code says what that code means for this operation
+                own.append((str(status), link(schema), prose(response.description if len(response.problems) == 1 else schema["description"])))
     if own:
-        yield table(("status", "code", "when, and what to do"), own)
-    usual = ", ".join(f"{status} {link(schema)}" for status, code, schema in found if code in common)
-    yield f"<p>{'And as' if own else 'As'} usual: {usual}.</p>"
+        yield table(("Status", "Code", "Meaning"), own)
+    if usual:
+        yield f"<p>General errors: {', '.join(usual)}.</p>"
+
+
+def access(operation):
+    if operation.role is None:
+        return "Needs no API token."
+    return f'Needs the role <code>{escape(operation.role)}</code> if the node requires API tokens.'
 
 
 def operation_section(operation, common):
     method = f'<span class="method {operation.method.lower()}">{operation.method}</span> <code>{escape(operation.path)}</code>'
     return section(
-        3, operation.name, words(operation.summary), f'<p class="route">{method}<br>{ROLES[operation.role]}</p>',
-        block(command(operation)), prose(operation.description), parameters(operation),
-        request_body(operation), "<h4>Answer</h4>", *answers(operation), "<h4>Refusals</h4>", *refusals(operation, common),
+        3, operation.name, words(operation.summary), f'<p class="route">{method}<br>{access(operation)}</p>',
+        prose(operation.description), "<h4>Example request</h4>", block(command(operation)), "<h4>Response</h4>", *answers(operation),
+        parameters(operation), *request_body(operation), *refusals(operation, common),
     )  # fmt: skip
 
 
@@ -113,7 +125,7 @@ def objects(contract):
 
 
 def object_section(name, schema):
-    return section(3, name, escape(name), f"<p>{words(schema.get('description', ''))}</p>", fields(schema))
+    return section(3, name, escape(name), prose(schema.get("description", "")), fields(schema))
 
 
 def problems(contract):
@@ -148,34 +160,35 @@ def page(contract):
     chapters, sections = [("about", "About", [])], [section(2, "about", "About", prose(info["description"]))]
     for tag in contract.document["tags"]:
         own = [operation for operation in contract.operations if operation.tag == tag["name"]]
-        title = tag["name"].capitalize()
+        title = tag["name"].capitalize().replace("Fleetlock", "FleetLock")
         chapters.append((tag["name"], title, [(operation.name, words(operation.summary)) for operation in own]))
         sections.append(section(2, tag["name"], title, prose(tag["description"]), *(operation_section(operation, common) for operation in own)))
     found = problems(contract)
-    chapters.append(("refusals", "Refusals", [(f"code-{code}", f"<code>{escape(code)}</code>") for code in found]))
-    sections.append(section(2, "refusals", "Refusals", "<p>Every code, in the order of the statuses. Each has <code>type</code>, "
-                            "<code>title</code>, <code>status</code>, <code>code</code> and <code>detail</code>, and what its table names.</p>",
+    chapters.append(("errors", "Error codes", [(f"code-{code}", f"<code>{escape(code)}</code>") for code in found]))
+    sections.append(section(2, "errors", "Error codes", "<p>Every error has the fields <code>type</code>, <code>title</code>, "
+                            "<code>status</code>, <code>code</code> and <code>detail</code>. The tables list any further fields.</p>",
                             *(problem_section(code, *problem) for code, problem in found.items())))  # fmt: skip
     made = objects(contract)
     chapters.append(("objects", "Objects", [(name, escape(name)) for name in made]))
-    sections.append(section(2, "objects", "Objects", "<p>What answers are made of.</p>", *(object_section(*item) for item in made.items())))
+    sections.append(section(2, "objects", "Objects", "<p>The objects in responses and events.</p>",
+                            *(object_section(*item) for item in made.items())))  # fmt: skip
     links, body = "\n".join(contents(chapters)), "\n\n".join(sections)
     return f"""<!doctype html>
 <html lang="en">
 <head>
 <meta charset="utf-8">
 <meta name="viewport" content="width=device-width">
-<title>baton {escape(contract.version)}: the API</title>
+<title>baton {escape(contract.version)} HTTP API</title>
 <meta name="description" content="{escape(info['summary'])}">
 <link rel="icon" href="assets/icon.svg">
 <link rel="stylesheet" href="assets/docs.css">
 </head>
 <body>
-<a class="skip" href="#about">Skip the contents</a>
+<a class="skip" href="#{chapters[0][0]}">Skip the contents</a>
 <header>
-<h1>baton {escape(contract.version)}: the API</h1>
-<p>{words(info['summary'])} The same for machines: <a href="openapi.yaml">openapi.yaml</a>. What it looks like at this node:
-<a href="./">the dashboard</a>.</p>
+<h1>baton {escape(contract.version)} HTTP API</h1>
+<p>{words(info['summary'])} To generate a client, use <a href="openapi.yaml">openapi.yaml</a>. To see the jobs, open the
+<a href="./">dashboard</a>.</p>
 </header>
 <details class="menu">
 <summary>Contents</summary>

@@ -3,13 +3,14 @@
 import json
 
 from contract import COMPONENT
-from page_text import escape, words
+from page_markdown import prose
+from page_text import escape, table
 
 # What a schema says of its value besides its type, and how a reader is told.
 BOUNDS = (
     ("minimum", "maximum", "{} to {}", "at least {}", "at most {}"),
     ("minLength", "maxLength", "{} to {} characters", "at least {} characters", "at most {} characters"),
-    ("minItems", "maxItems", "{} to {} of them", "at least {} of them", "at most {} of them"),
+    ("minItems", "maxItems", "{} to {} items", "at least {} items", "at most {} items"),
 )
 
 
@@ -75,27 +76,22 @@ def as_json(value):
     return value if isinstance(value, str) else json.dumps(value)
 
 
-def rows(schema, place=""):
-    """(name, schema, whether it must be there), with those of objects that have no table of their own."""
+def fields(schema, needed="always present", place=""):
+    """The table of an object, and a folded one for each nested object that has no section of its own.
+
+    `needed` marks the required members. In a response that has no other members, the mark is left out."""
+    required = schema.get("required", [])
+    marks = needed == "required" or set(schema["properties"]) - set(required)
+    lines, nested = [], []
     for name, member in schema["properties"].items():
-        yield place + name, member, name in schema.get("required", [])
+        note = f" <em>{escape(needed)}</em>" if marks and name in required else ""
+        lines.append((f"<code>{escape(place + name)}</code>", type_of(member) + note, prose(member.get("description", ""))))
         inner = member.get("items", member)
-        if is_object(inner) and not called(inner):
-            yield from rows(inner, f"{place}{name}{'[]' if inner is not member else ''}.")
+        if is_object(inner) and inner["properties"] and not called(inner):
+            path = place + name + ("" if inner is member else "[]")
+            nested.append(folded(f"Fields of <code>{escape(path)}</code>", fields(inner, needed, f"{path}.")))
+    return "\n".join([table(("Field", "Type", "Description"), lines), *nested])
 
 
-def table(heads, lines):
-    head = "".join(f'<th scope="col">{escape(text)}</th>' for text in heads)
-    body = "".join(f'<tr><th scope="row">{first}</th>{"".join(f"<td>{cell}</td>" for cell in cells)}</tr>\n' for first, *cells in lines)
-    return f"<table>\n<thead><tr>{head}</tr></thead>\n<tbody>\n{body}</tbody>\n</table>"
-
-
-def fields(schema, needed="always there"):
-    """The table of an object. `needed` is said of members that must be there, unless all must."""
-    found = list(rows(schema))
-    says_needed = not all(is_needed for _, _, is_needed in found)
-    lines = []
-    for name, member, is_needed in found:
-        note = f" <em>{escape(needed)}</em>" if is_needed and says_needed else ""
-        lines.append((f"<code>{escape(name)}</code>", type_of(member) + note, words(member.get("description", ""))))
-    return table(("field", "value", "what it is"), lines)
+def folded(title, inner):
+    return f"<details><summary>{title}</summary>\n{inner}\n</details>"

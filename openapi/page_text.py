@@ -1,9 +1,7 @@
-"""Text of openapi/baton.yaml as HTML, and a request as a line for a shell. Nothing gets into the page but through `escape`."""
+"""Plain text and JSON as HTML, and a request as a line for a shell. Nothing gets into the page but through `escape`."""
 
 import html
 import json
-import re
-import shlex
 
 BASE = "http://127.0.0.1:7420"
 
@@ -12,34 +10,22 @@ def escape(text):
     return html.escape(str(text), quote=True)
 
 
-def words(text):
-    """One paragraph: `code` and **strong**, as the file writes them."""
-    parts = re.split(r"`([^`]+)`", " ".join(text.split()))
-    spoken = [re.sub(r"\*\*(.+?)\*\*", r"<strong>\1</strong>", escape(part)) for part in parts[::2]]
-    coded = [f"<code>{escape(part)}</code>" for part in parts[1::2]] + [""]
-    return "".join(spoken_part + code for spoken_part, code in zip(spoken, coded))
-
-
-def prose(text):
-    """Paragraphs, and lists whose items begin with a dash."""
-    blocks = []
-    for block in re.split(r"\n\s*\n", text.strip()):
-        before, *items = re.split(r"(?:^|\n)- ", block)
-        if before.strip():
-            blocks.append(f"<p>{words(before)}</p>")
-        if items:
-            blocks.append(f"<ul>{''.join(f'<li>{words(item)}</li>' for item in items)}</ul>")
-    return "\n".join(blocks)
-
-
 def json_text(value):
     """Short objects on one line, as the file has them."""
     flat = json.dumps(value, ensure_ascii=False)
     return flat if len(flat) <= 80 else json.dumps(value, ensure_ascii=False, indent=2)
 
 
-def block(text):
-    return f"<pre><code>{escape(text)}</code></pre>"
+def block(text, language=""):
+    attribute = f' class="language-{escape(language)}"' if language else ""
+    return f"<pre><code{attribute}>{escape(text)}</code></pre>"
+
+
+def table(heads, lines):
+    """The headings and cells are HTML. The first cell of a line names its row."""
+    head = "".join(f'<th scope="col">{text}</th>' for text in heads)
+    body = "".join(f'<tr><th scope="row">{first}</th>{"".join(f"<td>{cell}</td>" for cell in cells)}</tr>\n' for first, *cells in lines)
+    return f"<table>\n<thead><tr>{head}</tr></thead>\n<tbody>\n{body}</tbody>\n</table>"
 
 
 def quoted(text):
@@ -57,13 +43,13 @@ def path_of(operation):
 
 
 def command(operation):
-    """A command that can be pasted into a shell where a node runs."""
+    """A command that can be pasted into a shell. The URL is always quoted, because it may get an IPv6 address or a proxy's path."""
     kinds = {kind for response in operation.responses.values() for kind in response.content}
     options = ["-N"] * ("text/event-stream" in kinds) + ["-fo baton.backup"] * ("application/octet-stream" in kinds)
     if operation.method not in ("GET", "POST"):
         options.append(f"-X {operation.method}")
     options += [f"-H {quoted(name + ': ' + str(header['example']))}" for name, header in operation.headers.items() if header.get("required")]
-    line = " ".join(["curl", *options, shlex.quote(BASE + path_of(operation))])
+    line = " ".join(["curl", *options, quoted(BASE + path_of(operation))])
     if operation.examples:
         line += f" \\\n  -d {quoted(json.dumps(operation.examples[0], ensure_ascii=False))}"
     return line
