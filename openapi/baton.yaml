@@ -7,77 +7,281 @@ info:
     name: Apache-2.0
     identifier: Apache-2.0
   description: |
-    baton lets exactly one node of a cluster run each firing of a scheduled job. Every machine may have the same timer: each
-    requests the lock first, and only the one that gets it runs the job.
+    ## Take a lock
 
-    **Any node accepts any request**; no API call is redirected. Every response names the node that sent it
-    (`Baton-Node`) and, when it is known, the leader's address (`Baton-Leader`).
+    Several hosts may have a timer for the same job. Each asks for the job's lock first, here for 15 minutes:
 
-    **Requests.** Except for the forms below, a body is JSON in UTF-8, whatever its `Content-Type` says. A body has at most 64 KiB
-    (batches, heartbeats and notifiers: 512 KiB). Anything
-    not described here is rejected: an unknown field or query parameter, one that is given twice, a wrong type and trailing
-    bytes are 400. A leading byte order mark is skipped. An integer in a body may be written `600000.0` or `6e5`, if it is
-    exactly whole. `null` for an optional field is the same as leaving it out.
+    ```sh
+    curl 'http://127.0.0.1:7420/locks/report' \
+      -d '{"holder": "host-a", "ttl_ms": 900000}'
+    ```
 
-    **Forms.** Acquire and renew also accept a form, as `curl -d ttl=1h` sends it. A body is a form if its `Content-Type` is
-    `application/x-www-form-urlencoded` and it begins with a name and `=`. A space may be sent as it is, as `+` or as `%20`, so a
-    plus sign must be `%2B`. The response has the same status and headers as for JSON, but is one line of plain text: the fencing
-    token, or the reason for the refusal. With `Accept: application/json`, the response is JSON. An error that is found before the body
-    is read is always JSON: one in the method, path, query or headers, or a body that is too large.
+    The response is 201, so host-a runs the job:
 
-    **Times.** A field ending in `_ms` is an integer number of milliseconds; remaining times are rounded down. A field ending in
-    `_at` is a timestamp, RFC 3339 in UTC with milliseconds. Timestamps are informational: no lock depends on a wall
-    clock. Firings and the occurrences `@minute`, `@hour` and `@day` follow the wall clock that a majority of the voters agree on.
+    ```json
+    {
+      "schedule_id": "report",
+      "holder": "host-a",
+      "token": 1,
+      "ttl_ms": 900000,
+      "remaining_ms": 900000,
+      "acquired_at": "2026-03-01T02:00:00.312Z",
+      "expires_at": "2026-03-01T02:15:00.312Z",
+      "occurrence": null,
+      "attempt": null,
+      "metadata": null
+    }
+    ```
 
-    **Errors** are `application/problem+json` (RFC 9457). Match on `code`, which is stable. `detail` is a human-readable
-    sentence that says what to do. An error means that nothing was changed, except for 504
-    `outcome_unknown`. A request is validated first, then authorized, then executed.
+    Any other host now gets 409 with the code `lock_held`, and skips the job.
 
-    **Writes** return 2xx when a quorum of the cluster has them on disk. While no leader is known, a request waits
-    for up to two election timeouts, then it is 503. A write that isn't committed after 5 s (`--commit-timeout`) is 504. To retry
-    an acquire or a trigger safely, send an `Idempotency-Key`. To retry a revocation, send a `token`; without one it would revoke
-    whichever client holds the lock by then. Check a job's status before you repeat a stop or the deletion of a halt.
-    Every other request may be retried as it is. Keep the connection open until the
-    response arrives: a write that has waited in a paused or leaderless node, and whose client has disconnected, may be dropped with 503.
+    The field `token` is the **fencing token**, which identifies this grant of the lock. Send it to [renew the lock](#renewLock)
+    after about a third of its TTL, and to [release the lock](#releaseLock) when the job ends:
 
-    **Admin writes** are recorded (`GET /actions`). Where the body has no `actor` or `reason`, the headers `Baton-Actor` and
-    `Baton-Reason` give them, percent-encoded and within the limits of those fields.
+    ```sh
+    curl 'http://127.0.0.1:7420/locks/report/renew' -d '{"token": 1}'
+    curl -X DELETE 'http://127.0.0.1:7420/locks/report?token=1&outcome=succeeded'
+    ```
 
-    **Reads** are linearizable: they see every write that was acknowledged before. `consistency=stale` responds immediately
-    from the node's local state.
+    Stop the job if a renewal returns `lock_lost`, or if none succeeds before the TTL runs out. Count the TTL from when you sent
+    the request.
 
-    **HEAD** is accepted wherever GET is, and gets the same response (RFC 9110), without the body. It isn't described again.
+    If the node requires an [API token](#authentication), add `-H "Authorization: Bearer $SECRET"` to each command. If it serves
+    HTTPS with a private CA, add `--cacert FILE`.
 
-    **OPTIONS** on `/health`, `/health/live` and `/health/ready` gets the same response as GET, for haproxy's default check.
+    ## Terms
 
-    **Outside this description**: `/docs/` redirects to `/docs` (308). Any other path that isn't in it is 404
-    `not_found`, another method of one that is 405 `method_not_allowed` with `Allow`.
-    A broken request line, malformed lengths, and headers and query parameters that take
-    more than 32 KiB of memory (100 of them with 16 KiB of text always fit) are rejected before baton sees them, with a short
-    text or none, and without `Baton-Node`. A request that isn't complete after 10 s
-    (`--request-timeout`) is closed without a response. A cross-site request is rejected with 403 `forbidden`, and so is
-    a browser that reaches the node by a name that is not its own (`--allow-host` adds names). A page behind a proxy that
-    replaces `Host` sends its own origin as `Baton-Origin`; its `Origin` must then equal that, and have an allowed name.
+    | Term | Meaning |
+    |---|---|
+    | Schedule | A job and its lock. Its name is the schedule id. |
+    | Holder | The name of a client, usually its host name. |
+    | Grant, run | A grant is one holder's possession of a lock. A run is the record of a grant and its outcome. |
+    | Slot | Room for one holder. A lock has one slot unless its policy gives it more. |
+    | Policy | The rules that an admin has set for a schedule. |
+    | Timetable, firing | A timetable says when a job is due, for example as a cron expression. Each such time is a firing. |
+    | Occurrence | The name of a firing, usually its planned time. |
+    | Window | The time in which a firing may start. |
+    | Ledger | The list of a schedule's firings with their results. |
+    | Trigger | An extra firing that an admin has requested. |
+    | Freeze, drain | A freeze pauses jobs, and a drain pauses a host. Both block new grants. |
+    | Rolling job | A job that runs on every host in turn. Each host's schedule, `JOB@HOST`, is a member of the job. One pass over all members is a round. |
+    | Agent | `baton agent`, which runs jobs on a host and sends heartbeats. |
 
-    **A full node** keeps a reserve of connections for short requests. Waiters, event streams and backups beyond it are 503
-    `overloaded`, and idle or slow connections are closed to make room for new ones.
+    ## Requests and responses
 
-    **Tokens.** A node with `--tokens` requires `Authorization: Bearer SECRET`. The role of a token says which operations it may
-    use: `read`, `lock` (these as well) or `admin` (all); the operations below name the role that they need. A `read` or `lock`
-    token has prefixes: a request for a name outside them is 403 `forbidden`, and lists, events, the
-    `holders` of a full group and the metrics omit such names; a list's `total` is its unfiltered length. A `lock` token may
-    be bound to a holder, and can then act only on that holder's locks. The health of a node and this description need no
-    token. A `read` token can't get the backup or a notifier's state.
+    - **Any node accepts any request**, and no API call is redirected. The header `Baton-Node` names the node that responded.
+      `Baton-Leader` has the leader's address, if that is known.
+    - **A request body is JSON** in UTF-8, whatever its `Content-Type` says. Acquire and renew also accept a [form](#forms). An
+      unknown field or query parameter gets 400. `null` in an optional field is the same as omitting the field.
+    - **Durations** end in `_ms` and are whole milliseconds. Remaining times are rounded down.
+    - **Timestamps** end in `_at` and are RFC 3339 in UTC, with milliseconds. They are for information only, because no lock
+      depends on a wall clock. Firings follow the wall clock that a majority of the voting nodes agree on.
+    - **A write** returns 2xx once a majority of the nodes has it on disk.
+    - **A read** is linearizable: it sees every write that was acknowledged before it. With `consistency=stale`, the node responds
+      at once from its own copy, which may be out of date.
 
-    **Quotas** follow the hash on a token's line. Beyond `max_schedules` (all retained schedules under its prefixes, whoever
-    created them), a new schedule is 507. Beyond `max_agents` (agents with a job under its prefixes, and separately all agents
-    without jobs), `max_host_agents` (the same on one host) or `max_listed_jobs` (its jobs in all distinct job lists), a heartbeat
-    that raises the count is 507. Beyond `max_waiters` or `max_streams`, which count per node, a wait or a stream is 503. By
-    default there are no quotas, with two exceptions. With `max_agents`, `max_host_agents` defaults to 16. With `max_schedules`
-    or `max_agents`, `max_listed_jobs` defaults to 500,000; with both, to their product, kept between 10,000 and 500,000.
+    ## Errors and retries
 
-    **Removing a token**, or its `expires=` time, closes its event streams and backups, and its waiters get 401 (403 if its line
-    was narrowed). A lock granted at that moment is released, unless the request had an idempotency key.
+    An error is `application/problem+json` (RFC 9457). Match on its [`code`](#errors), which is stable. Its `detail` tells a
+    person what to do. An error means that nothing was changed, except for 504.
+
+    | Status | When | What to do |
+    |---|---|---|
+    | 503 | The node is not ready or is overloaded, or it has waited two election timeouts for a leader. | Try another node, or wait for `Retry-After`. |
+    | 504 | A write was not committed within 5 s (`--commit-timeout`), or the leader was lost. It may still take effect. | Retry, as after a lost response. |
+
+    Every request is safe to retry unchanged, except for these:
+
+    - **Acquire and trigger:** send an `Idempotency-Key`, and use the same key in each retry.
+    - **Revoke:** send `token`. Without it, a retry revokes whichever client holds the lock by then.
+    - **Stop a job, end a halt:** check the job's status first, because a retry also affects what has begun since.
+
+    Keep the connection open until the response arrives. If a write had to wait in a stalled or leaderless node and its client has
+    disconnected, the node may drop it with 503.
+
+    ## Authentication
+
+    A node that runs with `--tokens` requires an API token, sent as `Authorization: Bearer SECRET`. Each operation names the role
+    that it needs. Health checks and this description need none.
+
+    | Role | Allows |
+    |---|---|
+    | `read` | Reading, except for the backup and a notifier's state |
+    | `lock` | What `read` allows, and the operations of a client that runs jobs |
+    | `admin` | Everything |
+
+    An API token with the role `read` or `lock` covers only names with certain prefixes. A request for another name gets 403
+    `forbidden`. Lists, events, metrics and the `holders` of a full group omit such names, but a list's `total` counts them. An
+    API token with the role `lock` may also be bound to one holder, and can then act only on that holder's locks.
+
+    ---
+
+    ## Forms
+
+    Acquire and renew also accept a form, as `curl -d ttl=1h` sends it. A body is a form if its `Content-Type` is
+    `application/x-www-form-urlencoded` and it begins with a name and `=`. A space may be sent as it is, as `+` or as `%20`. Write
+    a plus sign as `%2B`.
+
+    The response has the same status and headers as for JSON, but is one line of plain text: the fencing token, or the reason for
+    the refusal. To get JSON, send `Accept: application/json`. An error in the method, path, query or headers is always JSON, and
+    so is the error for a body that is too large.
+
+    ## Order of checks
+
+    An acquire can be refused for several reasons at once, for example when a job is paused and its lock is held. The response
+    names the first one in this table. Words in parentheses are values of `blocked_by`.
+
+    | Situation | Error |
+    |---|---|
+    | The request is invalid | 400 |
+    | A limit keeps its `constraints` from being stored | `capacity` |
+    | The idempotency key was used with another body, or its grant has ended | `idempotency_conflict`, `grant_ended` |
+    | The job doesn't allow `"release": false` | `invalid_field` |
+    | The TTL is out of range | `ttl_too_short`, `ttl_too_long` |
+    | The firing is not due | `no_timetable`, `outside_window` |
+    | The occurrence has succeeded, is running, or has used all attempts | `occurrence_done`, `lock_held`, `attempts_exhausted` |
+    | The firing is a rerun, and the request lacks `reruns` | `frozen` (`rerun`) |
+    | `start_within_ms` rules out a start now | `outside_window` |
+    | A freeze covers the job, or the holder is drained | `frozen` |
+    | The request has `"decline": "skipped"` | `frozen` (`declined`) |
+    | The host must report its stage again | `frozen` (`stage_report`) |
+    | The lock is taken, and the request has `skip_overlap` | `lock_held` |
+    | The host is rebooting, or the rolling job is halted | `frozen` (`reboot`, `halt`, `host_down`) |
+    | A job in `after` has not succeeded | `frozen` (`dependency`, `parent_skipped`, `parent_frozen`) |
+    | The request has any other `decline` | `frozen` (`declined`) |
+    | The lock is taken | `lock_held` |
+    | It is too soon after the schedule's last run | `cooling_down` |
+    | An earlier stage has not finished | `group_full` (`stage`) |
+    | The rolling job, or else the group, has no free slot or is in the gap between turns | `group_full`, `cooling_down` |
+    | Another host goes first | `group_full` (`order`) |
+    | A limit or quota is reached | `capacity` |
+
+    ## HTTP details
+
+    - **Validation.** A request is validated first, then authorized, then executed. A wrong type, trailing bytes, and a field or
+      query parameter that is given twice get 400. A leading byte order mark is skipped. An integer in a body may be written as
+      `600000.0` or `6e5`, if it is exactly whole.
+    - **Size.** A body has at most 64 KiB, or 512 KiB for batches, heartbeats and notifiers. Headers and query parameters may take
+      32 KiB of memory, so 100 of them with 16 KiB of text always fit.
+    - **Broken requests.** Larger headers, a broken request line and a malformed length are rejected with a short text or none,
+      and without `Baton-Node`. If a request is not complete after 10 s (`--request-timeout`), the connection is closed without a
+      response.
+    - **Methods.** HEAD works wherever GET does, and returns the same response without the body. On the three health checks,
+      OPTIONS works like GET, for haproxy's default check. Any other method that is not described gets 405 `method_not_allowed`
+      with `Allow`.
+    - **Paths.** `/docs/` redirects to `/docs` (308). Any other path that is not described gets 404 `not_found`.
+    - **Browsers.** A cross-site request gets 403 `forbidden`. So does a browser that reaches the node under a name that is not
+      the node's own; `--allow-host` adds names. A page behind a proxy that replaces `Host` sends its own origin in
+      `Baton-Origin`. Its `Origin` must then be the same, and have an allowed name.
+    - **A busy node** reserves some connections for short requests. Waiting acquires, event streams and backups that would need
+      those get 503 `overloaded`. Idle or slow connections are closed to make room for new ones.
+    - **Admin writes** are recorded in [`GET /actions`](#listActions). If the body has no `actor` or `reason`, send them
+      percent-encoded in the headers `Baton-Actor` and `Baton-Reason`. The limits of those fields apply.
+
+    ## Quotas and removed API tokens
+
+    In the `--tokens` file, quotas follow the hash on an API token's line. There are none by default.
+
+    | Quota | What it counts | Beyond it |
+    |---|---|---|
+    | `max_schedules` | All retained schedules under the prefixes, whoever created them | A new schedule gets 507. |
+    | `max_agents` | Agents with a job under the prefixes, and separately all agents without jobs | A heartbeat that raises the count gets 507. |
+    | `max_host_agents` | The same agents on one host | A heartbeat that raises the count gets 507. |
+    | `max_listed_jobs` | Jobs under the prefixes, in all distinct job lists of agents | A heartbeat that raises the count gets 507. |
+    | `max_waiters`, `max_streams` | Waiting acquires and event streams on one node | The request gets 503. |
+
+    Two quotas imply others. With `max_agents`, `max_host_agents` defaults to 16. With either `max_schedules` or `max_agents`,
+    `max_listed_jobs` defaults to 500,000. With both, it defaults to their product, kept between 10,000 and 500,000.
+
+    When an API token is removed or reaches its `expires=` time, its event streams and backups are closed. Its waiting acquires
+    get 401, or 403 if its rights were only narrowed. A lock that is granted at that moment is released, unless the request had an
+    idempotency key.
+
+    ## Older releases
+
+    The rest of this document describes a cluster whose nodes all run this release. The tables below are for a client that must
+    also work with older ones. A node that predates a field or query parameter rejects it as `unknown_field`.
+
+    Most additions take effect only once all nodes are upgraded, and the cluster's **feature version** (the metric
+    `baton_rules_version`) has risen. Each row says what a client sees until then. Rows marked "node" depend only on the release
+    of the node that responds.
+
+    ### Feature version 8 (after release 0.7.0)
+
+    | Addition | In an older cluster |
+    |---|---|
+    | Acquire: `"release": false` | 503 `not_ready` |
+    | Acquire: `skip_overlap` | `unknown_field` |
+    | Heartbeat: `rejected_prefix` | `unknown_field`, and the response lacks `takes_rejected_prefix`. |
+    | A freeze expires by the wall clock | Time without a leader postpones the end of every freeze. |
+    | Lifting the freeze of a restore leaves a planned pause of `*` in force | The pause does not take its place. |
+    | Forms, and an acquire without `holder` (node) | 400 |
+    | Release: `exit_code` decides the outcome if `outcome` is omitted (node) | `exit_code` does not affect the outcome. |
+
+    ### Feature version 7 (release 0.7.0)
+
+    | Addition | In an older cluster |
+    |---|---|
+    | Acquire: `start_within_ms` | Ignored |
+    | Acquire: `"decline": "stage_failed"` | `invalid_field` from an older node. The status does not show that a host cannot determine its stage. |
+    | Renewal: `sequence`, with `reboot_ttl_ms` and `inhibitor` | `unknown_field` |
+    | Timetable: weekday offsets, and periods with a start | 503 `not_ready`. An older node grants an acquire without its timetable, unless `calendar` is set. |
+    | Freeze: `starts_at` | `unknown_field` |
+    | Heartbeat: `rejected_kind`, `boot_id`, `warnings` | `unknown_field` |
+    | Heartbeat: `clock_error_ms` | Ignored |
+    | A purge includes the hosts of a rolling job | Their schedules stay. |
+    | A new job with stages waits 10 s for its hosts | The job does not wait. |
+    | In a rolling job, a firing is missed if a freeze or drain outlasts `last_request_within_ms` | The firing stays open. |
+    | Responses: `rebooted` of a firing, `takes_host_facts`, `lists_removals` | Absent |
+    | Status: `member_health`, `quiet_since`, and `host`, `alert_after_ms`, `actions` and `alternative_action` of an entry (node) | Absent. The node lists only its own health, and newer nodes list it in `member_health.missing`. |
+    | `GET /report` (node) | 404 |
+    | Responses: `awaits_reboot`, `waits_for`, `start_left_ms`, `cluster_time_ms`, `paused` and `late` of a round, `host` and `rebooting` of a node | Absent |
+    | `details` of the health, `feature_version` of `not_ready` (node) | Absent |
+
+    ### Feature version 6 (release 0.6.0)
+
+    | Addition | In an older cluster |
+    |---|---|
+    | Constraints: percentages, `max_failures`, `stage`, `reboots` | 503 `not_ready` |
+    | `phase` of a renewal, `remaining` of a trigger, `holder` when ending a halt | 503 |
+    | Release: the reasons `unverified` and `returned` | Ignored |
+    | Timetable: `expected_every_ms`, `first_request_within_ms`, `last_request_within_ms` | Ignored |
+    | Heartbeat: `definitions`, `rejected`, `instance`, `displaced` | `unknown_field`, and the response lacks `takes_details`. |
+    | Acknowledgements | 404 |
+    | Admin actions | Not recorded |
+    | `after` waits until no run of the parent's firing holds a lock | A success is enough. |
+    | A notifier's TTL of 9 s, and the rules for a notifier with a policy | They don't apply. |
+    | `created_at` of `frozen` (node) | Absent from a node of 0.5.0 |
+
+    ### Feature version 5 (release 0.5.0)
+
+    | Addition | In an older cluster |
+    |---|---|
+    | Status, rounds, heartbeats, hosts, drains, notifiers, stopping a job and ending a halt | 404 |
+    | `constraints` other than `{}`, `decline`, `reruns` | 503 `not_ready` |
+    | Acquire: `overlap` | `unknown_field` |
+    | Release: the reasons `declined`, `skipped` and `hosts_busy` | Ignored |
+    | Trigger: `force`, `rerun_of` | 503 |
+    | Timetable: `@manual`, `@at` | 503 `not_ready` |
+    | Timetable: `estimated_duration_ms`, `description`, `source` | Ignored |
+    | Timetable: `DST=cron` | The timetable does not keep the marker. |
+    | A time zone's letter case is ignored, and a firing is recognized after the zone's rules have moved it | Neither applies. |
+    | An enforced timetable refuses an instant that is over an hour ahead | The instant is accepted. |
+    | `conflicts` of a timetable omits inactive declarers | They are listed. |
+    | `planned_at` of a grant | Absent |
+
+    ### Feature version 4 (release 0.4.0)
+
+    | Addition | In an older cluster |
+    |---|---|
+    | Timetable writes, and the occurrence `@firing` | 503 |
+    | Acquire: `timetable`, `provisional`, `standby` | Ignored, and the response lacks the corresponding fields. |
+    | Release: the outcome `ended` | Treated as `succeeded` |
+    | Release: `exit_code`, `message`, `reason` | Ignored |
+    | A renewal never moves the deadline earlier | A shorter TTL shortens the lock. |
+    | `POST /acquisitions` (node) | 404 |
+
+    The changelog has the remaining additions, and the releases before 0.4.0.
 servers:
   - url: http://{host}:{port}
     description: Any node of the cluster.
@@ -92,17 +296,17 @@ security: []
 tags:
   - name: locks
     description: >-
-      A lock exists for every valid schedule id; nothing has to be created first. It is a lease: it expires unless it is renewed
-      or released. Its token is a fencing token: tokens increase monotonically across all schedules, so the resource that the
-      job writes to can reject a smaller one.
+      You can lock any valid schedule id without creating it first. A lock is a lease: it expires unless it is renewed or
+      released. Each grant has a fencing token that is higher than all earlier ones, of any schedule. A resource that the job
+      writes to can therefore reject the writes of an earlier holder.
   - name: schedules
     description: A schedule's policy, which applies to new grants, and its run history.
   - name: firings
     description: >-
-      A timetable defines when a schedule fires. Every planned firing then either succeeds once, or has a ledger record with the
-      reason why it did not.
+      A timetable tells the cluster when a job is due. The cluster then records every firing in the job's ledger, with its success
+      or the reason why it failed or was missed.
   - name: status
-    description: The state of every job, derived from its firings, runs, locks, hosts and freezes. Needs cluster feature version 5.
+    description: The state of every job, derived from its firings, runs, locks, hosts and freezes.
   - name: groups
     description: >-
       A group is a concurrency limit shared by all schedules whose policies or constraints name it, for example jobs that
@@ -113,12 +317,12 @@ tags:
       renewed. A freeze expires automatically.
   - name: hosts
     description: >-
-      Agents send heartbeats, so the service knows which hosts are alive and which jobs they have. Presence never grants or ends
-      a lock. These endpoints return 404 until every member supports cluster feature version 5.
+      Agents send heartbeats, so that the cluster knows which hosts are alive and which jobs they have. A heartbeat, or the lack
+      of one, never grants or ends a lock.
   - name: notifiers
     description: >-
-      Instances of `baton notify` elect one by an ordinary lock, and keep their progress with it. No freeze or drain blocks that
-      lock, and it is no job. These endpoints return 404 until every member supports cluster feature version 5.
+      Several instances of `baton notify` use an ordinary lock to elect the active one, which stores its progress with that lock.
+      The lock does not count as a job, and no freeze or drain blocks it.
   - name: events
     description: A live stream of state changes (server-sent events).
   - name: cluster
@@ -129,9 +333,10 @@ tags:
     description: Health checks and metrics of one node. These endpoints also work without a leader.
   - name: fleetlock
     description: >-
-      The FleetLock protocol, used by agents that update and reboot machines. It has no tokens and uses its own error format.
+      The FleetLock protocol, used by agents that update and reboot machines. It needs no API token, and uses its own error
+      format.
   - name: pages
-    description: Static files built into the server. They need no token and no leader, and other sites may link to them.
+    description: Static files built into the server. They need no API token and no leader, and other sites may link to them.
 
 paths:
   /locks:
@@ -141,8 +346,8 @@ paths:
       security: [{token: [read]}, {}]
       summary: List the locks that are held
       description: >-
-        All active grants, ordered by schedule id (bytewise), then by token. If there are more results, the response has `next`;
-        pass it as `after`.
+        All active grants, ordered by schedule id (bytewise), then by fencing token. If there are more results, the response has
+        `next`; pass it as `after`.
       parameters:
         - $ref: "#/components/parameters/Prefix"
         - name: holder
@@ -155,7 +360,7 @@ paths:
           in: query
           description: >-
             Pagination cursor: `next` of the previous page, or any schedule id, in which case the page starts with the following
-            schedule. `ID!TOKEN` is the position after that token of that schedule.
+            schedule. `ID!TOKEN` is the position after that fencing token of that schedule.
           schema: {$ref: "#/components/schemas/LockPlace"}
           example: nightly-backup
         - $ref: "#/components/parameters/Consistency"
@@ -200,90 +405,32 @@ paths:
       security: [{token: [lock]}, {}]
       summary: Acquire a lock
       description: |
-        Grants the lock if it is free. Otherwise the request is rejected immediately, or once `wait_ms` has elapsed.
+        Grants the lock if it is free. **Run the job only on 201.** If the lock is taken, the response is 409 `lock_held`: at
+        once, or when `wait_ms` has elapsed. A second request of the same holder gets `lock_held` too, even if the lock has a free
+        slot.
 
-        **The TTL rule**: `ttl_ms` must be at least the estimate plus the margin, so that a job that runs as long as expected
-        never outlives its lock. The estimate is the larger of the body's and the policy's `estimated_duration_ms`; the margin
-        is the policy's `safety_margin_ms`, by default 30 000. The TTL must not exceed the policy's `max_ttl_ms`, by default 7
-        days.
+        Send `holder` and either `ttl_ms` or `estimated_duration_ms`. By default, the TTL must be at least 30 s plus that
+        estimate. These are useful too:
 
-        **A retry** with the same `Idempotency-Key` (scoped to the schedule) returns the same grant and token while the grant is
-        active, from any node and across leader changes; afterwards it returns `grant_ended`. The key of a rejected request is
-        not stored. Without the header, the node generates a key and returns it; if the client then disconnects before it has
-        the response, the grant is released.
+        - The header `Idempotency-Key`, so that a retry after a lost response returns the same grant.
+        - `occurrence`, so that a late host does not repeat a firing that has already succeeded.
+        - `wait_ms`, to wait for the lock instead of skipping the job.
 
-        **An occurrence** identifies the firing. An occurrence that has succeeded is never granted again (`occurrence_done`), on
-        any node, however late the request. ISO 8601 instants with an offset are compared by value, whatever their notation. The
-        last 64 occurrences of a schedule are retained, and every instant that isn't newer than an evicted one counts as done
-        (`below_floor`). Instants over 60 s in the future are retained separately, and never make an earlier one count as done.
-        Any other string is evicted after 64 newer ones and can then run again, so prefer instants.
-
-        **`@firing`** makes the service derive the occurrence from the schedule's timetable. Under an enforced timetable it does
-        so for every request without an occurrence. The occurrence is the newest planned instant, which may be in the future by
-        a quarter of the preceding interval, up to 60 s. After its window the response is `outside_window`. A waiter keeps the
-        occurrence that it was assigned on arrival.
-
-        **From cluster feature version 5 on**, an enforced timetable rejects an instant that is more than an hour ahead with
-        `outside_window`, or with 503 `not_ready` while there is no agreed time. If other rules of the time zone have moved a
-        firing that was already granted, the request is decided for the earlier grant's occurrence.
-
-        **`timetable`, `provisional` and `standby`** are not compared in a retry. Until every member supports cluster feature
-        version 4 they are ignored, and the response lacks the corresponding fields; `@firing` then returns 503.
-
-        **`constraints`, `decline` and `reruns`** are not compared in a retry either, but are never ignored. Until every member
-        supports cluster feature version 5 they return 503 `not_ready`, as does a timetable with `@manual` or `@at`. Only
-        `"constraints": {}` is accepted then. A rejection that they cause has `blocked_by`.
-        Percentages, `max_failures`, `stage` and `reboots` need version 6 in the same way.
-
-        **A holder has at most one slot** of a schedule: its second request is rejected with `lock_held`.
-
-        **Waiting**: with `wait_ms`, a request is queued instead of failing with `lock_held`, `group_full` or `cooling_down`.
-        Waiters are served FIFO, except that a planned firing goes before later firings of the same job, and that the members
-        of a round go by stage and then by their last start, oldest first.
-        Any other result is returned immediately, even if it arises during the wait. Closing the
-        connection cancels the wait. If the leader is lost during the wait, the response is 503 if the request was never
-        proposed, otherwise 504. After a wait, renew immediately and measure the TTL from before that renewal. If the node has
-        no connection left for waiters, or the API token has reached its `max_waiters` quota on that node, the request is tried
-        once, and returns 503 `overloaded` if it would have had to wait. A waiter whose API token is removed gets 401.
-
-        **`"release": false`** announces that the holder will let the lock expire. It is an ordinary lock until then, except that
-        it never makes the job `stuck`. The expiry ends the run with the outcome `ended` and `unreported`, and sends a `released`
-        event. That counts as a success for the occurrence, the job's state, `expected_every_ms` and `after`, but not as a sample
-        of the job's duration. A release is still accepted, and a late one replaces the presumed success by its outcome. If the
-        job has become a rolling one since the grant, the expiry is a failure.
-
-        **Order of checks**: request validation, `idempotency_conflict`, `grant_ended`, `release`, `ttl_too_short`, `ttl_too_long`,
-        `no_timetable`, `outside_window`, `occurrence_done`, the same occurrence is running (`lock_held`), `attempts_exhausted`,
-        `frozen`, `lock_held`, `cooling_down`, `group_full`, `capacity`. Within `frozen`: `rerun`, freezes, the drain, a decline
-        as `skipped`, `stage_report`, `reboot`, `halt` and `host_down`, the parents, any other decline. After the schedule's own
-        `cooling_down`: `stage`, the job's slots and pauses, the group's, then `order`. Constraints that cannot be stored are
-        `capacity` before any of these. `start_within_ms` is checked after `rerun`. With `skip_overlap`, `lock_held` follows
-        `stage_report`.
-
-        **Rolling jobs**: only the holder `HOST` can acquire `JOB@HOST` (400). The policy, enforced timetable and freezes of `JOB`
-        bind all members, and a grant of plain `JOB` takes one of the job's slots. A member without `group` or `after` is bound by
-        those of the others. A member leaves when its timetable is deleted or its host is forgotten.
-
-        **Stages**: drained, paused, skipped and tolerated members count as finished, but a stage with a failed or absent member
-        and no success holds the later ones. With `reported`, no member starts until all have reported for the round. A member
-        that gives a firing up during a pause or drain should ask once more, with `"decline": "skipped"`, so that it still counts
-        as finished afterwards. A free slot is kept for a member with an older last start for up to 5 s, or half of `wait_ms`. An
-        occurrence that is neither an instant nor a trigger is in no round, and ignores stages and order. From cluster feature
-        version 7 on, for 10 s after the first member of a job with stages has joined, a `provisional` acquire of a member with an
-        agent is blocked by `pause` while a host that is up lacks the job. Such a member that declares its timetable in that time
-        gets the job's triggers so far.
-
-        **Parents** (`after`): a later trigger or rerun of the parent's firing can supply its success. From cluster feature
-        version 6 on, that firing has not succeeded while one of its runs holds a lock. For a triggered child, an earlier trigger
-        of the parent counts as its last firing. A host that joined a rolling parent after that round is not waited for. If the
-        parent's record is no longer retained, a later success counts. A parent's pause excuses only those firings of the child
-        that came due during it.
+        If several errors apply, the [order of checks](#order-of-checks) decides which one you get.
       parameters:
         - name: Idempotency-Key
           in: header
-          description: >-
-            Makes the request safe to retry. Use a new key for each new request, and the same key and body for its retries. The
-            header may appear at most once.
+          description: |
+            Makes the request safe to retry. Use a new key for each acquire, and the same key and body for its retries. Keys are
+            scoped to the schedule, and the header may appear only once.
+
+            - While the grant is active, a retry returns it with the same fencing token, from any node and after a change of
+              leader. Afterwards, a retry gets `grant_ended`.
+            - A retry must have the same `holder`, `ttl_ms`, `estimated_duration_ms`, `occurrence`, `metadata` and `release`.
+              Other fields may differ.
+            - The key of a rejected request is not stored.
+            - Without this header, the node generates a key and returns it. If the client then disconnects before it has the
+              response, the grant is released.
           schema: {$ref: "#/components/schemas/IdempotencyKey"}
           example: host-a.nightly-backup.2026-03-01
       requestBody:
@@ -310,7 +457,8 @@ paths:
       responses:
         "201":
           description: >-
-            Granted: run the job, and finish before the TTL expires. A retry returns the same grant with its remaining time.
+            The lock is granted. Run the job, and renew or release the lock before it expires. A retry returns the same grant with
+            its remaining time.
           headers:
             Baton-Node: {$ref: "#/components/headers/Baton-Node"}
             Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -380,7 +528,7 @@ paths:
         "413": {$ref: "#/components/responses/BodyTooLarge"}
         "422":
           description: >-
-            The TTL violates the TTL rule, or `@firing` was sent and the schedule has no timetable. No lock was granted.
+            The TTL is too short or too long, or `@firing` was sent and the schedule has no timetable. No lock was granted.
           headers:
             Baton-Node: {$ref: "#/components/headers/Baton-Node"}
             Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -468,26 +616,31 @@ paths:
       tags: [locks]
       security: [{token: [lock]}, {}]
       summary: Release a lock and report how the job ended
-      description: >-
-        Frees the slot. A retry returns 200 with the run of the first release. A release after the deadline, or after a forced
-        revocation, returns 409 `lock_lost`, but its outcome is still recorded (`late_outcome`). A late `succeeded` or `ended`
-        closes the occurrence and ends any unconfirmed grant of it; a late `abandoned` restores the attempt. Before cluster
-        feature version 4, `ended` is treated as `succeeded`, and `exit_code`, `message` and `reason` are ignored. Releasing a
-        lock that is being revoked frees its slot and returns 200; the run stays `revoked`, and the reported outcome becomes its
-        `late_outcome`.
+      description: |
+        Frees the lock and records the job's outcome. A retry returns 200 with the run of the first release.
+
+        Release the lock even if it has expired or was revoked with `force`. The response is then 409 `lock_lost`, but the outcome
+        is recorded as the run's `late_outcome`. After a late `succeeded` or `ended`, the occurrence is not granted again, and any
+        unconfirmed `provisional` grant of it ends. A late `abandoned` gives the attempt back.
+
+        Releasing a lock that is being revoked frees its slot and returns 200. The run stays `revoked`, and the reported outcome
+        becomes its `late_outcome`.
       parameters:
         - name: token
           in: query
           required: true
-          description: The token of the grant.
+          description: The fencing token that the acquire returned.
           schema: {$ref: "#/components/schemas/Token"}
           example: 7
         - name: outcome
           in: query
-          description: >-
-            How the job ended. Required when the acquire had an occurrence, unless `exit_code` is given. With neither, the outcome is
-            `succeeded`. `abandoned`: the job didn't start, so this uses no attempt and starts no cool-down. `ended`: it ran, and the result is unknown. That closes
-            the occurrence, but does not count for `last_success_at`.
+          description: |
+            How the job ended. Required when the acquire had an occurrence, unless `exit_code` is given. With neither, the outcome
+            is `succeeded`.
+
+            - `abandoned`: the job never started. This uses no attempt and starts no cool-down.
+            - `ended`: the job ran, but its result is unknown. The occurrence is not granted again, and `last_success_at` does not
+              change.
           schema:
             type: string
             enum: [succeeded, failed, abandoned, ended]
@@ -510,11 +663,13 @@ paths:
           example: done
         - name: reason
           in: query
-          description: >-
-            The reason in the ledger. The first five values require `outcome=failed`, whose default is `exit_code`. The others
-            require `outcome=abandoned`, and are ignored below cluster feature version 5. `returned` withdraws the request and
-            leaves the firing's reason as it was, if the grant is still live. `unverified` and `returned` are ignored below
-            version 6. Without a reason, an abandoned grant may count as a failed start (`could_not_start`).
+          description: |
+            Why the job failed or did not start, for the ledger.
+
+            - With `outcome=failed`: `exit_code` (the default), `interrupted`, `max_runtime`, `unverified` or `holder_lost`.
+            - With `outcome=abandoned`: `declined`, `skipped`, `hosts_busy` or `returned`. If the grant is still active,
+              `returned` withdraws the request and leaves the firing's reason as it was. Without a reason, an abandoned grant may
+              count as a failed start (`could_not_start`).
           schema:
             type: string
             enum: [exit_code, interrupted, max_runtime, unverified, holder_lost, declined, skipped, hosts_busy, returned]
@@ -549,12 +704,14 @@ paths:
       tags: [locks]
       security: [{token: [lock]}, {}]
       summary: Renew a lock
-      description: >-
-        Extends the lock to `ttl_ms` from now. Without `sequence`, a renewal never moves the deadline earlier: if the lock already expires later,
-        the renewal succeeds and the response describes that deadline (before cluster feature version 4 it shortens the lock).
-        The minimum TTL is the remainder of the grant's estimate plus its margin; the maximum is the one that applied when the
-        lock was granted. At the deadline the lock is lost, even if no other client has acquired it. A lock that is being
-        revoked can't be renewed (`lock_lost`).
+      description: |
+        Extends the lock to `ttl_ms` from now. Renew after about a third of the TTL, which leaves time for retries.
+
+        **On 409 `lock_lost`, stop the job.** A lock is lost at its deadline, even if no other client has acquired it. A lock that
+        is being revoked cannot be renewed either.
+
+        A renewal without `sequence` never shortens the lock. If the lock already expires later, the renewal succeeds and returns
+        that deadline.
       requestBody:
         required: true
         content:
@@ -597,8 +754,8 @@ paths:
         "403": {$ref: "#/components/responses/ForbiddenOrText"}
         "409":
           description: >-
-            `lock_lost`: no active grant has this token. Stop the job, or acquire the lock again before it continues. `group_full`:
-            the host may not reboot yet. The lock is still held, but was not renewed.
+            `lock_lost`: no active grant has this fencing token. Stop the job, or acquire the lock again before it continues.
+            `group_full`: the host may not reboot yet. The lock is still held, but was not renewed.
           headers:
             Baton-Node: {$ref: "#/components/headers/Baton-Node"}
             Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -627,11 +784,13 @@ paths:
       tags: [locks]
       security: [{token: [admin]}, {}]
       summary: Revoke a lock
-      description: >-
-        Ends the run immediately and blocks further renewals. Because the job may still be running, the slot stays occupied
-        (`revoking`) until its holder releases it or its deadline passes. `"force": true` frees it immediately; the caller
-        thereby asserts that the job has stopped. A revoked run counts as an attempt. Revoking a grant again changes nothing and
-        lists its run; with `force`, it frees the slot and replaces the run's actor and reason with those of this request.
+      description: |
+        Takes a lock away from its holder. The run ends at once and counts as an attempt, and renewals fail. Because the job may
+        still be running, the slot stays occupied (`revoking`) until the holder releases it or its deadline passes. If you know
+        that the job has stopped, `"force": true` frees the slot at once.
+
+        Revoking the same grant again changes nothing and returns its run. With `force`, it frees the slot and replaces the run's
+        `actor` and `reason`.
       requestBody:
         required: true
         content:
@@ -646,7 +805,7 @@ paths:
                 value: {actor: alice, reason: host-a burnt down, token: 7, force: true}
       responses:
         "200":
-          description: The revoked runs, ordered by token; empty if the lock was not held.
+          description: The revoked runs, ordered by fencing token; empty if the lock was not held.
           headers:
             Baton-Node: {$ref: "#/components/headers/Baton-Node"}
             Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -849,15 +1008,15 @@ paths:
       security: [{token: [admin]}, {}]
       summary: Delete a schedule's policy, or purge the schedule
       description: >-
-        Deletes only the policy: locks, runs, occurrences and the timetable are kept, and new grants use the defaults. A
-        schedule with no policy, timetable or lock is evicted, with its occurrences, 40 days after its last run.
-        It also ends the note `job_removed`; if that job has no policy, the response shows the defaults.
+        Deletes only the policy: locks, runs, occurrences and the timetable are kept, and new grants use the defaults. A schedule
+        with no policy, timetable or lock is evicted, with its occurrences, 40 days after its last run. The request also removes
+        the status note `job_removed`. If such a removed job has no policy, the response shows the defaults.
       parameters:
         - name: purge
           in: query
           description: >-
-            Deletes policy, timetable, ledger, runs and occurrences, and from feature version 7 on also those of a rolling job's
-            present and former hosts. All these locks must be free. A pause stays.
+            Deletes the policy, timetable, ledger, runs and occurrences. For a rolling job, it also deletes those of its present
+            and former hosts. All these locks must be free. A freeze of the job stays.
           schema:
             type: boolean
             default: false
@@ -945,20 +1104,19 @@ paths:
       security: [{token: [lock]}, {}]
       summary: Declare or enforce a timetable
       description: |
-        Defines when the schedule fires, so that the service can record every firing. Omitted fields get their defaults. The
-        latest declaration wins, and an unchanged one writes nothing. A first declaration leaves the current firing runnable and
-        records no earlier miss. After a change of expression or time zone, no instant more than 60 s before the change is due.
+        Tells the cluster when the job is due, so that it can record every firing. Omitted fields get their defaults.
 
-        A **declared** timetable does not affect acquires, except for the number of attempts and their delay. Under an
-        **enforced** one, the service assigns the current firing to every acquire without an `occurrence`.
+        - Each host may **declare** the timetable, and is then one of its declarers. The latest declaration wins, and an unchanged
+          one writes nothing. A declared timetable affects acquires only through the number of attempts and their delay.
+        - An admin may **enforce** the timetable. Every acquire without an `occurrence` then gets the current firing. Anyone else
+          who sets `enforced` or changes an enforced timetable gets 403.
 
-        Only an admin may set `enforced` or change an enforced timetable (403). A request that has `holder` and lacks `enforced`
-        is a host's declaration, and has no admin rights. It succeeds if it matches an enforced timetable.
+        A request with `holder` and without `enforced` counts as a host's declaration, even if an admin sends it. It succeeds if
+        it matches the enforced timetable.
 
-        All timetable writes return 503 until every member supports cluster feature version 4.
-
-        A timetable whose firings no host has requested for 40 days is deleted, unless it is enforced or the schedule has a
-        policy.
+        After the first declaration, the current firing can still run, and no earlier one is recorded as missed. After a change of
+        expression or time zone, no instant more than 60 s before the change is due. If no host has asked for a firing for 40
+        days, the timetable is deleted, unless it is enforced or the schedule has a policy.
       requestBody:
         required: true
         content:
@@ -1045,13 +1203,13 @@ paths:
         With `holder`, withdraws that declarer, and deletes the timetable if it was the last declarer and the timetable is not
         enforced. Without it, deletes the timetable; only an admin may delete an enforced one (403). The ledger is kept.
 
-        Only active declarers keep a timetable. An agent is active while it is up and lists the job, and any other client until it
-        has been silent for two days of firings. If no active declarer has the definition in force, the remaining agents declare
-        theirs again.
+        A timetable is kept only for its active declarers. An agent is active while it is up and lists the job, and any other
+        client until it has been silent for two days of firings. If no active declarer has the definition in force, the remaining
+        agents declare theirs again.
       parameters:
         - name: holder
           in: query
-          description: The declarer to withdraw. A token that is bound to a holder always withdraws that one.
+          description: The declarer to withdraw. An API token that is bound to a holder always withdraws that holder.
           schema: {$ref: "#/components/schemas/Holder"}
           example: host-a
         - name: agent
@@ -1154,16 +1312,22 @@ paths:
       security: [{token: [read]}, {}]
       summary: List a schedule's firings (ledger)
       description: |
-        The outcome of each firing, newest first. Only a schedule with a timetable gets records. The last 256 are retained, plus
-        64 that are `ahead`. More than 16 consecutive misses with the same reason are merged into one record with a `count`. A
-        late grant or result corrects a record. The list is empty for an unknown schedule.
+        The outcome of each firing, newest first. Only a schedule with a timetable gets records, and the list is empty for an
+        unknown schedule. The last 256 are retained, plus 64 that are `ahead`. More than 16 consecutive misses with the same
+        reason are merged into one record with a `count`. A late grant or result corrects a record.
 
-        A firing is `missed` if it has not started 2 s after its window. Its **reason** begins as `nobody_asked`. A refusal
-        replaces any reason with its own, and so does a grant that is abandoned with an `exit_code` or a `message`
-        (`could_not_start`). `declined`, `hosts_busy` and `rebooting` replace any reason but `could_not_start`, and a stop any but
-        `skipped`. A skip in a release replaces any but `could_not_start`, `declined` and `service_down`. A skip in an acquire,
-        the request of a drained host and an outage replace only `nobody_asked`. A grant that lapses, or is abandoned without
-        details, is `could_not_start` unless the reason already shows a problem. Nothing changes the reason after the window.
+        A firing is `missed` if it has not started 2 s after its window. Its reason begins as `nobody_asked`, and can change until
+        the window ends:
+
+        | Event | Replaces |
+        |---|---|
+        | A refused acquire | Any reason |
+        | A grant that is abandoned with `exit_code` or `message` (`could_not_start`) | Any reason |
+        | A grant that lapses or is abandoned without them (`could_not_start`) | A reason that shows no problem yet |
+        | `declined`, `hosts_busy`, `rebooting` | Any reason but `could_not_start` |
+        | A stop | Any reason but `skipped` |
+        | A skip in a release | Any reason but `could_not_start`, `declined` and `service_down` |
+        | A skip in an acquire, a drained host's request, an outage | Only `nobody_asked` |
 
         A declined or skipped firing stays open until its window ends, so another host may still run it. The exception is a
         trigger that a member of a rolling job skips.
@@ -1224,10 +1388,10 @@ paths:
       security: [{token: [admin]}, {}]
       summary: Trigger an extra firing
       description: |
-        The firing is named `trigger-N`. Its window is the timetable's `window_ms`, or an hour if that is not set. One of the
-        schedule's agents runs it. An acquire whose occurrence the service assigns also gets it, if the planned firing is done
-        or outside its window. A schedule can have at most 8 open or running triggers (507). For a rolling job, the same firing
-        opens on every member. `force` and `rerun_of` return 503 below cluster feature version 5, and `remaining` below 6.
+        Runs the job now, as a firing named `trigger-N`. Its window is the timetable's `window_ms`, or an hour if that is not set.
+        One of the schedule's agents runs it. An acquire with `@firing`, or without an occurrence under an enforced timetable,
+        also gets it if the planned firing is done or outside its window. A schedule can have at most 8 open or running triggers
+        (507). For a rolling job, the same firing opens on every member.
 
         A drained member runs the trigger if its drain ends within the window. A trigger of one member, `JOB@HOST`, ignores
         stages.
@@ -1371,15 +1535,16 @@ paths:
       security: [{token: [admin]}, {}]
       summary: Resume a halted rolling job
       description: >-
-        Ends the halts that failures of this job, or of the member `JOB@HOST`, have caused, and lets later stages start
-        after a stage that failed. It does not end the halts of other jobs in its group, nor that of an absent host: drain that
-        host. A repeated request also ends halts that have begun since.
+        When a host fails, a rolling job halts, and no other host starts. This request ends the halts that this job, or the member
+        `JOB@HOST`, has caused, and lets later stages start after a stage that failed. It does not end the halts of other jobs in
+        its group, nor the halt that an absent host causes; drain that host instead. A repeated request also ends halts that have
+        begun since.
       parameters:
         - name: holder
           in: query
           description: >-
-            Ends only this host's halt. If the host holds a lock of the job, the end of that lock causes no halt either. The host is
-            not drained. Returns 503 below cluster feature version 6.
+            Ends only this host's halt. If the host holds a lock of the job, the end of that lock causes no halt either. The host
+            is not drained.
           schema: {$ref: "#/components/schemas/Holder"}
           example: host-a
       responses:
@@ -1413,8 +1578,9 @@ paths:
       security: [{token: [admin]}, {}]
       summary: Acknowledge a job's problem
       description: >-
-        Covers the causes and hosts that the job's problem has now; any other is a new problem. The job keeps its state, and no
-        halt ends. It replaces the job's earlier acknowledgement.
+        Marks the job's current problem as known, so that it raises no alert. This covers the causes and hosts that the problem
+        has now; another cause or host is a new problem. The job keeps its state, and no halt ends. An earlier acknowledgement of
+        the job is replaced.
       requestBody:
         description: Why, and for how long.
         required: true
@@ -1482,8 +1648,8 @@ paths:
       security: [{token: [read]}, {}]
       summary: List what admins did
       description: >-
-        Oldest first. Actions are recorded from cluster feature version 6 on. A token that is restricted to prefixes sees only
-        those that concern its names, and none on hosts or members.
+        Oldest first. An API token that is restricted to prefixes sees only the actions on names that it covers, and none on hosts
+        or cluster members.
       parameters:
         - name: schedule
           in: query
@@ -1536,8 +1702,8 @@ paths:
       security: [{token: [admin]}, {}]
       summary: Clear a schedule's occurrence history
       description: >-
-        Clears the schedule's occurrence history and its floor, except for occurrences that are running. Every other occurrence
-        can then be granted again. Runs and the ledger are kept.
+        Forgets which occurrences have run, so that they can be granted again. That includes old instants that were refused with
+        `below_floor`, but not the occurrences that are running. Runs and the ledger are kept.
       responses:
         "200":
           description: Cleared.
@@ -1579,14 +1745,13 @@ paths:
         Processes each item as `POST /locks/{schedule_id}` would, without waiting. The response is 200 with one result per item,
         in order: the grant (201 on the single-lock route), or the problem, with the `status` of the single-lock route.
 
-        Items are independent. One that is invalid, forbidden or rejected does not affect the others, and the batch is not
-        atomic. Items of the same schedule may be processed in any order. After a 503 or 504 result, or without a response,
-        retry the item with the same `idempotency_key`, here or on the single-lock route.
+        Items are independent. One that is invalid, forbidden or rejected does not affect the others, and the batch is not atomic.
+        Items of the same schedule may be processed in any order. After a 503 or 504 result, or without a response, retry the item
+        with the same `idempotency_key`, here or on the single-lock route.
 
-        The whole request fails only if its JSON cannot be parsed (bad syntax, a duplicate key, a number beyond 64 bits,
-        U+0000), exceeds 512 KiB or 32,768 values, or has no valid `locks` array; if the API token is unknown or may not acquire
-        locks; or with 503. Once the results exceed 4 MiB, further rejections list only their first holder. A 0.3.0 node
-        responds with 404.
+        The whole request fails only if its JSON cannot be parsed (bad syntax, a duplicate key, a number beyond 64 bits, U+0000),
+        exceeds 512 KiB or 32,768 values, or has no valid `locks` array; if the API token is unknown or may not acquire locks; or
+        with 503. Once the results exceed 4 MiB, further rejections list only their first holder.
       requestBody:
         required: true
         content:
@@ -1655,9 +1820,9 @@ paths:
       security: [{token: [lock]}, {}]
       summary: Renew many locks at once
       description: >-
-        Renews each lock as `POST /locks/{schedule_id}/renew` does. Items succeed or fail independently: the
-        response is 200 whatever their results, with one result per item, in order. Listing the same grant (schedule and token)
-        twice returns 400.
+        Renews each lock as `POST /locks/{schedule_id}/renew` does. Items succeed or fail independently: the response is 200
+        whatever their results, with one result per item, in order. Listing the same grant (schedule and fencing token) twice
+        returns 400.
       requestBody:
         required: true
         content:
@@ -1906,12 +2071,13 @@ paths:
       tags: [freezes]
       security: [{token: [admin]}, {}]
       summary: Create or replace a freeze
-      description: >-
-        Blocks new grants in the scope (`frozen`) until the freeze expires or is deleted. It replaces a freeze with the same
-        scope; freezes with other scopes are unaffected. A freeze created by `batond restore` or `recover` (its actor is
-        `batond`) is replaced only by one that lasts longer; otherwise it is kept and returned.
-        With `starts_at`, it plans a pause, which becomes a freeze at that time by the agreed wall clock. If the scope has one
-        by then, the later end wins. A job's status lists its `planned_pauses`.
+      description: |
+        Pauses the jobs in the scope: their acquires get `frozen` until the freeze expires or is deleted. It replaces a freeze
+        with the same scope, and leaves those with other scopes alone. A freeze that `batond restore` or `recover` created (its
+        actor is `batond`) is replaced only by one that lasts longer; otherwise it is kept and returned.
+
+        With `starts_at`, the request plans a pause, which a job's status lists in `planned_pauses`. It becomes a freeze at that
+        time, by the cluster's wall clock. If the scope already has a freeze then, the later end wins.
       requestBody:
         required: true
         content:
@@ -1983,12 +2149,12 @@ paths:
       security: [{token: [admin]}, {}]
       summary: Lift a freeze
       description: >-
-        Deletes the freeze with exactly this scope. Other freezes that cover the same schedules stay active. If it is the
-        freeze of a restore, a planned pause of `*` that has begun takes its place, from feature version 8 on.
+        Deletes the freeze with exactly this scope. Other freezes that cover the same schedules stay active. If it is the freeze
+        of a restore, a planned pause of `*` that has begun takes its place.
       parameters:
         - name: starts_at
           in: query
-          description: Cancels the planned pause with this start instead. One that has begun is 404. Unknown below feature version 7.
+          description: Cancels the planned pause with this start instead. If that pause has begun, the response is 404.
           schema: {type: string, format: date-time, minLength: 1, maxLength: 128}
           example: "2099-12-24T00:00:00Z"
       responses:
@@ -2020,8 +2186,8 @@ paths:
       security: [{token: [lock]}, {}]
       summary: Report that an agent is alive
       description: |
-        An agent sends one every `interval_ms`. After 30 s without one it is `down`. A heartbeat that changes nothing writes
-        nothing to the log.
+        An agent sends a heartbeat every `interval_ms`. After 30 s without one it is `down`. A heartbeat that changes nothing
+        writes nothing to the log.
 
         The **full form** has `jobs`. The **short form** has the `revision` of the last response instead, and says that nothing
         has changed. After 409 `unknown_revision`, send the full form.
@@ -2029,8 +2195,8 @@ paths:
         Send a heartbeat with a new job list before declaring its timetables. When `declare_epoch` changes, declare all of them
         again with `replace: false`.
 
-        A token that is bound to a holder may report only that host. Jobs outside the token's prefixes are left out. The request is
-        403 if the agent exists and has only such jobs.
+        An API token that is bound to a holder may report only that host. Jobs outside the API token's prefixes are left out. The
+        request is 403 if the agent exists and has only such jobs.
 
         A heartbeat that arrives late can bring back an older job list or state, until the agent's next one.
       requestBody:
@@ -2076,8 +2242,8 @@ paths:
       security: [{token: [read]}, {}]
       summary: List the hosts
       description: >-
-        Hosts with an agent, and drained holders, ordered by name (bytewise). A token with prefixes sees only the agents that have
-        a job within them, and only those jobs. A page may have fewer than `limit` hosts although `next` is set.
+        Hosts with an agent, and drained holders, ordered by name (bytewise). An API token with prefixes sees only the agents that
+        have a job within them, and only those jobs. A page may have fewer than `limit` hosts although `next` is set.
       parameters:
         - name: state
           in: query
@@ -2161,7 +2327,7 @@ paths:
       tags: [hosts]
       security: [{token: [read]}, {}]
       summary: Get a host
-      description: As in the list, but with up to 10,000 jobs and 1,000 running ones.
+      description: Returns the host as in the list of hosts, but with up to 10,000 jobs and 1,000 running ones.
       parameters:
         - $ref: "#/components/parameters/Consistency"
       responses:
@@ -2301,11 +2467,11 @@ paths:
       security: [{token: [lock]}, {}]
       summary: Register a notifier, or store its state
       description: |
-        Without fields, registers the schedule as a notifier's lock. That counts against `max_schedules`, and may be repeated. With
-        `token` and `state`, stores the state if the token is that of a live grant of the lock. Purging the schedule deletes both.
-        From feature version 6, the lock gets a TTL of at most 9 s, unless its policy needs more, and a schedule with a policy is
-        no notifier's unless it stored a state before. If the policy has `expected_every_ms`, it keeps that state, but is a job
-        for the status, freezes and drains.
+        Without fields, registers the schedule as a notifier's lock. That counts against `max_schedules`, and may be repeated.
+        With `token` and `state`, stores the state if the fencing token belongs to an active grant of the lock. Purging the
+        schedule deletes both. The lock gets a TTL of at most 9 s, unless its policy needs more. A schedule with a policy counts
+        as a notifier only if it has stored a state before. If that policy has `expected_every_ms`, the schedule keeps its state,
+        but the status, freezes and drains treat it as a job.
 
         A schedule that has a policy or a timetable, belongs to a rolling job or has run cannot be registered (`name_in_use`). A
         registered one becomes a job again when it gets a timetable or joins a rolling job. The status watches a notifier whose
@@ -2504,7 +2670,7 @@ paths:
       tags: [status]
       security: [{token: [read]}, {}]
       summary: Show the state of one job
-      description: The job as in the list, with `recent`, `upcoming` and `hosts`.
+      description: Returns the job as in the list of jobs, with `recent`, `upcoming` and `hosts`.
       parameters:
         - $ref: "#/components/parameters/Consistency"
       responses:
@@ -2621,7 +2787,7 @@ paths:
       security: [{token: [read]}, {}]
       summary: List each host's last success, result and reboot
       description: >-
-        One row for each host of each rolling job that the token covers, ordered by `JOB@HOST` (bytewise). A host that was
+        One row for each host of each rolling job that the API token covers, ordered by `JOB@HOST` (bytewise). A host that was
         removed from a job is listed only while it halts it.
       parameters:
         - name: schedule
@@ -2679,8 +2845,8 @@ paths:
       summary: Download a backup
       description: |
         A point-in-time copy of the entire state, as a file for `batond restore`. Any node can provide it, and keeps serving
-        requests meanwhile: `curl --fail -o baton.backup http://HOST:7420/cluster/backup`. The file has checksums and an end
-        marker, so a restore rejects a truncated download, and `batond inspect baton.backup` detects one beforehand.
+        requests meanwhile. The file has checksums and an end marker, so a restore rejects a truncated download, and
+        `batond inspect baton.backup` detects one beforehand.
 
         A node serves one backup at a time. A download that would delay a log snapshot by more than a minute is aborted. With
         `consistency=stale` a node returns its local state, even if no leader can be elected.
@@ -2727,20 +2893,19 @@ paths:
         replicated log, `id:`. A line that starts with a colon is a comment; one is sent at least every 15 s.
 
         **Event types**: `granted`, `renewed` (only with `renewals=true`), `released`, `expired`, `revoked`, `policy`, `group`,
-        `freeze`, `member`, `missed`, `failed`, `triggered`, `timetable`, `mismatch`, `host`, `drain` and `halt` have an id and are
-        identical on every node.
-        The others have no id: `refused` is sent by the node that rejected an acquire, `admin` by the node that handled an
-        admin request (when tokens are enabled), and `leader` by each node that observes a leader change. The response schema
-        describes the data of each type.
+        `freeze`, `member`, `missed`, `failed`, `triggered`, `timetable`, `mismatch`, `host`, `drain` and `halt` have an id and
+        are identical on every node. The others have no id: `refused` is sent by the node that rejected an acquire, `admin` by the
+        node that handled an admin request (when API tokens are enabled), and `leader` by each node that observes a leader change.
+        The response schema describes the data of each type.
 
         **Resuming**: an id has the form `GENERATION-INDEX-N` and is valid on every node. Send the last id received as
         `Last-Event-ID` to get the events after it, from any node. A node retains the last 65,536 events, or fewer if they are
         large. If the id has been evicted, or belongs to another generation (the cluster was restored), the stream starts with a
         `reset` event: read the state again.
 
-        **Slow readers**: a stream with 256 KiB of unread data is closed. During a burst, or while it resumes, it is served at
-        its own pace instead, and closed only when its next event is evicted. A node serves at most 1,000 streams, fewer when
-        waiters use its connections. Further requests, and those beyond the API token's `max_streams` quota, get 503 `overloaded`.
+        **Slow readers**: a stream with 256 KiB of unread data is closed. During a burst, or while it resumes, it is served at its
+        own pace instead, and closed only when its next event is evicted. A node serves at most 1,000 streams, fewer when waiters
+        use its connections. Further requests, and those beyond the API token's `max_streams` quota, get 503 `overloaded`.
       parameters:
         - name: schedule
           in: query
@@ -2750,8 +2915,8 @@ paths:
         - name: prefix
           in: query
           description: >-
-            Only events of schedules, groups and freezes whose names start with this prefix (bytewise); empty for all. Here and for
-            a token's prefixes, a `host` or `drain` event has the name of the agent's first job.
+            Only events of schedules, groups and freezes whose names start with this prefix (bytewise); empty for all. Here and
+            for an API token's prefixes, a `host` or `drain` event has the name of the agent's first job.
           schema:
             type: string
             maxLength: 256
@@ -3121,9 +3286,7 @@ paths:
       operationId: getLive
       tags: [monitoring]
       summary: Check liveness
-      description: >-
-        Returns 200 while the process is responsive; no response means that it isn't. Intended for a supervisor that restarts
-        it.
+      description: Returns 200 while the process is responsive. A supervisor can restart the node if no response arrives.
       responses:
         "200":
           description: The process is alive.
@@ -3162,11 +3325,11 @@ paths:
       security: [{token: [read]}, {}]
       summary: Metrics for Prometheus
       description: >-
-        Prometheus text format. Metric names start with `baton_` or `process_`, and are documented by their `HELP` lines. The
-        only client-defined values are the ids of schedules that have a policy or a timetable, in the label `schedule`: the
-        first 10,000 of each that the token covers. `baton_schedules_left_out` and `baton_timetables_left_out` count the rest.
-        Acquisitions, renewals, releases and revocations are counted on the node that responded; expirations and missed and
-        failed firings on the leader at the time. Sum over all nodes for cluster totals.
+        Prometheus text format. Metric names start with `baton_` or `process_`, and are documented by their `HELP` lines. The only
+        client-defined values are the ids of schedules that have a policy or a timetable, in the label `schedule`: the first
+        10,000 of each that the API token covers. `baton_schedules_left_out` and `baton_timetables_left_out` count the rest.
+        Acquisitions, renewals, releases and revocations are counted on the node that responded; expirations and missed and failed
+        firings on the leader at the time. Sum over all nodes for cluster totals.
       responses:
         "200":
           description: The metrics of this node.
@@ -3199,7 +3362,7 @@ paths:
       operationId: getDashboard
       tags: [pages]
       summary: The dashboard
-      description: A web page that shows the data of this API. It prompts for a token when tokens are enabled.
+      description: A web page that shows the data of this API. It prompts for an API token if the node requires one.
       responses:
         "200":
           description: The page.
@@ -3382,7 +3545,7 @@ components:
       type: http
       scheme: bearer
       description: >-
-        A secret whose SHA-256 is listed in the `--tokens` file. The names that an operation lists for this scheme are roles.
+        An API token: a secret whose SHA-256 is listed in the node's `--tokens` file. Each operation lists the role that it needs.
   parameters:
     FleetlockProtocol:
       name: fleet-lock-protocol
@@ -3395,7 +3558,8 @@ components:
       name: schedule_id
       in: path
       required: true
-      description: The schedule id. May be percent-encoded.
+      description: >-
+        The name of the job and its lock: `A-Z a-z 0-9 . _ : @ ~ -`, starting with a letter or a digit. May be percent-encoded.
       schema: {$ref: "#/components/schemas/ScheduleId"}
       example: nightly-backup
     NotifierId:
@@ -3701,7 +3865,7 @@ components:
             unwanted_body: {$ref: "#/components/examples/unwanted_body"}
             unknown_parameter: {$ref: "#/components/examples/unknown_parameter"}
     Unauthenticated:
-      description: &unauthenticated_description Tokens are enabled, and the API token is missing or unknown.
+      description: &unauthenticated_description The node requires an API token, and it is missing or unknown.
       headers: &unauthenticated_headers
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -3719,7 +3883,7 @@ components:
             unauthenticated: {$ref: "#/components/examples/unauthenticated"}
     TooManyFailures:
       description: &too_many_failures_description >-
-        This token is unknown, and more than 10 unknown tokens came from this address in a minute. Valid tokens are still
+        This API token is unknown, and more than 10 unknown ones came from this address in a minute. Valid API tokens are still
         accepted.
       headers: &too_many_failures_headers
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
@@ -3732,7 +3896,7 @@ components:
             too_many_failures: {$ref: "#/components/examples/too_many_failures"}
     Forbidden:
       description: &forbidden_description >-
-        The token's role, prefixes or bound holder don't allow this request. Also returned for a cross-site request, and for a
+        The API token's role, prefixes or bound holder don't allow this request. Also returned for a cross-site request, and for a
         browser that reached this node by a host name that isn't allowed.
       headers: &forbidden_headers
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
@@ -3783,7 +3947,7 @@ components:
           examples:
             no_freeze: {$ref: "#/components/examples/no_freeze"}
     NoStatus:
-      description: There is no such job, or the cluster's feature version is below 5.
+      description: There is no such job, or the cluster is [too old](#older-releases) for this operation.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -3800,7 +3964,9 @@ components:
                 code: not_found
                 detail: There is no job with this id. GET /status lists the jobs.
     NoAck:
-      description: There is no such job, it has no problem or no acknowledgement, or the cluster's feature version is below 6.
+      description: >-
+        There is no such job, it has no problem or no acknowledgement, or the cluster is [too old](#older-releases) for this
+        operation.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -3817,7 +3983,7 @@ components:
                 code: not_found
                 detail: The job has no problem to acknowledge.
     NoFleet:
-      description: A member does not support cluster feature version 5 yet.
+      description: The cluster is [too old](#older-releases) for this operation.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -3827,7 +3993,7 @@ components:
           examples:
             no_fleet: {$ref: "#/components/examples/no_fleet"}
     NoHost:
-      description: There is no such host or drain, or a member does not support cluster feature version 5 yet.
+      description: There is no such host or drain, or the cluster is [too old](#older-releases) for this operation.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -3837,7 +4003,7 @@ components:
           examples:
             no_host: {$ref: "#/components/examples/no_host"}
     NoNotifier:
-      description: There is no such notifier, or a member does not support cluster feature version 5 yet.
+      description: There is no such notifier, or the cluster is [too old](#older-releases) for this operation.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -3847,7 +4013,7 @@ components:
           examples:
             no_notifier: {$ref: "#/components/examples/no_notifier"}
     UnknownRevision:
-      description: The service does not have this revision of the agent. Send the full form.
+      description: The cluster does not have this revision of the agent. Send the full form.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -3867,7 +4033,7 @@ components:
           examples:
             host_is_up: {$ref: "#/components/examples/host_is_up"}
     NotifierConflict:
-      description: The schedule is a job, or the token is not that of a live grant. Nothing was changed.
+      description: The schedule is a job, or the fencing token belongs to no active grant. Nothing was changed.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -3946,7 +4112,7 @@ components:
             last_voter: {$ref: "#/components/examples/no_other_voter"}
             would_lose_quorum: {$ref: "#/components/examples/no_successor"}
     LockLost:
-      description: No active grant has this token. Stop the job, or acquire the lock again before it continues.
+      description: No active grant has this fencing token. Stop the job, or acquire the lock again before it continues.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -3967,7 +4133,7 @@ components:
           examples:
             body_too_large: {$ref: "#/components/examples/body_too_large"}
     TtlRefused:
-      description: The TTL violates the TTL rule. Nothing was changed.
+      description: The TTL is too short or too long. Nothing was changed.
       headers:
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -4013,7 +4179,7 @@ components:
     OutcomeUnknown:
       description: &outcome_unknown_description >-
         The outcome is unknown: the request may have taken effect, or may still do so. Retrying is safe, except for a revocation
-        without a token: check the runs first.
+        without a fencing token: check the runs first.
       headers: &outcome_unknown_headers
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}
         Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}
@@ -4229,7 +4395,7 @@ components:
         detail: 'A job id is 1 to 256 bytes of A-Z a-z 0-9 . _ : @ ~ -, and begins with a letter or a digit.'
         field: schedule_id
     unauthenticated:
-      summary: No token was sent
+      summary: No API token was sent
       value:
         type: urn:baton:problem:unauthenticated
         title: An API token is required
@@ -4237,7 +4403,7 @@ components:
         code: unauthenticated
         detail: 'Send a token: Authorization: Bearer SECRET.'
     forbidden:
-      summary: The token's role is insufficient
+      summary: The API token's role is insufficient
       value:
         type: urn:baton:problem:forbidden
         title: Permission denied
@@ -4594,7 +4760,7 @@ components:
         detail: There is no group db. Create it first with PUT /groups/db, or omit group.
         group: db
     too_many_failures:
-      summary: A script with an old token
+      summary: A script with an old API token
       value:
         type: urn:baton:problem:too_many_failures
         title: Too many unknown API tokens from this address
@@ -4705,7 +4871,7 @@ components:
       examples: ["n4.example.org:7420"]
     LockPlace:
       description: >-
-        A cursor in the list of locks: `ID` or `ID!TOKEN`, with a token below 2^53.
+        A cursor in the list of locks: `ID` or `ID!TOKEN`, with a fencing token below 2^53.
       type: string
       minLength: 1
       maxLength: 273
@@ -4721,12 +4887,24 @@ components:
       pattern: "^[!-~]+$"
       examples: [host-a]
     Occurrence:
-      description: >-
-        Identifies the firing, preferably by its planned instant. An ISO 8601 date and time with an offset is compared by value,
-        whatever its notation; it may have a space instead of the `T` and one before the offset, and is stored without them. The
-        server expands `@minute`, `@hour` and `@day` to the start of the current period in UTC, and `@firing` to the current
-        firing of the schedule's timetable. Anything else is 1 to 128 bytes of printable ASCII without spaces, compared byte by
-        byte.
+      description: |
+        The firing that this run is for. Once an occurrence has succeeded, every later request for it gets `occurrence_done`.
+
+        - **An instant**, preferably the planned time: an ISO 8601 date and time with an offset. Instants are compared by value,
+          whatever their notation. A space may replace the `T` or precede the offset; such spaces are not stored.
+        - **`@minute`, `@hour` or `@day`**: the start of the current period in UTC, by the cluster's wall clock.
+        - **`@firing`**: the newest planned instant of the schedule's timetable. A request may be early by a quarter of the
+          preceding interval, up to 60 s. After the firing's window it gets `outside_window`. A waiting request keeps the firing
+          that it got on arrival. Under an enforced timetable, `@firing` is the default.
+        - **Any other string** of 1 to 128 bytes of printable ASCII without spaces, compared byte by byte.
+
+        The cluster remembers a schedule's last 64 occurrences. A forgotten string can run again, but an instant cannot: every
+        instant up to the newest forgotten one counts as done (`below_floor`). Instants over 60 s in the future are kept
+        separately, and never make an earlier one count as done.
+
+        An enforced timetable refuses an instant that is more than an hour ahead with `outside_window`, or with 503 `not_ready`
+        while the nodes don't agree on the time. If new time zone rules have moved a firing that was already granted, the request
+        counts as one for that grant's occurrence.
       type: [string, "null"]
       minLength: 1
       maxLength: 128
@@ -4741,8 +4919,8 @@ components:
       examples: [7ae6a3604332c9b5ee5c3c45d6e588e0]
     Token:
       description: >-
-        The fencing token of a grant, an integer below 2^53. Tokens increase monotonically across all schedules and all
-        failures.
+        The fencing token that identifies a grant. Each grant gets a higher one, across all schedules and after any failure. It is
+        below 2^53.
       type: integer
       format: int64
       minimum: 1
@@ -4792,13 +4970,15 @@ components:
       additionalProperties: false
       properties:
         cron: &timetable_request_cron
-          description: >-
-            A cron expression of five fields, or six with seconds first, or a macro such as `@daily` or `@every 5m`. It may begin
-            with `CRON_TZ=ZONE`, and then with `DST=cron` for the rule of Debian's cron when the clocks change. The timetable has
-            that marker while any host declares it, from cluster feature version 5; hosts that differ only in it are not in
-            conflict. From that version, `@manual` never fires and `@at 2027-01-08 02:00` fires once.
-            Any other expression must fire at some time, and have at most 256 bytes once blanks are collapsed.
-            Weekday offsets (`tue#2+2`) and periods with a start (`@every 2w from 2027-01-03 01:00`) need feature version 7.
+          description: |
+            A cron expression of five fields, or six with seconds first. It must fire at some time, and have at most 256 bytes
+            once blanks are collapsed.
+
+            - Macros such as `@daily` and `@every 5m` work too. `@manual` never fires, and `@at 2027-01-08 02:00` fires once.
+            - With a weekday offset (`tue#2+2`) or a period with a start (`@every 2w from 2027-01-03 01:00`), also set `calendar`.
+            - The expression may begin with `CRON_TZ=ZONE`, and then with `DST=cron` to handle clock changes as Debian's cron
+              does. The timetable has that marker while any host declares it, and hosts that differ only in the marker are not in
+              conflict.
           type: [string, "null"]
           minLength: 1
           maxLength: 512
@@ -4812,8 +4992,8 @@ components:
           examples: [3600000]
         timezone: &timetable_request_timezone
           description: >-
-            An IANA time zone that the servers know. `UTC` if omitted, and always with `every_ms`. From cluster feature version 5
-            on, a name that differs from the stored one only in letter case is that one.
+            An IANA time zone that the nodes know. It is `UTC` if omitted, and always with `every_ms`. A name that differs from
+            the stored one only in letter case counts as the same.
           type: [string, "null"]
           minLength: 1
           maxLength: 128
@@ -4842,8 +5022,8 @@ components:
           maximum: 316224000000
         estimated_duration_ms: &timetable_request_estimate
           description: >-
-            How long the job is expected to run, for its status. Like `description` and `source` it never causes a conflict, is kept
-            if omitted, and is ignored below cluster feature version 5. 0 clears it.
+            How long the job is expected to run, for its status. 0 clears it. Like `description` and `source`, it is kept if
+            omitted, and hosts that differ in it are not in conflict.
           examples: [600000]
           type: [integer, "null"]
           format: int64
@@ -4851,8 +5031,8 @@ components:
           maximum: 604800000
         expected_every_ms:
           description: >-
-            The longest time without a success. After that the job is `failing` as `overdue`, also while it is paused or skipped.
-            It is kept if omitted, and ignored below cluster feature version 6. 0 clears it.
+            The longest acceptable time without a success. After that, the job is `failing` with the cause `overdue`, even while
+            it is paused or skipped. It is kept if omitted, and 0 clears it.
           examples: [93600000]
           type: [integer, "null"]
           format: int64
@@ -4860,21 +5040,22 @@ components:
           maximum: 9007199254740991
         first_request_within_ms:
           description: >-
-            For how long after a firing's instant its hosts may ask for it for the first time. After that it is lost. 0: until
-            its window ends. This field, `last_request_within_ms` and `expected_every_ms` are set together: if one is given, the
-            others default to 0. Ignored below cluster feature version 6.
+            How long after a firing's planned time its hosts may still send their first acquire. After that, the firing counts as
+            lost. 0 means until its window ends. This field, `last_request_within_ms` and `expected_every_ms` are set together: if
+            one is given, the others default to 0.
           examples: [60000]
           type: [integer, "null"]
           format: int64
           minimum: 0
           maximum: 9007199254740991
         last_request_within_ms:
-          description: >-
-            For how long after a firing's instant its hosts may ask for it again after a refusal. After that it is lost. 0: until
-            its window ends. This field, `first_request_within_ms` and `expected_every_ms` are set together: if one is given, the
-            others default to 0. Ignored below cluster feature version 6. From version 7 on, a member's firing that came due during
-            a freeze is missed if that still holds 60 s before this limit; during a drain, after at least an hour. A request with
-            `start_within_ms` then gets `outside_window`.
+          description: |
+            How long after a firing's planned time its hosts may still ask again after a refusal. After that, the firing counts as
+            lost. 0 means until its window ends. It is set together with `first_request_within_ms` and `expected_every_ms`.
+
+            In a rolling job, a host's firing that came due during a freeze is missed if the freeze still holds 60 s before this
+            limit. The same applies to a drain, but after at least an hour. A request with `start_within_ms` then gets
+            `outside_window`.
           examples: [60000]
           type: [integer, "null"]
           format: int64
@@ -4892,40 +5073,54 @@ components:
           maxLength: 256
         calendar: &timetable_request_calendar
           description: >-
-            Send true with an expression of feature version 7. Older nodes then reject an acquire as `unknown_field`, instead of
-            granting it without its timetable. It has no other effect.
+            Send true if `cron` has a weekday offset or a period with a start. A node that is [too old](#older-releases) for these
+            then rejects an acquire as `unknown_field`, instead of granting it without its timetable. The field has no other
+            effect.
           type: [boolean, "null"]
           examples: [true]
         replace: &timetable_request_replace
           description: >-
-            False keeps an existing timetable, and only records the declarer. An agent replaces it all the same if no remaining
-            declarer has that timetable. Default: true.
+            With false, an existing timetable stays, and the host is only recorded as a declarer. If no remaining declarer has the
+            existing timetable, an agent replaces it even with false. Default: true.
           type: [boolean, "null"]
         enforced:
           description: >-
-            The service assigns the current firing to every acquire without an occurrence. Admins only. Default: false.
+            The cluster assigns the current firing to every acquire without an occurrence. Admins only. Default: false.
           type: [boolean, "null"]
         holder:
-          description: The declarer. If omitted, it is the token's bound holder, or anonymous.
+          description: The declarer. If omitted, it is the API token's bound holder, or anonymous.
           type: [string, "null"]
           minLength: 1
           maxLength: 256
           pattern: "^[!-~]+$"
           examples: [host-a]
         constraints: &request_constraints
-          description: >-
-            Restricts when the lock is granted. They are stored with the schedule and bind every later acquire. If omitted, the
-            stored ones stay. `{}` clears `group` and `after` once no other active declarer has them. Job, group and parents must
-            lie within the token's prefixes. While an agent that is up lists the schedule, only agents change the stored ones, and
-            the `group` and `after` of an acquire bind only that acquire. Needs cluster feature version 5.
+          description: |
+            Makes the job wait for other jobs or hosts. A refusal that a constraint causes has `blocked_by`. The API token must
+            cover the ids in `job`, `group` and `after`.
+
+            - Constraints are stored with the schedule and apply to every later acquire. If the field is omitted, the stored ones
+              stay.
+            - `{}` clears `group` and `after`, once no other active declarer has them.
+            - While a running agent has the job, only agents change the stored constraints. The `group` and `after` of an acquire
+              then apply only to that acquire.
           type: [object, "null"]
           additionalProperties: false
           properties: &constraints_properties
             job:
-              description: >-
+              description: |
                 Makes the schedule a member of this rolling job, which runs once on each host. The schedule id must be
-                `JOB@HOLDER`. If members declare different values, the most restrictive ones apply. A member that names its own
-                `group` or `after` keeps it.
+                `JOB@HOLDER`, and any other holder gets 400.
+
+                - The policy, enforced timetable and freezes of `JOB` apply to all members. A grant of plain `JOB` takes one of
+                  the job's slots.
+                - If members declare different constraints, the most restrictive ones apply. A member with its own `group` or
+                  `after` keeps it, and a member without one gets that of the others.
+                - The member whose last start is oldest goes first. A free slot is kept for it for up to 5 s, or half of
+                  `wait_ms`.
+                - An occurrence that is neither an instant nor a trigger belongs to no round, so it ignores this order and the
+                  stages.
+                - A member leaves the job when its timetable is deleted or its host is forgotten.
               type: [string, "null"]
               minLength: 1
               maxLength: 256
@@ -4939,15 +5134,18 @@ components:
               maximum: 10000
               pattern: "^(all|([1-9][0-9]?|100)%)$"
             pause_ms:
-              description: "Requires `job`. How long a slot stays unused after a run. Default: 0."
+              description: >-
+                Requires `job`. The gap between turns: how long a slot stays unused after a run. Default: 0.
               type: [integer, "null"]
               minimum: 0
               maximum: 604800000
             on_error:
-              description: >-
-                Requires `job`. With `stop`, an attempt that doesn't succeed or an absent host (its agent is down or stopped, and
-                it is not drained) halts the other hosts of job and group. If omitted, it is `stop`; or `continue` when `parallel`
-                is `all` and there is no `max_failures`, `stage` or `reboots`.
+              description: |
+                Requires `job`. With `stop`, the other hosts of the job and of its group are halted when an attempt doesn't
+                succeed or a host is absent. A host is absent if its agent is down or stopped, and the host is not drained.
+
+                The default is `stop`. It is `continue` if `parallel` is `all` and there is no `max_failures`, `stage` or
+                `reboots`.
               type: [string, "null"]
               enum: [stop, continue, null]
             max_failures:
@@ -4959,10 +5157,19 @@ components:
               maximum: 10000
               pattern: "^([1-9]?[0-9]|100)%$"
             stage:
-              description: >-
-                Requires `job`, a timetable, and one of its firings as the occurrence. The member starts only when all members with
-                a lower stage have finished the round. With `reported`, each acquire states the number in its own `stage`. A member
-                without a stage goes last.
+              description: |
+                Orders the hosts of a round: a member starts only when all members with a lower stage have finished. A member
+                without a stage goes last. Requires `job`, a timetable, and one of its firings as the occurrence.
+
+                - With `reported`, each acquire gives the number in its own field `stage`. No member starts until all have
+                  reported for the round.
+                - A member counts as finished if it is drained, paused or skipped, or if its failure is tolerated. But if a stage
+                  has a failed or absent member and no success, the later stages wait.
+                - If a member gives up a firing during a freeze or drain, it should send one more acquire with
+                  `"decline": "skipped"`. It then still counts as finished afterwards.
+                - A new job with stages waits for its hosts, for 10 s after its first member has joined. While a host that is up
+                  lacks the job, a `provisional` acquire of a member with an agent is refused with `blocked_by: pause`. Such a
+                  member that declares its timetable in those 10 s gets the job's earlier triggers.
               type: [integer, string, "null"]
               minimum: 0
               maximum: 1000000
@@ -4974,16 +5181,23 @@ components:
               type: [boolean, "null"]
             group:
               description: >-
-                Jobs of one group share its slots, pause and halt. A missing group is created with one slot, and is deleted when
-                unused. If the policy names another group, acquires return 400.
+                Jobs of one group share its slots and the gap between turns (`pause_ms`), and a halt stops them all. A missing
+                group is created with one slot, and is deleted when unused. If the policy names another group, acquires return
+                400.
               type: [string, "null"]
               minLength: 1
               maxLength: 256
               pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]*$"
             after:
-              description: >-
-                The parents: distinct ids of other jobs. The last planned firing of each, up to this firing's instant, must have
-                succeeded.
+              description: |
+                The distinct ids of the jobs that must succeed first, called parents. For each parent, its last planned firing up
+                to this firing's time must have succeeded, and no run of it may still hold a lock.
+
+                - A later trigger or rerun of the parent's firing can supply the success. If that firing's record is no longer
+                  retained, any later success counts.
+                - If this firing is a trigger, an earlier trigger of the parent counts as the parent's last firing.
+                - If the parent is a rolling job, hosts that joined it after that round are not waited for.
+                - A freeze of the parent excuses only those firings of this job that came due during the freeze.
               type: [array, "null"]
               minItems: 0
               maxItems: 8
@@ -4995,26 +5209,28 @@ components:
       properties:
         holder: &acquire_holder
           description: >-
-            The name under which others see this client, usually its host name: printable ASCII without spaces. By default it is
-            the holder that the API token is bound to, else the node's name for a client on loopback, else the client's IP
-            address. Behind a proxy, that is the proxy's address.
+            The name under which others see this client, usually its host name: printable ASCII without spaces. It defaults to the
+            holder that the API token is bound to. Without one, it is the node's name for a client on loopback, and otherwise the
+            client's IP address. Behind a proxy, that is the proxy's address.
           type: [string, "null"]
           minLength: 1
           maxLength: 256
           pattern: "^[!-~]+$"
           examples: [host-a]
         ttl_ms: &acquire_ttl_ms
-          description: >-
-            The TTL in milliseconds. At least estimate plus margin, and at most the policy's maximum, by default 7 days (604
-            800 000). Required unless the body or the policy has an estimate above 0, in which case it defaults to estimate plus
-            margin.
+          description: |
+            How long the lock lasts unless it is renewed. Required unless the request or the policy has an `estimated_duration_ms`
+            above 0; it then defaults to the minimum.
+
+            The minimum is that estimate plus the policy's `safety_margin_ms` (30 s by default), so that a normal run never
+            outlives its lock. The maximum is the policy's `max_ttl_ms` (7 days by default).
           type: [integer, "null"]
           format: int64
           minimum: 1
           maximum: 9007199254740991
           examples: [900000]
         estimated_duration_ms: &acquire_estimated_duration_ms
-          description: The job's expected duration, in milliseconds. It applies if it is larger than the policy's.
+          description: How long the job is expected to run. If the policy has an estimate too, the larger one applies.
           type: [integer, "null"]
           format: int64
           minimum: 0
@@ -5022,8 +5238,19 @@ components:
           examples: [600000]
         occurrence: {$ref: "#/components/schemas/Occurrence"}
         wait_ms:
-          description: >-
-            How long to wait for the lock, in milliseconds, at most an hour. It isn't compared in a retry. Default: 0.
+          description: |
+            How long to wait, at most an hour, instead of getting `lock_held`, `group_full` or `cooling_down`. Any other error is
+            returned at once, also during the wait. Closing the connection cancels the wait.
+
+            - **After a wait, renew at once**, and count the TTL from before that renewal. You cannot tell when during the wait
+              the TTL began.
+            - Waiters are served FIFO, with two exceptions. A planned firing goes before later firings of the same job. The
+              members of a round go by stage, and then by their last start, oldest first.
+            - If the leader is lost, the response is 503, or 504 if the request may already be in the log.
+            - If the node has no connection left for waiters, or the API token's `max_waiters` is reached, the request is tried
+              once. It gets 503 `overloaded` if it would have had to wait.
+
+            Default: 0.
           type: [integer, "null"]
           minimum: 0
           maximum: 3600000
@@ -5037,8 +5264,9 @@ components:
           examples: [{pid: 4711}]
         timetable: &acquire_timetable
           description: >-
-            Declares this timetable for `holder` before the acquire is processed, as `PUT /schedules/{schedule_id}/timetable`
-            does. If it is not accepted, the acquire proceeds and the response gives the reason.
+            Declares this timetable for `holder` before the acquire is processed, as
+            [`PUT /schedules/{schedule_id}/timetable`](#putTimetable) does. If the timetable is not accepted, the acquire proceeds
+            and the response gives the reason.
           type: [object, "null"]
           additionalProperties: false
           properties:
@@ -5056,31 +5284,36 @@ components:
           examples: [{cron: "0 3 * * *", timezone: Europe/Berlin}]
         provisional: &acquire_provisional
           description: >-
-            The grant ends as `abandoned` after 5 s, or after its TTL if that is shorter, unless a renewal confirms it. Start the
-            job only after that renewal. Then a lost response costs no attempt. Default: false.
+            With true, a lost response costs no attempt. Confirm the grant with a renewal, and start the job only after that. An
+            unconfirmed grant ends as `abandoned` after 5 s, or after its TTL if that is shorter. Default: false.
           type: [boolean, "null"]
         standby:
-          description: >-
-            With `wait_ms`: waits only if this firing has fewer than 8 standbys. Otherwise the request is tried once.
-            With `provisional`, the wait may end with 503 `not_ready` when the leader checks which standbys are still reachable.
-            Send the request again; it joins the end of the queue. Without `wait_ms`, a member of a rolling job says that it will
-            wait if it is refused, and leaves a free slot to members with an older last start. Default: false.
+          description: |
+            With true and `wait_ms`, the client waits to take over in case the running host fails. At most 8 standbys wait for one
+            firing, and a further request is tried once.
+
+            - With `provisional`, the wait may end with 503 `not_ready` when the leader checks which standbys are still reachable.
+              Send the request again; it joins the end of the queue.
+            - Without `wait_ms`, true means that a member of a rolling job will wait if it is refused. It then leaves a free slot
+              to members whose last start is older.
+
+            Default: false.
           type: [boolean, "null"]
         constraints: *request_constraints
         stage: &acquire_stage
           description: >-
-            Requires `constraints` with `"stage": "reported"`. The host's current stage. Determine it anew before each request.
-            Not compared in a retry.
+            The host's current stage. Requires `constraints` with `"stage": "reported"`. Determine it again before each request.
           type: [integer, "null"]
           minimum: 0
           maximum: 1000000
           examples: [1]
         decline: &acquire_decline
-          description: >-
-            Records why this host does not run the firing. The request is never granted and never waits. It returns `frozen` with
-            `blocked_by: declined`, unless an earlier check rejects it. `stage_failed` is recorded as `declined`. With a `message`,
-            and from cluster feature version 7 on, it also tells status that the host cannot determine its stage. So does `declined`
-            with a message that begins with `stage `. Nodes up to 0.6.0 reject `stage_failed` as an `invalid_field`.
+          description: |
+            Records why this host will not run the firing, instead of asking for the lock. The request never waits, and returns
+            `frozen` with `blocked_by: declined` unless an earlier check rejects it.
+
+            `stage_failed` is recorded as `declined`. With a `message`, it also makes the status show that the host cannot
+            determine its stage. So does `declined` with a message that begins with `stage` and a space.
           type: [string, "null"]
           enum: [declined, skipped, hosts_busy, stage_failed, null]
           examples: [declined]
@@ -5091,29 +5324,38 @@ components:
           examples: [this host is the primary]
         overlap: &acquire_overlap
           description: >-
-            The grant may live beside others that were acquired with `overlap`, also of the same holder: up to 256, or the
-            `slots` of a policy. Not compared in a retry. Before cluster feature version 5 it is an `unknown_field`. Default: false.
+            With true, the lock can be granted while other grants with `overlap` are active, also to the same holder. The limit is
+            256 grants, or `slots` if the schedule has a policy. Default: false.
           type: [boolean, "null"]
         skip_overlap: &acquire_skip_overlap
           description: >-
-            If other runs hold the lock, the firing gets the reason `skipped` instead of `previous_running`, and is no problem.
-            The response is still `lock_held`. It has no effect on a trigger or a further attempt. Not compared in a retry.
-            Before cluster feature version 8 it is an `unknown_field`. Default: false.
+            Send true if it is normal for this job to skip a firing while an earlier run holds the lock. The response is still
+            `lock_held`, but the firing gets the reason `skipped` instead of `previous_running`, and is no problem. The field has
+            no effect on a trigger or a further attempt. Default: false.
           type: [boolean, "null"]
         release: &acquire_release
-          description: >-
-            False: the holder will let the lock expire, and the expiry counts as a success. It is an `invalid_field` with
-            `constraints` or `provisional`, in a rolling job, and if the policy or timetable allows several attempts. Compared in
-            a retry. Below cluster feature version 8, false returns 503 `not_ready`. Default: true.
+          description: |
+            Send false if the client will let the lock expire instead of releasing it. The expiry then counts as a success for the
+            occurrence, the job's state, `expected_every_ms` and `after`.
+
+            - The expiry ends the run with the outcome `ended` and `unreported`, and sends a `released` event. The lock never
+              makes the job `stuck`, and is no sample of the job's duration.
+            - A release is still accepted, and a late one replaces the presumed success with its outcome.
+            - False is an `invalid_field` with `constraints` or `provisional`, in a rolling job, and if the policy or timetable
+              allows several attempts. If the job becomes a rolling job after the grant, the expiry is a failure.
+
+            Default: true.
           type: [boolean, "null"]
         reruns: &acquire_reruns
-          description: "The client runs the job for the grant's `rerun_of`. Only such a client is granted a rerun. Default: false."
+          description: >-
+            Send true if the client can repeat a past firing, which the grant then names in `rerun_of`. Only such a client is
+            granted a rerun. Default: false.
           type: [boolean, "null"]
         start_within_ms: &acquire_start_within
           description: >-
-            The firing may start from 60 s before its instant until so long after it, by the cluster's clock. A trigger's instant is
-            the second in which it was made. At other times the response is `outside_window`. Without an agreed clock only triggers
-            are checked. Not compared in a retry, and ignored below cluster feature version 7. Default: at any time.
+            Guards against a host's wrong clock. The lock is granted only from 60 s before the firing's planned time until this
+            long after it, by the cluster's clock. At other times the response is `outside_window`. A trigger's time is the second
+            in which it was made. While the nodes don't agree on the time, only triggers are checked. Default: at any time.
           examples: [3570999]
           type: [integer, "null"]
           format: int64
@@ -5252,29 +5494,33 @@ components:
         token: {$ref: "#/components/schemas/Token"}
         ttl_ms: &renew_ttl
           description: >-
-            The TTL from now, in milliseconds. If omitted, the grant's current TTL. At least the remainder of its estimate plus
-            its margin.
+            How long the lock lasts from now, by default the grant's current TTL. The minimum is what remains of the grant's
+            estimate, plus its safety margin. The maximum is the one that applied when the lock was granted.
           type: [integer, "null"]
           format: int64
           minimum: 1
           maximum: 9007199254740991
           examples: [900000]
         phase:
-          description: >-
-            What the holder does now; if omitted, the phase stays. `verifying` only informs. `rebooting` is for a member of a
-            rolling job. Repeat the request until the response has no `awaits_locks`, then reboot. The lock's phase is
-            `waiting_to_reboot` during a pause of the job, and while the cluster needs the host's node for its majority. In phase
-            `rebooting`, the host gets no new locks, its other rolling jobs wait for it, and a grant that expires fails as
-            `unverified`. Without `sequence`, the first request is refused with `group_full` while `parallel` other members are
-            rebooting, for whatever job. Returns 503 below cluster feature version 6.
+          description: |
+            What the holder is doing now. If omitted, the phase stays. `verifying` is only shown to others. With `rebooting`, a
+            member of a rolling job asks for permission to reboot: repeat the request until the response has no `awaits_locks`,
+            then reboot.
+
+            - The lock's phase is `waiting_to_reboot` during a freeze of the job, and while the cluster needs this host's node for
+              its majority.
+            - In the phase `rebooting`, the host gets no new locks, and its other rolling jobs wait for it. If the grant expires,
+              the run fails as `unverified`.
+            - Without `sequence`, the first request gets `group_full` while `parallel` other members are rebooting, for any job.
           type: [string, "null"]
           enum: [verifying, rebooting, null]
           examples: [verifying]
         sequence:
           description: >-
-            Requires `"phase": "rebooting"` and `reboot_ttl_ms`. A request changes nothing unless this is higher than in the last. With it,
-            the lock also stays in `waiting_to_reboot` for the jobs that were running at the first request, and can return to that phase.
-            From phase `rebooting` on, only such a request moves the deadline. Refused as `unknown_field` below cluster feature version 7.
+            Numbers the requests for a reboot: a request changes nothing unless its number is higher than the last. Requires
+            `"phase": "rebooting"` and `reboot_ttl_ms`. With it, the lock also stays in `waiting_to_reboot` for the jobs that were
+            running at the first request, and can return to that phase. From the phase `rebooting` on, only a request with
+            `sequence` moves the deadline.
           type: [integer, "null"]
           minimum: 1
           maximum: 9007199254740991
@@ -5297,7 +5543,7 @@ components:
       required: [locks]
       properties:
         locks:
-          description: The locks to renew. Each pair of schedule and token may appear only once.
+          description: The locks to renew. Each pair of schedule and fencing token may appear only once.
           type: array
           minItems: 1
           maxItems: 1000
@@ -5350,7 +5596,7 @@ components:
         starts_at:
           description: >-
             Plans a pause from this instant, in whole seconds; `ttl_ms` counts from it. It replaces the plan with the same scope
-            and start. After a start in the past, the rest begins at once. An unknown field below cluster feature version 7.
+            and start. If the start is in the past, the rest of the pause begins at once.
           type: [string, "null"]
           format: date-time
           minLength: 1
@@ -5359,8 +5605,7 @@ components:
     HeartbeatRequest:
       description: >-
         A heartbeat. It has either `jobs` and optionally the other fields of a report, or `revision`. An agent that cannot start
-        sends `rejected` and `stopping` without either, and keeps its jobs. `definitions`, `rejected`, `instance` and `displaced`
-        are unknown fields below cluster feature version 6.
+        sends `rejected` and `stopping` without either, and keeps its jobs.
       type: object
       additionalProperties: false
       required: [host, agent]
@@ -5419,19 +5664,24 @@ components:
           minLength: 1
           maxLength: 1024
         rejected_kind:
-          description: >-
-            What `rejected` is about; ignored without it. `over_limit`: the agent can't list all of its jobs, and a heartbeat without
-            `jobs` keeps the stored list. `cron_changed`: cron's files differ from the adopted lines. Before cluster feature version 7
-            it is an `unknown_field`. Default: `over_limit` if `rejected` begins with `over limit: `, which is then left out,
-            `cron_changed` if it has the command `baton adopt` in backticks, and otherwise `file`.
+          description: |
+            What `rejected` is about. Ignored without `rejected`.
+
+            - `file`: the agent has rejected its file.
+            - `over_limit`: the agent can't list all of its jobs. A heartbeat without `jobs` then keeps the stored list.
+            - `cron_changed`: cron's files differ from the adopted lines.
+
+            If the field is omitted, the text of `rejected` decides. A text that begins with `over limit:` and a space means
+            `over_limit`, and that prefix is removed. A text with the command `baton adopt` in backticks means `cron_changed`. Any
+            other text means `file`.
           type: [string, "null"]
           enum: [file, over_limit, cron_changed, null]
           examples: [file]
         rejected_prefix:
           description: >-
-            What the ids of the rejected file's jobs begin with; ignored unless `rejected` is about a file. Lists and the status then
-            show the agent under this prefix, as far as the API token covers it, even if `jobs` has no such id. Default: the token's
-            prefixes if the request has no jobs, and otherwise none. Before cluster feature version 8 it is an `unknown_field`.
+            What the ids of the rejected file's jobs begin with; ignored unless `rejected` is about a file. Lists and the status
+            then show the agent under this prefix, as far as the API token covers it, even if `jobs` has no such id. Default: the
+            API token's prefixes if the request has no jobs, and otherwise none.
           examples: [shop.]
           type: [string, "null"]
           minLength: 1
@@ -5439,8 +5689,8 @@ components:
           pattern: "^[A-Za-z0-9][A-Za-z0-9._:@~-]*$"
         clock_error_ms:
           description: >-
-            By how much the host's clock is wrong, if that keeps firings from starting. Status shows it as the note `host_clock`. Ignored
-            below cluster feature version 7. It is a part of the report, so it excludes `revision`. Default: 0.
+            By how much the host's clock is wrong, if that keeps firings from starting. Status shows it as the note `host_clock`.
+            It is a part of the report, so it excludes `revision`. Default: 0.
           examples: [33000]
           type: [integer, "null"]
           format: int64
@@ -5448,8 +5698,8 @@ components:
           maximum: 9007199254740991
         boot_id:
           description: >-
-            The content of `/proc/sys/kernel/random/boot_id`, by which the cluster finds the host of each node. Before cluster feature
-            version 7, this and `warnings` are an `unknown_field`. Both exclude `revision`.
+            The content of `/proc/sys/kernel/random/boot_id`, by which the cluster finds the host of each node. Neither this field
+            nor `warnings` can be sent with `revision`.
           examples: [3f2b8c1e-7a54-4d09-b6e3-91c0d5a7f482]
           type: [string, "null"]
           minLength: 1
@@ -5471,8 +5721,8 @@ components:
           maximum: 9007199254740991
         displaced:
           description: >-
-            The agent's last heartbeat was refused as `unknown_revision`. If a higher `instance` is up under its name, the two are
-            clones. Default: false.
+            Send true if the agent's last heartbeat was refused as `unknown_revision`. If an agent with the same name and a higher
+            `instance` is up, the cluster treats the two as clones. Default: false.
           type: [boolean, "null"]
     DrainRequest:
       type: object
@@ -5507,7 +5757,9 @@ components:
           minimum: 1
           maximum: 9007199254740991
         state:
-          description: At most 128 KiB of UTF-8. The service reads only a last line that begins with `report`, by which it knows that the notifier works.
+          description: >-
+            At most 128 KiB of UTF-8. The cluster reads only the last line, if that begins with `report`, to see whether the
+            notifier works.
           examples: ["2026-03-01T02:00:00.312Z"]
           type: [string, "null"]
           maxLength: 131072
@@ -5532,7 +5784,7 @@ components:
           maxLength: 1024
           examples: [the database is being moved]
         token:
-          description: The grant to revoke. If omitted, all grants of the schedule.
+          description: The fencing token of the grant to revoke. If omitted, all grants of the schedule.
           type: [integer, "null"]
           format: int64
           minimum: 1
@@ -5628,7 +5880,9 @@ components:
           maxLength: 1024
           examples: [the disk has been enlarged]
         force:
-          description: "The firing passes freezes, but no halt, drain, slot limit or freeze of a restore. Default: false."
+          description: >-
+            With true, the firing runs despite a freeze. It still obeys halts, drains, slot limits and the freeze after a restore.
+            Default: false.
           type: [boolean, "null"]
         rerun_of:
           description: >-
@@ -5656,7 +5910,9 @@ components:
           maxLength: 1024
         actor: *trigger_actor
         ttl_ms:
-          description: How long it lasts, also if the job succeeds. Without it, it ends at the job's next success or after a week.
+          description: >-
+            How long the acknowledgement lasts, even if the job succeeds. By default it ends at the job's next success, or after a
+            week.
           type: [integer, "null"]
           format: int64
           minimum: 1
@@ -5672,7 +5928,7 @@ components:
 
     # ---- answers ----
     Lock:
-      description: A grant.
+      description: A granted lock.
       type: object
       additionalProperties: false
       required:
@@ -5732,11 +5988,11 @@ components:
           $ref: "#/components/schemas/Instant"
         awaits_locks:
           description: >-
-            Only in the response to `"phase": "rebooting"`, while the host must not reboot yet, for whatever reason.
+            Only in the response to `"phase": "rebooting"`, while the host must not reboot yet for any reason.
           type: boolean
           const: true
         waits_for: &reboot_waits_for
-          description: Only while a reboot has to wait. One of the reasons.
+          description: Only while a reboot has to wait. One of the things that it waits for.
           type: object
           additionalProperties: false
           required: [kind, name, text]
@@ -5745,17 +6001,18 @@ components:
               type: string
               enum: [job, pause, inhibitor, missing_node, rebooting_node, rebooting_host]
             name:
-              description: The schedule, the pause's scope, the inhibitor, the node or the host. Null if the token doesn't cover it.
+              description: >-
+                The schedule, the pause's scope, the inhibitor, the node or the host. Null if the API token doesn't cover it.
               type: [string, "null"]
               maxLength: 256
             text:
-              description: For people.
+              description: The reason as a sentence for people.
               type: string
               maxLength: 512
     Grant:
       description: >-
-        The response to an acquire. The optional fields other than `planned_at`, `rerun_of`, `start_left_ms` and the phase require a
-        request with `timetable`, `constraints`, `provisional` or `standby`.
+        The response to a successful acquire. Most optional fields appear only if the request had `timetable`, `constraints`,
+        `provisional` or `standby`. The exceptions are `release`, `planned_at`, `rerun_of`, `start_left_ms` and the phase.
       type: object
       additionalProperties: false
       required: [schedule_id, holder, token, ttl_ms, remaining_ms, acquired_at, expires_at, occurrence, attempt, metadata]
@@ -5775,7 +6032,8 @@ components:
           type: boolean
           const: true
         release:
-          description: Only if the lock was acquired with this value. Its holder will let it expire.
+          description: >-
+            Only if the lock was acquired with `"release": false`, so that its holder will let it expire.
           type: boolean
           const: false
         phase: *lock_phase
@@ -5785,12 +6043,14 @@ components:
           type: integer
           minimum: 0
         start_left_ms:
-          description: Only if `start_within_ms` was checked, which a retry skips. For how much longer the job may start.
+          description: >-
+            Only if the request had `start_within_ms` and it was checked, which a retry skips. The time that is left to start the
+            job.
           type: integer
           format: int64
           minimum: 1
         ahead: &grant_ahead
-          description: Only if the occurrence is more than an hour ahead of the service's clock.
+          description: Only if the occurrence is more than an hour ahead of the cluster's clock.
           type: boolean
           const: true
         unplanned: &grant_unplanned
@@ -5801,7 +6061,7 @@ components:
           description: Only if the request had a timetable, and the cluster supports timetables.
           $ref: "#/components/schemas/Declaration"
         planned_at:
-          description: Only for a trigger, from cluster feature version 5. Its `rerun_of`, or else when it was triggered.
+          description: Only for a trigger. The time of the firing that it repeats (`rerun_of`), or else when it was triggered.
           $ref: "#/components/schemas/Instant"
         rerun_of: {$ref: "#/components/schemas/Firing/properties/rerun_of"}
     ListedLock:
@@ -5862,7 +6122,7 @@ components:
           maxItems: 1000
           items: {$ref: "#/components/schemas/ListedLock"}
         total:
-          description: The unfiltered number of held locks. Present only for a token that is restricted to prefixes.
+          description: The unfiltered number of held locks. Present only for an API token that is restricted to prefixes.
           type: integer
           minimum: 0
         next:
@@ -5974,7 +6234,7 @@ components:
       required: [revoked]
       properties:
         revoked:
-          description: Ordered by token.
+          description: Ordered by fencing token.
           type: array
           maxItems: 256
           items: {$ref: "#/components/schemas/Run"}
@@ -6040,7 +6300,7 @@ components:
                 description: When it was done.
                 $ref: "#/components/schemas/Instant"
               actor:
-                description: Who did it, as the client states it; otherwise the token's name, or `anonymous`.
+                description: Who did it, as the client states it; otherwise the API token's name, or `anonymous`.
                 type: string
                 maxLength: 256
               reason:
@@ -6048,7 +6308,7 @@ components:
                 type: [string, "null"]
                 maxLength: 1024
               token_name:
-                description: The name of the API token; null where tokens are off.
+                description: The name of the API token; null if the node requires none.
                 type: [string, "null"]
                 maxLength: 256
               starts_at:
@@ -6204,7 +6464,7 @@ components:
           items: {$ref: "#/components/schemas/Schedule"}
         total:
           description: >-
-            The unfiltered number of schedules that have a policy. Present only for a token that is restricted to prefixes.
+            The unfiltered number of schedules that have a policy. Present only for an API token that is restricted to prefixes.
           type: integer
           minimum: 0
         next:
@@ -6294,7 +6554,7 @@ components:
           maxItems: 1000
           items: {$ref: "#/components/schemas/Group"}
         total:
-          description: The unfiltered number of groups. Present only for a token that is restricted to prefixes.
+          description: The unfiltered number of groups. Present only for an API token that is restricted to prefixes.
           type: integer
           minimum: 0
         next:
@@ -6324,8 +6584,8 @@ components:
           $ref: "#/components/schemas/Instant"
         expires_at:
           description: >-
-            When the freeze expires unless it is lifted. Time without a leader postpones that only for the freeze of a restore
-            or its replacement, for one that was set without an agreed wall clock, and before feature version 8.
+            When the freeze expires unless it is lifted. Time without a leader postpones that only for the freeze of a restore or
+            its replacement, and for a freeze that was set while the nodes did not agree on the time.
           $ref: "#/components/schemas/Instant"
         starts_at:
           description: Only if the request has it. The response then describes the planned pause.
@@ -6344,7 +6604,7 @@ components:
           maxItems: 1000
           items: {$ref: "#/components/schemas/Freeze"}
         total:
-          description: The unfiltered number of freezes. Present only for a token that is restricted to prefixes.
+          description: The unfiltered number of freezes. Present only for an API token that is restricted to prefixes.
           type: integer
           minimum: 0
         next:
@@ -6402,7 +6662,7 @@ components:
           minimum: 0
           maximum: 316224000000
         enforced:
-          description: Whether the service assigns the current firing to every acquire without an occurrence.
+          description: Whether the cluster assigns the current firing to every acquire without an occurrence.
           type: boolean
         next_at:
           description: The next firing; null if there is none, or if the nodes have not agreed on the time yet.
@@ -6423,8 +6683,8 @@ components:
           items: {$ref: "#/components/schemas/Declarer"}
         conflicts:
           description: >-
-            The declarers whose last declaration differs from this timetable. Since feature version 5, an agent counts only while it
-            is up, and any other declarer only if it has declared since a host last changed its definition.
+            The declarers whose last declaration differs from this timetable. An agent counts only while it is up, and any other
+            declarer only if it has declared since a host last changed its definition.
           type: array
           maxItems: 16
           items: {$ref: "#/components/schemas/Declarer"}
@@ -6534,12 +6794,13 @@ components:
           maxItems: 200
           items: {$ref: "#/components/schemas/Timetable"}
         total:
-          description: Only for a token that is restricted to prefixes. The unfiltered number of timetables.
+          description: Only for an API token that is restricted to prefixes. The unfiltered number of timetables.
           type: integer
           minimum: 0
         next: {$ref: "#/components/schemas/ScheduleList/properties/next"}
     Firing:
-      description: A record of the ledger. Holder, token, times and result are those of the run that decided its state.
+      description: >-
+        A record of the ledger. Its holder, fencing token, times and result are those of the run that decided its state.
       type: object
       additionalProperties: false
       required:
@@ -6614,8 +6875,8 @@ components:
           $ref: "#/components/schemas/Instant"
         pending_reason:
           description: >-
-            Only while it is open. The `reason` that it gets if its window ends now. Without an attempt it starts as `nobody_asked`,
-            and refusals, declines and abandoned grants replace it by a fixed precedence.
+            Only while the firing is open. The `reason` that it gets if its window ends now. Without an attempt, it starts as
+            `nobody_asked`, and [later events replace it](#listFirings).
           type: string
           enum:
             [exit_code, holder_lost, revoked, interrupted, max_runtime, stopped, unverified,
@@ -6624,14 +6885,14 @@ components:
         unreported: {$ref: "#/components/schemas/Run/properties/unreported"}
         rebooted:
           description: >-
-            Only if an attempt included a reboot: after asking for the phase `rebooting`, its holder sent `verifying` or succeeded,
-            or got the permission and never released the lock. Recorded from cluster feature version 7 on.
+            Only if an attempt included a reboot: after asking for the phase `rebooting`, its holder sent `verifying` or
+            succeeded, or got the permission and never released the lock.
           type: boolean
           const: true
         awaits_reboot:
           description: >-
-            Only in a list of firings, for an open one that a host of the job could not ask for because of a planned reboot. It stays for
-            a minute after that reboot. An agent that starts meanwhile takes the firing up.
+            Only in a list of firings, for an open firing that a host could not ask for because of a planned reboot. The mark
+            stays for a minute after the reboot. An agent that starts in that time runs the firing.
           type: boolean
           const: true
         trigger:
@@ -6640,7 +6901,7 @@ components:
           const: true
         ahead: &firing_ahead
           description: >-
-            Only if it ran more than an hour before its time: the holder's clock was ahead, or the service's clock was set back
+            Only if it ran more than an hour before its time: the holder's clock was ahead, or the cluster's clock was set back
             since. A firing that is still open or running when it comes due normally loses the mark.
           type: boolean
           const: true
@@ -6673,7 +6934,7 @@ components:
           maxItems: 320
           items: {$ref: "#/components/schemas/Firing"}
     Job:
-      description: The state of one job. `recent`, `upcoming` and `hosts` come only with the detail.
+      description: The state of one job. In a list, `recent`, `upcoming` and `hosts` need `detail=true`.
       type: object
       additionalProperties: false
       required:
@@ -6742,7 +7003,7 @@ components:
             required: [holder, token, occurrence, started_at]
             properties:
               holder:
-                description: Who holds it.
+                description: The holder of the lock.
                 $ref: "#/components/schemas/Holder"
               token:
                 description: The fencing token.
@@ -6865,7 +7126,7 @@ components:
               description: When it was done.
               $ref: "#/components/schemas/Instant"
             actor:
-              description: Who did it, as the client states it; otherwise the token's name, or `anonymous`.
+              description: Who did it, as the client states it; otherwise the API token's name, or `anonymous`.
               type: string
               maxLength: 256
             reason:
@@ -6873,7 +7134,7 @@ components:
               type: string
               maxLength: 1024
             token_name:
-              description: The name of the API token; null where tokens are off.
+              description: The name of the API token; null if the node requires none.
               type: [string, "null"]
               maxLength: 256
             expires_at:
@@ -6930,7 +7191,8 @@ components:
           required: [hosts, parallel, pause_ms, on_error, group, after]
           properties:
             hosts:
-              description: With `each` the job is rolling. Otherwise the next three are null.
+              description: >-
+                `each` for a rolling job. For any other job, `parallel`, `pause_ms` and `on_error` are null.
               type: string
               enum: [one, each]
             parallel:
@@ -7006,12 +7268,12 @@ components:
           items: {type: string, maxLength: 4096}
         alternative: {$ref: "#/components/schemas/StatusEntry/properties/alternative"}
         problems:
-          description: Only with the detail. Its problem, if it has one.
+          description: Only with `detail=true`, or for a single job. The job's problem, if it has one.
           type: array
           maxItems: 16
           items: {$ref: "#/components/schemas/StatusEntry"}
         notes:
-          description: Only with the detail. Its notes.
+          description: Only with `detail=true`, or for a single job. The job's notes.
           type: array
           maxItems: 16
           items: {$ref: "#/components/schemas/StatusEntry"}
@@ -7090,11 +7352,11 @@ components:
           description: Only for a rolling job. The host whose record it is.
           $ref: "#/components/schemas/Holder"
         stage:
-          description: Only in a round, if the host has a stage. Its present one.
+          description: Only in a round, if the host has a stage. The stage that the host has now.
           type: integer
           minimum: 0
         progress:
-          description: Only in a round, if there is more to say than the state. For people, such as `waits for stage 1`.
+          description: Only in a round, if there is more to say than the state. A text for people, such as `waits for stage 1`.
           type: string
           maxLength: 512
         waits_for: *reboot_waits_for
@@ -7112,11 +7374,14 @@ components:
           description: The firing that this trigger repeats, or null.
           $ref: "#/components/schemas/Job/properties/since"
         state:
-          description: The first that a host has of `running`, `open`, `failed`, `missed` and `succeeded`; `missed` if all skipped it.
+          description: >-
+            The first of `running`, `open`, `failed`, `missed` and `succeeded` that applies to any host; `missed` if all hosts
+            skipped the round.
           type: string
           enum: [open, running, succeeded, failed, missed]
         total:
-          description: Its hosts, which is the sum of the next six.
+          description: >-
+            The number of its hosts: the sum of `succeeded`, `skipped`, `waiting`, `running`, `missed` and `failed`.
           type: integer
           minimum: 0
         late:
@@ -7297,20 +7562,20 @@ components:
           items: {type: string, maxLength: 256}
         next:
           description: >-
-            The commands that end it once the fault is repaired, in order, quoted for a shell. They are always safe, so they only
-            show where to look if no safe command would end it.
+            The commands to run, in order, once the fault is repaired. They are quoted for a shell, and are always safe to run. If
+            no safe command would end the problem, they only show where to look.
           type: array
           maxItems: 8192
           items: {type: string, maxLength: 4096}
         alternative:
-          description: Only if there is one. A further command, after its purpose and what it will cause.
+          description: Only if there is one. Another command that you could run instead, preceded by its purpose and its effects.
           type: string
           maxLength: 4096
         acknowledged:
           description: Whether an admin has acknowledged it. It then raises no alert.
           type: boolean
         host:
-          description: The host that has the fault; null if no particular one has. Nodes up to 0.6.0 lack this member and the following ones.
+          description: The host that has the fault; null if no particular one has.
           type: [string, "null"]
           maxLength: 256
         alert_after_ms:
@@ -7384,7 +7649,8 @@ components:
           type: [string, "null"]
           maxLength: 256
         counts:
-          description: Jobs by state, within the token, `prefix` and `search`. The other parameters do not affect it.
+          description: >-
+            Jobs by state, within the API token's prefixes, `prefix` and `search`. The other parameters do not affect it.
           type: object
           additionalProperties: false
           required: [paused, no_host, stuck, failing, new, ok]
@@ -7415,8 +7681,8 @@ components:
               minimum: 0
         problems:
           description: >-
-            What is wrong, within the token and `prefix`, whatever `state` selects. It covers the first `limit` jobs with a
-            problem behind `after`, and on the first page also hosts and the cluster. One cause is listed once.
+            What is wrong, within the API token's prefixes and `prefix`, regardless of `state`. It covers the first `limit` jobs
+            with a problem that follow `after`, and on the first page also hosts and the cluster. One cause is listed once.
           type: array
           maxItems: 65536
           items: {$ref: "#/components/schemas/StatusEntry"}
@@ -7431,7 +7697,7 @@ components:
         member_health:
           description: >-
             Only on the first page. The members whose health is among `problems` and `notes`, where a change can take a second to
-            appear. A node up to 0.6.0 lacks this member, and lists only its own health.
+            appear.
           type: object
           additionalProperties: false
           required: [listed, missing]
@@ -7443,20 +7709,19 @@ components:
               items: {type: string, maxLength: 256}
             missing:
               description: >-
-                The other members, which are not connected to this node, have been silent for 5 s, reboot for a job, have yet to report
-                the end of an election, or run a release up to 0.6.0. Read `/health` of each.
+                The other members, which are not connected to this node, have been silent for 5 s, reboot for a job, have yet to
+                report the end of an election, or are [too old](#older-releases) to report their health. Read `/health` of each.
               type: array
               maxItems: 31
               items: {type: string, maxLength: 256}
         lists_removals:
           description: >-
-            Only if true, on the first page, from feature version 7 on. `notes` has the jobs that were removed from all hosts
-            in the last week, in up to 1,000 entries `job_removed`, newest first. More than 50 jobs within 10 s may share one.
+            Only if true, on the first page. `notes` has the jobs that were removed from all hosts in the last week, in up to
+            1,000 entries `job_removed`, newest first. More than 50 jobs within 10 s may share one.
           type: boolean
         quiet_since:
           description: >-
-            Only on the first page, and not from a node up to 0.6.0. The instants from which on `changed_since` would select nothing.
-            They may be rounded up.
+            Only on the first page. The earliest values of `changed_since` that would select nothing. They may be rounded up.
           type: object
           additionalProperties: false
           required: [jobs, hosts]
@@ -7482,8 +7747,8 @@ components:
         status:
           description: >-
             `unchanged` and `declared`: the timetable is in effect. `differs`: a different one is in effect, and `replace` was
-            false. `enforced`: a different one is enforced. `capacity`: a limit is reached. `invalid`: the service cannot
-            evaluate it.
+            false. `enforced`: a different one is enforced. `capacity`: a limit is reached. `invalid`: the cluster cannot evaluate
+            it.
           type: string
           enum: [unchanged, declared, differs, enforced, capacity, invalid]
         detail:
@@ -7499,7 +7764,7 @@ components:
       required: [revision, interval_ms, declare_epoch, drained, ignored, triggers]
       properties:
         revision:
-          description: Stands for the agent's report in the short form.
+          description: Identifies the agent's current report. Send it in the short form of the next heartbeat.
           type: string
           pattern: "^[0-9a-f]{16}$"
         interval_ms:
@@ -7517,19 +7782,19 @@ components:
           format: int64
           minimum: 1
         takes_details:
-          description: Only from cluster feature version 6 on. Heartbeats may have `definitions`, `rejected`, `instance` and `displaced`.
+          description: Only if the cluster accepts `definitions`, `rejected`, `instance` and `displaced` in a heartbeat.
           type: boolean
           const: true
         takes_host_facts:
-          description: Only from cluster feature version 7 on. Heartbeats may have `boot_id` and `warnings`.
+          description: Only if the cluster accepts `boot_id` and `warnings` in a heartbeat.
           type: boolean
           const: true
         takes_rejected_prefix:
-          description: Only from cluster feature version 8 on. Heartbeats may have `rejected_prefix`.
+          description: Only if the cluster accepts `rejected_prefix` in a heartbeat.
           type: boolean
           const: true
         ignored:
-          description: The number of this request's `jobs` that are outside the token's prefixes.
+          description: The number of this request's `jobs` that are outside the API token's prefixes.
           type: integer
           minimum: 0
         triggers:
@@ -7677,11 +7942,12 @@ components:
         last_down_at: *host_last_down_at
         version: *host_version
         rejected:
-          description: Only if it has rejected its file. The file, the line and the cause, if the token covers all of its jobs.
+          description: >-
+            Only if it has rejected its file. The file, the line and the cause, if the API token covers all of its jobs.
           type: string
           maxLength: 1024
         over_limit:
-          description: Only if it can't list all of its jobs. The limit, if the token covers all of its listed jobs.
+          description: Only if it can't list all of its jobs. The limit, if the API token covers all of its listed jobs.
           type: string
           maxLength: 1024
         job_count:
@@ -7705,7 +7971,7 @@ components:
           type: [string, "null"]
           maxLength: 256
     HostCounts:
-      description: All hosts that the token and `prefix` select, whatever the other parameters say.
+      description: All hosts that the API token and `prefix` select, whatever the other parameters say.
       type: object
       additionalProperties: false
       required: [up, stopped, down, drained]
@@ -8077,7 +8343,7 @@ components:
         next_at: {$ref: "#/components/schemas/Timetable/properties/next_at"}
         deleted: {$ref: "#/components/schemas/WithdrawnTimetable/properties/deleted"}
         unused:
-          description: Only if the service deleted it, because no host had asked for a firing for 40 days.
+          description: Only if the cluster deleted it, because no host had asked for a firing for 40 days.
           type: boolean
           const: true
         job: *event_job
@@ -8190,7 +8456,7 @@ components:
             [parallel, pause, halt, host_down, dependency, parent_skipped, parent_frozen, declined, rerun,
              stage_report, reboot, stage, order]
     AdminEvent:
-      description: An admin token was used for an admin-only operation.
+      description: An admin's API token was used for an admin-only operation.
       type: object
       additionalProperties: false
       required:
@@ -8302,8 +8568,8 @@ components:
           pattern: "^[0-9]+\\.[0-9]+\\.[0-9]+$"
         host:
           description: >-
-            The host that the member runs on: the one with its name, or else the only one with its boot id. Absent if there is none,
-            and for a token with prefixes.
+            The host that this baton node runs on: the host with the node's name, or else the only host whose agent reports the
+            same boot id. Absent if there is none, and for an API token with prefixes.
           type: string
           maxLength: 256
         rebooting:
@@ -8490,7 +8756,7 @@ components:
           maxItems: 128
           items: {type: string, maxLength: 4096}
         details:
-          description: Each of `reasons` and then each of `notes`, as fields. Only nodes before 0.7.0 leave it out.
+          description: Each of `reasons` and then each of `notes`, as fields. Only an [older node](#older-releases) leaves it out.
           type: array
           maxItems: 256
           items:
@@ -8614,7 +8880,7 @@ components:
         field: {$ref: "#/components/schemas/ProblemField"}
     Unauthenticated:
       description: >-
-        An API token is required. Send `Authorization: Bearer SECRET` with a token listed in this node's `--tokens` file.
+        An API token is required. Send `Authorization: Bearer SECRET` with one that is listed in this node's `--tokens` file.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
@@ -8626,7 +8892,7 @@ components:
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     TooManyFailures:
       description: >-
-        Too many unknown tokens came from this address. Send a valid one, which is accepted immediately, or wait for
+        Too many unknown API tokens came from this address. Send a valid one, which is accepted immediately, or wait for
         `Retry-After`.
       type: object
       additionalProperties: false
@@ -8639,8 +8905,8 @@ components:
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     Forbidden:
       description: >-
-        The token doesn't allow this request, or it isn't allowed from a web page. Use a token whose role, prefixes and holder
-        cover the request.
+        The API token's role, prefixes or holder don't cover this request, or the request came from a web page that is not
+        allowed.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail]
@@ -8691,7 +8957,7 @@ components:
           $ref: "#/components/schemas/Run"
         timetable: *grant_timetable
     OccurrenceDone:
-      description: This occurrence has already succeeded. No host needs to run it.
+      description: This occurrence has already succeeded. Don't run the job.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, run]
@@ -8734,8 +9000,9 @@ components:
         timetable: *grant_timetable
     Frozen:
       description: >-
-        A freeze covers this schedule; if several do, this is the one that expires last. Don't run the job: retry after
-        `remaining_ms`, or have the freeze lifted. A drain of the holder is reported as a freeze of `*`.
+        The job is paused or held back. Don't run it. If a freeze is the cause, retry after `remaining_ms` or have the freeze
+        lifted; of several freezes, the response describes the one that expires last. A drain of the holder is reported as a
+        freeze of `*`. For any other cause, see `blocked_by`.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, scope, reason, actor, remaining_ms]
@@ -8750,7 +9017,7 @@ components:
         actor: *freeze_actor
         remaining_ms: *freeze_remaining
         created_at:
-          description: Only without `blocked_by`, and not from a node of 0.5.0. When the freeze or drain was set.
+          description: Only without `blocked_by`. When the freeze or drain was set.
           $ref: "#/components/schemas/Freeze/properties/created_at"
         drained:
           description: Only if the holder is drained. A drain without an end has a `remaining_ms` of 365 days.
@@ -8760,18 +9027,22 @@ components:
         unplanned: *grant_unplanned
         timetable: *grant_timetable
         blocked_by:
-          description: >-
-            Only if the cause is no freeze or drain; `remaining_ms` then means nothing, so poll until the window ends. For `halt`
-            and `host_down`, `actor` is the host that caused it and `scope` its job, or `another-host` and `*` if the token doesn't
-            cover that job. For `dependency`, `parent_skipped` and `parent_frozen`, `scope` is the parent. `declined` is the
-            response to `decline`, and `rerun` asks for `reruns`. `stage_report` asks for a new `stage`: determine it and retry at
-            once. With `reboot`, the holder's own host is rebooting.
+          description: |
+            Only if the cause is neither a freeze nor a drain. Ignore `remaining_ms` then, and ask again until the window ends.
+
+            - `halt`, `host_down`: a failed or absent host has halted the rolling job. `actor` is that host and `scope` its job,
+              or `another-host` and `*` if the API token doesn't cover that job.
+            - `dependency`, `parent_skipped`, `parent_frozen`: a job in `after` has not succeeded. `scope` is that job.
+            - `declined`: the request had `decline`.
+            - `rerun`: the firing is a rerun, and the request lacks `reruns`.
+            - `stage_report`: determine the host's `stage` again, and retry at once.
+            - `reboot`: the holder's own host is rebooting.
           type: string
           enum: [halt, host_down, dependency, parent_skipped, parent_frozen, declined, rerun, stage_report, reboot]
     LockHeld:
       description: >-
-        Every slot is occupied, or this holder or occurrence already has one. Don't run the job: the current holder runs it. To
-        queue for the lock, send `wait_ms`.
+        The lock is taken: every slot is occupied, or this holder or occurrence already has one. Don't run the job. To wait for
+        the lock, send `wait_ms`.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, holder, token, remaining_ms, acquired_at, holders]
@@ -8789,7 +9060,7 @@ components:
           description: The holder of the grant that expires first.
           $ref: "#/components/schemas/Holder"
         token: &lock_held_token
-          description: The token of the grant that expires first.
+          description: The fencing token of the grant that expires first.
           $ref: "#/components/schemas/Token"
         remaining_ms: &lock_held_remaining_ms
           description: The remaining time of the grant that expires first, in milliseconds; null if all grants are non-expiring.
@@ -8820,8 +9091,8 @@ components:
         timetable: *grant_timetable
     CoolingDown:
       description: >-
-        The policy's `min_hold_ms` since the last grant, or the timetable's `retry_delay_ms` since the last attempt, has not
-        elapsed. Don't run the job: retry after `remaining_ms`, or send `wait_ms`.
+        It is too soon after the last run, by the policy's `min_hold_ms` or the timetable's `retry_delay_ms`. Don't run the job:
+        retry after `remaining_ms`, or send `wait_ms`.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, remaining_ms]
@@ -8874,16 +9145,19 @@ components:
         unplanned: *grant_unplanned
         timetable: *grant_timetable
         blocked_by:
-          description: >-
-            Only if the cause is the rolling job, whose id is then in `group`. `parallel`: its slots are taken. `stage`: a member with
-            a lower stage has not finished, or a member has yet to report its stage. `order`: the free slots are kept, for a few
-            seconds, for members whose last start is older. `reboot`: a member is rebooting.
+          description: |
+            Only if the cause is the rolling job, whose id is then in `group`.
+
+            - `parallel`: its slots are taken.
+            - `stage`: a member with a lower stage has not finished, or a member has yet to report its stage.
+            - `order`: the free slots are kept, for a few seconds, for members whose last start is older.
+            - `reboot`: a member is rebooting.
           type: string
           enum: [parallel, stage, order, reboot]
     OutsideWindow:
       description: >-
-        The service was to assign the current firing, but none is due; or the timetable is enforced, and the occurrence is more
-        than an hour ahead; or the request has `start_within_ms`, and the firing may not start now. Don't run the job.
+        The firing may not start now. Don't run the job. Either the request asked for the current firing and none is due, or its
+        occurrence is over an hour ahead under an enforced timetable, or `start_within_ms` rules it out.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, next_at]
@@ -9048,7 +9322,7 @@ components:
         code: {const: would_lose_quorum}
         detail: {$ref: "#/components/schemas/ProblemDetail"}
     LockLost:
-      description: No active grant has this token. Stop the job, or acquire the lock again before it continues.
+      description: No active grant has this fencing token. Stop the job, or acquire the lock again before it continues.
       type: object
       additionalProperties: false
       required: [type, title, status, code, detail, run, holder]
@@ -9153,8 +9427,8 @@ components:
         detail: {$ref: "#/components/schemas/ProblemDetail"}
         feature_version:
           description: >-
-            Only if the request needs this cluster feature version, 5 or later, and a member does not support it yet. No node accepts the
-            request until that member is upgraded. Nodes before 0.7.0 leave it out.
+            Only if the request needs this [feature version](#older-releases), 5 or later, and a node does not support it yet. The
+            cluster refuses the request until that node is upgraded.
           type: integer
           minimum: 5
     Overloaded:

@@ -4,6 +4,7 @@
     page.py FILE
 
 The page works without a script. Its looks are in server/web/assets/docs.css.
+Each `##` heading of the file's `info.description` begins a chapter. Those after the line `---` follow the operations.
 """
 
 import collections
@@ -11,7 +12,7 @@ import sys
 
 from contract import Contract, schemas_below
 from page_fields import called, fields, folded, link, problem_code, type_of
-from page_markdown import prose, words
+from page_markdown import chapters_of, prose, words
 from page_text import block, command, escape, json_text, table
 
 PROBLEM = "application/problem+json"
@@ -96,7 +97,7 @@ def refusals(operation, common):
 def access(operation):
     if operation.role is None:
         return "Needs no API token."
-    return f'Needs the role <code>{escape(operation.role)}</code> if the node requires API tokens.'
+    return f'Needs the role <code>{escape(operation.role)}</code> if the node requires <a href="#authentication">API tokens</a>.'
 
 
 def operation_section(operation, common):
@@ -157,7 +158,15 @@ def contents(chapters):
 
 def page(contract):
     info, common = contract.document["info"], common_codes(contract)
-    chapters, sections = [("about", "About", [])], [section(2, "about", "About", prose(info["description"]))]
+    chapters, sections = [], []
+
+    def add_text(markdown):
+        for name, title, text in chapters_of(markdown):
+            chapters.append((name, title, []))
+            sections.append(section(2, name, escape(title), prose(text)))
+
+    introduction, appendix = info["description"].split("\n---\n")
+    add_text(introduction)
     for tag in contract.document["tags"]:
         own = [operation for operation in contract.operations if operation.tag == tag["name"]]
         title = tag["name"].capitalize().replace("Fleetlock", "FleetLock")
@@ -172,6 +181,7 @@ def page(contract):
     chapters.append(("objects", "Objects", [(name, escape(name)) for name in made]))
     sections.append(section(2, "objects", "Objects", "<p>The objects in responses and events.</p>",
                             *(object_section(*item) for item in made.items())))  # fmt: skip
+    add_text(appendix)
     links, body = "\n".join(contents(chapters)), "\n\n".join(sections)
     return f"""<!doctype html>
 <html lang="en">

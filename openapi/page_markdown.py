@@ -60,3 +60,10 @@ def prose(text: str) -> str:
         blocks += [*text_blocks(text[end : fence.start()]), block(fence[2], language=fence[1])]
         end = fence.end()
     return "\n".join([*blocks, *text_blocks(text[end:])])
+
+
+def chapters_of(text: str) -> Iterator[tuple[str, str, str]]:
+    """Splits text that begins with a `##` heading. Yields each chapter's anchor, title and Markdown."""
+    for chapter in text.strip().removeprefix("## ").split("\n## "):
+        title, _, body = chapter.partition("\n")
+        yield title.lower().replace(" ", "-"), title, body

@@ -153,12 +153,18 @@ def test_the_file_is_served_as_it_is():
 
 
 def test_the_commands_of_the_page_work_when_they_are_pasted():
-    """In the order of the page, on a node that has given six tokens: the examples go on with the seventh."""
+    """In the order of the page, on a new node. The introduction gets fencing token 1, and the operations' examples use 7."""
     with Cluster(size=1) as cluster:
         node = cluster.start().nodes[0]
-        for _ in range(6):
-            equal(node.acquire(unique("earlier")).status, 201, "an earlier lock")
         page = node.request("GET", "/docs").body.decode()
+        acquire, shown, rest = map(html.unescape, re.findall('<code class="language-.*?">(.*?)</code>', page, re.DOTALL))
+        script = f"{acquire}\n{rest}".replace("127.0.0.1:7420", f"127.0.0.1:{node.http_port}").replace("curl", "curl -fsS -w '\\n'")
+        printed = subprocess.run(["sh", "-ec", script], stdout=subprocess.PIPE, timeout=20, check=True).stdout
+        grant, _, run = (json.loads(line) for line in printed.splitlines() if line)
+        times = {name: grant[name] for name in ("remaining_ms", "acquired_at", "expires_at")}
+        equal((grant, run["outcome"]), (json.loads(shown) | times, "succeeded"), "the introduction's responses")
+        for _ in range(5):
+            equal(node.acquire(unique("earlier")).status, 201, "an earlier lock")
         commands = [html.unescape(text) for text in re.findall("<pre[^>]*><code>(curl .*?)</code>", page, re.DOTALL)]
         equal(len(commands), len(CONTRACT.operations), "one command for each operation")
         said = {}

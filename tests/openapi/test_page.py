@@ -19,6 +19,7 @@ SPOKEN = {"description", "summary", "detail", "reason", "example"}
 HOSTILE = "<script>x</script><b title=\"y\">&amp;'"
 # Markdown in the text outside code, whether or not the page supports it: emphasis, code, links, tables, list items, headings, quotes.
 RAW = re.compile(r"[*`|\\]|~~|(?<!\w)_+\w|\]\s?[(\[]|<https?:|(?:^|\s)(?:[-+>]|#+|-{3,})\s|(?:^|[.:]\s)1\.\s")
+RELEASE = re.compile(r"\bversions? \d|(?<![\d.])0\.\d+\.\d+(?!\.?\d)")
 
 
 class Reader(html.parser.HTMLParser):
@@ -61,6 +62,16 @@ def spoil(node):
     return {name: value + HOSTILE if name in SPOKEN and isinstance(value, str) else spoil(value) for name, value in node.items()}
 
 
+def descriptions(node):
+    if isinstance(node, dict):
+        if isinstance(node.get("description"), str):
+            yield node["description"]
+        node = list(node.values())
+    if isinstance(node, list):
+        for item in node:
+            yield from descriptions(item)
+
+
 def check_markdown():
     for markdown, wanted in (
         ("**`@firing`** and **a `b` c**", "<p><strong><code>@firing</code></strong> and <strong>a <code>b</code> c</strong></p>"),
@@ -89,6 +100,8 @@ def main():
     # the policy that it is served with allows neither
     assert not {"script", "style"} & set(found.seen) and not found.values("style"), "a script or a style in the page"
     assert not found.raw_markdown(), f"Markdown that openapi/page_markdown.py doesn't render: {found.raw_markdown()}"
+    dated = [text for text in descriptions({**contract.document, "info": None}) if RELEASE.search(text)]
+    assert not dated, f'only "Older releases" in info.description says which release added something: {dated}'
 
     hostile = Reader(page(Contract(yaml.safe_dump(spoil(contract.document), sort_keys=False))))
     assert hostile.seen == found.seen, "text became markup"
