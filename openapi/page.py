@@ -3,8 +3,8 @@
 
     page.py FILE
 
-The page works without a script. Its looks are in server/web/assets/docs.css.
-Each `##` heading of the file's `info.description` begins a chapter. Those after the line `---` follow the operations.
+The page works without a script; server/web/assets/docs.js only puts the page's own address into the commands. Its looks are in
+docs.css. Each `##` heading of the file's `info.description` begins a chapter. Those after the line `---` follow the operations.
 """
 
 import collections
@@ -13,7 +13,7 @@ import sys
 from contract import Contract, schemas_below
 from page_fields import called, fields, folded, link, problem_code, type_of
 from page_markdown import chapters_of, prose, words
-from page_text import block, command, escape, json_text, table
+from page_text import BASE, block, command, escape, json_text, table
 
 PROBLEM = "application/problem+json"
 
@@ -192,13 +192,15 @@ def page(contract):
 <meta name="description" content="{escape(info['summary'])}">
 <link rel="icon" href="assets/icon.svg">
 <link rel="stylesheet" href="assets/docs.css">
+<script type="module" src="assets/docs.js"></script>
 </head>
-<body>
+<body data-example-address="{BASE}">
 <a class="skip" href="#{chapters[0][0]}">Skip the contents</a>
 <header>
 <h1>baton {escape(contract.version)} HTTP API</h1>
 <p>{words(info['summary'])} To generate a client, use <a href="openapi.yaml">openapi.yaml</a>. To see the jobs, open the
 <a href="./">dashboard</a>.</p>
+<noscript><p>In the commands below, replace <code>{BASE}</code> with the address of this node.</p></noscript>
 </header>
 <details class="menu">
 <summary>Contents</summary>

@@ -3,7 +3,7 @@
 import html
 import json
 
-BASE = "http://127.0.0.1:7420"
+BASE = "http://127.0.0.1:7420"  # server/web/assets/docs.js replaces it with the address of the page
 
 
 def escape(text):

@@ -27,6 +27,7 @@
     ASSET(FILE, dashboard, css, STYLE)                                                                                 \
     ASSET(FILE, dialog, js, SCRIPT)                                                                                    \
     ASSET(FILE, docs, css, STYLE)                                                                                      \
+    ASSET(FILE, docs, js, SCRIPT)                                                                                      \
     ASSET(FILE, dom, js, SCRIPT)                                                                                       \
     ASSET(FILE, firings, js, SCRIPT)                                                                                   \
     ASSET(FILE, freezes, js, SCRIPT)                                                                                   \

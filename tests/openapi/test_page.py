@@ -98,7 +98,8 @@ def main():
     wanted = {operation.name for operation in contract.operations} | codes
     assert wanted <= links, f"not in the contents: {wanted - links}"
     # the policy that it is served with allows neither
-    assert not {"script", "style"} & set(found.seen) and not found.values("style"), "a script or a style in the page"
+    assert found.seen.count("script") == len(found.values("src")), "an inline script in the page"
+    assert "style" not in found.seen and not found.values("style"), "an inline style in the page"
     assert not found.raw_markdown(), f"Markdown that openapi/page_markdown.py doesn't render: {found.raw_markdown()}"
     dated = [text for text in descriptions({**contract.document, "info": None}) if RELEASE.search(text)]
     assert not dated, f'only "Older releases" in info.description says which release added something: {dated}'

@@ -2,6 +2,16 @@
 import { shared } from "./shared.mjs";
 import { check, close, equal, open } from "./world.mjs";
 
+export async function the_api_page_opens_with_a_request_to_its_own_node() {
+    const { at } = await shared();
+    const page = await open(`${at}/docs`, { width: 360 });
+    const [request, response] = await page.locator("pre").all();
+    check((await request.textContent()).startsWith(`curl '${at}/locks/`), await request.textContent());
+    const { y, height } = await response.boundingBox();
+    check(y + height / 2 < 900, `the response is on a phone's first screen: it begins at ${y}`);
+    await close(page);
+}
+
 export async function a_request_is_found_in_the_api_by_keyboard() {
     const { at } = await shared();
     const page = await open(`${at}/docs`, { width: 360 });

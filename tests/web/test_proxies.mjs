@@ -49,6 +49,8 @@ async function worksUnderSubPath(port) {
     await frozen(page, "below");
     await page.getByRole("link", { name: "API" }).click();
     await page.waitForURL(/\/baton\/docs$/);
+    const addresses = (await page.locator("main").textContent()).match(/http:\/\/127\.0\.0\.1:\d+\/(baton\/)?/g);
+    equal([...new Set(addresses)], [`http://127.0.0.1:${port}/baton/`], "the address in the commands of /docs");
     equal([page.faults, page.asked.filter((path) => !path.startsWith("/baton/"))], [[], []], "faults and requests outside the path");
     await page.goto(`http://127.0.0.1:${port}/baton`, { waitUntil: "commit" });
     await page.waitForURL(/\/baton\/$/);
