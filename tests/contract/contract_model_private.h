@@ -382,6 +382,7 @@ uint64_t model_free_job_slots(const struct contract_model *model, const struct m
  * 0 for a job that continues on error. */
 size_t model_count_out(const struct contract_model *model, const struct contract_constraints *in_force,
                        const char *holder);
+bool model_last_attempt_failed(const struct contract_schedule *schedule);
 /* It has a stage, and its last attempt has failed. */
 bool model_fails_its_stage(const struct contract_schedule *schedule);
 

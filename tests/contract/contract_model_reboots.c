@@ -111,6 +111,48 @@ static bool own_host_rebooted(struct contract_model *model, const char *id, cons
     return false;
 }
 
+static bool has_lost_its_agents(struct contract_model *model, const char *id, int64_t since_ms)
+{
+    bool is_lost = model_count_agents(model, (struct agent_filter){.job = id}) > 0 && !model_is_agent(model, id, NULL);
+    for (const struct contract_schedule *at = model->schedules; at < model->schedules + CONTRACT_SCHEDULES; at++) {
+        is_lost = is_lost && !(rebooted_between(at, since_ms, INT64_MAX) && runs_on(model, id, model_host_of(at)));
+    }
+    return is_lost;
+}
+
+static bool has_fault(struct contract_model *model, const char *job, int64_t since_ms)
+{
+    const struct model_schedules members = model_members(model, job);
+    const struct contract_schedule *plain = model_schedule(model, job);
+    bool found = members.n == 0 && plain != NULL &&
+                 (model_last_attempt_failed(plain) || has_lost_its_agents(model, job, since_ms));
+    for (size_t i = 0; i < members.n; i++) {
+        found |= model_is_absent(model, members.at[i]) ||
+                 (model_last_attempt_failed(members.at[i]) && !model_is_drained_member(model, members.at[i]));
+    }
+    return found;
+}
+
+static bool follows_fault(struct contract_model *model, const char *id, int64_t since_ms, int generations)
+{
+    const struct contract_constraints in_force = contract_model_in_force(model, id);
+    bool found = false;
+    for (const char *line = in_force.after; !found && generations > 0 && *line != '\0'; line = strchr(line, '\n') + 1) {
+        char parent[CONTRACT_TEXT] = "";
+        memcpy(parent, line, strcspn(line, "\n"));
+        found = has_fault(model, parent, since_ms) || follows_fault(model, parent, since_ms, generations - 1);
+    }
+    return found;
+}
+
+static bool was_held_by_fault(struct contract_model *model, const char *id, const struct contract_firing *firing)
+{
+    int64_t since_ms = MIN(model->wall_ms, firing->window_end_ms) - RETURN_MS;
+    return has_lost_its_agents(model, id, since_ms) ||
+           (model_text_equal(firing->reason, "stage") && has_fault(model, model_job_of(model, id), since_ms)) ||
+           (model_text_equal(firing->reason, "dependency") && follows_fault(model, id, since_ms, GENERATIONS));
+}
+
 void model_pause_during_reboot(struct contract_model *model, const struct contract_schedule *schedule,
                                struct contract_firing *firing)
 {
@@ -137,7 +179,8 @@ void model_blame_reboot(struct contract_model *model, const struct contract_sche
     }
     firing->is_excused =
         firing->trigger == 0 && schedule->timetable.definition.window_ms == 0 && period_ms <= HOUR_MS &&
-        (by_others || was_held(model, schedule->id, false, firing->window_end_ms - RETURN_MS, firing->window_end_ms));
+        (by_others || was_held(model, schedule->id, false, firing->window_end_ms - RETURN_MS, firing->window_end_ms)) &&
+        !(model->rules >= 8 && was_held_by_fault(model, schedule->id, firing));
     if (firing->is_excused ||
         (model_text_equal(firing->reason, "nobody_asked") && own_host_rebooted(model, schedule->id, firing))) {
         firing->reason = "rebooting";

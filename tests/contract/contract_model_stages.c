@@ -29,11 +29,16 @@ static const struct contract_run *last_attempt(const struct contract_schedule *s
     return NULL;
 }
 
-bool model_fails_its_stage(const struct contract_schedule *schedule)
+bool model_last_attempt_failed(const struct contract_schedule *schedule)
 {
     const struct contract_run *run = last_attempt(schedule, false);
     bool has_failed = run != NULL && !model_run_has_closed(run) && run->token > schedule->rolling.waived_token;
-    return stage_of(schedule) != STAGE_LAST && (has_failed || schedule->rolling.halt.token != 0);
+    return has_failed || schedule->rolling.halt.token != 0;
+}
+
+bool model_fails_its_stage(const struct contract_schedule *schedule)
+{
+    return stage_of(schedule) != STAGE_LAST && model_last_attempt_failed(schedule);
 }
 
 void model_turn_place(struct contract_model *model, struct model_turn *turn, const char *occurrence)

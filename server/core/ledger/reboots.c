@@ -2,9 +2,12 @@
 
 #include "base/min_max.h"
 #include "core/ledger/last_request.h"
+#include "core/model/feature_version.h"
 #include "core/model/ledger.h"
 #include "core/store/fleet.h"
+#include "core/store/index.h"
 #include "core/store/job.h"
+#include "core/store/slab.h"
 
 #define DELAY_MOST_MS   3600000 /* that is put down to one reboot */
 #define RETURN_MS       60000   /* after a reboot, for the other agents of its host to start */
@@ -26,15 +29,21 @@ static bool host_has_schedule(const struct lock_table *table, struct slice host,
     return agents.n_up + agents.n_down + agents.n_stopped > 0 && drains_find(table, host) == NULL;
 }
 
+static struct constraints constraints_in_force(const struct lock_table *table, struct slice id)
+{
+    static const struct constraints none = {0};
+    const struct pool_entry *entry = pools_find(table, id);
+    return entry != NULL ? job_constraints(table, entry->job, &entry->rolling.constraints)
+                         : job_constraints(table, id, &none);
+}
+
 /* `turn` is the member that rebooted its host. */
 static bool schedule_awaits_host(const struct lock_table *table, struct slice id, const struct pool_entry *turn,
                                  unsigned generations)
 {
-    static const struct constraints none = {0};
     const struct pool_entry *entry = pools_find(table, id);
-    const struct slice job = entry != NULL ? entry->job : id;
-    const struct pool_entry *member = pools_find_member(table, job, turn->host);
-    struct constraints in_force = job_constraints(table, job, entry != NULL ? &entry->rolling.constraints : &none);
+    const struct pool_entry *member = pools_find_member(table, entry != NULL ? entry->job : id, turn->host);
+    struct constraints in_force = constraints_in_force(table, id);
     bool is_member = member != NULL && member->rolling.membership != MEMBERSHIP_NONE;
     bool shares_group =
         slice_is_present(in_force.group) && slice_equal(in_force.group, turn->rolling.constraints.group);
@@ -160,6 +169,63 @@ static int64_t postpone(const struct lock_table *table, enum scope scope, int64_
     return MIN(wall_ms, REBOOT_UNENDED_MS);
 }
 
+/* ---- faults that coincide with a reboot ---- */
+
+/* Whether the schedule has agents, none of them is up, and none of its hosts has been rebooting since `since_ms`. */
+static bool schedule_is_absent(const struct lock_table *table, struct slice id, int64_t since_ms)
+{
+    struct listing_cursor lists = job_lists_seek(table, id);
+    if (job_lists_next(&lists) == NULL || job_has_agent_up(table, id)) {
+        return false;
+    }
+    struct pool_cursor at = seek_ended_since(table, since_ms);
+    for (const struct pool_mark *mark; (mark = pool_next(&at)) != NULL;) {
+        if (host_has_schedule(table, mark->entry->host, id)) {
+            return false;
+        }
+    }
+    return true;
+}
+
+/* Whether the job, or one of its members, is absent or has failed in its last attempt. */
+static bool job_has_fault(struct lock_table *table, struct slice job, int64_t since_ms)
+{
+    if (pool_first(table, pool_of(POOL_MEMBER, job), 0) != NULL) {
+        return pool_first(table, pool_of(POOL_ABSENT, job), 0) != NULL ||
+               pool_first(table, pool_of(POOL_FAILED, job), 0) != NULL;
+    }
+    const struct table_node *node = table_find(table, job);
+    if (node == NULL) {
+        return false;
+    }
+    schedule_unpack(table_schedule(table, node), &table->other);
+    return member_has_failed(&table->other.image) || schedule_is_absent(table, job, since_ms);
+}
+
+static bool ancestor_has_fault(struct lock_table *table, struct slice id, int64_t since_ms, unsigned generations)
+{
+    struct slice after = constraints_in_force(table, id).after;
+    for (struct slice parent; generations > 0 && lines_next(&after, &parent);) {
+        if (job_has_fault(table, parent, since_ms) || ancestor_has_fault(table, parent, since_ms, generations - 1)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Whether the firing's own hosts are absent, or those that it waits for are absent or have failed. */
+static bool fault_explains_miss(struct lock_table *table, const struct firing_image *record)
+{
+    if (table->numbers.rules_version < RULES_VERSION_FAULTS_FIRST) {
+        return false;
+    }
+    const struct schedule_image *image = &table->draft.image;
+    int64_t since_ms = MIN(table->numbers.wall_ms, record->window_end_ms) - RETURN_MS;
+    return schedule_is_absent(table, image->id, since_ms) ||
+           (record->reason == FIRING_REASON_STAGE && job_has_fault(table, schedule_job(image), since_ms)) ||
+           (record->reason == FIRING_REASON_DEPENDENCY && ancestor_has_fault(table, image->id, since_ms, GENERATIONS));
+}
+
 /* ---- firings ---- */
 
 /* The time in which its hosts first ask for it. */
@@ -202,9 +268,9 @@ static bool is_excusable(const struct lock_table *table, const struct firing_ima
     return hold_end_ms(table, scope, early) != 0 && hold_end_ms(table, scope, late) != 0;
 }
 
-void reboots_explain_miss(const struct lock_table *table, struct firing_image *record)
+void reboots_explain_miss(struct lock_table *table, struct firing_image *record)
 {
-    record->is_excused = is_excusable(table, record);
+    record->is_excused = is_excusable(table, record) && !fault_explains_miss(table, record);
     if (record->is_excused || (record->reason == FIRING_REASON_NOBODY_ASKED &&
                                reboot_end_ms(table, SCOPE_OWN_HOSTS, request_span(table, record)) != 0)) {
         record->reason = FIRING_REASON_REBOOTING;

@@ -14,8 +14,9 @@
 bool firing_awaits_reboot(const struct lock_table *table, const struct firing_image *record);
 
 /* For a record that is about to be missed. If a reboot is the cause, it gets the reason `rebooting`. It is also excused if its window
- * ends only because the next firing is due within an hour. */
-void reboots_explain_miss(const struct lock_table *table, struct firing_image *record);
+ * ends only because the next firing is due within an hour. A child then accepts a later success in its place, so from feature
+ * version 8 on, a firing that a failed or absent host has held back is never excused. Overwrites table->other. */
+void reboots_explain_miss(struct lock_table *table, struct firing_image *record);
 
 /* When an open firing is lost, and when the job is overdue, given the times that apply without reboots. REBOOT_UNENDED_MS: not while
  * the present reboot lasts. A reboot that begins after such a time changes nothing. */

@@ -104,6 +104,8 @@
 #define RULES_VERSION_REJECTION_PREFIXES 8u
 /* A reboot's check of the majority counts a node on every host that has its boot id. */
 #define RULES_VERSION_SHARED_BOOT_IDS    8u
+/* A reboot does not excuse a miss that a failed or absent host explains. */
+#define RULES_VERSION_FAULTS_FIRST       8u
 
 /* The newest rules that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -22,7 +22,7 @@ enum parent_verdict verdict_on_instant(struct schedule_draft *draft, const struc
  *
  * - A trigger that is older than the child's takes the place of the planned firing.
  * - The firing is pending while one of its runs holds a lock.
- * - If it has no record, a later success counts. A member that joined after it is excused. */
+ * - If it has no record, or its miss is excused (ledger/reboots.h), a later success counts. A member that joined after it is excused. */
 enum parent_verdict verdict_on_firing(struct schedule_draft *draft, const struct verdict_query *query);
 
 int64_t verdict_newest_instant_s(struct schedule_draft *draft); /* of the planned records; 0: there is none */

@@ -188,6 +188,7 @@ static void mark_member(const struct lock_table *table, struct marking *marking)
     mark_if(entry->rolling.membership == MEMBERSHIP_PLACEHOLDER, marking, pool_of(POOL_PLACEHOLDER, own->job), 0);
     mark_if(entry->is_absent, marking, pool_of(POOL_ABSENT, own->job), agents.n_down == 0);
     mark_if(entry->is_absent && own->halts, marking, pool_of(POOL_GROUP_ABSENT, own->group), agents.n_down == 0);
+    mark_if(!entry->is_drained && member_has_failed(image), marking, pool_of(POOL_FAILED, own->job), 0);
     mark_if(is_rebooting, marking, pool_of(POOL_REBOOTING, own->job), image->n_grants == 0 && !entry->is_drained);
     mark_constraints(marking);
     mark_turns(marking);

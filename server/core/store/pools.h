@@ -33,6 +33,7 @@ enum pool_kind {
     POOL_ABSENT,    /* 0 if one of its agents is down, 1 if all have stopped */
     POOL_HALT,      /* it has failed */
     POOL_OUT,       /* it has failed or is absent */
+    POOL_FAILED,    /* undrained members for which member_has_failed holds, whatever their `on_error` */
     POOL_REBOOTING, /* members whose host reboots: 1 if the member has no grant and is not drained, else 0 */
     POOL_GRANT,     /* the token; not those of plain JOB */
     POOL_PAUSE_END, /* the end of the pause after a run, which may have passed */

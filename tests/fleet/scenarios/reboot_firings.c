@@ -305,6 +305,72 @@ SCENARIO(short_reboots_do_not_excuse_a_firing_that_had_hours)
     expect_firing("backup", "03:00", "{'state': 'missed', 'reason': 'dependency'}");
 }
 
+/* `dump` waits for `load`, which takes 2 minutes. Host a dies meanwhile, and `peer` reboots. */
+static void lose_a_turn_beside_a_reboot(void)
+{
+    const char *yaml =
+        "jobs:\n- {job: dump, every: 10m, hosts: each, on_error: continue, after: load, shell: work 1s}\n";
+    start("peer", format("%s- {job: load, every: 10m, shell: work 2m}\n"
+                         "- {job: report, " NIGHTLY ", after: dump, window: 1h, shell: work 1s}\n",
+                         yaml));
+    struct agent *a = start("a", yaml);
+    advance_to("03:01");
+    agent_kill(a);
+    advance_to("03:05");
+    reboot_peer("patch", "03:06");
+    advance_to("03:11");
+    agent_launch(a);
+    advance_to("03:15");
+    expect_firing("dump@a", "03:10", SUCCEEDED);
+}
+
+SCENARIO(another_hosts_reboot_does_not_excuse_the_turn_of_a_host_that_is_down)
+{
+    lose_a_turn_beside_a_reboot();
+    expect_firing("dump@a", "03:00", "{'state': 'missed', 'reason': 'dependency'}");
+    expect_firing("report", "03:00", "{'state': 'open', 'pending_reason': 'dependency'}");
+}
+
+SCENARIO_WITH_FEATURE_VERSION(feature_version_7_excuses_the_turn_of_a_host_that_is_down, 7)
+{
+    lose_a_turn_beside_a_reboot();
+    expect_firing("dump@a", "03:00", EXCUSED);
+    expect_firing("report", "03:00", SUCCEEDED);
+}
+
+SCENARIO(a_reboot_does_not_excuse_a_firing_whose_ancestor_has_failed_or_is_absent)
+{
+    static const char *const roots[] = {"failed", "failed-turn", "absent", "absent-turn"};
+    const char *yaml = "jobs:\n- {job: failed, every: 10m, shell: fail 1s}\n"
+                       "- {job: failed-turn, every: 10m, hosts: each, on_error: continue, shell: fail 1s}\n";
+    for (size_t i = 0; i < sizeof roots / sizeof *roots; i++) {
+        yaml = format("%s- {job: %s-child, every: 10m, after: %s, shell: work 1s}\n"
+                      "- {job: %s-grandchild, every: 10m, after: %s-child, shell: work 1s}\n",
+                      yaml, roots[i], roots[i], roots[i], roots[i]);
+    }
+    agent_stop(start("a", "jobs: [{job: absent, every: 10m, shell: work 1s},"
+                          " {job: absent-turn, every: 10m, hosts: each, shell: work 1s}]"));
+    start("peer", yaml);
+    advance_to("03:05");
+    reboot_peer("patch", "03:06");
+    advance_to("03:11");
+    for (size_t i = 0; i < sizeof roots / sizeof *roots; i++) {
+        expect_firing(format("%s-child", roots[i]), "03:00", "{'state': 'missed', 'reason': 'dependency'}");
+        expect_firing(format("%s-grandchild", roots[i]), "03:00", "{'state': 'missed', 'reason': 'dependency'}");
+    }
+}
+
+SCENARIO(a_reboot_does_not_excuse_a_turn_that_a_failed_stage_holds_back)
+{
+    const char *yaml = "jobs: [{job: deploy, every: 10m, hosts: each, on_error: continue, stage: %d, shell: %s 1s}]";
+    start("a", format(yaml, 1, "fail"));
+    start("peer", format(yaml, 2, "work"));
+    advance_to("03:05");
+    reboot_peer("patch", "03:06");
+    advance_to("03:11");
+    expect_firing("deploy@peer", "03:00", "{'state': 'missed', 'reason': 'stage'}");
+}
+
 SCENARIO(a_long_series_of_reboots_does_not_hide_an_overdue_job)
 {
     start("peer", "jobs: [{job: backup, every: 10m, expected_every: 20m, skip_if: 'true', shell: work 1s}]");
