@@ -289,9 +289,9 @@ static bool job_is_crowded_out(const struct history *history, int index, struct 
     return false;
 }
 
-/* False: an excuse applies. */
+/* `finding` is of the probe at `probed_ms`. False: an excuse applies. */
 static bool advice_judge_effect(const struct verdict *verdict, const struct journal_entry *entry,
-                                const struct finding *finding)
+                                const struct finding *finding, int64_t probed_ms)
 {
     const struct history *history = verdict->history;
     const struct action *action = entry->action;
@@ -301,10 +301,14 @@ static bool advice_judge_effect(const struct verdict *verdict, const struct jour
     if (job != NONE) {
         effect_ms = time_max(effect_ms, job_find_backlog_end(&history->jobs[job], entry->at_ms));
     }
-    /* While a run of the job or of an ancestor is waiting or under way, the advice only shows it. Excuse: run-pending. */
+    /* While a run of the job or of an ancestor is waiting or under way, the advice only shows it. That run may have ended
+     * by the time the operator follows the advice. Excuse: run-pending. */
     int64_t awaited_ms = 0;
+    bool was_pending = false;
     if (action->verb == VERB_READ && action->job != NONE) {
         awaited_ms = job_find_backlog_end(&history->jobs[action->job], entry->at_ms);
+        was_pending =
+            awaited_ms > entry->at_ms || job_find_backlog_end(&history->jobs[action->job], probed_ms) > probed_ms;
     }
     size_t last = probes_search(history, time_add(time_max(effect_ms, awaited_ms), GRACE_MS));
     if (last == history->probe_count) {
@@ -320,7 +324,7 @@ static bool advice_judge_effect(const struct verdict *verdict, const struct jour
         return false;
     }
     const struct finding *left = probe_find_problem(&history->probes[last], finding->name);
-    bool has_moved_on = awaited_ms > entry->at_ms && strcmp(finding->next, left->next) != 0;
+    bool has_moved_on = was_pending && strcmp(finding->next, left->next) != 0;
     if (has_moved_on || (has_run && finding_is_another(history, finding, left)) ||
         (job != NONE && job_is_crowded_out(history, job, (struct span){entry->at_ms, history->probes[last].at_ms}))) {
         return false;
@@ -369,7 +373,7 @@ static void advice_judge_action(const struct verdict *verdict, const struct jour
     }
     counts->followed++;
     if (action->exit_code == 0 || action->verb == VERB_READ) {
-        counts->judged += advice_judge_effect(verdict, entry, finding);
+        counts->judged += advice_judge_effect(verdict, entry, finding, history->probes[next - 1].at_ms);
     } else if (finding_equals(finding, probe_find_problem(&history->probes[next], finding->name)) &&
                !advice_is_outdated(history, entry, history->probes[next - 1].at_ms)) {
         counts->judged++;

@@ -897,6 +897,15 @@ static void advise(struct builder *builder, int from, int to, const char *next)
     add_probes(builder, from, to, "failing", "exit_code")->findings->next = builder_copy_text(builder, next);
 }
 
+/* The operator reads the advice at minute 96 and follows it at 100. It is right only if the run was under way at 96. */
+static void run_ends_before_advice_is_followed(struct builder *builder, bool is_broken)
+{
+    add_run(builder, JOB, A, 60, is_broken ? 80 : 98, COMMAND_FAILED);
+    advise(builder, 90, 97, "baton history job");
+    add_advice(builder, 100, VERB_READ)->line = builder_copy_text(builder, "baton history job");
+    advise(builder, 101, END, "baton trigger job");
+}
+
 static void advice_revokes(struct builder *builder, bool is_broken)
 {
     add_run(builder, JOB, A, 60, 100, COMMAND_SUCCEEDED);
@@ -1168,6 +1177,7 @@ static const struct test_case cases[] = {
     CASE(advice_changes_nothing, "5.advice-does-not-clear", "cause-exit_code"),
     CASE(advice_changes_cause, "5.advice-does-not-clear", "changed"),
     CASE(fault_follows_advice, "5.advice-does-not-clear", "unchanged"),
+    CASE(run_ends_before_advice_is_followed, "5.advice-does-not-clear", "changed"),
     CASE(advice_revokes, "5.advice-kills-run", "next-is-revoke"),
     CASE(advice_triggers_waiting_job, "5.advice-runs-job-twice", "next-is-trigger"),
     CASE(advice_triggers_waiting_retry, "5.advice-runs-job-twice", "next-is-trigger"),
