@@ -216,6 +216,8 @@ info:
     | A freeze expires by the wall clock | Time without a leader postpones the end of every freeze. |
     | Lifting the freeze of a restore leaves a planned pause of `*` in force | The pause does not take its place. |
     | Forms, and an acquire without `holder` (node) | 400 |
+    | `GET /status`: `timetabled` (node) | `unknown_field` |
+    | Responses: `fleetlock` of a timetable (node) | Absent |
     | Release: `exit_code` decides the outcome if `outcome` is omitted (node) | `exit_code` does not affect the outcome. |
 
     ### Feature version 7 (release 0.7.0)
@@ -2570,6 +2572,11 @@ paths:
           description: Only jobs whose id contains this text, in any letter case.
           schema: {type: string, maxLength: 256}
           example: backup
+        - name: timetabled
+          in: query
+          description: Only jobs that have a timetable. The request then takes no longer if there are many other lock ids.
+          schema: {type: boolean, default: false}
+          example: false
         - name: changed_since
           in: query
           description: Only jobs whose `last_problem.at` is later.
@@ -4603,7 +4610,8 @@ components:
         status: 409
         code: lock_held
         detail: >-
-          The lock is held, so the schedule was not purged. Wait for its release, or revoke it with force.
+          The lock is held, so the job was not purged. Wait for its release. If its holder is certainly dead, free it with
+          baton revoke JOB --force --reason TEXT.
         holder: host-a
         token: 7
         remaining_ms: 612000
@@ -6664,6 +6672,11 @@ components:
         enforced:
           description: Whether the cluster assigns the current firing to every acquire without an occurrence.
           type: boolean
+        fleetlock:
+          description: >-
+            Only if the schedule id begins with `reboot.`. Whether this node serves the schedule as a FleetLock group.
+            FleetLock requests ignore the timetable, even if it is `enforced`.
+          type: boolean
         next_at:
           description: The next firing; null if there is none, or if the nodes have not agreed on the time yet.
           type: [string, "null"]
@@ -6763,6 +6776,7 @@ components:
         max_attempts: *timetable_max_attempts
         retry_delay_ms: *timetable_retry_delay_ms
         enforced: {$ref: "#/components/schemas/Timetable/properties/enforced"}
+        fleetlock: {$ref: "#/components/schemas/Timetable/properties/fleetlock"}
         next_at: {$ref: "#/components/schemas/Timetable/properties/next_at"}
         changed_age_ms: {$ref: "#/components/schemas/Timetable/properties/changed_age_ms"}
         declarers: {$ref: "#/components/schemas/Timetable/properties/declarers"}
@@ -7650,7 +7664,7 @@ components:
           maxLength: 256
         counts:
           description: >-
-            Jobs by state, within the API token's prefixes, `prefix` and `search`. The other parameters do not affect it.
+            Jobs by state, within the API token's prefixes, `prefix`, `search` and `timetabled`. The other parameters do not affect it.
           type: object
           additionalProperties: false
           required: [paused, no_host, stuck, failing, new, ok]

@@ -173,8 +173,9 @@ struct api_filter {
     uint32_t states; /* a bit for each of the route's states; 0: any */
     bool has_changed_since;
     int64_t changed_since_wall_ms;
-    struct slice search; /* these two of jobs only */
+    struct slice search; /* these three of jobs only */
     bool wants_detail;
+    bool only_timetabled;
     struct slice occurrence; /* these three of rounds only */
     struct slice before;
     bool wants_retries;
@@ -250,9 +251,10 @@ struct api_answer {
     /* Set before a list is rendered for whoever sees only a part of it: how many there are in all. */
     bool has_total;
     uint64_t total;
-    uint64_t now_ms;   /* set before a timetable is rendered: cluster time */
-    bool is_fleetlock; /* written as that protocol wants it */
-    bool is_text;      /* one line of plain text instead of JSON */
+    uint64_t now_ms;    /* set before a timetable is rendered: cluster time */
+    bool has_fleetlock; /* likewise: the node serves the FleetLock protocol */
+    bool is_fleetlock;  /* written as that protocol wants it */
+    bool is_text;       /* one line of plain text instead of JSON */
 };
 void api_answer_init(struct api_answer *answer);
 /* The same, for a request that was sent to this path (encoded). */

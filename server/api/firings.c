@@ -1,4 +1,5 @@
 /* firings: timetables and the records of the ledger as JSON, and what an acquire is told about them. */
+#include "api/fleetlock.h"
 #include "api/render.h"
 
 /* ---- the ledger ---- */
@@ -141,9 +142,10 @@ static void put_info(struct json_writer *json, const struct job_info *info)
     }
 }
 
-void render_timetable_members(struct json_writer *json, const struct timetable_view *view, uint64_t now_ms)
+void render_timetable_members(struct json_writer *json, const struct timetable_view *view,
+                              const struct api_answer *answer)
 {
-    int64_t age_ms = (int64_t)now_ms - view->changed_ms; /* a follower's estimate of now may lag */
+    int64_t age_ms = (int64_t)answer->now_ms - view->changed_ms; /* a follower's estimate of now may lag */
     render_definition_members(json, &view->plan);
     json_put_number_or_null(json, "changed_age_ms", view->has_changed, age_ms > 0 ? (uint64_t)age_ms : 0);
     put_declarers(json, "declarers", view, false);
@@ -154,19 +156,23 @@ void render_timetable_members(struct json_writer *json, const struct timetable_v
     put_firings(json, "triggers", view->triggers, view->n_triggers);
     put_info(json, &view->info);
     render_constraints(json, &view->constraints);
+    if (slice_begins(view->plan.schedule_id, slice_of(API_REBOOT_PREFIX))) {
+        json_put_flag(json, "fleetlock", answer->has_fleetlock && fleetlock_is_group(view->plan.schedule_id));
+    }
 }
 
-void render_timetable(struct json_writer *json, const char *key, const struct timetable_view *view, uint64_t now_ms)
+void render_timetable(struct json_writer *json, const char *key, const struct timetable_view *view,
+                      const struct api_answer *answer)
 {
     json_begin(json, key, '{');
-    render_timetable_members(json, view, now_ms);
+    render_timetable_members(json, view, answer);
     json_end(json, '}');
 }
 
 void api_render_timetable(const struct timetable_view *timetable, struct api_answer *answer)
 {
     struct json_writer json = answer_begin(answer, 200);
-    render_timetable_members(&json, timetable, answer->now_ms);
+    render_timetable_members(&json, timetable, answer);
     answer_end(&json);
 }
 
@@ -175,7 +181,7 @@ void api_render_timetables(const struct timetable_view *timetables, size_t n, bo
     struct json_writer json = answer_begin(answer, 200);
     json_begin(&json, "timetables", '[');
     for (size_t i = 0; i < n; i++) {
-        render_timetable(&json, NULL, &timetables[i], answer->now_ms);
+        render_timetable(&json, NULL, &timetables[i], answer);
     }
     json_end(&json, ']');
     json_put_text_or_null(&json, "next", more && n > 0 ? timetables[n - 1].plan.schedule_id : (struct slice){0});

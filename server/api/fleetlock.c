@@ -31,6 +31,13 @@ static bool group_is_valid(struct slice group)
     return group.len >= 1 && group.len <= GROUP_MAX;
 }
 
+bool fleetlock_is_group(struct slice schedule_id)
+{
+    const struct slice prefix = slice_of(API_REBOOT_PREFIX);
+    return slice_begins(schedule_id, prefix) &&
+           group_is_valid((struct slice){.base = schedule_id.base + prefix.len, .len = schedule_id.len - prefix.len});
+}
+
 /* An id is any text; a holder has no spaces, controls or other alphabets. Those bytes, and the '%' itself, so that no two
  * ids become one, are written as %XX. */
 static bool escape_id(struct slice id, struct arena *arena, struct slice *holder)

@@ -9,6 +9,9 @@
 
 bool fleetlock_is_path(struct slice path);
 
+/* Whether the schedule is reboot.GROUP, with a name that the protocol allows for a group. */
+bool fleetlock_is_group(struct slice schedule_id);
+
 /* Fills a request whose route is set from the body, or refuses it. */
 bool fleetlock_parse(const struct api_input *input, struct arena *arena, struct api_request *request,
                      struct api_answer *answer) MUST_CHECK;

@@ -226,6 +226,11 @@ static bool parse_detail(const struct api_pair *pair, struct api_request *reques
     return parse_flag(pair, &request->filter.wants_detail, answer);
 }
 
+static bool parse_timetabled(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
+{
+    return parse_flag(pair, &request->filter.only_timetabled, answer);
+}
+
 static bool parse_retries(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
     return parse_flag(pair, &request->filter.wants_retries, answer);
@@ -359,6 +364,7 @@ static const struct parameter parameters[] = {
     {"triggered", false, parse_triggered},
     {"search", false, parse_search},
     {"detail", false, parse_detail},
+    {"timetabled", false, parse_timetabled},
     {"purge", false, parse_purge},
     {"exit_code", false, parse_exit_code},
     {"message", false, parse_message},

@@ -354,7 +354,8 @@ static const char *firing_detail(const struct api_request *request, const struct
                "no holder.";
     }
     if (outcome->code == OUTCOME_LOCK_HELD && request->purges) {
-        return "The lock is held, so the job was not purged. Wait for its release, or revoke it with force.";
+        return "The lock is held, so the job was not purged. Wait for its release. If its holder is certainly dead, "
+               "free it with baton revoke JOB --force --reason TEXT.";
     }
     if (outcome->notes.refused_wall_ms != 0) {
         return "By the cluster's clock, it is too early or too late to start this firing. Compare this host's clock "

@@ -41,8 +41,8 @@ void api_join_results(struct buffer *results, struct buffer *more)
     *more = (struct buffer){0};
 }
 
-static void render_done(const struct api_request *request, const struct outcome *outcome, uint64_t now_ms,
-                        struct json_writer *json)
+static void render_done(const struct api_request *request, const struct outcome *outcome,
+                        const struct api_answer *answer, struct json_writer *json)
 {
     switch (request->command.kind) {
     case COMMAND_ACQUIRE:
@@ -93,7 +93,7 @@ static void render_done(const struct api_request *request, const struct outcome 
         return;
     case COMMAND_PUT_TIMETABLE:
     case COMMAND_DELETE_TIMETABLE:
-        render_timetable_members(json, outcome->timetable, now_ms);
+        render_timetable_members(json, outcome->timetable, answer);
         if (request->command.kind == COMMAND_DELETE_TIMETABLE) {
             json_put_flag(json, "deleted", outcome->is_timetable_gone);
         }
@@ -167,7 +167,7 @@ void api_render_outcome(const struct api_request *request, const struct outcome 
         render_text_grant(outcome, status, answer);
     } else {
         struct json_writer json = answer_begin(answer, status);
-        render_done(request, outcome, answer->now_ms, &json);
+        render_done(request, outcome, answer, &json);
         answer_end(&json);
     }
     if (is_acquire) {
@@ -223,7 +223,7 @@ void api_render_schedule(const struct policy_view *policy, const struct run_view
     json_put_flag(&json, "overdue", policy->overdue_ms != UINT64_MAX && answer->now_ms >= policy->overdue_ms);
     put_statistics(&json, statistics, &policy->policy);
     if (timetable != NULL) {
-        render_timetable(&json, "timetable", timetable, answer->now_ms);
+        render_timetable(&json, "timetable", timetable, answer);
     }
     answer_end(&json);
 }
@@ -279,7 +279,7 @@ void api_render_schedules(const struct api_schedules *page, struct api_answer *a
         render_schedule_members(&json, &page->policies[i]);
         if (t < page->n_timetables &&
             slice_equal(page->timetables[t].plan.schedule_id, page->policies[i].schedule_id)) {
-            render_timetable(&json, "timetable", &page->timetables[t++], answer->now_ms);
+            render_timetable(&json, "timetable", &page->timetables[t++], answer);
         }
         json_end(&json, '}');
     }

@@ -31,8 +31,10 @@ void render_list_end(struct json_writer *json, const struct api_answer *answer);
 void render_firing_members(struct json_writer *json, const struct firing_view *firing);
 void render_definition_members(struct json_writer *json, const struct timetable_plan *plan);
 /* `now_ms` is cluster time. */
-void render_timetable_members(struct json_writer *json, const struct timetable_view *view, uint64_t now_ms);
-void render_timetable(struct json_writer *json, const char *key, const struct timetable_view *view, uint64_t now_ms);
+void render_timetable_members(struct json_writer *json, const struct timetable_view *view,
+                              const struct api_answer *answer);
+void render_timetable(struct json_writer *json, const char *key, const struct timetable_view *view,
+                      const struct api_answer *answer);
 const char *declaration_detail(enum declaration_status status); /* why it was not stored; NULL: it was */
 /* What the response to an acquire says about its firing, granted or not. */
 void render_acquire_notes(struct json_writer *json, const struct api_request *request, const struct outcome *outcome);

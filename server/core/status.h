@@ -433,12 +433,13 @@ struct status_filter {
     bool wants_notes;
 };
 
-/* A walk in the order of ids. The table may change between its steps, or be another one. Set the first four members, and zero
+/* A walk in the order of ids. The table may change between its steps, or be another one. Set the first five members, and zero
  * the rest. */
 struct status_scan {
-    const struct permit *permit; /* these three choose the jobs that are counted */
+    const struct permit *permit; /* these four choose the jobs that are counted */
     struct slice prefix;
-    struct slice search; /* part of the id, in any letter case */
+    struct slice search;  /* part of the id, in any letter case */
+    bool only_timetabled; /* the scan then never visits a schedule without a timetable, except in a rolling job */
     struct status_filter filter;
     uint64_t counts[JOB_STATES];
     int64_t quiet_since_wall_ms; /* no job that was counted has a later last problem; 0: none has one */
@@ -466,7 +467,7 @@ struct status_match {
 /* Counts up to about a hundred schedules. True: it has stopped early, at a job that the filter selects. */
 bool status_scan_step(struct lock_table *table, struct status_scan *scan, struct status_time now,
                       struct status_match *match);
-/* The same in the order of memory, and without `prefix`. It takes nanoseconds for an unchanged job, so that many locks don't make
+/* The same in the order of memory, and without `prefix` and `only_timetabled`. It takes nanoseconds for an unchanged job, so that many locks don't make
  * a scrape of the metrics slow. */
 bool status_count_step(struct lock_table *table, struct status_scan *scan, struct status_time now,
                        struct status_match *match);

@@ -292,6 +292,7 @@ static void request_show(struct request *request)
     struct api_answer answer;
     api_answer_init(&answer);
     answer.now_ms = replica_now_estimate_ms(request->service->replica);
+    answer.has_fleetlock = request->service->options.has_fleetlock;
     count_list(request, table, &answer);
     render_read(request, table, &answer);
     request_answer(request, &answer);

@@ -229,6 +229,7 @@ static void page_begin(struct job_page *page, const struct request *request, int
         (struct status_scan){.permit = token_permit(request->token),
                              .prefix = parsed->list.prefix,
                              .search = parsed->filter.search,
+                             .only_timetabled = parsed->filter.only_timetabled,
                              .filter = {.states = parsed->filter.states != 0 ? parsed->filter.states : JOB_STATES_ALL,
                                         .after_id = parsed->list.after_id,
                                         .problem_wall_ms = parsed->filter.has_changed_since ? since_ms : 0,

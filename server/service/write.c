@@ -292,6 +292,7 @@ static void request_answer_outcome(struct request *request, const struct outcome
     request_init_answer(request, &answer);
     if (outcome->timetable != NULL) {
         answer.now_ms = replica_now_estimate_ms(request->service->replica);
+        answer.has_fleetlock = request->service->options.has_fleetlock;
     }
     request_render_outcome(request, outcome, &answer);
     if (request->parsed.route == API_RENEW_BATCH && outcome->code == OUTCOME_DONE &&

@@ -61,6 +61,7 @@ def test_status_names_each_job_with_its_cause() -> None:
         ("state=ok,paused&limit=1", [paused], paused),
         (f"state=ok,paused&limit=1&after={paused}", [report], None),
         ("search=.REP", [report], None),
+        ("timetabled=true", [backup, paused], None),
         ("changed_since=2020-01-01T00:00:00Z", [backup], None),
         (f"changed_since={failing['since']}", [], None),
     ):
@@ -164,7 +165,7 @@ def test_a_rolling_job_is_one_job_with_rounds() -> None:
         page = done(node.request("GET", "/status?detail=true"))
         equal((ids_of(page), page["counts"]), (["db", "db.dump", "db@not-a-member", "web.logs"], NONE | {"failing": 1, "new": 3}), "jobs")
         for query, ids in (("limit=1", ["db"]), ("limit=1&after=db", ["db.dump"]), ("search=LOG", ["web.logs"]), ("prefix=db.", ["db.dump"]),
-                           ("changed_since=2020-01-01T00:00:00Z", ["db"])):  # fmt: skip
+                           ("changed_since=2020-01-01T00:00:00Z", ["db"]), ("timetabled=true&limit=2", ["db", "db.dump"])):  # fmt: skip
             equal(ids_of(done(node.request("GET", f"/status?{query}"))), ids, query)
         shown, text = page["jobs"][0], "1 of 4; h2 failed: exit code 3; h3 waiting: halted; h4 skipped"
         equal(shown["cause"]["text"], "The job is halted because a run failed on h2 with exit code 3.", "cause")

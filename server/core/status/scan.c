@@ -9,6 +9,7 @@
 #include "core/status/derive.h"
 #include "core/store/freezes.h"
 #include "core/store/index.h"
+#include "core/store/pools.h"
 #include "core/store/slab.h"
 
 #define CLOCK_SHIFT_MS 500 /* an entry ends twice this much early */
@@ -227,11 +228,17 @@ static void rolling_visit(void *arg, struct derivation *derivation, uint32_t slo
     }
 }
 
-static void rolling_begin(struct status_scan *scan, struct slice job)
+static bool rolling_has_timetable(const struct lock_table *table, struct slice job)
+{
+    return pool_first(table, pool_of(POOL_TIMED, job), 0) != NULL || table_find_timetable(table, job) != NULL;
+}
+
+static void rolling_begin(const struct lock_table *table, struct status_scan *scan, struct slice job)
 {
     name_copy_set(&scan->last, job);
     memset(&scan->rolling, 0, sizeof scan->rolling);
-    if (permit_covers(scan->permit, job) && id_contains(job, scan->search)) {
+    if (permit_covers(scan->permit, job) && id_contains(job, scan->search) &&
+        (!scan->only_timetabled || rolling_has_timetable(table, job))) {
         scan->rolling.walk.job = scan->last;
     }
 }
@@ -288,7 +295,8 @@ bool status_scan_step(struct lock_table *table, struct status_scan *scan, struct
     const struct slice rolling = job_next_rolling(table, prefix, name_copy_get(&scan->last));
     bool has_rolling = has_range && slice_is_present(rolling) && slice_begins(rolling, prefix);
     struct table_cursor at = {.table = table};
-    const struct table_node *node = table_seek_after(&table->index.by_id, prefix, name_copy_get(&scan->last), &at);
+    const struct ordered *set = scan->only_timetabled ? &table->index.timetables : &table->index.by_id;
+    const struct table_node *node = table_seek_after(set, prefix, name_copy_get(&scan->last), &at);
     for (size_t n = 1; has_range && node_is_in_range(table, node, prefix); node = table_next(&at), n++) {
         if (has_rolling && slice_compare(schedule_id(table_schedule(table, node)), rolling) >= 0) {
             break;
@@ -300,7 +308,7 @@ bool status_scan_step(struct lock_table *table, struct status_scan *scan, struct
         }
     }
     if (has_rolling) {
-        rolling_begin(scan, rolling);
+        rolling_begin(table, scan, rolling);
         return false;
     }
     scan->is_done = scan->permit == NULL || ++scan->range == scan->permit->n_prefixes;
@@ -317,7 +325,7 @@ bool status_count_step(struct lock_table *table, struct status_scan *scan, struc
     const struct slice rolling =
         scan->slot == 0 ? job_next_rolling(table, slice_of(""), name_copy_get(&scan->last)) : slice_of(NULL);
     if (slice_is_present(rolling)) {
-        rolling_begin(scan, rolling);
+        rolling_begin(table, scan, rolling);
         return false;
     }
     bool sees_all = permit_covers_all(scan->permit);

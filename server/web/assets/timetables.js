@@ -14,6 +14,7 @@ import { duration, fromNow, moment } from "./clock.js";
  * @property {number} max_attempts
  * @property {number} retry_delay_ms
  * @property {boolean} enforced
+ * @property {boolean} [fleetlock]
  * @property {string | null} next_at
  * @property {string[]} declarers
  * @property {string[]} conflicts
@@ -84,9 +85,10 @@ export function timetableFacts(timetable) {
     const { window_ms: windowMs, retry_delay_ms: delayMs, conflicts, last_unplanned: unplanned } = timetable;
     const isManual = timetable.cron === "@manual";
     const never = isManual ? "none: only a trigger starts the job" : timetable.cron?.startsWith("@at") ? "none: its only firing has passed" : "";
+    const effect = timetable.fleetlock ? ", ignored by FleetLock" : timetable.enforced ? ", enforced" : "";
     /** @type {[string, string][]} */
     const facts = [
-        ["Timetable", timetableText(timetable) + (timetable.enforced ? ", enforced" : "")],
+        ["Timetable", timetableText(timetable) + effect],
         ["Next firing", timetable.next_at === null ? never : `${moment(timetable.next_at)} (${fromNow(timetable.next_at)})`],
         ["Start window", windowMs !== null ? duration(windowMs) : isManual ? "" : "until the next firing"],
         ["Attempts", timetable.max_attempts + (delayMs > 0 ? `, at least ${duration(delayMs)} apart` : "")],
