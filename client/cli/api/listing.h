@@ -4,13 +4,15 @@
 
 #include "cli/api/request.h"
 
-/* A cursor over one list. Set the first five members, and zero the rest. */
+/* A cursor over one list. Set the first six members, and zero the rest. */
 struct pages {
     struct request *request;
     char *path;           /* owned */
     const char *key;      /* of the array in each page */
     bool is_optional;     /* a server without this route has an empty list */
     bool has_empty_pages; /* the server bounds its scan, so more may follow an empty page */
+    /* A boolean query parameter that only saves work, or NULL. An older node rejects it, and is then asked for all rows. */
+    const char *optional_filter;
 
     json_t *page;  /* NULL before the first */
     size_t at;     /* index of the current row in it */

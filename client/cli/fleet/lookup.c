@@ -30,12 +30,16 @@ json_t *field_instant_new(int64_t at_s)
     return json_string(instant);
 }
 
-bool lookup_list(struct pages *pages, struct request *request, const struct collection *collection, const char *states,
-                 const char *prefix)
+static struct pages pages_of(struct request *request, const struct collection *collection)
 {
     char *path = request_query_number(request_path(collection->path, "", ""), "limit", PAGE_ROWS);
-    *pages = (struct pages){.request = request, .key = collection->key, .is_optional = true, .has_empty_pages = true};
-    pages->path = request_query(request_query(path, "state", states), "prefix", prefix);
+    return (struct pages){.request = request, .path = path, .key = collection->key, .has_empty_pages = true};
+}
+
+static bool first_page_load(struct pages *pages)
+{
+    struct request *request = pages->request;
+    pages->is_optional = true;
     (void)pages_peek(pages);
     pages->is_optional = false;
     if (pages->page == NULL && request->code == 0) {
@@ -47,6 +51,21 @@ bool lookup_list(struct pages *pages, struct request *request, const struct coll
         request_fail(request, EXIT_UNAVAILABLE);
     }
     return request->code == 0;
+}
+
+bool lookup_list(struct pages *pages, struct request *request, const struct collection *collection, const char *states,
+                 const char *prefix)
+{
+    *pages = pages_of(request, collection);
+    pages->path = request_query(request_query(pages->path, "state", states), "prefix", prefix);
+    return first_page_load(pages);
+}
+
+bool lookup_timetabled_jobs(struct pages *pages, struct request *request)
+{
+    *pages = pages_of(request, &collection_jobs);
+    pages->optional_filter = "timetabled";
+    return first_page_load(pages);
 }
 
 void lookup_suggest(struct request *request, const struct collection *collection, const char *sentence)

@@ -95,7 +95,7 @@ static int64_t default_until_s(const json_t *job, int64_t now_s)
     return until_s;
 }
 
-/* Reads all jobs, because those outside the prefix compete for slots too. */
+/* Reads all jobs that have a timetable, because those outside the prefix compete for slots too. */
 static void next_show(struct request *request, struct forecast_options options, uint64_t span_ms, uint64_t limit)
 {
     json_t *named = options.id != NULL ? lookup_call(request, &collection_jobs, "GET", "", NULL) : NULL;
@@ -103,7 +103,7 @@ static void next_show(struct request *request, struct forecast_options options, 
         return;
     }
     struct pages pages;
-    (void)lookup_list(&pages, request, &collection_jobs, NULL, NULL);
+    (void)lookup_timetabled_jobs(&pages, request);
     if (!datetime_parse(result_string(pages.page, "now"), &options.now_s)) {
         options.now_s = time(NULL);
     }
