@@ -3,6 +3,7 @@
 import os
 
 from harness import ROOT, Cluster, check, equal, unique, wait_for
+from program import Client
 from test_backup import new_node, restore, save
 from test_contract import problem
 from test_tokens import Guarded, TokenFile
@@ -60,6 +61,27 @@ def test_who_dies_is_freed_by_an_admin_and_a_freeze_stops_all():
         equal(ask(node, UNLOCK, "g", "next").status, 200, "back")
         node.request("PUT", "/freezes/reboot.*", {"reason": "release day", "actor": "ops", "ttl_ms": 60000})
         error(ask(node, LOCK, "g", "next"), 409, "frozen")
+
+
+def test_a_timetable_of_a_reboot_group_gets_a_warning():
+    window = ("--cron", "0 3 * * *", "--window", "2h", "--enforced")
+    with Cluster(size=1) as cluster:
+        (node,) = cluster.start().nodes
+        client = Client(node)
+        check("enforced\tyes" in client.done("schedule", "set", "reboot.early", *window), "an ordinary job without --fleetlock")
+        node.kill()
+        node.flags.append("--fleetlock")
+        node.start().wait_ready()
+        equal(ask(node, LOCK, "used", "m").status, 200, "granted")
+        for group in ("reboot.new", "reboot.used"):
+            code, out, error = client.run("schedule", "set", group, *window)
+            check(code == 0 and "FleetLock ignores timetables" in error and "enforced" not in out, f"{group}: {out} {error}")
+        shown = client.done("schedule", "get", "reboot.early")
+        check("FleetLock ignores" in shown and "enforced" not in shown, shown)
+        equal([row["fleetlock"] for row in node.request("GET", "/timetables").json["timetables"]], [True] * 3, "in the API")
+        client.done("schedule", "set", "reboot.used", "--slots", "2")
+        for job in ("rebooted", "reboot.no_group"):
+            check("enforced\tyes" in client.done("schedule", "set", job, *window), job)
 
 
 def test_it_is_off_unless_asked_for():

@@ -13,6 +13,7 @@ const struct show_field timetable_record_fields[] = {
     {"timetable attempts", "max_attempts", SHOW_NUMBER, false},
     {"retry delay", "retry_delay_ms", SHOW_DURATION, false},
     {"enforced", "enforced", SHOW_YES, false},
+    {"warning", "warning", SHOW_TEXT, false},
     {"constraints", "constraints", SHOW_TEXT, false},
     {"next firing", "next_at", SHOW_INSTANT, false},
     {"last firing", "last_firing", SHOW_TEXT, false},
@@ -96,6 +97,10 @@ json_t *timetable_summary(const struct output *output, json_t *timetable)
     flatten_object(output, summary, "last_unplanned", unplanned);
     if (json_is_object(json_object_get(summary, "constraints"))) {
         flatten_object(output, summary, "constraints", constraints_parts);
+    }
+    if (json_is_true(json_object_get(timetable, "fleetlock"))) {
+        (void)json_object_del(summary, "enforced");
+        text_set(summary, "warning", "FleetLock ignores this timetable");
     }
     flatten_array(summary, "declarers");
     flatten_array(summary, "conflicts");

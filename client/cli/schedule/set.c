@@ -1,4 +1,5 @@
 /* baton schedule set: replaces the policy, the timetable, or both. */
+#include <string.h>
 #include <time.h>
 
 #include "base/run_defaults.h"
@@ -6,6 +7,8 @@
 #include "shared/system/errors.h"
 #include "shared/time/duration.h"
 #include "shared/time/timetable.h"
+
+#define FLEETLOCK_PREFIX "reboot."
 
 struct policy_options {
     uint64_t estimate_ms, margin_ms, max_ttl_ms, min_hold_ms, expected_every_ms;
@@ -209,6 +212,17 @@ static json_t *part_replace(struct request *request, const char *route, const js
     return after;
 }
 
+/* A node before 0.8.0 does not say whether it serves FleetLock, so the name alone decides. */
+static void fleetlock_warn(const char *schedule, const json_t *timetable)
+{
+    if (strncmp(schedule, FLEETLOCK_PREFIX, strlen(FLEETLOCK_PREFIX)) == 0 &&
+        !json_is_false(json_object_get(timetable, "fleetlock"))) {
+        command_complain("warning: FleetLock ignores timetables, so its machines can still reboot at any hour. To hold "
+                         "them back, use baton pause %s. To remove the timetable, use baton schedule rm %s --timetable",
+                         schedule, schedule);
+    }
+}
+
 /* Without any option, the policy is reset to the defaults. */
 static void write_parts(struct request *request, const json_t *policy, const json_t *timetable)
 {
@@ -222,6 +236,9 @@ static void write_parts(struct request *request, const json_t *policy, const jso
     }
     if (sets_timetable && request->code == 0) {
         new_timetable = part_replace(request, "/timetable", timetable, timetable_resets);
+    }
+    if (new_timetable != NULL) {
+        fleetlock_warn(request->arguments.list[0], new_timetable);
     }
     if (request->code == 0) {
         schedule_print(request, new_policy, new_timetable);
