@@ -65,6 +65,7 @@ add_library(baton_command STATIC
     format/timetable_summary.c
     schedule/get.c
     schedule/list.c
+    schedule/purge_prefix.c
     schedule/rm.c
     schedule/set.c)
 target_link_libraries(baton_command PUBLIC baton_adopt baton_authority baton_backup baton_run baton_setup)

@@ -123,10 +123,21 @@ def test_next_merges_firings_and_marks_meetings() -> None:
 
 @marks.unsanitized
 @marks.old_release
+def test_next_and_schedule_work_with_the_last_release() -> None:
+    with server(released("0.7.0")) as endpoint:
+        client = Client(BATON_ENDPOINT=endpoint)
+        check("FleetLock" in client.run("schedule", "set", "reboot.shop", "--every", "1d")[2], "the node does not say whether it serves FleetLock")
+        client.done("release", "reboot.old", client.done("acquire", "reboot.old", "--ttl", "1m").strip(), "--exit-code", "0")
+        equal([firing["id"] for firing in client.json("next")["firings"]], ["reboot.shop"], "the node rejects the filter")
+        equal(client.json("schedule", "rm", "reboot.*", "--purge"), {"prefix": "reboot.", "purged": 1, "kept": 1}, "a purge by prefix")
+
+
+@marks.unsanitized
+@marks.old_release
 def test_an_older_cluster_is_named() -> None:
     with server(released("0.4.0")) as endpoint:
         Client(BATON_ENDPOINT=endpoint).done("pause", "x", "--for", "1h")
         Client(BATON_ENDPOINT=endpoint).done("resume", "x")
         verbs = ("stop x", "resume x --halt", "trigger x --force", "trigger x --firing monday")
-        for command in (*verbs, "status", "status x", "next", "hosts", "hosts x", "drain x", "undrain x", "host rm x"):
+        for command in (*verbs, "status", "status x", "next", "hosts", "hosts x", "drain x", "undrain x", "host rm x", "schedule rm x* --purge"):
             check("upgrade all nodes" in Client(BATON_ENDPOINT=endpoint).refused(*command.split()), command)

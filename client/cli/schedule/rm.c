@@ -1,10 +1,12 @@
 /* baton schedule rm: removes one part of a schedule, or all of it. */
+#include <stdlib.h>
+#include <string.h>
+
 #include "cli/api/rolling.h"
 #include "cli/schedule/schedule.h"
 #include "lib/result.h"
 #include "shared/system/errors.h"
-
-#define PURGE_ROUTE "?purge=true"
+#include "shared/system/system.h"
 
 struct removal {
     bool timetable;
@@ -95,6 +97,22 @@ static void remove_part(struct request *request, const char *schedule, const str
     json_decref(response);
 }
 
+static void remove_by_pattern(struct request *request, const char *pattern, const struct removal *removal)
+{
+    size_t prefix_len = strcspn(pattern, "*");
+    if (!removal->purge) {
+        command_complain("'PREFIX*' works only with --purge: otherwise name one job");
+        request_fail(request, EXIT_USAGE);
+    } else if (prefix_len == 0 || pattern[prefix_len + 1] != 0) {
+        command_complain("* must follow a prefix and end the name, as in 'request-*'");
+        request_fail(request, EXIT_USAGE);
+    } else {
+        char *prefix = system_require(strndup(pattern, prefix_len));
+        schedule_purge_prefix(request, prefix);
+        free(prefix);
+    }
+}
+
 int schedule_rm(int argc, char **argv)
 {
     struct request request;
@@ -115,13 +133,20 @@ int schedule_rm(int argc, char **argv)
         .arguments = "JOB",
         .about = "Removes the policy of a job, so that the defaults apply. Locks, runs and the timetable remain.\n"
                  "It also ends the note about a job that was removed from all hosts.\n"
-                 "The options cover all hosts of a rolling job. baton schedule delete is an alias.",
-        .example = "baton schedule rm nightly\nbaton schedule rm nightly --purge",
+                 "The options cover all hosts of a rolling job. baton schedule delete is an alias.\n"
+                 "\n"
+                 "With --purge, JOB can be 'PREFIX*'. The jobs that begin with PREFIX are then purged one by one,\n"
+                 "except rolling jobs and those with a timetable, a policy, an agent or a held lock. The command\n"
+                 "prints how many it purged and kept. After an interruption, run it again.",
+        .example =
+            "baton schedule rm nightly\nbaton schedule rm nightly --purge\nbaton schedule rm 'request-*' --purge",
         .options = options};
     if (request_open(&request, &usage, argc, argv)) {
         if (removal.timetable + removal.occurrences + removal.purge > 1) {
             command_complain("give only one of --timetable, --occurrences and --purge (see baton schedule rm --help)");
             request_fail(&request, EXIT_USAGE);
+        } else if (strchr(request.arguments.list[0], '*') != NULL) {
+            remove_by_pattern(&request, request.arguments.list[0], &removal);
         } else {
             remove_part(&request, request.arguments.list[0], &removal);
         }

@@ -5,10 +5,15 @@
 
 #include "cli/api/request.h"
 
+#define PURGE_ROUTE "?purge=true"
+
 int schedule_set(int argc, char **argv);
 int schedule_get(int argc, char **argv);
 int schedule_list(int argc, char **argv);
 int schedule_rm(int argc, char **argv);
+
+/* baton schedule rm 'PREFIX*' --purge. `prefix` is not empty, and lacks the star. */
+void schedule_purge_prefix(struct request *request, const char *prefix);
 
 /* Prints a schedule as one record or JSON object. Either part may be NULL. Releases both references. */
 void schedule_print(struct request *request, json_t *policy, json_t *timetable);
