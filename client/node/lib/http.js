@@ -9,6 +9,7 @@ const tls = require("node:tls");
 const { now } = require("./clock.js");
 const { messageOf } = require("./errors.js");
 const { TunnelAgent, through } = require("./proxy.js");
+const { Resolver } = require("./resolver.js");
 
 const MAX_RESPONSE_BYTES = 4 << 20;
 const CONTINUE_TIMEOUT_MS = 500;
@@ -113,13 +114,14 @@ function failureOf(error, { proxy }) {
 /**
  * Tries a handshake. Nothing is sent over the connection, so any certificate will do.
  * @param {URL} url
+ * @param {net.LookupFunction} lookup
  * @param {AbortSignal} signal
  * @returns {Promise<boolean>}
  */
-function speaksTls(url, signal) {
+function speaksTls(url, lookup, signal) {
     const host = url.hostname.replace(/^\[|\]$/g, "");
     return new Promise((resolve) => {
-        const socket = tls.connect({ host, port: Number(url.port || 80), servername: net.isIP(host) ? undefined : host });
+        const socket = tls.connect({ host, port: Number(url.port || 80), servername: net.isIP(host) ? undefined : host, lookup });
         const end = (/** @type {boolean} */ result) => {
             resolve(result);
             socket.destroy();
@@ -134,6 +136,7 @@ function speaksTls(url, signal) {
 class Connections {
     #http = new http.Agent({ keepAlive: true });
     #https = new TunnelAgent({ keepAlive: true });
+    #resolver = new Resolver();
 
     /** @param {import("./config.js").Config} config */
     constructor(config) {
@@ -159,7 +162,8 @@ class Connections {
             ...(request.key && { "idempotency-key": request.key }),
             ...(onContinue && { expect: "100-continue" }),
         };
-        const options = { method: request.method, headers, ...(endpoint.proxy && through(url, endpoint.proxy, headers, signal)) };
+        const { lookup } = this.#resolver;
+        const options = { method: request.method, headers, lookup, ...(endpoint.proxy && through(url, endpoint.proxy, headers, signal)) };
         return new Promise((resolve, reject) => {
             const outgoing = url.protocol === "https:"
                 ? https.request(url, { ...options, agent: this.#https, ca: this.config.ca() })
@@ -172,7 +176,7 @@ class Connections {
             outgoing.on("error", reject).on("close", () => clearTimeout(timer));
         }).catch(async (error) => {
             const failure = failureOf(error, endpoint);
-            if (failure.dropped && request.probesTls && url.protocol === "http:" && !signal.aborted && (await speaksTls(url, signal))) {
+            if (failure.dropped && request.probesTls && url.protocol === "http:" && !signal.aborted && (await speaksTls(url, lookup, signal))) {
                 return { why: "the server expects TLS: use https://", wrong: "wrong_scheme" };
             }
             return failure;

@@ -75,7 +75,7 @@ class TunnelAgent extends https.Agent {
         }
         const { proxy, target, signal } = options.tunnel;
         const { headers, ...address } = proxyOptions(proxy);
-        http.request({ ...address, method: "CONNECT", path: target, headers: { ...headers, host: target }, agent: false, signal })
+        http.request({ ...address, method: "CONNECT", path: target, headers: { ...headers, host: target }, agent: false, signal, lookup: options.lookup })
             .on("connect", (response, socket) => {
                 if (response.statusCode === 200) {
                     done(null, tls.connect({ socket, host: options.host, servername: options.servername, ca: options.ca }));
