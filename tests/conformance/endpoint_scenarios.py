@@ -99,6 +99,7 @@ def test_an_unknown_host_name(driver: Driver) -> None:
     port = shared_node().http_port
     with NameServer() as names:
         driver = Driver([*names.prefix, *driver.command])
+        names.failing.add("servfail.invalid")
         unknown = driver.start(f"typo.invalid:{port}", "job", timeout_ms=2500)
         failing = driver.start(f"servfail.invalid:{port}", "job", timeout_ms=2500)
         late = driver.start(f"pod.invalid:{port}", unique("job"))

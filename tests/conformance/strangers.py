@@ -83,28 +83,42 @@ class NameHandler(socketserver.DatagramRequestHandler):
             labels.append(self.rfile.read(length).decode())
         wants_ipv4 = self.rfile.read(4)[:2] == b"\0\1"
         name, question = ".".join(labels), self.packet[12 : self.rfile.tell()]
-        code = 0 if name in self.server.known else 2 if labels[0] == "servfail" else 3  # NOERROR, SERVFAIL, NXDOMAIN
+        if name in self.server.silent:
+            self.server.resumed.wait()
+        code = 2 if name in self.server.failing else 0 if name in self.server.known else 3  # SERVFAIL, NOERROR, NXDOMAIN
         record = struct.pack("!HHHIH4s", 0xC00C, 1, 1, 0, 4, socket.inet_aton("127.0.0.1")) if code == 0 and wants_ipv4 else b""
         self.wfile.write(header[:2] + struct.pack("!5H", 0x8180 | code, 1, bool(record), 0, 0) + question + record)
         self.server.asked.add(name)
 
 
-class NameServer(socketserver.UDPServer):
-    """The only DNS server of a command that starts with `prefix`. The `known` names are 127.0.0.1, and servfail.* fails temporarily."""
+class NameServer(socketserver.ThreadingUDPServer):
+    """The only DNS server of a command that starts with `prefix`.
+
+    The `known` names are 127.0.0.1, the `failing` ones fail temporarily, and the `silent` ones get no answer until `resume`.
+    The command's resolver waits longer for an answer than any test does."""
 
     def __init__(self) -> None:
         marks.require_root()
         address = "127.53.{}.{}".format(*divmod(harness.free_port(), 256))  # the port is fixed, so the address is unique
         super().__init__((address, 53), NameHandler)
         self.known: set[str] = set()
+        self.failing: set[str] = set()
+        self.silent: set[str] = set()
+        self.resumed = threading.Event()
         self.asked: set[str] = set()
         self.prefix: list[str] = []
-        for target, text in (("/etc/resolv.conf", f"nameserver {address}\nsearch .\n"), ("/etc/nsswitch.conf", "hosts: files dns\n")):
+        resolv_conf = f"nameserver {address}\nsearch .\noptions timeout:30 attempts:5\n"
+        for target, text in (("/etc/resolv.conf", resolv_conf), ("/etc/nsswitch.conf", "hosts: files dns\n")):
             source = pathlib.Path(harness.ROOT, harness.unique("etc"))
             source.write_text(text, encoding="ascii")
             self.prefix += with_mount(str(source), target)
         threading.Thread(target=self.serve_forever, args=(0.05,), daemon=True).start()
 
+    def resume(self) -> None:
+        """Answers the queries for silent names. A lookup in progress may keep a program from exiting."""
+        self.resumed.set()
+
     def __exit__(self, *_: object) -> None:
+        self.resume()
         self.shutdown()
         self.server_close()

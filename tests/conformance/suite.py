@@ -5,10 +5,12 @@ import fcntl
 import functools
 import inspect
 import pathlib
-from collections.abc import Callable, Iterator
+from collections.abc import Callable, Collection, Iterator, Sequence
+from types import ModuleType
 
 import endpoint_scenarios
 import marks
+import name_scenarios
 import package_scenarios
 import retry_scenarios
 import rolling_scenarios
@@ -17,10 +19,14 @@ from call import Driver
 
 HERE = pathlib.Path(__file__).resolve().parent
 REPOSITORY = HERE.parents[1]
+LIBRARY_SCENARIOS = (scenarios, endpoint_scenarios, name_scenarios, retry_scenarios, rolling_scenarios)
+PACKAGE_SCENARIOS = (*LIBRARY_SCENARIOS, package_scenarios)
 
 
-def register(module: dict, command: Callable[[], list[str]], is_package: bool = True) -> None:
-    """Defines a test in `module` for each scenario. `command` returns the command line of the language's driver."""
+def register(module: dict, command: Callable[[], list[str]], sources: Sequence[ModuleType] = PACKAGE_SCENARIOS, without: Collection[str] = ()) -> None:
+    """Defines a test in `module` for each scenario of `sources` that `without` does not name.
+
+    `command` returns the command line of the language's driver."""
     command = functools.cache(command)
 
     def as_test(scenario: Callable[[Driver], str | None]) -> marks.Function:
@@ -30,9 +36,9 @@ def register(module: dict, command: Callable[[], list[str]], is_package: bool = 
         test.__module__ = module["__name__"]
         return marks.takes(marks.of(scenario).seconds)(marks.long(test) if marks.of(scenario).long else test)
 
-    for source in (scenarios, endpoint_scenarios, retry_scenarios, rolling_scenarios, *([package_scenarios] if is_package else [])):
+    for source in sources:
         for name, scenario in inspect.getmembers(source, inspect.isfunction):
-            if name.startswith("test_") and scenario.__module__ == source.__name__:
+            if name.startswith("test_") and scenario.__module__ == source.__name__ and name not in without:
                 module[name] = as_test(scenario)
 
 

@@ -3,4 +3,4 @@
 import harness
 import suite
 
-suite.register(globals(), lambda: [harness.built("tests/conformance/libbaton_driver")], is_package=False)
+suite.register(globals(), lambda: [harness.built("tests/conformance/libbaton_driver")], sources=suite.LIBRARY_SCENARIOS)

@@ -3,4 +3,7 @@
 import suite
 from python_setup import PYTHON
 
-suite.register(globals(), lambda: [*PYTHON, str(suite.HERE / "drivers/python.py"), "sync"])
+# This client does not yet remember a name's address.
+UNSUPPORTED = ["test_name_service_dies_during_a_job", "test_name_service_and_connection_die_during_a_job", "test_name_service_dies_between_firings"]
+
+suite.register(globals(), lambda: [*PYTHON, str(suite.HERE / "drivers/python.py"), "sync"], without=UNSUPPORTED)

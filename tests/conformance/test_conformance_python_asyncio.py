@@ -4,7 +4,10 @@ import marks
 import suite
 from python_setup import PYTHON
 
-suite.register(globals(), lambda: [*PYTHON, str(suite.HERE / "drivers/python.py"), "asyncio"])
+# This client does not yet remember a name's address.
+UNSUPPORTED = ["test_name_service_dies_during_a_job", "test_name_service_and_connection_die_during_a_job", "test_name_service_dies_between_firings"]
+
+suite.register(globals(), lambda: [*PYTHON, str(suite.HERE / "drivers/python.py"), "asyncio"], without=UNSUPPORTED)
 
 # Both APIs share the transport, so the scenarios that only exercise it are left to --long.
 for name, test in list(globals().items()):

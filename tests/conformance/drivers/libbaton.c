@@ -1,5 +1,6 @@
 /* The conformance driver for libbaton. See ../README.md. */
 #include <jansson.h>
+#include <pthread.h>
 #include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -102,6 +103,52 @@ static enum baton_status acquire(struct baton *client, const json_t *call, struc
     return status == BATON_OK ? baton_acquire(client, &request, lock, result) : status;
 }
 
+struct batch_job {
+    struct baton *client; /* A client belongs to one thread, so only the first job has the call's. */
+    char schedule[BATON_NAME_MAX + 1];
+    pthread_t thread;
+    bool has_run;
+};
+
+static void *batch_job_run(void *argument)
+{
+    struct batch_job *job = argument;
+    const struct baton_request request = {.schedule = job->schedule, .ttl_ms = 60000};
+    struct baton_lock *lock = NULL;
+    job->has_run = baton_acquire(job->client, &request, &lock, NULL) == BATON_OK &&
+                   baton_report(lock, &(struct baton_ending){.outcome = BATON_SUCCEEDED}, NULL) == BATON_OK;
+    return NULL;
+}
+
+static void run_batch(struct baton *client, const struct baton_options *options, const char *name, size_t count)
+{
+    struct batch_job *jobs = calloc(count, sizeof *jobs);
+    if (jobs == NULL) {
+        abort();
+    }
+    for (size_t i = 0; i < count; i++) {
+        jobs[i].client = client;
+        (void)snprintf(jobs[i].schedule, sizeof jobs[i].schedule, "%s.%zu", name, i);
+        if (i > 0 && baton_open(options, &jobs[i].client, NULL) != BATON_OK) {
+            abort();
+        }
+        if (pthread_create(&jobs[i].thread, NULL, batch_job_run, &jobs[i]) != 0) {
+            abort();
+        }
+    }
+    int ran = 0;
+    for (size_t i = 0; i < count; i++) {
+        (void)pthread_join(jobs[i].thread, NULL);
+        ran += jobs[i].has_run;
+        if (i > 0) {
+            baton_close(jobs[i].client);
+        }
+    }
+    free(jobs);
+    emit(json_pack("{ss si}", "event", "batch", "ran", ran));
+    json_decref(receive());
+}
+
 int main(void)
 {
     json_t *call = receive();
@@ -114,7 +161,11 @@ int main(void)
     struct baton *client = NULL;
     struct baton_lock *lock = NULL;
     struct baton_result result;
-    if (baton_open(&options, &client, &result) == BATON_OK && acquire(client, call, &lock, &result) == BATON_OK) {
+    const bool is_open = baton_open(&options, &client, &result) == BATON_OK;
+    if (is_open && number(call, "batch") > 0) {
+        run_batch(client, &options, text(call, "name"), number(call, "batch"));
+    }
+    if (is_open && acquire(client, call, &lock, &result) == BATON_OK) {
         run(lock);
     } else {
         emit(json_pack("{ss ss ss ss ss ss ss}", "event", "result", "result", classify(&result), "code", result.code,

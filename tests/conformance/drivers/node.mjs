@@ -18,6 +18,12 @@ async function job({ token, occurrence, signal }) {
     }
 }
 
+async function runBatch(baton, { name, batch }) {
+    const results = await Promise.allSettled(Array.from({ length: batch }, (_, number) => baton.withLock(`${name}.${number}`, () => {})));
+    print("batch", { ran: results.filter((result) => result.value?.ran).length });
+    await read();
+}
+
 async function run(call) {
     const baton = new Baton({
         endpoints: call.endpoints,
@@ -27,6 +33,9 @@ async function run(call) {
         timeoutMs: call.timeout_ms,
         logger: { debug: log("debug"), warn: log("warning"), error: log("error") },
     });
+    if (call.batch) {
+        await runBatch(baton, call);
+    }
     const { ttl_ms: ttlMs, wait_ms: waitMs, window_ms: windowMs, occurrence, cron, timezone, attempts, standby, report_output: reportOutput } = call;
     const { pause_ms: pauseMs, on_error: onError, ...each } = call.each_host ?? {};
     const eachHost = call.each_host && (Object.keys(call.each_host).length === 0 || { ...each, pauseMs, onError });

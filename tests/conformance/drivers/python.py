@@ -62,12 +62,23 @@ async def async_job():
     obey(await line)
 
 
+def run_batch(client, name, count):
+    import concurrent.futures
+
+    with concurrent.futures.ThreadPoolExecutor(count) as pool:
+        jobs = [pool.submit(client.lock(f"{name}.{number}")(lambda: True)) for number in range(count)]
+    emit("batch", ran=sum(not job.exception() and job.result() is True for job in jobs))
+    sys.stdin.readline()
+
+
 def main():
     logging.basicConfig(level=logging.ERROR, handlers=[Handler()])
     logging.getLogger("baton").setLevel(logging.DEBUG)
     call = json.loads(sys.stdin.readline())
     try:
         client = baton.Client(**arguments(call, ("endpoints", "holder", "token_file", "ca_file"), ("timeout",)))
+        if "batch" in call:
+            run_batch(client, call["name"], call["batch"])
         options = arguments(call, ("occurrence", "cron", "timezone", "attempts", "standby", "report_output"), ("ttl", "wait", "window"))
         if (each := call.get("each_host")) is not None:
             options["each_host"] = baton.EachHost(**arguments(each, ("parallel", "on_error", "group"), ("pause",))) if each else True

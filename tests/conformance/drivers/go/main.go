@@ -25,7 +25,7 @@ type call struct {
 	TTLMs                                               time.Duration `json:"ttl_ms"`
 	WaitMs                                              time.Duration `json:"wait_ms"`
 	WindowMs                                            time.Duration `json:"window_ms"`
-	Attempts                                            int
+	Attempts, Batch                                     int
 	Standby                                             *bool
 	ReportOutput                                        bool      `json:"report_output"`
 	EachHost                                            *eachHost `json:"each_host"`
@@ -85,6 +85,24 @@ func job(ctx context.Context, lock *baton.Lock) error {
 	return nil
 }
 
+func runBatch(client *baton.Client, c call) {
+	results := make(chan bool)
+	for number := 0; number < c.Batch; number++ {
+		go func(name string) {
+			result, err := client.Run(context.Background(), baton.Job{Name: name}, func(context.Context, *baton.Lock) error { return nil })
+			results <- err == nil && result.Skip == nil
+		}(fmt.Sprintf("%s.%d", c.Name, number))
+	}
+	ran := 0
+	for number := 0; number < c.Batch; number++ {
+		if <-results {
+			ran++
+		}
+	}
+	emit("batch", fields{"ran": ran})
+	read(new(fields))
+}
+
 func run(c call) (baton.Result, error) {
 	levels := map[baton.Level]string{baton.LevelDebug: "debug", baton.LevelWarn: "warning", baton.LevelError: "error"}
 	config := baton.Config{Holder: c.Holder, TokenFile: c.TokenFile, CAFile: c.CAFile, Timeout: c.TimeoutMs * time.Millisecond}
@@ -95,6 +113,9 @@ func run(c call) (baton.Result, error) {
 	client, err := baton.New(config)
 	if err != nil {
 		return baton.Result{}, err
+	}
+	if c.Batch > 0 {
+		runBatch(client, c)
 	}
 	return client.Run(context.Background(), baton.Job{
 		Name: c.Name, TTL: c.TTLMs * time.Millisecond, Wait: c.WaitMs * time.Millisecond,
