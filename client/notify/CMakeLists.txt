@@ -1,6 +1,7 @@
 # `baton notify`: reports changes of state to a webhook or a command.
 add_library(baton_notify STATIC
     body.c
+    bulk.c
     command.c
     details.c
     episode.c

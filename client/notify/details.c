@@ -130,7 +130,7 @@ static enum problem problem_of_state(const char *state)
     return strcmp(state, "no_host") == 0 ? PROBLEM_NO_HOST : PROBLEM_NONE;
 }
 
-void observation_add_job(struct observation *observation, const json_t *job)
+struct subject subject_of_job(const json_t *job)
 {
     const char *state = result_string(job, "state");
     enum problem present = problem_of_state(state);
@@ -152,6 +152,12 @@ void observation_add_job(struct observation *observation, const json_t *job)
         subject.lacks_success = job_lacks_success(job, &subject);
         subject.in_a_row = last_series(job);
     }
+    return subject;
+}
+
+void observation_add_job(struct observation *observation, const json_t *job)
+{
+    struct subject subject = subject_of_job(job);
     if (subject.shows_problem && job_is_rolling(job)) {
         subject.culprit = observation_note_culprit(observation, job);
     }

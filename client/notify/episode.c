@@ -206,10 +206,11 @@ void episode_update(struct episode *episode, const struct rules *rules, const st
 /* How long it must be clear before that is reported. */
 static int64_t episode_settle_ms(const struct episode *episode, const struct rules *rules)
 {
-    if (episode->key[0] == SUBJECT_JOB) {
-        return MAX(rules->settle_ms, LATE_RECORD_MS);
+    int64_t settle_ms = key_is_fault(episode->key) ? MIN(rules->settle_ms, FAULT_SETTLE_MS) : rules->settle_ms;
+    if (key_is_about_jobs(episode->key)) {
+        return MAX(settle_ms, LATE_RECORD_MS);
     }
-    return key_is_fault(episode->key) ? MIN(rules->settle_ms, FAULT_SETTLE_MS) : 0;
+    return key_is_fault(episode->key) ? settle_ms : 0;
 }
 
 /* The present problem is one that the receiver believes to be over. A job that alternates between two problems must settle on one

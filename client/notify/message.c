@@ -105,7 +105,7 @@ static void write_quote(FILE *out, const char *output, bool is_slack, size_t roo
 static const char *subject_name(const struct change *change)
 {
     char subject = change->key[0];
-    return subject == SUBJECT_JOB                                     ? "job"
+    return key_is_about_jobs(change->key)                             ? "job"
            : subject == SUBJECT_HOST || subject == SUBJECT_HOST_FAULT ? "host"
            : subject == SUBJECT_AGENT                                 ? "agent"
                                                                       : "cluster";
@@ -156,6 +156,8 @@ static void write_predicate(FILE *out, const struct change *change)
         (void)fputs(deletion_predicate(change), out);
     } else if (change->kind == CHANGE_CONTINUED) {
         (void)fprintf(out, "is no longer %s, but has not succeeded since", problem);
+    } else if (change->kind == CHANGE_RECOVERED && key_is_summary(change->key)) {
+        (void)fputs("is no longer failing", out); /* its ids may also be purged or paused */
     } else if (change->kind == CHANGE_RECOVERED) {
         (void)fputs(strcmp(state_name(change), "up") == 0 ? "has recovered and is back" : "has recovered", out);
     } else {
@@ -281,7 +283,7 @@ static char *paragraph_of(const struct change *change, const json_t *details, bo
     FILE *out = text_open(&text);
     const char *subject = subject_name(change);
     (void)fprintf(out, "\n%c%s ", toupper(subject[0]), subject + 1);
-    if (key_is_fault(change->key)) {
+    if (key_is_fault(change->key) && !key_is_summary(change->key)) {
         write_fault(out, change, is_slack);
     } else if (json_object_get(details, "without") != NULL) {
         write_harmless(out, change->key + 1, is_slack, "");
@@ -363,7 +365,8 @@ static void write_names(FILE *out, const struct digest *digest, size_t first, bo
         struct text text;
         FILE *item = text_open(&text);
         bool begins_line = i == first || change[-1].kind != change->kind || change[-1].problem != change->problem ||
-                           change[-1].key[0] != change->key[0];
+                           change[-1].key[0] != change->key[0] ||
+                           key_is_summary(change[-1].key) != key_is_summary(change->key);
         if (begins_line) {
             (void)fprintf(item, "\nEach %s in this list ", subject_name(change));
             write_predicate(item, change);

@@ -95,6 +95,21 @@ void observation_sort(struct observation *observation)
     observation->count = observation->sorted = kept;
 }
 
+void observation_remove_if(struct observation *observation, bool (*takes)(void *context, const struct subject *subject),
+                           void *context)
+{
+    observation_sort(observation);
+    size_t kept = 0;
+    for (size_t i = 0; i < observation->count; i++) {
+        if (takes(context, &observation->list[i])) {
+            subject_close(&observation->list[i]);
+        } else {
+            observation->list[kept++] = observation->list[i];
+        }
+    }
+    observation->count = observation->sorted = kept;
+}
+
 static int subject_compare_key(const void *key, const void *subject)
 {
     return strcmp(key, ((const struct subject *)subject)->key);

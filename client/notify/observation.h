@@ -10,12 +10,13 @@
 #include <jansson.h>
 #include <stdbool.h>
 #include <stdint.h>
+#include <string.h>
 
 #include "baton.h"
 
 /* A subject's key is one of these characters and its name, so sorted keys are in the order of a message. */
 enum subject_kind {
-    SUBJECT_CLUSTER = 'c',    /* CODE or NODE/CODE */
+    SUBJECT_CLUSTER = 'c',    /* CODE, NODE/CODE, or the pattern of a summary */
     SUBJECT_HOST_FAULT = 'g', /* HOST/CODE: any problem of a host but its absence */
     SUBJECT_HOST = 'h',
     SUBJECT_AGENT = 'i', /* HOST/AGENT */
@@ -27,6 +28,17 @@ enum { SUBJECT_KEY_BYTES = 2 * BATON_NAME_MAX + 3 };
 static inline bool key_is_fault(const char *key)
 {
     return key[0] == SUBJECT_CLUSTER || key[0] == SUBJECT_HOST_FAULT;
+}
+
+/* Many lock ids as one subject (bulk.h). It is stored as the cluster's, so that no release looks its pattern up as a job. */
+static inline bool key_is_summary(const char *key)
+{
+    return key[0] == SUBJECT_CLUSTER && strchr(key, '*') != NULL;
+}
+
+static inline bool key_is_about_jobs(const char *key)
+{
+    return key[0] == SUBJECT_JOB || key_is_summary(key);
 }
 
 /* What follows "OWNER/" in a key of this kind. NULL: the key is another one. */
@@ -84,6 +96,7 @@ struct observation {
     bool follows_gap;       /* the service did not respond, or this notifier was not active, before this one */
     json_t *unreturned;     /* an object whose keys are the hosts that did not return from a reboot, or NULL */
     bool has_unreachable_node;
+    size_t summarized; /* broken jobs that have no subject of their own */
     struct subject *list;
     size_t count;
     size_t sorted; /* how many are in order of key, without duplicates */
@@ -101,6 +114,10 @@ void observation_add_undecided(struct observation *observation, const char *key)
 
 void observation_sort(struct observation *observation);
 
+/* Sorts, and removes the subjects for which `takes` returns true. */
+void observation_remove_if(struct observation *observation, bool (*takes)(void *context, const struct subject *subject),
+                           void *context);
+
 /* Among those that were added before the last sort. NULL: none. */
 struct subject *observation_find(const struct observation *observation, const char *key);
 
@@ -113,6 +130,9 @@ int64_t instant_of(const json_t *object, const char *key);
 void *allocated(void *memory) __attribute__((returns_nonnull));
 
 /* ---- details.c ---- */
+
+/* Of an item of GET /status, without key, culprit and details. */
+struct subject subject_of_job(const json_t *job);
 
 /* An item of GET /status, and one of GET /hosts with its agents. */
 void observation_add_job(struct observation *observation, const json_t *job);

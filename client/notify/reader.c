@@ -1,6 +1,5 @@
 #include "notify/reader.h"
 
-#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 
@@ -48,12 +47,27 @@ static json_t *reader_get(struct reader *reader, char *path)
 
 static bool reader_is_recorded(const struct reader *reader, const struct collection *collection, const json_t *item)
 {
-    char key[BATON_NAME_MAX + 2];
-    (void)snprintf(key, sizeof key, "%c%s", (char)collection->kind, result_string(item, collection->name));
-    return collection != &jobs || record_find(reader->record, key) != NULL;
+    return collection != &jobs || record_find_job(reader->record, result_string(item, collection->name)) != NULL;
 }
 
 enum selection { SELECT_BROKEN, SELECT_CHANGED, SELECT_RECORDED };
+
+static void reader_add_page(struct reader *reader, const struct collection *collection, const json_t *page,
+                            enum selection selection)
+{
+    const json_t *items = json_object_get(page, collection->member);
+    reader->rows += json_array_size(items);
+    if (collection == &jobs && selection != SELECT_RECORDED) {
+        bulk_add_page(reader->bulk, page, selection == SELECT_BROKEN ? reader->problems : NULL);
+        reader->is_truncated |= selection == SELECT_BROKEN && json_is_true(json_object_get(page, "truncated"));
+        return;
+    }
+    for (size_t i = 0; i < json_array_size(items); i++) {
+        if (selection != SELECT_RECORDED || reader_is_recorded(reader, collection, json_array_get(items, i))) {
+            collection->add(reader->observation, json_array_get(items, i));
+        }
+    }
+}
 
 /* Reads all pages, and returns the first one, or NULL. Frees `query`. */
 static json_t *reader_list(struct reader *reader, const struct collection *collection, char *query,
@@ -62,18 +76,8 @@ static json_t *reader_list(struct reader *reader, const struct collection *colle
     query = request_query(query, "prefix", reader->prefix);
     json_t *first = reader_get(reader, allocated(strdup(query)));
     for (json_t *page = json_incref(first); page != NULL;) {
-        const json_t *items = json_object_get(page, collection->member);
-        for (size_t i = 0; i < json_array_size(items); i++) {
-            if (selection != SELECT_RECORDED || reader_is_recorded(reader, collection, json_array_get(items, i))) {
-                collection->add(reader->observation, json_array_get(items, i));
-            }
-        }
-        reader->rows += json_array_size(items);
+        reader_add_page(reader, collection, page, selection);
         const char *after = json_string_value(json_object_get(page, "next"));
-        if (selection == SELECT_BROKEN && collection == &jobs) {
-            json_array_extend(reader->problems, json_object_get(page, "problems"));
-            reader->is_truncated |= json_is_true(json_object_get(page, "truncated"));
-        }
         json_t *next =
             after != NULL ? reader_get(reader, request_query(allocated(strdup(query)), "after", after)) : NULL;
         if (after != NULL && next == NULL) {
@@ -306,9 +310,11 @@ static json_t *read_problems(struct reader *reader)
 bool reader_run(struct reader *reader)
 {
     reader->problems = allocated(json_array());
+    reader->bulk = bulk_open(reader->observation, reader->record);
     json_t *page = read_problems(reader);
-    bool is_read = page != NULL && read_history(reader, &jobs, page) && read_hosts(reader) && read_culprits(reader) &&
-                   read_missing_health(reader, page);
+    bool is_read = page != NULL && read_history(reader, &jobs, page);
+    bulk_finish(reader->bulk, reader->problems);
+    is_read = is_read && read_hosts(reader) && read_culprits(reader) && read_missing_health(reader, page);
     if (is_read) {
         observation_apply_problems(reader->observation, reader->problems, reader->name);
         is_read = read_host_faults(reader);

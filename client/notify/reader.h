@@ -3,7 +3,7 @@
 #define BATON_NOTIFY_READER_H
 
 #include "baton.h"
-#include "notify/record.h"
+#include "notify/bulk.h"
 
 struct reader {
     struct baton *client;
@@ -13,6 +13,7 @@ struct reader {
     const struct record *record;
     struct observation *observation;
     json_t *problems;           /* of all pages, during reader_run */
+    struct bulk *bulk;          /* while the jobs are read */
     bool is_truncated;          /* some were on no page */
     bool has_quiet_since;       /* the first page has that member, which an old node lacks */
     size_t rows;                /* out: its cost, in objects read */

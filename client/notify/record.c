@@ -1,5 +1,6 @@
 #include "notify/record.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
@@ -48,7 +49,7 @@ static void record_move_watermarks(struct record *record, const struct observati
             if (subject->problem == PROBLEM_DOWN) {
                 record->removed_ms = MAX(record->removed_ms, subject->since_ms);
             }
-        } else if (subject->key[0] == SUBJECT_JOB) {
+        } else if (key_is_about_jobs(subject->key)) {
             record->jobs_ms = MAX(record->jobs_ms, MIN(subject->problem_ms, now_ms - LATE_RECORD_MS));
         } else {
             record->hosts_ms = MAX(record->hosts_ms, MIN(subject->problem_ms, now_ms));
@@ -90,7 +91,7 @@ static void update_restore_omitted(struct update *update, struct episode *episod
 static void update_episode(struct update *update, const struct episode *before, const struct subject *subject)
 {
     const struct record *previous = update->previous;
-    int64_t watermark_ms = before->key[0] == SUBJECT_JOB ? previous->jobs_ms : previous->hosts_ms;
+    int64_t watermark_ms = key_is_about_jobs(before->key) ? previous->jobs_ms : previous->hosts_ms;
     const struct episode_input input = {.observation = update->observation,
                                         .subject = subject,
                                         .has_new_problem = subject != NULL && subject->problem_ms > watermark_ms,
@@ -142,7 +143,8 @@ void record_update(struct record *record, const struct rules *rules, const struc
     record_clear(record);
     *record = update.next;
     record_move_watermarks(record, observation);
-    for (int r = 0; r < RECEIVERS; r++) { /* the omitted episodes that were not restored are over */
+    record->omitted -= MIN(record->omitted, observation->summarized);
+    for (int r = 0; r < RECEIVERS; r++) { /* the omitted episodes that were neither restored nor summarized are over */
         record->audiences[r].unnamed += rules->has_receiver[r] ? record->omitted : 0;
     }
     record->omitted = 0;
@@ -218,6 +220,13 @@ struct episode *record_find(const struct record *record, const char *key)
     return record->count == 0
                ? NULL
                : bsearch(key, record->episodes, record->count, sizeof *record->episodes, episode_compare_key);
+}
+
+struct episode *record_find_job(const struct record *record, const char *id)
+{
+    char key[SUBJECT_KEY_BYTES];
+    (void)snprintf(key, sizeof key, "%c%s", SUBJECT_JOB, id);
+    return record_find(record, key);
 }
 
 void record_clear(struct record *record)

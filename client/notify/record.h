@@ -57,6 +57,7 @@ void record_mark_delivered(struct record *record, int receiver, const struct dig
 
 /* NULL: none. */
 struct episode *record_find(const struct record *record, const char *key);
+struct episode *record_find_job(const struct record *record, const char *id);
 
 /* At most RECORD_BYTES_MAX of ASCII, malloc'd. Episodes that don't fit are counted, and a successor infers them: what has been
  * broken since before a receiver's last message was in that message. */

@@ -1,7 +1,5 @@
 #include "notify/removals.h"
 
-#include <stdio.h>
-
 #include "lib/result.h"
 
 static bool note_is_new(const json_t *note, const struct record *record)
@@ -25,9 +23,7 @@ static int64_t due_until_ms(const json_t *notes, const struct record *record, in
 
 static bool is_being_reported(const struct record *record, const char *job)
 {
-    char key[SUBJECT_KEY_BYTES];
-    (void)snprintf(key, sizeof key, "%c%s", SUBJECT_JOB, job);
-    const struct episode *episode = record_find(record, key);
+    const struct episode *episode = record_find_job(record, job);
     return episode != NULL && episode->problem == PROBLEM_DOWN && episode_has_begun(episode);
 }
 

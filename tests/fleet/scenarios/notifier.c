@@ -32,6 +32,37 @@ SCENARIO_WITH_NODES(a_link_avoids_a_node_that_is_down, 3)
     expect_lacks(link_in_message("after"), "//n1:");
 }
 
+enum { MANY_IDS = 120 }; /* a pattern of more than 100 is summarized */
+
+SCENARIO(many_failing_ids_are_one_problem_that_hides_no_other_job)
+{
+    for (int i = 0; i < MANY_IDS; i++) {
+        peer_fails(format("order-%d", i));
+        peer_fails(format("%08x-7", (unsigned)i * 2654435761U));
+    }
+    peer_fails("report");
+    struct process *first = baton_start("first", NOTIFY " --settle 0");
+    advance_by(MINUTE_MS);
+    expect_text(webhook_changes(), "*-* failing, order-* failing, report failing");
+    expect_contains(json_text(webhook_message("order-*", "failing"), "text"),
+                    "Job order-* is failing: This stands for 120 lock ids, such as order-");
+
+    baton_start("second", NOTIFY " --settle 0");
+    process_signal(first, SIGKILL);
+    peer_fails("order-1000");
+    peer_fails("backup");
+    advance_by(MINUTE_MS);
+    for (int i = 0; i < MANY_IDS; i++) {
+        http("DELETE /schedules/order-%d?purge=true", i);
+    }
+    advance_by(MINUTE_MS);
+    expect_text(webhook_changes(), "*-* failing, order-* failing, report failing, backup failing");
+
+    peer_runs("order-1000", "succeeded");
+    advance_by(MINUTE_MS);
+    expect_text(webhook_changes(), "*-* failing, order-* failing, report failing, backup failing, order-* ok");
+}
+
 /* The second notifier dies with a message that it could not deliver. A freeze does not keep the third from taking over. */
 SCENARIO(a_successor_reports_the_gap_and_repeats_nothing)
 {

@@ -1,0 +1,255 @@
+#include "notify/bulk.h"
+
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/param.h>
+
+#include "lib/result.h"
+
+#define DIGITS  "0123456789"
+#define LETTERS "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ"
+
+enum { HEX_WORD_MIN = 4, PLAIN_WORD_MAX = 15, KIND_BYTES = 80 };
+
+struct summary {
+    char pattern[BATON_NAME_MAX + 1];
+    char example[BATON_NAME_MAX + 1];
+    size_t broken;
+    size_t recovered;
+    int64_t problem_ms; /* the latest */
+    uint64_t in_a_row;  /* the most */
+};
+
+struct bulk {
+    struct observation *observation;
+    const struct record *record;
+    json_t *patterns; /* the number of ids, by pattern */
+    json_t *kinds;    /* the same by kind, without the ids whose pattern was already frequent */
+    json_t *kept;     /* the kind, by id, of the jobs in the observation that a summary may yet cover */
+    json_t *covered;  /* its keys are the ids whose problems are still to be removed */
+    struct summary *summaries;
+    size_t count;
+};
+
+/* ---- patterns ---- */
+
+/* How many leading bytes of a word of `len` letters and digits belong to the pattern: all of "order", three of "job7", none of "3fa9". */
+static size_t word_constant_len(const char *word, size_t len)
+{
+    size_t letters = strspn(word, LETTERS);
+    bool is_hex = len >= HEX_WORD_MIN && strspn(word, DIGITS "abcdefABCDEF") == len;
+    bool is_mixed = letters + strspn(word + letters, DIGITS) < len;
+    return is_hex || is_mixed || letters > PLAIN_WORD_MAX ? 0 : letters;
+}
+
+static void pattern_of(const char *id, char pattern[BATON_NAME_MAX + 1])
+{
+    if (strlen(id) > BATON_NAME_MAX) {
+        id = "*";
+    }
+    while (*id != 0) {
+        size_t len = strspn(id, LETTERS DIGITS);
+        size_t constant = len > 0 ? word_constant_len(id, len) : 1;
+        pattern = mempcpy(pattern, id, constant);
+        if (constant < len) {
+            *pattern++ = '*';
+        }
+        id += MAX(len, 1);
+    }
+    *pattern = 0;
+}
+
+static json_int_t count_of(const json_t *counts, const char *key)
+{
+    return json_integer_value(json_object_get(counts, key));
+}
+
+static void count_increment(json_t *counts, const char *key)
+{
+    json_object_set_new(counts, key, json_integer(count_of(counts, key) + 1));
+}
+
+/* The name of the summary that covers such an id, by the counts so far. NULL: none does. A summary lasts until its last id is gone, or
+ * else the end of a purge would report the remaining ids as new problems. */
+static const char *bulk_summary_name(const struct bulk *bulk, const char *pattern, const char *kind)
+{
+    char key[SUBJECT_KEY_BYTES];
+    (void)snprintf(key, sizeof key, "%c%s", SUBJECT_CLUSTER, pattern);
+    bool is_recorded = key_is_summary(key) && record_find(bulk->record, key) != NULL;
+    if (is_recorded || count_of(bulk->patterns, pattern) > BULK_PATTERN_IDS) {
+        return pattern;
+    }
+    return count_of(bulk->kinds, kind) > BULK_KIND_IDS ? "*" : NULL;
+}
+
+/* Once a kind is frequent, no further pattern is added for it, which bounds the memory. */
+static void bulk_count(struct bulk *bulk, const char *pattern, const char *kind)
+{
+    if (bulk_summary_name(bulk, pattern, kind) == NULL) {
+        count_increment(bulk->patterns, pattern);
+        count_increment(bulk->kinds, kind);
+    }
+}
+
+/* ---- summaries ---- */
+
+static struct summary *bulk_summary(struct bulk *bulk, const char *pattern)
+{
+    for (size_t i = 0; i < bulk->count; i++) {
+        if (strcmp(bulk->summaries[i].pattern, pattern) == 0) {
+            return &bulk->summaries[i];
+        }
+    }
+    bulk->summaries = allocated(reallocarray(bulk->summaries, bulk->count + 1, sizeof *bulk->summaries));
+    struct summary *summary = &bulk->summaries[bulk->count++];
+    *summary = (struct summary){0};
+    (void)snprintf(summary->pattern, sizeof summary->pattern, "%s", pattern);
+    return summary;
+}
+
+/* The example is a broken id, or else one that has recovered. */
+static void summary_add(struct summary *summary, const char *id, const struct subject *job)
+{
+    bool has_recovered = job->state == STATE_CLEAR && !job->lacks_success;
+    if (!job->shows_problem && !has_recovered) {
+        return;
+    }
+    if (summary->broken == 0 && (job->shows_problem || summary->recovered == 0)) {
+        (void)snprintf(summary->example, sizeof summary->example, "%s", id);
+    }
+    summary->broken += job->shows_problem ? 1 : 0;
+    summary->recovered += has_recovered ? 1 : 0;
+    summary->problem_ms = MAX(summary->problem_ms, job->problem_ms);
+    summary->in_a_row = MAX(summary->in_a_row, job->in_a_row);
+}
+
+static void summary_observe(const struct summary *summary, struct observation *observation)
+{
+    size_t count = summary->broken > 0 ? summary->broken : summary->recovered;
+    if (count == 0) {
+        return;
+    }
+    struct subject subject = {.state = summary->broken > 0 ? STATE_BROKEN : STATE_CLEAR,
+                              .problem = PROBLEM_FAILING,
+                              .problem_ms = summary->problem_ms,
+                              .in_a_row = summary->in_a_row};
+    json_t *text = json_sprintf("This stands for %zu lock id%s, such as %s. baton status lists those that are failing.",
+                                count, count == 1 ? "" : "s", summary->example);
+    observation_add(observation, SUBJECT_CLUSTER, summary->pattern, subject,
+                    json_pack("{s:o, s:I}", "text", text, "count", (json_int_t)count));
+    observation->summarized += summary->broken;
+}
+
+/* ---- reading ---- */
+
+struct bulk *bulk_open(struct observation *observation, const struct record *record)
+{
+    struct bulk *bulk = allocated(malloc(sizeof *bulk));
+    *bulk = (struct bulk){.observation = observation,
+                          .record = record,
+                          .patterns = allocated(json_object()),
+                          .kinds = allocated(json_object()),
+                          .kept = allocated(json_object()),
+                          .covered = allocated(json_object())};
+    return bulk;
+}
+
+/* False: a summary covers the job. */
+static bool bulk_keeps_job(struct bulk *bulk, const json_t *job, bool is_second_list)
+{
+    const char *id = result_string(job, "id");
+    struct subject subject = subject_of_job(job);
+    if (subject.is_in_use || result_string(job, "source")[0] != 0 || json_object_get(bulk->kept, id) != NULL) {
+        return true;
+    }
+    char pattern[BATON_NAME_MAX + 1];
+    pattern_of(id, pattern);
+    char kind[KIND_BYTES];
+    (void)snprintf(kind, sizeof kind, "%s %s", strcmp(pattern, id) == 0 ? "plain" : "numbered",
+                   result_string(json_object_get(job, "last_problem"), "reason"));
+    bool is_recorded = record_find_job(bulk->record, id) != NULL;
+    bool is_repeated = is_second_list && subject.shows_problem;
+    if (!is_recorded || !is_repeated) {
+        bulk_count(bulk, pattern, kind);
+    }
+    bool is_acknowledged = json_is_object(json_object_get(job, "acknowledgement"));
+    if (is_recorded || is_acknowledged) {
+        return true;
+    }
+    const char *name = bulk_summary_name(bulk, pattern, kind);
+    if (name == NULL) {
+        json_object_set_new(bulk->kept, id, json_string(kind));
+    } else if (!is_repeated) {
+        summary_add(bulk_summary(bulk, name), id, &subject);
+    }
+    return name == NULL;
+}
+
+/* A problem that several jobs share is still needed for the others. */
+static void bulk_copy_problems(struct bulk *bulk, const json_t *from, json_t *to)
+{
+    for (size_t i = 0; i < json_array_size(from); i++) {
+        json_t *problem = json_array_get(from, i);
+        bool is_covered = result_has_string(problem, "kind", "job") &&
+                          json_array_size(json_object_get(problem, "jobs")) <= 1 &&
+                          json_object_get(bulk->covered, result_string(problem, "name")) != NULL;
+        if (!is_covered) {
+            json_array_append(to, problem);
+        }
+    }
+}
+
+void bulk_add_page(struct bulk *bulk, const json_t *page, json_t *problems)
+{
+    const json_t *jobs = json_object_get(page, "jobs");
+    for (size_t i = 0; i < json_array_size(jobs); i++) {
+        const json_t *job = json_array_get(jobs, i);
+        if (bulk_keeps_job(bulk, job, problems == NULL)) {
+            observation_add_job(bulk->observation, job);
+        } else {
+            json_object_set_new(bulk->covered, result_string(job, "id"), json_null());
+        }
+    }
+    if (problems != NULL) {
+        bulk_copy_problems(bulk, json_object_get(page, "problems"), problems);
+    }
+    json_object_clear(bulk->covered);
+}
+
+/* Covers a job that was read before its pattern or kind became frequent. */
+static bool bulk_take_subject(void *context, const struct subject *subject)
+{
+    struct bulk *bulk = context;
+    const char *id = subject->key + 1;
+    const char *kind = subject->key[0] == SUBJECT_JOB ? json_string_value(json_object_get(bulk->kept, id)) : NULL;
+    if (kind == NULL) {
+        return false;
+    }
+    char pattern[BATON_NAME_MAX + 1];
+    pattern_of(id, pattern);
+    const char *name = bulk_summary_name(bulk, pattern, kind);
+    if (name != NULL) {
+        summary_add(bulk_summary(bulk, name), id, subject);
+        json_object_set_new(bulk->covered, id, json_null());
+    }
+    return name != NULL;
+}
+
+void bulk_finish(struct bulk *bulk, json_t *problems)
+{
+    observation_remove_if(bulk->observation, bulk_take_subject, bulk);
+    json_t *all = allocated(json_copy(problems));
+    json_array_clear(problems);
+    bulk_copy_problems(bulk, all, problems);
+    json_decref(all);
+    for (size_t i = 0; i < bulk->count; i++) {
+        summary_observe(&bulk->summaries[i], bulk->observation);
+    }
+    json_decref(bulk->patterns);
+    json_decref(bulk->kinds);
+    json_decref(bulk->kept);
+    json_decref(bulk->covered);
+    free(bulk->summaries);
+    free(bulk);
+}
