@@ -44,6 +44,7 @@ ARG PACKAGES="libaio1t64 libcurl3t64-gnutls libgnutls30t64 libjansson4 libmicroh
     libxxhash0 ca-certificates tzdata"
 # The user has a number for whoever must prove that it isn't root. Logs and caches would only make the image larger.
 # `batond setup` gives each secret to one of the three groups. Their numbers end up on the host's files, so they must never change.
+# /var/lib/baton is open to group 0, because OpenShift runs an image as an arbitrary user in that group.
 RUN apt-get update \
     && DEBIAN_FRONTEND=noninteractive apt-get install -y --no-install-recommends $PACKAGES \
     && rm -rf /var/lib/apt/lists/* /var/cache/apt/* /var/cache/debconf/*-old /var/lib/dpkg/*-old /var/log/* \
@@ -51,7 +52,8 @@ RUN apt-get update \
     && useradd --uid 7420 --gid baton --home-dir /var/lib/baton --shell /usr/sbin/nologin --no-log-init baton \
     && groupadd --gid 7421 batond \
     && groupadd --gid 7422 baton-notify \
-    && install -d -o baton -g baton -m 700 /var/lib/baton /var/lib/baton-agent /var/lib/baton-notify
+    && install -d -o baton -g root -m 770 /var/lib/baton \
+    && install -d -o baton -g baton -m 700 /var/lib/baton-agent /var/lib/baton-notify
 
 FROM runtime
 COPY --from=build /usr/local/sbin/batond /usr/local/sbin/batond

@@ -134,6 +134,9 @@ agent:
 # Pods idle, so that their data can be inspected, restored or recovered: docs/operations/kubernetes.md.
 maintenance: false
 
+# Leaves the user, group and fsGroup of every pod to the platform, as OpenShift requires. agent.runAsUser is then ignored.
+platformUser: false
+
 # For every pod of the chart. Only the nodes get affinity.podAntiAffinity, and the agents have their own affinity and nodeSelector.
 affinity: {}
 podAnnotations: {}

@@ -72,6 +72,17 @@ image_has_nothing_else() {
          test -s /usr/local/share/doc/baton/LICENSE'
 }
 
+# As on OpenShift.
+one_node_runs_as_any_user() {
+    docker run -d --name baton --user 1000680000:0 --read-only --cap-drop all -v baton-any:/var/lib/baton -e BATON_INSECURE=1 localhost/baton --node n1 &&
+        poll podman healthcheck run baton &&
+        docker exec baton baton run demo --ttl 1m -- true
+    status=$?
+    podman logs baton
+    podman rm --force --volumes --time 0 baton
+    return "$status"
+}
+
 one_node_runs_read_only() {
     docker run -d --name baton --read-only --cap-drop all -p 127.0.0.1:7430:7420 -v baton:/var/lib/baton -e BATON_INSECURE=1 localhost/baton --node n1 &&
         poll podman healthcheck run baton &&
@@ -325,6 +336,7 @@ check 'the image is small' image_is_small
 check 'its labels are true' labels_are_true
 check 'it has no compiler, client, source or key' image_has_nothing_else
 check 'one node runs read-only without capabilities' one_node_runs_read_only
+check 'one node runs as any user in group 0' one_node_runs_as_any_user
 check 'a port that is a flag is healthy' port_may_be_a_flag
 check 'it serves nobody unasked' refuses_to_serve_everybody_unasked
 . "$root/tests/deploy/containers/readme.sh"

@@ -36,7 +36,8 @@ if [ "$kind" = runtime ]; then
         --customize-hook='useradd --prefix "$1" --uid 7420 --gid 7420 --home-dir /var/lib/baton --shell /usr/sbin/nologin --no-log-init baton' \
         --customize-hook='groupadd --prefix "$1" --gid 7421 batond' \
         --customize-hook='groupadd --prefix "$1" --gid 7422 baton-notify' \
-        --customize-hook='install -d -o 7420 -g 7420 -m 700 "$1/var/lib/baton" "$1/var/lib/baton-agent" "$1/var/lib/baton-notify"' "$@"
+        --customize-hook='install -d -o 7420 -g 0 -m 770 "$1/var/lib/baton"' \
+        --customize-hook='install -d -o 7420 -g 7420 -m 700 "$1/var/lib/baton-agent" "$1/var/lib/baton-notify"' "$@"
 fi
 
 mmdebstrap --variant=minbase --dpkgopt=force-unsafe-io \

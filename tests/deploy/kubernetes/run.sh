@@ -109,6 +109,12 @@ host_is_reached() {
         has host 'hostPID: true' 'privileged: true' 'runAsUser: 0' 'path: /var/lib/baton-agent.baton'
 }
 
+# The values `everything` render each kind of pod. Nothing else may differ, so the pods stay confined.
+user_is_left_to_the_platform() {
+    render --values "$here/values/everything.yaml" --set platformUser=true >"$out/platform.yaml" &&
+        grep -vE '^ *(runAsUser|runAsGroup|fsGroup):' "$out/everything.yaml" | diff - "$out/platform.yaml"
+}
+
 output_can_be_turned_off() {
     render --set agent.enabled=true,agent.defaults.report_output=false,agent.defaults.keep_output=0 >"$out/quiet.yaml" &&
         has quiet 'report_output: false' 'keep_output: 0'
@@ -135,6 +141,7 @@ check 'with all values Kubernetes understands it, and its pods are confined' \
 check 'the network policy admits the agents' has everything 'values: .baton-agent, .*'
 check 'without the server there are only agents' only_agents_are_rendered
 check 'on request an agent reaches its node, and keeps its state there' host_is_reached
+check 'on request no pod names a user or a group' user_is_left_to_the_platform
 check 'agents report and keep output' has agents 'report_output: true' 'keep_output: 10'
 check 'that can be turned off' output_can_be_turned_off
 check 'each value is explained' values_are_explained

@@ -39,9 +39,11 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{/* What the "restricted" pod security standard asks for, and a root filesystem that nobody can write to. */}}
 {{- define "baton.podSecurity" -}}
 runAsNonRoot: true
+{{- if not .Values.platformUser }}
 runAsUser: 7420
 runAsGroup: 7420
 fsGroup: 7420
+{{- end }}
 fsGroupChangePolicy: OnRootMismatch
 seccompProfile:
   type: RuntimeDefault

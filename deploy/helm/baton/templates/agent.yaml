@@ -57,7 +57,7 @@ spec:
       {{- if $agent.host }}
       {{- $_ := set $pod "securityContext" (dict "runAsUser" 0 "runAsGroup" 0) }}
       {{- $_ := set $pod "hostPID" true }}
-      {{- else if $agent.runAsUser }}
+      {{- else if and $agent.runAsUser (not .Values.platformUser) }}
       {{- $_ := set $pod.securityContext "runAsUser" (int $agent.runAsUser) }}
       {{- end }}
       {{- with concat ($pod.tolerations | default list) ($agent.tolerations | default list) }}
