@@ -27,7 +27,7 @@ packages() {
         command -v javac >/dev/null || echo default-jdk-headless
         for_root mount e2fsprogs btrfs-progs xfsprogs iproute2 iptables cron
         ;;
-    python) echo python3-pip python3-venv python3-apscheduler python3-celery python3-django python3-redis ;;
+    python) echo python3-pip python3-venv python3-apscheduler python3-celery python3-django python3-redis python3-gevent python3-eventlet ;;
     languages)
         echo faketime golang-go golang-github-robfig-cron-dev redis-server "$(packages releases)" "$(packages python)" \
             "$(packages harness)" "$(packages node)"

@@ -3,6 +3,7 @@
 import asyncio
 import json
 import logging
+import multiprocessing
 import os
 import pickle
 import queue
@@ -71,7 +72,7 @@ class Sync(Case):
         self.assertRaises(TypeError, client.lock(self.name)(lambda: asyncio.sleep(0)))
 
     def test_invalid_options(self):
-        for options in ({"ttl": 0}, {"ttl": "1m"}, {"wait": -1}, {"wait": 3601}, {"attempts": 2}, {"every": 1, "attempts": 0},
+        for options in ({"ttl": 0}, {"ttl": "1m"}, {"wait": -1}, {"max_runtime": -1}, {"wait": 3601}, {"attempts": 2}, {"every": 1, "attempts": 0},
                         {"cron": "@daily", "every": 1}, {"occurrence": datetime(2026, 1, 1)}, {"occurrence": "a b"}):  # fmt: skip
             with self.subTest(options):
                 self.assertRaises(baton_client.InvalidArgument, client.lock, self.name, **options)
@@ -128,6 +129,48 @@ class Sync(Case):
                 os._exit(code)
         self.assertEqual(self.runs("outcome"), [("succeeded",)])
 
+    def test_a_forked_worker_sees_renewals_and_the_loss(self):
+        processes = multiprocessing.get_context("fork")
+        saw_renewal = processes.Event()
+
+        def work(lock):
+            told, first = threading.Event(), time.monotonic() + lock.remaining
+            lock.on_lost(told.set)
+            self.until(lambda: lock.lost or time.monotonic() + lock.remaining > first + 0.5)
+            lock.check()
+            saw_renewal.set()
+            self.assertRaisesRegex(baton_client.LockLost, "revoked", lock.sleep, 60)
+            self.assertTrue(told.wait(60))
+
+        api("PUT", f"/schedules/{self.name}", safety_margin_ms=0)
+        with self.assertRaises(baton_client.LockLost), client.lock(self.name, ttl=4) as lock:
+            worker = processes.Process(target=work, args=[lock])
+            worker.start()
+            self.until(lambda: saw_renewal.is_set() or not worker.is_alive())
+            self.revoke()
+            worker.join()
+        self.assertEqual(worker.exitcode, 0)
+
+    def test_a_forked_worker_must_stop_once_its_parent_has_released_the_lock(self):
+        with client.lock(self.name) as lock:
+            worker = multiprocessing.get_context("fork").Process(target=self.assertRaises, args=[baton_client.LockLost, lock.sleep, 30])
+            worker.start()
+        worker.join()
+        self.assertEqual((worker.exitcode, lock.lost, self.runs("outcome")), (0, False, [("succeeded",)]))
+
+    def test_max_runtime_tells_the_function_and_fails_the_run_when_it_returns(self):
+        with self.assertRaises(baton_client.LockLost) as raised, client.lock(self.name, cron="@yearly", max_runtime=0.05) as lock:
+            self.assertRaises(baton_client.LockLost, lock.sleep, 60)
+            self.assertEqual(self.runs("outcome"), [("running",)])
+        (firing,) = api("GET", f"/schedules/{self.name}/firings")["firings"]
+        self.assertEqual((raised.exception.code, firing["state"], firing["reason"]), ("max_runtime", "failed", "max_runtime"))
+
+    def test_max_runtime_fails_a_function_that_never_checks(self):
+        self.assertRaises(baton_client.LockLost, client.lock(self.name, max_runtime=0.01)(time.sleep), 0.02)
+        self.assertRaises(baton_client.LockLost, client.lock(self.name, max_runtime=0.05, interrupt=True)(lambda: time.sleep(600)))
+        client.lock(self.name, max_runtime=0)(time.sleep)(0.01)
+        self.assertEqual(self.runs("outcome"), [("succeeded",), ("failed",), ("failed",)])
+
     def test_a_standby_takes_over(self):
         guard = client.lock(self.name, every=timedelta(days=365), attempts=2)
         attempts = []
@@ -154,6 +197,11 @@ class Async(Case, unittest.IsolatedAsyncioTestCase):
                 self.fail("not cancelled")
         await asyncio.sleep(0)
         self.assertEqual(getattr(asyncio.current_task(), "cancelling", int)(), 0)
+
+    async def test_max_runtime_cancels_the_task(self):
+        with self.assertRaisesRegex(baton_client.LockLost, "max_runtime"):
+            await client.lock(self.name, max_runtime=timedelta(milliseconds=50))(asyncio.sleep)(600)
+        self.assertEqual(self.runs("outcome"), [("failed",)])
 
     async def test_a_block_that_ends_before_it_is_cancelled_has_succeeded(self):
         with self.assertLogs("baton", "WARNING") as logs, self.assertRaises(baton_client.LockLost):
@@ -344,6 +392,16 @@ class Scheduler(Case):
             names = self.overdue(coalesce=True, executor="short")
             self.assertEqual(self.events.get(timeout=60).retval, names[2])
         self.assertRegex("".join(logs.output), "630 s.*timetable wasn't declared")
+
+    def test_the_executors_max_runtime_applies_to_its_jobs(self):
+        from baton_client.apscheduler import ThreadPoolExecutor
+
+        self.scheduler.add_executor(ThreadPoolExecutor(client, max_runtime=0.05), "limited")
+        self.scheduler.add_job(lambda: baton_client.current().sleep(30), "cron", second="*", id=self.name, executor="limited")
+        self.scheduler.start()
+        while not (event := self.events.get(timeout=60)).exception:
+            pass  # a misfire
+        self.assertEqual(event.exception.code, "max_runtime")
 
     def test_removal_withdraws_the_timetable_and_shutdown_does_not(self):
         def declarers():

@@ -2,12 +2,13 @@
 
 from __future__ import annotations
 
+import math
 import os
 from collections.abc import Sequence
 from datetime import datetime, timedelta, tzinfo
 from urllib.parse import quote
 
-from ._config import Config
+from ._config import Config, seconds
 from ._exchange import Message
 from ._guard import Guard
 from ._request import EachHost, Request, constraints, schedule_id, timetable
@@ -50,6 +51,7 @@ class Client:
         standby: bool | None = None,
         wait: float | timedelta = 0,
         ttl: float | timedelta | None = None,
+        max_runtime: float | timedelta | None = None,
         interrupt: bool = False,
         kill: bool = False,
         report_output: bool = False,
@@ -72,6 +74,8 @@ class Client:
                 Such a firing also waits for an earlier run's lock, until 60 s after its planned time.
             wait: How long to wait for a held lock, at most an hour.
             ttl: How long the lock outlives a crashed host. Default: 60 s, or what the schedule's policy requires.
+            max_runtime: How long the code may run once it has the lock. Then it is told to stop, renewals end, and the run fails.
+                Only `kill` keeps code that ignores this from overlapping the next run. Default, or 0: no limit.
             interrupt: Raise LockLost inside synchronous code when it must stop. Only in the main thread.
             kill: Exit the process with code 76 if the code is still running when the lock ends.
             report_output: Report the last lines of an exception's traceback, with secrets masked, instead of its type and text.
@@ -81,7 +85,8 @@ class Client:
         table = timetable(cron, every, timezone, attempts=attempts, window=window, retry_delay=retry_delay)
         schedule = schedule_id(name, self._config.holder, each_host)
         request = Request(schedule, table, occurrence, ttl=ttl, wait=wait, standby=standby, constraints=constraints(name, each_host))
-        return Guard(self._config, request, interrupt, kill, report_output)
+        limit = 0 if max_runtime is None else seconds("max_runtime", max_runtime)
+        return Guard(self._config, request, interrupt, kill, report_output, limit or math.inf)
 
     def withdraw(self, name: str, *, each_host: bool | EachHost = False) -> None:
         """Says that this host no longer schedules the job. Once no host does, its firings no longer count as missed.

@@ -104,7 +104,8 @@ def _read_token(path: str) -> str:
 
 
 @functools.lru_cache(maxsize=8)
-def _tls_context(ca_file: str | None, version: object) -> ssl.SSLContext:
+def _tls_context(ca_file: str | None, version: object, kind: type) -> ssl.SSLContext:
+    """`kind` changes when gevent or eventlet patches ssl, after which an older context cannot be used."""
     return ssl.create_default_context(cafile=ca_file)
 
 
@@ -162,6 +163,6 @@ class Config:
         """Reloads the CA file when it has changed."""
         try:
             file = os.stat(self._ca_file) if self._ca_file else None
-            return _tls_context(self._ca_file, file and (file.st_ino, file.st_mtime_ns, file.st_size))
+            return _tls_context(self._ca_file, file and (file.st_ino, file.st_mtime_ns, file.st_size), ssl.SSLContext)
         except OSError as error:
             raise InvalidArgument(f"CA file: cannot load PEM certificates from {self._ca_file}: {error.strerror}") from None

@@ -44,7 +44,7 @@ class UntrustedCertificate(Unavailable):
 
 
 class LockLost(BatonError):
-    """The lock ended, or was about to, while the function ran. `code` is `revoked`, `lock_lost` or `deadline`."""
+    """The lock ended, or was about to, while the function ran. `code` is `revoked`, `lock_lost`, `deadline` or `max_runtime`."""
 
 
 @dataclass(frozen=True)

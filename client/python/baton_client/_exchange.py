@@ -18,6 +18,7 @@ from dataclasses import dataclass
 from typing import Any
 from urllib.parse import unquote
 
+from . import _green
 from ._config import Config
 from ._errors import AccessDenied, BatonError, EndpointError, InvalidArgument, Unavailable, UntrustedCertificate
 
@@ -137,7 +138,7 @@ class Connection(http.client.HTTPConnection):
 
     def _dial(self, host: str | None, port: int) -> None:
         """Each retry starts at another of the host's addresses, in case one is silent."""
-        addresses = socket.getaddrinfo(host, port, type=socket.SOCK_STREAM)
+        addresses = socket.getaddrinfo(host, port, 0, socket.SOCK_STREAM)
         start = self._turn % len(addresses)
         for family, kind, protocol, _, address in addresses[start:] + addresses[:start]:
             try:
@@ -182,6 +183,7 @@ class Exchange(threading.Thread):
         self.may_be_restarting = False  # a 404 that is not baton's, as some proxies send while the service restarts
         self.retry_after = 0.0
         self.result: Response | BatonError | None = None
+        self.ended = threading.Event()  # join() hangs if gevent patched threads after this class was defined
 
     def run(self) -> None:
         result: Response | BatonError
@@ -192,10 +194,14 @@ class Exchange(threading.Thread):
             result = error
         except (OSError, ValueError, http.client.HTTPException) as error:
             result = self._classify(error)
-        if not isinstance(result, Response):
+        if _green.sockets_end_with_thread():
+            self.connection.abort()
+        if not isinstance(result, Response) or _green.sockets_end_with_thread():
             self.connection.close()
         self.result = result
+        self.ended.set()
         self.notify()
+        _green.close_thread_loop()
 
     def _classify(self, error: Exception) -> BatonError:
         if isinstance(error, ssl.SSLCertVerificationError):

@@ -9,6 +9,7 @@ import contextlib
 import contextvars
 import functools
 import inspect
+import math
 import signal
 import threading
 import time
@@ -16,11 +17,12 @@ from collections.abc import Callable, Coroutine
 from types import FrameType
 from typing import TYPE_CHECKING, Any, TypeVar, overload
 
+from . import _green
 from ._acquire import Acquisition
 from ._celery_retry import Delivery, current_delivery
 from ._config import Config
 from ._errors import InvalidArgument, LockLost, Skip, Skipped, Unavailable
-from ._lock import Lock
+from ._lock import Lock, check_threads
 from ._request import Request
 from ._session import Session
 
@@ -51,12 +53,15 @@ async def _in_thread(function: Callable[[], T], on_cancel: Callable[[], None]) -
     import concurrent.futures
 
     result: concurrent.futures.Future[T] = concurrent.futures.Future()
+    loop = asyncio.get_running_loop()
 
     def run() -> None:
         try:
             result.set_result(function())
         except BaseException as error:
             result.set_exception(error)
+        with contextlib.suppress(RuntimeError):  # the loop is closed
+            loop.call_soon_threadsafe(lambda: None)  # under gevent, asyncio may take this thread for its own and not wake the loop
 
     threading.Thread(target=run, name="baton-call", daemon=True).start()
     future, cancellation = asyncio.wrap_future(result), None
@@ -74,21 +79,30 @@ class _Interrupter:
 
     def __init__(self, lock: Lock) -> None:
         self._lock, self.armed = lock, True
+        self._thread_id, self._greenlet = _green.unpatched("get_ident")(), _green.current_greenlet()
         self._previous = signal.signal(signal.SIGURG, self._handle)
         lock.on_lost(threading.Thread(target=self._send, name="baton-interrupt", daemon=True).start)
 
     def _send(self) -> None:
         while self.armed:
-            signal.pthread_kill(threading.main_thread().ident or 0, signal.SIGURG)
+            signal.pthread_kill(self._thread_id, signal.SIGURG)
             time.sleep(0.05)
 
     def _handle(self, number: int, frame: FrameType | None) -> None:
         # Never raise in this module, where it could skip a release. The signal is repeated.
-        if self.armed and frame is not None and frame.f_globals is not globals() and self._lock.lost:
+        if self._greenlet is not None and self._greenlet is not _green.current_greenlet():
+            _green.call_in_loop(self._throw)
+        elif self.armed and frame is not None and frame.f_globals is not globals() and self._lock.lost:
             self.armed = False
             self._lock.check()
         if callable(self._previous):
             self._previous(number, frame)
+
+    def _throw(self) -> None:
+        """Raises in the function's greenlet while it waits. The signal handler would raise in whichever greenlet is running."""
+        if self.armed and self._lock.lost:
+            self.armed = False
+            self._greenlet.throw(self._lock._error())
 
     def close(self) -> None:
         self.armed = False
@@ -98,24 +112,25 @@ class _Interrupter:
 class Guard:
     """What `Client.lock` returns. Use it in `with`, in `async with`, or as a decorator."""
 
-    def __init__(self, config: Config, request: Request, interrupt: bool, kill: bool, report_output: bool = False) -> None:
+    def __init__(self, config: Config, request: Request, interrupt: bool, kill: bool, report_output: bool = False, max_runtime: float = math.inf) -> None:
         self._config, self._request, self._interrupt, self._kill = config, request, interrupt, kill
-        self._report_output = report_output
+        self._report_output, self._max_runtime = report_output, max_runtime
         self._in_use = threading.Lock()
         self._interrupter: _Interrupter | None = None
         self._task: asyncio.Task[Any] | None = None
         self._cancelled_task = False
 
     def _copy(self) -> Guard:
-        return Guard(self._config, self._request, self._interrupt, self._kill, self._report_output)
+        return Guard(self._config, self._request, self._interrupt, self._kill, self._report_output, self._max_runtime)
 
     def _claim(self) -> None:
+        check_threads(self._kill)
         if not self._in_use.acquire(blocking=False):
             raise RuntimeError("this guard is in use: call client.lock() for each `with`")
 
     def _acquire(self, session: Session, delivery: Delivery | None) -> Lock:
         lease = delivery.acquire(session, self._request) if delivery else Acquisition(session, self._request).run()
-        return Lock(lease, self._kill, self._report_output)
+        return Lock(lease, self._kill, self._report_output, self._max_runtime)
 
     def _begin(self, lock: Lock) -> Lock:
         self._lock, self._outer = lock, _current.get()
@@ -178,7 +193,7 @@ class Guard:
 
     def _cancel_task(self, lock: Lock) -> None:
         if self._task is not None and self._lock is lock:
-            lock._noticed = True
+            lock._state.mark_noticed()
             self._cancelled_task = self._task.cancel()
 
     async def __aexit__(self, kind: object, error: BaseException | None, traceback: object) -> None:

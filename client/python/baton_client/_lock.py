@@ -2,32 +2,67 @@
 
 from __future__ import annotations
 
+import functools
 import math
 import os
 import random
+import sys
 import threading
+import time
 from collections.abc import Callable
+from typing import TYPE_CHECKING
 
-from ._errors import BatonError, LockLost
-from ._exchange import now
+from . import _green
+from ._errors import BatonError, InvalidArgument, LockLost
+from ._exchange import Response, now
 from ._lease import Lease, describe, run_outcome
 from ._output import last_lines
-from ._session import MAX_SLEEP, Session, backoff, log
+from ._session import Session, backoff, log
+from ._shared_state import REASONS, SharedState
+
+if TYPE_CHECKING:
+    from ._kill_timer import KillTimer
 
 POLL_INTERVAL = 0.5  # for revocations
+CHECK_INTERVAL = 0.05  # of the shared state, which cannot wake a thread
 SUCCESS_OVERTIME = 60.0  # a success that is reported late still prevents another attempt
 EXIT_LOST = 76  # as in `baton run`
-REASONS = {
-    "revoked": "the lock was revoked",
-    "lock_lost": "the lock is lost",
-    "deadline": "the lock expires soon: it could not be renewed",
-}
+
+
+def _open_kill_timer() -> KillTimer | None:
+    if sys.platform != "linux":
+        return None
+    try:
+        from ._kill_timer import KillTimer  # some builds of Python have no ctypes
+
+        return KillTimer(EXIT_LOST)
+    except (ImportError, OSError) as error:
+        _warn_once(f"kill=True cannot stop code that holds the GIL, because the kill timer is unavailable: {error}")
+        return None
+
+
+@functools.cache
+def _warn_once(text: str) -> None:
+    log.warning("%s", text)
+
+
+def check_threads(kill: bool) -> None:
+    """Warns if a function that blocks would stop the renewals, and refuses `kill` if the function would stop that too."""
+    library = _green.stalling_library()
+    if library is None:
+        return
+    _warn_once(f"under {library}, a lock is not renewed during a long call into C: use a longer ttl, or gevent 21.1 or later")
+    if kill:
+        timer = _open_kill_timer()
+        if timer is None:
+            raise InvalidArgument(f"kill=True cannot work under {library} on this system: use gevent 21.1 or later, or plain threads")
+        timer.close()
 
 
 class Lock:
-    """The lock under which a function runs. Its public members may be used from any thread."""
+    """The lock under which a function runs. Its public members may be used from any thread, and from a forked process."""
 
-    def __init__(self, lease: Lease, kill: bool, report_output: bool = False) -> None:
+    def __init__(self, lease: Lease, kill: bool, report_output: bool = False, max_runtime: float = math.inf) -> None:
         self.schedule: str = lease.schedule
         self.holder: str = lease.config.holder
         self.token: int = lease.token  # the fencing token
@@ -35,15 +70,17 @@ class Lock:
         self.attempt: int | None = lease.grant.get("attempt")
         self._lease, self._kill, self._report_output = lease, kill, report_output
         self._pid = os.getpid()
-        self._reason: str | None = None
-        self._noticed = False  # the function was told to stop, so a normal return doesn't mean that its work is complete
+        self._state = SharedState()
+        self._runtime_ends = now() + max_runtime
         self._callbacks: list[Callable[[], object]] = []
-        self._mutex = threading.Lock()
-        self._cancelled = threading.Event()
+        self._mutex = _green.unpatched("allocate_lock")()
+        self._is_cancelled = False
         self._session = Session(lease.config)
         self._failed_renewals = 0  # in a row
-        self._keeper = threading.Thread(target=self._keep, name="baton-renewal", daemon=True)
-        self._keeper.start()
+        self._keeper_ended = threading.Event()
+        self._kill_timer = _open_kill_timer() if kill else None
+        self._extend()
+        _green.start_in_background(self._keep, "baton-renewal")
 
     def __repr__(self) -> str:
         return f"<baton.Lock {self.schedule} token={self.token}>"
@@ -51,15 +88,17 @@ class Lock:
     @property
     def remaining(self) -> float:
         """Seconds until the function must have stopped, unless the lock is renewed."""
-        return max(0.0, self._lease.deadline - now())
+        return 0.0 if self._has_outlived_parent() else max(0.0, self._state.deadline - now())
 
     @property
     def lost(self) -> bool:
         """Whether the function must stop. Once true, it stays true."""
-        if self._reason is None and now() >= self._stop_at():  # after a pause, this thread may run before the keeper
-            self._reason = "deadline"
-        self._noticed |= self._reason is not None
-        return self._reason is not None
+        if self._has_outlived_parent():
+            return True
+        if self._reason_to_stop() is None:
+            return False
+        self._state.mark_noticed()
+        return True
 
     def check(self) -> None:
         """Raises LockLost if the function must stop. Call it between steps."""
@@ -70,65 +109,103 @@ class Lock:
         """Like time.sleep, but raises LockLost as soon as the function must stop."""
         until = now() + seconds
         while not self.lost and now() < until:
-            self._cancelled.wait(min(until - now(), MAX_SLEEP))
+            time.sleep(max(0, min(until - now(), CHECK_INTERVAL)))
         self.check()
 
     def on_lost(self, callback: Callable[[], object]) -> None:
         """Calls `callback` once, from another thread, when the function must stop; at once if it already must."""
 
         def tell() -> None:
-            self._noticed = True
+            self._state.mark_noticed()
             callback()
 
-        self._on_cancel(tell)
+        def watch() -> None:
+            while not self.lost:
+                time.sleep(CHECK_INTERVAL)
+            callback()
+
+        if not self._is_forked():
+            self._on_cancel(tell)
+        elif self.lost:
+            callback()
+        else:
+            threading.Thread(target=watch, name="baton-on-lost", daemon=True).start()
 
     def _on_cancel(self, callback: Callable[[], object]) -> None:
         """Like on_lost, but the function does not count as told to stop."""
         with self._mutex:
-            if not self._cancelled.is_set():
+            if not self._is_cancelled:
                 self._callbacks.append(callback)
                 return
         callback()
 
+    def _is_forked(self) -> bool:
+        return os.getpid() != self._pid
+
+    def _has_outlived_parent(self) -> bool:
+        """Whether this is a forked process whose parent has left the guarded code."""
+        return self._state.is_released and self._is_forked()
+
+    def _reason_to_stop(self) -> str | None:
+        """Reads the clock, because after a pause any thread may run before the keeper."""
+        if self._state.reason is None and now() >= self._stop_at():
+            self._state.reason = "max_runtime" if now() >= self._runtime_ends else "deadline"
+        return self._state.reason
+
     def _error(self) -> LockLost:
-        reason = self._reason or "lock_lost"
+        reason = self._state.reason or "lock_lost"
         return LockLost(f"schedule {self.schedule}: {REASONS[reason]}", reason)
 
     def _stop_at(self) -> float:
-        return self._lease.deadline - self._lease.ttl / 4
+        return min(self._state.deadline - self._lease.ttl / 4, self._runtime_ends)
 
     def _over_at(self) -> float:
-        return self._lease.deadline - min(0.25, self._lease.ttl / 10)
+        return self._state.deadline - min(0.25, self._lease.ttl / 10)
+
+    def _extend(self) -> None:
+        """Adopts the lease's deadline. The kill timer is set later than the keeper's own exit, which prints the reason."""
+        self._state.deadline = self._lease.deadline
+        if self._kill_timer is not None:
+            self._kill_timer.set((self._over_at() + self._state.deadline) / 2)
 
     def _time_for_call(self) -> float:
         """No call outlasts the next moment at which the keeper has to act."""
-        return min(self._lease.config.timeout, (self._over_at() if self._cancelled.is_set() else self._stop_at()) - now())
+        return min(self._lease.config.timeout, (self._over_at() if self._is_cancelled else self._stop_at()) - now())
 
     def _cancel(self, reason: str) -> None:
-        if self._reason in (None, "deadline"):
-            self._reason = reason
+        if self._state.reason in (None, "deadline"):
+            self._state.reason = reason
         with self._mutex:
-            if self._cancelled.is_set():
+            if self._is_cancelled:
                 return
-            self._cancelled.set()
+            self._is_cancelled = True
         for callback in self._callbacks:  # a slow callback must delay neither the others nor the keeper
-            threading.Thread(target=callback, name="baton-on-lost", daemon=True).start()
+            _green.start_callback(callback)
         log.warning("%s", self._error())
 
     def _keep(self) -> None:
         try:
             self._renew_until_over()
         finally:
-            if not self._session.stopped:
-                self._overrun()
+            try:
+                if self._is_keeping():
+                    self._overrun()
+            finally:
+                self._keeper_ended.set()
+
+    def _is_keeping(self) -> bool:
+        """A keeper that is a greenlet is copied by a fork, and the copy must end."""
+        return not self._session.stopped and not self._is_forked()
 
     def _renew_until_over(self) -> None:
-        """Renewals continue after a cancellation, to protect a function that is slow to stop."""
+        """Renewals continue after a cancellation, to protect a function that is slow to stop. They end at max_runtime."""
         renew_at, poll_at = self._next_renewal(), now() + POLL_INTERVAL
-        while not self._session.stopped and now() < self._over_at():
-            if now() >= self._stop_at() or self._reason:
-                self._cancel(self._reason or "deadline")
-            if now() >= renew_at:
+        while self._is_keeping() and now() < self._over_at():
+            if reason := self._reason_to_stop():
+                self._cancel(reason)
+            if now() >= self._runtime_ends:
+                self._await_expiry()
+            elif now() >= renew_at:
                 renew_at = self._renew()
             elif now() >= poll_at and renew_at != math.inf:
                 timeout = min(2.0, renew_at - now(), self._time_for_call())
@@ -138,14 +215,25 @@ class Lock:
             else:
                 self._session.sleep(min(renew_at, now() + self._time_for_call()))
 
+    def _await_expiry(self) -> None:
+        """Returns early if the lock is revoked by force, after which another host may start at once."""
+        self._cancel("max_runtime")
+        while self._is_keeping() and now() < self._over_at():
+            if self._lease.look(self._session, min(2.0, self._time_for_call())) == "gone":
+                self._state.deadline = 0
+            poll_at = min(now() + POLL_INTERVAL, self._over_at())
+            while self._is_keeping() and now() < poll_at:
+                self._session.sleep(poll_at)
+
     def _next_renewal(self) -> float:
-        return self._lease.deadline - self._lease.ttl * random.uniform(0.64, 0.7)
+        return self._state.deadline - self._lease.ttl * random.uniform(0.64, 0.7)
 
     def _renew(self) -> float:
         """Returns when to renew next."""
         try:
             response = self._lease.renew(self._session, self._time_for_call())
             if response.status == 200:
+                self._extend()
                 self._failed_renewals = 0
                 return self._next_renewal()
             if response.code != "lock_lost":
@@ -158,15 +246,15 @@ class Lock:
             return now() + pause
         revoked = run_outcome(response) == "revoked"
         if not revoked or response.body.get("holder") is None:  # a revoked lock keeps its slot, unless it was forced
-            self._lease.deadline = 0
+            self._state.deadline = 0
         self._cancel("revoked" if revoked else "lock_lost")
         if self.remaining and self._lease.look(self._session, min(1.0, self._time_for_call())) == "gone":
-            self._lease.deadline = 0
+            self._state.deadline = 0
         return math.inf
 
     def _overrun(self) -> None:
-        self._lease.deadline = 0
-        self._cancel(self._reason or "deadline")
+        self._state.deadline = 0
+        self._cancel(self._state.reason or "deadline")
         if self._kill:
             try:  # not through logging, whose handlers may block
                 os.write(2, f"baton: schedule {self.schedule}: the function outlived its lock, exiting\n".encode())
@@ -176,21 +264,31 @@ class Lock:
 
     def _stop_keeper(self) -> None:
         self._session.stop()
-        self._keeper.join()
+        self._keeper_ended.wait()
         self._session.close()
 
+    def _end(self, release: Callable[[], Response | None]) -> Response | None:
+        """Stops the keeper, and then calls `release`."""
+        self._state.mark_released()
+        if self._kill_timer is not None:
+            self._kill_timer.close()
+
+        def stop_and_release() -> Response | None:
+            self._stop_keeper()
+            return release()
+
+        return _green.call_in_background(stop_and_release)
+
     def _abandon(self) -> None:
-        self._stop_keeper()
-        self._lease.abandon()
+        self._end(self._lease.abandon)
 
     def _finish(self, error: BaseException | None, interrupted: bool) -> LockLost | None:
         """Reports the outcome. Returns the loss, if the caller has to learn of one."""
-        if os.getpid() != self._pid:  # a forked child leaves the lock to its parent
+        if self._is_forked():  # a forked child leaves the lock to its parent
             return None
-        noticed, expired = self._noticed, self.remaining == 0  # what arrives from now on cannot have stopped the function
-        self._stop_keeper()
-        lost = noticed or expired or self._reason in ("revoked", "lock_lost")
-        until = max(self._lease.deadline, now())
+        timed_out = now() >= self._runtime_ends and self._reason_to_stop() == "max_runtime"
+        noticed, expired = self._state.is_noticed or timed_out, self.remaining == 0  # what arrives from now on cannot have stopped the function
+        until = max(self._state.deadline, now())
         if noticed and (error is None or interrupted or isinstance(error, LockLost)):
             error, interrupted = self._error(), True
         if error is None:
@@ -198,8 +296,11 @@ class Lock:
             until += SUCCESS_OVERTIME if self._lease.grant.get("attempts_left") else 0
         else:
             message = last_lines(error) if self._report_output and error.__traceback__ else describe(error)
-            fields = {"outcome": "failed", "message": message, **({"reason": "interrupted"} if interrupted else {})}
-        response = self._lease.release(fields, self._lease.config.timeout, until)
+            fields = {"outcome": "failed", "message": message}
+            if timed_out or interrupted:
+                fields["reason"] = "max_runtime" if timed_out else "interrupted"
+        response = self._end(lambda: self._lease.release(fields, self._lease.config.timeout, until))
+        lost = noticed or expired or self._state.reason in ("revoked", "lock_lost")
         if response is not None and run_outcome(response) == "revoked":
-            self._reason, lost = "revoked", True
+            self._state.reason, lost = "revoked", True
         return self._error() if lost else None

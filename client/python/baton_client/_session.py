@@ -2,10 +2,9 @@
 
 from __future__ import annotations
 
-import contextlib
 import logging
-import queue
 import random
+import threading
 from collections.abc import Callable
 
 from ._config import Config
@@ -34,10 +33,10 @@ class Session:
         self.config = config
         self.stopped = False
         self.idle: Connection | None = None
-        self._wakeups: queue.SimpleQueue[None] = queue.SimpleQueue()
+        self._wakeups = threading.Semaphore(0)  # a queue would block eventlet's loop, or be bound to the gevent loop of its creator
 
     def wake(self) -> None:
-        self._wakeups.put(None)
+        self._wakeups.release()
 
     def stop(self) -> None:
         self.stopped = True
@@ -45,8 +44,7 @@ class Session:
 
     def sleep(self, until: float) -> None:
         """May return early."""
-        with contextlib.suppress(queue.Empty):
-            self._wakeups.get(timeout=min(max(until - now(), 0), MAX_SLEEP))
+        self._wakeups.acquire(timeout=min(max(until - now(), 0), MAX_SLEEP))
 
     def close(self) -> None:
         if self.idle is not None:
@@ -153,7 +151,6 @@ class _Call:
         return self.hedge_at
 
     def finish(self, exchange: Exchange) -> Response | None:
-        exchange.join()
         self.open.remove(exchange)
         connection, result = exchange.connection, exchange.result
         if isinstance(result, Response):
@@ -194,6 +191,5 @@ class _Call:
         for exchange in list(exchanges):
             self.open.remove(exchange)
             exchange.connection.abort()
-            exchange.join(0.05)  # a thread that resolves a name or loads certificates ends later, by itself
-            if not exchange.is_alive():
+            if exchange.ended.wait(0.05):  # a thread that resolves a name or loads certificates ends later, by itself
                 exchange.connection.close()

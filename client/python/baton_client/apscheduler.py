@@ -57,6 +57,7 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
         attempts: int | None = None,
         retry_delay: float | timedelta | None = None,
         ttl: float | timedelta | None = None,
+        max_runtime: float | timedelta | None = None,
         kill: bool = False,
         report_output: bool = False,
         each_host: bool | EachHost = False,
@@ -70,7 +71,7 @@ class _Executor(BaseExecutor):  # type: ignore[misc]
         if isinstance(each_host, EachHost) and each_host.group:
             each_host = dataclasses.replace(each_host, group=prefix + each_host.group)
         self._each_host = each_host
-        self._guard = functools.partial(self._client.lock, ttl=ttl, kill=kill, report_output=report_output, each_host=each_host)
+        self._guard = functools.partial(self._client.lock, ttl=ttl, max_runtime=max_runtime, kill=kill, report_output=report_output, each_host=each_host)
         self._guard(prefix + "x", every=1, attempts=attempts, retry_delay=retry_delay)  # rejects bad options now
         self._prefix, self._timetables, self._attempts, self._retry_delay = prefix, timetables, attempts, retry_delay
         self._max_workers = max_workers
