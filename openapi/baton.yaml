@@ -4200,7 +4200,8 @@ components:
         A cluster limit is reached (1,000,000 schedules, 100,000 timetables, 8 open triggers of a schedule, 10,000 groups, 1,000
         freezes, 20,000 agents, 64 agents of a host, 10,000 drains, 1 GiB of state), the API token's `max_schedules` or
         `max_agents`, `max_host_agents` or `max_listed_jobs` quota is reached,
-        or the disk reserve is exhausted. Nothing was changed.
+        or the disk reserve is exhausted. Nothing was changed, and `detail` names the limit. `GET /status` has the problem
+        `names_full`, `timetables_full` or `state_full` while the cluster is at one of those limits.
         Releasing, renewing, revoking and deleting always work.
       headers: &capacity_headers
         Baton-Node: {$ref: "#/components/headers/Baton-Node"}

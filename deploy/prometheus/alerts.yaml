@@ -178,12 +178,13 @@ groups:
           summary: "The nodes of cluster {{ $labels.cluster }} have different rules for a time zone in use"
           runbook_url: docs/operations/monitoring.md#batontimezonesdiffer
 
-      # The limits are 1 GiB of state, 1,000,000 schedules and 100,000 timetables: docs/reference/limits.md.
+      # As the notes of `baton status`. The limits are 1,000,000 schedules, 100,000 timetables, and 1 GiB of state less its reserve of
+      # 64 MiB: docs/reference/limits.md. BatonProblem reports a limit that is reached.
       - alert: BatonNearCapacity
         expr: |
-          max by (cluster) (baton_state_bytes) / 1024 ^ 3 > 0.8
-            or max by (cluster) (baton_schedules) / 1000000 > 0.8
-            or max by (cluster) (baton_timetables) / 100000 > 0.8
+          max by (cluster) (baton_state_bytes) / (960 * 1024 ^ 2) >= 0.8
+            or max by (cluster) (baton_schedules) / 1000000 >= 0.8
+            or max by (cluster) (baton_timetables) / 100000 >= 0.8
         for: 10m
         labels:
           severity: warning

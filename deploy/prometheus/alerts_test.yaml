@@ -380,7 +380,7 @@ tests:
     interval: 1m
     input_series:
       - series: baton_state_bytes{cluster="large", instance="a1"}
-        values: "966367641x15"
+        values: "805306368x15"
       - series: baton_schedules{cluster="large", instance="a1"}
         values: "1000x15"
       - series: baton_state_bytes{cluster="many", instance="b1"}
@@ -397,7 +397,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: large}
             exp_annotations:
-              summary: "Cluster large has used 90% of its capacity"
+              summary: "Cluster large has used 80% of its capacity"
               runbook_url: docs/operations/monitoring.md#batonnearcapacity
           - exp_labels: {severity: warning, cluster: many}
             exp_annotations:
@@ -772,7 +772,7 @@ tests:
     interval: 1m
     input_series:
       - series: baton_timetables{cluster="c", instance="n1"}
-        values: "80000x20 90000x20"
+        values: "79999x20 80000x20"
     alert_rule_test:
       - eval_time: 20m
         alertname: BatonNearCapacity
@@ -782,7 +782,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: warning, cluster: c}
             exp_annotations:
-              summary: "Cluster c has used 90% of its capacity"
+              summary: "Cluster c has used 80% of its capacity"
               runbook_url: docs/operations/monitoring.md#batonnearcapacity
 
   - name: the service returns from an outage long after a window has ended

@@ -198,8 +198,8 @@ const char *declaration_detail(enum declaration_status status)
     case DECLARATION_ENFORCED:
         return "Another timetable is enforced for this job. Use that one, or have an admin change it.";
     case DECLARATION_CAPACITY:
-        return "The timetable was not stored, so missed firings go unrecorded: the limit of timetables, a quota or the "
-               "disk reserve is reached. Delete unused timetables, or free disk space.";
+        return "The timetable was not stored, so missed firings go unrecorded: a quota, a limit of the cluster or the "
+               "disk reserve is reached. Check the API token's max_schedules, and GET /status.";
     case DECLARATION_INVALID:
         return "The leader cannot evaluate the timetable, so it was not stored. Install the same batond and tzdata on "
                "all nodes.";
@@ -211,20 +211,34 @@ const char *declaration_detail(enum declaration_status status)
     return NULL;
 }
 
-static void put_declaration(struct json_writer *json, const struct api_request *request,
-                            const struct acquire_notes *notes)
+void declaration_write_detail(const struct outcome *outcome, struct buffer *detail)
 {
+    enum declaration_status status = outcome->notes.declaration;
+    if (status != DECLARATION_CAPACITY || !refusal_write_cluster_limit(outcome->field, detail)) {
+        buffer_append_slice(detail, slice_of(declaration_detail(status)));
+    }
+}
+
+static void put_declaration(struct json_writer *json, const struct api_request *request, const struct outcome *outcome)
+{
+    const struct acquire_notes *notes = &outcome->notes;
     bool was_left_out = slice_is_present(request->timetable.problem);
     enum declaration_status status = was_left_out ? DECLARATION_INVALID : notes->declaration;
     if (status == DECLARATION_NONE) {
         return;
     }
-    struct slice detail = was_left_out ? request->timetable.problem : slice_of(declaration_detail(status));
+    struct buffer detail = {0};
+    if (was_left_out) {
+        buffer_append_slice(&detail, request->timetable.problem);
+    } else {
+        declaration_write_detail(outcome, &detail);
+    }
     json_begin(json, "timetable", '{');
     json_put_word(json, "status", declaration_status_name(status));
-    if (slice_is_present(detail)) {
-        json_put_text(json, "detail", detail);
+    if (detail.len > 0) {
+        json_put_text(json, "detail", buffer_slice(&detail));
     }
+    buffer_close(&detail);
     json_begin(json, "conflicts", '[');
     for (size_t i = 0; i < notes->n_conflicts; i++) {
         json_put_text(json, NULL, notes->conflicts[i]);
@@ -268,5 +282,5 @@ void render_acquire_notes(struct json_writer *json, const struct api_request *re
     }
     json_put_flag_if_set(json, "ahead", notes->is_ahead);
     json_put_flag_if_set(json, "unplanned", notes->is_unplanned);
-    put_declaration(json, request, notes);
+    put_declaration(json, request, outcome);
 }

@@ -291,10 +291,40 @@ static uint64_t schedule_quota(const struct command *command)
                                                    : command->acquire.max_schedules;
 }
 
+bool refusal_write_cluster_limit(const char *field, struct buffer *detail)
+{
+    static const char purge[] = "Delete unused names with `baton schedule rm 'PREFIX*' --purge`.";
+    if (field_is(field, "names")) {
+        buffer_printf(detail, "The cluster has its maximum of %u job names, and refuses new ones. %s", LIMIT_SCHEDULES,
+                      purge);
+    } else if (field_is(field, "timetables")) {
+        buffer_printf(detail,
+                      "The cluster has its maximum of %u timetables, and refuses new ones. Delete unused timetables "
+                      "(GET /timetables lists them).",
+                      LIMIT_TIMETABLES);
+    } else if (field_is(field, "state")) {
+        buffer_printf(detail, "The cluster's state has reached its maximum size, and can't grow. %s", purge);
+    } else if (field_is(field, "pauses")) {
+        buffer_printf(detail,
+                      "The cluster has its maximum of %u pauses, and refuses new ones. Pause a prefix instead of many "
+                      "jobs.",
+                      LIMIT_FREEZES);
+    } else if (field_is(field, "disk")) {
+        buffer_printf(detail, "The leader's disk reserve is exhausted, so nothing new is stored. Free disk space on "
+                              "the nodes.");
+    } else {
+        return false;
+    }
+    return true;
+}
+
 static void write_capacity(const struct api_request *request, const char *field, struct buffer *detail)
 {
     const struct command *command = &request->command;
     if (command->kind == COMMAND_HEARTBEAT && write_agent_capacity(&command->heartbeat, field, detail)) {
+        return;
+    }
+    if (refusal_write_cluster_limit(field, detail)) {
         return;
     }
     if (field_is(field, "triggers")) {
@@ -333,12 +363,6 @@ static void write_capacity(const struct api_request *request, const char *field,
                       "The cluster has its maximum of %u drains, or no room for more state, so nothing was changed. "
                       "End unused drains (GET /hosts?state=drained lists them), or free space on the disk.",
                       LIMIT_DRAINS);
-    } else if (command->kind == COMMAND_PUT_TIMETABLE) {
-        buffer_printf(
-            detail,
-            "The cluster has its maximum of %u timetables, or no room for more state, so nothing was changed. "
-            "Delete unused timetables (GET /timetables lists them), or free space on the disk.",
-            LIMIT_TIMETABLES);
     } else {
         buffer_printf(detail, "%s", refusal_row(OUTCOME_CAPACITY)->detail);
     }
@@ -433,7 +457,7 @@ void refusal_write_detail(const struct api_request *request, const struct outcom
     } else if (outcome->code == OUTCOME_NO_TIMETABLE && slice_is_present(request->timetable.problem)) {
         buffer_printf(detail, "The request's timetable is invalid: %.*s", SLICE_PRINT(request->timetable.problem));
     } else if (outcome->code == OUTCOME_NO_TIMETABLE && declaration_detail(outcome->notes.declaration) != NULL) {
-        buffer_printf(detail, "%s", declaration_detail(outcome->notes.declaration));
+        declaration_write_detail(outcome, detail);
     } else if (has_run_unreported(outcome)) {
         buffer_printf(detail, "This occurrence has already run, and its result was not reported. No action is needed.");
     } else if (no_ttl_will_do(outcome)) {

@@ -36,6 +36,8 @@ void render_timetable_members(struct json_writer *json, const struct timetable_v
 void render_timetable(struct json_writer *json, const char *key, const struct timetable_view *view,
                       const struct api_answer *answer);
 const char *declaration_detail(enum declaration_status status); /* why it was not stored; NULL: it was */
+void declaration_write_detail(const struct outcome *outcome,
+                              struct buffer *detail); /* with the limit that was reached */
 /* What the response to an acquire says about its firing, granted or not. */
 void render_acquire_notes(struct json_writer *json, const struct api_request *request, const struct outcome *outcome);
 void render_phase(struct json_writer *json, enum grant_phase phase, int64_t since_wall_ms); /* nothing without one */
@@ -57,6 +59,8 @@ void render_refusal(const struct api_request *request, const struct outcome *out
 void render_refusal_members(struct json_writer *json, const struct api_request *request, const struct outcome *outcome);
 /* Appends the sentences that say what to do, and a zero byte. */
 void refusal_write_detail(const struct api_request *request, const struct outcome *outcome, struct buffer *detail);
+/* False: `field` names none of the limits that the service finds for a CAPACITY outcome. */
+bool refusal_write_cluster_limit(const char *field, struct buffer *detail);
 
 /* ---- plain_text.c ---- */
 

@@ -1,6 +1,7 @@
 baton_room(core
     SOURCES
         actions.c
+        capacity.c
         commands/acquire.c
         commands/acquire_checks.c
         commands/acquire_constraints.c

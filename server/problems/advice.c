@@ -25,7 +25,9 @@ static const struct {
     [ADVISE_HOSTS] = {.name = "hosts", .only_reads = true},
     [ADVISE_RUNS] = {.name = "runs", .only_reads = true},
     [ADVISE_SCHEDULE_GET] = {.name = "schedule get", .only_reads = true},
+    [ADVISE_SCHEDULE_LIST] = {.name = "schedule list", .only_reads = true},
     [ADVISE_SHOW] = {.name = "show", .only_reads = true},
+    [ADVISE_STATUS] = {.name = "status", .only_reads = true},
 };
 
 const char *advice_verb_name(enum advice_verb verb)
@@ -68,6 +70,7 @@ void advised_action_visit_options(const struct advised_action *action,
         {"prefix", slice_is_present(action->prefix), action->prefix},
         {"reason", slice_is_present(action->reason), action->reason},
         {"firing", action->firing_s != 0, slice_of(firing)},
+        {"all", action->all, {0}},
         {"remaining", action->remaining, {0}},
         {"halt", action->halt, {0}},
         {"force", action->force, {0}},
@@ -89,7 +92,7 @@ static bool actions_equal(const struct advised_action *a, const struct advised_a
            slice_equal(a->without, b->without) && slice_equal(a->prefix, b->prefix) &&
            slice_equal(a->reason, b->reason) && a->firing_s == b->firing_s && a->remaining == b->remaining &&
            a->halt == b->halt && a->force == b->force && a->timetable == b->timetable && a->purge == b->purge &&
-           a->wait == b->wait;
+           a->wait == b->wait && a->all == b->all;
 }
 
 /* ---- its command line ---- */

@@ -26,7 +26,9 @@ enum advice_verb {
     ADVISE_HOSTS,
     ADVISE_RUNS,
     ADVISE_SCHEDULE_GET,
+    ADVISE_SCHEDULE_LIST,
     ADVISE_SHOW,
+    ADVISE_STATUS,
 };
 const char *advice_verb_name(enum advice_verb verb);               /* "trigger", "host rm", … */
 bool advice_verb_parse(struct slice name, enum advice_verb *verb); /* false: it is unknown */
@@ -45,7 +47,7 @@ struct advised_action {
     struct slice prefix;
     struct slice reason;
     int64_t firing_s;
-    bool remaining, halt, force, timetable, purge, wait;
+    bool all, remaining, halt, force, timetable, purge, wait;
 };
 
 /* The action that ends the freeze of this scope. */

@@ -1,6 +1,60 @@
 #include "problems/cluster.h"
 
-#define OLD_FREEZE_MS (7 * 86400000LL)
+#include "core/capacity.h"
+
+#define OLD_FREEZE_MS        (7 * 86400000LL)
+#define NEARLY_FULL_PERMILLE 800u /* BatonNearCapacity in deploy/prometheus/alerts.yaml has the same share */
+
+/* Only the user knows which names are unused, so the advised action lists them, and the text says how to delete them. */
+#define HOW_TO_PURGE "To make room, delete unused names with baton schedule rm 'PREFIX*' --purge."
+
+static const struct {
+    const char *problem_code;
+    const char *note_code;
+    const char *subject;
+    const char *effect;
+    const char *remedy;
+    struct advised_action listing;
+} capacities[CAPACITIES] = {
+    [CAPACITY_NAMES] = {"names_full",
+                        "names_nearly_full",
+                        "job names",
+                        "new jobs are refused and don't run",
+                        "Look for a program that takes a new lock id for each request. " HOW_TO_PURGE,
+                        {ADVISE_STATUS, .all = true}},
+    [CAPACITY_TIMETABLES] = {"timetables_full",
+                             "timetables_nearly_full",
+                             "timetables",
+                             "new timetables are refused, and their jobs can miss firings unnoticed",
+                             "To make room, delete unused jobs with baton schedule rm JOB --purge.",
+                             {.verb = ADVISE_SCHEDULE_LIST}},
+    [CAPACITY_STATE] = {"state_full",
+                        "state_nearly_full",
+                        "the size of its state",
+                        "jobs without a policy are refused and don't run",
+                        HOW_TO_PURGE,
+                        {ADVISE_STATUS, .all = true}},
+};
+
+/* Every API token sees these entries, because the limits refuse its jobs too. They name no job. */
+static void cluster_add_capacity(const struct lock_table *table, enum capacity capacity, struct problem_list *list)
+{
+    uint64_t permille = capacity_used_permille(table, capacity);
+    if (permille < NEARLY_FULL_PERMILLE) {
+        return;
+    }
+    struct problem *entry;
+    if (permille >= CAPACITY_FULL_PERMILLE) {
+        entry = problem_list_add(list, PROBLEM_OF_CLUSTER, slice_of(NULL), capacities[capacity].problem_code);
+        buffer_printf(&entry->text, "The cluster has reached its limit on %s, so ", capacities[capacity].subject);
+    } else {
+        entry = problem_list_add_note(list, PROBLEM_OF_CLUSTER, slice_of(NULL), capacities[capacity].note_code);
+        buffer_printf(&entry->text, "The cluster has used %u%% of its limit on %s. At the limit, ",
+                      (unsigned)(permille / 10), capacities[capacity].subject);
+    }
+    buffer_printf(&entry->text, "%s. %s", capacities[capacity].effect, capacities[capacity].remedy);
+    advice_add(&entry->advice, capacities[capacity].listing);
+}
 
 void cluster_add_problems(const struct lock_table *table, struct problem_list *list)
 {
@@ -10,6 +64,9 @@ void cluster_add_problems(const struct lock_table *table, struct problem_list *l
         buffer_printf(&problem->text, "No job starts, because the cluster was restored from a backup. End the pause "
                                       "once no job of the old cluster is running.");
         advice_add(&problem->advice, advised_end_of_freeze(slice_of("*")));
+    }
+    for (enum capacity capacity = 0; capacity < CAPACITIES; capacity++) {
+        cluster_add_capacity(table, capacity, list);
     }
 }
 

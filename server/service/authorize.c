@@ -7,6 +7,7 @@
 
 #include "auth/scoped_jobs.h"
 #include "base/check.h"
+#include "core/capacity.h"
 #include "core/model/feature_version.h"
 #include "service/acquire_batch.h"
 #include "service/authorize.h"
@@ -381,6 +382,25 @@ static struct outcome *results_widen(struct request *request, struct outcome *ou
     return results;
 }
 
+/* Apply names only the limits that one command can reach. This node's own table shows which of the others left no room, also if the
+ * leader is of an older release. */
+static void capacity_name_limit(const struct request *request, struct outcome *outcome)
+{
+    bool lacks_room = outcome->code == OUTCOME_CAPACITY || outcome->notes.declaration == DECLARATION_CAPACITY;
+    struct replica *replica = request->service->replica;
+    if (!lacks_room || outcome->field != NULL || replica == NULL || replica_table(replica) == NULL) {
+        return;
+    }
+    struct replica_status status;
+    replica_status(replica, &status);
+    if (status.no_growth) {
+        outcome->field = "disk";
+    } else {
+        outcome->field =
+            capacity_find_reached(replica_table(replica), &request->parsed.command, request->parsed.schedule_id);
+    }
+}
+
 void request_render_outcome(struct request *request, const struct outcome *outcome, struct api_answer *answer)
 {
     if (request->parsed.route == API_HEARTBEAT && outcome->code == OUTCOME_DONE) {
@@ -390,6 +410,7 @@ void request_render_outcome(struct request *request, const struct outcome *outco
     struct outcome shown = *outcome;
     struct outcome *widened = NULL;
     halt_narrow(request, &shown);
+    capacity_name_limit(request, &shown);
     if (shown.grant.awaits_locks) {
         shown.grant.reboot_obstacle = permit_view_obstacle(token_permit(request->token), shown.grant.reboot_obstacle);
     }

@@ -21,6 +21,7 @@ from harness import Cluster, check, equal, free_port, post_bytes, raw_exchange, 
 from peerwire import (
     APPEND_ENTRIES, HELLO, KINDS, OPERATIONS, OUTCOMES, Proxy, entry_lengths, hello_body, overhear_hello, seal, split_frame,
 )  # fmt: skip
+from program import Client
 from test_metrics import Scrape
 
 MARKS = (marks.unsanitized,)
@@ -586,6 +587,36 @@ def list_quickly(node):
     return longest
 
 
+def status_codes(node):
+    """Of the problems, and of the notes."""
+    page = node.request("GET", "/status?limit=1").json
+    return tuple([entry["code"] for entry in page[key] if entry["kind"] == "cluster"] for key in ("problems", "notes"))
+
+
+@marks.takes(10)
+def test_status_and_refusals_name_the_limit_of_timetables():
+    most = LIMIT["TIMETABLES"]
+    nearly = most * 8 // 10
+    yearly = {"cron": "0 0 29 2 *", "holder": "h"}
+    form = put_bytes("/schedules/%06d/timetable", yearly)
+    with Cluster(size=1) as cluster:
+        node = cluster.start().nodes[0]
+        with Crowd(node.http_port, 128) as crowd:
+            equal(crowd.ask((form % i for i in range(nearly)), depth=16), {200: nearly}, "answers")
+            equal(status_codes(node), ([], ["timetables_nearly_full"]), "at 80 %")
+            equal(crowd.ask((form % i for i in range(nearly, most)), depth=16), {200: most - nearly}, "answers")
+        limit = f"maximum of {most} timetables"
+        refusal = node.request("PUT", "/schedules/past/timetable", yearly)
+        check(refusal.status == 507 and limit in refusal.json["detail"], refusal.json)
+        grant = node.acquire("past", timetable={"cron": yearly["cron"]})
+        check(limit in grant.json["timetable"]["detail"], grant.json)
+
+        equal(node.request("DELETE", "/schedules/000000?purge=true").status, 200, "room for one")
+        code, out, _ = Client(node).run("status", "--prefix", "past")
+        check(code == 1 and "timetables_full" in out and "baton schedule list" in out, out)
+        check(b'baton_problem{code="timetables_full",' in node.request("GET", "/metrics").body, "the metric")
+
+
 @marks.long
 def test_a_million_schedules():
     most, reserve = LIMIT["SCHEDULES"], LIMIT["SCHEDULES_RESERVE"]
@@ -603,6 +634,8 @@ def test_a_million_schedules():
                 equal((answer.status, answer.code), (507, "capacity"), f"one more {method}")
 
             refused()
+            check("job names" in node.acquire(unique("past")).json["detail"], "the refusal names the limit")
+            equal(status_codes(node), (["names_full"], []), "status")
             policies = [put_bytes(f"/schedules/reserve-{i}", {"slots": 2}) for i in range(reserve)]
             equal(crowd.ask(policies, depth=8), {200: reserve}, "with a policy there is room for more")
             refused("PUT")

@@ -70,6 +70,7 @@ def test_a_leader_without_reserve_refuses_what_grows_and_keeps_what_it_has():
         refused = wait_for(lambda: (lambda answer: answer if answer.status != 201 else None)(node.acquire(unique("disk"))),
                            "new locks are refused", 30)
         equal((refused.status, refused.code), (507, "capacity"), repr(refused))
+        check(refused.json["detail"].startswith("The leader's disk reserve"), repr(refused))
         health = node.health()
         equal((health["http_status"], health["status"]), (200, "degraded"), "health")
         check(any("disk" in reason for reason in health["reasons"]), f"{health['reasons']}")

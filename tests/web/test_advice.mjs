@@ -79,6 +79,8 @@ const CASES = [
     ...["firings", "history", "runs", "schedule get", "show"].map((verb) => [verb, { job: "j", host: "h" }, "#/jobs/j"]),
     ["start node", { node: "n9" }, COMMAND],
     ["group get", { group: "g" }, COMMAND],
+    ["schedule list", {}, COMMAND],
+    ["status", { all: null }, COMMAND],
     ["trigger", { job: "j", "newer-option": null }, COMMAND],
     ["newer verb", {}, COMMAND],
 ];
