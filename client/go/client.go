@@ -61,6 +61,7 @@ type Client struct {
 	endpoints []string
 	preferred atomic.Int32 // index of the endpoint that responded last
 	reached   atomic.Bool  // some endpoint has been the service
+	addresses knownAddresses
 	holder    string
 	timeout   time.Duration
 	token     func() string

@@ -134,8 +134,8 @@ func (c *Client) newSession() *session {
 		TLSClientConfig:       &tls.Config{RootCAs: c.roots(), MinVersion: tls.VersionTLS12},
 		TLSHandshakeTimeout:   c.timeout,
 		ExpectContinueTimeout: hedgeAfter / 2,
-		DialContext: func(_ context.Context, network, address string) (net.Conn, error) {
-			conn, err := (&net.Dialer{Timeout: c.timeout}).DialContext(alive, network, address)
+		DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
+			conn, err := c.addresses.dial(alive, net.Dialer{Timeout: c.timeout}, network, address, ctx.Value(acquireMark{}) != nil)
 			if err != nil {
 				return nil, err
 			}
@@ -169,6 +169,9 @@ func (s *session) send(ctx context.Context, endpoint string, req request, onCont
 	var body []byte
 	if req.body != nil {
 		body, _ = json.Marshal(req.body) // strings and numbers cannot fail
+	}
+	if req.key != "" {
+		ctx = context.WithValue(ctx, acquireMark{}, true)
 	}
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{Got100Continue: onContinue})
 	outgoing, err := http.NewRequestWithContext(ctx, req.method, endpoint+req.path, bytes.NewReader(body))

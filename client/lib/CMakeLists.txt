@@ -20,6 +20,7 @@ add_library(baton_objects OBJECT
     event_stream.c
     exchange.c
     keepalive.c
+    known_addresses.c
     legacy_text.c
     lock.c
     name.c

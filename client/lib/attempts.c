@@ -192,7 +192,8 @@ static void start(struct attempts *attempts)
                      .body = body,
                      .idempotency_key = call->idempotency_key,
                      .headers = plan->client->headers,
-                     .is_acquire = call->is_acquire},
+                     .is_acquire = call->is_acquire,
+                     .is_for_held_lock = call->is_for_held_lock},
         .sent_ns = deadline_now_ns(),
         .is_open = true,
     };
@@ -279,6 +280,17 @@ static uint64_t tend_wait(struct attempts *attempts)
 
 /* ---- the loop ---- */
 
+static uint64_t poll_ns(const struct attempts *attempts)
+{
+    uint64_t due_ns = UINT64_MAX;
+    for (const struct attempt *attempt = attempts->slots; attempt < attempts->slots + OPEN_MAX; attempt++) {
+        if (attempt->is_open) {
+            due_ns = MIN(due_ns, exchange_due_ns(&attempt->exchange));
+        }
+    }
+    return due_ns;
+}
+
 static void step(struct attempts *attempts)
 {
     const struct retry_plan *plan = attempts->plan;
@@ -290,7 +302,8 @@ static void step(struct attempts *attempts)
     } else if (now >= due_ns) {
         start(attempts);
     } else if (now < tend_ns) {
-        client_turn(plan->client, deadline_left_ms(MIN(MIN(due_ns, tend_ns), plan->deadline_ns), now) + 1);
+        uint64_t wake_ns = MIN(MIN(due_ns, tend_ns), MIN(poll_ns(attempts), plan->deadline_ns));
+        client_turn(plan->client, deadline_left_ms(wake_ns, now) + 1);
     }
     finish_ended(attempts);
 }

@@ -11,12 +11,14 @@
 
 #include "lib/curl_options.h"
 #include "lib/deadline.h"
+#include "lib/known_addresses.h"
 #include "lib/secret.h"
 #include "lib/trust.h"
 
 enum {
     RETRY_DNS_CACHE_S = 5,    /* a retry doesn't rely on older addresses: the node may have moved */
     RETRY_AFTER_MOST_S = 600, /* a proxy's mistake must not stop an agent for days */
+    LOOKUP_PATIENCE_MS = 250,
 };
 
 /* The value when `line` is the header `name`, which includes its colon; else NULL. */
@@ -31,9 +33,11 @@ static void take_status(struct exchange *exchange)
 {
     long status = 0;
     char *address = NULL;
+    long port = 0;
     curl_off_t after_s = 0;
     (void)curl_easy_getinfo(exchange->easy, CURLINFO_RESPONSE_CODE, &status);
     (void)curl_easy_getinfo(exchange->easy, CURLINFO_PRIMARY_IP, &address);
+    (void)curl_easy_getinfo(exchange->easy, CURLINFO_PRIMARY_PORT, &port);
     (void)curl_easy_getinfo(exchange->easy, CURLINFO_RETRY_AFTER, &after_s); /* seconds, or a date */
     exchange->retry_after_ms = after_s > 0 ? (uint64_t)MIN(after_s, RETRY_AFTER_MOST_S) * 1000 : 0;
     exchange->http_status = status >= 200 ? (int)status : 0;
@@ -43,6 +47,7 @@ static void take_status(struct exchange *exchange)
         (void)curl_easy_setopt(exchange->easy, CURLOPT_FORBID_REUSE, 1L);
     } else if (status >= 200 && address != NULL) {
         address_set_remove(&exchange->endpoint->suspects, address);
+        known_addresses_note(exchange->endpoint, address, port);
     }
 }
 
@@ -106,6 +111,7 @@ static curl_socket_t on_socket(void *context, curlsocktype purpose, struct curl_
     struct address_set *suspects = &exchange->endpoint->suspects;
     char text[INET6_ADDRSTRLEN];
     (void)purpose;
+    exchange->lookup_until_ns = 0;
     if (getnameinfo(&address->addr, address->addrlen, text, sizeof text, NULL, 0, NI_NUMERICHOST) == 0) {
         text[strcspn(text, "%")] = 0; /* libcurl reports addresses without their zone */
         if (exchange->avoids_suspects && address_set_has(suspects, text)) {
@@ -250,6 +256,9 @@ bool exchange_begin(struct baton *client, size_t i, struct exchange *exchange)
         (void)snprintf(exchange->why, sizeof exchange->why, "no memory");
         return false;
     }
+    if (known_addresses_get(exchange->endpoint, &(struct known_addresses){0})) {
+        exchange->lookup_until_ns = exchange->began_ns + LOOKUP_PATIENCE_MS * NS_PER_MS;
+    }
     exchange->end = EXCHANGE_RUNS;
     return true;
 }
@@ -261,11 +270,71 @@ static uint64_t silence_limit_ns(const struct exchange *exchange)
     return (exchange->heard_ns != 0 ? exchange->heard_ns : exchange->began_ns) + NS_PER_MS * 1000 * EXCHANGE_SILENCE_S;
 }
 
+/* Before 7.80 libcurl doesn't report sending, but sets this time at that moment. From 8.21 on it sets it after a failed
+ * connection as well, so the time is no substitute there. */
+static bool was_sent(const struct exchange *exchange)
+{
+    curl_off_t ready_us = 0;
+    if (!exchange->reports_sending) {
+        (void)curl_easy_getinfo(exchange->easy, CURLINFO_PRETRANSFER_TIME_T, &ready_us);
+    }
+    return exchange->may_have_arrived || ready_us > 0;
+}
+
+uint64_t exchange_due_ns(const struct exchange *exchange)
+{
+    bool is_looking_up = exchange->end == EXCHANGE_RUNS && exchange->lookup_until_ns != 0 && !was_sent(exchange);
+    return is_looking_up ? exchange->lookup_until_ns : UINT64_MAX;
+}
+
+/* The addresses go into a DNS cache of this exchange alone, so that the next one looks the name up again. */
+static bool use_known_addresses(struct baton *client, struct exchange *exchange)
+{
+    struct known_addresses known;
+    if (!known_addresses_get(exchange->endpoint, &known)) {
+        return false;
+    }
+    exchange->own_names = curl_share_init();
+    exchange->resolved = curl_slist_append(NULL, known.text);
+    exchange->detail[0] = 0;
+    return exchange->own_names != NULL && exchange->resolved != NULL &&
+           curl_share_setopt(exchange->own_names, CURLSHOPT_SHARE, CURL_LOCK_DATA_DNS) == CURLSHE_OK &&
+           curl_multi_remove_handle(client->multi, exchange->easy) == CURLM_OK &&
+           curl_easy_setopt(exchange->easy, CURLOPT_SHARE, exchange->own_names) == CURLE_OK &&
+           curl_easy_setopt(exchange->easy, CURLOPT_RESOLVE, exchange->resolved) == CURLE_OK &&
+           curl_multi_add_handle(client->multi, exchange->easy) == CURLM_OK;
+}
+
+/* The address of a name that was removed may have passed to another machine, so only a running job still uses it. */
+static bool can_replace_failed_lookup(const struct exchange *exchange)
+{
+    if (exchange->end == CURLE_COULDNT_RESOLVE_HOST) {
+        return exchange->is_for_held_lock || endpoint_is_unknown(exchange->endpoint, LOOKUP_PATIENCE_MS) != PROBE_YES;
+    }
+    return exchange->end == CURLE_COULDNT_RESOLVE_PROXY;
+}
+
+static void tend_lookup(struct baton *client, struct exchange *exchange)
+{
+    bool is_slow = deadline_now_ns() >= exchange_due_ns(exchange);
+    if (exchange->lookup_until_ns == 0 || (exchange->end == EXCHANGE_RUNS && !is_slow)) {
+        return;
+    }
+    exchange->lookup_until_ns = 0;
+    if (is_slow) {
+        known_addresses_refresh(exchange->endpoint);
+    }
+    if (is_slow || can_replace_failed_lookup(exchange)) {
+        exchange->end = use_known_addresses(client, exchange) ? EXCHANGE_RUNS : CURLE_COULDNT_RESOLVE_HOST;
+    }
+}
+
 bool exchange_poll(struct baton *client, struct exchange *exchange)
 {
     if (exchange->end == EXCHANGE_RUNS && exchange->total_ms == 0 && deadline_now_ns() >= silence_limit_ns(exchange)) {
         exchange->end = CURLE_OPERATION_TIMEDOUT;
     }
+    tend_lookup(client, exchange);
     if (exchange->end == CURLE_COULDNT_CONNECT && exchange->has_skipped) {
         exchange->endpoint->suspects = (struct address_set){0};
         exchange->avoids_suspects = false;
@@ -302,17 +371,6 @@ static void explain(const struct baton *client, struct exchange *exchange)
     (void)snprintf(exchange->why, sizeof exchange->why, "%s", why);
 }
 
-/* Before 7.80 libcurl doesn't report sending, but sets this time at that moment. From 8.21 on it sets it after a failed
- * connection as well, so the time is no substitute there. */
-static bool was_sent(const struct exchange *exchange)
-{
-    curl_off_t ready_us = 0;
-    if (!exchange->reports_sending) {
-        (void)curl_easy_getinfo(exchange->easy, CURLINFO_PRETRANSFER_TIME_T, &ready_us);
-    }
-    return exchange->may_have_arrived || ready_us > 0;
-}
-
 void exchange_end(struct baton *client, struct exchange *exchange)
 {
     if (exchange->easy == NULL) {
@@ -330,8 +388,12 @@ void exchange_end(struct baton *client, struct exchange *exchange)
     (void)curl_multi_remove_handle(client->multi, exchange->easy);
     curl_easy_cleanup(exchange->easy);
     curl_slist_free_all(exchange->list);
+    (void)curl_share_cleanup(exchange->own_names);
+    curl_slist_free_all(exchange->resolved);
     exchange->easy = NULL;
     exchange->list = NULL;
+    exchange->own_names = NULL;
+    exchange->resolved = NULL;
 }
 
 /* libcurl's own time-out stands still while the machine sleeps. */
@@ -353,7 +415,8 @@ void exchange_run(struct baton *client, size_t i, struct exchange *exchange)
         if (spent_ms >= limit_ms(exchange)) {
             break;
         }
-        client_turn(client, limit_ms(exchange) - spent_ms);
+        uint64_t due_in_ms = deadline_left_ms(exchange_due_ns(exchange), deadline_now_ns()) + 1;
+        client_turn(client, MIN(limit_ms(exchange) - spent_ms, due_in_ms));
     }
     exchange_end(client, exchange);
 }

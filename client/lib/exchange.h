@@ -40,6 +40,7 @@ struct exchange {
     uint64_t head_ms;            /* exchange_run gives up when nothing has come by then; 0: no such bound */
     uint64_t continue_ms;        /* sends "Expect: 100-continue", and holds the body back at most so long; 0: no */
     bool is_acquire;
+    bool is_for_held_lock; /* it may use the known addresses even of a name that no longer exists */
     bool needs_new_connection;
     bool closes_connection;
     const struct exchange *yields_to; /* exchange_run gives up when that one has ended; may be NULL */
@@ -64,7 +65,10 @@ struct exchange {
     /* private */
     CURL *easy;
     struct curl_slist *list;
+    CURLSH *own_names;           /* a DNS cache that holds only `resolved`; NULL until the known addresses are used */
+    struct curl_slist *resolved; /* the known addresses */
     struct endpoint *endpoint;
+    uint64_t lookup_until_ns; /* when to give up the lookup for the known addresses; 0: never, or it is over */
     size_t head_len;
     uint64_t began_ns;
     bool reports_sending; /* libcurl calls before it sends the request */
@@ -79,8 +83,12 @@ struct exchange {
 bool exchange_begin(struct baton *client, size_t i, struct exchange *exchange);
 
 /* True while it runs. One without `total_ms` times out here after EXCHANGE_SILENCE_S.
- * When only suspect addresses are left to connect to, it starts over with those. */
+ * When only suspect addresses are left to connect to, it starts over with those. When the lookup of the name is slow or
+ * fails, it starts over with the endpoint's known addresses. */
 bool exchange_poll(struct baton *client, struct exchange *exchange);
+
+/* When exchange_poll has work to do even if no transfer has news; UINT64_MAX: never. */
+uint64_t exchange_due_ns(const struct exchange *exchange);
 
 /* After exchange_poll returned false, or to break it off: fills in what became of it. */
 void exchange_end(struct baton *client, struct exchange *exchange);

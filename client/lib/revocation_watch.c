@@ -182,7 +182,8 @@ uint64_t revocation_watch_due_ns(const struct revocation_watch *watch)
     if (watch->is_alarmed || (watch->is_open && watch->stream.end != EXCHANGE_RUNS)) {
         return 0;
     }
-    return watch->open_ns < look_due_ns(watch) ? watch->open_ns : look_due_ns(watch);
+    uint64_t due_ns = MIN(watch->open_ns, look_due_ns(watch));
+    return watch->is_open ? MIN(due_ns, exchange_due_ns(&watch->stream)) : due_ns;
 }
 
 void revocation_watch_end(struct revocation_watch *watch)

@@ -4,6 +4,7 @@
 #include <string.h>
 #include <sys/socket.h>
 
+#include "lib/known_addresses.h"
 #include "lib/result.h"
 #include "run/spec/keys.h"
 
@@ -54,13 +55,13 @@ static bool send_message(int channel, const json_t *message)
     return len > 0 && len <= sizeof bytes && send(channel, bytes, len, MSG_DONTWAIT | MSG_NOSIGNAL) == (ssize_t)len;
 }
 
-/* Adds what the agent's present configuration says. */
+/* Adds what the agent's present configuration says, and where the agent has reached the service. */
 static bool send_with_job(int channel, const struct handover *handover, json_t *message, const struct spec *spec)
 {
-    json_t *job =
-        json_pack("{s:s?, s:s?, s:s, s:I, s:b, s:b}", "owner", handover->owner, "records", handover->records, "agent",
-                  handover->agent, "margin_ms", (json_int_t)handover->margin_ms, "is_directory_optional",
-                  handover->is_directory_optional, "checks_expiry", handover->checks_expiry);
+    json_t *job = json_pack("{s:s?, s:s?, s:s, s:I, s:b, s:b, s:o}", "owner", handover->owner, "records",
+                            handover->records, "agent", handover->agent, "margin_ms", (json_int_t)handover->margin_ms,
+                            "is_directory_optional", handover->is_directory_optional, "checks_expiry",
+                            handover->checks_expiry, "addresses", known_addresses_export());
     errno = ENOMEM;
     return json_object_update_new(message, job) == 0 && put_commands(message, spec) && send_message(channel, message);
 }
@@ -103,6 +104,7 @@ bool handover_receive(int channel, struct handover *handover, struct firing *fir
         .timetable = json_object_get(message, "timetable"),
         .sent_ns = (uint64_t)integer_of(message, "sent_ns"),
         .endpoint = json_string_value(json_object_get(message, "endpoint")),
+        .addresses = json_object_get(message, "addresses"),
         .owner = json_string_value(json_object_get(message, "owner")),
         .records = json_string_value(json_object_get(message, "records")),
         .is_directory_optional = json_is_true(json_object_get(message, "is_directory_optional")),

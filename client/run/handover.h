@@ -26,6 +26,7 @@ struct handover {
     json_t *timetable;                         /* as in the request; NULL with a service that has none */
     uint64_t sent_ns;                          /* CLOCK_BOOTTIME before the request */
     const char *endpoint;                      /* the address to ask first */
+    const json_t *addresses;                   /* for known_addresses_import; only after handover_receive */
     bool is_directory_optional, checks_expiry; /* as in struct config_job */
     bool has_yielded;                          /* the firing's last process has; only for handover_send */
     const char *records;                       /* the directory for record.h; NULL: none */

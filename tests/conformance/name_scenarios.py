@@ -6,6 +6,7 @@ import contextlib
 
 import marks
 from call import Call, Driver
+from client_setups import Balancer
 from fixtures import FaultyProxy, outcomes, shared_node
 from harness import equal, unique, wait_for
 from strangers import NameServer
@@ -98,4 +99,19 @@ def test_name_service_dies_between_firings(driver: Driver) -> None:
         proxy.fault = None
         check_success(call, job)
         names.resume()
+        call.ends("ran")
+
+
+@marks.long
+@marks.takes(10)
+def test_a_node_moves_while_the_name_service_is_slow(driver: Driver) -> None:
+    """No answer comes before the client falls back to the old address, so it must also use late answers."""
+    node, job = shared_node(), unique("job")
+    with NameServer() as names, FaultyProxy(node) as old, Balancer([node.http_port], "127.0.0.2", old.port):
+        names.known.add("pod.invalid")
+        call = start(driver, names, ["pod.invalid"], old.port, job)
+        call.wait("started")
+        names.answer, names.delay_s, old.fault = "127.0.0.2", 1.0, "reset"
+        call.send(do="return")
+        check_success(call, job)
         call.ends("ran")

@@ -8,6 +8,7 @@ import socketserver
 import ssl
 import struct
 import threading
+import time
 
 import harness
 import marks
@@ -83,24 +84,31 @@ class NameHandler(socketserver.DatagramRequestHandler):
             labels.append(self.rfile.read(length).decode())
         wants_ipv4 = self.rfile.read(4)[:2] == b"\0\1"
         name, question = ".".join(labels), self.packet[12 : self.rfile.tell()]
+        time.sleep(self.server.delay_s)
         if name in self.server.silent:
             self.server.resumed.wait()
         code = 2 if name in self.server.failing else 0 if name in self.server.known else 3  # SERVFAIL, NOERROR, NXDOMAIN
-        record = struct.pack("!HHHIH4s", 0xC00C, 1, 1, 0, 4, socket.inet_aton("127.0.0.1")) if code == 0 and wants_ipv4 else b""
+        record = struct.pack("!HHHIH4s", 0xC00C, 1, 1, 0, 4, socket.inet_aton(self.server.answer)) if code == 0 and wants_ipv4 else b""
         self.wfile.write(header[:2] + struct.pack("!5H", 0x8180 | code, 1, bool(record), 0, 0) + question + record)
         self.server.asked.add(name)
+
+    def finish(self) -> None:
+        with contextlib.suppress(OSError):  # a late answer finds the server closed
+            super().finish()
 
 
 class NameServer(socketserver.ThreadingUDPServer):
     """The only DNS server of a command that starts with `prefix`.
 
-    The `known` names are 127.0.0.1, the `failing` ones fail temporarily, and the `silent` ones get no answer until `resume`.
+    The `known` names are `answer`, the `failing` ones fail temporarily, and the `silent` ones get no answer until `resume`.
     The command's resolver waits longer for an answer than any test does."""
 
     def __init__(self) -> None:
         marks.require_root()
         address = "127.53.{}.{}".format(*divmod(harness.free_port(), 256))  # the port is fixed, so the address is unique
         super().__init__((address, 53), NameHandler)
+        self.answer = "127.0.0.1"
+        self.delay_s = 0.0  # before each answer
         self.known: set[str] = set()
         self.failing: set[str] = set()
         self.silent: set[str] = set()

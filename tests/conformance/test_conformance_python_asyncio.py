@@ -4,10 +4,7 @@ import marks
 import suite
 from python_setup import PYTHON
 
-# This client does not yet remember a name's address.
-UNSUPPORTED = ["test_name_service_dies_during_a_job", "test_name_service_and_connection_die_during_a_job", "test_name_service_dies_between_firings"]
-
-suite.register(globals(), lambda: [*PYTHON, str(suite.HERE / "drivers/python.py"), "asyncio"], without=UNSUPPORTED)
+suite.register(globals(), lambda: [*PYTHON, str(suite.HERE / "drivers/python.py"), "asyncio"])
 
 # Both APIs share the transport, so the scenarios that only exercise it are left to --long.
 for name, test in list(globals().items()):

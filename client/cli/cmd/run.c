@@ -9,6 +9,7 @@
 #include "base/log/log_queue.h"
 #include "cli/cmd/command.h"
 #include "lib/client.h"
+#include "lib/known_addresses.h"
 #include "shared/system/errors.h"
 
 static const char about[] =
@@ -154,6 +155,7 @@ static bool accept_handover(struct run *run)
     run->firing.rules.has_checks = spec_has_checks(&run->options.spec);
     run->firing.rules.reports_stage = run->options.spec.stage != NULL;
     (void)prctl(PR_SET_NAME, "baton"); /* rather than "exe" */
+    known_addresses_import(run->client, run->handover.addresses);
     endpoints_follow(run->client, run->handover.endpoint);
     char why[256];
     return !run->handover.checks_expiry || !user_has_expired(run->user, why, sizeof why) || refuse_user(run, why);

@@ -21,13 +21,13 @@ from urllib.parse import unquote
 from . import _green
 from ._config import Config
 from ._errors import AccessDenied, BatonError, EndpointError, InvalidArgument, Unavailable, UntrustedCertificate
+from ._resolver import NO_SUCH_HOST, resolve
 
 Json = dict[str, Any]
 MAX_RESPONSE_BYTES = 1 << 20
 CONTINUE_TIMEOUT = 0.5
 EXIT_TIMEOUT = 30.0  # only reached if reading the CA file hangs
 PLAIN_TEXT = ("wrong version number", "packet length too long", "record layer failure")  # in a handshake, by OpenSSL version
-NO_SUCH_HOST = (socket.EAI_NONAME, getattr(socket, "EAI_NODATA", socket.EAI_NONAME))
 
 
 def now() -> float:
@@ -80,6 +80,7 @@ class Connection(http.client.HTTPConnection):
         self.default_port = 443 if self.endpoint.scheme == "https" else 80
         self.prefix = self.endpoint.path
         self.is_proxied = False
+        self.is_for_acquire = False
         self.proxy_headers: dict[str, str] = {}
         self._turn = turn
         self._handle: socket.socket | None = None  # a duplicate, because TLS takes over the original
@@ -138,7 +139,7 @@ class Connection(http.client.HTTPConnection):
 
     def _dial(self, host: str | None, port: int) -> None:
         """Each retry starts at another of the host's addresses, in case one is silent."""
-        addresses = socket.getaddrinfo(host, port, 0, socket.SOCK_STREAM)
+        addresses = resolve(host, port, self.is_for_acquire, lambda: self._aborted)
         start = self._turn % len(addresses)
         for family, kind, protocol, _, address in addresses[start:] + addresses[:start]:
             try:
@@ -221,6 +222,7 @@ class Exchange(threading.Thread):
     def _send(self) -> None:
         connection, message = self.connection, self.message
         token = connection.config.token()
+        connection.is_for_acquire = message.key is not None
         if connection.sock is None:
             connection.connect()
         body = {**(message.body or {}), **({"wait_ms": round(self.wait * 1000)} if self.wait else {})}

@@ -1,0 +1,82 @@
+"""Lookups of host names. When a lookup is slow or fails, the name's last known addresses are used.
+
+Requests share the lookup of a name. Under gevent all lookups run on one small pool of threads, which a silent name must not fill.
+Waiters poll instead of using a lock, because they may be greenlets of different threads, and a fork must not find a lock held.
+"""
+
+from __future__ import annotations
+
+import ipaddress
+import os
+import socket
+import threading
+import time
+from collections.abc import Callable, Sequence
+from typing import Any
+
+from . import _green
+
+Addresses = Sequence[tuple[Any, ...]]  # as socket.getaddrinfo returns them
+Name = tuple["str | None", int]
+
+PATIENCE = 0.25
+SHARED_FOR = 5.0  # an older lookup may have lost its query, so another one starts
+FIRST_POLL = 0.001
+LONGEST_POLL = 0.05
+NO_SUCH_HOST = (socket.EAI_NONAME, getattr(socket, "EAI_NODATA", socket.EAI_NONAME))
+
+_known: dict[Name, Addresses] = {}
+_lookups: dict[Name, _Lookup] = {}  # the latest of each name
+
+
+class _Lookup:
+    def __init__(self, name: Name) -> None:
+        self.name = name
+        self.process = os.getpid()
+        self.began = time.monotonic()
+        self.is_over = False
+        self.error: Exception = OSError("the lookup of the host name failed")
+
+    @property
+    def can_be_joined(self) -> bool:
+        return not self.is_over and self.process == os.getpid() and time.monotonic() < self.began + SHARED_FOR
+
+    def run(self) -> None:
+        try:
+            _known[self.name] = socket.getaddrinfo(*self.name, 0, socket.SOCK_STREAM)
+        except (OSError, ValueError) as error:
+            self.error = error
+        finally:
+            self.is_over = True
+            _green.close_thread_loop()
+
+
+def _is_numeric(host: str | None) -> bool:
+    try:
+        ipaddress.ip_address(host or "")
+    except ValueError:
+        return False
+    return True
+
+
+def resolve(host: str | None, port: int, is_acquire: bool, is_aborted: Callable[[], bool]) -> Addresses:
+    """Without known addresses, waits for the lookup however long that takes, and raises its error.
+
+    The address of a name that was removed may have passed to another machine, so an acquire does not use it."""
+    if _is_numeric(host):
+        return socket.getaddrinfo(host, port, 0, socket.SOCK_STREAM)
+    name = (host, port)
+    lookup = _lookups.get(name)
+    if lookup is None or not lookup.can_be_joined:
+        lookup = _lookups[name] = _Lookup(name)
+        threading.Thread(target=lookup.run, name="baton-lookup", daemon=True).start()
+    pause = FIRST_POLL
+    while not lookup.is_over and not (name in _known and time.monotonic() >= lookup.began + PATIENCE):
+        if is_aborted():
+            raise ConnectionAbortedError
+        time.sleep(pause)
+        pause = min(2 * pause, LONGEST_POLL)
+    is_removed = isinstance(lookup.error, socket.gaierror) and lookup.error.errno in NO_SUCH_HOST
+    if name not in _known or (is_removed and is_acquire):
+        raise lookup.error
+    return _known[name]
