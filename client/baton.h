@@ -20,8 +20,9 @@
  * Nothing here blocks longer than the options and the request say, and nothing uses signals. Times are milliseconds; what is
  * left of a lock counts on CLOCK_BOOTTIME, so that it goes on while the machine sleeps.
  *
- * fork: the child may ask its copy of a lock for token and deadline, and open a client of its own. Other calls on what was
- * opened before do nothing there: they are BATON_INVALID. A command that is started inherits no connection.
+ * fork: the child may ask a lock for token and deadline, which follows the parent's renewals and release, and open a client
+ * of its own. Other calls on what was opened before do nothing there: they are BATON_INVALID. A command that is started
+ * inherits no connection.
  *
  * Endpoints are asked in turn, beginning with the one that answered last. The leader that the service names is asked first
  * when it is one of them. Redirects aren't followed. http_proxy, https_proxy and no_proxy of the environment count, but not

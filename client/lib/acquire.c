@@ -184,7 +184,7 @@ enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_
 static struct baton_lock *lock_open(struct baton *client, const struct baton_request *request,
                                     const struct lock_terms *terms, const struct baton_call *call)
 {
-    struct baton_lock *lock = calloc(1, sizeof *lock);
+    struct baton_lock *lock = lock_allocate();
     if (lock == NULL) {
         return NULL;
     }

@@ -3,11 +3,18 @@
 
 #include <stdio.h>
 #include <stdlib.h>
+#include <sys/mman.h>
 #include <unistd.h>
 
 #include "lib/call.h"
 #include "lib/client.h"
 #include "lib/result.h"
+
+struct baton_lock *lock_allocate(void)
+{
+    void *memory = mmap(NULL, sizeof(struct baton_lock), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+    return memory == MAP_FAILED ? NULL : memory;
+}
 
 bool lock_read(const json_t *answer, const char *schedule, const char *holder, struct lock_terms *terms)
 {
@@ -89,7 +96,7 @@ void baton_forget(struct baton_lock *lock)
         at = &(*at)->next;
     }
     *at = lock->next;
-    free(lock);
+    (void)munmap(lock, sizeof *lock);
 }
 
 uint64_t baton_lock_left_ms(const struct baton_lock *lock)

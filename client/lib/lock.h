@@ -31,6 +31,9 @@ struct baton_lock {
     _Atomic uint64_t deadline_ns; /* any thread reads it; whoever renews writes it */
 };
 
+/* A zeroed lock, or NULL; baton_forget frees it. A forked child shares the memory, and so sees the parent's renewals. */
+struct baton_lock *lock_allocate(void);
+
 /* Whether `answer` is a lock of this schedule by this holder, and with which terms. What isn't can't be relied on, whatever
  * status it came with. */
 struct lock_terms {

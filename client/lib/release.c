@@ -136,6 +136,7 @@ static enum baton_status release(struct baton_lock *lock, const struct baton_end
     uint64_t span_ms = persists ? baton_lock_left_ms(lock) + lock->grace_ms + overtime_ms : 0;
     enum baton_status status =
         send_ending(lock, ending, deadline_now_ns() + span_ms * NS_PER_MS, result != NULL ? result : &own);
+    atomic_store(&lock->deadline_ns, 0); /* tells forked children */
     baton_forget(lock);
     return status;
 }

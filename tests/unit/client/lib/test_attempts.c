@@ -486,6 +486,37 @@ static void test_a_child_has_no_connection(void **state)
     server_close(server);
 }
 
+static void test_a_child_sees_its_parents_renewal_and_release(void **state)
+{
+    (void)state;
+    struct reply replies[] = {{201, "", LOCK}, {200, "", LOCK}, {0}};
+    struct server *server = server_open(answer_in_turn, replies);
+    struct baton *client = open_at(server_url(server), NULL, NULL);
+    struct baton_lock *lock = acquire(client);
+    uint64_t granted_ns = baton_lock_deadline_ns(lock);
+    int ends[2];
+    assert_int_equal(socketpair(AF_UNIX, SOCK_STREAM | SOCK_CLOEXEC, 0, ends), 0);
+    char turn = 0;
+    pid_t child = fork();
+    if (child == 0) {
+        close(ends[0]);
+        bool saw_renewal = read(ends[1], &turn, 1) == 1 && baton_lock_deadline_ns(lock) > granted_ns;
+        bool saw_release = write(ends[1], &turn, 1) == 1 && read(ends[1], &turn, 1) == 0 && baton_lock_left_ms(lock) == 0;
+        _exit(saw_renewal && saw_release ? 0 : 1);
+    }
+    close(ends[1]);
+    assert_int_equal(baton_renew(lock, 0, NULL), BATON_OK);
+    assert_int_equal(write(ends[0], &turn, 1), 1);
+    assert_int_equal(read(ends[0], &turn, 1), 1);
+    assert_int_equal(baton_release(lock, BATON_SUCCEEDED, NULL), BATON_OK);
+    close(ends[0]);
+    int status = -1;
+    assert_int_equal(waitpid(child, &status, 0), child);
+    assert_int_equal(status, 0);
+    baton_close(client);
+    server_close(server);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -507,6 +538,7 @@ int main(void)
         cmocka_unit_test(test_no_proxy_stands_before_loopback),
         cmocka_unit_test(test_streams_that_end_at_once_are_not_begun_for_ever),
         cmocka_unit_test(test_a_child_has_no_connection),
+        cmocka_unit_test(test_a_child_sees_its_parents_renewal_and_release),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
