@@ -11,7 +11,6 @@ add_library(baton_objects OBJECT
     acquire_batch.c
     acquire_body.c
     acquire_facts.c
-    address_set.c
     attempts.c
     call.c
     client.c

@@ -3,6 +3,7 @@
 #define BATON_LIB_CLIENT_H
 
 #include <curl/curl.h>
+#include <netinet/in.h>
 #include <pthread.h>
 #include <stdatomic.h>
 #include <stdbool.h>
@@ -10,7 +11,6 @@
 #include <sys/types.h>
 
 #include "baton.h"
-#include "lib/address_set.h"
 #include "lib/secret.h"
 
 enum {
@@ -18,6 +18,13 @@ enum {
     CLIENT_URL_MAX = 1024, /* bytes of an endpoint */
     CLIENT_TIMEOUT_MS = 10000,
     CLIENT_WAKE_FDS = 2,
+    ADDRESS_SET_MAX = 16,
+};
+
+/* IP addresses in text form. Zero-initialised, it is empty. */
+struct address_set {
+    char addresses[ADDRESS_SET_MAX][INET6_ADDRSTRLEN]; /* oldest first */
+    size_t n;
 };
 
 struct endpoint {
@@ -94,6 +101,11 @@ bool endpoints_contain(const struct baton *client, const struct endpoint *endpoi
 
 /* The next call begins at the leader, when it is one of the endpoints and hasn't failed lately. */
 void endpoints_follow(struct baton *client, const char *leader);
+
+bool address_set_has(const struct address_set *set, const char *address);
+/* A full set drops its oldest address. */
+void address_set_add(struct address_set *set, const char *address);
+void address_set_remove(struct address_set *set, const char *address);
 
 enum probe { PROBE_UNKNOWN, PROBE_YES, PROBE_NO };
 

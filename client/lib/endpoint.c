@@ -1,4 +1,4 @@
-/* Endpoints: where the service is, as the user wrote it, which of them is asked first, and probes of failed ones. */
+/* Endpoints: where the service is, as the user wrote it, which endpoint and address is asked first, and probes of failed ones. */
 #include <netdb.h>
 #include <poll.h>
 #include <pthread.h>
@@ -186,6 +186,48 @@ void endpoints_follow(struct baton *client, const char *leader)
             client->current = i;
             return;
         }
+    }
+}
+
+/* ---- suspect addresses ---- */
+
+/* Its index, or `n`. */
+static size_t address_set_find(const struct address_set *set, const char *address)
+{
+    size_t i = 0;
+    while (i < set->n && strcmp(set->addresses[i], address) != 0) {
+        i++;
+    }
+    return i;
+}
+
+static void address_set_remove_at(struct address_set *set, size_t i)
+{
+    set->n--;
+    memmove(set->addresses + i, set->addresses + i + 1, (set->n - i) * sizeof set->addresses[0]);
+}
+
+bool address_set_has(const struct address_set *set, const char *address)
+{
+    return address_set_find(set, address) < set->n;
+}
+
+void address_set_add(struct address_set *set, const char *address)
+{
+    if (address_set_has(set, address)) {
+        return;
+    }
+    if (set->n == ADDRESS_SET_MAX) {
+        address_set_remove_at(set, 0);
+    }
+    (void)snprintf(set->addresses[set->n++], sizeof set->addresses[0], "%s", address);
+}
+
+void address_set_remove(struct address_set *set, const char *address)
+{
+    size_t i = address_set_find(set, address);
+    if (i < set->n) {
+        address_set_remove_at(set, i);
     }
 }
 

@@ -141,7 +141,7 @@ class Connection(http.client.HTTPConnection):
         """Each retry starts at another of the host's addresses, in case one is silent."""
         addresses = resolve(host, port, self.is_for_acquire, lambda: self._aborted)
         start = self._turn % len(addresses)
-        for family, kind, protocol, _, address in addresses[start:] + addresses[:start]:
+        for family, kind, protocol, _, address in (*addresses[start:], *addresses[:start]):
             try:
                 with self._mutex:
                     if self._aborted:
