@@ -10,6 +10,7 @@ from test_tokens import Guarded, TokenFile
 
 LOCK, UNLOCK = "/v1/pre-reboot", "/v1/steady-state"
 HEADER = {"fleet-lock-protocol": "true"}
+ENFORCED = "\t".join(("enforced", "yes"))  # a line of baton schedule get
 
 
 def ask(node, path, group, machine):
@@ -68,7 +69,7 @@ def test_a_timetable_of_a_reboot_group_gets_a_warning():
     with Cluster(size=1) as cluster:
         (node,) = cluster.start().nodes
         client = Client(node)
-        check("enforced\tyes" in client.done("schedule", "set", "reboot.early", *window), "an ordinary job without --fleetlock")
+        check(ENFORCED in client.done("schedule", "set", "reboot.early", *window), "an ordinary job without --fleetlock")
         node.kill()
         node.flags.append("--fleetlock")
         node.start().wait_ready()
@@ -81,7 +82,7 @@ def test_a_timetable_of_a_reboot_group_gets_a_warning():
         equal([row["fleetlock"] for row in node.request("GET", "/timetables").json["timetables"]], [True] * 3, "in the API")
         client.done("schedule", "set", "reboot.used", "--slots", "2")
         for job in ("rebooted", "reboot.no_group"):
-            check("enforced\tyes" in client.done("schedule", "set", job, *window), job)
+            check(ENFORCED in client.done("schedule", "set", job, *window), job)
 
 
 def test_it_is_off_unless_asked_for():
