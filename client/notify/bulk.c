@@ -60,6 +60,21 @@ static void pattern_of(const char *id, char pattern[BATON_NAME_MAX + 1])
     *pattern = 0;
 }
 
+/* Such a job is probably an ordinary one, and not an id that was taken for one request. */
+static bool has_stopped_succeeding(const struct subject *job)
+{
+    return job->shows_problem && job->success_ms != 0;
+}
+
+/* A pattern without letters says nothing about a job, so an ordinary job never has one. */
+static void pattern_of_job(const char *id, const struct subject *job, char pattern[BATON_NAME_MAX + 1])
+{
+    pattern_of(id, pattern);
+    if (has_stopped_succeeding(job) && strpbrk(pattern, LETTERS) == NULL) {
+        (void)snprintf(pattern, BATON_NAME_MAX + 1, "%s", id);
+    }
+}
+
 static json_int_t count_of(const json_t *counts, const char *key)
 {
     return json_integer_value(json_object_get(counts, key));
@@ -164,9 +179,10 @@ static bool bulk_keeps_job(struct bulk *bulk, const json_t *job, bool is_second_
         return true;
     }
     char pattern[BATON_NAME_MAX + 1];
-    pattern_of(id, pattern);
+    pattern_of_job(id, &subject, pattern);
     char kind[KIND_BYTES];
-    (void)snprintf(kind, sizeof kind, "%s %s", strcmp(pattern, id) == 0 ? "plain" : "numbered",
+    (void)snprintf(kind, sizeof kind, "%s %s %s", has_stopped_succeeding(&subject) ? "ordinary" : "new",
+                   strcmp(pattern, id) == 0 ? "plain" : "numbered",
                    result_string(json_object_get(job, "last_problem"), "reason"));
     bool is_recorded = record_find_job(bulk->record, id) != NULL;
     bool is_repeated = is_second_list && subject.shows_problem;
@@ -227,7 +243,7 @@ static bool bulk_take_subject(void *context, const struct subject *subject)
         return false;
     }
     char pattern[BATON_NAME_MAX + 1];
-    pattern_of(id, pattern);
+    pattern_of_job(id, subject, pattern);
     const char *name = bulk_summary_name(bulk, pattern, kind);
     if (name != NULL) {
         summary_add(bulk_summary(bulk, name), id, subject);

@@ -4,7 +4,7 @@
  * exhaust the notifier's memory and its stored record, and would crowd other jobs out of a message. So the ids are counted by pattern
  * while their pages are read, and those of a frequent pattern are replaced by a summary. A pattern is an id with `*` for each
  * number or random word: order-* for order-17. Ids that follow no pattern are counted by kind, which is the reason of their
- * last problem and whether they contain a number.
+ * last problem, whether they contain a number, and whether they used to succeed.
  *
  * A job with a timetable or an agent is never summarized, nor is one that the record has. */
 #ifndef BATON_NOTIFY_BULK_H

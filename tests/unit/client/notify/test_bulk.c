@@ -83,6 +83,29 @@ static void test_ids_without_a_pattern_hide_no_job_of_another_kind(void **state)
     observation_close(&observation);
 }
 
+static void page_add_formerly_ok(json_t *page, const char *id)
+{
+    json_object_set_new(page_add(page, id, "failing", "expired"), "last_success_at",
+                        json_string("2026-01-01T00:00:00.000Z"));
+}
+
+static void test_a_job_that_used_to_succeed_is_not_hidden_by_unrelated_ids(void **state)
+{
+    (void)state;
+    json_t *page = page_open();
+    page_add_many(page, "user-", "ghijklmnop", "", 2 * BULK_KIND_IDS);
+    page_add_many(page, "", "abcdef0123", "", BULK_PATTERN_IDS + 1);
+    page_add_many(page, "order-", "0123456789", "", BULK_PATTERN_IDS + 1);
+    page_add_formerly_ok(page, "weekly");
+    page_add_formerly_ok(page, "generateMonthlyInvoices");
+    page_add_formerly_ok(page, "order-7");
+    struct observation observation = observe(page, 2);
+    assert_non_null(observation_find(&observation, "jweekly"));
+    assert_non_null(observation_find(&observation, "jgenerateMonthlyInvoices"));
+    assert_int_equal(observation.count, 4);
+    observation_close(&observation);
+}
+
 static void test_ids_that_have_recovered_are_summarized_as_clear(void **state)
 {
     (void)state;
@@ -103,6 +126,7 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(test_only_a_frequent_pattern_is_summarized),
         cmocka_unit_test(test_ids_without_a_pattern_hide_no_job_of_another_kind),
+        cmocka_unit_test(test_a_job_that_used_to_succeed_is_not_hidden_by_unrelated_ids),
         cmocka_unit_test(test_ids_that_have_recovered_are_summarized_as_clear),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
