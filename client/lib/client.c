@@ -10,6 +10,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lib/curl_options.h"
 #include "lib/deadline.h"
 #include "lib/result.h"
 #include "lib/secret.h"
@@ -105,6 +106,8 @@ static enum baton_status client_fill(struct baton *client, const struct baton_op
         !copy_text(&client->ca_file, options->ca_file)) {
         return result_set(result, BATON_INVALID, "no memory for a client");
     }
+    /* Recent libcurl keeps its lookup threads here, and would wait for a silent name server when the client is closed. */
+    (void)curl_multi_setopt(client->multi, CURLMOPT_QUICK_EXIT, 1L);
     return BATON_OK;
 }
 
