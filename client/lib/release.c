@@ -76,9 +76,15 @@ static void write_path(char path[PATH_BYTES], const struct baton_lock *lock, con
     append_text(path, "message", message);
 }
 
+/* On CLOCK_BOOTTIME. */
+struct release_times {
+    uint64_t deadline_ns; /* of the lock, before its release */
+    uint64_t until_ns;    /* when to stop retrying */
+};
+
 /* Each round is a call of its own, so that the pauses between attempts stay short however long the outage is. */
 static enum baton_status send_until(const struct baton_lock *lock, const char *path, const struct baton_ending *ending,
-                                    uint64_t until_ns, struct baton_result *result)
+                                    struct release_times times, struct baton_result *result)
 {
     struct baton *client = lock->client;
     enum baton_status status = BATON_UNAVAILABLE;
@@ -87,12 +93,12 @@ static enum baton_status send_until(const struct baton_lock *lock, const char *p
             struct baton_call call = {.method = "DELETE", .path = path, .may_repeat = true, .is_for_held_lock = true};
             status = baton_call(client, &call, NULL, result);
             /* A Retry-After that outlasts the lock would let another host repeat the job. */
-            uint64_t left_ms = baton_lock_left_ms(lock);
+            uint64_t left_ms = deadline_left_ms(times.deadline_ns, deadline_now_ns());
             bool outlasts_lock = left_ms > 0 && result->remaining_ms >= left_ms;
             ready_ns = outlasts_lock ? 0 : deadline_now_ns() + result->remaining_ms * NS_PER_MS;
         }
         uint64_t now_ns = deadline_now_ns();
-        if (status != BATON_UNAVAILABLE || now_ns >= until_ns ||
+        if (status != BATON_UNAVAILABLE || now_ns >= times.until_ns ||
             (ending->gives_up != NULL && ending->gives_up(ending->context))) {
             return status;
         }
@@ -105,21 +111,21 @@ static enum baton_status send_until(const struct baton_lock *lock, const char *p
 
 /* The outcome matters more than its details: when those are refused, as by 0.3.0, it is sent alone. */
 static enum baton_status send_ending(const struct baton_lock *lock, const struct baton_ending *ending,
-                                     uint64_t until_ns, struct baton_result *result)
+                                     struct release_times times, struct baton_result *result)
 {
     char path[PATH_BYTES];
     char plain_path[PATH_BYTES];
     const struct baton_ending plain = {.outcome = ending->outcome == BATON_ENDED ? BATON_SUCCEEDED : ending->outcome};
     write_path(path, lock, ending);
     write_path(plain_path, lock, &plain);
-    enum baton_status status = send_until(lock, path, ending, until_ns, result);
+    enum baton_status status = send_until(lock, path, ending, times, result);
     if (status == BATON_REFUSED && result->http_status == 400 && has_reason(ending) &&
         strcmp(ending->reason, "unverified") == 0) { /* 0.5.0 takes the message without this reason */
         write_path(path, lock, &(struct baton_ending){.outcome = BATON_FAILED, .message = ending->message});
-        status = send_until(lock, path, ending, until_ns, result);
+        status = send_until(lock, path, ending, times, result);
     }
     bool is_refused_form = status == BATON_REFUSED && (result->http_status == 400 || result->http_status == 414);
-    return is_refused_form && strcmp(path, plain_path) != 0 ? send_until(lock, plain_path, ending, until_ns, result)
+    return is_refused_form && strcmp(path, plain_path) != 0 ? send_until(lock, plain_path, ending, times, result)
                                                             : status;
 }
 
@@ -134,9 +140,10 @@ static enum baton_status release(struct baton_lock *lock, const struct baton_end
     lock->keeper = NULL;
     uint64_t overtime_ms = ending->overtime_ms < UINT32_MAX ? ending->overtime_ms : UINT32_MAX;
     uint64_t span_ms = persists ? baton_lock_left_ms(lock) + lock->grace_ms + overtime_ms : 0;
-    enum baton_status status =
-        send_ending(lock, ending, deadline_now_ns() + span_ms * NS_PER_MS, result != NULL ? result : &own);
-    atomic_store(&lock->deadline_ns, 0); /* tells forked children */
+    /* Forked children must see the end before the service does, because another host may then start at once. */
+    struct release_times times = {.deadline_ns = atomic_exchange(&lock->deadline_ns, 0),
+                                  .until_ns = deadline_now_ns() + span_ms * NS_PER_MS};
+    enum baton_status status = send_ending(lock, ending, times, result != NULL ? result : &own);
     baton_forget(lock);
     return status;
 }

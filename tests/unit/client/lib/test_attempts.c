@@ -501,7 +501,8 @@ static void test_a_child_sees_its_parents_renewal_and_release(void **state)
     if (child == 0) {
         close(ends[0]);
         bool saw_renewal = read(ends[1], &turn, 1) == 1 && baton_lock_deadline_ns(lock) > granted_ns;
-        bool saw_release = write(ends[1], &turn, 1) == 1 && read(ends[1], &turn, 1) == 0 && baton_lock_left_ms(lock) == 0;
+        bool saw_release =
+            write(ends[1], &turn, 1) == 1 && read(ends[1], &turn, 1) == 0 && baton_lock_left_ms(lock) == 0;
         _exit(saw_renewal && saw_release ? 0 : 1);
     }
     close(ends[1]);
@@ -513,6 +514,26 @@ static void test_a_child_sees_its_parents_renewal_and_release(void **state)
     int status = -1;
     assert_int_equal(waitpid(child, &status, 0), child);
     assert_int_equal(status, 0);
+    baton_close(client);
+    server_close(server);
+}
+
+/* Refuses the release unless the lock in the context has no time left when the request arrives. */
+static void answer_if_time_is_up(struct server *server, int connection, size_t n)
+{
+    struct baton_lock *_Atomic *lock = server_context(server);
+    server_reply(connection, n == 0 ? 201 : baton_lock_left_ms(*lock) == 0 ? 200 : 409, "", LOCK);
+}
+
+/* Another host may start as soon as the service has the release, however late the response comes. */
+static void test_a_lock_has_no_time_left_before_its_release_is_sent(void **state)
+{
+    (void)state;
+    struct baton_lock *_Atomic lock = NULL;
+    struct server *server = server_open(answer_if_time_is_up, (void *)&lock);
+    struct baton *client = open_at(server_url(server), NULL, NULL);
+    lock = acquire(client);
+    assert_int_equal(baton_release(lock, BATON_SUCCEEDED, NULL), BATON_OK);
     baton_close(client);
     server_close(server);
 }
@@ -539,6 +560,7 @@ int main(void)
         cmocka_unit_test(test_streams_that_end_at_once_are_not_begun_for_ever),
         cmocka_unit_test(test_a_child_has_no_connection),
         cmocka_unit_test(test_a_child_sees_its_parents_renewal_and_release),
+        cmocka_unit_test(test_a_lock_has_no_time_left_before_its_release_is_sent),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
