@@ -19,6 +19,7 @@ import harness
 import host_report
 import idle_agents
 import job_output
+import many_ids
 import report
 import rolling
 import shares
@@ -31,7 +32,7 @@ import timetables
 import worst_requests
 
 PARTS = ("compare", "growth", "memory", "renewals", "stalls", "timetables", "worst-requests", "profile", "agent-starts", "agent-skips", "agent-skips-10x",
-         "run-skips", "idle-agents", "status", "job-output", "rolling", "report", *storm.SCENES)
+         "run-skips", "idle-agents", "status", "many-ids", "job-output", "rolling", "report", *storm.SCENES)
 
 
 def parse():
@@ -43,7 +44,7 @@ def parse():
     parser.add_argument("--rounds", type=int, default=5, help="default: 5")
     parser.add_argument("--seconds", type=float, help="of each load in each round; default: 2, or 0.6 with closed-loop")
     parser.add_argument("--against", metavar="BATOND", type=os.path.abspath, help="another build takes part, as `baton before`")
-    parser.add_argument("--against-baton", metavar="BATON", type=os.path.abspath, help="the same for the agent of agent-starts")
+    parser.add_argument("--against-baton", metavar="BATON", type=os.path.abspath, help="the same for the client in agent-starts and many-ids")
     parser.add_argument("--no-peers", action="store_true", help="without etcd, ZooKeeper and Redis")
     options = parser.parse_args()
     if options.seconds is None:
@@ -66,7 +67,7 @@ def describe(options):
 
 def main():
     options = parse()
-    harness.BATOND = str(systems.BUILD / "bin/batond")
+    harness.use_build_of(systems.BUILD / "bin/batond")
     for ending in (signal.SIGTERM, signal.SIGHUP):
         signal.signal(ending, lambda *_: sys.exit(1))  # so that the harness ends what it has started
     if options.quick or options.record:
@@ -87,6 +88,7 @@ def main():
         "job-output": lambda: job_output.measure(options.rounds),
         "idle-agents": lambda: idle_agents.measure(options.rounds),
         "status": lambda: status.measure(options.rounds, options.against),
+        "many-ids": lambda: many_ids.measure(options.rounds, options.against, options.against_baton),
         "rolling": lambda: rolling.measure(options.rounds, options.against),
         "report": lambda: host_report.measure(options.rounds),
         "run-skips": lambda: skips.measure(options.rounds),

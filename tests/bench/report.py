@@ -128,6 +128,11 @@ def of_status(results):
                 ([case, *map(spread, figures.values())] for case, figures in results.items()))  # fmt: skip
 
 
+def of_many_ids(results: dict[str, dict[str, list[float]]]) -> Iterator[str]:
+    yield table("Lock ids that have expired", ["", "notifier's peak RSS, MiB", "first message after, s", "its bytes", "baton next, ms"],
+                ([case, *map(spread, figures.values())] for case, figures in results.items()))  # fmt: skip
+
+
 def of_rolling(results: dict[str, dict[str, list[float]]]) -> Iterator[str]:
     yield table("One round of a rolling job", ["", "CPU of all nodes, ms", "… per host, µs", "median handover, ms"],
                 ([case, *map(spread, figures.values())] for case, figures in results.items()))  # fmt: skip
@@ -142,7 +147,7 @@ def text(results):
     parts = {"compare": of_comparison, "closed-loop": of_closed_loop, "growth": of_growth, "memory": of_memory, "renewals": of_renewals,
              "agent-starts": of_agent_starts, "agent-skips": of_agent_skips, "run-skips": of_run_skips, "job-output": of_job_output,
              "agent-skips-10x": of_agent_skips, "worst-requests": of_worst_requests,
-             "idle-agents": of_idle_agents, "status": of_status, "rolling": of_rolling, "report": of_host_report,
+             "idle-agents": of_idle_agents, "status": of_status, "many-ids": of_many_ids, "rolling": of_rolling, "report": of_host_report,
              "stalls": of_stalls, "timetables": of_stalls, "profile": of_profile, **dict.fromkeys(storm.SCENES, of_storm)}  # fmt: skip
     head = "# Benchmark results\n\n" + "".join(f"- {name}: {value}\n" for name, value in results["run"].items())
     head += "\nThree numbers are the least, the median and the most of the rounds. CPU and flushes are those for one request.\n"
