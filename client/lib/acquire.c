@@ -184,7 +184,7 @@ enum baton_status acquire_send(struct baton *client, json_t *body, struct baton_
 static struct baton_lock *lock_open(struct baton *client, const struct baton_request *request,
                                     const struct lock_terms *terms, const struct baton_call *call)
 {
-    struct baton_lock *lock = lock_allocate();
+    struct baton_lock *lock = lock_allocate(client);
     if (lock == NULL) {
         return NULL;
     }
@@ -203,7 +203,7 @@ static struct baton_lock *lock_open(struct baton *client, const struct baton_req
     lock->ttl_ms = ttl_ms;
     lock->grace_ms = request->grace_ms;
     lock->sent_ns = call->first_sent_ns;
-    atomic_init(&lock->deadline_ns, deadline_of(&deadline));
+    atomic_store(lock->deadline_ns, deadline_of(&deadline));
     lock->next = client->locks;
     client->locks = lock;
     return lock;

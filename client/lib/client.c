@@ -12,6 +12,7 @@
 
 #include "lib/curl_options.h"
 #include "lib/deadline.h"
+#include "lib/lock.h"
 #include "lib/result.h"
 #include "lib/secret.h"
 
@@ -169,6 +170,7 @@ void baton_close(struct baton *client)
     while (client->locks != NULL) {
         baton_forget(client->locks);
     }
+    deadline_page_drop(client->deadline_page);
     client_free(client);
 }
 

@@ -61,9 +61,10 @@ struct baton {
     atomic_bool stopping;                /* every wait ends at once (keepalive.c) */
     bool (*is_cancelled)(void *context); /* sets `stopping`; see baton_call_cancel_when */
     void *cancel_context;
-    uint64_t is_legacy_until_ns; /* until then the service is taken to be 0.3.0, which refuses newer fields */
-    pid_t process;               /* a child of fork has the memory, but not the connections */
-    struct baton_lock *locks;    /* granted and not released */
+    uint64_t is_legacy_until_ns;         /* until then the service is taken to be 0.3.0, which refuses newer fields */
+    pid_t process;                       /* a child of fork has the memory, but not the connections */
+    struct baton_lock *locks;            /* granted and not released */
+    struct deadline_page *deadline_page; /* for the next lock; NULL before the first */
 };
 
 /* As baton_open, for a program that outlasts its token file and CA file: they are not looked at, and a call that cannot use them

@@ -64,7 +64,7 @@ static void plan_renewal(struct keeper *keeper)
 {
     uint64_t now = deadline_now_ns();
     uint64_t sent = keeper->lock->sent_ns;
-    uint64_t deadline = atomic_load(&keeper->lock->deadline_ns);
+    uint64_t deadline = atomic_load(keeper->lock->deadline_ns);
     uint64_t span = deadline > sent ? deadline - sent : 0;
     keeper->renew_ns = keeper->only_watches ? UINT64_MAX : sent + span / 10 * 3 + random_below(span / 15 + 1);
     keeper->near_ns = deadline - (deadline > now ? deadline - now : 0) / 4;
@@ -75,7 +75,7 @@ static void plan_renewal(struct keeper *keeper)
 static uint64_t time_for_calls_ms(const struct keeper *keeper)
 {
     uint64_t now = deadline_now_ns();
-    uint64_t deadline = atomic_load(&keeper->lock->deadline_ns);
+    uint64_t deadline = atomic_load(keeper->lock->deadline_ns);
     uint64_t left_ms = deadline_left_ms(keeper->near_ns > now ? keeper->near_ns : deadline, now) + 1;
     return left_ms < keeper->client->timeout_ms ? left_ms : keeper->client->timeout_ms;
 }
@@ -84,7 +84,7 @@ static uint64_t time_for_calls_ms(const struct keeper *keeper)
 static void tell_end(struct keeper *keeper, bool is_taken)
 {
     if (!is_taken) {
-        atomic_store(&keeper->lock->deadline_ns, 0);
+        atomic_store(keeper->lock->deadline_ns, 0);
         keeper->is_over = true;
     }
     revocation_watch_end(&keeper->revocation);
@@ -155,7 +155,7 @@ static void set_timer(const struct keeper *keeper, uint64_t at_ns)
 /* Until something is to be done, or the stream of events has news. */
 static void rest(struct keeper *keeper)
 {
-    uint64_t deadline = atomic_load(&keeper->lock->deadline_ns);
+    uint64_t deadline = atomic_load(keeper->lock->deadline_ns);
     uint64_t until = deadline;
     if (!keeper->is_revoked) {
         until = MIN(MIN(until, keeper->near_ns), keeper->renew_ns);
@@ -188,7 +188,7 @@ static void tend(struct keeper *keeper)
 static void work(struct keeper *keeper)
 {
     uint64_t now = deadline_now_ns();
-    if (now >= atomic_load(&keeper->lock->deadline_ns)) {
+    if (now >= atomic_load(keeper->lock->deadline_ns)) {
         keeper->is_over = true;
         tell(keeper, BATON_OVER);
     } else if (keeper->is_revoked) {

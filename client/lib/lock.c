@@ -10,10 +10,51 @@
 #include "lib/client.h"
 #include "lib/result.h"
 
-struct baton_lock *lock_allocate(void)
+enum { PAGE_SLOTS = 510 }; /* makes the struct 4 KiB */
+
+struct deadline_page {
+    uint64_t n_taken;
+    uint64_t n_references; /* one for each lock, and one for the client while this is its current page */
+    _Atomic uint64_t slots[PAGE_SLOTS];
+};
+
+_Atomic uint64_t *deadline_page_take(struct deadline_page **current)
 {
-    void *memory = mmap(NULL, sizeof(struct baton_lock), PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
-    return memory == MAP_FAILED ? NULL : memory;
+    if (*current == NULL || (*current)->n_taken == PAGE_SLOTS) {
+        struct deadline_page *fresh =
+            mmap(NULL, sizeof *fresh, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
+        if (fresh == MAP_FAILED) {
+            return NULL;
+        }
+        fresh->n_references = 1;
+        deadline_page_drop(*current);
+        *current = fresh;
+    }
+    struct deadline_page *page = *current;
+    page->n_references++;
+    return &page->slots[page->n_taken++];
+}
+
+void deadline_page_drop(struct deadline_page *page)
+{
+    if (page != NULL && --page->n_references == 0) {
+        (void)munmap(page, sizeof *page);
+    }
+}
+
+struct baton_lock *lock_allocate(struct baton *client)
+{
+    struct baton_lock *lock = calloc(1, sizeof *lock);
+    if (lock == NULL) {
+        return NULL;
+    }
+    lock->deadline_ns = deadline_page_take(&client->deadline_page);
+    if (lock->deadline_ns == NULL) {
+        free(lock);
+        return NULL;
+    }
+    lock->deadline_page = client->deadline_page;
+    return lock;
 }
 
 bool lock_read(const json_t *answer, const char *schedule, const char *holder, struct lock_terms *terms)
@@ -33,14 +74,14 @@ static enum baton_status take_renewal(struct baton_lock *lock, const json_t *ans
         got.token == lock->token) {
         terms->remaining_ms = got.remaining_ms;
         lock->sent_ns = terms->first_sent_ns;
-        atomic_store(&lock->deadline_ns, deadline_of(terms));
+        atomic_store(lock->deadline_ns, deadline_of(terms));
         return BATON_OK;
     }
     if (status == BATON_OK) {
         status = result_set(result, BATON_UNAVAILABLE, "the response isn't a renewal of this lock");
     }
     if (status == BATON_UNAVAILABLE && terms->first_sent_ns != 0) {
-        atomic_store(&lock->deadline_ns, deadline_in_doubt(atomic_load(&lock->deadline_ns), terms));
+        atomic_store(lock->deadline_ns, deadline_in_doubt(atomic_load(lock->deadline_ns), terms));
     }
     return status;
 }
@@ -96,17 +137,18 @@ void baton_forget(struct baton_lock *lock)
         at = &(*at)->next;
     }
     *at = lock->next;
-    (void)munmap(lock, sizeof *lock);
+    deadline_page_drop(lock->deadline_page);
+    free(lock);
 }
 
 uint64_t baton_lock_left_ms(const struct baton_lock *lock)
 {
-    return deadline_left_ms(atomic_load(&lock->deadline_ns), deadline_now_ns());
+    return deadline_left_ms(atomic_load(lock->deadline_ns), deadline_now_ns());
 }
 
 uint64_t baton_lock_deadline_ns(const struct baton_lock *lock)
 {
-    return atomic_load(&lock->deadline_ns);
+    return atomic_load(lock->deadline_ns);
 }
 
 uint64_t baton_lock_token(const struct baton_lock *lock)

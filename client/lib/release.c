@@ -141,7 +141,7 @@ static enum baton_status release(struct baton_lock *lock, const struct baton_end
     uint64_t overtime_ms = ending->overtime_ms < UINT32_MAX ? ending->overtime_ms : UINT32_MAX;
     uint64_t span_ms = persists ? baton_lock_left_ms(lock) + lock->grace_ms + overtime_ms : 0;
     /* Forked children must see the end before the service does, because another host may then start at once. */
-    struct release_times times = {.deadline_ns = atomic_exchange(&lock->deadline_ns, 0),
+    struct release_times times = {.deadline_ns = atomic_exchange(lock->deadline_ns, 0),
                                   .until_ns = deadline_now_ns() + span_ms * NS_PER_MS};
     enum baton_status status = send_ending(lock, ending, times, result != NULL ? result : &own);
     baton_forget(lock);

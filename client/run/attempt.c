@@ -96,13 +96,13 @@ void attempt_rely_on(struct attempt *attempt, const json_t *lock, uint64_t sent_
     struct deadline_terms terms = {.first_sent_ns = sent_ns, .last_sent_ns = sent_ns, .ttl_ms = DEADLINE_MS_MAX};
     (void)result_number(lock, "remaining_ms", &terms.remaining_ms);
     if (attempt->is_extended) {
-        atomic_store(&own->deadline_ns, deadline_of(&terms));
+        atomic_store(own->deadline_ns, deadline_of(&terms));
         return;
     }
     keeper_close(own->keeper);
     own->keeper = NULL;
     own->sent_ns = sent_ns;
-    atomic_store(&own->deadline_ns, deadline_of(&terms));
+    atomic_store(own->deadline_ns, deadline_of(&terms));
     attempt->is_extended = json_is_string(json_object_get(lock, "phase"));
     (void)(attempt->is_extended ? baton_observe : baton_keep)(own, take_event, attempt);
 }
@@ -394,7 +394,7 @@ static enum firing_event resume(struct attempt *attempt)
     uint64_t began_ms = clock_boot_ms();
     begin_report(run);
     run->report.started_ms = clock_wall_ms();
-    atomic_store(&run->grant.lock->deadline_ns, 0); /* the handover's times may be of another boot */
+    atomic_store(run->grant.lock->deadline_ns, 0); /* the handover's times may be of another boot */
     if (!record_adopt(&attempt->record, run->handover.records, run->report.token)) {
         return end_turn(attempt, REBOOT_LEFT, began_ms);
     }

@@ -7,6 +7,7 @@
 #include <cmocka.h>
 
 #include "lib/deadline.h"
+#include "lib/lock.h"
 
 #define MS 1000000ull
 
@@ -79,6 +80,27 @@ static void test_the_clock_goes_on(void **state)
     assert_true(deadline_now_ns() >= before);
 }
 
+/* Linux allows a process 65,530 mappings by default. */
+static void test_more_locks_than_mappings_keep_their_own_deadlines(void **state)
+{
+    (void)state;
+    enum { LOCKS = 100000 };
+    static _Atomic uint64_t *slots[LOCKS];
+    static struct deadline_page *pages[LOCKS];
+    struct deadline_page *current = NULL;
+    for (size_t i = 0; i < LOCKS; i++) {
+        slots[i] = deadline_page_take(&current);
+        assert_non_null(slots[i]);
+        pages[i] = current;
+        atomic_store(slots[i], i);
+    }
+    deadline_page_drop(current);
+    for (size_t i = 0; i < LOCKS; i++) {
+        assert_int_equal(atomic_load(slots[i]), i);
+        deadline_page_drop(pages[i]);
+    }
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -88,6 +110,7 @@ int main(void)
         cmocka_unit_test(test_a_renewal_in_doubt_only_shortens),
         cmocka_unit_test(test_what_is_left_is_rounded_down),
         cmocka_unit_test(test_the_clock_goes_on),
+        cmocka_unit_test(test_more_locks_than_mappings_keep_their_own_deadlines),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
