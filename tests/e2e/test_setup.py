@@ -164,6 +164,10 @@ def test_one_host_has_every_role() -> None:
         webhook.wait("hello", "failing")
         subjects = host.root / "var/lib/baton-notify/subjects"
         wait_for(lambda: subjects.exists() and "[baton]" in subjects.read_text(), "the command gets the message")
+        for ending in ("yaml", "yml"):
+            host.write(f"jobs.d/backup.{ending}", f"jobs: [{{job: from-{ending}, every: 1d, shell: 'true'}}]\n")
+            (host.etc / f"jobs.d/backup.{ending}").chmod(0o644)
+            host.run(harness.BATON, "agent", "--config", host.etc / "agent.yaml", "--check", "--strict", says=f"from-{ending}  ")
 
 
 @marks.takes(10)

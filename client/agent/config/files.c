@@ -421,6 +421,68 @@ bool files_include(const struct config_options *options, struct config_files *fi
     return is_read;
 }
 
+/* By inode, because two patterns can spell one path differently, and a link can give a file both endings. */
+static bool is_listed(const struct config_files *files, const char *path)
+{
+    struct stat wanted;
+    struct stat listed;
+    bool exists = stat(path, &wanted) == 0;
+    for (int i = 0; exists && i < files->count; i++) {
+        if (stat(files->list[i].path, &listed) == 0 && listed.st_dev == wanted.st_dev &&
+            listed.st_ino == wanted.st_ino) {
+            return true;
+        }
+    }
+    return false;
+}
+
+struct omission_search {
+    struct loader *loader;
+    const struct config_files *files;
+    struct place place;
+    const char *pattern;
+    char other[PATH_MAX]; /* the pattern with the other ending */
+};
+
+static bool warn_if_omitted(void *context, const char *path, bool is_in_directory)
+{
+    (void)is_in_directory;
+    const struct omission_search *search = context;
+    char absolute[PATH_MAX];
+    identity_make_absolute(path, absolute);
+    bool is_being_written = json_object_get(search->loader->options->changing, path) != NULL;
+    if (!is_being_written && files_find(search->files, absolute) == NULL && !is_listed(search->files, path)) {
+        loader_warn(search->loader, search->place,
+                    "include: %.200s is not loaded, because of its ending: list both endings, as in include: "
+                    "[\"%.100s\", \"%.100s\"], or append .off to the file's name if that is meant",
+                    path, search->pattern, search->other);
+    }
+    return true;
+}
+
+/* Turns .yaml into .yml, and the reverse. False: the pattern has neither ending. */
+static bool ending_swap(const char *pattern, char swapped[PATH_MAX])
+{
+    const char *dot = strrchr(pattern, '.');
+    if (dot == NULL || (strcmp(dot, ".yaml") != 0 && strcmp(dot, ".yml") != 0)) {
+        return false;
+    }
+    const char *ending = strcmp(dot, ".yml") == 0 ? ".yaml" : ".yml";
+    return snprintf(swapped, PATH_MAX, "%.*s%s", (int)(dot - pattern), pattern, ending) < PATH_MAX;
+}
+
+void files_warn_of_endings(struct loader *loader, const struct config_files *files, char *const *patterns,
+                           struct place place)
+{
+    for (int i = 0; patterns[i] != NULL; i++) {
+        struct omission_search search = {.loader = loader, .files = files, .place = place, .pattern = patterns[i]};
+        char resolved[PATH_MAX];
+        if (ending_swap(patterns[i], search.other) && ending_swap(files->patterns[i], resolved)) {
+            (void)pattern_visit(resolved, warn_if_omitted, &search);
+        }
+    }
+}
+
 bool file_has_changed(const struct config *previous, const struct config_file *file)
 {
     const struct config_file *old = previous != NULL ? files_find(&previous->files, file->absolute) : NULL;

@@ -195,6 +195,9 @@ const struct config_file *files_find(const struct config_files *files, const cha
 bool files_copy_text(struct config_files *files, struct config_file *file, const struct config_file *old);
 /* Adds the files that match, unless that has been done. This moves files->list. `patterns` ends with NULL. */
 bool files_include(const struct config_options *options, struct config_files *files, char *const *patterns);
+/* After files_include: warns of each file that `patterns` miss only by .yml against .yaml. */
+void files_warn_of_endings(struct loader *loader, const struct config_files *files, char *const *patterns,
+                           struct place place);
 /* Whether its text differs from that in `previous`, which may be NULL. */
 bool file_has_changed(const struct config *previous, const struct config_file *file);
 /* Which of two YAML files that conflict is rejected: the one that has changed, else the included one, else `a`. */

@@ -272,6 +272,9 @@ static bool find_included(struct loader *loader, struct config_files *files, con
                         patterns[i]);
         }
     }
+    if (is_read) {
+        files_warn_of_endings(loader, files, patterns, include->place);
+    }
     return is_read;
 }
 

@@ -10,7 +10,7 @@ static const char agent_yaml[] =
     "# The jobs of this host. The agent reloads this file when it changes, and setup never rewrites it.\n"
     "# List a job on several hosts, and each firing runs on one of them.\n"
     "watch: true\n"
-    "include: jobs.d/*.yaml\n"
+    "include: [jobs.d/*.yaml, jobs.d/*.yml]\n"
     "defaults:\n"
     "  drain: 10m            # a stopping agent waits this long for a running job\n"
     "  output: labelled      # each line that a job prints becomes a log record\n"

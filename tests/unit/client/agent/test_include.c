@@ -118,6 +118,36 @@ static void test_patterns(void **state)
     assert_string_equal(load(), "rejected");
 }
 
+static void test_a_file_with_the_other_ending_gets_a_warning(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *include, *jobs, *warning;
+    } cases[] = {
+        {"d/*.yaml", "a:x", "/d/a.yml is not loaded"},
+        {"d/*.yml", "a:y", "[\"d/*.yml\", \"d/*.yaml\"]"},
+        {"d/a.yml", "a:y", "/d/a.yaml is not loaded"},
+        {"[d/*.yaml, ./d/*.yml]", "a:x a:y", NULL},
+        {"d/*.y*ml", "a:x a:y", NULL},
+        {"'*.yml'", "", NULL}, /* the main file */
+        {"link/*.yaml", "b:y", NULL},
+    };
+    put("d/a.yaml", JOBS(JOB("x")));
+    put("d/a.yml", JOBS(JOB("y")));
+    put("d/b.yml.off", JOBS(JOB("z")));
+    assert_int_equal(mkdir("link", 0755), 0);
+    put("link/b.yml", JOBS(JOB("y")));
+    assert_int_equal(symlink("b.yml", "link/b.yaml"), 0);
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        char text[64];
+        (void)snprintf(text, sizeof text, "include: %s\n", cases[i].include);
+        put("main.yaml", text);
+        assert_string_equal(load(), cases[i].jobs);
+        assert_int_equal(config->warning_count, cases[i].warning != NULL);
+        assert_true(cases[i].warning == NULL || strstr(config->warnings[0], cases[i].warning) != NULL);
+    }
+}
+
 static void test_defaults(void **state)
 {
     (void)state;
@@ -250,6 +280,7 @@ int main(void)
     (void)umask(022);
     const struct CMUnitTest tests[] = {
         cmocka_unit_test_setup_teardown(test_patterns, set_up, tear_down),
+        cmocka_unit_test_setup_teardown(test_a_file_with_the_other_ending_gets_a_warning, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_defaults, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_moving_a_job_changes_no_identity, set_up, tear_down),
         cmocka_unit_test_setup_teardown(test_an_error_costs_only_its_file, set_up, tear_down),
