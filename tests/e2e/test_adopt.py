@@ -63,6 +63,21 @@ def test_a_line_is_listed_moved_and_returned() -> None:
 
 
 @marks.root
+def test_the_plan_warns_of_common_mistakes() -> None:
+    lines = {"0 1 */14 * wed root report | grep -v ok": ["exit $code", "@every 2w from"],
+             "0 1 * * * root test ! -d /run/systemd/system && report": ["|| exit 0"],
+             "0 1 * * * root test -d /run/systemd/system || report": [],
+             "# baton: either_day=false success_codes=0\n0 2 */14 * wed root report | grep -v ok": []}
+    files = {f"etc/cron.d/case{i}": f"{line}\n" for i, line in enumerate(lines)}
+    listed = rows(adopt(make_host(files | {"etc/cron.d/invalid": "0 1 * * sun/2 root report\n"})))
+    for (name, text), parts in zip(files.items(), lines.values()):
+        row = listed[f"/{name}:{len(text.splitlines())}"]
+        check(row.startswith("share") and row.count("(warning: ") == len(parts) and all(part in row for part in parts), row)
+    row = listed["/etc/cron.d/invalid:1"]
+    check(row.startswith("stays") and "@every 2w from" in row, row)
+
+
+@marks.root
 def test_the_plan_and_refusals_change_nothing() -> None:
     host = make_host()
     shared = [line.split()[1] for line in adopt(host).splitlines() if line.startswith("share")]

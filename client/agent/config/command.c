@@ -10,7 +10,7 @@
 #include "agent/config/loader.h"
 #include "agent/config/program.h"
 #include "agent/config/unit.h"
-#include "agent/crontab/date_guard.h"
+#include "agent/crontab/exit_code.h"
 #include "agent/crontab/host_local.h"
 #include "base/sandbox.h"
 #include "lib/result.h"
@@ -81,11 +81,12 @@ static void warn_of_host_local(struct loader *loader, struct place place, char *
     }
 }
 
-static void warn_of_date_guard(struct loader *loader, struct place place, char *const *words)
+static void warn_of_exit_code(struct loader *loader, struct place place, char *const *words)
 {
     bool is_shell_line = words[1] != NULL && fnmatch("-*c", words[1], 0) == 0 && words[2] != NULL;
-    if (is_shell_line && date_guard_fails_line(words[2])) {
-        loader_warn(loader, place, DATE_GUARD_WARNING);
+    const char *warning = is_shell_line ? exit_code_find_warning(words[2]) : NULL;
+    if (warning != NULL) {
+        loader_warn(loader, place, "%s", warning);
     }
 }
 
@@ -208,7 +209,7 @@ bool command_read(struct loader *loader, const struct value *mapping, const stru
         warn_of_host_local(loader, place, job->spec.command);
     }
     if (is_valid && value_or_default(mapping, defaults, "success_codes") == NULL) {
-        warn_of_date_guard(loader, place, job->spec.command);
+        warn_of_exit_code(loader, place, job->spec.command);
     }
     if (is_valid && !is_portable) {
         warn_of_sandbox(loader, mapping, defaults, place, job);

@@ -7,6 +7,7 @@
 #include "agent/config/loader.h"
 #include "base/run_defaults.h"
 #include "shared/time/duration.h"
+#include "shared/time/week_step.h"
 
 enum { YEAR_S = 366 * 86400, GAPS_CHECKED = 32 };
 
@@ -256,6 +257,21 @@ static void warn_of_either_day(struct loader *loader, struct place place, const 
                 form);
 }
 
+/* In a crontab, two restricted day fields get no warning, because cron has always read them that way. */
+static void warn_of_days(struct loader *loader, const struct value *cron, const struct value *either_day,
+                         const struct config_job *job)
+{
+    const struct week_step_job step = {.expression = cron->text,
+                                       .sets_either_day = either_day != NULL,
+                                       .advice = job->is_crontab_line ? "write @every" : "replace cron with every:"};
+    char warning[WEEK_STEP_WARNING_BYTES];
+    if (week_step_find_warning(&step, warning)) {
+        loader_warn(loader, cron->place, "cron: %s", warning);
+    } else if (!job->is_crontab_line && job->timetable.cron.either_day && !job->spec.means_either_day) {
+        warn_of_either_day(loader, cron->place, &job->timetable.cron);
+    }
+}
+
 struct config_job *job_read(struct loader *loader, struct value *mapping, const struct value *defaults,
                             const struct config_variable *variables, const char *crontab_command)
 {
@@ -276,8 +292,9 @@ struct config_job *job_read(struct loader *loader, struct value *mapping, const 
         job.spec.window_ms != 0 && job.spec.ttl_ms == 0) {
         warn_of_long_ttl(loader, value_or_default(mapping, defaults, "window"), &job);
     }
-    if (!job.is_crontab_line && job.timetable.cron.either_day && !job.spec.means_either_day) {
-        warn_of_either_day(loader, value_get(mapping, "cron")->place, &job.timetable.cron);
+    const struct value *cron = value_get(mapping, "cron");
+    if (cron != NULL) {
+        warn_of_days(loader, cron, value_or_default(mapping, defaults, "either_day"), &job);
     }
     struct config_job *jobs = array_grow(config->jobs, config->job_count, sizeof job);
     if (jobs == NULL) {

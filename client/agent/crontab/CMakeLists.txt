@@ -1,3 +1,3 @@
 # The syntax of crontab files; libc only.
-add_library(baton_crontab STATIC command.c crontab.c date_guard.c host_local.c schedule_id.c)
+add_library(baton_crontab STATIC command.c crontab.c exit_code.c host_local.c schedule_id.c)
 target_include_directories(baton_crontab PUBLIC ${PROJECT_SOURCE_DIR}/client)

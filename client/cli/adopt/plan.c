@@ -3,7 +3,8 @@
 #include <string.h>
 #include <unistd.h>
 
-#include "agent/crontab/date_guard.h"
+#include "agent/crontab/exit_code.h"
+#include "shared/time/week_step.h"
 
 /* Users write these lines and root reads them, so only printable ASCII reaches the terminal. */
 static void print_plain(const char *text)
@@ -13,6 +14,7 @@ static void print_plain(const char *text)
     }
 }
 
+/* Leaves the line open for warnings. */
 static void print_row(const char *state, const char *path, int number, const char *text, const char *remark)
 {
     printf("%-5s  ", state);
@@ -22,12 +24,27 @@ static void print_row(const char *state, const char *path, int number, const cha
     if (remark != NULL) {
         printf("  (%s)", remark);
     }
-    (void)putchar('\n');
 }
 
-static bool has_date_guard(const struct source *source, const struct crontab_item *job)
+static void print_exit_code_warning(const struct source *source, const struct crontab_item *job)
 {
-    return job != NULL && source_setting(source, job, "success_codes") == NULL && date_guard_fails_line(job->command);
+    const char *warning = exit_code_find_warning(job->command);
+    if (warning != NULL && source_setting(source, job, "success_codes") == NULL) {
+        printf("  (warning: under baton, %s)", warning);
+    }
+}
+
+/* Cron has no @every, so the advice must not end up in cron's file. */
+static void print_week_step_warning(const struct source *source, const struct crontab_item *job)
+{
+    const struct week_step_job step = {.expression = job->timetable,
+                                       .sets_either_day = source_setting(source, job, "either_day") != NULL,
+                                       .advice = "in the agent's file, write @every"};
+    bool is_replaced = source_setting(source, job, "every") != NULL || source_setting(source, job, "cron") != NULL;
+    char warning[WEEK_STEP_WARNING_BYTES];
+    if (!is_replaced && week_step_find_warning(&step, warning)) {
+        printf("  (warning: %s)", warning);
+    }
 }
 
 static bool follows_mistyped_settings(const struct source *source, const struct crontab_item *job)
@@ -46,10 +63,14 @@ void plan_print_line(const struct source *source, const struct source_line *line
     if (remark == NULL && follows_mistyped_settings(source, line->job)) {
         remark = "warning: a comment above it is ignored: settings must follow \"# baton:\" or \"# baton defaults:\"";
     }
-    if (remark == NULL && has_date_guard(source, line->job)) {
-        remark = "warning: under baton, " DATE_GUARD_WARNING;
-    }
     print_row(state, source->path, (int)(line - source->lines) + 1, line->text, remark);
+    if (line->job != NULL && remark == NULL) {
+        print_exit_code_warning(source, line->job);
+    }
+    if (line->job != NULL) { /* also if the line stays, because the step is as wrong under cron */
+        print_week_step_warning(source, line->job);
+    }
+    (void)putchar('\n');
 }
 
 /* Only root can see the agent's side. */
@@ -112,6 +133,7 @@ static void print_orphan(const struct moved_file *file)
     (void)snprintf(remark, sizeof remark,
                    "edited or deleted in %.300s, but the agent still has it: run baton adopt --sync", file->origin);
     print_row("stale", file->path, job_number, job, remark);
+    (void)putchar('\n');
 }
 
 void plan_print(const struct inventory *inventory, bool has_choice)

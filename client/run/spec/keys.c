@@ -33,7 +33,8 @@ const struct key spec_keys[] = {
     {"misfire", KEY_SWITCH, AT(makes_up),
      "run catches up on the latest firing that this host missed; it needs an explicit window",
      .words = {"skip", "run"}},
-    {"either_day", KEY_SWITCH, AT(means_either_day), "true silences the warning about two restricted day fields",
+    {"either_day", KEY_SWITCH, AT(means_either_day),
+     "silences a warning about two restricted day fields: true if either may match, false if both must",
      .words = {"false", "true"}},
     {"jitter", KEY_DURATION, AT(jitter_ms), "the longest random delay before the lock request", .file_most = WEEK_MS},
 

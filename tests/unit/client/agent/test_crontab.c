@@ -193,6 +193,104 @@ static void test_a_date_guard_gets_a_warning_if_it_fails_the_line(void **state)
     config_close(config);
 }
 
+/* `part` is NULL for no warning. */
+static void assert_crontab_warning(const char *text, const char *part)
+{
+    struct config *config = load(text);
+    assert_non_null(config);
+    if (config->warning_count != (part != NULL)) {
+        fail_msg("%d warnings for %s", config->warning_count, text);
+    }
+    if (part != NULL) {
+        assert_has(config->warnings[0], part);
+    }
+    config_close(config);
+}
+
+static void test_a_step_that_was_meant_as_weeks_gets_a_warning(void **state)
+{
+    (void)state;
+    static const char *const cases[][2] = {
+        {"0 1 * * sun/2", "2w from 2027-01-03 01:00, or write the weekdays as sun,tue,thu,sat"},
+        {"0 1 * * 0/2", "2w from 2027-01-03"},
+        {"0 1 * * 7/2", "2w from 2027-01-03"},
+        {"45 23 * * MON/3", "3w from 2027-01-04 23:45"},
+        {"0 1 * * 6-6/2", "2w from 2027-01-09"},
+        {"0 1 * * mon,thu/2", "thu/2"},
+        {"0 1 */14 * wed", "2w from 2027-01-06 01:00, or set either_day to false"},
+        {"0 1 */15 * 3", "2w from 2027-01-06"},
+        {"0 1 */21 * 3", "3w from 2027-01-06"},
+        {"0 1 1-31/14 * wed", "2w from 2027-01-06 01:00, or set either_day to true"},
+        {"0 1 * * */2", NULL},
+        {"0 1 * * mon-fri/2", NULL},
+        {"0 1 * * sun,tue,thu,sat", NULL},
+        {"0 1 */14 * *", NULL},
+        {"0 1 */14 * 0-6", NULL},
+        {"0 1 */28,1-7 * sun", NULL},
+        {"0 1 1-7 * */7", NULL},
+        {"0/2 */14 * 1/2 sun", NULL},
+        {"@every 2w from 2027-01-03 01:00", NULL},
+    };
+    char text[128];
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        (void)snprintf(text, sizeof text, "cron: '%s'", cases[i][0]);
+        assert_warning(text, "true", cases[i][1]);
+        (void)snprintf(text, sizeof text, "%s true\n", cases[i][0]);
+        assert_crontab_warning(text, cases[i][1]);
+    }
+    assert_warning("cron: CRON_TZ=Europe/Berlin 0 0 1 ? * sun/2", "true", "every: 2w");
+    assert_warning("cron: CRON_TZ=Etc/UTC @weekly", "true", NULL);
+    assert_warning("cron: 0 1 */14 * wed, either_day: false", "true", NULL);
+    assert_warning("cron: 0 1 1-31/14 * wed, either_day: true", "true", NULL);
+    assert_crontab_warning("0 1 * * sun/2 true\n", "@every 2w");
+    assert_crontab_warning("# baton: either_day=false\n0 1 */14 * wed true\n", NULL);
+}
+
+static void test_a_line_whose_exit_code_is_not_its_jobs_gets_a_warning(void **state)
+{
+    (void)state;
+    static const char grep[] = "exit $code";
+    static const char systemd[] = "/run/systemd/system || exit 0";
+    static const char *const cases[][2] = {
+        {"job 2>&1 | grep -v \"all done\" >>log 2>&1", grep},
+        {"! test -e stop && job|egrep -v 'a|b' # quiet", grep},
+        {"job |& LC_ALL=C /bin/grep -Eiv ok;", grep},
+        {"job | sort | grep -e ok --invert-match &>log", grep},
+        {"(cd /; job | fgrep -v ok) >log.$(id -u)", grep},
+        {"flock lock bash -lc 'job | grep -v ok'", grep},
+        {"job | grep -v ok || true", NULL},
+        {"job | { grep -v ok || true; }", NULL},
+        {"job | grep -v ok | sort", NULL},
+        {"job | grep -v ok &", NULL},
+        {"! job | grep -v ok", NULL},
+        {"job | grep -qv ok", NULL},
+        {"job | grep -e -v -ev 'a -v' -- -v", NULL},
+        {"job | pgrep -v ok", NULL},
+        {"grep -v ok log", NULL},
+        {"job $(list | grep -v ok) -c 'a | grep -v b' # | grep -v c", NULL},
+        {"out=$(job 2>&1); code=$?; echo \"$out\" | grep -v ok; exit $code", NULL},
+        {"test -x job && test ! -d /run/systemd/system && job | logger", systemd},
+        {"test -x job -a \\! -d /run/systemd/system && job", systemd},
+        {"[ !\t-e \"/run/systemd/system/\" ] && job", systemd},
+        {"! [ -d /run/systemd/system ] && job", systemd},
+        {"test -d /run/systemd/system || job", NULL},
+        {"test -d /run/systemd/system && job", NULL},
+        {"test ! -d /run/systemd/system || exit 0; job", NULL},
+        {"test ! -d /run/systemd/system && job || true", NULL},
+        {"test ! -e /run/systemd/system/job.timer && job", NULL},
+        {"[ ! -d /run/systemd/system -o -e force ] && job", NULL},
+        {"if [ -x job ] && [ ! -d /run/systemd/system ] && a; then job; fi", NULL},
+        {"(", NULL},
+    };
+    char text[160];
+    for (size_t i = 0; i < sizeof cases / sizeof cases[0]; i++) {
+        (void)snprintf(text, sizeof text, "@daily %s\n", cases[i][0]);
+        assert_crontab_warning(text, cases[i][1]);
+    }
+    assert_crontab_warning("# baton: success_codes=0\n@daily job | grep -v ok\n", NULL);
+    assert_warning("every: 1h", "job |\n\n grep -v ok", grep);
+}
+
 static void test_variables_apply_to_the_jobs_below(void **state)
 {
     (void)state;
@@ -526,6 +624,8 @@ int main(void)
         cmocka_unit_test(test_per_node_maintenance_gets_a_warning_until_hosts_is_set),
         cmocka_unit_test(test_two_day_fields_get_a_warning_only_in_yaml),
         cmocka_unit_test(test_a_date_guard_gets_a_warning_if_it_fails_the_line),
+        cmocka_unit_test(test_a_step_that_was_meant_as_weeks_gets_a_warning),
+        cmocka_unit_test(test_a_line_whose_exit_code_is_not_its_jobs_gets_a_warning),
         cmocka_unit_test(test_variables_apply_to_the_jobs_below),
         cmocka_unit_test(test_percent_signs_and_backslashes),
         cmocka_unit_test(test_time_is_local_unless_cron_tz_says_otherwise),

@@ -1,0 +1,13 @@
+/* exit_code: recognizes shell lines whose exit code is not that of their job. Cron ignores exit codes, so crontabs have many such
+ * lines, but baton records every code except 0 as a failure.
+ *
+ *     [ $(date +%u) = 7 ] && job                exits with 1 on the other days
+ *     test ! -d /run/systemd/system && job      exits with 1 on every host with systemd
+ *     job | grep -v done                        exits with 1 if all is well, and with 0 if the job prints an error */
+#ifndef BATON_AGENT_CRONTAB_EXIT_CODE_H
+#define BATON_AGENT_CRONTAB_EXIT_CODE_H
+
+/* A constant message that says what to write instead. NULL: `line` has none of these forms. */
+const char *exit_code_find_warning(const char *line);
+
+#endif
