@@ -141,7 +141,9 @@ static void list_variables(const struct run *run, struct words *variables)
     }
     const struct words *secrets = &run->environment_file.variables;
     for (size_t i = 0; i < secrets->count; i++) {
-        words_add(variables, "SECRET%s", secrets->list[i]); /* masked whatever its own name is */
+        if (!excerpt_is_plain_setting(secrets->list[i])) {
+            words_add(variables, "SECRET%s", secrets->list[i]); /* masked whatever its own name is */
+        }
     }
     add_api_token(variables, run->client);
 }

@@ -33,15 +33,15 @@ def test_every_command_gets_the_present_values_and_the_cluster_none() -> None:
     write(site.root / "env", "A=first\nB=file\nBATON_HOLDER=file\nBATON_X=file\nhttp_proxy=invalid://\n")
     steps = {key: f"echo $A $B $BATON_HOLDER $BATON_X >>{key}" for key in ("only_if", "shell", "verify")}
     jobs = write_jobs(site, good={"environment": {"B": "job"}, **steps},
-                      bad={"shell": 'echo "<$A|$LINES|$SHORT>"; exit 1', "report_output": True, "on_failure": "echo $A >>hook"})
+                      bad={"shell": 'echo "<$A|$LINES|$SHORT|$DB_PW>"; exit 1', "report_output": True, "on_failure": "echo $A >>hook"})
     with site.agent(jobs, A="agent") as host:
         trigger(site, "good")
         for key in steps:
             equal(first_line(site.root / key), f"first job {host.name}", key)
-        write(site.root / "env", "A=second\nLINES='ab\ncd'\nSHORT=abc\n")
+        write(site.root / "env", "A=second\nLINES='ab\ncd'\nSHORT=a1c\nDB_PW=word\n")
         trigger(site, "bad")
         equal(first_line(site.root / "hook"), "second", "on_failure")
-        wait_for(lambda: "<***|***|abc>" in str(Client(*site.nodes).run("status", site.prefix + "bad")[1]), "the masked output")
+        wait_for(lambda: "<second|***|a1c|***>" in str(Client(*site.nodes).run("status", site.prefix + "bad")[1]), "the masked output")
 
 
 def test_a_missing_file_means_could_not_start() -> None:

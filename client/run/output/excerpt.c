@@ -9,10 +9,11 @@
 
 #define MASK "***"
 
-enum { PARTIAL_SECRET_BYTES_MIN = 8 };
+enum { PLAIN_WORD_LETTERS_MAX = 7 };
 
 /* Rules only mark bytes, so secrets that overlap are all masked. */
 struct source {
+    const struct screen *screen;
     char *bytes; /* `len` of them, any of which may be zero, and then a zero */
     bool *is_secret;
     size_t len;
@@ -40,17 +41,47 @@ static bool is_shell_name(const char *name, size_t len)
     return name_is(name, len, "PWD") || name_is(name, len, "OLDPWD");
 }
 
-static bool is_secret_name(const char *name, size_t len)
+/* Ignores case. `words` ends with NULL. */
+static bool name_contains(const char *name, size_t len, const char *const *words)
 {
-    static const char *const words[] = {"PASS", "PWD", "SECRET", "TOKEN", "KEY"};
-    for (size_t at = 0; at < len; at++) {
-        for (size_t i = 0; i < sizeof words / sizeof words[0]; i++) {
-            if (strlen(words[i]) <= len - at && strncasecmp(name + at, words[i], strlen(words[i])) == 0) {
+    for (; *words != NULL; words++) {
+        for (size_t at = 0; at + strlen(*words) <= len; at++) {
+            if (strncasecmp(name + at, *words, strlen(*words)) == 0) {
                 return true;
             }
         }
     }
     return false;
+}
+
+static bool is_secret_name(const char *name, size_t len)
+{
+    static const char *const words[] = {"PASS", "PWD", "SECRET", "TOKEN", "KEY", NULL};
+    return name_contains(name, len, words);
+}
+
+/* Too vague for names in the output, where "auth: failed" must stay readable. SESSION is missing on purpose: a stock .env has
+ * SESSION_DRIVER=file. A word that is also a part of common names, as PIN is of MAPPING, counts only before "_" or "=". */
+static bool name_suggests_secret(const char *variable)
+{
+    static const char *const words[] = {
+        "PW",       "PSW",       "PSK",    "PHRASE",   "AUTH",   "CRED",   "PRIV",    "SALT", "PEPPER",
+        "SEED",     "HASH",      "HMAC",   "JWT",      "BEARER", "COOKIE", "CERT",    "SIGN", "NONCE",
+        "CIPHER",   "LICEN",     "ACCESS", "LOGIN",    "UNLOCK", "VAULT",  "WEBHOOK", "DSN",  "OTP",
+        "PINCODE",  "COMMUNITY", "PIN_",   "PIN=",     "_CODE=", "_SIG=",  "_PAT=",   "_SK=", "MDP",
+        "KENNWORT", "SENHA",     "CLAVE",  "CONTRASE", NULL};
+    size_t len = strcspn(variable, "=");
+    return is_secret_name(variable, len) || name_contains(variable, len + 1, words);
+}
+
+bool excerpt_is_plain_setting(const char *variable)
+{
+    const char *equals = strchr(variable, '=');
+    if (equals == NULL) {
+        return false;
+    }
+    size_t letters = strspn(equals + 1, "abcdefghijklmnopqrstuvwxyz");
+    return equals[1 + letters] == 0 && letters <= PLAIN_WORD_LETTERS_MAX && !name_suggests_secret(variable);
 }
 
 static void mark_text(struct source *source, const char *text, size_t len)
@@ -61,17 +92,29 @@ static void mark_text(struct source *source, const char *text, size_t len)
     }
 }
 
-/* Each line of a value also counts by itself, as those of a private key. So does a long line without its last byte, which a
- * spinner that begins with a backspace overwrites. */
+/* The start of `text`, where its end was overwritten, as by a spinner that begins with backspaces. Other text that merely begins
+ * like a secret, such as a directory or "https://", stays readable. */
+static void mark_remains(struct source *source, const char *text, size_t len)
+{
+    for (const char *at = source->bytes;
+         len > EXCERPT_SECRET_BYTES_MIN && (at = find(source, at, text, EXCERPT_SECRET_BYTES_MIN)) != NULL; at++) {
+        size_t offset = (size_t)(at - source->bytes);
+        size_t remains = 0;
+        for (size_t i = EXCERPT_SECRET_BYTES_MIN - 1; i < len && at[i] == text[i]; i++) {
+            remains = screen_was_erased_after(source->screen, offset + i) ? i + 1 : remains;
+        }
+        mark(source, at, at + remains);
+    }
+}
+
+/* Each line of a value also counts by itself, as those of a private key. */
 static void mark_value(struct source *source, const char *value)
 {
     mark_text(source, value, strlen(value));
     for (size_t len; *value != 0; value += len + strspn(value + len, "\r\n")) {
         len = strcspn(value, "\r\n");
         mark_text(source, value, len);
-        if (len > PARTIAL_SECRET_BYTES_MIN) {
-            mark_text(source, value, len - 1);
-        }
+        mark_remains(source, value, len);
     }
 }
 
@@ -242,7 +285,8 @@ static const char *find_last_lines(const char *text, size_t len, size_t room)
 
 void excerpt_render_screen(const struct screen *screen, char *const *variables, char *text, size_t size)
 {
-    struct source source = {.bytes = calloc(SCREEN_BYTES + 1, 1), .is_secret = calloc(SCREEN_BYTES + 1, sizeof(bool))};
+    struct source source = {
+        .screen = screen, .bytes = calloc(SCREEN_BYTES + 1, 1), .is_secret = calloc(SCREEN_BYTES + 1, sizeof(bool))};
     char *whole = malloc(4 * SCREEN_BYTES + TEXT_CHARACTER_BYTES); /* "\x00" is the longest form of a byte */
     text[0] = 0;
     if (source.bytes != NULL && source.is_secret != NULL && whole != NULL) {

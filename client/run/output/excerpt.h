@@ -11,6 +11,10 @@
 /* A shorter value, such as "1" or "us", would mask unrelated text everywhere. */
 enum { EXCERPT_SECRET_BYTES_MIN = 4 };
 
+/* Whether "NAME=value" from a file of secrets is an ordinary setting, such as CACHE=file: a short lower-case word, under a name
+ * that suggests no secret. Masking such a value would garble "No such file or directory". */
+bool excerpt_is_plain_setting(const char *variable);
+
 /* `variables` are "NAME=value" and end with NULL; the values of those with a secret's name are masked. `text` becomes valid UTF-8
  * of less than `size` bytes, whose only control character is the newline between lines. It is empty if memory runs out. */
 void excerpt_render_screen(const struct screen *screen, char *const *variables, char *text, size_t size);

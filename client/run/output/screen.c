@@ -10,8 +10,16 @@ static char byte_at(const struct screen *screen, uint64_t position)
     return screen->ring[position % SCREEN_BYTES];
 }
 
+static bool is_at_line_start(const struct screen *screen)
+{
+    return screen->cursor == screen->begin || byte_at(screen, screen->cursor - 1) == '\n';
+}
+
 static void erase_from_cursor(struct screen *screen)
 {
+    if (screen->cursor < screen->end && !is_at_line_start(screen)) {
+        screen->is_before_erasure[(screen->cursor - 1) % SCREEN_BYTES] = true;
+    }
     screen->end = screen->cursor;
     screen->is_cut = screen->is_cut && screen->end > screen->begin;
 }
@@ -26,6 +34,8 @@ static void put_text(struct screen *screen, const char *bytes, size_t len)
     size_t before_wrap = MIN(kept, SCREEN_BYTES - start);
     memcpy(screen->ring + start, bytes + len - kept, before_wrap);
     memcpy(screen->ring, bytes + len - kept + before_wrap, kept - before_wrap);
+    memset(screen->is_before_erasure + start, false, before_wrap);
+    memset(screen->is_before_erasure, false, kept - before_wrap);
     if (screen->end - screen->begin > SCREEN_BYTES) {
         screen->begin = screen->end - SCREEN_BYTES;
         screen->is_cut = true;
@@ -33,11 +43,6 @@ static void put_text(struct screen *screen, const char *bytes, size_t len)
 }
 
 /* ---- the cursor ---- */
-
-static bool is_at_line_start(const struct screen *screen)
-{
-    return screen->cursor == screen->begin || byte_at(screen, screen->cursor - 1) == '\n';
-}
 
 /* Stops at the start of the line. */
 static void move_back_to(struct screen *screen, uint64_t position)
@@ -200,4 +205,9 @@ size_t screen_copy_text(const struct screen *screen, char text[SCREEN_BYTES])
         text[i] = byte_at(screen, screen->begin + i);
     }
     return len;
+}
+
+bool screen_was_erased_after(const struct screen *screen, size_t offset)
+{
+    return screen->is_before_erasure[(screen->begin + offset) % SCREEN_BYTES];
 }

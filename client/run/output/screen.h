@@ -22,6 +22,8 @@ struct screen {
     enum { SCREEN_IN_TEXT, SCREEN_AFTER_ESCAPE, SCREEN_IN_SEQUENCE } state;
     unsigned parameter; /* of that sequence */
     char ring[SCREEN_BYTES];
+    bool is_before_erasure
+        [SCREEN_BYTES]; /* for each byte of the ring: what followed it on its line was erased or overwritten */
 };
 
 /* The output may be split anywhere. */
@@ -32,5 +34,8 @@ void screen_change_writer(struct screen *screen);
 
 /* Returns the number of bytes, any of which may be zero. */
 size_t screen_copy_text(const struct screen *screen, char text[SCREEN_BYTES]);
+
+/* Whether text was erased or overwritten right after this byte of the copied text, so that a word may have lost its end there. */
+bool screen_was_erased_after(const struct screen *screen, size_t offset);
 
 #endif

@@ -55,6 +55,22 @@ static void secrets_are_masked(void **state)
     }
 }
 
+static void a_short_word_is_a_plain_setting_unless_its_name_suggests_a_secret(void **state)
+{
+    static const char *const plain[] = {"SESSION_DRIVER=file", "FILESYSTEM_DISK=local", "APP_DEBUG=true",
+                                        "DB_HOST=primary",     "MAPPING=none",          "MODE=secret"};
+    static const char *const masked[] = {"A=abcdefgh",   "A=File",       "A=file1",        "A=a file",
+                                         "db_pass=file", "DBPW=file",    "SIM_PIN=file",   "SMTP_AUTH=file",
+                                         "CREDS=file",   "WP_SALT=file", "DOOR_CODE=file", "SNMP_COMMUNITY=public"};
+    (void)state;
+    for (size_t i = 0; i < sizeof plain / sizeof plain[0]; i++) {
+        assert_true(excerpt_is_plain_setting(plain[i]));
+    }
+    for (size_t i = 0; i < sizeof masked / sizeof masked[0]; i++) {
+        assert_false(excerpt_is_plain_setting(masked[i]));
+    }
+}
+
 static void the_cut_follows_the_masks_and_keeps_lines_and_characters_whole(void **state)
 {
     (void)state;
@@ -111,6 +127,10 @@ static void a_meter_leaves_its_last_step_however_the_output_is_split(void **stat
         {"TOKEN=abcdef\r100% ok", "100% ok"},
         {"hunx\bter2", "***"},
         {"trying two words\b|\b/", "trying ***/"},
+        {"trying two words\b\b| \b\b/ \nfailed", "trying ***/ \nfailed"},
+        {"hunter2\033[3D\033[K\nhunter2\b\b\b\b|", "***\nhun|"},
+        {"1%\b\b2% two worlds", "2% two worlds"},
+        {"hunter2\b\b|\rhunted", "hunted"},
     };
     (void)state;
     for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
@@ -154,6 +174,7 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(secrets_are_masked),
+        cmocka_unit_test(a_short_word_is_a_plain_setting_unless_its_name_suggests_a_secret),
         cmocka_unit_test(the_cut_follows_the_masks_and_keeps_lines_and_characters_whole),
         cmocka_unit_test(a_secret_that_began_before_the_output_stays_hidden),
         cmocka_unit_test(a_meter_leaves_its_last_step_however_the_output_is_split),
