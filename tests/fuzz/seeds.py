@@ -150,6 +150,14 @@ def corpora():
             "roles": f"# NAME ROLE PREFIXES [HOLDER] SHA-256\nops admin * {digests[0]}\nweb-1 lock web.*,cache.* web-1 "
             f"{digests[1]}\n\nsee read\t* {digests[2]}\n".encode(),
         },
+        "output": {
+            "meter": b"\xff\x00error\n\r  1%\r 50%\r100%\r\n\x1b[31mfailed\x1b[0m\x1b[K\n",
+            "cursor": b"\xff\x02a 1%\nb 1%\n\x1b[2Aa 2%\x1b[1B\x1b7bar\x1b8\x1b[2K\x1b[1G\x1b[3Dend",
+            "spinner": b"\xff\x04trying ZqJwKuVyTm\b\b| \b\b/ \nZqJwx\bKuVy\x1b[1mTm",
+            "secrets": b"\x40\x06TOKEN='a b' {\"password\": \"c\\\" d\"} Bearer e pg://u:p@h/ KeyError: f",
+            "characters": b"\x10\x08a\x00b\xff\x1b]0;t\x07\xc2\x9b\t\xe2\x97\x90\b\xc3\xa4\xe2\x80",
+            "wrap": b"\xff\xff0123456789ZqJwKuVyTm\b\b\b|\n\x1b[999Aup\x1b[999B",
+        },
         "cron": {
             "day": b"0 3 * * *",
             "hours": b"*/15 * * * *",
