@@ -28,8 +28,8 @@ struct baton *agent_open_client(const struct config *config, struct baton_result
     struct baton_options options = config_client_options(config);
     const char *timeout = getenv("BATON_TIMEOUT");
     if (timeout != NULL && timeout[0] != 0 && !duration_parse(timeout, &options.timeout_ms)) {
-        (void)result_set(result, BATON_INVALID, "BATON_TIMEOUT requires a duration such as 10s, not \"%.100s\"",
-                         timeout);
+        (void)result_set(result, BATON_INVALID,
+                         "BATON_TIMEOUT requires a duration such as " DURATION_FORMS ", not \"%.100s\"", timeout);
         return NULL;
     }
     if (client_open_patient(&options, &client, result) != BATON_OK) {

@@ -77,7 +77,7 @@ static bool value_set(const struct usage *usage, const struct option_entry *entr
         bool is_bad_path = strcmp(entry->value, "FILE") == 0 && name_has_control(value);
         wanted = value[0] == 0 ? "a value that isn't empty" : is_bad_path ? "a path without control characters" : NULL;
     } else if (entry->duration_ms != NULL) {
-        wanted = duration_parse(value, entry->duration_ms) ? NULL : "a duration such as 90s, 10m or 1h30m";
+        wanted = duration_parse(value, entry->duration_ms) ? NULL : "a duration such as " DURATION_FORMS;
     } else if (entry->number != NULL) {
         wanted = options_parse_number(value, entry->number) ? NULL : "a whole number";
     } else if (entry->pairs != NULL) {

@@ -62,7 +62,7 @@ static bool take_duration(struct given given, const char *text)
 {
     uint64_t ms = 0;
     if (!duration_parse(text, &ms)) {
-        return refuse_value(&given, "be a duration with a unit, such as 90s, 10m, 1h30m or 2d");
+        return refuse_value(&given, "be a duration with a unit, such as " DURATION_FORMS);
     }
     if (ms < given.row->min) {
         return refuse_value(&given, "be at least %s", DURATION_TEXT(given.row->min));

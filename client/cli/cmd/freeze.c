@@ -63,7 +63,7 @@ int command_freeze(int argc, char **argv)
         .options = options};
     if (request_open(&request, &usage, argc, argv)) {
         if (wanted.ttl_ms == OPTION_ABSENT) {
-            command_complain("a duration is required: --for 2h (see baton freeze --help)");
+            command_complain("a duration is required: --for 2h, 2d or 1w (see baton freeze --help)");
             request_fail(&request, EXIT_USAGE);
         } else if (!reason_check(wanted.reason, usage.name)) {
             request_fail(&request, EXIT_USAGE);

@@ -123,7 +123,7 @@ static bool period_check(const struct arguments *arguments, struct period *perio
         return false;
     }
     if (period->until == NULL && period->ttl_ms == OPTION_ABSENT) {
-        command_complain("a pause needs an end: --until 'monday 06:00' or --for 2h (see baton pause --help)");
+        command_complain("a pause needs an end: --until 'monday 06:00' or --for 2h, 2d or 1w (see baton pause --help)");
         return false;
     }
     return period_resolve(period, "pause");

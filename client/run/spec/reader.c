@@ -88,7 +88,7 @@ static bool read_mode(struct spec_reader *reader, const struct key *key, const c
 static bool read_duration(struct spec_reader *reader, const struct key *key, const char *text, uint64_t *ms)
 {
     if (!duration_parse(text, ms)) {
-        return fail(reader, ": \"%.60s\" isn't a duration, such as 90s, 10m or 1h30m", text);
+        return fail(reader, ": \"%.60s\" isn't a duration, such as " DURATION_FORMS, text);
     }
     if (*ms < key->least) {
         return fail(reader, ": give at least %s", DURATION_TEXT(key->least));

@@ -208,7 +208,7 @@ int setup_run(const struct setup_request *request)
     (void)setenv("PATH", setup_format(&setup, "%s:/usr/sbin:/sbin", path != NULL ? path : "/usr/bin:/bin"), 1);
     int code = EXIT_REFUSED;
     if (request->wait != NULL && !duration_parse(request->wait, &setup.wait_ms)) {
-        command_complain("--wait takes a duration, such as 90s or 5m");
+        command_complain("--wait takes a duration, such as " DURATION_FORMS);
         code = EXIT_USAGE;
     } else if (request->file == NULL) {
         code = setup_without_bundle(&setup);

@@ -40,13 +40,12 @@ bool cron_parse_period(const char *text, struct cron *cron, char *why, size_t wh
     const char *rest = skip_blanks(text + len);
     bool has_start = strcspn(rest, CRON_BLANKS) == strlen("from") && strncasecmp(rest, "from", strlen("from")) == 0;
     if (snprintf(period, sizeof period, "%.*s", (int)len, text) >= (int)sizeof period || !duration_parse(period, &ms)) {
-        (void)snprintf(why, why_size, "\"%.60s\" isn't a duration, such as 90s, 10m or 1h30m",
-                       has_start ? period : text);
+        (void)snprintf(why, why_size, "\"%.60s\" isn't a duration, such as " DURATION_FORMS, has_start ? period : text);
         return false;
     }
     if (*rest != 0 && !has_start) {
         (void)snprintf(why, why_size,
-                       "\"%.60s\" isn't a duration, such as 90s, 10m or 1h30m, or one with a start, such as 2w from "
+                       "\"%.60s\" isn't a duration, such as " DURATION_FORMS ", or one with a start, such as 2w from "
                        "2027-01-03 01:00",
                        text);
         return false;

@@ -8,6 +8,9 @@
 #include <stddef.h>
 #include <stdint.h>
 
+/* For a message about a text that is no duration. */
+#define DURATION_FORMS "90s, 10m, 1h30m, 2d or 1w"
+
 /* Units are w, d, h, m or min, s and ms, each at most once and the larger one first. False: it isn't a duration, or is longer than
  * 2^53 - 1 ms. A number without a unit is refused, but for "0". *ms is left alone then. */
 bool duration_parse(const char *text, uint64_t *ms);

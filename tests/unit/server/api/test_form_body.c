@@ -145,7 +145,8 @@ static void a_wrong_form_is_shown_the_right_one(void **state)
 {
     (void)state;
     static const char *const wrong[][2] = {
-        {"ttl=60", "The field ttl must be a duration with a unit, such as 90s, 10m, 1h30m or 2d. Example: ttl=1h\n"},
+        {"ttl=60",
+         "The field ttl must be a duration with a unit, such as 90s, 10m, 1h30m, 2d or 1w. Example: ttl=1h\n"},
         {"ttl=0", "The field ttl must be at least 1ms. Example: ttl=1h\n"},
         {"ttl=1h%00", "The field ttl must be printable ASCII, with a percent sign written as %25. Example: ttl=1h\n"},
         {"holder=50%", "with a percent sign written as %25. Example: holder=db-1\n"},

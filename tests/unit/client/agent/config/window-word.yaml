@@ -1,4 +1,4 @@
-# 6: window: "long" isn't a duration, such as 90s, 10m or 1h30m
+# 6: window: "long" isn't a duration, such as 90s, 10m, 1h30m, 2d or 1w
 holder: node-a
 jobs:
   - schedule: a
