@@ -40,6 +40,7 @@ add_library(baton_command STATIC
     fleet/ack.c
     fleet/advice.c
     fleet/drain.c
+    fleet/firing_name.c
     fleet/forecast.c
     fleet/halt.c
     fleet/history.c

@@ -73,6 +73,8 @@ def test_each_start_in_the_history_selects_its_attempt() -> None:
         equal(baton(state, "logs", schedule, "--firing", row["at"]), (0, output, ""), "as in a pipe")
         local = listed.partition(f"--firing {row['at']}  (")[2].partition(" here")[0]
         equal(baton(state, "logs", schedule, "--firing", local)[1], output, f"as on a terminal, from {listed}")
+    equal(baton(state, "logs", schedule, "--firing", second["occurrence"]), (0, "2\n", ""), "the name in an alert")
+    equal(baton(state, "logs", schedule, "--firing", "trigger-0")[:2], (1, ""), "the name of another trigger")
     equal(baton(state, "logs", schedule, "--firing", second["planned_at"].replace(".000", ""))[1], "2\n", "the planned time")
     stop(agent)
 

@@ -4,7 +4,6 @@
 #include <poll.h>
 #include <stdlib.h>
 #include <string.h>
-#include <time.h>
 #include <unistd.h>
 
 #include "cli/api/request.h"
@@ -13,6 +12,7 @@
 #include "cli/cmd/command.h"
 #include "cli/cmd/logs_remote.h"
 #include "cli/cmd/logs_time.h"
+#include "cli/fleet/firing_name.h"
 #include "cli/fleet/lookup.h"
 #include "lib/result.h"
 #include "run/output/archive.h"
@@ -382,10 +382,9 @@ static bool read_arguments(struct search *search)
         (void)snprintf(search->own_directory, sizeof search->own_directory, "%.*s", (int)strcspn(list, ":"), list);
     }
     search->job = search->request.arguments.list[0];
-    if (search->time.text == NULL || datetime_parse_past(search->time.text, time(NULL), &search->time.span)) {
+    if (search->time.text == NULL || firing_name_parse(search->time.text, &search->time.span)) {
         return true;
     }
-    command_complain("--firing: \"%.100s\" is not a day or time such as tuesday, " DATETIME_FORMS, search->time.text);
     request_fail(&search->request, EXIT_USAGE);
     return false;
 }
@@ -395,7 +394,8 @@ int command_logs(int argc, char **argv)
     struct search search = {0};
     const struct option_entry options[] = {
         {"firing", 0, "TIME",
-         "the run with this START in baton history, or the last one\nthat was planned for this time or day",
+         "the run with this START in baton history, or the last one that was\nplanned for this time or day, or that of "
+         "a trigger such as trigger-7",
          .text = &search.time.text},
         {"follow", 'f', NULL, "go on printing until the run ends", .flag = &search.follows},
         {0},

@@ -2,6 +2,7 @@
 
 #include <string.h>
 
+#include "cli/fleet/firing_name.h"
 #include "lib/result.h"
 
 bool logs_time_contains(const struct logs_time *time, int64_t at_s)
@@ -30,6 +31,9 @@ static bool matches(const struct logs_time *time, const json_t *record, const ch
 
 enum logs_match logs_time_match(const struct logs_time *time, const json_t *record)
 {
+    if (time->text != NULL && firing_name_is_trigger(time->text)) {
+        return result_has_string(record, "occurrence", time->text) ? MATCH_NAMED : MATCH_NONE;
+    }
     if (is_copy_of(time, result_string(record, "started_at"))) {
         return MATCH_COPIED;
     }

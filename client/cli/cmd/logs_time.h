@@ -1,4 +1,4 @@
-/* logs_time: which run the time of `baton logs --firing` means. A record is a firing as the service shows it. */
+/* logs_time: which run the value of `baton logs --firing` means. A record is a firing as the service shows it. */
 #ifndef BATON_CLI_CMD_LOGS_TIME_H
 #define BATON_CLI_CMD_LOGS_TIME_H
 
@@ -18,6 +18,7 @@ enum logs_match {
     MATCH_STARTED,
     MATCH_PLANNED, /* a rerun also counts as the firing that it repeats */
     MATCH_COPIED,  /* the text is the start exactly as baton history prints it, on a terminal or in a pipe */
+    MATCH_NAMED,   /* the text is the name of the record's trigger, and no time */
 };
 
 bool logs_time_contains(const struct logs_time *time, int64_t at_s);

@@ -197,7 +197,8 @@ int fleet_trigger(int argc, char **argv)
         {"wait", 'w', NULL, "follow the run, print its error, and exit with the job's exit code",
          .flag = &trigger.waits},
         {"firing", 0, "INSTANT",
-         "rerun this past firing: its time as baton firings prints it, or a day\nwith one firing, such as tuesday, "
+         "rerun this past firing: its planned time, its START in baton history,\na name such as trigger-7, or a day "
+         "with one firing, such as tuesday,\n"
          "yesterday or 2027-01-05",
          .text = &trigger.firing},
         {"remaining", 0, NULL, "run only the hosts that have not succeeded in the newest round",

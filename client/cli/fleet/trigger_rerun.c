@@ -3,6 +3,8 @@
 #include <time.h>
 
 #include "cli/api/rolling.h"
+#include "cli/fleet/firing_name.h"
+#include "cli/fleet/history.h"
 #include "cli/fleet/lookup.h"
 #include "cli/fleet/trigger.h"
 #include "lib/result.h"
@@ -23,6 +25,51 @@ static uint64_t records_count(const json_t *firings, struct datetime_span span, 
         }
     }
     return count;
+}
+
+/* The instant whose work the firing with this name did: a rerun stands for the firing that it repeats. False: none is recorded. */
+static bool named_find(const json_t *firings, const char *name, int64_t *at_s)
+{
+    for (size_t i = 0; i < json_array_size(firings); i++) {
+        const json_t *firing = json_array_get(firings, i);
+        if (result_has_string(firing, "occurrence", name)) {
+            return datetime_parse(result_string(firing, "rerun_of"), at_s) ||
+                   datetime_parse(result_string(firing, "planned_at"), at_s);
+        }
+    }
+    return false;
+}
+
+/* The same for the firing that baton history shows with this START, or that was triggered then. */
+static bool started_find(struct request *request, const json_t *job, const json_t *firings, int64_t start_s,
+                         int64_t *at_s)
+{
+    const char *id = request->arguments.list[0];
+    json_t *rows = json_array();
+    history_add_firings(request, id, job, (struct history_range){.since_ms = start_s * 1000, .limit = OPTION_ABSENT},
+                        rows);
+    history_add_runs(request, id, rows);
+    bool is_found = false;
+    for (size_t i = 0; i < json_array_size(rows) && !is_found; i++) {
+        const json_t *row = json_array_get(rows, i);
+        is_found = (history_instant_ms(row, "at") / 1000 == start_s ||
+                    history_instant_ms(row, "planned_at") / 1000 == start_s) &&
+                   named_find(firings, result_string(row, "occurrence"), at_s);
+    }
+    json_decref(rows);
+    return is_found;
+}
+
+static json_t *triggered_find(struct request *request, const char *name, const json_t *firings)
+{
+    const char *id = request->arguments.list[0];
+    int64_t at_s;
+    if (named_find(firings, name, &at_s)) {
+        return field_instant_new(at_s);
+    }
+    command_complain("--firing: %s has no record of %.100s: see baton firings %s", id, name, id);
+    request_fail(request, EXIT_USAGE);
+    return NULL;
 }
 
 static void nearest_report(struct request *request, const char *text, const struct timetable *timetable,
@@ -47,6 +94,9 @@ static void nearest_report(struct request *request, const char *text, const stru
 static json_t *original_find(struct request *request, const char *text, struct datetime_span span, const json_t *job,
                              const json_t *firings)
 {
+    if (firing_name_is_trigger(text)) {
+        return triggered_find(request, text, firings);
+    }
     int64_t now_s = time(NULL);
     struct zone_cache zones = {0};
     struct timetable timetable;
@@ -62,9 +112,14 @@ static json_t *original_find(struct request *request, const char *text, struct d
     span.last_s = MIN(span.last_s, now_s);
     uint64_t planned = span.first_s > 0 ? timetable_count(&timetable, span.first_s - 1, span.last_s) : 0;
     uint64_t count = MAX(recorded, planned);
-    bool is_found = is_exact ? count > 0 || is_manual
-                             : count == 1 && (recorded == 1 || timetable_next(&timetable, span.first_s - 1, &at_s));
-    if (!is_found) {
+    bool is_found;
+    if (is_exact) { /* a planned time goes before a start in the same second */
+        is_found = planned > 0 || records_count(firings, span, false, &at_s) > 0 ||
+                   started_find(request, job, firings, span.first_s, &at_s) || recorded > 0 || is_manual;
+    } else {
+        is_found = count == 1 && (recorded == 1 || timetable_next(&timetable, span.first_s - 1, &at_s));
+    }
+    if (!is_found && request->code == 0) {
         nearest_report(request, text, &timetable, span, count);
     }
     zone_cache_close(&zones);
@@ -74,8 +129,7 @@ static json_t *original_find(struct request *request, const char *text, struct d
 json_t *trigger_find_original(struct request *request, const char *text)
 {
     struct datetime_span span;
-    if (!datetime_parse_past(text, time(NULL), &span)) {
-        command_complain("--firing: \"%.100s\" is not a day or time such as tuesday, " DATETIME_FORMS, text);
+    if (!firing_name_parse(text, &span)) {
         request_fail(request, EXIT_USAGE);
         return NULL;
     }

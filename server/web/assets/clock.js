@@ -65,12 +65,10 @@ export function fromNow(instant) {
     return ms < 0 ? `${length} ago` : `in ${length}`;
 }
 
-const TIME = new Intl.DateTimeFormat([], { hour: "2-digit", minute: "2-digit", second: "2-digit", hourCycle: "h23" });
-const DAY = new Intl.DateTimeFormat([], { month: "short", day: "numeric" });
-
-/** By this reader's calendar: the time of today, with the date before it of another day. */
+/** In the reader's time zone, without the date if it is today. The form is the command line's, so that `--firing` accepts it. */
 export function moment(instant) {
     const date = new Date(instant);
     const isToday = date.toDateString() === new Date(nodeNow()).toDateString();
-    return isToday ? TIME.format(date) : `${DAY.format(date)} ${TIME.format(date)}`;
+    const local = new Date(date.getTime() - date.getTimezoneOffset() * 60000).toISOString();
+    return local.slice(isToday ? 11 : 0, 19).replace("T", " ");
 }

@@ -133,6 +133,44 @@ SCENARIO(a_refusal_recommends_a_command_and_no_request)
     advance_by(2 * MINUTE_MS);
 }
 
+/* Returns the name of the rerun, once that has ended. */
+static const char *expect_rerun(const char *job, const char *firing, const char *rerun_of)
+{
+    json_t *opened = json_loads(baton_ok("trigger %s --firing %s --json", job, firing), 0, NULL);
+    expect_contains(json_text(opened, "rerun_of"), rerun_of);
+    advance_by(10 * MINUTE_MS);
+    return json_text(opened, "occurrence");
+}
+
+SCENARIO(a_firing_is_rerun_by_its_name_or_by_the_start_of_any_attempt)
+{
+    agent_start("a", "jobs: [{job: export, " NIGHTLY ", attempts: 2, retry_delay: 1m, shell: fail 1m}]");
+    advance_to("03:10");
+    const json_t *runs = json_object_get(http("GET /schedules/export/runs"), "runs");
+    const char *rerun = expect_rerun("export", json_text(json_array_get(runs, 0), "acquired_at"), "T03:00:00");
+    expect_rerun("export", rerun, "T03:00:00");
+    runs = json_object_get(http("GET /schedules/export/runs"), "runs");
+    expect_rerun("export", json_text(json_array_get(runs, 1), "acquired_at"), "T03:00:00");
+    advance_to("04:00:30");
+    json_t *extra = json_loads(baton_ok("trigger export --json"), 0, NULL);
+    advance_to("04:10");
+    expect_rerun("export", json_text(extra, "occurrence"), "T04:00:30");
+    expect_contains(errors_of(baton("trigger export --firing trigger-999")), "no record of trigger-999");
+}
+
+SCENARIO(a_round_is_found_by_its_name_or_by_the_start_of_a_turn)
+{
+    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, shell: work 1m}]";
+    agent_start("a", yaml);
+    agent_start("b", yaml);
+    advance_to("03:10");
+    const char *rerun = expect_rerun("patch", "03:00:00", "T03:00:00");
+    expect_rerun("patch", json_text(firing_of("patch@b", "03:00"), "started_at"), "T03:00:00");
+    expect_rerun("patch", rerun, "T03:00:00");
+    expect_rerun("patch@b", rerun, "T03:00:00");
+    expect_int(count_of(errors_of(baton("logs patch --firing %s", rerun)), "  ssh "), 2);
+}
+
 /* ---- repairs ---- */
 
 /* The hosts a, b and c take their turns in this order from 03:00, and the job fails on the first two. */
