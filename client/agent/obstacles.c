@@ -70,7 +70,8 @@ static bool check_files(const struct config_job *job, const struct user *user, c
 
 static bool share_environment_file(const struct config_job *a, const struct config_job *b)
 {
-    return a->file == b->file && text_is_same(a->spec.environment_file, b->spec.environment_file);
+    return a->file == b->file && text_is_same(a->spec.environment_file, b->spec.environment_file) &&
+           text_is_same(a->spec.user, b->spec.user);
 }
 
 static void check_jobs(void *data)
@@ -88,7 +89,7 @@ static void check_jobs(void *data)
             user = job->spec.user != NULL ? user_open(job->spec.user, why, sizeof why) : NULL;
         }
         if (i == 0 || !share_environment_file(job, job - 1)) {
-            is_file_read = environment_file_read(&file, job->spec.environment_file, config_job_owner(job));
+            is_file_read = environment_file_read(&file, job->spec.environment_file, config_job_owner(job), user);
         }
         if (!is_file_read) {
             (void)json_object_set_new(inspection->found, job->schedule, message_of(file.message));

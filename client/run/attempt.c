@@ -344,7 +344,8 @@ static enum firing_event end_turn(struct attempt *attempt, enum reboot_end reboo
 /* It follows run_capture_open, so sendmail gets none of the variables. */
 static bool read_environment_file(struct run *run)
 {
-    return environment_file_read(&run->environment_file, run->options.spec.environment_file, run->handover.owner);
+    return environment_file_read(&run->environment_file, run->options.spec.environment_file, run->handover.owner,
+                                 run->user);
 }
 
 static enum firing_event supervise(struct attempt *attempt)

@@ -188,7 +188,7 @@ void run_progress_ended(struct run *run, const char *reason);
 void run_progress_exited(struct run *run); /* only to the agent */
 
 /* status.c. The first two print the error when they return false. */
-bool run_status_prepare(const char *file);
+bool run_status_prepare(const struct run_options *options);
 bool run_status_write(const struct run *run);
 json_t *run_status_document(const struct run *run);
 /* A JSON string of a text that may not be UTF-8, such as a command's name. */

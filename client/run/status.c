@@ -9,34 +9,87 @@
 #include <unistd.h>
 
 #include "lib/result.h"
+#include "run/job/user_path.h"
 #include "run/run.h"
 #include "shared/system/errors.h"
 
-/* Beside the file, so that a rename puts it there. malloc'd. */
-static char *draft_path(const char *file)
+/* The status file's place, and the draft beside it that a rename turns into the file. */
+struct target {
+    int directory; /* `name` and `draft` are relative to it */
+    char name[PATH_MAX];
+    char draft[PATH_MAX + 32];
+};
+
+static bool complain(const struct run_options *options, const char *why)
 {
-    char *path = NULL;
-    return asprintf(&path, "%s.%ld.tmp", file, (long)getpid()) < 0 ? NULL : path;
+    command_complain("--status-file %s can't be written: %s", options->status_file, why);
+    return false;
+}
+
+/* With --user, root writes the file. That user must not be able to send it to one of root's directories. */
+static bool find_for_user(struct target *target, const struct run_options *options, const struct user *user)
+{
+    struct user_path found;
+    if (!user_path_find_parent(&found, options->status_file, user)) {
+        return complain(options, strerror(errno));
+    }
+    target->directory = found.directory;
+    (void)snprintf(target->name, sizeof target->name, "%s", found.name);
+    return !found.has_users_link || found.is_in_writable_directory ||
+           complain(
+               options,
+               "a symbolic link that isn't root's leads to a directory where --user may not write: give the real path");
+}
+
+/* Close the target even if this fails. */
+static bool target_open(struct target *target, const struct run_options *options, const struct user *user)
+{
+    target->directory = AT_FDCWD;
+    bool is_open = snprintf(target->name, sizeof target->name, "%s", options->status_file) < PATH_MAX ||
+                   complain(options, strerror(ENAMETOOLONG));
+    if (is_open && user != NULL && !user->is_caller) {
+        is_open = find_for_user(target, options, user);
+    }
+    (void)snprintf(target->draft, sizeof target->draft, "%s.%ld.tmp", target->name, (long)getpid());
+    return is_open;
+}
+
+static void target_close(const struct target *target)
+{
+    if (target->directory != AT_FDCWD) {
+        (void)close(target->directory);
+    }
+}
+
+/* The draft's name can be guessed, so a file or link that has this name is removed, and never opened. */
+static int create_draft(const struct target *target)
+{
+    (void)unlinkat(target->directory, target->draft, 0);
+    return openat(target->directory, target->draft, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0666);
+}
+
+static bool clear(const struct target *target, const struct run_options *options)
+{
+    struct stat there;
+    if (fstatat(target->directory, target->name, &there, AT_SYMLINK_NOFOLLOW) == 0 && !S_ISREG(there.st_mode)) {
+        command_complain("--status-file %s isn't a regular file, and would be replaced", options->status_file);
+        return false;
+    }
+    int draft = create_draft(target);
+    bool works = draft >= 0 && close(draft) == 0 && unlinkat(target->directory, target->draft, 0) == 0 &&
+                 (unlinkat(target->directory, target->name, 0) == 0 || errno == ENOENT);
+    return works || complain(options, strerror(errno));
 }
 
 /* Before the job: it would be too late to hear afterwards that its outcome can't be told. */
-bool run_status_prepare(const char *file)
+bool run_status_prepare(const struct run_options *options)
 {
-    struct stat there;
-    if (lstat(file, &there) == 0 && !S_ISREG(there.st_mode)) {
-        command_complain("--status-file %s isn't a regular file, and would be replaced", file);
-        return false;
-    }
-    char *draft = draft_path(file);
-    int descriptor = draft == NULL ? -1 : open(draft, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0644);
-    bool works = descriptor >= 0 && unlink(draft) == 0 && (unlink(file) == 0 || errno == ENOENT);
-    if (!works) {
-        command_complain("--status-file %s can't be written: %s", file, strerror(errno));
-    }
-    if (descriptor >= 0) {
-        (void)close(descriptor);
-    }
-    free(draft);
+    char why[256]; /* the caller reports an unknown user */
+    struct user *user = options->spec.user != NULL ? user_open(options->spec.user, why, sizeof why) : NULL;
+    struct target target;
+    bool works = target_open(&target, options, user) && clear(&target, options);
+    target_close(&target);
+    user_close(user);
     return works;
 }
 
@@ -77,20 +130,27 @@ json_t *run_status_document(const struct run *run)
                      result_nonempty(report->endpoint_error), "blocked_by", result_nonempty(report->blocked_by));
 }
 
+static bool replace(const struct target *target, const struct run *run)
+{
+    json_t *status = run_status_document(run);
+    char *text = json_dumps(status, JSON_INDENT(2) | JSON_PRESERVE_ORDER);
+    int draft = text != NULL ? create_draft(target) : -1;
+    bool is_written = draft >= 0 && dprintf(draft, "%s", text) >= 0;
+    is_written = draft >= 0 && close(draft) == 0 && is_written &&
+                 renameat(target->directory, target->draft, target->directory, target->name) == 0;
+    if (!is_written) {
+        (void)complain(&run->options, strerror(errno));
+        (void)unlinkat(target->directory, target->draft, 0);
+    }
+    free(text);
+    json_decref(status);
+    return is_written;
+}
+
 bool run_status_write(const struct run *run)
 {
-    const char *file = run->options.status_file;
-    char *draft = draft_path(file);
-    json_t *status = run_status_document(run);
-    bool written = draft != NULL && status != NULL &&
-                   json_dump_file(status, draft, JSON_INDENT(2) | JSON_PRESERVE_ORDER) == 0 && rename(draft, file) == 0;
-    if (!written) {
-        command_complain("--status-file %s can't be written: %s", file, strerror(errno));
-        if (draft != NULL) {
-            (void)unlink(draft);
-        }
-    }
-    json_decref(status);
-    free(draft);
-    return written;
+    struct target target;
+    bool is_written = target_open(&target, &run->options, run->user) && replace(&target, run);
+    target_close(&target);
+    return is_written;
 }

@@ -1,15 +1,16 @@
 """`environment_file`: which processes get its variables, with whose rights it is read, and what the cluster sees."""
 
 import json
+import os
 import pathlib
 import subprocess
 
 import harness
 import marks
-from harness import check, equal, wait_for
+from harness import check, equal, unique, wait_for
 from program import Client
 from test_crontab import open_directory
-from test_crontab_files import NOBODY, Site, write
+from test_crontab_files import NOBODY, STRANGER, Site, write
 
 
 def trigger(site: Site, job: str) -> None:
@@ -75,3 +76,87 @@ def test_only_a_users_own_crontab_reads_with_that_users_rights() -> None:
             for job, expected in {"a": "private crontab /opt:/bin nobody", "b": "own", "c": "could_not_start"}.items():
                 trigger(site, job)
                 equal(first_line(home / job), expected, job)
+
+
+def link(path: pathlib.Path, target: pathlib.Path | str, uid: int) -> pathlib.Path:
+    path.symlink_to(target)
+    os.lchown(path, uid, -1)
+    return path
+
+
+def make_directories(top: pathlib.Path) -> tuple[pathlib.Path, pathlib.Path]:
+    """A file that only root may read, and a directory of the job's user."""
+    top.chmod(0o755)
+    secret = write(top / "etc/env", "A=secret\n", mode=0o600)
+    secret.parent.chmod(0o755)
+    app = write(top / "app/env", "A=own\n", NOBODY, 0o600).parent
+    os.chown(app, NOBODY, -1)
+    return secret, app
+
+
+@marks.root
+def test_check_says_what_the_jobs_user_can_do_to_the_path() -> None:
+    with open_directory() as top:
+        secret, app = make_directories(top)
+        os.link(write(top / "etc/linked", "A=secret\n", mode=0o600), app / "hard")
+        sticky = write(top / "tmp/env", "A=secret\n", mode=0o600).parent
+        sticky.chmod(0o1777)
+        warnings = {
+            secret: "",
+            top / "etc/linked": "",
+            sticky / "env": "",
+            link(top / "roots", "etc/../etc/env", 0): "",
+            link(app / "own", "env", NOBODY): "",
+            app / "env": "can replace it",
+            write(app / "below/env", "A=secret\n", mode=0o600): "can replace it",
+            link(app / "roots", secret, 0): "can replace it",
+            link(top / "into", "app/env", 0): "can replace it",
+            link(app / "file", secret, NOBODY): "symbolic link in its path",
+            link(app / "directory", "../etc", NOBODY) / "env": "symbolic link in its path",
+            link(top / "chain", "app/file", 0): "symbolic link in its path",
+            link(sticky / "planted", secret, STRANGER): "symbolic link in its path",
+            pathlib.Path(f"/proc/self/root{app}/file"): "symbolic link in its path",
+            app / "hard": "hard link",
+            link(top / "loop", "loop", 0): "Too many levels",
+            write(top / "etc/comment", "A=1 # one\n"): "line 1 has a comment",
+        }
+        for path, warning in warnings.items():
+            job = {"job": "a", "cron": "@manual", "user": "nobody", "environment_file": str(path), "shell": "true"}
+            jobs = write(top / "agent.yaml", json.dumps({"jobs": [job]}))
+            result = subprocess.run([harness.BATON, "agent", "--config", str(jobs), "--check", "--strict"],
+                                    capture_output=True, text=True, check=False)
+            check(warning in result.stderr and (result.returncode == 0) == (warning == ""), f"{path}: {result.stderr}")
+
+
+@marks.root
+def test_a_link_of_the_jobs_user_gives_no_command_roots_values() -> None:
+    site = Site()
+    with open_directory() as top:
+        secret, app = make_directories(top)
+        files = {"roots": secret, "users": link(app / "stolen", secret, NOBODY), "own": link(app / "link", "env", NOBODY)}
+        report = f'echo "$A$BATON_REASON" >>{app}/${{BATON_SCHEDULE##*.}}'
+        jobs = write_jobs(site, **{job: {"user": "nobody", "directory": "/", "environment_file": str(path), "shell": report,
+                                         "only_if": f'test -z "$A" || {report}', "on_failure": report} for job, path in files.items()})
+        with site.agent(jobs):
+            for job, expected in {"roots": "secret", "users": "could_not_start", "own": "own"}.items():
+                trigger(site, job)
+                equal(first_line(app / job), expected, job)
+
+
+@marks.root
+def test_the_jobs_user_cannot_redirect_the_status_file() -> None:
+    site = Site()
+    with open_directory() as top:
+        secret, app = make_directories(top)
+
+        def run(status: pathlib.Path, line: str) -> subprocess.CompletedProcess[str]:
+            # The shell's process becomes baton, whose process id is in the name of the status file's draft.
+            command = ["sh", "-c", 'RUN_PID=$$ exec "$@"', "sh", harness.BATON, "run", unique("status"), "--user", "nobody",
+                       "--ttl", "30s", "--status-file", str(status), "-c", line]
+            return subprocess.run(command, env=Client(*site.nodes).environment, capture_output=True, text=True, check=False)
+
+        equal(run(link(app / "here", ".", NOBODY) / "status", f"ln -s {secret} {app}/status.$RUN_PID.tmp").returncode, 0, "exit code")
+        equal(json.loads((app / "status").read_text(encoding="utf-8"))["outcome"], "succeeded", "the status file")
+        check("symbolic link" in run(app / "here/env", f"ln -sfn {secret.parent} {app}/here").stderr, "redirected during the run")
+        check("symbolic link" in run(app / "here/env", "true").stderr, "redirected before the run")
+        equal(secret.read_text(encoding="utf-8"), "A=secret\n", "root's file")

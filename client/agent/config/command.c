@@ -120,9 +120,22 @@ static bool check_directory(struct loader *loader, const struct value *value)
     return true;
 }
 
+/* Many jobs can share a file, and only the first of them gets its warnings. */
+static void warn_of_environment_file(struct loader *loader, const struct value *path, const char *warning)
+{
+    char text[CONFIG_WHY_BYTES];
+    (void)snprintf(text, sizeof text, "environment_file %.120s: %s", path->text, warning);
+    for (int i = 0; i < loader->config->warning_count; i++) {
+        if (strstr(loader->config->warnings[i], text) != NULL) {
+            return;
+        }
+    }
+    loader_warn(loader, path->place, "%s", text);
+}
+
 /* A running agent looks at the file on another thread, in obstacles.c. */
 static bool check_environment_file(struct loader *loader, const struct value *value, const struct config_job *job,
-                                   struct environment_file *file)
+                                   const struct user *user, struct environment_file *file)
 {
     if (job->spec.environment_file == NULL) {
         return true;
@@ -130,11 +143,14 @@ static bool check_environment_file(struct loader *loader, const struct value *va
     if (value->text[0] != '/' || name_has_control(value->text)) {
         return loader_fail(loader, value->place, "environment_file: give an absolute path without control characters");
     }
-    if (loader->options->is_check && !loader->options->is_portable) {
-        (void)environment_file_read(file, value->text, config_job_owner(job));
+    if (!loader->options->is_check || loader->options->is_portable) {
+        return true;
     }
-    if (file->message[0] != 0) {
+    if (!environment_file_read(file, value->text, config_job_owner(job), user)) {
         loader_warn(loader, value->place, "%s", file->message);
+    }
+    for (size_t i = 0; i < file->warnings.count; i++) {
+        warn_of_environment_file(loader, value, file->warnings.list[i]);
     }
     return true;
 }
@@ -194,10 +210,11 @@ bool command_read(struct loader *loader, const struct value *mapping, const stru
     job->spec.line = job->is_crontab_line ? crontab_command : job->spec.line;
     bool is_portable = loader->options->is_portable;
     struct environment_file file = {0};
-    bool is_valid = choose_command(loader, mapping, place, job) &&
-                    (name == NULL || is_portable || read_user(loader, name, !job->is_crontab_line, &user)) &&
-                    (directory == NULL || check_directory(loader, directory)) &&
-                    check_environment_file(loader, value_or_default(mapping, defaults, "environment_file"), job, &file);
+    bool is_valid =
+        choose_command(loader, mapping, place, job) &&
+        (name == NULL || is_portable || read_user(loader, name, !job->is_crontab_line, &user)) &&
+        (directory == NULL || check_directory(loader, directory)) &&
+        check_environment_file(loader, value_or_default(mapping, defaults, "environment_file"), job, user, &file);
     if (is_valid && !job->is_crontab_line && !is_portable) {
         const struct program program =
             file.variables.count > 0 ? program_with_variables(job, &file.variables) : program_of(job);

@@ -6,14 +6,14 @@ static void prepare(void *data)
 {
     struct preparation *preparation = data;
     const struct config_job *job = preparation->job;
-    preparation->is_file_read =
-        environment_file_read(&preparation->file, job->spec.environment_file, config_job_owner(job));
     if (job->spec.user != NULL) {
         preparation->user = user_open(job->spec.user, preparation->why, sizeof preparation->why);
         preparation->lacks_user = preparation->user == NULL;
         preparation->has_expired =
             job->checks_expiry && user_has_expired(preparation->user, preparation->why, sizeof preparation->why);
     }
+    preparation->is_file_read =
+        environment_file_read(&preparation->file, job->spec.environment_file, config_job_owner(job), preparation->user);
 }
 
 static void preparation_free(void *data)

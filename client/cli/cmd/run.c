@@ -119,7 +119,7 @@ static int parse(int argc, char **argv, struct run_options *options, struct comm
     } else if (code == OPTIONS_GO_ON && !run_options_settle(options, &keys, arguments.command)) {
         code = EXIT_USAGE;
         if (options->status_file != NULL) {
-            (void)run_status_prepare(options->status_file); /* removes the outcome of the previous run */
+            (void)run_status_prepare(options); /* removes the outcome of the previous run */
         }
     }
     spec_options_close(&keys);
@@ -164,7 +164,7 @@ static bool accept_handover(struct run *run)
 /* OPTIONS_GO_ON, or the exit code. */
 static int run_open(struct run *run)
 {
-    if (run->options.status_file != NULL && !run_status_prepare(run->options.status_file)) {
+    if (run->options.status_file != NULL && !run_status_prepare(&run->options)) {
         return EXIT_OUTPUT;
     }
     if (!naming_open(&run->naming, &run->firing, &run->options) || !open_user(run)) {

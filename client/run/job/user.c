@@ -159,16 +159,18 @@ bool user_become(const struct user *user)
            setresuid(user->uid, user->uid, user->uid) == 0;
 }
 
+bool user_is_granted(const struct user *user, const struct stat *file, int access)
+{
+    bool is_member = false;
+    for (int i = 0; i < user->group_count; i++) {
+        is_member = is_member || user->groups[i] == file->st_gid;
+    }
+    unsigned shift = file->st_uid == user->uid ? 6 : is_member ? 3 : 0;
+    return user->uid == 0 || (file->st_mode >> shift & (unsigned)access) != 0;
+}
+
 bool user_may_access(const struct user *user, const char *path, int access)
 {
     struct stat file;
-    if (stat(path, &file) != 0) {
-        return false;
-    }
-    bool is_member = false;
-    for (int i = 0; i < user->group_count; i++) {
-        is_member = is_member || user->groups[i] == file.st_gid;
-    }
-    unsigned shift = file.st_uid == user->uid ? 6 : is_member ? 3 : 0;
-    return user->uid == 0 || (file.st_mode >> shift & (unsigned)access) != 0;
+    return stat(path, &file) == 0 && user_is_granted(user, &file, access);
 }

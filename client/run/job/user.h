@@ -7,6 +7,7 @@
 
 #include <stdbool.h>
 #include <stddef.h>
+#include <sys/stat.h>
 #include <sys/types.h>
 
 struct user {
@@ -31,7 +32,8 @@ bool user_has_expired(const struct user *user, char *why, size_t why_size);
 /* Irreversibly becomes the user, between fork and exec. False: errno is set, and the process must exit. */
 bool user_become(const struct user *user);
 
-/* Whether the owner and mode of a file grant the user `access` (R_OK or X_OK). Directories above it and ACLs don't count. */
+/* Whether the owner and mode of a file grant the user `access` (R_OK, W_OK or X_OK). Directories above it and ACLs don't count. */
+bool user_is_granted(const struct user *user, const struct stat *file, int access);
 bool user_may_access(const struct user *user, const char *path, int access);
 
 #endif

@@ -14,10 +14,22 @@
 #include <unistd.h>
 
 #include "run/job/process.h"
-#include "run/job/user.h"
+#include "run/job/user_path.h"
+
+enum { OPEN_FLAGS = O_RDONLY | O_NONBLOCK | O_NOCTTY };
+
+struct source {
+    const char *path;
+    const struct user *user; /* NULL: no other user is involved */
+    bool is_users_own;       /* the user has chosen the path */
+};
+
+/* What the job's user can do to a path that root has chosen. */
+enum influence { INFLUENCE_NONE, INFLUENCE_MAY_REPLACE, INFLUENCE_SYMBOLIC_LINK, INFLUENCE_HARD_LINK };
 
 /* Shared with the child. */
 struct content {
+    enum influence influence;
     int error; /* an errno value; ESPIPE: it is no regular file */
     char text[ENVIRONMENT_FILE_KIB_MAX * 1024 + 1];
 };
@@ -39,15 +51,56 @@ static int read_text(int fd, struct content *content)
     return strlen(content->text) == (size_t)len ? 0 : EILSEQ;
 }
 
+static int open_as(const struct user *user, const char *path)
+{
+    bool is_ready = (user == NULL || user_become(user)) && prctl(PR_SET_DUMPABLE, 0) == 0;
+    return is_ready ? open(path, OPEN_FLAGS) : -1;
+}
+
+/* The name is looked up again, because removing a hard link after the open would hide it from the link count. */
+static bool is_only_name(const struct user_path *found, int fd)
+{
+    struct stat opened;
+    struct stat named;
+    return fstat(fd, &opened) == 0 && fstatat(found->directory, found->name, &named, AT_SYMLINK_NOFOLLOW) == 0 &&
+           opened.st_dev == named.st_dev && opened.st_ino == named.st_ino &&
+           (!S_ISREG(opened.st_mode) || (opened.st_nlink <= 1 && named.st_nlink <= 1));
+}
+
+/* Opens the file as root, unless the user may have linked it to one of root's files. The child's exit closes the descriptors. */
+static int open_for(const struct user *user, const char *path, enum influence *influence)
+{
+    struct user_path found;
+    bool is_found = user_path_find_file(&found, path, user);
+    if (found.has_users_link) {
+        *influence = INFLUENCE_SYMBOLIC_LINK;
+        return open_as(user, path);
+    }
+    int fd = is_found ? openat(found.directory, found.name, OPEN_FLAGS | O_NOFOLLOW) : -1;
+    if (fd >= 0 && found.is_replaceable && !is_only_name(&found, fd)) {
+        *influence = INFLUENCE_HARD_LINK;
+        return open_as(user, path);
+    }
+    *influence = found.is_replaceable ? INFLUENCE_MAY_REPLACE : INFLUENCE_NONE;
+    return fd;
+}
+
+static int open_source(const struct source *source, enum influence *influence)
+{
+    if (source->user == NULL || source->user->is_caller || source->is_users_own) {
+        return open_as(source->user, source->path);
+    }
+    return open_for(source->user, source->path, influence);
+}
+
 /* Only async-signal-safe calls. The caller's descriptors and directory go first, since /proc/self leads to them. */
-static _Noreturn void run_child(const char *path, const struct user *user, int done, struct content *content)
+static _Noreturn void run_child(const struct source *source, int done, struct content *content)
 {
     process_close_but(&done, 1);
     for (int stream = STDIN_FILENO; stream <= STDERR_FILENO; stream++) {
         (void)dup2(done, stream);
     }
-    bool is_ready = chdir("/") == 0 && (user == NULL || user_become(user)) && prctl(PR_SET_DUMPABLE, 0) == 0;
-    int fd = is_ready ? open(path, O_RDONLY | O_NONBLOCK | O_NOCTTY) : -1;
+    int fd = chdir("/") == 0 && prctl(PR_SET_DUMPABLE, 0) == 0 ? open_source(source, &content->influence) : -1;
     content->error = fd >= 0 ? read_text(fd, content) : errno;
     (void)!write(done, "", 1);
     _exit(0);
@@ -68,7 +121,7 @@ static bool await_child(pid_t pid, int done)
 }
 
 /* Returns an errno value. */
-static int read_in_child(const char *path, const struct user *user, struct content *content)
+static int read_in_child(const struct source *source, struct content *content)
 {
     int done[2];
     if (pipe2(done, O_CLOEXEC) != 0) {
@@ -77,7 +130,7 @@ static int read_in_child(const char *path, const struct user *user, struct conte
     content->error = EINTR; /* stays if the child is killed */
     pid_t pid = fork();
     if (pid == 0) {
-        run_child(path, user, done[1], content);
+        run_child(source, done[1], content);
     }
     int error = errno;
     (void)close(done[1]);
@@ -107,29 +160,51 @@ static bool fail(struct environment_file *file, int error)
     return false;
 }
 
-static bool load(struct environment_file *file, const char *path, const struct user *user)
+static void explain_influence(struct environment_file *file, const char *user, const struct content *content)
+{
+    if (content->error == 0 && content->influence == INFLUENCE_MAY_REPLACE) {
+        words_add(&file->warnings,
+                  "root reads it, but \"%.32s\" can replace it: keep it where only root can write, or, to read it as "
+                  "that user, give the path of a symbolic link that the user owns",
+                  user);
+    } else if (content->error == EACCES && content->influence == INFLUENCE_SYMBOLIC_LINK) {
+        (void)snprintf(file->message, sizeof file->message,
+                       "\"%.32s\" may not read it, and a symbolic link in its path isn't root's: give the real path",
+                       user);
+    } else if (content->error == EACCES && content->influence == INFLUENCE_HARD_LINK) {
+        (void)snprintf(file->message, sizeof file->message,
+                       "\"%.32s\" may not read it, and could have made this hard link: use a copy", user);
+    }
+}
+
+static bool load(struct environment_file *file, const struct source *source)
 {
     struct content *content = mmap(NULL, sizeof *content, PROT_READ | PROT_WRITE, MAP_SHARED | MAP_ANONYMOUS, -1, 0);
     if (content == MAP_FAILED) {
         return fail(file, errno);
     }
-    int error = read_in_child(path, user, content);
+    int error = read_in_child(source, content);
     bool is_loaded = error == 0 ? environment_file_parse(file, content->text) : fail(file, error);
+    if (source->user != NULL && error != ETIMEDOUT) {
+        explain_influence(file, source->user->name, content);
+    }
     (void)munmap(content, sizeof *content);
     return is_loaded;
 }
 
-bool environment_file_read(struct environment_file *file, const char *path, const char *reader)
+bool environment_file_read(struct environment_file *file, const char *path, const char *owner, const struct user *user)
 {
     environment_file_close(file);
     if (path == NULL) {
         return true;
     }
     struct environment_file loaded = {0};
-    struct user *user = reader != NULL ? user_open(reader, loaded.message, sizeof loaded.message) : NULL;
-    bool is_read = (reader == NULL || user != NULL) && load(&loaded, path, user);
-    user_close(user);
+    struct user *account = owner != NULL ? user_open(owner, loaded.message, sizeof loaded.message) : NULL;
+    const struct source source = {.path = path, .user = owner != NULL ? account : user, .is_users_own = owner != NULL};
+    bool is_read = (owner == NULL || account != NULL) && load(&loaded, &source);
+    user_close(account);
     file->variables = loaded.variables;
+    file->warnings = loaded.warnings;
     if (loaded.message[0] != 0) {
         (void)snprintf(file->message, sizeof file->message, "environment_file %.120s: %.115s", path, loaded.message);
     }
@@ -139,5 +214,6 @@ bool environment_file_read(struct environment_file *file, const char *path, cons
 void environment_file_close(struct environment_file *file)
 {
     words_close(&file->variables);
+    words_close(&file->warnings);
     file->message[0] = 0;
 }

@@ -5,17 +5,28 @@
 
 #include "base/words.h"
 
-enum { ENVIRONMENT_FILE_KIB_MAX = 128, ENVIRONMENT_FILE_VARIABLES_MAX = 4096, ENVIRONMENT_FILE_TIMEOUT_S = 5 };
+struct user;
+
+enum {
+    ENVIRONMENT_FILE_KIB_MAX = 128,
+    ENVIRONMENT_FILE_VARIABLES_MAX = 4096,
+    ENVIRONMENT_FILE_LINE_WARNINGS_MAX = 16,
+    ENVIRONMENT_FILE_TIMEOUT_S = 5,
+};
 
 /* Zero is an empty file. */
 struct environment_file {
     struct words variables; /* "NAME=value", each name once */
-    char message[256];      /* the error; after a success, a warning about the first suspect line, or "" */
+    char message[256];      /* the error; after a success, a warning about the first invalid assignment, or "" */
+    struct words warnings;  /* for --check: each invalid assignment and likely mistake, without the file's path */
 };
 
-/* Replaces the content of `file`, which has no variables after an error. A `path` of NULL is an empty file. It reads with the rights
- * of the user `reader`, or of this process if that is NULL, and gives up after the timeout. Any thread. */
-bool environment_file_read(struct environment_file *file, const char *path, const char *reader);
+/* Replaces the content of `file`, which has no variables after an error. A `path` of NULL is an empty file. It gives up after the
+ * timeout. Any thread.
+ *
+ * `owner` names the user whose own crontab has the job, and the file is read with that user's rights. If `owner` is NULL, it is
+ * read with the rights of this process, unless `user`, the job's user or NULL, may have redirected the path with a link. */
+bool environment_file_read(struct environment_file *file, const char *path, const char *owner, const struct user *user);
 
 /* Fills an empty `file` from `text`, which it overwrites. */
 bool environment_file_parse(struct environment_file *file, char *text);

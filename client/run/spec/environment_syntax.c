@@ -1,4 +1,7 @@
-/* The syntax of an environment file, as systemd.exec(5) describes it. A byte order mark and CRLF are accepted too. */
+/* The syntax of an environment file, as systemd.exec(5) describes it. A byte order mark, CRLF and `export` are accepted too.
+ *
+ * Many such files were written for a shell or a dotenv library, which expand variables and allow a comment after a value.
+ * The values here are systemd's, and a line whose author probably meant something else gets a warning. */
 #include <ctype.h>
 #include <stdio.h>
 #include <string.h>
@@ -9,10 +12,21 @@
 #define LINE_ENDS       "\r\n"
 #define BYTE_ORDER_MARK "\xef\xbb\xbf"
 
+/* What other programs would read differently in a value. */
+struct findings {
+    bool has_substitution; /* $ or ` outside single quotes */
+    const char *reference; /* in the decoded value: a $ that a shell would expand; NULL: none */
+    bool has_comment;
+    bool has_shell_syntax; /* outside quotes: a second word, an operator, a quote or a leading ~ */
+};
+
 /* An assignment is decoded in place, so `out` never passes `at`. */
 struct parser {
     char *at, *out;
     int line;
+    struct findings findings; /* of the current value */
+    struct words assignments; /* so far, in the file's order */
+    struct environment_file *file;
 };
 
 static char next(struct parser *parser)
@@ -39,6 +53,15 @@ static void skip(struct parser *parser, const char *set)
     }
 }
 
+static size_t name_length(const char *text)
+{
+    size_t len = 0;
+    while (isalnum((unsigned char)text[len]) || text[len] == '_') {
+        len++;
+    }
+    return isdigit((unsigned char)text[0]) ? 0 : len;
+}
+
 /* A backslash joins two lines, or protects the next character. Within double quotes it stays unless that one is special. */
 static void read_escape(struct parser *parser, bool is_quoted)
 {
@@ -49,8 +72,24 @@ static void read_escape(struct parser *parser, bool is_quoted)
         if (is_quoted && !is_at(parser, "\"\\`$")) {
             *parser->out++ = '\\';
         }
+        parser->findings.has_substitution |= is_at(parser, "$`");
         copy_next(parser);
     }
+}
+
+/* Reads a character, or an escape sequence, outside single quotes. */
+static void read_character(struct parser *parser, bool is_quoted)
+{
+    if (*parser->at == '\\') {
+        read_escape(parser, is_quoted);
+        return;
+    }
+    struct findings *findings = &parser->findings;
+    findings->has_substitution |= is_at(parser, "$`");
+    if (*parser->at == '$' && (findings->reference == NULL || parser->at[1] == '{')) {
+        findings->reference = parser->out;
+    }
+    copy_next(parser);
 }
 
 /* False: the file ends before the closing quote. */
@@ -58,8 +97,8 @@ static bool read_quoted(struct parser *parser)
 {
     char quote = next(parser);
     while (*parser->at != 0 && *parser->at != quote) {
-        if (quote == '"' && *parser->at == '\\') {
-            read_escape(parser, true);
+        if (quote == '"') {
+            read_character(parser, true);
         } else {
             copy_next(parser);
         }
@@ -67,49 +106,130 @@ static bool read_quoted(struct parser *parser)
     return *parser->at != 0 && next(parser) == quote;
 }
 
-/* Quoted parts, then the rest of the line, in which quotes and # are ordinary characters. Returns as read_quoted. */
-static bool read_value(struct parser *parser)
+/* The rest of the line, in which quotes and # are ordinary characters. `is_new_word`: a blank or a closing quote precedes it. */
+static void read_unquoted(struct parser *parser, bool is_new_word)
 {
-    bool is_closed = true;
-    for (skip(parser, BLANKS); is_at(parser, "'\""); skip(parser, BLANKS)) {
-        is_closed = read_quoted(parser);
-    }
+    struct findings *findings = &parser->findings;
     char *end = parser->out;
+    findings->has_shell_syntax = is_at(parser, "~");
     while (*parser->at != 0 && !is_at(parser, LINE_ENDS)) {
         bool is_blank = is_at(parser, BLANKS);
-        if (*parser->at == '\\') {
-            read_escape(parser, false);
-        } else {
-            copy_next(parser);
-        }
+        findings->has_comment |= is_new_word && is_at(parser, "#");
+        findings->has_shell_syntax |= (is_new_word && !is_blank) || is_at(parser, ";&|<>'\"");
+        read_character(parser, false);
         end = is_blank ? end : parser->out;
+        is_new_word = is_blank;
     }
     skip(parser, LINE_ENDS);
     *end = 0;
+}
+
+/* Quoted parts, then an unquoted one. Returns as read_quoted. */
+static bool read_value(struct parser *parser)
+{
+    const char *start = parser->out = parser->at;
+    bool is_closed = true;
+    parser->findings = (struct findings){0};
+    for (skip(parser, BLANKS); is_at(parser, "'\""); skip(parser, BLANKS)) {
+        is_closed = read_quoted(parser);
+    }
+    read_unquoted(parser, parser->at != start);
     return is_closed;
 }
 
-/* Returns a warning, or NULL. */
-static const char *read_assignment(struct parser *parser, char *equals, struct words *assignments)
+/* ---- warnings ---- */
+
+static void warn(struct parser *parser, int line, const char *warning)
 {
-    const char *name = parser->at;
-    while (isalnum((unsigned char)*parser->at) || *parser->at == '_') {
-        parser->at++;
+    if (parser->file->warnings.count < ENVIRONMENT_FILE_LINE_WARNINGS_MAX) {
+        words_add(&parser->file->warnings, "line %d %s", line, warning);
     }
-    int len = (int)(parser->at - name);
-    skip(parser, BLANKS);
-    bool is_name = len > 0 && !isdigit((unsigned char)name[0]) && parser->at == equals;
-    parser->at = equals + 1;
-    const char *value = parser->out = parser->at;
+}
+
+static void warn_of_invalid(struct parser *parser, int line, const char *warning)
+{
+    if (parser->file->message[0] == 0) {
+        (void)snprintf(parser->file->message, sizeof parser->file->message, "line %d %s", line, warning);
+    }
+    warn(parser, line, warning);
+}
+
+/* Passwords and their hashes contain $ too. So $NAME without braces counts only if it is a variable that is known to exist. */
+static bool is_expansion(const struct parser *parser, const char *dollar)
+{
+    if (dollar[1] == '{') {
+        return name_length(dollar + 2) > 0 && strchr(dollar, '}') != NULL;
+    }
+    if (dollar[1] == '(') {
+        return islower((unsigned char)dollar[2]) && dollar[strlen(dollar) - 1] == ')';
+    }
+    char name[64];
+    (void)snprintf(name, sizeof name, "%.*s", (int)name_length(dollar + 1), dollar + 1);
+    return strcmp(name, "PATH") == 0 || strcmp(name, "HOME") == 0 || words_get(&parser->assignments, name) != NULL;
+}
+
+static void warn_of_value(struct parser *parser, int line, bool is_exported)
+{
+    const struct findings *findings = &parser->findings;
+    if (findings->has_comment) {
+        warn(parser, line,
+             "has a comment that becomes part of the value: move it to a line of its own, or put the whole value in "
+             "quotes");
+    } else if (findings->reference != NULL && is_expansion(parser, findings->reference)) {
+        warn(parser, line,
+             "has a $ that is not expanded: write the value out, or put it in single quotes to keep the $");
+    } else if (is_exported && findings->has_shell_syntax) {
+        warn(parser, line,
+             "has a value that a shell would read differently: write one export NAME='value' on each line, without ~");
+    }
+}
+
+/* ---- lines ---- */
+
+static bool skip_export(struct parser *parser)
+{
+    const size_t len = strlen("export");
+    size_t blanks = strncmp(parser->at, "export", len) == 0 ? strspn(parser->at + len, BLANKS) : 0;
+    bool is_exported = blanks > 0 && parser->at[len + blanks] != '='; /* a variable may be named export */
+    parser->at += is_exported ? len + blanks : 0;
+    return is_exported;
+}
+
+static void read_assignment(struct parser *parser, char *equals)
+{
+    int line = parser->line;
+    bool is_exported = skip_export(parser);
+    const char *name = parser->at;
+    size_t len = name_length(name);
+    bool is_name = len > 0 && name + len + strspn(name + len, BLANKS) == equals;
+    const char *value = parser->at = equals + 1;
     bool is_closed = read_value(parser);
     if (!is_name) {
-        return "is ignored: write NAME=value, without export, and with only letters, digits and _ in the name";
+        warn_of_invalid(parser, line, "is ignored: write NAME=value, with only letters, digits and _ in the name");
+    } else if (strncmp(name, "BATON_", strlen("BATON_")) == 0) {
+        warn_of_invalid(parser, line, "is ignored: names that start with BATON_ are reserved");
+    } else if (is_exported && parser->findings.has_substitution) {
+        warn_of_invalid(parser, line,
+                        "is ignored: $ and ` are not expanded, so write the value out, or put it in single quotes");
+    } else {
+        if (is_closed) {
+            warn_of_value(parser, line, is_exported);
+        } else {
+            warn_of_invalid(parser, line, "lacks a closing quote, so its value is the rest of the file");
+        }
+        words_add(&parser->assignments, "%.*s=%s", (int)len, name, value);
     }
-    if (strncmp(name, "BATON_", strlen("BATON_")) == 0) {
-        return "is ignored: names that start with BATON_ are reserved";
+}
+
+/* Skips a comment, or a line without "=". */
+static void skip_line(struct parser *parser)
+{
+    size_t len = name_length(parser->at);
+    const char *after = parser->at + len + strspn(parser->at + len, BLANKS);
+    if (len > 0 && after[0] == ':' && after[1] != '/') {
+        warn(parser, parser->line, "is ignored: write NAME=value instead of NAME: value, or start a comment with #");
     }
-    words_add(assignments, "%.*s=%s", len, name, value);
-    return is_closed ? NULL : "lacks a closing quote, so its value is the rest of the file";
+    parser->at += strcspn(parser->at, LINE_ENDS);
 }
 
 /* The last assignment to a name counts. */
@@ -133,22 +253,19 @@ static bool set_variables(struct environment_file *file, const struct words *ass
 
 bool environment_file_parse(struct environment_file *file, char *text)
 {
-    struct words assignments = {0};
-    struct parser parser = {.line = 1};
+    struct parser parser = {.line = 1, .file = file};
     parser.at = strncmp(text, BYTE_ORDER_MARK, strlen(BYTE_ORDER_MARK)) == 0 ? text + strlen(BYTE_ORDER_MARK) : text;
-    for (skip(&parser, BLANKS LINE_ENDS); *parser.at != 0; skip(&parser, BLANKS LINE_ENDS)) {
+    skip(&parser, BLANKS LINE_ENDS);
+    while (*parser.at != 0 && parser.assignments.count <= ENVIRONMENT_FILE_VARIABLES_MAX) {
         char *equals = strpbrk(parser.at + 1, "=" LINE_ENDS);
         if (is_at(&parser, "#;") || equals == NULL || *equals != '=') {
-            parser.at += strcspn(parser.at, LINE_ENDS);
-            continue;
+            skip_line(&parser);
+        } else {
+            read_assignment(&parser, equals);
         }
-        int line = parser.line;
-        const char *warning = read_assignment(&parser, equals, &assignments);
-        if (warning != NULL && file->message[0] == 0) {
-            (void)snprintf(file->message, sizeof file->message, "line %d %s", line, warning);
-        }
+        skip(&parser, BLANKS LINE_ENDS);
     }
-    bool is_set = set_variables(file, &assignments);
-    words_close(&assignments);
+    bool is_set = set_variables(file, &parser.assignments);
+    words_close(&parser.assignments);
     return is_set;
 }
