@@ -158,6 +158,13 @@ def corpora():
             "characters": b"\x10\x08a\x00b\xff\x1b]0;t\x07\xc2\x9b\t\xe2\x97\x90\b\xc3\xa4\xe2\x80",
             "wrap": b"\xff\xff0123456789ZqJwKuVyTm\b\b\b|\n\x1b[999Aup\x1b[999B",
         },
+        "environment": {
+            "systemd": b"# comment\n; comment\nA=1\n B = two words \nC='x\ny' \"\\$z\\n\"\nE=a\\\nb\nA=\n",
+            "shell": b"export A='$x'\nexport B=\"$A\"\nexport C=`id`\nexport D=1 E=~;\nF=$(id)\nexport F\n",
+            "dotenv": b"A=1 # comment\nB=\"${A}/x\"\nC=$A:$PATH\nE: 1\n",
+            "windows": b"\xef\xbb\xbfA=a\\\r\nb\r\nB=\"c\"\r\n",
+            "invalid": b"1A=1\n=\nBATON_A=1\nB=\"open\nC=1\\",
+        },
         "cron": {
             "day": b"0 3 * * *",
             "hours": b"*/15 * * * *",
