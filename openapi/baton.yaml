@@ -217,6 +217,7 @@ info:
     | Lifting the freeze of a restore leaves a planned pause of `*` in force | The pause does not take its place. |
     | Forms, and an acquire without `holder` (node) | 400 |
     | `GET /status`: `timetabled` (node) | `unknown_field` |
+    | `GET /freezes`: `planned` (node) | `unknown_field` |
     | Responses: `fleetlock` of a timetable (node) | Absent |
     | Release: `exit_code` decides the outcome if `outcome` is omitted (node) | `exit_code` does not affect the outcome. |
 
@@ -2023,16 +2024,27 @@ paths:
       operationId: listFreezes
       tags: [freezes]
       security: [{token: [read]}, {}]
-      summary: List the active freezes
+      summary: List the active freezes, or the planned pauses
       description: >-
         Ordered by scope (bytewise), `*` first. If there are more results, the response has `next`; pass it as `after`.
       parameters:
         - $ref: "#/components/parameters/Prefix"
+        - name: planned
+          in: query
+          description: Lists the planned pauses that have not begun instead, earliest first. Each has `starts_at`.
+          schema:
+            type: boolean
+            default: false
+          example: false
         - $ref: "#/components/parameters/Limit"
         - name: after
           in: query
-          description: The page starts after this scope.
-          schema: {$ref: "#/components/schemas/FreezeScope"}
+          description: The previous page's `next`. For active freezes, that is the scope after which the page starts.
+          schema:
+            type: string
+            minLength: 1
+            maxLength: 273
+            pattern: &freeze_cursor "^(\\*|[A-Za-z0-9][A-Za-z0-9._:@~-]*\\*?)(![1-9][0-9]*)?$"
           example: nightly-*
         - $ref: "#/components/parameters/Consistency"
       responses:
@@ -6597,7 +6609,7 @@ components:
             its replacement, and for a freeze that was set while the nodes did not agree on the time.
           $ref: "#/components/schemas/Instant"
         starts_at:
-          description: Only if the request has it. The response then describes the planned pause.
+          description: Only for a planned pause. When it begins.
           $ref: "#/components/schemas/Instant"
         changed:
           description: Only with `starts_at`. False if the pause is over, or was already planned with this duration and reason.
@@ -6613,15 +6625,15 @@ components:
           maxItems: 1000
           items: {$ref: "#/components/schemas/Freeze"}
         total:
-          description: The unfiltered number of freezes. Present only for an API token that is restricted to prefixes.
+          description: The unfiltered number of freezes. Present only for an API token that is restricted to prefixes, and not with `planned`.
           type: integer
           minimum: 0
         next:
           description: The cursor to pass as `after` for the next page; null on the last page.
           type: [string, "null"]
           minLength: 1
-          maxLength: 256
-          pattern: "^(\\*|[A-Za-z0-9][A-Za-z0-9._:@~-]*\\*?)$"
+          maxLength: 273
+          pattern: *freeze_cursor
     Declarer:
       description: A holder that declared a timetable. The empty string stands for all anonymous declarations.
       type: string

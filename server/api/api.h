@@ -196,6 +196,7 @@ struct api_request {
     struct slice rejected_prefix; /* of a heartbeat; the service turns it into the report's prefixes */
     bool only_overdue;            /* of the schedules */
     bool only_triggered;          /* of the timetables */
+    bool only_planned;            /* of the freezes */
     bool purges;                  /* API_SCHEDULE_DELETE */
     bool has_enforced;            /* API_TIMETABLE_PUT: the body names the field */
     bool wants_text;              /* the body is a form, and the client doesn't ask for JSON */
@@ -293,6 +294,7 @@ void api_render_group(const struct group_view *group, struct api_answer *answer)
 void api_render_groups(const struct group_view *groups, size_t n, bool more, struct api_answer *answer);
 void api_render_freeze(const struct freeze_view *freeze, struct api_answer *answer);
 void api_render_freezes(const struct freeze_view *freezes, size_t n, bool more, struct api_answer *answer);
+void api_render_planned_pauses(const struct freeze_view *pauses, size_t n, bool more, struct api_answer *answer);
 /* GET or DELETE of a policy, a timetable, a group or a freeze that isn't there. */
 void api_render_missing(const struct api_request *request, struct api_answer *answer);
 

@@ -297,6 +297,11 @@ static bool parse_triggered(const struct api_pair *pair, struct api_request *req
     return parse_flag(pair, &request->only_triggered, answer);
 }
 
+static bool parse_planned(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
+{
+    return parse_flag(pair, &request->only_planned, answer);
+}
+
 static bool parse_purge(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
     return parse_flag(pair, &request->purges, answer);
@@ -324,13 +329,19 @@ static bool parse_limit(const struct api_pair *pair, struct api_request *request
     return true;
 }
 
-/* Everything is listed by its name; locks by id and token, and a page may end between two locks of one schedule. */
+static bool refuse_after(struct api_answer *answer)
+{
+    return refuse(answer, API_INVALID_FIELD, slice_of("after"),
+                  "The query parameter after must be the previous page's next value; omit it for the first page.");
+}
+
+/* Most lists continue after a name. Locks can share an id and planned pauses a scope, so they continue after NAME!NUMBER. */
 static bool parse_after(const struct api_pair *pair, struct api_request *request, struct api_answer *answer)
 {
     struct list_query *list = &request->list;
     list->after_id = pair->value;
     const uint8_t *mark = NULL;
-    if (request->route == API_LOCK_LIST && pair->value.len > 0) {
+    if ((request->route == API_LOCK_LIST || request->route == API_FREEZE_LIST) && pair->value.len > 0) {
         mark = memchr(pair->value.base, '!', pair->value.len);
     }
     bool valid = request->route != API_ACTION_LIST || number_parse(pair->value, LIMIT_NUMBER_MAX, &list->after_token);
@@ -342,9 +353,7 @@ static bool parse_after(const struct api_pair *pair, struct api_request *request
     bool (*is_valid)(struct slice) = request->route == API_FREEZE_LIST ? scope_is_valid
                                      : request->route == API_HOST_LIST ? host_is_valid
                                                                        : schedule_id_is_valid;
-    return (valid && is_valid(list->after_id)) ||
-           refuse(answer, API_INVALID_FIELD, pair->name,
-                  "The query parameter after must be the previous page's next value; omit it for the first page.");
+    return (valid && is_valid(list->after_id)) || refuse_after(answer);
 }
 
 static const struct parameter parameters[] = {
@@ -362,6 +371,7 @@ static const struct parameter parameters[] = {
     {"types", false, parse_types},
     {"background", false, parse_background},
     {"triggered", false, parse_triggered},
+    {"planned", false, parse_planned},
     {"search", false, parse_search},
     {"detail", false, parse_detail},
     {"timetabled", false, parse_timetabled},
@@ -422,6 +432,11 @@ static bool check_combination(const struct api_request *request, struct api_answ
     if (request->route == API_TIMETABLE_DELETE && slice_is_present(withdrawal->agent) &&
         !slice_is_present(withdrawal->holder)) {
         return refuse(answer, API_INVALID_FIELD, slice_of("agent"), "The query parameter agent requires holder.");
+    }
+    bool continues_planned = request->list.after_token != 0;
+    if (request->route == API_FREEZE_LIST && slice_is_present(request->list.after_id) &&
+        continues_planned != request->only_planned) {
+        return refuse_after(answer);
     }
     return request->route != API_RELEASE || check_report(&request->command.release, answer);
 }

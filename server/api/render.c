@@ -316,6 +316,24 @@ void api_render_freezes(const struct freeze_view *freezes, size_t n, bool more, 
     render_list_end(&json, answer);
 }
 
+void api_render_planned_pauses(const struct freeze_view *pauses, size_t n, bool more, struct api_answer *answer)
+{
+    char next[LIMIT_NAME_BYTES + sizeof "!-9223372036854775808"] = "";
+    struct json_writer json = answer_begin(answer, 200);
+    json_begin(&json, "freezes", '[');
+    for (size_t i = 0; i < n; i++) {
+        int64_t start_ms = pauses[i].expires_wall_ms - (int64_t)pauses[i].ttl_ms;
+        json_begin(&json, NULL, '{');
+        render_freeze_members(&json, &pauses[i]);
+        json_put_instant(&json, "starts_at", start_ms);
+        json_end(&json, '}');
+        (void)snprintf(next, sizeof next, "%.*s!%lld", SLICE_PRINT(pauses[i].scope), (long long)(start_ms / 1000));
+    }
+    json_end(&json, ']');
+    json_put_text_or_null(&json, "next", slice_of(more ? next : NULL));
+    answer_end(&json);
+}
+
 void api_render_runs(const struct run_view *runs, size_t n, struct api_answer *answer)
 {
     struct json_writer json = answer_begin(answer, 200);

@@ -55,7 +55,7 @@ static const struct api_route_row rows[] = {
     {"PUT", FREEZE_PATH, API_FREEZE_PUT, API_KIND_WRITE, ""},
     {"GET", FREEZE_PATH, API_FREEZE_GET, API_KIND_READ, "consistency"},
     {"DELETE", FREEZE_PATH, API_FREEZE_DELETE, API_KIND_WRITE, "starts_at"},
-    {"GET", "/freezes", API_FREEZE_LIST, API_KIND_READ, "prefix limit after consistency"},
+    {"GET", "/freezes", API_FREEZE_LIST, API_KIND_READ, "prefix planned limit after consistency"},
     {"POST", HEARTBEATS_PATH, API_HEARTBEAT, API_KIND_WRITE, ""},
     {"GET", "/hosts", API_HOST_LIST, API_KIND_READ, "state prefix changed_since limit after consistency"},
     {"GET", HOST_PATH, API_HOST_GET, API_KIND_READ, "consistency"},

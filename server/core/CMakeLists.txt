@@ -71,6 +71,7 @@ baton_room(core
         model/timetable.c
         model/verdict.c
         model/wall_end.c
+        pause_list.c
         restore.c
         status/acknowledgement.c
         status/ancestors.c

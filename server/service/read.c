@@ -5,6 +5,7 @@
 #include "api/status/actions.h"
 #include "auth/scoped_list.h"
 #include "base/check.h"
+#include "core/pause_list.h"
 #include "service/hosts.h"
 #include "service/response.h"
 #include "service/routes.h"
@@ -207,6 +208,21 @@ static void list_schedules(struct request *request, struct lock_table *table, st
     api_render_schedules(&page, answer);
 }
 
+static void list_freezes(struct request *request, struct lock_table *table, struct api_answer *answer)
+{
+    const struct permit *permit = token_permit(request->token);
+    struct freeze_view *freezes = request->service->page.freezes;
+    bool more = false;
+    if (request->parsed.only_planned) {
+        size_t n = lock_table_list_planned_pauses(table, permit, &request->parsed.list, freezes, &more);
+        api_render_planned_pauses(freezes, n, more, answer);
+        return;
+    }
+    size_t n = scoped_list_freezes(table, permit, &request->parsed.list, freezes, &more);
+    age_freezes(freezes, n, time_since_entry_ms(request, table));
+    api_render_freezes(freezes, n, more, answer);
+}
+
 static void render_read(struct request *request, struct lock_table *table, struct api_answer *answer)
 {
     const struct api_request *parsed = &request->parsed;
@@ -254,9 +270,7 @@ static void render_read(struct request *request, struct lock_table *table, struc
         show_freeze(request, table, answer);
         return;
     case API_FREEZE_LIST:
-        n = scoped_list_freezes(table, permit, &parsed->list, page->freezes, &more);
-        age_freezes(page->freezes, n, time_since_entry_ms(request, table));
-        api_render_freezes(page->freezes, n, more, answer);
+        list_freezes(request, table, answer);
         return;
     case API_HOST_GET:
         request_show_host(request, table, answer);

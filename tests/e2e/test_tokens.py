@@ -157,6 +157,10 @@ def test_prefixes_cover_what_is_done_and_shown():
                 node.request("PUT", f"/freezes/{scope}", {"reason": "r", "actor": "a", "ttl_ms": 60000})
             freezes = names(node.request("GET", "/freezes", headers=as_app), "freezes", "scope")
             equal(freezes, (["*", "app.x*", "we*"], 4, None), "freezes that may be in the way")
+            for scope in ("db.*", "we*"):
+                node.request("PUT", f"/freezes/{scope}", {"reason": "r", "actor": "a", "ttl_ms": 60000, "starts_at": "2099-12-24T00:00:00Z"})
+            planned = node.request("GET", "/freezes?planned=true", headers=as_app).json["freezes"]
+            equal([pause["scope"] for pause in planned], ["we*"], "planned pauses that may be in the way")
             for path in (f"/locks/db.{prefix}", f"/schedules/db.{prefix}", f"/schedules/db.{prefix}/runs", "/groups/db",
                          "/freezes/db.*", f"/events?schedule=db.{prefix}"):  # fmt: skip
                 equal(node.request("GET", path, headers=as_app).code, "forbidden", path)
