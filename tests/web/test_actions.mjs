@@ -33,6 +33,21 @@ export async function freezing_and_ending_it_work() {
     await close(page);
 }
 
+export async function planned_pauses_are_listed_with_their_year_and_zone() {
+    const { at } = await shared();
+    const scope = `${unique("holiday")}*`;
+    const starts = ["2099-12-24T12:00:00Z", "2098-12-24T12:00:00Z"];
+    for (const start of starts) {
+        await request("PUT", `${at}/freezes/${scope}`, { actor: "ops", reason: "holidays", ttl_ms: 86400000, starts_at: start });
+    }
+    const page = await open(`${at}/#freezes`);
+    const rows = page.locator("#planned li", { hasText: scope });
+    await rows.first().waitFor();
+    const shown = (await rows.allInnerTexts()).map((text) => /From .*(\d{4}).* [A-Z]{3}\S* until .*, by ops: holidays/.exec(text)?.[1]);
+    equal(shown, ["2098", "2099"], "the plans, earliest first");
+    await close(page);
+}
+
 async function revoke(page, schedule, isForced) {
     await page.getByRole("button", { name: `Revoke ${schedule}, held by h` }).click();
     await fill(page, { "Your name": "carol", Reason: "the disk is being moved" });

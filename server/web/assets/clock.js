@@ -72,3 +72,10 @@ export function moment(instant) {
     const local = new Date(date.getTime() - date.getTimezoneOffset() * 60000).toISOString();
     return local.slice(isToday ? 11 : 0, 19).replace("T", " ");
 }
+
+const ZONED = new Intl.DateTimeFormat([], {
+    year: "numeric", month: "short", day: "numeric", hour: "2-digit", minute: "2-digit", hourCycle: "h23", timeZoneName: "short",
+});
+
+/** With the year and the reader's time zone, for the start or end of a pause, which may have been set in another zone. */
+export const zonedMoment = (instant) => ZONED.format(new Date(instant));

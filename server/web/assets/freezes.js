@@ -18,7 +18,7 @@ export class Freezes {
         const { value, began } = await read("/freezes", { limit: 100 });
         const freezes = value.freezes.map((freeze) => ({ ...freeze, deadline: began + freeze.remaining_ms }));
         this.rows.show(freezes, (freeze) => freeze.scope);
-        setText(this.note, freezes.length === 0 ? "Nothing is paused."
+        setText(this.note, freezes.length === 0 ? "No pause is active now."
             : value.next === null ? "" : "Showing the first 100.");
         this.note.hidden = this.note.textContent === "";
         this.tick();

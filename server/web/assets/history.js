@@ -1,5 +1,5 @@
 // A job's history, as `baton history` has it: firings, runs and admin actions in one table, and the durations as a chart.
-import { duration, moment } from "./clock.js";
+import { duration, moment, zonedMoment } from "./clock.js";
 import { el } from "./dom.js";
 import { detailsCell, isExcused, notesOf, plannedText, rerunButton, rerunLinks, runResult, scrolling, stateText, UNREPORTED, wasLeftToExpire } from "./firings.js";
 import { holderName } from "./holders.js";
@@ -114,7 +114,8 @@ function mergedRows(firings, runs) {
  */
 function actionRow(action, id) {
     const facts = [action.subject !== id && `for ${action.subject}`, `by ${action.actor}`, action.token_name && `token ${action.token_name}`,
-        action.starts_at && `from ${moment(action.starts_at)}`, action.expires_at && `until ${moment(action.expires_at)}`].filter(Boolean).join(", ");
+        action.starts_at && `from ${zonedMoment(action.starts_at)}`,
+        action.expires_at && `until ${zonedMoment(action.expires_at)}`].filter(Boolean).join(", ");
     return {
         at: action.at, host: action.host, lateMs: NaN, tookMs: NaN, result: action.action.replaceAll("_", " "),
         notes: [facts + reasonSuffix(action.reason)],

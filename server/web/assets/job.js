@@ -3,7 +3,7 @@ import { askAck, askPause, askResume, askRevoke, askStop, askTrigger, askUnack }
 import { advice } from "./advice.js";
 import { read } from "./api.js";
 import { Axis } from "./axis.js";
-import { duration, endOf, fromNow, moment } from "./clock.js";
+import { duration, endOf, fromNow, moment, zonedMoment } from "./clock.js";
 import { el, patch, put } from "./dom.js";
 import { errorOf, explained, problemText, runResult, UNREPORTED } from "./firings.js";
 import { historyParts, listActions } from "./history.js";
@@ -91,7 +91,7 @@ function haltText({ id, halt, cause }) {
 /** @param {Job} job */
 function plannedPauses({ id, planned_pauses: pauses }) {
     return pauses && part("Planned pauses", ...pauses.map((pause) => el("p", {},
-        `From ${moment(pause.starts_at)} until ${moment(pause.expires_at)}`, pause.scope !== id && `, for ${pause.scope}`, `, by ${pause.actor}`,
+        `From ${zonedMoment(pause.starts_at)} until ${zonedMoment(pause.expires_at)}`, pause.scope !== id && `, for ${pause.scope}`, `, by ${pause.actor}`,
         reasonSuffix(pause.reason))));
 }
 

@@ -13,6 +13,7 @@ import { JobPage } from "./job.js";
 import { Jobs } from "./jobs.js";
 import { Locks } from "./locks.js";
 import { Refresher } from "./pace.js";
+import { PlannedPauses } from "./planned.js";
 import { readProblems } from "./problems.js";
 
 const place = (id) => document.getElementById(id);
@@ -50,6 +51,7 @@ const refreshers = { // a job or a lock also changes with time, of which no even
     cluster: keep("cluster", loadCluster, { every: 5000, least: 500 }),
     locks: keep("locks", () => locks.load(), { every: 5000, least: 1000 }, () => !place("service").hidden),
     freezes: keep("freezes", async () => attention.know({ freezes: await freezes.load() }), { every: 30000, least: 1000 }),
+    planned: keep("planned", () => planned.load(), { every: 30000, least: 1000 }, () => !place("service").hidden),
 };
 const all = () => Object.values(refreshers).forEach((refresher) => refresher.now());
 
@@ -61,6 +63,7 @@ const hosts = new Hosts(place("hosts"), { wanted: () => refreshers.hosts.now() }
 const cluster = new Cluster(place("cluster"));
 const locks = new Locks(place("locks"), { changed: () => refreshers.locks.soon() });
 const freezes = new Freezes(place("freezes"), { changed: all });
+const planned = new PlannedPauses(place("planned"));
 const activity = new Activity(place("activity"));
 
 /** The id in #/jobs/ID, or null. */
@@ -138,7 +141,7 @@ const OF_ALL_JOBS = ["freeze", "drain", "reset"]; // kinds of event
 const CHANGES = {
     granted: OF_A_RUN, released: OF_A_RUN, expired: OF_A_RUN, revoked: OF_A_RUN,
     missed: OF_A_JOB, failed: OF_A_JOB, triggered: OF_A_JOB, timetable: OF_A_JOB, mismatch: OF_A_JOB, policy: OF_A_JOB, halt: OF_A_JOB,
-    freeze: [...OF_A_JOB, "freezes"], host: [...OF_A_JOB, "hosts"], drain: [...OF_A_JOB, "hosts"],
+    freeze: [...OF_A_JOB, "freezes", "planned"], host: [...OF_A_JOB, "hosts"], drain: [...OF_A_JOB, "hosts"],
     member: ["cluster", "problems"], leader: ["cluster", "problems"],
     reset: Object.keys(refreshers), // something was missed
 };

@@ -1,6 +1,6 @@
 // GET /status, the one source of a job's state. Nothing here or elsewhere in the page decides what is a problem.
 import { ask, where } from "./api.js";
-import { moment } from "./clock.js";
+import { zonedMoment } from "./clock.js";
 import { el } from "./dom.js";
 import { reasonSuffix } from "./reasons.js";
 import { listTimetables } from "./timetables.js";
@@ -85,7 +85,7 @@ export const stateChip = (state, classes = JOB_STATES) =>
  */
 export function causeText({ id, state, cause, freeze }) {
     const pause = freeze && ["Paused", freeze.scope !== id && ` with ${freeze.scope.endsWith("*") ? "all of " : ""}${freeze.scope}`, ` by ${freeze.actor}`,
-        freeze.expires_at && ` until ${moment(freeze.expires_at)}`, reasonSuffix(freeze.reason)].filter(Boolean).join("");
+        freeze.expires_at && ` until ${zonedMoment(freeze.expires_at)}`, reasonSuffix(freeze.reason)].filter(Boolean).join("");
     return el("span", { class: JOB_STATES[state ?? ""] === "bad" ? "bad" : "warn" }, pause || cause?.text);
 }
 
