@@ -1,10 +1,14 @@
 #include "shared/time/datetime.h"
 
+#include <stdio.h>
 #include <string.h>
 #include <strings.h>
 #include <time.h>
 
 #include "shared/time/calendar.h"
+#include "shared/time/tz_variable.h"
+
+enum { ZONE_LABEL_BYTES = 32 };
 
 /* Each read_* function returns the text after what it has read, or NULL. It takes NULL too, so that calls can be chained. */
 
@@ -108,22 +112,45 @@ static int64_t local_instant(struct date date, int seconds)
                                .tm_isdst = -1});
 }
 
+static int64_t local_day(int64_t at_s)
+{
+    struct tm local;
+    return calendar_day_of(localtime_r(&(time_t){at_s}, &local) != NULL ? at_s + local.tm_gmtoff : at_s);
+}
+
+/* The zone's abbreviation at that instant, such as "CET". Returns `label`. */
+static const char *zone_label(int64_t at_s, char label[ZONE_LABEL_BYTES])
+{
+    struct tm local;
+    /* The C library takes an abbreviation even from an invalid TZ, and shows UTC under it. */
+    if (localtime_r(&(time_t){at_s}, &local) == NULL || (local.tm_gmtoff == 0 && !tz_variable_is_valid())) {
+        (void)snprintf(label, ZONE_LABEL_BYTES, "UTC");
+    } else if (local.tm_gmtoff != 0 &&
+               (strcasecmp(local.tm_zone, "UTC") == 0 || strcasecmp(local.tm_zone, "GMT") == 0)) {
+        /* TZ=UTC+2 is two hours behind UTC, but is called "UTC". */
+        (void)strftime(label, ZONE_LABEL_BYTES, "%z", &local);
+    } else {
+        (void)snprintf(label, ZONE_LABEL_BYTES, "%s", local.tm_zone);
+    }
+    return label;
+}
+
 /* A local time as it was typed. */
 struct typed {
     bool has_date, has_time;
     int64_t day;
     int weekday; /* -1: any */
     int seconds;
+    const char *zone; /* the word after the time; NULL: none */
 };
 
 /* "today", "tomorrow" or "yesterday". */
 static const char *read_relative_date(const char *text, time_t now_s, struct date *date)
 {
     static const char *const names[] = {"yesterday", "today", "tomorrow"};
-    struct tm now;
     for (int i = 0; i < 3; i++) {
-        if (strncasecmp(text, names[i], strlen(names[i])) == 0 && localtime_r(&now_s, &now) != NULL) {
-            *date = calendar_date(calendar_day_of(now_s + now.tm_gmtoff) + i - 1);
+        if (strncasecmp(text, names[i], strlen(names[i])) == 0) {
+            *date = calendar_date(local_day(now_s) + i - 1);
             return text + strlen(names[i]);
         }
     }
@@ -140,8 +167,9 @@ static bool typed_parse(const char *text, int64_t now_s, struct typed *typed)
     typed->has_time = rest == NULL || *rest != 0;
     if (typed->has_time) {
         rest = read_time(rest == NULL ? text : read_one_of(rest, " T"), &typed->seconds);
+        typed->zone = read_one_of(rest, " ");
     }
-    return rest != NULL && *rest == 0;
+    return rest != NULL && (*rest == 0 || typed->zone != NULL);
 }
 
 /* Its date, or else the nearest day on which it lies after `now_s` (`step` 1) or does not (-1). */
@@ -173,7 +201,7 @@ static bool span_parse(const char *text, int64_t now_s, int64_t from_s, int step
     int64_t day = typed_day(&typed, from_s, step);
     span->first_s = local_instant(calendar_date(day), typed.seconds);
     span->last_s = typed.has_time ? span->first_s : local_instant(calendar_date(day + 1), 0) - 1;
-    return true;
+    return typed.zone == NULL || strcmp(typed.zone, zone_label(span->first_s, (char[ZONE_LABEL_BYTES]){0})) == 0;
 }
 
 bool datetime_parse_local(const char *text, int64_t now_s, int64_t *at_s)
@@ -196,10 +224,44 @@ bool datetime_parse_past(const char *text, int64_t now_s, struct datetime_span *
     return span_parse(text, now_s, now_s, -1, span);
 }
 
+bool datetime_is_local(const char *text)
+{
+    struct typed typed;
+    return text != NULL && typed_parse(text, 0, &typed);
+}
+
+bool datetime_parse_days_later(const char *text, int64_t now_s, int days, int64_t *at_s)
+{
+    struct typed typed;
+    if (!typed_parse(text, now_s, &typed)) {
+        return false;
+    }
+    *at_s = local_instant(calendar_date(typed_day(&typed, now_s, 1) + days), typed.seconds);
+    return true;
+}
+
+bool datetime_names_day_of(const char *text, int64_t now_s, int64_t at_s)
+{
+    struct typed typed;
+    if (!typed_parse(text, now_s, &typed) || typed.has_time) {
+        return false;
+    }
+    return typed.has_date ? typed.day == local_day(at_s) : typed.weekday == calendar_weekday(local_day(at_s));
+}
+
 void datetime_format_local(int64_t at_s, char *text, size_t size)
 {
     struct tm local;
     if (localtime_r(&(time_t){at_s}, &local) == NULL || strftime(text, size, "%Y-%m-%d %H:%M:%S", &local) == 0) {
         text[0] = 0;
+    }
+}
+
+void datetime_format_zoned(int64_t at_s, char *text, size_t size)
+{
+    datetime_format_local(at_s, text, size);
+    size_t len = strlen(text);
+    if (len > 0) {
+        (void)snprintf(text + len, size - len, " %s", zone_label(at_s, (char[ZONE_LABEL_BYTES]){0}));
     }
 }

@@ -28,8 +28,20 @@ struct datetime_span {
  * means all of it. */
 bool datetime_parse_past(const char *text, int64_t now_s, struct datetime_span *span);
 
+/* Whether `text` has one of the forms that depend on the time zone, which RFC 3339 doesn't. It may be NULL. */
+bool datetime_is_local(const char *text);
+
+/* Like datetime_parse_local, but gives the same time of day `days` later. False: `text` is not a local time. */
+bool datetime_parse_days_later(const char *text, int64_t now_s, int days, int64_t *at_s);
+
+/* Whether `text` is a date or weekday without a time, and `at_s` lies on that date or weekday. */
+bool datetime_names_day_of(const char *text, int64_t now_s, int64_t at_s);
+
 /* "2027-01-04 06:00:00", or "" if it is out of range. */
 void datetime_format_local(int64_t at_s, char *text, size_t size);
+
+/* "2027-01-04 06:00:00 CET". The functions above read that form back, but accept no other zone than the local one. */
+void datetime_format_zoned(int64_t at_s, char *text, size_t size);
 
 /* Reads "2027-01-04 06:00", with optional seconds, as seconds since 1970-01-01 00:00 in the same time zone. Returns the text
  * after it, or NULL. */

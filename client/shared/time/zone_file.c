@@ -141,3 +141,17 @@ uint8_t *zone_file_read_path(const char *path, struct tzif *tzif)
     }
     return bytes;
 }
+
+bool zone_file_respell(char *name)
+{
+    char path[PATH_MAX];
+    struct tzif tzif;
+    uint8_t *bytes = find_path(name, path) ? zone_file_read_path(path, &tzif) : NULL;
+    if (bytes == NULL) {
+        return false;
+    }
+    free(bytes);
+    size_t len = strlen(name);
+    memcpy(name, path + strlen(path) - len, len + 1);
+    return true;
+}

@@ -2,6 +2,7 @@
 #ifndef BATON_SHARED_TIME_ZONE_FILE_H
 #define BATON_SHARED_TIME_ZONE_FILE_H
 
+#include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
@@ -13,5 +14,8 @@ uint8_t *zone_file_read(const char *name, struct tzif *tzif, char *why, size_t w
 
 /* The same for the file at `path`. NULL: it is missing or damaged. */
 uint8_t *zone_file_read_path(const char *path, struct tzif *tzif);
+
+/* Corrects the letter case of `name` to that of the zone's file. False: there is no such zone. */
+bool zone_file_respell(char *name);
 
 #endif

@@ -1,0 +1,81 @@
+#include "shared/time/tz_variable.h"
+
+#include <limits.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <strings.h>
+#include <sys/stat.h>
+
+#include "shared/time/zone.h"
+#include "shared/time/zone_file.h"
+#include "shared/time/zone_rule.h"
+
+/* Without the optional colon; "" if TZ is unset. */
+static const char *tz_value(void)
+{
+    const char *tz = getenv("TZ");
+    if (tz == NULL) {
+        return "";
+    }
+    return tz[0] == ':' ? tz + 1 : tz;
+}
+
+/* These need no file, because the C library's fallback is what they mean. */
+static bool is_name_of_utc(const char *tz)
+{
+    static const char *const names[] = {"UTC", "GMT", "UCT", "Universal", "Zulu"};
+    const char *name = strncasecmp(tz, "Etc/", strlen("Etc/")) == 0 ? tz + strlen("Etc/") : tz;
+    for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
+        if (strcasecmp(name, names[i]) == 0) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* Unlike the rule in a zone file, TZ may omit the days of the clock changes, as "EST5EDT" does. */
+static bool is_posix_rule(const char *tz)
+{
+    struct zone_rule rule;
+    char with_days[256];
+    (void)snprintf(with_days, sizeof with_days, "%.200s,M3.2.0,M11.1.0", tz);
+    return zone_rule_parse(tz, &rule) || zone_rule_parse(with_days, &rule);
+}
+
+/* Looks where the C library does: in one folder, and with the exact letter case. */
+static bool is_zone_file(const char *tz)
+{
+    const char *folder = getenv("TZDIR");
+    if (folder == NULL || folder[0] == 0) {
+        folder = "/usr/share/zoneinfo";
+    }
+    char path[PATH_MAX];
+    (void)snprintf(path, sizeof path, "%s/%s", folder, tz);
+    struct tzif tzif;
+    uint8_t *bytes = zone_file_read_path(tz[0] == '/' ? tz : path, &tzif);
+    bool is_read = bytes != NULL;
+    free(bytes);
+    return is_read;
+}
+
+bool tz_variable_is_valid(void)
+{
+    const char *tz = tz_value();
+    bool is_default = tz[0] == 0 || strcmp(tz, "/etc/localtime") == 0; /* a host without that file uses UTC */
+    return is_default || is_name_of_utc(tz) || is_posix_rule(tz) || is_zone_file(tz);
+}
+
+void tz_variable_explain(char *text, size_t size)
+{
+    const char *tz = tz_value();
+    char name[ZONE_NAME_BYTES];
+    (void)snprintf(name, sizeof name, "%s", tz);
+    if (zone_file_respell(name) && strcmp(name, tz) != 0) {
+        (void)snprintf(text, size, "TZ=%.100s names no time zone: write TZ=%s", tz, name);
+    } else if (zone_stat("Etc/UTC", &(struct stat){0})) {
+        (void)snprintf(text, size, "TZ=%.100s names no time zone: use a name such as Europe/Berlin", tz);
+    } else {
+        (void)snprintf(text, size, "TZ=%.100s can't be looked up: install the package tzdata, or set TZDIR", tz);
+    }
+}
