@@ -64,6 +64,9 @@ static bool list_parse(const char *text, struct words *list)
 static bool value_set(const struct usage *usage, const struct option_entry *entry, const char *value, const char *from)
 {
     const char *wanted = NULL;
+    if (entry->as_typed != NULL) {
+        *entry->as_typed = value;
+    }
     if (entry->text != NULL) {
         int at = 0;
         while (at < entry->repeats_max && entry->text[at] != NULL) {

@@ -42,9 +42,10 @@ struct option_entry {
     uint64_t *duration_ms; /* as duration.h has it */
     uint64_t *number;      /* decimal, below 2^53 */
     bool *flag;
-    int repeats_max;     /* with `text`: the option may be repeated, and fills a zeroed array of this length */
-    struct words *list;  /* comma-separated, and the option may be repeated; the caller closes it */
-    struct words *pairs; /* KEY=VALUE, and the option may be repeated; the caller closes it */
+    const char **as_typed; /* with `duration_ms`, optional: also gets the text, which tells 1d from 24h */
+    int repeats_max;       /* with `text`: the option may be repeated, and fills a zeroed array of this length */
+    struct words *list;    /* comma-separated, and the option may be repeated; the caller closes it */
+    struct words *pairs;   /* KEY=VALUE, and the option may be repeated; the caller closes it */
 
     /* Read when the option isn't given; an empty one counts as unset. For a flag "1" and "0". Beware of what `baton run`
      * gives to its command (BATON_TOKEN, BATON_OCCURRENCE, …): a baton in there would take it for its own. */

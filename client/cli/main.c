@@ -59,7 +59,7 @@ static const struct command commands[] = {
     {"fence-check", "reject a stale fencing token, using a local file", command_fence_check},
     {"freeze", "like pause, but also for a name that is not a job", command_freeze},
     {"unfreeze", "like resume, but only for exactly this name or prefix", command_unfreeze},
-    {"freezes", "list active pauses", command_freezes},
+    {"freezes", "list active and planned pauses", command_freezes},
     {"firings", "like history, but only firings, with columns for scripts", command_firings},
     {"runs", "like history, but only runs, with columns for scripts", command_runs},
     {NULL, NULL, NULL},

@@ -10,13 +10,15 @@
 enum { VALUE_BYTES = 16384 }; /* room for the members of a cluster, and for its reasons; the rest is cut */
 
 /* "2026-03-01T02:00:00.312Z" as "2026-03-01 03:00:00" where that is local time. What isn't such an instant stays as it is. */
-static void show_local(const char *instant, char *text, size_t size)
+static void show_local(const char *instant, enum show_kind kind, char *text, size_t size)
 {
     int64_t at_s;
-    if (datetime_parse(instant, &at_s)) {
-        datetime_format_local(at_s, text, size);
-    } else {
+    if (!datetime_parse(instant, &at_s)) {
         (void)snprintf(text, size, "%s", instant);
+    } else if (kind == SHOW_ZONED) {
+        datetime_format_zoned(at_s, text, size);
+    } else {
+        datetime_format_local(at_s, text, size);
     }
 }
 
@@ -134,8 +136,9 @@ enum table_colour show_value(const struct output *output, const struct show_fiel
         runtime_value(output, value, text, size);
         break;
     case SHOW_INSTANT:
+    case SHOW_ZONED:
         if (output->is_terminal) {
-            show_local(string, text, size);
+            show_local(string, field->kind, text, size);
         } else {
             (void)snprintf(text, size, "%s", string);
         }

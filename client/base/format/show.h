@@ -21,6 +21,7 @@ enum show_kind {
     SHOW_TIME,     /* a duration that passed or remains: coarse */
     SHOW_RUNTIME, /* as SHOW_TIME, but a terminal gets short ones in tenths of a second, so that they can be compared */
     SHOW_INSTANT, /* RFC 3339 in UTC; on a terminal local time to the second */
+    SHOW_ZONED,   /* the same, but a terminal also gets the zone */
     SHOW_OUTCOME, /* how a run ended, coloured */
     SHOW_CODE,    /* a firing's reason code; a terminal gets "paused" for frozen */
     SHOW_CAUSE,   /* the same, but a terminal gets nothing if the exit code or message says it */

@@ -70,6 +70,9 @@ void request_report_error(struct request *request, const struct baton_result *re
         (void)snprintf(text, sizeof text,
                        "the cluster does not support planned pauses, so nothing was changed: upgrade all nodes");
         request_fail(request, EXIT_REFUSED);
+    } else if (strcmp(result->code, "unknown_field") == 0 && result_has_string(problem, "field", "planned")) {
+        (void)snprintf(text, sizeof text, "the node is too old to list planned pauses: use baton status JOB");
+        request_fail(request, EXIT_REFUSED);
     } else if (request_is_not_found(result) && request->what != NULL) {
         (void)snprintf(text, sizeof text, "there is no %s %s", request->what, request->arguments.list[0]);
     } else if (strcmp(result->code, "firing_open") == 0) {

@@ -135,3 +135,27 @@ void suggest_warn(struct baton *client, const struct collection *collection, con
         command_complain("there is no %s %s%s", collection->noun, typed, names);
     }
 }
+
+/* False also if the request fails. */
+static bool lacks_prefix(struct baton *client, const struct collection *collection, const char *prefix)
+{
+    json_t *page =
+        request_peek(client, request_query(request_path(collection->path, "", "?limit=1"), "prefix", prefix));
+    bool is_empty =
+        json_array_size(json_object_get(page, collection->key)) == 0 && json_is_null(json_object_get(page, "next"));
+    json_decref(page);
+    return is_empty;
+}
+
+bool suggest_if_unmatched(struct baton *client, const char *scope, char text[SUGGESTION_BYTES])
+{
+    char prefix[SUGGESTION_BYTES];
+    (void)snprintf(prefix, sizeof prefix, "%.*s", (int)strcspn(scope, "*"), scope);
+    /* The status lists no members of rolling jobs, which a prefix such as patch@db matches. */
+    if (prefix[0] == 0 || !lacks_prefix(client, &collection_jobs, prefix) ||
+        !lacks_prefix(client, &timetables, prefix)) {
+        return false;
+    }
+    suggest_names(client, &collection_jobs, prefix, text);
+    return true;
+}

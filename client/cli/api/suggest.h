@@ -29,4 +29,7 @@ bool suggest_if_unknown(struct baton *client, const struct collection *collectio
 /* Prints the result of suggest_if_unknown, if there is one, as a line on standard error. */
 void suggest_warn(struct baton *client, const struct collection *collection, const char *typed);
 
+/* True if the prefix in `scope`, which ends with *, is known to match no job. Then `text` is as from suggest_names. */
+bool suggest_if_unmatched(struct baton *client, const char *scope, char text[SUGGESTION_BYTES]);
+
 #endif

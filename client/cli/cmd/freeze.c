@@ -6,19 +6,24 @@
 #include "cli/fleet/fleet.h"
 #include "lib/result.h"
 
+#define PLANNED_PAUSES "/freezes?planned=true"
+
 static const struct show_field record_fields[] = {
-    {"scope", "scope", SHOW_TEXT, false},
-    {"reason", "reason", SHOW_TEXT, false},
-    {"by", "actor", SHOW_TEXT, false},
-    {"left", "remaining_ms", SHOW_TIME, false},
-    {"until", "expires_at", SHOW_INSTANT, false},
-    {NULL, NULL, SHOW_TEXT, false},
+    {"scope", "scope", SHOW_TEXT, false},       {"reason", "reason", SHOW_TEXT, false},
+    {"by", "actor", SHOW_TEXT, false},          {"left", "remaining_ms", SHOW_TIME, false},
+    {"until", "expires_at", SHOW_ZONED, false}, {NULL, NULL, SHOW_TEXT, false},
 };
 
 static const struct show_field list_fields[] = {
-    {"SCOPE", "scope", SHOW_TEXT, false},         {"LEFT", "remaining_ms", SHOW_TIME, false},
-    {"UNTIL", "expires_at", SHOW_INSTANT, false}, {"BY", "actor", SHOW_TEXT, true},
-    {"REASON", "reason", SHOW_TEXT, true},        {NULL, NULL, SHOW_TEXT, false},
+    {"SCOPE", "scope", SHOW_TEXT, false},       {"LEFT", "remaining_ms", SHOW_TIME, false},
+    {"UNTIL", "expires_at", SHOW_ZONED, false}, {"BY", "actor", SHOW_TEXT, true},
+    {"REASON", "reason", SHOW_TEXT, true},      {NULL, NULL, SHOW_TEXT, false},
+};
+
+static const struct show_field planned_fields[] = {
+    {"PLANNED", "scope", SHOW_TEXT, false},     {"FROM", "starts_at", SHOW_ZONED, false},
+    {"UNTIL", "expires_at", SHOW_ZONED, false}, {"BY", "actor", SHOW_TEXT, true},
+    {"REASON", "reason", SHOW_REMARK, true},    {NULL, NULL, SHOW_TEXT, false},
 };
 
 struct freeze {
@@ -89,15 +94,53 @@ int command_unfreeze(int argc, char **argv)
                         .follow_up = fleet_warn_if_all_stay_paused});
 }
 
+static char *list_path(const struct request *request, const char *route)
+{
+    return request_query(request_path(route, "", ""), "prefix", request->arguments.list[0]);
+}
+
+/* For a terminal: the active pauses, and below them the planned ones if there are any. */
+static void all_pauses_print(struct request *request)
+{
+    json_t *first = request_peek(request->client, list_path(request, PLANNED_PAUSES "&limit=1"));
+    bool has_plans = json_array_size(json_object_get(first, "freezes")) > 0;
+    json_decref(first);
+    const char *none = has_plans ? "no pause is active now" : "nothing is paused";
+    listing_print(request, list_path(request, "/freezes"), "freezes",
+                  &(struct list_layout){.fields = list_fields, .none = none});
+    if (has_plans && request->code == 0) {
+        (void)fputc('\n', request->output.file);
+        listing_print(request, list_path(request, PLANNED_PAUSES), "freezes",
+                      &(struct list_layout){.fields = planned_fields});
+    }
+}
+
 int command_freezes(int argc, char **argv)
 {
-    return listing_command(
-        argc, argv,
-        &(struct listed){.name = "freezes",
-                         .about = "Lists active pauses, optionally only those whose scope begins with PREFIX.",
-                         .example = "baton freezes",
-                         .path = "/freezes",
-                         .key = "freezes",
-                         .fields = list_fields,
-                         .none = "nothing is paused"});
+    struct request request;
+    bool only_planned = false;
+    const struct option_entry options[] = {
+        {"planned", 0, NULL, "list only the planned pauses, earliest first", .flag = &only_planned},
+        {0},
+    };
+    const struct usage usage = {
+        .name = "freezes",
+        .arguments = "[PREFIX]",
+        .about = "Lists active and planned pauses, optionally only those whose scope begins with PREFIX.\n"
+                 "A pipe and --json get only the active ones, unless you add --planned.",
+        .example = "baton freezes\nbaton freezes --planned",
+        .options = options};
+    if (!request_open(&request, &usage, argc, argv)) {
+        return request_close(&request);
+    }
+    if (only_planned) {
+        listing_print(&request, list_path(&request, PLANNED_PAUSES), "freezes",
+                      &(struct list_layout){.fields = planned_fields, .none = "no pause is planned"});
+    } else if (request.output.is_terminal && !request.common.json) {
+        all_pauses_print(&request);
+    } else {
+        listing_print(&request, list_path(&request, "/freezes"), "freezes",
+                      &(struct list_layout){.fields = list_fields});
+    }
+    return request_close(&request);
 }

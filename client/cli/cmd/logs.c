@@ -14,6 +14,7 @@
 #include "cli/cmd/logs_time.h"
 #include "cli/fleet/firing_name.h"
 #include "cli/fleet/lookup.h"
+#include "cli/fleet/period.h"
 #include "lib/result.h"
 #include "run/output/archive.h"
 #include "shared/time/datetime.h"
@@ -377,6 +378,7 @@ static void show(struct search *search)
 
 static bool read_arguments(struct search *search)
 {
+    period_warn_of_zone(search->time.text);
     const char *list = getenv("STATE_DIRECTORY");
     if (list != NULL) {
         (void)snprintf(search->own_directory, sizeof search->own_directory, "%.*s", (int)strcspn(list, ":"), list);

@@ -149,6 +149,7 @@ int fleet_history(int argc, char **argv)
         return request_close(&request);
     }
     selection.id = request.arguments.list[0];
+    period_warn_of_zone(since);
     if (since != NULL && !period_parse_since("--since", since, (int64_t)clock_wall_ms(), &selection.since_ms)) {
         request_fail(&request, EXIT_USAGE);
     } else if (selection.id != NULL || selection.only_actions) {

@@ -215,8 +215,8 @@ static void action_add(json_t *rows, json_t *row, const char *id, const struct o
     static const struct show_field scope = {"for ", "subject", SHOW_TEXT, false};
     static const struct show_field details[] = {{"by ", "actor", SHOW_TEXT, false},
                                                 {"token ", "token_name", SHOW_TEXT, false},
-                                                {"from ", "starts_at", SHOW_INSTANT, false},
-                                                {"until ", "expires_at", SHOW_INSTANT, false}};
+                                                {"from ", "starts_at", SHOW_ZONED, false},
+                                                {"until ", "expires_at", SHOW_ZONED, false}};
     char result[NOTE_BYTES] = "";
     char note[NOTE_BYTES] = "";
     (void)json_object_set_new(row, "kind", json_string("action"));

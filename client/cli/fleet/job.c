@@ -26,11 +26,10 @@ static const struct part host[] = {{"", "name", SHOW_TEXT, ""},
                                    {"cannot start it: ", "cannot_start", SHOW_TEXT, ""},
                                    {NULL, NULL, SHOW_TEXT, NULL}};
 static const struct part freeze[] = {
-    {"", "reason", SHOW_TEXT, ""}, {"until ", "expires_at", SHOW_INSTANT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
+    {"", "reason", SHOW_TEXT, ""}, {"until ", "expires_at", SHOW_ZONED, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
 static const struct part whole_pause[] = {
-    {"from ", "starts_at", SHOW_INSTANT, ""}, {"until ", "expires_at", SHOW_INSTANT, ""},
-    {"for ", "scope", SHOW_TEXT, ""},         {"by ", "actor", SHOW_TEXT, ""},
-    {"", "reason", SHOW_REMARK, ""},          {NULL, NULL, SHOW_TEXT, NULL}};
+    {"from ", "starts_at", SHOW_ZONED, ""}, {"until ", "expires_at", SHOW_ZONED, ""}, {"for ", "scope", SHOW_TEXT, ""},
+    {"by ", "actor", SHOW_TEXT, ""},        {"", "reason", SHOW_REMARK, ""},          {NULL, NULL, SHOW_TEXT, NULL}};
 static const struct part problem[] = {{"", "at", SHOW_INSTANT, ""},
                                       {"", "state", SHOW_TEXT, ""},
                                       {"", "reason", SHOW_CAUSE, ""},

@@ -1,6 +1,7 @@
 /* baton pause, resume and stop. A pause is a freeze whose scope is the job. */
 #include <stdlib.h>
 #include <string.h>
+#include <time.h>
 
 #include "cli/api/actor.h"
 #include "cli/api/rolling.h"
@@ -61,6 +62,20 @@ static bool time_check_quotes(const struct arguments *arguments, const char *opt
     return true;
 }
 
+/* Returns the last of the values of --from, or NULL if there is none. */
+static const char *start_choose(const char *const starts[OPTIONS_ARGUMENTS], const char *command)
+{
+    int count = 1;
+    while (count < OPTIONS_ARGUMENTS && starts[count] != NULL) {
+        count++;
+    }
+    if (count > 1) {
+        command_complain("--from was given %d times, and only the last one counts (%.100s): run baton %s once for each",
+                         count, starts[count - 1], command);
+    }
+    return starts[count - 1];
+}
+
 /* ---- pause ---- */
 
 /* Repeating a plan does not undo a resume, so that a list of holidays can be applied at any time. The response looks like a
@@ -83,18 +98,30 @@ static void plan_warn_if_resumed(struct request *request, const json_t *plan)
     json_decref(freeze);
 }
 
+static void prefixes_warn_if_unmatched(struct request *request)
+{
+    for (int i = 0; i < request->arguments.count && request->code == 0; i++) {
+        const char *scope = request->arguments.list[i];
+        char names[SUGGESTION_BYTES];
+        if (is_pattern(scope) && suggest_if_unmatched(request->client, scope, names)) {
+            command_complain("'%.256s' matches no job%s (the pause is set; --allow-empty omits this warning)", scope,
+                             names);
+        }
+    }
+}
+
 static void jobs_pause(struct request *request, const json_t *body)
 {
     static const struct show_field fields[] = {
         {"PAUSED", "scope", SHOW_TEXT, false},
-        {"UNTIL", "expires_at", SHOW_INSTANT, false},
+        {"UNTIL", "expires_at", SHOW_ZONED, false},
         {"LEFT", "remaining_ms", SHOW_TIME, false},
         {NULL, NULL, SHOW_TEXT, false},
     };
     static const struct show_field planned_fields[] = {
         {"PAUSED", "scope", SHOW_TEXT, false},
-        {"FROM", "starts_at", SHOW_INSTANT, false},
-        {"UNTIL", "expires_at", SHOW_INSTANT, false},
+        {"FROM", "starts_at", SHOW_ZONED, false},
+        {"UNTIL", "expires_at", SHOW_ZONED, false},
         {NULL, NULL, SHOW_TEXT, false},
     };
     bool is_planned = json_object_get(body, "starts_at") != NULL;
@@ -135,10 +162,15 @@ int fleet_pause(int argc, char **argv)
     struct period period = {.ttl_ms = OPTION_ABSENT};
     const char *reason = DEFAULT_PAUSE_REASON;
     const char *actor = NULL;
+    const char *starts[OPTIONS_ARGUMENTS] = {NULL};
+    bool allows_empty = false;
     const struct option_entry options[] = {
-        {"from", 0, "TIME", "plan it for this local time, from which --for and --until count", .text = &period.from},
-        {"for", 0, "DUR", "end the pause after this long, at most 365d", .duration_ms = &period.ttl_ms},
+        {"from", 0, "TIME", "plan it for this local time, from which --for and --until count", .text = starts,
+         .repeats_max = OPTIONS_ARGUMENTS},
+        {"for", 0, "DUR", "end the pause after this long, at most 365d; with --from, whole days keep the time of day",
+         .duration_ms = &period.ttl_ms, .as_typed = &period.ttl_text},
         {"until", 0, "TIME", PERIOD_UNTIL_HELP, .text = &period.until},
+        {"allow-empty", 0, NULL, "don't warn of a prefix that matches no job yet", .flag = &allows_empty},
         {"reason", 'r', "TEXT", "shown by baton status and to refused clients", .text = &reason},
         ACTOR_OPTION(&actor),
         {0},
@@ -156,6 +188,7 @@ int fleet_pause(int argc, char **argv)
     if (!request_open(&request, &usage, argc, argv) || !ids_check(&request)) {
         return request_close(&request);
     }
+    period.from = start_choose(starts, usage.name);
     request_fail(&request, period_check(&request.arguments, &period) ? EXIT_DONE : EXIT_USAGE);
     for (int i = 0; i < request.arguments.count; i++) {
         job_require(&request, request.arguments.list[i]);
@@ -168,6 +201,9 @@ int fleet_pause(int argc, char **argv)
         }
         actor_warn_of_holder(&request, usage.name);
         jobs_pause(&request, body);
+    }
+    if (!allows_empty) {
+        prefixes_warn_if_unmatched(&request);
     }
     json_decref(body);
     return request_close(&request);
@@ -241,7 +277,7 @@ static void job_resume(struct request *request, const char *id, bool is_halt, co
 
 static void planned_pause_cancel(struct request *request, const char *id, struct period *period)
 {
-    if (!period_resolve_start(period)) {
+    if (!period_resolve_start(period, time(NULL))) {
         request_fail(request, EXIT_USAGE);
         return;
     }
@@ -253,7 +289,7 @@ static void planned_pause_cancel(struct request *request, const char *id, struct
     }
     if (request->code == 0 && response == NULL) {
         command_complain("no pause of %.256s is planned from %.100s: give the job, JOB@HOST or prefix and the time "
-                         "that baton status JOB lists; baton resume without --from ends one that has begun",
+                         "that baton freezes --planned lists; baton resume without --from ends one that has begun",
                          id, period->from);
         request_fail(request, EXIT_REFUSED);
     }
@@ -266,9 +302,10 @@ int fleet_resume(int argc, char **argv)
     struct request request;
     bool is_halt = false;
     const char *without = NULL;
-    struct period period = {0};
+    const char *starts[OPTIONS_ARGUMENTS] = {NULL};
     const struct option_entry options[] = {
-        {"from", 0, "TIME", "cancel the pause that is planned from this time instead", .text = &period.from},
+        {"from", 0, "TIME", "cancel the pause that is planned from this time instead", .text = starts,
+         .repeats_max = OPTIONS_ARGUMENTS},
         {"halt", 0, NULL, "end the halt after a failed host instead, so that the others go on", .flag = &is_halt},
         {"without", 0, "HOST",
          "go on without this dead host: drain it, and end its halt, also one that\nits lock has yet to cause",
@@ -288,6 +325,7 @@ int fleet_resume(int argc, char **argv)
     if (!request_open(&request, &usage, argc, argv) || !ids_check(&request)) {
         return request_close(&request);
     }
+    struct period period = {.from = start_choose(starts, usage.name)};
     if (period.from == NULL) {
         job_resume(&request, request.arguments.list[0], is_halt, without);
     } else if (is_halt || without != NULL) {

@@ -1,52 +1,115 @@
 #include "cli/fleet/period.h"
 
+#include <string.h>
+#include <sys/param.h>
 #include <time.h>
 
 #include "base/options.h"
 #include "shared/system/errors.h"
 #include "shared/time/datetime.h"
 #include "shared/time/duration.h"
+#include "shared/time/tz_variable.h"
 
-enum { MAX_DAYS = 365 };
+enum { MAX_DAYS = 365, DAY_MS = 86400000, EXPLANATION_BYTES = 256 };
+static const uint64_t MAX_MS = (uint64_t)MAX_DAYS * DAY_MS;
 
-bool period_resolve_start(struct period *period)
+void period_warn_of_zone(const char *text)
 {
-    if (!datetime_parse_local(period->from, time(NULL), &period->from_s) || period->from_s <= 0) {
-        command_complain("--from: \"%.100s\" is not a time such as " DATETIME_FORMS, period->from);
+    if (datetime_is_local(text) && !tz_variable_is_valid()) {
+        char why[EXPLANATION_BYTES];
+        tz_variable_explain(why, sizeof why);
+        command_complain("\"%.100s\" is read as UTC, because %s", text, why);
+    }
+}
+
+/* A plan in the wrong zone would go unnoticed until its day, so it gets an error instead of the warning. */
+static bool plan_check_zone(const struct period *period)
+{
+    if ((datetime_is_local(period->from) || datetime_is_local(period->until)) && !tz_variable_is_valid()) {
+        char why[EXPLANATION_BYTES];
+        tz_variable_explain(why, sizeof why);
+        command_complain("no pause was planned, because %s", why);
         return false;
     }
     return true;
 }
 
+bool period_resolve_start(struct period *period, int64_t now_s)
+{
+    if (!datetime_parse_local(period->from, now_s, &period->from_s) || period->from_s <= 0) {
+        command_complain("--from: \"%.100s\" is not a time such as " DATETIME_FORMS, period->from);
+        return false;
+    }
+    period_warn_of_zone(period->from);
+    return true;
+}
+
+/* A day without a time means 00:00. If --until names the day of --from, a date is therefore not after the start, and a weekday is
+ * that of the next week. False: the error was reported. */
+static bool plan_check_same_day(const struct period *period, int64_t now_s, int64_t until_s)
+{
+    if (!datetime_names_day_of(period->until, now_s, period->from_s)) {
+        return true;
+    }
+    const char *end = strchr(period->from, ':') == NULL ? "--for 1d" : "--until 00:00";
+    if (until_s <= period->from_s) {
+        command_complain("--until: a pause must end after --from, but %.100s means 00:00 of that day; to pause for "
+                         "that one day, use %s",
+                         period->until, end);
+        return false;
+    }
+    command_complain("--until %.100s ends the pause in the following week; to pause for that one day, use %s, and if "
+                     "you mean the week, --until '%.100s 00:00'",
+                     period->until, end, period->until);
+    return true;
+}
+
+/* Sets `ttl_ms` from `until`. False: the error was reported. */
+static bool period_resolve_until(struct period *period, struct timespec now)
+{
+    struct timespec start = period->from != NULL ? (struct timespec){.tv_sec = period->from_s} : now;
+    int64_t until_s;
+    if (!datetime_parse_after(period->until, now.tv_sec, start.tv_sec, &until_s)) {
+        command_complain("--until: \"%.100s\" is not a time such as " DATETIME_FORMS, period->until);
+        return false;
+    }
+    period_warn_of_zone(period->until);
+    period->ttl_ms = until_s > start.tv_sec ? (uint64_t)((until_s - start.tv_sec) * 1000 - start.tv_nsec / 1000000) : 0;
+    return period->from == NULL || plan_check_same_day(period, now.tv_sec, until_s);
+}
+
+/* A day on which the clocks change has 23 or 25 hours. */
+static void plan_keep_time_of_day(struct period *period, int64_t now_s)
+{
+    bool is_in_days = period->ttl_text != NULL && strpbrk(period->ttl_text, "hms") == NULL;
+    int64_t end_s;
+    if (is_in_days && datetime_parse_days_later(period->from, now_s, (int)(period->ttl_ms / DAY_MS), &end_s)) {
+        period->ttl_ms = MIN((uint64_t)(end_s - period->from_s) * 1000, MAX_MS);
+    }
+}
+
 bool period_resolve(struct period *period, const char *command)
 {
-    struct timespec start;
-    int64_t until_s = 0;
-    (void)clock_gettime(CLOCK_REALTIME, &start);
-    int64_t now_s = start.tv_sec;
-    if (period->from != NULL) {
-        if (!period_resolve_start(period)) {
-            return false;
-        }
-        start = (struct timespec){.tv_sec = period->from_s};
+    struct timespec now;
+    (void)clock_gettime(CLOCK_REALTIME, &now);
+    if (period->from != NULL && (!plan_check_zone(period) || !period_resolve_start(period, now.tv_sec))) {
+        return false;
     }
     if (period->until != NULL && period->ttl_ms != OPTION_ABSENT) {
         command_complain("give either --for or --until (see baton %s --help)", command);
         return false;
     }
-    if (period->until != NULL && !datetime_parse_after(period->until, now_s, start.tv_sec, &until_s)) {
-        command_complain("--until: \"%.100s\" is not a time such as " DATETIME_FORMS, period->until);
+    if (period->until != NULL && !period_resolve_until(period, now)) {
         return false;
     }
-    if (period->until != NULL) {
-        period->ttl_ms =
-            until_s > start.tv_sec ? (uint64_t)((until_s - start.tv_sec) * 1000 - start.tv_nsec / 1000000) : 0;
-    }
-    if (period->ttl_ms == 0 || (period->ttl_ms != OPTION_ABSENT && period->ttl_ms > MAX_DAYS * UINT64_C(86400000))) {
+    if (period->ttl_ms == 0 || (period->ttl_ms != OPTION_ABSENT && period->ttl_ms > MAX_MS)) {
         command_complain("%s: %s %s must end %s, within %dd (see baton %s --help)",
                          period->until != NULL ? "--until" : "--for", command[0] == 'a' ? "an" : "a", command,
                          period->from != NULL ? "after --from" : "in the future", MAX_DAYS, command);
         return false;
+    }
+    if (period->from != NULL) {
+        plan_keep_time_of_day(period, now.tv_sec);
     }
     return true;
 }

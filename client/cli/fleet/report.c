@@ -231,6 +231,7 @@ int fleet_report(int argc, char **argv)
         .exits = "1    --older-than has found a host, or a JOB is no rolling job",
         .options = options};
     if (request_open(&report.request, &usage, argc, argv) && report_set_time(&report, (int64_t)clock_wall_ms())) {
+        period_warn_of_zone(report.rebooted_since);
         report_show(&report);
     }
     json_decref(report.rows);

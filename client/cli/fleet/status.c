@@ -217,7 +217,7 @@ static void note_add_planned_pause(const struct output *output, const json_t *jo
 {
     size_t len = strlen(note);
     const struct part parts[] = {
-        {len > 0 ? "; pause planned from " : "pause planned from ", "starts_at", SHOW_INSTANT, ""},
+        {len > 0 ? "; pause planned from " : "pause planned from ", "starts_at", SHOW_ZONED, ""},
         {NULL, NULL, SHOW_TEXT, NULL}};
     phrase(output, parts, json_array_get(json_object_get(job, "planned_pauses"), 0), note + len, size - len);
 }
@@ -228,7 +228,7 @@ static void other_add(struct table *table, const struct output *output, json_t *
         {"running on ", "holder", SHOW_TEXT, ""}, {"", "phase", SHOW_TEXT, ""}, {NULL, NULL, SHOW_TEXT, NULL}};
     static const struct part freeze[] = {{"", "reason", SHOW_REMARK, ""},
                                          {"by ", "actor", SHOW_TEXT, ""},
-                                         {"until ", "expires_at", SHOW_INSTANT, ""},
+                                         {"until ", "expires_at", SHOW_ZONED, ""},
                                          {NULL, NULL, SHOW_TEXT, NULL}};
     /* A job that is halted or that no host can start is about to fail, and the reason for a wait needs more room than a cell.
      * Such a paragraph comes before the table, which is printed last. */

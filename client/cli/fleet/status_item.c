@@ -51,7 +51,7 @@ bool status_item_warn_of_halt(const json_t *job, const char *lead)
 bool status_item_warn_of_pause(const struct output *output, const json_t *job, const char *lead, const char *tail)
 {
     static const struct part parts[] = {{"paused by ", "actor", SHOW_TEXT, ""},
-                                        {"until ", "expires_at", SHOW_INSTANT, ""},
+                                        {"until ", "expires_at", SHOW_ZONED, ""},
                                         {NULL, NULL, SHOW_TEXT, NULL}};
     const json_t *freeze = json_object_get(job, "freeze");
     struct status_item item = {0};

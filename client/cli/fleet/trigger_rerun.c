@@ -6,6 +6,7 @@
 #include "cli/fleet/firing_name.h"
 #include "cli/fleet/history.h"
 #include "cli/fleet/lookup.h"
+#include "cli/fleet/period.h"
 #include "cli/fleet/trigger.h"
 #include "lib/result.h"
 #include "shared/system/errors.h"
@@ -133,6 +134,7 @@ json_t *trigger_find_original(struct request *request, const char *text)
         request_fail(request, EXIT_USAGE);
         return NULL;
     }
+    period_warn_of_zone(text);
     json_t *job = lookup_call(request, &collection_jobs, "GET", "", NULL);
     json_t *ledger = job != NULL ? rolling_firings(request, request->arguments.list[0], OPTION_ABSENT) : NULL;
     json_t *instant =
