@@ -70,7 +70,7 @@ def test_the_plan_warns_of_common_mistakes() -> None:
              "# baton: either_day=false success_codes=0\n0 2 */14 * wed root report | grep -v ok": []}
     files = {f"etc/cron.d/case{i}": f"{line}\n" for i, line in enumerate(lines)}
     listed = rows(adopt(make_host(files | {"etc/cron.d/invalid": "0 1 * * sun/2 root report\n"})))
-    for (name, text), parts in zip(files.items(), lines.values()):
+    for (name, text), parts in zip(files.items(), lines.values(), strict=True):
         row = listed[f"/{name}:{len(text.splitlines())}"]
         check(row.startswith("share") and row.count("(warning: ") == len(parts) and all(part in row for part in parts), row)
     row = listed["/etc/cron.d/invalid:1"]

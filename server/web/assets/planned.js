@@ -18,6 +18,9 @@ async function readAll() {
     return pauses;
 }
 
+/** @param {PlannedPause} pause */
+const keyOf = (pause) => `${pause.scope} ${pause.starts_at}`;
+
 /** @param {PlannedPause} first */
 function makeRow({ scope }) {
     const details = el("span", { class: "why" });
@@ -45,7 +48,7 @@ export class PlannedPauses {
             }
             return [];
         });
-        this.rows.show(pauses, (pause) => `${pause.scope} ${pause.starts_at}`);
+        this.rows.show(pauses, keyOf);
         this.place.hidden = pauses.length === 0;
     }
 }
