@@ -123,7 +123,7 @@ bool period_parse_since(const char *option, const char *text, int64_t now_ms, in
     } else if (datetime_parse_past(text, now_ms / 1000, &span)) {
         *since_ms = span.first_s * 1000;
     } else {
-        command_complain("%s: \"%.100s\" is neither a duration such as " DURATION_FORMS ", nor a time such "
+        command_complain("%s: \"%.100s\" is neither a duration in w, d, h, m or s, nor a time such "
                          "as " DATETIME_FORMS,
                          option, text);
         return false;
