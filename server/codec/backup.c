@@ -20,12 +20,12 @@ struct backup_encoder {
     enum { AT_HEAD, AT_CHUNKS, AT_END } at;
 };
 
-struct backup_encoder *backup_encoder_open(struct lock_table_frozen *frozen, const struct backup_head *head)
+struct backup_encoder *backup_encoder_open(struct lock_table_snapshot *snapshot, const struct backup_head *head)
 {
     struct backup_encoder *encoder = calloc(1, sizeof *encoder);
     CHECK(encoder != NULL);
     encoder->head = *head;
-    encoder->chunks = snapshot_encoder_open(frozen);
+    encoder->chunks = snapshot_encoder_open(snapshot);
     buffer_init(&encoder->chunk);
     return encoder;
 }

@@ -17,7 +17,7 @@ struct backup_head {
 /* ---- writing ---- */
 
 struct backup_encoder;
-struct backup_encoder *backup_encoder_open(struct lock_table_frozen *frozen, const struct backup_head *head);
+struct backup_encoder *backup_encoder_open(struct lock_table_snapshot *snapshot, const struct backup_head *head);
 /* Replaces `bytes` with what follows, at most a chunk; false when nothing does. On the pool. */
 bool backup_encoder_next(struct backup_encoder *encoder, struct buffer *bytes);
 void backup_encoder_close(struct backup_encoder *encoder); /* NULL is allowed */

@@ -16,7 +16,7 @@
 #define SNAPSHOT_FORMAT_NEWEST 2u
 
 struct snapshot_encoder;
-struct snapshot_encoder *snapshot_encoder_open(struct lock_table_frozen *frozen);
+struct snapshot_encoder *snapshot_encoder_open(struct lock_table_snapshot *snapshot);
 /* Replaces `chunk` with the next one; false after the last. */
 bool snapshot_encoder_next(struct snapshot_encoder *encoder, struct buffer *chunk);
 void snapshot_encoder_close(struct snapshot_encoder *encoder);

@@ -17,10 +17,10 @@ struct snapshot_counts {
     uint64_t schedules;
 };
 
-/* `pending` is the schedule that didn't fit the last chunk; its messages live in `writer`, its strings in the frozen
- * table, which isn't moved on before it was packed. */
+/* `pending` is the schedule that didn't fit the last chunk; its messages live in `writer`, its strings in the table's
+ * snapshot, which isn't moved on before it was packed. */
 struct snapshot_encoder {
-    struct lock_table_frozen *frozen;
+    struct lock_table_snapshot *snapshot;
     struct wire_writer writer;
     bool begun;
     struct snapshot_counts announced;
@@ -30,11 +30,11 @@ struct snapshot_encoder {
     size_t pending_size; /* as a part of a chunk; 0: nothing is pending */
 };
 
-struct snapshot_encoder *snapshot_encoder_open(struct lock_table_frozen *frozen)
+struct snapshot_encoder *snapshot_encoder_open(struct lock_table_snapshot *snapshot)
 {
     struct snapshot_encoder *encoder = calloc(1, sizeof *encoder);
     CHECK(encoder != NULL);
-    encoder->frozen = frozen;
+    encoder->snapshot = snapshot;
     wire_writer_init(&encoder->writer, false);
     buffer_init(&encoder->item);
     return encoder;
@@ -65,12 +65,12 @@ static void change_to_wire(const struct member_change *change, Wire__MemberChang
 static void encode_table(struct snapshot_encoder *encoder, struct buffer *chunk)
 {
     struct table_image image;
-    lock_table_frozen_table(encoder->frozen, &image);
+    lock_table_snapshot_table(encoder->snapshot, &image);
     encoder->announced = (struct snapshot_counts){
-        .groups = lock_table_frozen_groups(encoder->frozen),
-        .freezes = lock_table_frozen_freezes(encoder->frozen),
-        .fleet_items = lock_table_frozen_fleet_items(encoder->frozen),
-        .schedules = lock_table_frozen_schedules(encoder->frozen),
+        .groups = lock_table_snapshot_groups(encoder->snapshot),
+        .freezes = lock_table_snapshot_freezes(encoder->snapshot),
+        .fleet_items = lock_table_snapshot_fleet_items(encoder->snapshot),
+        .schedules = lock_table_snapshot_schedules(encoder->snapshot),
     };
     bool may_have_groups = image.rules_version >= RULES_VERSION_GROUPS;
     CHECK(may_have_groups || encoder->announced.groups + encoder->announced.freezes == 0);
@@ -119,11 +119,11 @@ static Wire__Snapshot pending_part(struct snapshot_encoder *encoder)
     return part;
 }
 
-/* Makes the frozen table's next schedule the pending one; false at the end. */
+/* Makes the snapshot's next schedule the pending one; false at the end. */
 static bool encoder_advance(struct snapshot_encoder *encoder)
 {
     struct schedule_image image;
-    if (!lock_table_frozen_next(encoder->frozen, &image)) {
+    if (!lock_table_snapshot_next(encoder->snapshot, &image)) {
         return false;
     }
     encoder->pending = encode_image(encoder, &schedule_image_layout, &image);
@@ -139,7 +139,7 @@ typedef bool item_reader(struct snapshot_encoder *encoder, struct buffer *item);
 static bool read_group(struct snapshot_encoder *encoder, struct buffer *item)
 {
     struct group_image group;
-    if (!lock_table_frozen_next_group(encoder->frozen, &group)) {
+    if (!lock_table_snapshot_next_group(encoder->snapshot, &group)) {
         return false;
     }
     Wire__GroupImage *groups[] = {encode_image(encoder, &group_image_layout, &group)};
@@ -154,7 +154,7 @@ static bool read_group(struct snapshot_encoder *encoder, struct buffer *item)
 static bool read_freeze(struct snapshot_encoder *encoder, struct buffer *item)
 {
     struct freeze_image freeze;
-    if (!lock_table_frozen_next_freeze(encoder->frozen, &freeze)) {
+    if (!lock_table_snapshot_next_freeze(encoder->snapshot, &freeze)) {
         return false;
     }
     Wire__FreezeImage *freezes[] = {encode_image(encoder, &freeze_image_layout, &freeze)};
@@ -169,7 +169,7 @@ static bool read_freeze(struct snapshot_encoder *encoder, struct buffer *item)
 static bool read_fleet_item(struct snapshot_encoder *encoder, struct buffer *item)
 {
     struct fleet_item fleet_item;
-    if (!lock_table_frozen_next_fleet_item(encoder->frozen, &fleet_item)) {
+    if (!lock_table_snapshot_next_fleet_item(encoder->snapshot, &fleet_item)) {
         return false;
     }
     Wire__FleetItem wire = WIRE__FLEET_ITEM__INIT;

@@ -1,6 +1,5 @@
-/* Freezing, thawing, and reading what is frozen. How it works is told in table.h; the reader's functions touch nothing
- * but the frozen struct, the chunks it lists, and the blocks in them. (Freezes, which keep locks from being granted, are
- * something else: see freezes.c.) */
+/* Takes, reads and releases the table's copy-on-write snapshot, which table.h describes. The functions that read it may run on
+ * another thread, and touch only the snapshot's struct, the chunks that it lists, and the blocks in them. */
 #include <string.h>
 
 #include "core/model/ledger.h"
@@ -10,52 +9,53 @@
 #include "core/store/slab.h"
 #include "core/store/table.h"
 
-struct lock_table_frozen *lock_table_freeze(struct lock_table *table)
+struct lock_table_snapshot *lock_table_take_snapshot(struct lock_table *table)
 {
-    struct lock_table_frozen *frozen = &table->frozen;
-    CHECK(!table->is_frozen);
-    table_reserve_frozen(table);
-    frozen->numbers = table->numbers;
-    frozen->n_schedules = table->n_schedules;
-    frozen->n_chunks = table->n_chunks;
+    struct lock_table_snapshot *snapshot = &table->snapshot;
+    CHECK(!table->has_snapshot);
+    table_reserve_snapshot(table);
+    snapshot->numbers = table->numbers;
+    snapshot->n_schedules = table->n_schedules;
+    snapshot->n_chunks = table->n_chunks;
     if (table->n_chunks > 0) {
-        memcpy(frozen->chunks, table->chunks, table->n_chunks * sizeof(struct table_chunk *));
+        memcpy(snapshot->chunks, table->chunks, table->n_chunks * sizeof(struct table_chunk *));
     }
-    frozen->next_slot = 0;
-    groups_freeze(table, frozen);
-    freezes_freeze(table, frozen);
-    fleet_freeze(table, frozen);
+    snapshot->next_slot = 0;
+    groups_take_snapshot(table, snapshot);
+    freezes_take_snapshot(table, snapshot);
+    fleet_take_snapshot(table, snapshot);
     CHECK(table->epoch++ < UINT32_MAX);
-    table->is_frozen = true;
-    return frozen;
+    table->has_snapshot = true;
+    return snapshot;
 }
 
-void lock_table_thaw(struct lock_table *table, struct lock_table_frozen *frozen)
+void lock_table_release_snapshot(struct lock_table *table, struct lock_table_snapshot *snapshot)
 {
-    CHECK(table->is_frozen && frozen == &table->frozen);
-    table->is_frozen = false;
+    CHECK(table->has_snapshot && snapshot == &table->snapshot);
+    table->has_snapshot = false;
     graveyard_append(&table->dead, &table->doomed);
 }
 
-void lock_table_frozen_table(const struct lock_table_frozen *frozen, struct table_image *image)
+void lock_table_snapshot_table(const struct lock_table_snapshot *snapshot, struct table_image *image)
 {
-    *image = frozen->numbers;
+    *image = snapshot->numbers;
 }
 
-uint64_t lock_table_frozen_schedules(const struct lock_table_frozen *frozen)
+uint64_t lock_table_snapshot_schedules(const struct lock_table_snapshot *snapshot)
 {
-    return frozen->n_schedules;
+    return snapshot->n_schedules;
 }
 
-bool lock_table_frozen_next(struct lock_table_frozen *frozen, struct schedule_image *image)
+bool lock_table_snapshot_next(struct lock_table_snapshot *snapshot, struct schedule_image *image)
 {
-    while (frozen->next_slot < frozen->n_chunks * TABLE_CHUNK_SLOTS) {
-        uint32_t slot = frozen->next_slot++;
-        const struct schedule *schedule = frozen->chunks[slot / TABLE_CHUNK_SLOTS]->schedules[slot % TABLE_CHUNK_SLOTS];
+    while (snapshot->next_slot < snapshot->n_chunks * TABLE_CHUNK_SLOTS) {
+        uint32_t slot = snapshot->next_slot++;
+        const struct schedule *schedule =
+            snapshot->chunks[slot / TABLE_CHUNK_SLOTS]->schedules[slot % TABLE_CHUNK_SLOTS];
         if (schedule != NULL) {
-            schedule_unpack(schedule, &frozen->draft);
-            ledger_unpack_all(&frozen->draft);
-            *image = frozen->draft.image;
+            schedule_unpack(schedule, &snapshot->draft);
+            ledger_unpack_all(&snapshot->draft);
+            *image = snapshot->draft.image;
             return true;
         }
     }

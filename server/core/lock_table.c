@@ -53,7 +53,7 @@ void lock_table_close(struct lock_table *table)
     if (table == NULL) {
         return;
     }
-    CHECK(!table->is_frozen);
+    CHECK(!table->has_snapshot);
     table_sweep(table, SIZE_MAX);
     index_close(table);
     groups_close(table);
@@ -71,7 +71,7 @@ void lock_table_close(struct lock_table *table)
     free(table->chunks);
     free(table->nodes);
     heap_close(table);
-    free(table->frozen.chunks);
+    free(table->snapshot.chunks);
     free(table->batch);
     buffer_close(&table->scratch);
     buffer_close(&table->status.entries);

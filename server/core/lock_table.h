@@ -27,7 +27,7 @@
 struct lock_table;
 
 struct lock_table *lock_table_open(void);        /* empty, time 0, next token 1; never NULL */
-void lock_table_close(struct lock_table *table); /* NULL is allowed; nothing may be frozen */
+void lock_table_close(struct lock_table *table); /* NULL is allowed; its snapshot must have been released */
 
 /* Begins an entry: moves the state's time, and ends every lock whose deadline it has reached (in order of deadline, then
  * token), and after them every freeze (in order of deadline, then those that only the wall clock ends; ties by scope). Called once
@@ -239,26 +239,27 @@ struct digest128 lock_table_digest(struct lock_table *table);
 /* Aborts when an invariant of the table is broken. O(state); for tests and the simulator. */
 void lock_table_check(const struct lock_table *table);
 
-/* ---- freezing, for snapshots ----
- * lock_table_freeze costs well under a millisecond at a million locks (copy-on-write); the frozen image may be read on
- * another thread while the table goes on. One freeze at a time; thaw on the loop's thread after the reader is done. */
+/* ---- snapshots ----
+ * lock_table_take_snapshot costs well under a millisecond at a million locks (copy-on-write); the snapshot may be read on
+ * another thread while the table goes on. There is one snapshot at a time. Release it on the loop's thread after the
+ * reader is done. */
 
-struct lock_table_frozen;
-struct lock_table_frozen *lock_table_freeze(struct lock_table *table);
-void lock_table_thaw(struct lock_table *table, struct lock_table_frozen *frozen);
+struct lock_table_snapshot;
+struct lock_table_snapshot *lock_table_take_snapshot(struct lock_table *table);
+void lock_table_release_snapshot(struct lock_table *table, struct lock_table_snapshot *snapshot);
 
-void lock_table_frozen_table(const struct lock_table_frozen *frozen, struct table_image *image);
-uint64_t lock_table_frozen_schedules(const struct lock_table_frozen *frozen);
-uint64_t lock_table_frozen_groups(const struct lock_table_frozen *frozen);
-uint64_t lock_table_frozen_freezes(const struct lock_table_frozen *frozen);
-/* The next group, or freeze, in order; false at the end. Slices are valid until thaw. */
-bool lock_table_frozen_next_group(struct lock_table_frozen *frozen, struct group_image *image);
-bool lock_table_frozen_next_freeze(struct lock_table_frozen *frozen, struct freeze_image *image);
+void lock_table_snapshot_table(const struct lock_table_snapshot *snapshot, struct table_image *image);
+uint64_t lock_table_snapshot_schedules(const struct lock_table_snapshot *snapshot);
+uint64_t lock_table_snapshot_groups(const struct lock_table_snapshot *snapshot);
+uint64_t lock_table_snapshot_freezes(const struct lock_table_snapshot *snapshot);
+/* The next group, or freeze, in order; false at the end. Slices are valid until the snapshot is released. */
+bool lock_table_snapshot_next_group(struct lock_table_snapshot *snapshot, struct group_image *image);
+bool lock_table_snapshot_next_freeze(struct lock_table_snapshot *snapshot, struct freeze_image *image);
 /* The same for drains, job lists and agents. */
-uint64_t lock_table_frozen_fleet_items(const struct lock_table_frozen *frozen);
-bool lock_table_frozen_next_fleet_item(struct lock_table_frozen *frozen, struct fleet_item *item);
+uint64_t lock_table_snapshot_fleet_items(const struct lock_table_snapshot *snapshot);
+bool lock_table_snapshot_next_fleet_item(struct lock_table_snapshot *snapshot, struct fleet_item *item);
 /* The next schedule, in no particular order; false at the end. */
-bool lock_table_frozen_next(struct lock_table_frozen *frozen, struct schedule_image *image);
+bool lock_table_snapshot_next(struct lock_table_snapshot *snapshot, struct schedule_image *image);
 
 /* Filling an empty table from a snapshot: first the numbers, then every group, freeze and fleet item once, then every schedule once, and
  * then the end, which makes the indexes: before it nothing else may be done with a table that has schedules, but to close it.

@@ -269,8 +269,8 @@ static void published(struct storage_publish *publish, enum error error)
 
 static enum error write_table(struct offline_founding *founding, struct storage_snapshot_writer *writer)
 {
-    struct lock_table_frozen *frozen = lock_table_freeze(founding->table);
-    struct snapshot_encoder *encoder = snapshot_encoder_open(frozen);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(founding->table);
+    struct snapshot_encoder *encoder = snapshot_encoder_open(snapshot);
     struct buffer chunk;
     enum error error = ERROR_NONE;
     buffer_init(&chunk);
@@ -279,7 +279,7 @@ static enum error write_table(struct offline_founding *founding, struct storage_
     }
     buffer_close(&chunk);
     snapshot_encoder_close(encoder);
-    lock_table_thaw(founding->table, frozen);
+    lock_table_release_snapshot(founding->table, snapshot);
     return error == ERROR_NONE ? storage_snapshot_finish(writer, &founding->info, &founding->text) : error;
 }
 

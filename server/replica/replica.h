@@ -203,7 +203,7 @@ struct lock_table *replica_table(struct replica *replica);
  * snapshot that is due meanwhile waits for LIMIT_BACKUP_HOLD_MS, and not at all when the disk is full and the log needs the
  * room: then `recall` is called, once, and the table is to be given back as soon as the pool leaves it. */
 struct replica_image {
-    void (*ready)(struct replica_image *image, struct lock_table_frozen *frozen);
+    void (*ready)(struct replica_image *image, struct lock_table_snapshot *snapshot);
     void (*recall)(struct replica_image *image);
     void *data;
 };

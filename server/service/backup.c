@@ -1,9 +1,9 @@
 /* GET /cluster/backup: the whole state as it is behind a barrier, or here and now, while the node goes on.
  *
- * The table is frozen, which costs next to nothing, and encoded on the pool, a chunk at a time; the next one is begun when the
+ * The table's snapshot is taken, which costs next to nothing, and encoded on the pool, a chunk at a time; the next one is begun when the
  * client has taken the last. So a backup takes the memory of one chunk, and of what changes in the table meanwhile.
  *
- *      asked ──(barrier)──> waiting ──(frozen)──> encoding <──> sending ──(end)──> given back ──(`closed`)──> freed
+ *      asked ──(barrier)──> waiting ──(snapshot)──> encoding <──> sending ──(end)──> given back ──(`closed`)──> freed
  *
  * A client that goes, a node that stops, and a snapshot that has waited for too long cut it: its end is missing then, and
  * restore says so. */
@@ -154,11 +154,11 @@ static void stream_begin(struct backup *backup)
     request_release(request);
 }
 
-static void image_ready(struct replica_image *image, struct lock_table_frozen *frozen)
+static void image_ready(struct replica_image *image, struct lock_table_snapshot *snapshot)
 {
     struct backup *backup = image->data;
     const struct service *service = backup->service;
-    if (frozen == NULL) {
+    if (snapshot == NULL) {
         struct request *request = backup->request;
         backup->request = NULL;
         backup_settle(backup);
@@ -167,10 +167,10 @@ static void image_ready(struct replica_image *image, struct lock_table_frozen *f
     }
     struct backup_head head = {.taken_wall_ms = loop_wall_ms(service->options.loop)};
     struct table_image numbers;
-    lock_table_frozen_table(frozen, &numbers);
+    lock_table_snapshot_table(snapshot, &numbers);
     head.index = numbers.index;
     memcpy(head.cluster_id, storage_identity(service->options.storage)->cluster_id, sizeof head.cluster_id);
-    backup->encoder = backup_encoder_open(frozen, &head);
+    backup->encoder = backup_encoder_open(snapshot, &head);
     stream_begin(backup);
     backup_send(backup);
 }

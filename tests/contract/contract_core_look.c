@@ -167,7 +167,7 @@ void contract_core_look(struct contract_core *core, const struct contract_comman
 
 /* ---- images ---- */
 
-static struct lock_table *load(struct lock_table_frozen *frozen)
+static struct lock_table *load(struct lock_table_snapshot *snapshot)
 {
     struct lock_table *table = lock_table_open();
     struct table_image numbers;
@@ -175,18 +175,18 @@ static struct lock_table *load(struct lock_table_frozen *frozen)
     struct freeze_image freeze;
     struct fleet_item item;
     struct schedule_image schedule;
-    lock_table_frozen_table(frozen, &numbers);
+    lock_table_snapshot_table(snapshot, &numbers);
     CHECK(lock_table_load_table(table, &numbers) == ERROR_NONE);
-    while (lock_table_frozen_next_group(frozen, &group)) {
+    while (lock_table_snapshot_next_group(snapshot, &group)) {
         CHECK(lock_table_load_group(table, &group) == ERROR_NONE);
     }
-    while (lock_table_frozen_next_freeze(frozen, &freeze)) {
+    while (lock_table_snapshot_next_freeze(snapshot, &freeze)) {
         CHECK(lock_table_load_freeze(table, &freeze) == ERROR_NONE);
     }
-    while (lock_table_frozen_next_fleet_item(frozen, &item)) {
+    while (lock_table_snapshot_next_fleet_item(snapshot, &item)) {
         CHECK(lock_table_load_fleet_item(table, &item) == ERROR_NONE);
     }
-    while (lock_table_frozen_next(frozen, &schedule)) {
+    while (lock_table_snapshot_next(snapshot, &schedule)) {
         CHECK(lock_table_load_schedule(table, &schedule) == ERROR_NONE);
     }
     CHECK(lock_table_load_end(table) == ERROR_NONE);
@@ -195,9 +195,9 @@ static struct lock_table *load(struct lock_table_frozen *frozen)
 
 void contract_core_reload(struct contract_core *core, struct contract_text *text)
 {
-    struct lock_table_frozen *frozen = lock_table_freeze(core->table);
-    struct lock_table *loaded = load(frozen);
-    lock_table_thaw(core->table, frozen);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(core->table);
+    struct lock_table *loaded = load(snapshot);
+    lock_table_release_snapshot(core->table, snapshot);
     struct digest128 before = lock_table_digest(core->table);
     struct digest128 after = lock_table_digest(loaded);
     text_add(text, digest128_equal(&before, &after) ? "reloaded\n" : "reloaded to another digest\n");

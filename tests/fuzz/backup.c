@@ -57,8 +57,8 @@ static enum error load(struct slice file, struct lock_table *table, struct backu
 static void check_comes_back(struct lock_table *table, const struct backup_head *head)
 {
     struct lock_table *twin = lock_table_open();
-    struct lock_table_frozen *frozen = lock_table_freeze(table);
-    struct backup_encoder *encoder = backup_encoder_open(frozen, head);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(table);
+    struct backup_encoder *encoder = backup_encoder_open(snapshot, head);
     struct backup_info info;
     struct buffer part, file;
     buffer_init(&part);
@@ -67,7 +67,7 @@ static void check_comes_back(struct lock_table *table, const struct backup_head 
         buffer_append_slice(&file, buffer_slice(&part));
     }
     backup_encoder_close(encoder);
-    lock_table_thaw(table, frozen);
+    lock_table_release_snapshot(table, snapshot);
     CHECK(load(buffer_slice(&file), twin, &info, NULL) == ERROR_NONE);
     CHECK(memcmp(&info.head, head, sizeof *head) == 0);
     struct digest128 first = lock_table_digest(table);

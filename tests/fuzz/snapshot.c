@@ -17,8 +17,8 @@ static void check_same(struct lock_table *a, struct lock_table *b)
 
 static void copy(struct lock_table *from, struct lock_table *to)
 {
-    struct lock_table_frozen *frozen = lock_table_freeze(from);
-    struct snapshot_encoder *encoder = snapshot_encoder_open(frozen);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(from);
+    struct snapshot_encoder *encoder = snapshot_encoder_open(snapshot);
     struct snapshot_decoder *decoder = snapshot_decoder_open(to);
     struct buffer chunk;
     buffer_init(&chunk);
@@ -30,7 +30,7 @@ static void copy(struct lock_table *from, struct lock_table *to)
     buffer_close(&chunk);
     snapshot_decoder_close(decoder);
     snapshot_encoder_close(encoder);
-    lock_table_thaw(from, frozen);
+    lock_table_release_snapshot(from, snapshot);
 }
 
 static void check_table(struct lock_table *table)

@@ -30,7 +30,7 @@ struct rebirth {
     struct cluster *cluster;
     struct member *first;
     struct replica_image image;
-    struct lock_table_frozen *frozen;
+    struct lock_table_snapshot *snapshot;
     struct work work;
     struct buffer file;
     size_t read;
@@ -68,7 +68,7 @@ static void backup_encode(struct work *work)
     struct rebirth *rebirth = work->data;
     struct buffer part;
     struct backup_head head = {.taken_wall_ms = 0};
-    struct backup_encoder *encoder = backup_encoder_open(rebirth->frozen, &head);
+    struct backup_encoder *encoder = backup_encoder_open(rebirth->snapshot, &head);
     buffer_init(&part);
     while (backup_encoder_next(encoder, &part)) {
         buffer_append(&rebirth->file, part.base, part.len);
@@ -84,11 +84,11 @@ static void backup_encoded(struct work *work)
     rebirth->is_taken = true;
 }
 
-static void backup_ready(struct replica_image *image, struct lock_table_frozen *frozen)
+static void backup_ready(struct replica_image *image, struct lock_table_snapshot *snapshot)
 {
     struct rebirth *rebirth = image->data;
-    if (frozen != NULL) {
-        rebirth->frozen = frozen;
+    if (snapshot != NULL) {
+        rebirth->snapshot = snapshot;
         rebirth->work = (struct work){.run = backup_encode, .done = backup_encoded, .data = rebirth};
         loop_work(&rebirth->first->node->loop, &rebirth->work);
     }

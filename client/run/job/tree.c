@@ -15,16 +15,17 @@
 enum {
     CAPACITY_AT_FIRST = 1 << 14, /* doubled when there are more processes */
     HIGHEST_PRIORITY = -20,
-    FLAG_EXITING = 4,   /* PF_EXITING in the flags of /proc/PID/stat */
-    FREEZE_ROUNDS = 16, /* something that forks faster than it is frozen is killed all the same, and looked at again */
+    FLAG_EXITING = 4, /* PF_EXITING in the flags of /proc/PID/stat */
+    SUSPEND_ROUNDS =
+        16, /* something that forks faster than it is suspended is killed all the same, and looked at again */
 };
 
 struct tree_process {
     pid_t pid;
     pid_t parent;
-    bool below;  /* the root */
-    bool placed; /* `below` is known */
-    bool frozen; /* by us, or it can't be */
+    bool below;        /* the root */
+    bool placed;       /* `below` is known */
+    bool is_suspended; /* by us, or it can't be */
 };
 
 static bool look_open(struct tree_look *look)
@@ -316,20 +317,20 @@ void tree_signal(const struct tree *tree, int number)
     }
 }
 
-/* Freezes what this look found and those before hadn't; false when there was no such process. */
-static bool tree_freeze(struct tree *tree)
+/* Suspends what this look found and those before hadn't; false when there was no such process. */
+static bool tree_suspend(struct tree *tree)
 {
     bool any = false;
     for (size_t i = 0; i < tree->now.count; i++) {
         struct tree_process *process = &tree->now.processes[i];
         if (process->below) {
             const struct tree_process *known = look_find(&tree->before, process->pid);
-            process->frozen = known != NULL && known->frozen && known->parent == process->parent;
-            any = any || !process->frozen;
-            if (!process->frozen) {
+            process->is_suspended = known != NULL && known->is_suspended && known->parent == process->parent;
+            any = any || !process->is_suspended;
+            if (!process->is_suspended) {
                 (void)process_signal(process, SIGSTOP);
-                process_hurry(process->pid); /* frozen: the number is still its own */
-                process->frozen = true;
+                process_hurry(process->pid); /* suspended: the number is still its own */
+                process->is_suspended = true;
             }
         }
     }
@@ -339,10 +340,10 @@ static bool tree_freeze(struct tree *tree)
 unsigned tree_kill(struct tree *tree, pid_t root)
 {
     unsigned lived = 0;
-    tree->now.count = 0; /* what an earlier call froze may have been woken since */
-    for (int round = 0; round < FREEZE_ROUNDS; round++) {
+    tree->now.count = 0; /* what an earlier call suspended may have been woken since */
+    for (int round = 0; round < SUSPEND_ROUNDS; round++) {
         lived = tree_count(tree, root);
-        if (!tree_freeze(tree)) {
+        if (!tree_suspend(tree)) {
             break;
         }
     }

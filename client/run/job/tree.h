@@ -1,7 +1,7 @@
 /* tree: the processes below one, as /proc tells them, and how to end them all.
  *
- * A tree may fork while it is killed. So each process is frozen first, children after their parents, until a look finds
- * none that is new; only then do they get SIGKILL. A frozen parent neither forks nor reaps, so its children's numbers stay
+ * A tree may fork while it is killed. So each process is suspended first, children after their parents, until a look finds
+ * none that is new; only then do they get SIGKILL. A suspended parent neither forks nor reaps, so its children's numbers stay
  * theirs, and a signal goes through a descriptor of the process that was looked at, never to a number that was reused.
  *
  * Only async-signal-safe calls: it runs in a child of a process that may have threads. */

@@ -56,7 +56,8 @@ struct table_image {
 int64_t table_estimated_wall_ms(const struct table_image *numbers);
 
 /* One schedule, complete: everything that must survive a snapshot is in here, and nothing else. Durations and instants
- * are state time unless named wall. Slices are valid until the next lock_table_frozen_next or thaw. */
+ * are state time unless named wall. Slices are valid until the next lock_table_snapshot_next, or until the snapshot is
+ * released. */
 struct grant_image { /* belongs to the run with the same token */
     uint64_t token;
     uint64_t granted_ms;

@@ -20,7 +20,7 @@
 struct schedule {
     union {
         struct {
-            uint32_t epoch;         /* of the table when it was packed: older than a freeze means that it may be read */
+            uint32_t epoch;         /* of the table when it was packed: a later snapshot may be reading it */
             uint32_t counted_bytes; /* its share of the table's state_bytes */
         };
         struct schedule *next_dead; /* once replaced; no reader looks at these words */

@@ -68,9 +68,9 @@ void fleet_visit(const struct lock_table *table, void (*visit)(void *arg, const 
     }
 }
 
-void fleet_freeze(const struct lock_table *table, struct lock_table_frozen *frozen)
+void fleet_take_snapshot(const struct lock_table *table, struct lock_table_snapshot *snapshot)
 {
-    struct frozen_fleet *fleet = &frozen->fleet;
+    struct fleet_snapshot *fleet = &snapshot->fleet;
     fleet->n_drains = fleet->n_lists = fleet->n_agents = fleet->n_actions = fleet->n_removals = fleet->n_pauses = 0;
     fleet->next = 0;
     fleet->nodes = table->fleet.nodes;
@@ -105,16 +105,16 @@ void fleet_freeze(const struct lock_table *table, struct lock_table_frozen *froz
     }
 }
 
-uint64_t lock_table_frozen_fleet_items(const struct lock_table_frozen *frozen)
+uint64_t lock_table_snapshot_fleet_items(const struct lock_table_snapshot *snapshot)
 {
-    return frozen->fleet.n_drains + frozen->fleet.n_lists + frozen->fleet.n_agents + frozen->fleet.n_actions +
-           frozen->fleet.nodes.n + frozen->fleet.n_removals + frozen->fleet.n_pauses;
+    return snapshot->fleet.n_drains + snapshot->fleet.n_lists + snapshot->fleet.n_agents + snapshot->fleet.n_actions +
+           snapshot->fleet.nodes.n + snapshot->fleet.n_removals + snapshot->fleet.n_pauses;
 }
 
-bool lock_table_frozen_next_fleet_item(struct lock_table_frozen *frozen, struct fleet_item *item)
+bool lock_table_snapshot_next_fleet_item(struct lock_table_snapshot *snapshot, struct fleet_item *item)
 {
-    struct frozen_fleet *fleet = &frozen->fleet;
-    if (fleet->next == lock_table_frozen_fleet_items(frozen)) {
+    struct fleet_snapshot *fleet = &snapshot->fleet;
+    if (fleet->next == lock_table_snapshot_fleet_items(snapshot)) {
         return false;
     }
     size_t i = fleet->next++;

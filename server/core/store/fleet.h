@@ -3,7 +3,7 @@
  *   agents, by host and name ──▶ job_list (by hash; has a chain of its agents) ◀── listings, by schedule id
  *   drains, by host, by deadline and by wall-clock end
  *
- * Like freezes they are blocks that a frozen image may read. Agents and drains are replaced rather than changed; of a list the
+ * Like freezes they are blocks that a snapshot may read. Agents and drains are replaced rather than changed; of a list the
  * image keeps a copy of the two numbers that change. */
 #ifndef BATON_CORE_STORE_FLEET_H
 #define BATON_CORE_STORE_FLEET_H
@@ -136,7 +136,7 @@ void nodes_clear(struct lock_table *table);
 
 /* Calls `visit` for every item, in the order of a snapshot. */
 void fleet_visit(const struct lock_table *table, void (*visit)(void *arg, const struct fleet_item *item), void *arg);
-void fleet_freeze(const struct lock_table *table, struct lock_table_frozen *frozen);
+void fleet_take_snapshot(const struct lock_table *table, struct lock_table_snapshot *snapshot);
 bool fleet_is_whole(const struct lock_table *table);  /* every list has an agent, and its loss is dated rightly */
 uint64_t fleet_check(const struct lock_table *table); /* returns the counted bytes */
 

@@ -30,7 +30,7 @@ struct table_fleet {
     struct table_nodes nodes;
 };
 
-struct frozen_fleet {
+struct fleet_snapshot {
     const struct table_drain *drains[LIMIT_DRAINS];
     struct job_list_image lists[LIMIT_AGENTS];
     const struct table_agent *agents[LIMIT_AGENTS];

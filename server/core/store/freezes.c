@@ -396,30 +396,30 @@ size_t lock_table_list_freezes(struct lock_table *table, const struct list_query
     return page.n;
 }
 
-/* ---- freezing (the table) and checking ---- */
+/* ---- snapshots and checking ---- */
 
-void freezes_freeze(const struct lock_table *table, struct lock_table_frozen *frozen)
+void freezes_take_snapshot(const struct lock_table *table, struct lock_table_snapshot *snapshot)
 {
     struct ordered_cursor at = ordered_first(&table->freezes.by_scope);
-    frozen->n_freezes = 0;
-    frozen->next_freeze = 0;
+    snapshot->n_freezes = 0;
+    snapshot->next_freeze = 0;
     for (uint64_t address; ordered_next(&at, &address);) {
-        CHECK(frozen->n_freezes < LIMIT_FREEZES);
-        frozen->freezes[frozen->n_freezes++] = freeze_at(address);
+        CHECK(snapshot->n_freezes < LIMIT_FREEZES);
+        snapshot->freezes[snapshot->n_freezes++] = freeze_at(address);
     }
 }
 
-uint64_t lock_table_frozen_freezes(const struct lock_table_frozen *frozen)
+uint64_t lock_table_snapshot_freezes(const struct lock_table_snapshot *snapshot)
 {
-    return frozen->n_freezes;
+    return snapshot->n_freezes;
 }
 
-bool lock_table_frozen_next_freeze(struct lock_table_frozen *frozen, struct freeze_image *image)
+bool lock_table_snapshot_next_freeze(struct lock_table_snapshot *snapshot, struct freeze_image *image)
 {
-    if (frozen->next_freeze == frozen->n_freezes) {
+    if (snapshot->next_freeze == snapshot->n_freezes) {
         return false;
     }
-    *image = freeze_image_of(frozen->freezes[frozen->next_freeze++]);
+    *image = freeze_image_of(snapshot->freezes[snapshot->next_freeze++]);
     return true;
 }
 

@@ -28,7 +28,7 @@ uint64_t freeze_image_count_bytes(const struct freeze_image *image);
 struct freeze_image freeze_image_of(const struct table_freeze *freeze);
 bool freezes_next(struct ordered_cursor *at, struct freeze_image *image); /* over any of the sets; false: the end */
 struct freeze_view freeze_view_of(const struct lock_table *table, const struct table_freeze *freeze);
-void freezes_freeze(const struct lock_table *table, struct lock_table_frozen *frozen);
+void freezes_take_snapshot(const struct lock_table *table, struct lock_table_snapshot *snapshot);
 uint64_t freezes_check(const struct lock_table *table); /* gives their counted bytes */
 
 #endif

@@ -344,30 +344,30 @@ size_t lock_table_list_groups(struct lock_table *table, const struct list_query 
     return page.n;
 }
 
-/* ---- freezing ---- */
+/* ---- snapshots ---- */
 
-void groups_freeze(const struct lock_table *table, struct lock_table_frozen *frozen)
+void groups_take_snapshot(const struct lock_table *table, struct lock_table_snapshot *snapshot)
 {
     struct ordered_cursor at = ordered_first(&table->groups.by_name);
-    frozen->n_groups = 0;
-    frozen->next_group = 0;
+    snapshot->n_groups = 0;
+    snapshot->next_group = 0;
     for (uint64_t address; ordered_next(&at, &address);) { /* no block is looked at: that would miss the cache */
-        CHECK(frozen->n_groups < LIMIT_GROUPS);
-        frozen->groups[frozen->n_groups++] = group_at(address);
+        CHECK(snapshot->n_groups < LIMIT_GROUPS);
+        snapshot->groups[snapshot->n_groups++] = group_at(address);
     }
 }
 
-uint64_t lock_table_frozen_groups(const struct lock_table_frozen *frozen)
+uint64_t lock_table_snapshot_groups(const struct lock_table_snapshot *snapshot)
 {
-    return frozen->n_groups;
+    return snapshot->n_groups;
 }
 
-bool lock_table_frozen_next_group(struct lock_table_frozen *frozen, struct group_image *image)
+bool lock_table_snapshot_next_group(struct lock_table_snapshot *snapshot, struct group_image *image)
 {
-    if (frozen->next_group == frozen->n_groups) {
+    if (snapshot->next_group == snapshot->n_groups) {
         return false;
     }
-    *image = group_image_of(frozen->groups[frozen->next_group++]);
+    *image = group_image_of(snapshot->groups[snapshot->next_group++]);
     return true;
 }
 

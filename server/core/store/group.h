@@ -16,7 +16,7 @@ uint64_t group_image_count_bytes(const struct group_image *image);
 struct group_image group_image_of(const struct table_group *group);
 bool groups_next(struct ordered_cursor *at, struct group_image *image); /* over `by_name`; false: the end */
 struct group_view group_view_of(const struct table_group *group);
-void groups_freeze(const struct lock_table *table, struct lock_table_frozen *frozen);
+void groups_take_snapshot(const struct lock_table *table, struct lock_table_snapshot *snapshot);
 uint64_t groups_check(const struct lock_table *table); /* gives their counted bytes */
 /* Of all groups that a schedule's policy and grants name: each is there; none has more grants than a group ever had. */
 bool groups_are_there(const struct lock_table *table, const struct schedule_image *image);

@@ -77,7 +77,7 @@ void table_sweep(struct lock_table *table, size_t budget)
 
 static void discard_schedule(struct lock_table *table, struct schedule *schedule)
 {
-    if (table->is_frozen && schedule->epoch < table->epoch) {
+    if (table->has_snapshot && schedule->epoch < table->epoch) {
         bury_schedule(&table->doomed, schedule);
         table_sweep(table, TABLE_SWEEP_PER_DOOMED);
     } else {
@@ -97,7 +97,7 @@ void *table_block_new(const struct lock_table *table, size_t size)
 
 void table_block_discard(struct lock_table *table, struct table_block *block)
 {
-    if (table->is_frozen && block->epoch < table->epoch) {
+    if (table->has_snapshot && block->epoch < table->epoch) {
         bury_block(&table->doomed, block);
         table_sweep(table, TABLE_SWEEP_PER_DOOMED);
     } else {
@@ -111,7 +111,7 @@ void table_block_discard(struct lock_table *table, struct table_block *block)
 static void set_slot(struct lock_table *table, uint32_t slot, struct schedule *schedule)
 {
     struct table_chunk **at = &table->chunks[slot / TABLE_CHUNK_SLOTS];
-    if (table->is_frozen && (*at)->epoch < table->epoch) {
+    if (table->has_snapshot && (*at)->epoch < table->epoch) {
         struct table_chunk *copy = malloc(sizeof *copy);
         CHECK(copy != NULL);
         memcpy(copy->schedules, (*at)->schedules, sizeof copy->schedules);
@@ -131,12 +131,12 @@ static void *grown(void *memory, size_t count, size_t size)
     return more;
 }
 
-void table_reserve_frozen(struct lock_table *table)
+void table_reserve_snapshot(struct lock_table *table)
 {
-    struct lock_table_frozen *frozen = &table->frozen;
-    if (frozen->chunks_capacity < table->chunks_capacity) {
-        frozen->chunks_capacity = table->chunks_capacity;
-        frozen->chunks = grown(frozen->chunks, frozen->chunks_capacity, sizeof(struct table_chunk *));
+    struct lock_table_snapshot *snapshot = &table->snapshot;
+    if (snapshot->chunks_capacity < table->chunks_capacity) {
+        snapshot->chunks_capacity = table->chunks_capacity;
+        snapshot->chunks = grown(snapshot->chunks, snapshot->chunks_capacity, sizeof(struct table_chunk *));
     }
 }
 
@@ -146,8 +146,8 @@ static void add_chunk(struct lock_table *table)
         table->chunks_capacity = table->chunks_capacity == 0 ? 16 : 2 * table->chunks_capacity;
         table->chunks = grown(table->chunks, table->chunks_capacity, sizeof(struct table_chunk *));
         table->nodes = grown(table->nodes, table->chunks_capacity, sizeof(struct table_node *));
-        if (!table->is_frozen) {
-            table_reserve_frozen(table);
+        if (!table->has_snapshot) {
+            table_reserve_snapshot(table);
         }
     }
     struct table_chunk *chunk = calloc(1, sizeof *chunk);

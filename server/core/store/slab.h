@@ -27,10 +27,10 @@ struct table_node *table_add(struct lock_table *table, struct schedule_draft *dr
 /* The same, but no index has it yet: index_load is to follow. */
 struct table_node *table_add_unindexed(struct lock_table *table, struct schedule_draft *draft);
 void table_remove(struct lock_table *table, struct table_node *node);
-/* Makes room in the frozen struct for all chunks that there can be before the list of chunks grows again. */
-void table_reserve_frozen(struct lock_table *table);
+/* Makes room in the snapshot for all chunks that there can be before the list of chunks grows again. */
+void table_reserve_snapshot(struct lock_table *table);
 void table_sweep(struct lock_table *table, size_t budget);
-/* A new block of `size` bytes, and the end of one that nothing points to any more but an image. */
+/* A new block of `size` bytes, and the end of one that nothing points to any more but a snapshot. */
 void *table_block_new(const struct lock_table *table, size_t size);
 void table_block_discard(struct lock_table *table, struct table_block *block);
 void graveyard_append(struct table_graveyard *dead, struct table_graveyard *doomed); /* which is empty afterwards */

@@ -13,19 +13,19 @@
  *   groups: (name, slots) by name, their grants by token;   freezes: by scope, and by deadline
  *
  * Every schedule has a slot, a small number. By slot one finds its node, which only the loop's thread ever sees, and its
- * packed block, which a frozen image sees as well; a node has no pointer to that, for eight bytes are much at a million. Ordered sets of slots are there for look-up and for lists. There is no
+ * packed block, which a snapshot sees as well; a node has no pointer to that, for eight bytes are much at a million. Ordered sets of slots are there for look-up and for lists. There is no
  * hash table: it would stall the loop when it grows at a million schedules, would need a keyed hash against names chosen
  * to collide, and would still need the sets beside it; some twenty comparisons cost less than parsing the request did.
  *
  * Groups and freezes are few. Each is a block of its own that is never changed either, and what is counted of a group
  * stands elsewhere (struct group_use).
  *
- * Freezing. `chunks` and the blocks in them are all that an image reads, so to freeze is to copy the list of chunks
+ * Snapshots. `chunks` and the blocks in them are all that a snapshot reads, so to take one is to copy the list of chunks
  * (125 KiB for a million schedules) and to count `epoch` up. From then on a chunk or block with an older epoch may be
  * under the reader's eyes: before the first change of a slot its chunk is copied, and what is replaced goes to the
- * `doomed` lists rather than to free(). Thawing hands them to the `dead` lists, and each later entry frees a bounded
- * number of them, so that neither end of a snapshot stalls the loop. Of groups and freezes the image has a list of the
- * blocks, made when it is frozen: 11,000 addresses. Freezing allocates nothing, and chunks are small,
+ * `doomed` lists rather than to free(). Releasing the snapshot hands them to the `dead` lists, and each later entry frees a bounded
+ * number of them, so that neither end of a snapshot stalls the loop. Of groups and freezes the snapshot has a list of the
+ * blocks, made when it is taken: 11,000 addresses. Taking it allocates nothing, and chunks are small,
  * because a large request makes glibc's allocator tidy up all the small blocks that were freed before: 80 ms were seen. */
 #ifndef BATON_CORE_STORE_TABLE_H
 #define BATON_CORE_STORE_TABLE_H
@@ -41,7 +41,7 @@
 #define TABLE_NO_SLOT          UINT32_MAX
 #define TABLE_NOT_DUE          UINT32_MAX
 #define TABLE_SWEEP            256u /* dead blocks freed with one entry */
-/* Dead blocks freed with each one that is doomed (and perhaps its chunk): so those of one freeze are gone before the next
+/* Dead blocks freed with each one that is doomed (and perhaps its chunk): so those of one snapshot are gone before the next
  * has doomed as many, however few and large the entries are. */
 #define TABLE_SWEEP_PER_DOOMED 4u
 
@@ -82,7 +82,7 @@ struct table_graveyard {
 };
 
 /* Kept in the table and used again; `chunks` has room for n_chunks at least. */
-struct lock_table_frozen {
+struct lock_table_snapshot {
     struct table_image numbers;
     uint64_t n_schedules;
     struct table_chunk **chunks;
@@ -96,7 +96,7 @@ struct lock_table_frozen {
     const struct table_freeze *freezes[LIMIT_FREEZES];
     size_t n_freezes;
     size_t next_freeze;
-    struct frozen_fleet fleet;
+    struct fleet_snapshot fleet;
 };
 
 /* When a live grant ends, and below that its slot; see deadline_heap.c. */
@@ -180,10 +180,10 @@ struct lock_table {
     uint64_t heap_base_ms; /* the state's time when all that was due had ended */
     struct ordered forgetting;
 
-    uint32_t epoch; /* of the newest freeze */
-    bool is_frozen;
-    struct lock_table_frozen frozen;
-    struct table_graveyard doomed; /* replaced since the freeze that lasts */
+    uint32_t epoch; /* of the newest snapshot */
+    bool has_snapshot;
+    struct lock_table_snapshot snapshot;
+    struct table_graveyard doomed; /* replaced since the current snapshot was taken */
     struct table_graveyard dead;   /* nobody reads them any more */
 
     struct schedule_draft draft;

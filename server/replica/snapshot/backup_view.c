@@ -1,5 +1,5 @@
-/* backup_view: the frozen table for somebody else than a snapshot. The table can be frozen once at a time, so that the two wait for
- * each other: who borrows it until the snapshot is written, a snapshot until it comes back. */
+/* backup_view: lends the table's copy-on-write snapshot to a backup. The table has one such snapshot at a time, so a backup waits
+ * until a Raft snapshot is written, and a Raft snapshot waits until the backup has ended. */
 #include "replica/snapshot/backup_view.h"
 
 #include "replica/snapshot/snapshot.h"
@@ -22,10 +22,10 @@ void backup_view_turn(struct replica *replica)
     if (!replica_running(replica) || replica->closing != CLOSING_NOT) {
         backup_view->image = NULL;
         image->ready(image, NULL);
-    } else if (replica->snapshots->frozen == NULL) {
+    } else if (replica->snapshots->table_snapshot == NULL) {
         backup_view->table = replica->table;
-        backup_view->frozen = lock_table_freeze(replica->table);
-        image->ready(image, backup_view->frozen);
+        backup_view->table_snapshot = lock_table_take_snapshot(replica->table);
+        image->ready(image, backup_view->table_snapshot);
     }
 }
 
@@ -33,7 +33,7 @@ void replica_image_give_back(struct replica *replica, struct replica_image *imag
 {
     struct backup_view *backup_view = replica->backup_view;
     CHECK(backup_view->image == image && backup_view->table != NULL);
-    lock_table_thaw(backup_view->table, backup_view->frozen);
+    lock_table_release_snapshot(backup_view->table, backup_view->table_snapshot);
     if (backup_view->table != replica->table) { /* a snapshot was installed meanwhile */
         snapshots_discard_table(replica, backup_view->table);
     }

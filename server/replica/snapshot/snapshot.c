@@ -1,8 +1,8 @@
 /* snapshot: taking one, writing it, loading it at start, and letting libraft install one that was received.
  *
  * libraft decides when a step is a good moment; that one is due it is told by a threshold of 1 instead of never. On a full
- * disk one is due as soon as it gives the log a segment back: the log lives on those. The table
- * is frozen inside fsm->snapshot, encoded and written on the pool, and thawed on the loop. In libraft's hands a snapshot
+ * disk one is due as soon as it gives the log a segment back: the log lives on those. The table's snapshot
+ * is taken inside fsm->snapshot, encoded and written on the pool, and released on the loop. In libraft's hands a snapshot
  * is a handle of 16 bytes: the bytes stay in storage, the decoded table with install.c until restore swaps it in. */
 #include "replica/snapshot/snapshot.h"
 
@@ -176,7 +176,7 @@ int snapshots_fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bufs[], uns
         return RAFT_BUSY;
     }
     note_none_due(replica);
-    snapshots->frozen = lock_table_freeze(replica->table);
+    snapshots->table_snapshot = lock_table_take_snapshot(replica->table);
     *bufs = raft_malloc(sizeof **bufs);
     CHECK(*bufs != NULL);
     (*bufs)[0] = snapshot_handle_new(0, 0);
@@ -229,7 +229,7 @@ static void put_publish(struct put *put)
     storage_snapshot_publish(put->replica->options.storage, &put->publish, writer, &put->info, put->trailing);
 }
 
-/* On the pool: reads the frozen table and the file only. */
+/* On the pool: reads the table's snapshot and the file only. */
 static void put_write(struct work *work)
 {
     struct put *put = work->data;
@@ -239,7 +239,7 @@ static void put_write(struct work *work)
     }
     struct buffer chunk;
     buffer_init(&chunk);
-    put->encoder = snapshot_encoder_open(put->replica->snapshots->frozen);
+    put->encoder = snapshot_encoder_open(put->replica->snapshots->table_snapshot);
     while (put->error == ERROR_NONE && snapshot_encoder_next(put->encoder, &chunk)) {
         put->error = storage_snapshot_write(put->writer, buffer_slice(&chunk), &put->text);
     }
@@ -278,8 +278,8 @@ static void put_written(struct work *work)
     if (replica->dead) {
         return;
     }
-    lock_table_thaw(replica->table, replica->snapshots->frozen);
-    replica->snapshots->frozen = NULL;
+    lock_table_release_snapshot(replica->table, replica->snapshots->table_snapshot);
+    replica->snapshots->table_snapshot = NULL;
     if (put->error == ERROR_NO_SPACE) {
         put_give_up(put);
         return;
@@ -509,9 +509,9 @@ void snapshots_crash(struct replica *replica)
 void snapshots_free(struct replica *replica, bool crash)
 {
     struct snapshots *snapshots = replica->snapshots;
-    if (snapshots->frozen != NULL) {
-        lock_table_thaw(replica->table, snapshots->frozen);
-        snapshots->frozen = NULL;
+    if (snapshots->table_snapshot != NULL) {
+        lock_table_release_snapshot(replica->table, snapshots->table_snapshot);
+        snapshots->table_snapshot = NULL;
     }
     if (snapshots->loading.reader != NULL && !crash) {
         storage_snapshot_reader_close(snapshots->loading.reader);

@@ -25,9 +25,9 @@ struct loading {
 };
 
 struct snapshots {
-    struct lock_table_frozen *frozen; /* from fsm->snapshot until its bytes are written */
-    struct put *put;                  /* the one that runs */
-    uint64_t busy_since_ns;           /* a snapshot is due and guards say no; 0: not */
+    struct lock_table_snapshot *table_snapshot; /* from fsm->snapshot until its bytes are written */
+    struct put *put;                            /* the one that runs */
+    uint64_t busy_since_ns;                     /* a snapshot is due and guards say no; 0: not */
     bool busy_reported;
     uint64_t full_ns; /* when the last one found no room on the disk; 0: never */
     struct snapshot_space space;

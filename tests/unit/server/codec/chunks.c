@@ -18,7 +18,7 @@ int chunks_setup(void **state)
     for (size_t i = 0; i < CHUNKS; i++) {
         buffer_init(&f->chunks[i]);
     }
-    f->frozen.table = (struct table_image){
+    f->snapshot.table = (struct table_image){
         .now_ms = 1000, .wall_ms = -2, .index = 3, .next_token = 400, .next_member_id = 5, .rules_version = 1};
     *state = f;
     return 0;
@@ -37,8 +37,8 @@ int chunks_teardown(void **state)
 
 void chunks_encode(struct chunks *f)
 {
-    f->frozen.given = f->frozen.groups_given = f->frozen.freezes_given = 0;
-    struct snapshot_encoder *encoder = snapshot_encoder_open(&f->frozen);
+    f->snapshot.given = f->snapshot.groups_given = f->snapshot.freezes_given = 0;
+    struct snapshot_encoder *encoder = snapshot_encoder_open(&f->snapshot);
     f->n_chunks = 0;
     while (snapshot_encoder_next(encoder, &f->chunks[f->n_chunks])) {
         assert_true(f->chunks[f->n_chunks].len <= LIMIT_SNAPSHOT_CHUNK_BYTES);
@@ -72,10 +72,10 @@ enum error chunks_decode(struct chunks *f, struct lock_table *table)
 void assert_comes_back(struct chunks *f)
 {
     chunks_encode(f);
-    struct lock_table table = {.expected = &f->frozen};
+    struct lock_table table = {.expected = &f->snapshot};
     assert_int_equal(chunks_decode(f, &table), ERROR_NONE);
     assert_int_equal(table.tables, 1);
-    assert_int_equal(table.groups, f->frozen.n_groups);
-    assert_int_equal(table.freezes, f->frozen.n_freezes);
-    assert_int_equal(table.taken, f->frozen.count);
+    assert_int_equal(table.groups, f->snapshot.n_groups);
+    assert_int_equal(table.freezes, f->snapshot.n_freezes);
+    assert_int_equal(table.taken, f->snapshot.count);
 }

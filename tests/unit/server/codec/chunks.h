@@ -10,8 +10,8 @@
 #define CHUNKS 64
 
 struct chunks {
-    struct arena arena;              /* of the images */
-    struct lock_table_frozen frozen; /* empty, of rules 1, until the test says otherwise */
+    struct arena arena;                  /* of the images */
+    struct lock_table_snapshot snapshot; /* empty, of rules 1, until the test says otherwise */
     struct buffer chunks[CHUNKS];
     size_t n_chunks;
     struct error_text text; /* of the last refusal */

@@ -12,50 +12,50 @@
 
 /* ---- the table ---- */
 
-void lock_table_frozen_table(const struct lock_table_frozen *frozen, struct table_image *image)
+void lock_table_snapshot_table(const struct lock_table_snapshot *snapshot, struct table_image *image)
 {
-    *image = frozen->table;
+    *image = snapshot->table;
 }
 
-uint64_t lock_table_frozen_schedules(const struct lock_table_frozen *frozen)
+uint64_t lock_table_snapshot_schedules(const struct lock_table_snapshot *snapshot)
 {
-    return frozen->count;
+    return snapshot->count;
 }
 
-bool lock_table_frozen_next(struct lock_table_frozen *frozen, struct schedule_image *image)
+bool lock_table_snapshot_next(struct lock_table_snapshot *snapshot, struct schedule_image *image)
 {
-    if (frozen->given == frozen->count) {
+    if (snapshot->given == snapshot->count) {
         return false;
     }
-    *image = frozen->schedules[frozen->given++];
+    *image = snapshot->schedules[snapshot->given++];
     return true;
 }
 
-uint64_t lock_table_frozen_groups(const struct lock_table_frozen *frozen)
+uint64_t lock_table_snapshot_groups(const struct lock_table_snapshot *snapshot)
 {
-    return frozen->n_groups;
+    return snapshot->n_groups;
 }
 
-uint64_t lock_table_frozen_freezes(const struct lock_table_frozen *frozen)
+uint64_t lock_table_snapshot_freezes(const struct lock_table_snapshot *snapshot)
 {
-    return frozen->n_freezes;
+    return snapshot->n_freezes;
 }
 
-bool lock_table_frozen_next_group(struct lock_table_frozen *frozen, struct group_image *image)
+bool lock_table_snapshot_next_group(struct lock_table_snapshot *snapshot, struct group_image *image)
 {
-    if (frozen->groups_given == frozen->n_groups) {
+    if (snapshot->groups_given == snapshot->n_groups) {
         return false;
     }
-    *image = frozen->groups[frozen->groups_given++];
+    *image = snapshot->groups[snapshot->groups_given++];
     return true;
 }
 
-bool lock_table_frozen_next_freeze(struct lock_table_frozen *frozen, struct freeze_image *image)
+bool lock_table_snapshot_next_freeze(struct lock_table_snapshot *snapshot, struct freeze_image *image)
 {
-    if (frozen->freezes_given == frozen->n_freezes) {
+    if (snapshot->freezes_given == snapshot->n_freezes) {
         return false;
     }
-    *image = frozen->freezes[frozen->freezes_given++];
+    *image = snapshot->freezes[snapshot->freezes_given++];
     return true;
 }
 
@@ -193,15 +193,15 @@ enum error lock_table_load_group(struct lock_table *table, const struct group_im
 }
 
 /* Fleet items go through real tables, in test_fleet.c. */
-uint64_t lock_table_frozen_fleet_items(const struct lock_table_frozen *frozen)
+uint64_t lock_table_snapshot_fleet_items(const struct lock_table_snapshot *snapshot)
 {
-    (void)frozen;
+    (void)snapshot;
     return 0;
 }
 
-bool lock_table_frozen_next_fleet_item(struct lock_table_frozen *frozen, struct fleet_item *item)
+bool lock_table_snapshot_next_fleet_item(struct lock_table_snapshot *snapshot, struct fleet_item *item)
 {
-    (void)frozen;
+    (void)snapshot;
     (void)item;
     return false;
 }

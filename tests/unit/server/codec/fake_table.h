@@ -6,7 +6,7 @@
 #include "base/slice.h"
 #include "core/lock_table.h"
 
-struct lock_table_frozen {
+struct lock_table_snapshot {
     struct table_image table;
     const struct schedule_image *schedules;
     uint64_t count;
@@ -20,7 +20,7 @@ struct lock_table_frozen {
 };
 
 struct lock_table {
-    const struct lock_table_frozen *expected; /* NULL: anything is taken */
+    const struct lock_table_snapshot *expected; /* NULL: anything is taken */
     uint64_t tables;
     uint64_t groups;
     uint64_t freezes;

@@ -76,17 +76,17 @@ static void a_snapshot_keeps_actions_and_acks(void **state)
         lock_table_apply(table, &context, &commands[i], &outcome);
     }
     struct lock_table *copy = lock_table_open();
-    struct lock_table_frozen *frozen = lock_table_freeze(table);
-    struct snapshot_encoder *encoder = snapshot_encoder_open(frozen);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(table);
+    struct snapshot_encoder *encoder = snapshot_encoder_open(snapshot);
     struct snapshot_decoder *decoder = snapshot_decoder_open(copy);
-    assert_int_equal(lock_table_frozen_fleet_items(frozen), 4);
+    assert_int_equal(lock_table_snapshot_fleet_items(snapshot), 4);
     while (snapshot_encoder_next(encoder, &f->body)) {
         assert_int_equal(snapshot_decoder_chunk(decoder, buffer_slice(&f->body), NULL), ERROR_NONE);
     }
     assert_int_equal(snapshot_decoder_finish(decoder, NULL), ERROR_NONE);
     snapshot_encoder_close(encoder);
     snapshot_decoder_close(decoder);
-    lock_table_thaw(table, frozen);
+    lock_table_release_snapshot(table, snapshot);
     lock_table_check(copy);
     const struct digest128 digests[] = {lock_table_digest(table), lock_table_digest(copy)};
     assert_true(digest128_equal(&digests[0], &digests[1]));

@@ -72,12 +72,12 @@ static int setup(void **state)
 {
     struct file *file = calloc(1, sizeof *file);
     struct lock_table *table = make_table();
-    struct lock_table_frozen *frozen = lock_table_freeze(table);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(table);
     struct backup_head head = {.taken_wall_ms = 1772330400123, .index = 5};
     struct buffer part;
     assert_non_null(file);
     memset(head.cluster_id, 0xc1, sizeof head.cluster_id);
-    struct backup_encoder *encoder = backup_encoder_open(frozen, &head);
+    struct backup_encoder *encoder = backup_encoder_open(snapshot, &head);
     buffer_init(&part);
     while (backup_encoder_next(encoder, &part)) {
         buffer_append_slice(&file->bytes, buffer_slice(&part));
@@ -85,7 +85,7 @@ static int setup(void **state)
     assert_int_equal(part.len, 0);
     buffer_close(&part);
     backup_encoder_close(encoder);
-    lock_table_thaw(table, frozen);
+    lock_table_release_snapshot(table, snapshot);
     lock_table_close(table);
     *state = file;
     return 0;

@@ -15,8 +15,8 @@ static struct lock_table *copy_by_snapshot(struct lock_table *table)
 {
     struct buffer chunk = {0};
     struct lock_table *copy = lock_table_open();
-    struct lock_table_frozen *frozen = lock_table_freeze(table);
-    struct snapshot_encoder *encoder = snapshot_encoder_open(frozen);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(table);
+    struct snapshot_encoder *encoder = snapshot_encoder_open(snapshot);
     struct snapshot_decoder *decoder = snapshot_decoder_open(copy);
     while (snapshot_encoder_next(encoder, &chunk)) {
         assert_int_equal(snapshot_decoder_chunk(decoder, buffer_slice(&chunk), NULL), ERROR_NONE);
@@ -24,7 +24,7 @@ static struct lock_table *copy_by_snapshot(struct lock_table *table)
     assert_int_equal(snapshot_decoder_finish(decoder, NULL), ERROR_NONE);
     snapshot_encoder_close(encoder);
     snapshot_decoder_close(decoder);
-    lock_table_thaw(table, frozen);
+    lock_table_release_snapshot(table, snapshot);
     buffer_close(&chunk);
     return copy;
 }

@@ -175,8 +175,8 @@ static void assert_snapshot_is_complete(struct fixture *f, const struct script *
 {
     struct lock_table *table = table_of_commands(f, script);
     struct lock_table *copy = lock_table_open();
-    struct lock_table_frozen *frozen = lock_table_freeze(table);
-    struct snapshot_encoder *encoder = snapshot_encoder_open(frozen);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(table);
+    struct snapshot_encoder *encoder = snapshot_encoder_open(snapshot);
     struct snapshot_decoder *decoder = snapshot_decoder_open(copy);
     struct buffer chunks;
     buffer_init(&chunks);
@@ -190,7 +190,7 @@ static void assert_snapshot_is_complete(struct fixture *f, const struct script *
     buffer_close(&chunks);
     snapshot_encoder_close(encoder);
     snapshot_decoder_close(decoder);
-    lock_table_thaw(table, frozen);
+    lock_table_release_snapshot(table, snapshot);
     lock_table_check(copy);
     const struct digest128 digests[] = {lock_table_digest(table), lock_table_digest(copy)};
     assert_true(digest128_equal(&digests[0], &digests[1]));

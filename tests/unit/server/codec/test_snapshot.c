@@ -14,8 +14,8 @@
 
 static void fix_two_schedules(struct chunks *f)
 {
-    f->frozen.schedules = image_two_schedules(&f->arena);
-    f->frozen.count = 2;
+    f->snapshot.schedules = image_two_schedules(&f->arena);
+    f->snapshot.count = 2;
 }
 
 static void encoding_gives_the_golden_chunks_and_they_decode_to_the_same(void **state)
@@ -39,18 +39,18 @@ static void long_schedules_fill_chunks_up_to_the_target_and_none_is_split(void *
 {
     struct chunks *f = *state;
     const size_t count = 40;
-    f->frozen.table.rules_version = RULES_VERSION_GROUPS; /* what is longest has a group */
+    f->snapshot.table.rules_version = RULES_VERSION_GROUPS; /* what is longest has a group */
     struct schedule_image *schedules = arena_alloc(&f->arena, count * sizeof *schedules);
     for (size_t i = 0; i < count; i++) {
         image_longest_schedule(&f->arena, 1, &schedules[i]);
         schedules[i].n_firings = LIMIT_FIRINGS_ASSURED; /* so that several fit a chunk */
         schedules[i].n_occurrences = LIMIT_OCCURRENCES_PER_SCHEDULE;
     }
-    f->frozen.schedules = schedules;
-    f->frozen.count = 1;
+    f->snapshot.schedules = schedules;
+    f->snapshot.count = 1;
     assert_comes_back(f);
     size_t one = f->chunks[1].len;
-    f->frozen.count = count;
+    f->snapshot.count = count;
     assert_comes_back(f);
     size_t in_a_chunk = LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES / one;
     assert_true(in_a_chunk > 1);
@@ -65,12 +65,12 @@ static void the_longest_schedule_there_can_be_fits_a_chunk(void **state)
 {
     struct chunks *f = *state;
     struct schedule_image *schedules = arena_alloc(&f->arena, 4 * sizeof *schedules);
-    f->frozen.table.rules_version = RULES_VERSION_GROUPS;
+    f->snapshot.table.rules_version = RULES_VERSION_GROUPS;
     schedules[0] = schedules[3] = (struct schedule_image){.id = slice_of("a")};
     image_longest_schedule(&f->arena, LIMIT_SLOTS, &schedules[1]);
     image_longest_schedule(&f->arena, LIMIT_SLOTS, &schedules[2]);
-    f->frozen.schedules = schedules;
-    f->frozen.count = 4;
+    f->snapshot.schedules = schedules;
+    f->snapshot.count = 4;
     assert_comes_back(f);
     assert_int_equal(f->n_chunks, 5);
     assert_int_equal(f->chunks[1].len, f->chunks[4].len);
@@ -86,8 +86,8 @@ static void the_shortest_schedules_fit_the_memory_of_a_chunk(void **state)
     for (size_t i = 0; i < count; i++) {
         schedules[i] = (struct schedule_image){.id = slice_of("a")};
     }
-    f->frozen.schedules = schedules;
-    f->frozen.count = count;
+    f->snapshot.schedules = schedules;
+    f->snapshot.count = count;
     assert_comes_back(f);
     assert_true(f->n_chunks > 2);
 }
@@ -123,7 +123,7 @@ static void every_altered_byte_is_refused_or_loads_within_bounds(void **state)
                 struct lock_table table = {0};
                 enum error error = chunks_decode_with(f, &table, which, (struct slice){.base = copy, .len = len});
                 assert_true(error == ERROR_NONE || error == ERROR_CORRUPT || error == ERROR_VERSION);
-                assert_true(table.taken <= f->frozen.count);
+                assert_true(table.taken <= f->snapshot.count);
                 free(copy);
             }
         }
@@ -221,7 +221,7 @@ static void a_string_that_breaks_the_rules_of_the_contract_is_refused(void **sta
     struct chunks *f = *state;
     for (int which = 0; which < 10; which++) {
         fix_two_schedules(f);
-        struct schedule_image *schedule = (struct schedule_image *)&f->frozen.schedules[1];
+        struct schedule_image *schedule = (struct schedule_image *)&f->snapshot.schedules[1];
         struct run_image *run = (struct run_image *)&schedule->runs[0];
         struct slice *strings[] = {&run->holder,
                                    &run->occurrence,
@@ -248,7 +248,7 @@ static void a_policy_out_of_its_ranges_is_refused(void **state)
     struct chunks *f = *state;
     for (int which = 0; which < 9; which++) {
         fix_two_schedules(f);
-        struct policy *policy = &((struct schedule_image *)&f->frozen.schedules[1])->policy.policy;
+        struct policy *policy = &((struct schedule_image *)&f->snapshot.schedules[1])->policy.policy;
         uint64_t *numbers[] = {&policy->estimate_ms, &policy->margin_ms, &policy->max_ttl_ms, &policy->min_hold_ms};
         uint32_t *counts[] = {&policy->slots, &policy->max_attempts};
         if (which < 4) {

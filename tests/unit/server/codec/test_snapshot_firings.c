@@ -12,17 +12,17 @@
 static struct schedule_image *fix_schedule(struct chunks *f)
 {
     struct schedule_image *schedule = sample_timetabled_schedule(&f->arena);
-    f->frozen.table.rules_version = RULES_VERSION_FIRINGS;
-    f->frozen.table.wall_is_agreed = true;
-    f->frozen.table.downtime =
+    f->snapshot.table.rules_version = RULES_VERSION_FIRINGS;
+    f->snapshot.table.wall_is_agreed = true;
+    f->snapshot.table.downtime =
         (struct downtime){.has_anchor = true,
                           .anchor_ms = 900,
                           .anchor_wall_ms = 1803870000000,
                           .has_new_leader = true,
                           .n_outages = 2,
                           .outages = {{.at_ms = 0, .lost_ms = 100}, {.at_ms = 800, .lost_ms = 60000}}};
-    f->frozen.schedules = schedule;
-    f->frozen.count = 1;
+    f->snapshot.schedules = schedule;
+    f->snapshot.count = 1;
     return schedule;
 }
 
@@ -96,7 +96,7 @@ static void outages_are_bounded(void **state)
     struct chunks *f = *state;
     for (size_t over = 0; over < 2; over++) {
         uint8_t len = (uint8_t)((LIMIT_OUTAGES + over) * sizeof outage);
-        f->frozen.table.rules_version = RULES_VERSION_FIRINGS;
+        f->snapshot.table.rules_version = RULES_VERSION_FIRINGS;
         chunks_encode(f);
         struct buffer *chunk = &f->chunks[0];
         struct buffer longer = {0};

@@ -16,13 +16,13 @@ enum { TABLE, GROUPS, FREEZES, SCHEDULES, ALL }; /* numbers of the chunks of a s
 
 static void fix_one_of_each_kind(struct chunks *f)
 {
-    f->frozen.table.rules_version = RULES_VERSION_GROUPS;
-    f->frozen.groups = image_two_groups(&f->arena);
-    f->frozen.n_groups = 2;
-    f->frozen.freezes = image_two_freezes(&f->arena);
-    f->frozen.n_freezes = 2;
-    f->frozen.schedules = image_schedule_in_group(&f->arena);
-    f->frozen.count = 1;
+    f->snapshot.table.rules_version = RULES_VERSION_GROUPS;
+    f->snapshot.groups = image_two_groups(&f->arena);
+    f->snapshot.n_groups = 2;
+    f->snapshot.freezes = image_two_freezes(&f->arena);
+    f->snapshot.n_freezes = 2;
+    f->snapshot.schedules = image_schedule_in_group(&f->arena);
+    f->snapshot.count = 1;
 }
 
 static void format_2_has_its_golden_chunks_and_they_decode_to_the_same(void **state)
@@ -43,7 +43,7 @@ static void the_rules_say_the_format(void **state)
     struct chunks *f = *state;
     const size_t format = 3; /* tag and length of the table, tag of its first field */
     for (uint32_t rules = RULES_VERSION_FIRST; rules <= rules_version_newest(); rules++) {
-        f->frozen.table.rules_version = rules;
+        f->snapshot.table.rules_version = rules;
         assert_comes_back(f);
         assert_int_equal(f->n_chunks, 1);
         assert_int_equal(f->chunks[0].base[format], rules < RULES_VERSION_GROUPS ? 1 : 2);
@@ -55,9 +55,9 @@ static void each_kind_may_be_missing(void **state)
     struct chunks *f = *state;
     for (unsigned missing = 0; missing < 8; missing++) {
         fix_one_of_each_kind(f);
-        f->frozen.n_groups = missing & 1 ? 0 : 2;
-        f->frozen.n_freezes = missing & 2 ? 0 : 2;
-        f->frozen.count = missing & 4 ? 0 : 1;
+        f->snapshot.n_groups = missing & 1 ? 0 : 2;
+        f->snapshot.n_freezes = missing & 2 ? 0 : 2;
+        f->snapshot.count = missing & 4 ? 0 : 1;
         assert_comes_back(f);
         assert_int_equal(f->n_chunks, ALL - (missing & 1) - (missing >> 1 & 1) - (missing >> 2));
     }
@@ -83,10 +83,10 @@ static void the_most_groups_and_freezes_fill_chunks_up_to_the_target(void **stat
             .created_wall_ms = INT64_MIN,
         };
     }
-    f->frozen.groups = groups;
-    f->frozen.n_groups = LIMIT_GROUPS;
-    f->frozen.freezes = freezes;
-    f->frozen.n_freezes = LIMIT_FREEZES;
+    f->snapshot.groups = groups;
+    f->snapshot.n_groups = LIMIT_GROUPS;
+    f->snapshot.freezes = freezes;
+    f->snapshot.n_freezes = LIMIT_FREEZES;
     assert_comes_back(f);
     const size_t longest = 2048;
     size_t not_full = 0;
@@ -105,8 +105,8 @@ static void the_shortest_groups_and_freezes_fit_the_memory_of_a_chunk(void **sta
     for (size_t i = 0; i < LIMIT_GROUPS; i++) {
         groups[i] = (struct group_image){.name = slice_of("a")};
     }
-    f->frozen.groups = groups;
-    f->frozen.n_groups = LIMIT_GROUPS;
+    f->snapshot.groups = groups;
+    f->snapshot.n_groups = LIMIT_GROUPS;
     assert_comes_back(f);
     assert_int_equal(f->n_chunks, ALL);
 }
@@ -278,9 +278,9 @@ static void a_string_that_breaks_the_rules_of_the_contract_is_refused(void **sta
     struct chunks *f = *state;
     for (int which = 0; which < 7; which++) {
         fix_one_of_each_kind(f);
-        struct freeze_image *freeze = (struct freeze_image *)&f->frozen.freezes[1];
-        struct schedule_image *schedule = (struct schedule_image *)&f->frozen.schedules[0];
-        struct slice *strings[] = {(struct slice *)&f->frozen.groups[1].name, &freeze->scope, &freeze->actor,
+        struct freeze_image *freeze = (struct freeze_image *)&f->snapshot.freezes[1];
+        struct schedule_image *schedule = (struct schedule_image *)&f->snapshot.schedules[0];
+        struct slice *strings[] = {(struct slice *)&f->snapshot.groups[1].name, &freeze->scope, &freeze->actor,
                                    &freeze->reason, (struct slice *)&schedule->grants[0].group};
         if (which < 5) {
             *strings[which] = slice_of("{\xff }");
@@ -303,7 +303,7 @@ static void a_group_or_a_freeze_that_the_table_refuses_ends_the_load(void **stat
     struct lock_table table = {.answer = ERROR_CORRUPT};
     assert_int_equal(chunks_decode(f, &table), ERROR_CORRUPT);
     assert_int_equal(table.groups, 1);
-    f->frozen.n_groups = 0;
+    f->snapshot.n_groups = 0;
     for (size_t i = 0; i < f->n_chunks; i++) {
         buffer_clear(&f->chunks[i]);
     }
@@ -323,7 +323,7 @@ static void groups_under_rules_that_have_none_abort_their_writer(void **state)
     struct chunks *f = *state;
     fix_one_of_each_kind(f);
     assert_false(aborts(encode, f));
-    f->frozen.table.rules_version = RULES_VERSION_FIRST;
+    f->snapshot.table.rules_version = RULES_VERSION_FIRST;
     assert_true(aborts(encode, f));
 }
 

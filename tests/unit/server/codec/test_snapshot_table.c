@@ -225,8 +225,8 @@ static void step(struct sample_random *random, uint64_t index, struct lock_table
 static struct lock_table *copy_by_snapshot(struct lock_table *table)
 {
     struct lock_table *copy = lock_table_open();
-    struct lock_table_frozen *frozen = lock_table_freeze(table);
-    struct snapshot_encoder *encoder = snapshot_encoder_open(frozen);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(table);
+    struct snapshot_encoder *encoder = snapshot_encoder_open(snapshot);
     struct snapshot_decoder *decoder = snapshot_decoder_open(copy);
     struct buffer chunk;
     buffer_init(&chunk);
@@ -237,7 +237,7 @@ static struct lock_table *copy_by_snapshot(struct lock_table *table)
     buffer_close(&chunk);
     snapshot_decoder_close(decoder);
     snapshot_encoder_close(encoder);
-    lock_table_thaw(table, frozen);
+    lock_table_release_snapshot(table, snapshot);
     return copy;
 }
 

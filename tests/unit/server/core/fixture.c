@@ -283,36 +283,36 @@ struct lock_table_counts fixture_count(const struct fixture *fixture)
     return counts;
 }
 
-struct lock_table *table_load(struct lock_table_frozen *frozen)
+struct lock_table *table_load(struct lock_table_snapshot *snapshot)
 {
     struct lock_table *copy = lock_table_open();
     struct table_image numbers;
-    lock_table_frozen_table(frozen, &numbers);
+    lock_table_snapshot_table(snapshot, &numbers);
     assert_int_equal(lock_table_load_table(copy, &numbers), ERROR_NONE);
     struct group_image group;
     struct freeze_image freeze;
     struct schedule_image schedule;
     uint64_t loaded = 0;
-    while (lock_table_frozen_next_group(frozen, &group)) {
+    while (lock_table_snapshot_next_group(snapshot, &group)) {
         assert_int_equal(lock_table_load_group(copy, &group), ERROR_NONE);
         loaded++;
     }
-    assert_int_equal(loaded, lock_table_frozen_groups(frozen));
+    assert_int_equal(loaded, lock_table_snapshot_groups(snapshot));
     loaded = 0;
-    while (lock_table_frozen_next_freeze(frozen, &freeze)) {
+    while (lock_table_snapshot_next_freeze(snapshot, &freeze)) {
         assert_int_equal(lock_table_load_freeze(copy, &freeze), ERROR_NONE);
         loaded++;
     }
-    assert_int_equal(loaded, lock_table_frozen_freezes(frozen));
-    for (struct fleet_item item; lock_table_frozen_next_fleet_item(frozen, &item);) {
+    assert_int_equal(loaded, lock_table_snapshot_freezes(snapshot));
+    for (struct fleet_item item; lock_table_snapshot_next_fleet_item(snapshot, &item);) {
         assert_int_equal(lock_table_load_fleet_item(copy, &item), ERROR_NONE);
     }
     loaded = 0;
-    while (lock_table_frozen_next(frozen, &schedule)) {
+    while (lock_table_snapshot_next(snapshot, &schedule)) {
         assert_int_equal(lock_table_load_schedule(copy, &schedule), ERROR_NONE);
         loaded++;
     }
-    assert_int_equal(loaded, lock_table_frozen_schedules(frozen));
+    assert_int_equal(loaded, lock_table_snapshot_schedules(snapshot));
     assert_int_equal(lock_table_load_end(copy), ERROR_NONE);
     lock_table_check(copy);
     return copy;
@@ -320,9 +320,9 @@ struct lock_table *table_load(struct lock_table_frozen *frozen)
 
 struct lock_table *table_copy(struct lock_table *table)
 {
-    struct lock_table_frozen *frozen = lock_table_freeze(table);
-    struct lock_table *copy = table_load(frozen);
-    lock_table_thaw(table, frozen);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(table);
+    struct lock_table *copy = table_load(snapshot);
+    lock_table_release_snapshot(table, snapshot);
     return copy;
 }
 

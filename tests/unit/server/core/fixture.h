@@ -102,8 +102,8 @@ void expect_text(struct slice slice, const char *text); /* NULL: absent */
 struct lock_table_counts fixture_count(const struct fixture *fixture);
 /* Everything in `table` goes through an image into a new table. */
 struct lock_table *table_copy(struct lock_table *table);
-/* Loads what is frozen into a new table. */
-struct lock_table *table_load(struct lock_table_frozen *frozen);
+/* Loads the snapshot into a new table. */
+struct lock_table *table_load(struct lock_table_snapshot *snapshot);
 void expect_equal_digests(struct lock_table *a, struct lock_table *b);
 
 #endif

@@ -12,9 +12,9 @@
 void specimen_take(struct specimen *specimen)
 {
     struct schedule_image *image = &specimen->image;
-    specimen->frozen = lock_table_freeze(specimen->f.table);
-    lock_table_frozen_table(specimen->frozen, &specimen->numbers);
-    assert_true(lock_table_frozen_next(specimen->frozen, image));
+    specimen->snapshot = lock_table_take_snapshot(specimen->f.table);
+    lock_table_snapshot_table(specimen->snapshot, &specimen->numbers);
+    assert_true(lock_table_snapshot_next(specimen->snapshot, image));
     memcpy(specimen->grants, image->grants, image->n_grants * sizeof specimen->grants[0]);
     memcpy(specimen->runs, image->runs, image->n_runs * sizeof specimen->runs[0]);
     memcpy(specimen->occurrences, image->occurrences, image->n_occurrences * sizeof specimen->occurrences[0]);
@@ -25,7 +25,7 @@ void specimen_take(struct specimen *specimen)
 
 void specimen_close(struct specimen *specimen)
 {
-    lock_table_thaw(specimen->f.table, specimen->frozen);
+    lock_table_release_snapshot(specimen->f.table, specimen->snapshot);
     fixture_close(&specimen->f);
 }
 

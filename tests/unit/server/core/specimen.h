@@ -8,7 +8,7 @@
 
 struct specimen {
     struct fixture f;
-    struct lock_table_frozen *frozen; /* whose bytes the slices are */
+    struct lock_table_snapshot *snapshot; /* whose bytes the slices are */
     struct table_image numbers;
     struct schedule_image image; /* its arrays are those below */
     struct grant_image grants[LIMIT_SLOTS + 1];

@@ -18,10 +18,10 @@ int main(void)
     lock_table_apply(table, &context, &command, &outcome);
     lock_table_check(table);
     bool granted = outcome.code == OUTCOME_DONE;
-    struct lock_table_frozen *frozen = lock_table_freeze(table);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(table);
     struct schedule_image image;
-    granted = granted && lock_table_frozen_next(frozen, &image);
-    lock_table_thaw(table, frozen);
+    granted = granted && lock_table_snapshot_next(snapshot, &image);
+    lock_table_release_snapshot(table, snapshot);
     lock_table_close(table);
     return granted ? 0 : 1;
 }

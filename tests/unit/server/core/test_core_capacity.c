@@ -312,12 +312,12 @@ static void leap(struct fixture *f, uint64_t duration_ms)
 static void expect_no_more_loaded(struct fixture *f)
 {
     struct schedule_image image;
-    struct lock_table_frozen *frozen = lock_table_freeze(f->table);
-    assert_int_equal(lock_table_frozen_schedules(frozen), LIMIT_SCHEDULES + LIMIT_SCHEDULES_RESERVE);
-    assert_true(lock_table_frozen_next(frozen, &image));
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(f->table);
+    assert_int_equal(lock_table_snapshot_schedules(snapshot), LIMIT_SCHEDULES + LIMIT_SCHEDULES_RESERVE);
+    assert_true(lock_table_snapshot_next(snapshot, &image));
     image.id = slice_of("one-more");
     assert_int_equal(lock_table_load_schedule(f->table, &image), ERROR_CORRUPT);
-    lock_table_thaw(f->table, frozen);
+    lock_table_release_snapshot(f->table, snapshot);
 }
 
 /* The schedules from LIMIT_SCHEDULES on are the reserve. */

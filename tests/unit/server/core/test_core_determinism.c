@@ -182,15 +182,15 @@ static void freezing_leaves_no_trace(void **state)
     (void)state;
     struct lock_table *one = lock_table_open();
     struct lock_table *two = lock_table_open();
-    struct lock_table_frozen *frozen = NULL;
+    struct lock_table_snapshot *snapshot = NULL;
     for (uint64_t index = 1; index <= ENTRIES; index++) {
         if (index % 40 == 3) {
-            frozen = lock_table_freeze(two);
+            snapshot = lock_table_take_snapshot(two);
         }
         apply_entry(one, index);
         apply_entry(two, index);
         if (index % 40 == 33) {
-            lock_table_thaw(two, frozen);
+            lock_table_release_snapshot(two, snapshot);
             lock_table_check(two);
             expect_equal_digests(one, two);
         }

@@ -191,12 +191,12 @@ static void a_frozen_image_keeps_what_is_forgotten_meanwhile(void **state)
     firings_open(&f);
     (void)beat(&f, "h1", "job\n", false);
     struct lock_table *before = table_copy(f.table);
-    struct lock_table_frozen *frozen = lock_table_freeze(f.table);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(f.table);
     (void)beat(&f, "h1", "other\n", true);
     expect_code(fixture_apply(&f, &(struct command){.kind = COMMAND_FORGET_HOST, .forget_host = {slice_of("h1")}}),
                 OUTCOME_DONE);
-    struct lock_table *loaded = table_load(frozen);
-    lock_table_thaw(f.table, frozen);
+    struct lock_table *loaded = table_load(snapshot);
+    lock_table_release_snapshot(f.table, snapshot);
     expect_equal_digests(before, loaded);
     lock_table_close(before);
     lock_table_close(loaded);

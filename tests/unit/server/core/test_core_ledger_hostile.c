@@ -196,11 +196,11 @@ static void damage(struct schedule_image *image, struct firing_image *record)
 static struct lock_table *load_damaged(struct lock_table *table)
 {
     static struct firing_image records[FIRINGS_MAX];
-    struct lock_table_frozen *frozen = lock_table_freeze(table);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(table);
     struct table_image numbers;
     struct schedule_image image;
-    lock_table_frozen_table(frozen, &numbers);
-    assert_true(lock_table_frozen_next(frozen, &image) && image.has_timetable && image.n_firings > 4);
+    lock_table_snapshot_table(snapshot, &numbers);
+    assert_true(lock_table_snapshot_next(snapshot, &image) && image.has_timetable && image.n_firings > 4);
     image.firings = memcpy(records, image.firings, image.n_firings * sizeof records[0]);
     damage(&image, &records[below(4)]);
     struct lock_table *loaded = lock_table_open();
@@ -209,7 +209,7 @@ static struct lock_table *load_damaged(struct lock_table *table)
         lock_table_close(loaded);
         loaded = NULL;
     }
-    lock_table_thaw(table, frozen);
+    lock_table_release_snapshot(table, snapshot);
     return loaded;
 }
 

@@ -237,7 +237,7 @@ static void what_was_loaded_goes_on(void **state)
     (void)state;
     static struct specimen specimen;
     slots_open(&specimen);
-    lock_table_thaw(specimen.f.table, specimen.frozen);
+    lock_table_release_snapshot(specimen.f.table, specimen.snapshot);
     struct fixture f = specimen.f;
     f.table = table_copy(specimen.f.table);
     lock_table_close(specimen.f.table);

@@ -25,10 +25,10 @@ static void expect_policy(const struct policy_view *view, const struct policy *p
 
 static uint64_t created_ms(struct fixture *f)
 {
-    struct lock_table_frozen *frozen = lock_table_freeze(f->table);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(f->table);
     struct schedule_image image;
-    assert_true(lock_table_frozen_next(frozen, &image));
-    lock_table_thaw(f->table, frozen);
+    assert_true(lock_table_snapshot_next(snapshot, &image));
+    lock_table_release_snapshot(f->table, snapshot);
     assert_true(image.has_policy);
     return image.policy.created_ms;
 }

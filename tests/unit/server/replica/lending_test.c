@@ -12,7 +12,7 @@
 
 struct loan {
     struct replica_image image;
-    struct lock_table_frozen *frozen;
+    struct lock_table_snapshot *snapshot;
     unsigned calls;
     unsigned recalls;
 };
@@ -23,10 +23,10 @@ static void recall(struct replica_image *image)
     loan->recalls++;
 }
 
-static void ready(struct replica_image *image, struct lock_table_frozen *frozen)
+static void ready(struct replica_image *image, struct lock_table_snapshot *snapshot)
 {
     struct loan *loan = image->data;
-    loan->frozen = frozen;
+    loan->snapshot = snapshot;
     loan->calls++;
 }
 
@@ -68,7 +68,7 @@ static struct node *open_cluster(struct cluster *cluster, uint64_t seed)
 
 static uint64_t schedules(const struct loan *loan)
 {
-    return lock_table_frozen_schedules(loan->frozen);
+    return lock_table_snapshot_schedules(loan->snapshot);
 }
 
 static void a_snapshot_waits_until_it_is_back(void **state)
@@ -121,8 +121,8 @@ static void on_a_full_disk_it_is_wanted_back_at_once(void **state)
         ask_renew(node, &ask, "kept", held.token);
         ask_wait(&cluster, &ask);
         assert_int_equal(ask.code, OUTCOME_DONE);
-        if (loan.recalls > 0 && loan.frozen != NULL) {
-            loan.frozen = NULL;
+        if (loan.recalls > 0 && loan.snapshot != NULL) {
+            loan.snapshot = NULL;
             replica_image_give_back(node->replica, &loan.image);
         }
     }
@@ -181,7 +181,7 @@ static void a_replica_closes_when_it_is_back(void **state)
     replica_image_take(leader->replica, &loan.image);
     cluster_wait(&cluster, 20000, is_closed, leader, "it to close");
     assert_int_equal(loan.calls, 1);
-    assert_null(loan.frozen);
+    assert_null(loan.snapshot);
     cluster_close(&cluster);
 }
 

@@ -328,21 +328,21 @@ void replica_image_take(struct replica *replica, struct replica_image *image)
 void fake_replica_lend(struct replica *replica, bool closes)
 {
     struct replica_image *image = replica->image;
-    CHECK(image != NULL && replica->frozen == NULL);
+    CHECK(image != NULL && replica->table_snapshot == NULL);
     if (closes) {
         replica->image = NULL;
     } else {
-        replica->frozen = lock_table_freeze(replica->table);
+        replica->table_snapshot = lock_table_take_snapshot(replica->table);
     }
-    image->ready(image, replica->frozen);
+    image->ready(image, replica->table_snapshot);
 }
 
 void replica_image_give_back(struct replica *replica, struct replica_image *image)
 {
-    CHECK(replica->image == image && replica->frozen != NULL);
-    lock_table_thaw(replica->table, replica->frozen);
+    CHECK(replica->image == image && replica->table_snapshot != NULL);
+    lock_table_release_snapshot(replica->table, replica->table_snapshot);
     replica->image = NULL;
-    replica->frozen = NULL;
+    replica->table_snapshot = NULL;
 }
 
 /* ---- the rest ---- */

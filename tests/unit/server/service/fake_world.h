@@ -78,7 +78,7 @@ struct replica {
     uint32_t versions_asked_for; /* a bit for each */
     uint32_t rules_supported;    /* `rules_wait_for` applies only above it */
     struct replica_image *image; /* wants the table, or has it */
-    struct lock_table_frozen *frozen;
+    struct lock_table_snapshot *table_snapshot;
 };
 
 struct storage {

@@ -23,15 +23,15 @@ static void write_backup(const char *path, const struct table_image *numbers)
     FILE *file = fopen(path, "we");
     assert_non_null(file);
     assert_int_equal(lock_table_load_table(table, numbers), ERROR_NONE);
-    struct lock_table_frozen *frozen = lock_table_freeze(table);
-    struct backup_encoder *encoder = backup_encoder_open(frozen, &head);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(table);
+    struct backup_encoder *encoder = backup_encoder_open(snapshot, &head);
     buffer_init(&part);
     while (backup_encoder_next(encoder, &part)) {
         assert_int_equal(fwrite(part.base, 1, part.len, file), part.len);
     }
     buffer_close(&part);
     backup_encoder_close(encoder);
-    lock_table_thaw(table, frozen);
+    lock_table_release_snapshot(table, snapshot);
     lock_table_close(table);
     assert_int_equal(fclose(file), 0);
 }

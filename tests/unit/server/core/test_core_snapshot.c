@@ -1,4 +1,4 @@
-/* A frozen image stays what it was while the table goes on, also when another thread reads it. */
+/* A snapshot stays what it was while the table goes on, also when another thread reads it. */
 #include <setjmp.h>
 #include <stdarg.h>
 #include <stddef.h>
@@ -132,7 +132,7 @@ static void an_image_does_not_see_what_comes_after(void **state)
     hold(&f, &ids, SCHEDULES / 2);
     for (int round = 0; round < 12; round++) {
         struct digest128 before = lock_table_digest(f.table);
-        struct lock_table_frozen *frozen = lock_table_freeze(f.table);
+        struct lock_table_snapshot *snapshot = lock_table_take_snapshot(f.table);
         change_all(&f, &ids, round);
         if (round % 4 == 3) {
             f.now_ms += LIMIT_FORGET_MS + HOUR_MS; /* the held ones end, the idle ones are forgotten */
@@ -142,27 +142,27 @@ static void an_image_does_not_see_what_comes_after(void **state)
             (void)acquire(&f, "late");
         }
         lock_table_check(f.table);
-        struct lock_table *copy = table_load(frozen);
+        struct lock_table *copy = table_load(snapshot);
         struct digest128 loaded = lock_table_digest(copy);
         assert_memory_equal(before.bytes, loaded.bytes, sizeof before.bytes);
         lock_table_close(copy);
-        lock_table_thaw(f.table, frozen);
+        lock_table_release_snapshot(f.table, snapshot);
         lock_table_check(f.table);
     }
     fixture_close(&f);
 }
 
-static void an_empty_table_freezes(void **state)
+static void an_empty_table_has_a_snapshot(void **state)
 {
     (void)state;
     struct fixture f;
     fixture_open(&f);
-    struct lock_table_frozen *frozen = lock_table_freeze(f.table);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(f.table);
     (void)fixture_grant(&f, (struct ask){.ttl_ms = MINUTE_MS});
     struct schedule_image image;
-    assert_int_equal(lock_table_frozen_schedules(frozen), 0);
-    assert_false(lock_table_frozen_next(frozen, &image));
-    lock_table_thaw(f.table, frozen);
+    assert_int_equal(lock_table_snapshot_schedules(snapshot), 0);
+    assert_false(lock_table_snapshot_next(snapshot, &image));
+    lock_table_release_snapshot(f.table, snapshot);
     fixture_close(&f);
 }
 
@@ -175,13 +175,13 @@ static void slots_that_were_freed_are_used_again(void **state)
     name_all(&ids);
     for (int round = 0; round < 5; round++) {
         begin(&f);
-        struct lock_table_frozen *frozen = round % 2 == 1 ? lock_table_freeze(f.table) : NULL;
+        struct lock_table_snapshot *snapshot = round % 2 == 1 ? lock_table_take_snapshot(f.table) : NULL;
         for (int i = 0; i < SCHEDULES; i++) {
             release(&f, ids.text[i], acquire(&f, ids.text[(i * 7 + round) % SCHEDULES]));
             release(&f, ids.text[(i * 7 + round) % SCHEDULES], f.context.index);
         }
-        if (frozen != NULL) {
-            lock_table_thaw(f.table, frozen);
+        if (snapshot != NULL) {
+            lock_table_release_snapshot(f.table, snapshot);
         }
         f.now_ms += LIMIT_TTL_MS;
         begin(&f);
@@ -205,7 +205,7 @@ static size_t graves(const struct table_graveyard *graveyard)
     return n;
 }
 
-static void what_was_replaced_does_not_pile_up_over_freezes_with_few_large_entries(void **state)
+static void what_was_replaced_does_not_pile_up_over_snapshots_with_few_large_entries(void **state)
 {
     (void)state;
     struct fixture f;
@@ -213,19 +213,19 @@ static void what_was_replaced_does_not_pile_up_over_freezes_with_few_large_entri
     static struct ids ids;
     hold(&f, &ids, SCHEDULES);
     for (int round = 0; round < 6; round++) {
-        struct lock_table_frozen *frozen = lock_table_freeze(f.table);
+        struct lock_table_snapshot *snapshot = lock_table_take_snapshot(f.table);
         begin(&f);
         for (int i = 0; i < SCHEDULES; i++) {
             renew(&f, ids.text[i], (uint64_t)i + 1);
         }
-        lock_table_thaw(f.table, frozen);
+        lock_table_release_snapshot(f.table, snapshot);
         assert_true(graves(&f.table->dead) <= SCHEDULES + SCHEDULES / TABLE_CHUNK_SLOTS + 1);
     }
     fixture_close(&f);
 }
 
 /* The second freeze ends before what the first one left is freed: both go together. */
-static void what_two_freezes_left_is_freed(void **state)
+static void what_two_snapshots_left_is_freed(void **state)
 {
     (void)state;
     struct fixture f;
@@ -233,13 +233,13 @@ static void what_two_freezes_left_is_freed(void **state)
     static struct ids ids;
     hold(&f, &ids, SCHEDULES);
     for (int n = SCHEDULES; n > 0; n -= SCHEDULES - 1) {
-        struct lock_table_frozen *frozen = lock_table_freeze(f.table);
+        struct lock_table_snapshot *snapshot = lock_table_take_snapshot(f.table);
         for (int i = 0; i < n; i++) {
             renew(&f, ids.text[i], (uint64_t)i + 1);
         }
         size_t left = graves(&f.table->dead);
         assert_int_equal(left > 0, n == 1);
-        lock_table_thaw(f.table, frozen);
+        lock_table_release_snapshot(f.table, snapshot);
         assert_int_equal(graves(&f.table->dead),
                          left + (size_t)n + ((size_t)n + TABLE_CHUNK_SLOTS - 1) / TABLE_CHUNK_SLOTS);
     }
@@ -251,14 +251,14 @@ static void what_two_freezes_left_is_freed(void **state)
 }
 
 struct reader {
-    struct lock_table_frozen *frozen;
+    struct lock_table_snapshot *snapshot;
     struct lock_table *copy;
 };
 
 static void *read_image(void *arg)
 {
     struct reader *reader = arg;
-    reader->copy = table_load(reader->frozen);
+    reader->copy = table_load(reader->snapshot);
     return NULL;
 }
 
@@ -271,7 +271,7 @@ static void another_thread_reads_while_the_table_changes(void **state)
     hold(&f, &ids, SCHEDULES / 2);
     for (int round = 0; round < 10; round++) {
         struct digest128 before = lock_table_digest(f.table);
-        struct reader reader = {.frozen = lock_table_freeze(f.table)};
+        struct reader reader = {.snapshot = lock_table_take_snapshot(f.table)};
         pthread_t thread;
         assert_int_equal(pthread_create(&thread, NULL, read_image, &reader), 0);
         change_all(&f, &ids, round);
@@ -283,7 +283,7 @@ static void another_thread_reads_while_the_table_changes(void **state)
         struct digest128 loaded = lock_table_digest(reader.copy);
         assert_memory_equal(before.bytes, loaded.bytes, sizeof before.bytes);
         lock_table_close(reader.copy);
-        lock_table_thaw(f.table, reader.frozen);
+        lock_table_release_snapshot(f.table, reader.snapshot);
     }
     lock_table_check(f.table);
     fixture_close(&f);
@@ -293,10 +293,10 @@ int main(void)
 {
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(an_image_does_not_see_what_comes_after),
-        cmocka_unit_test(an_empty_table_freezes),
+        cmocka_unit_test(an_empty_table_has_a_snapshot),
         cmocka_unit_test(slots_that_were_freed_are_used_again),
-        cmocka_unit_test(what_was_replaced_does_not_pile_up_over_freezes_with_few_large_entries),
-        cmocka_unit_test(what_two_freezes_left_is_freed),
+        cmocka_unit_test(what_was_replaced_does_not_pile_up_over_snapshots_with_few_large_entries),
+        cmocka_unit_test(what_two_snapshots_left_is_freed),
         cmocka_unit_test(another_thread_reads_while_the_table_changes),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,4 +1,4 @@
-/* A frozen image of groups and freezes stays what it was while they change, also when another thread reads it. (To freeze
+/* A snapshot of groups and freezes stays what it was while they change, also when another thread reads it. (To freeze
  * a table and to freeze a schedule are two things: the image, and what keeps locks from being granted.) */
 #include <setjmp.h>
 #include <stdarg.h>
@@ -97,15 +97,15 @@ static void an_image_does_not_see_what_comes_after(void **state)
     fixture_open_newest(&f);
     for (int round = 0; round < 40; round++) {
         struct digest128 before = lock_table_digest(f.table);
-        struct lock_table_frozen *frozen = lock_table_freeze(f.table);
+        struct lock_table_snapshot *snapshot = lock_table_take_snapshot(f.table);
         change_all(&f, round);
         change_all(&f, round + 1); /* also what was made since the freeze */
         lock_table_check(f.table);
-        struct lock_table *copy = table_load(frozen);
+        struct lock_table *copy = table_load(snapshot);
         struct digest128 loaded = lock_table_digest(copy);
         assert_memory_equal(before.bytes, loaded.bytes, sizeof before.bytes);
         lock_table_close(copy);
-        lock_table_thaw(f.table, frozen);
+        lock_table_release_snapshot(f.table, snapshot);
     }
     assert_true(fixture_count(&f).groups > 100 && fixture_count(&f).freezes > 50 && fixture_count(&f).held > 0);
     fixture_close(&f);
@@ -122,20 +122,20 @@ static void groups_and_freezes_come_in_order(void **state)
         expect_code(fixture_put_group(&f, names[i], (uint32_t)i), OUTCOME_DONE);
         expect_code(fixture_put_freeze(&f, names[i], 1000 + i), OUTCOME_DONE);
     }
-    struct lock_table_frozen *frozen = lock_table_freeze(f.table);
-    assert_int_equal(lock_table_frozen_groups(frozen), 5);
-    assert_int_equal(lock_table_frozen_freezes(frozen), 5);
+    struct lock_table_snapshot *snapshot = lock_table_take_snapshot(f.table);
+    assert_int_equal(lock_table_snapshot_groups(snapshot), 5);
+    assert_int_equal(lock_table_snapshot_freezes(snapshot), 5);
     struct group_image group;
     struct freeze_image freeze;
     for (size_t i = 0; i < 5; i++) {
-        assert_true(lock_table_frozen_next_group(frozen, &group));
+        assert_true(lock_table_snapshot_next_group(snapshot, &group));
         expect_text(group.name, sorted[i]);
-        assert_true(lock_table_frozen_next_freeze(frozen, &freeze));
+        assert_true(lock_table_snapshot_next_freeze(snapshot, &freeze));
         expect_text(freeze.scope, sorted[i]);
     }
-    assert_false(lock_table_frozen_next_group(frozen, &group));
-    assert_false(lock_table_frozen_next_freeze(frozen, &freeze));
-    lock_table_thaw(f.table, frozen);
+    assert_false(lock_table_snapshot_next_group(snapshot, &group));
+    assert_false(lock_table_snapshot_next_freeze(snapshot, &freeze));
+    lock_table_release_snapshot(f.table, snapshot);
     fixture_close(&f);
 }
 
@@ -157,12 +157,12 @@ static void what_was_replaced_does_not_pile_up(void **state)
     change_all(&f, 0);
     for (int round = 0; round < 6; round++) {
         size_t n = (size_t)(fixture_count(&f).groups + fixture_count(&f).freezes);
-        struct lock_table_frozen *frozen = lock_table_freeze(f.table);
+        struct lock_table_snapshot *snapshot = lock_table_take_snapshot(f.table);
         for (int again = 0; again < 5; again++) {
             change_all(&f, round + again);
         }
         assert_true(graves(&f.table->doomed) <= n);
-        lock_table_thaw(f.table, frozen);
+        lock_table_release_snapshot(f.table, snapshot);
         assert_int_equal(graves(&f.table->doomed), 0);
     }
     for (int i = 0; i < 20 && graves(&f.table->dead) > 0; i++) {
@@ -173,14 +173,14 @@ static void what_was_replaced_does_not_pile_up(void **state)
 }
 
 struct reader {
-    struct lock_table_frozen *frozen;
+    struct lock_table_snapshot *snapshot;
     struct lock_table *copy;
 };
 
 static void *read_image(void *arg)
 {
     struct reader *reader = arg;
-    reader->copy = table_load(reader->frozen);
+    reader->copy = table_load(reader->snapshot);
     return NULL;
 }
 
@@ -192,7 +192,7 @@ static void another_thread_reads_while_the_table_changes(void **state)
     change_all(&f, 0);
     for (int round = 1; round < 30; round++) {
         struct digest128 before = lock_table_digest(f.table);
-        struct reader reader = {.frozen = lock_table_freeze(f.table)};
+        struct reader reader = {.snapshot = lock_table_take_snapshot(f.table)};
         pthread_t thread;
         assert_int_equal(pthread_create(&thread, NULL, read_image, &reader), 0);
         change_all(&f, round);
@@ -200,7 +200,7 @@ static void another_thread_reads_while_the_table_changes(void **state)
         struct digest128 loaded = lock_table_digest(reader.copy);
         assert_memory_equal(before.bytes, loaded.bytes, sizeof before.bytes);
         lock_table_close(reader.copy);
-        lock_table_thaw(f.table, reader.frozen);
+        lock_table_release_snapshot(f.table, reader.snapshot);
     }
     fixture_close(&f);
 }
