@@ -277,7 +277,7 @@ static bool expired_unseen(const struct acquire_reply *reply)
     return strcmp(reply->result.code, "grant_ended") == 0 && run_ended_as(reply->response, "expired");
 }
 
-uint64_t acquire_poll_pause_ms(uint64_t waited_ms)
+uint64_t acquire_poll_delay_ms(uint64_t waited_ms)
 {
     return MIN(POLL_FIRST_MS + waited_ms / 8, POLL_MOST_MS);
 }
@@ -424,7 +424,7 @@ static bool await_obstacle(struct baton *client, const struct baton_request *req
         strcmp(result->blocked_by, "rerun") == 0 || strcmp(result->blocked_by, "stage_report") == 0) {
         return false;
     }
-    client_pause(client, now_ns + MIN(acquire_poll_pause_ms(request->wait_ms - left_ms), left_ms) * NS_PER_MS);
+    client_sleep_until(client, now_ns + MIN(acquire_poll_delay_ms(request->wait_ms - left_ms), left_ms) * NS_PER_MS);
     return true;
 }
 

@@ -39,7 +39,7 @@ bool acquire_awaits_upgrade(const json_t *body, const struct baton_result *resul
 void acquire_accept_unrecorded_decline(const json_t *body, struct baton_result *result);
 
 /* The time until the next request, after `waited_ms` of waiting for a halt to end or for a parent. */
-uint64_t acquire_poll_pause_ms(uint64_t waited_ms);
+uint64_t acquire_poll_delay_ms(uint64_t waited_ms);
 
 enum confirmation {
     CONFIRMATION_DONE,

@@ -35,7 +35,7 @@ struct attempts {
     json_t *answer;
     bool is_over;
     uint64_t check_ns; /* when the wait is checked next */
-    uint64_t check_pause_ms;
+    uint64_t check_delay_ms;
 };
 
 /* The oldest open attempt other than `except`, or NULL. */
@@ -273,8 +273,8 @@ static uint64_t tend_wait(struct attempts *attempts)
     if (nobody_waits(attempts, waiter)) {
         waiter->exchange.was_continued = false; /* it is overdue, and stays open until another one is confirmed */
     }
-    attempts->check_ns = deadline_now_ns() + attempts->check_pause_ms * NS_PER_MS;
-    attempts->check_pause_ms = MIN(2 * attempts->check_pause_ms, CHECK_MOST_MS);
+    attempts->check_ns = deadline_now_ns() + attempts->check_delay_ms * NS_PER_MS;
+    attempts->check_delay_ms = MIN(2 * attempts->check_delay_ms, CHECK_MOST_MS);
     return 0;
 }
 
@@ -310,7 +310,7 @@ static void step(struct attempts *attempts)
 
 json_t *attempts_run(struct retry_plan *plan, struct baton_call *call)
 {
-    struct attempts attempts = {.plan = plan, .call = call, .check_pause_ms = CHECK_FIRST_MS};
+    struct attempts attempts = {.plan = plan, .call = call, .check_delay_ms = CHECK_FIRST_MS};
     while (!attempts.is_over && !atomic_load(&plan->client->stopping)) {
         step(&attempts);
     }

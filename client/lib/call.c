@@ -158,7 +158,7 @@ enum baton_status baton_call_stream(struct baton *client, const char *path, cons
     do {
         exchange =
             (struct exchange){.method = "GET", .path = path, .headers = headers, .take = take, .context = context};
-    } while (retry_pause(&plan) && attempt_stream(&plan, &exchange, &answer) && !retry_is_futile(&plan));
+    } while (retry_back_off(&plan) && attempt_stream(&plan, &exchange, &answer) && !retry_is_futile(&plan));
     enum baton_status status = conclude(&plan, answer, result);
     json_decref(answer);
     return status;

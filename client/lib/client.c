@@ -234,7 +234,7 @@ void client_turn(struct baton *client, uint64_t ms)
     }
 }
 
-void client_pause(struct baton *client, uint64_t until_ns)
+void client_sleep_until(struct baton *client, uint64_t until_ns)
 {
     for (uint64_t now = deadline_now_ns(); now < until_ns && !atomic_load(&client->stopping); now = deadline_now_ns()) {
         client_turn(client, deadline_left_ms(until_ns, now) + 1);

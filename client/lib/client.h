@@ -85,7 +85,7 @@ enum baton_status client_check(const struct baton *client, struct baton_result *
 void client_turn(struct baton *client, uint64_t ms);
 
 /* Until CLOCK_BOOTTIME is `until_ns`, or `stopping`; transfers go on. */
-void client_pause(struct baton *client, uint64_t until_ns);
+void client_sleep_until(struct baton *client, uint64_t until_ns);
 
 /* Starts a thread with all signals blocked, since they belong to the program. */
 bool client_start_thread(pthread_t *thread, void *(*run)(void *context), void *context);

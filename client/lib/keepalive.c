@@ -18,7 +18,7 @@
 #include "lib/result.h"
 #include "lib/revocation_watch.h"
 
-enum { PAUSE_FIRST_MS = 100, PAUSE_MOST_MS = 2000 };
+enum { BACKOFF_FIRST_MS = 100, BACKOFF_MOST_MS = 2000 };
 
 struct keeper {
     struct baton_lock *lock;
@@ -29,9 +29,9 @@ struct keeper {
     int stop_fd;  /* readable: stop */
     int timer_fd; /* on CLOCK_BOOTTIME, which the time-outs of poll don't count by */
     struct revocation_watch revocation;
-    uint64_t renew_ns; /* when to renew */
-    uint64_t near_ns;  /* when to tell that no renewal came through */
-    uint64_t pause_ms; /* after a renewal that failed */
+    uint64_t renew_ns;   /* when to renew */
+    uint64_t near_ns;    /* when to tell that no renewal came through */
+    uint64_t backoff_ms; /* after a renewal that failed */
     bool only_watches;
     bool is_revoked;
     bool is_orphan;           /* released by its own callback: it frees itself */
@@ -68,7 +68,7 @@ static void plan_renewal(struct keeper *keeper)
     uint64_t span = deadline > sent ? deadline - sent : 0;
     keeper->renew_ns = keeper->only_watches ? UINT64_MAX : sent + span / 10 * 3 + random_below(span / 15 + 1);
     keeper->near_ns = deadline - (deadline > now ? deadline - now : 0) / 4;
-    keeper->pause_ms = PAUSE_FIRST_MS;
+    keeper->backoff_ms = BACKOFF_FIRST_MS;
 }
 
 /* No longer than until something is to be told. */
@@ -120,12 +120,12 @@ static void renew(struct keeper *keeper)
     } else {
         client_say(keeper->client, BATON_INFO, "schedule %s: the lock isn't renewed yet: %s", keeper->lock->schedule,
                    keeper->last.text);
-        keeper->renew_ns = deadline_now_ns() + (keeper->pause_ms / 2 + random_below(keeper->pause_ms)) * NS_PER_MS;
+        keeper->renew_ns = deadline_now_ns() + (keeper->backoff_ms / 2 + random_below(keeper->backoff_ms)) * NS_PER_MS;
         uint64_t after_ns = deadline_now_ns() + keeper->last.remaining_ms * NS_PER_MS;
         if (after_ns < keeper->near_ns) { /* a longer Retry-After would cost the job its lock */
             keeper->renew_ns = MAX(keeper->renew_ns, after_ns);
         }
-        keeper->pause_ms = keeper->pause_ms * 2 < PAUSE_MOST_MS ? keeper->pause_ms * 2 : PAUSE_MOST_MS;
+        keeper->backoff_ms = keeper->backoff_ms * 2 < BACKOFF_MOST_MS ? keeper->backoff_ms * 2 : BACKOFF_MOST_MS;
     }
     json_decref(answer);
 }

@@ -12,7 +12,7 @@ enum {
     MESSAGE_MAX = 1024,
     REASON_MAX = 32,
     PATH_BYTES = BATON_NAME_MAX + 3 * (MESSAGE_MAX + REASON_MAX) + 128,
-    ROUND_PAUSE_MS = 200,
+    ROUND_DELAY_MS = 200,
 };
 
 /* result_clean for each line. */
@@ -82,7 +82,7 @@ struct release_times {
     uint64_t until_ns;    /* when to stop retrying */
 };
 
-/* Each round is a call of its own, so that the pauses between attempts stay short however long the outage is. */
+/* Each round is a call of its own, so that the delays between attempts stay short however long the outage is. */
 static enum baton_status send_until(const struct baton_lock *lock, const char *path, const struct baton_ending *ending,
                                     struct release_times times, struct baton_result *result)
 {
@@ -102,7 +102,7 @@ static enum baton_status send_until(const struct baton_lock *lock, const char *p
             (ending->gives_up != NULL && ending->gives_up(ending->context))) {
             return status;
         }
-        client_pause(client, now_ns + ROUND_PAUSE_MS * NS_PER_MS);
+        client_sleep_until(client, now_ns + ROUND_DELAY_MS * NS_PER_MS);
         if (atomic_load(&client->stopping)) {
             return status;
         }

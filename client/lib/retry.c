@@ -1,4 +1,4 @@
-/* Endpoints are asked in turn, beginning with the one that answered last; after a round of failures comes a pause, which
+/* Endpoints are asked in turn, beginning with the one that answered last; after a round of failures comes a backoff, which
  * grows. Whoever says Retry-After is left alone for so long. A second attempt at an endpoint uses a new connection, so that a
  * load balancer can choose another node. */
 #include "lib/retry.h"
@@ -10,8 +10,8 @@
 #include "lib/random.h"
 
 enum {
-    PAUSE_FIRST_MS = 100,
-    PAUSE_MOST_MS = 2000,
+    BACKOFF_FIRST_MS = 100,
+    BACKOFF_MOST_MS = 2000,
     PATIENCE_MOST_MS = 1000,
     LAST_RESPONSE_MS = 2000, /* after repeat_until_ns */
     ATTEMPTS_LEAST = 3,      /* that fit into any time-out: one endpoint may stand for a cluster */
@@ -74,13 +74,13 @@ uint64_t retry_after_ms(const struct retry_plan *plan)
     return until_ns > now ? deadline_left_ms(until_ns, now) + 1 : 0;
 }
 
-bool retry_pause(const struct retry_plan *plan)
+bool retry_back_off(const struct retry_plan *plan)
 {
     uint64_t ready_ns = retry_ready_ns(plan);
     if (ready_ns >= plan->deadline_ns) {
         return false;
     }
-    client_pause(plan->client, ready_ns);
+    client_sleep_until(plan->client, ready_ns);
     return !atomic_load(&plan->client->stopping) && deadline_now_ns() < plan->deadline_ns;
 }
 
@@ -158,10 +158,10 @@ static uint64_t retry_ns(const struct retry_plan *plan, const struct exchange *e
     if (plan->call->is_one_round && (!was_dropped(exchange) || rounds + 1 >= ATTEMPTS_LEAST)) {
         return UINT64_MAX;
     }
-    uint64_t pause_ms = rounds <= DOUBLINGS_MOST ? PAUSE_FIRST_MS << rounds : PAUSE_MOST_MS;
-    pause_ms = pause_ms / 2 + random_below(pause_ms);
-    pause_ms = exchange->retry_after_ms > pause_ms ? exchange->retry_after_ms : pause_ms;
-    return deadline_now_ns() + pause_ms * NS_PER_MS;
+    uint64_t backoff_ms = rounds <= DOUBLINGS_MOST ? BACKOFF_FIRST_MS << rounds : BACKOFF_MOST_MS;
+    backoff_ms = backoff_ms / 2 + random_below(backoff_ms);
+    backoff_ms = exchange->retry_after_ms > backoff_ms ? exchange->retry_after_ms : backoff_ms;
+    return deadline_now_ns() + backoff_ms * NS_PER_MS;
 }
 
 bool retry_go_on(struct retry_plan *plan, size_t at, enum verdict verdict, const struct exchange *exchange)

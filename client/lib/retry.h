@@ -52,7 +52,7 @@ uint64_t retry_ready_ns(const struct retry_plan *plan);
 uint64_t retry_after_ms(const struct retry_plan *plan);
 
 /* Sleeps until retry_ready_ns. False: there is no time left, or the client is stopping. */
-bool retry_pause(const struct retry_plan *plan);
+bool retry_back_off(const struct retry_plan *plan);
 
 /* Not before retry_ready_ns. Returns the endpoint of the next attempt, and sets the bounds of `exchange`. */
 size_t retry_start(struct retry_plan *plan, struct exchange *exchange);

@@ -127,13 +127,13 @@ static void stream_open(struct revocation_watch *watch)
 static void stream_tend(struct revocation_watch *watch)
 {
     if (watch->is_open && !exchange_poll(watch->client, &watch->stream)) {
-        /* each endpoint once, then with growing pauses; a proxy may end every stream as soon as it has begun */
+        /* each endpoint once, then with growing backoffs; a proxy may end every stream as soon as it has begun */
         bool has_lasted = deadline_now_ns() - watch->opened_ns > LASTING_MS * NS_PER_MS;
         watch->failures = has_lasted ? 0 : watch->failures;
         size_t rounds = watch->failures++ / watch->client->n_endpoints;
-        uint64_t pause_ms = rounds == 0 ? 1 : rounds < 7 ? RETRY_FIRST_MS << (rounds - 1) : RETRY_MOST_MS;
+        uint64_t backoff_ms = rounds == 0 ? 1 : rounds < 7 ? RETRY_FIRST_MS << (rounds - 1) : RETRY_MOST_MS;
         stream_close(watch);
-        watch->open_ns = in_ms(watch->stream.retry_after_ms + pause_ms / 2 + random_below(pause_ms));
+        watch->open_ns = in_ms(watch->stream.retry_after_ms + backoff_ms / 2 + random_below(backoff_ms));
         watch->look_ns = 0;
     }
     if (deadline_now_ns() >= watch->open_ns) {

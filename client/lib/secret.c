@@ -146,10 +146,10 @@ enum secret_status secret_check(const char *path, struct secret_pipe *kept, stru
 
 bool secret_require(const char *path, struct secret_pipe *kept, struct baton_result *result)
 {
-    enum { PAUSES = 5, PAUSE_NS = 50000000 };
+    enum { RETRIES = 5, RETRY_DELAY_NS = 50000000 };
     enum secret_status status = secret_check(path, kept, result);
-    for (int i = 0; status == SECRET_EMPTY && i < PAUSES; i++) {
-        (void)nanosleep(&(struct timespec){.tv_nsec = PAUSE_NS}, NULL);
+    for (int i = 0; status == SECRET_EMPTY && i < RETRIES; i++) {
+        (void)nanosleep(&(struct timespec){.tv_nsec = RETRY_DELAY_NS}, NULL);
         status = secret_check(path, kept, result);
     }
     return status == SECRET_OK;

@@ -125,7 +125,7 @@ static void *lapses_follow(void *context)
         (void)baton_call_stream(lapses->client, lapses->path, NULL, lapses_on_bytes, lapses, NULL);
         event_stream_reset(&lapses->stream);
         lapses->since_ms = lapses->newest_ms;
-        client_pause(lapses->client, deadline_now_ns() + RECONNECT_MS * NS_PER_MS);
+        client_sleep_until(lapses->client, deadline_now_ns() + RECONNECT_MS * NS_PER_MS);
     }
     return NULL;
 }

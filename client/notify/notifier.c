@@ -23,7 +23,7 @@
 enum {
     POLL_MS = 2000,
     POLL_ROWS_PER_MS = 10, /* long lists are read less often */
-    STANDBY_PAUSE_MS = 100,
+    STANDBY_DELAY_MS = 100,
     HEARTBEAT_MS = 60000,
 };
 
@@ -289,7 +289,7 @@ static void notifier_send_digests(struct notifier *notifier, const struct observ
     }
 }
 
-/* ---- the loop: each step returns the pause before the next ---- */
+/* ---- the loop: each step returns the delay before the next ---- */
 
 static uint64_t notifier_observe(struct notifier *notifier)
 {
@@ -349,14 +349,14 @@ static uint64_t notifier_stand_by(struct notifier *notifier)
     } else if (status != BATON_OK) {
         notifier_fail(notifier, &result);
     }
-    return status == BATON_OK ? 0 : status == BATON_HELD ? STANDBY_PAUSE_MS : POLL_MS;
+    return status == BATON_OK ? 0 : status == BATON_HELD ? STANDBY_DELAY_MS : POLL_MS;
 }
 
 /* A message is recorded as soon as it is accepted. */
-static void notifier_pause(struct notifier *notifier, uint64_t pause_ms)
+static void notifier_sleep(struct notifier *notifier, uint64_t delay_ms)
 {
-    uint64_t end_ms = clock_boot_ms() + pause_ms;
-    for (uint64_t now_ms = end_ms - pause_ms; !notifier_is_stopping(notifier); now_ms = clock_boot_ms()) {
+    uint64_t end_ms = clock_boot_ms() + delay_ms;
+    for (uint64_t now_ms = end_ms - delay_ms; !notifier_is_stopping(notifier); now_ms = clock_boot_ms()) {
         eventfd_t count;
         (void)eventfd_read(notifier->done_fd, &count);
         notifier_collect(notifier, false);
@@ -410,7 +410,7 @@ int notifier_run(struct notifier_setup *setup)
     }
     baton_call_cancel_when(setup->client, notifier.signal_fd, notifier_is_stopping, &notifier);
     while (!notifier_is_stopping(&notifier)) {
-        notifier_pause(&notifier,
+        notifier_sleep(&notifier,
                        term_is_live(&notifier.term) ? notifier_observe(&notifier) : notifier_stand_by(&notifier));
     }
     notifier_stop(&notifier);

@@ -105,7 +105,7 @@ void attempt_announce_boot(struct attempt *attempt)
     (void)attempt_renew(attempt, json_pack("{s:s}", "phase", "verifying"), attempt->run->grant.ttl_ms, NULL, &result);
 }
 
-static void pause_until(struct attempt *attempt, uint64_t until_ms)
+static void wait_until(struct attempt *attempt, uint64_t until_ms)
 {
     for (uint64_t now_ms; (now_ms = clock_boot_ms()) < until_ms && !attempt_is_interrupted(attempt);) {
         attempt_hear(attempt, (int)(until_ms - now_ms));
@@ -137,6 +137,6 @@ void attempt_verify(struct attempt *attempt)
             }
             (void)attempt_describe_check(&check, last);
         }
-        pause_until(attempt, MIN(next_ms, attempt->until_ms));
+        wait_until(attempt, MIN(next_ms, attempt->until_ms));
     }
 }

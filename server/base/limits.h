@@ -229,7 +229,7 @@
 /* The highest stage of a member. Past it: 400 `invalid_field`. */
 #define LIMIT_STAGE               1000000u
 /* How long a waiting member leaves its turn to one that has an older last start and does not ask. It outlasts an agent's longest
- * pause between polls. Past it: the member takes the turn. */
+ * delay between polls. Past it: the member takes the turn. */
 #define LIMIT_TURN_HOLD_MS        5000u
 /* Parents of a job. Past it: 400 `invalid_field`. */
 #define LIMIT_PARENTS             8u

@@ -30,12 +30,12 @@ enum {
     STOP_REPLICA_MS = 2500, /* what of it operations in flight may take */
     STOP_ANSWERS_MS = 1000, /* and then their answers, on their way to slow clients */
     STOP_POLL_MS = 5,
-    LOG_WRITER_PAUSE_MS = 100, /* until lines that wait are tried again */
-    LOG_WRITER_LEAVE_MS = 250, /* what they get at the end */
-    SLOW_TURN_MS = 5,          /* a turn of the loop that took as long is worth a line at debug, … */
-    STALL_MS = 250,            /* … and this long a warning: elections are near */
-    STALL_PAUSE_MS = 1000,     /* at most one in this time */
-    OTHER_FILES = 256,         /* what the log, snapshots and the streams of the members may need at once */
+    LOG_WRITER_DELAY_MS = 100,        /* until lines that wait are tried again */
+    LOG_WRITER_LEAVE_MS = 250,        /* what they get at the end */
+    SLOW_TURN_MS = 5,                 /* a turn of the loop that took as long is worth a line at debug, … */
+    STALL_MS = 250,                   /* … and this long a warning: elections are near */
+    STALL_WARNING_INTERVAL_MS = 1000, /* at most one in this time */
+    OTHER_FILES = 256,                /* what the log, snapshots and the streams of the members may need at once */
     OPEN_FILES = LIMIT_CONNECTIONS + OTHER_FILES,
 };
 
@@ -96,7 +96,7 @@ void node_replica_failed(void *arg, enum replica_exit code, const char *sentence
 static void log_writer_waits(void *arg)
 {
     const struct node *node = arg;
-    loop_timer_start(&node->loop, node->log_writer_timer, LOG_WRITER_PAUSE_MS);
+    loop_timer_start(&node->loop, node->log_writer_timer, LOG_WRITER_DELAY_MS);
 }
 
 static void log_writer_timer_fired(void *arg)
@@ -119,7 +119,7 @@ static void turn_ended(void *arg, const struct loop_uv_turn *turn)
         return;
     }
     uint64_t now_ms = loop_mono_ms(&node->loop);
-    bool is_stall = turn->wall_ns / 1000000u >= STALL_MS && now_ms - node->stall_said_ms >= STALL_PAUSE_MS;
+    bool is_stall = turn->wall_ns / 1000000u >= STALL_MS && now_ms - node->stall_said_ms >= STALL_WARNING_INTERVAL_MS;
     if (is_stall) {
         node->stall_said_ms = now_ms;
     }

@@ -18,8 +18,8 @@
 enum {
     JOIN_CONNECT_MS = 3000,
     JOIN_ANSWER_MS = 15000,
-    JOIN_PAUSE_MS = 250, /* after a round without an answer; it doubles … */
-    JOIN_PAUSE_MAX_MS = 4000,
+    JOIN_BACKOFF_MS = 250, /* after a round without an answer; it doubles … */
+    JOIN_BACKOFF_MAX_MS = 4000,
     JOIN_ANSWER_BYTES = 256 * 1024,
     JOIN_SECRET_BYTES = 4096,
 };
@@ -165,12 +165,12 @@ static void ask_until_answered(struct node *node, const struct replica_member *s
     struct buffer body;
     buffer_init(&body);
     api_render_join(&join, &body);
-    unsigned pause_ms = JOIN_PAUSE_MS;
+    unsigned backoff_ms = JOIN_BACKOFF_MS;
     while (!ask_all(node, credentials, &body, joined)) {
         /* This may last, and a service manager would end a start that does. */
         notify_manager("READY=1\nSTATUS=has not joined yet: retrying %s", node->options->join);
-        (void)usleep(pause_ms * 1000u);
-        pause_ms = 2 * pause_ms < JOIN_PAUSE_MAX_MS ? 2 * pause_ms : JOIN_PAUSE_MAX_MS;
+        (void)usleep(backoff_ms * 1000u);
+        backoff_ms = 2 * backoff_ms < JOIN_BACKOFF_MAX_MS ? 2 * backoff_ms : JOIN_BACKOFF_MAX_MS;
         struct error_text why;
         if (secret != NULL && credentials_read(secret, credentials, &why) != ERROR_NONE) { /* it may just be replaced */
             log_warning(&node->log, "using the previous token", LOG_TEXT("reason", why.text));

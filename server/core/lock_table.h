@@ -139,7 +139,7 @@ struct probe {
     uint64_t free_slots;    /* DONE: so many grants could follow one another now, by slots and group */
     bool is_repeat;         /* DONE: of a key whose grant lives; it takes no slot */
     bool is_full;           /* LOCK_HELD: every slot is taken, so that nobody else would be granted one either */
-    bool is_own_pause;      /* TURN_PAUSE: it holds back only this member, and not the whole job */
+    bool is_own_turn_pause; /* TURN_PAUSE: it holds back only this member, and not the whole job */
     /* So many grants could follow one another in the whole job, by `parallel`, group and pauses. UINT64_MAX: it is not rolling. */
     uint64_t free_job_slots;
     struct slice group; /* in force; absent: none; valid until the table's next change */

@@ -8,7 +8,7 @@
 enum {
     CATCH_UP_BYTES = 256 * 1024, /* rendered in one turn for all who catch up */
     TURN_LOOKS = 8192,           /* events that are looked at in one turn, for these, and for those who are live */
-    PAUSE_MAX_MS = 100,
+    REST_MAX_MS = 100,
 };
 _Static_assert(LIMIT_STREAM_BYTES / 2 + 2 * LIMIT_EVENT_PORTION_BYTES <= LIMIT_STREAM_BYTES,
                "one that has room for a portion isn't cut by it");
@@ -121,16 +121,16 @@ static void round_end(struct subscribers *subscribers)
     uint64_t took_ms = loop_mono_ms(subscribers->options.loop) - subscribers->round_began_ms;
     subscribers->is_round = false;
     if (took_ms > 0 && subscribers->n > LIMIT_EVENT_TURN_READERS) {
-        subscribers->is_paused = true;
-        loop_timer_start(subscribers->options.loop, subscribers->pause_timer,
-                         took_ms < PAUSE_MAX_MS ? took_ms : PAUSE_MAX_MS);
+        subscribers->is_resting = true;
+        loop_timer_start(subscribers->options.loop, subscribers->rest_timer,
+                         took_ms < REST_MAX_MS ? took_ms : REST_MAX_MS);
     }
 }
 
-void fanout_pause_over(void *arg)
+void fanout_rest_over(void *arg)
 {
     struct subscribers *subscribers = arg;
-    subscribers->is_paused = false;
+    subscribers->is_resting = false;
     subscribers_wake(subscribers);
 }
 
@@ -244,14 +244,14 @@ void fanout_turn(struct post *post)
     if (subscribers->n == 0) {
         return;
     }
-    if (!subscribers->is_round && !subscribers->is_paused && round_is_due(subscribers)) {
+    if (!subscribers->is_round && !subscribers->is_resting && round_is_due(subscribers)) {
         round_begin(subscribers);
     }
     if (subscribers->is_round) {
         round_go_on(subscribers);
     }
     bool more = !subscribers->is_skipped && catch_up(subscribers);
-    if (more || subscribers->is_round || (round_is_due(subscribers) && !subscribers->is_paused)) {
+    if (more || subscribers->is_round || (round_is_due(subscribers) && !subscribers->is_resting)) {
         loop_post(subscribers->options.loop, &subscribers->turn);
     }
 }

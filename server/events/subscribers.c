@@ -19,7 +19,7 @@ struct subscribers *subscribers_open(const struct subscribers_options *options)
     subscribers->options = *options;
     subscribers->ring = event_ring_open();
     subscribers->turn = (struct post){.run = fanout_turn, .data = subscribers};
-    subscribers->pause_timer = loop_timer_open(options->loop, fanout_pause_over, subscribers);
+    subscribers->rest_timer = loop_timer_open(options->loop, fanout_rest_over, subscribers);
     subscribers->comment_timer = loop_timer_open(options->loop, comment_timer_fired, subscribers);
     TAILQ_INIT(&subscribers->live);
     TAILQ_INIT(&subscribers->behind);
@@ -30,7 +30,7 @@ void subscribers_close(struct subscribers *subscribers)
 {
     CHECK(subscribers->n == 0);
     loop_post_cancel(subscribers->options.loop, &subscribers->turn);
-    loop_timer_close(subscribers->options.loop, subscribers->pause_timer);
+    loop_timer_close(subscribers->options.loop, subscribers->rest_timer);
     loop_timer_close(subscribers->options.loop, subscribers->comment_timer);
     event_ring_close(subscribers->ring);
     event_batch_close(&subscribers->batch);
@@ -235,8 +235,8 @@ static void subscriber_closed(void *arg)
     free(subscriber);
     if (subscribers->n == 0) {
         loop_timer_stop(subscribers->options.loop, subscribers->comment_timer);
-        loop_timer_stop(subscribers->options.loop, subscribers->pause_timer);
-        subscribers->is_paused = false;
+        loop_timer_stop(subscribers->options.loop, subscribers->rest_timer);
+        subscribers->is_resting = false;
         subscribers->is_round = false;
     }
 }

@@ -5,7 +5,7 @@
  *
  * What is new is told to live readers in rounds. A round has one portion of text; it goes through the list of live readers,
  * some in each turn of the loop, and what happens meanwhile is the next round's. A round that took a while is followed by a
- * pause as long: a crowd of readers costs the loop no more than half of its time, and gets more at once.
+ * rest as long: a crowd of readers costs the loop no more than half of its time, and gets more at once.
  *
  * `told` is the place behind the newest round's portion. A reader's own place may be further on: it was added, or caught up,
  * in the middle of a round, and gets nothing twice.
@@ -59,12 +59,12 @@ struct subscribers {
     uint64_t round;
     uint64_t round_began_ms;
     bool is_round;   /* one is under way: those that are first in `live` haven't had their part */
-    bool is_paused;  /* until pause_timer fires */
+    bool is_resting; /* until rest_timer fires */
     bool is_skipped; /* every reader is to be told `reset` */
     bool is_burst;   /* this round's portion wasn't all that there was to tell … */
     bool was_burst;  /* … or the one's before */
     struct post turn;
-    struct timer *pause_timer;
+    struct timer *rest_timer;
     struct timer *comment_timer;
     struct event_batch batch;          /* of the round */
     struct event_batch aside;          /* what isn't in the log: for the next round */
@@ -87,6 +87,6 @@ void subscriber_remove(struct subscriber *subscriber);
 /* ---- fanout.c ---- */
 
 void fanout_turn(struct post *post);
-void fanout_pause_over(void *subscribers);
+void fanout_rest_over(void *subscribers);
 
 #endif

@@ -9,17 +9,17 @@
 #include "http/server.h"
 
 /* Out of descriptors: how long until accepting is tried again, and until the log is told again. */
-#define ACCEPT_PAUSE_MS 100u
-#define ACCEPT_SAY_MS   1000u
+#define ACCEPT_BACKOFF_MS 100u
+#define ACCEPT_SAY_MS     1000u
 /* In compatibility mode: how long clients of HTTPS may take until their first request when others wait to be accepted. */
-#define GREETING_MS     1000u
+#define GREETING_MS       1000u
 /* How often a server without room looks for a connection to evict. */
-#define EVICT_LOOK_MS   5u
+#define EVICT_LOOK_MS     5u
 /* A storm begins when so many clients wait to be accepted at once, and lasts until that hasn't happened for STORM_MS. Meanwhile the
  * server accepts every GATHER_MS. */
-#define STORM_ARRIVALS  16u
-#define STORM_MS        500u
-#define GATHER_MS       4u
+#define STORM_ARRIVALS    16u
+#define STORM_MS          500u
+#define GATHER_MS         4u
 
 static void listening_ready(uv_poll_t *poll, int status, int events)
 {
@@ -41,18 +41,18 @@ void server_watch_listening(struct http_server *server)
     if (server->listen_fd < 0) {
         return;
     }
-    if (server->accept_paused || (server_is_full(server) && server->options.reserve == 0)) {
+    if (server->accept_suspended || (server_is_full(server) && server->options.reserve == 0)) {
         CHECK(uv_poll_stop(&server->listening) == 0);
     } else if (!uv_is_active((uv_handle_t *)&server->listening)) {
         CHECK(uv_poll_start(&server->listening, UV_READABLE, listening_ready) == 0);
     }
 }
 
-static void server_pause_accepting(struct http_server *server, int failure)
+static void server_suspend_accepting(struct http_server *server, int failure)
 {
     uint64_t now_ms = server_now_ms(server);
-    server->accept_paused = true;
-    server->accept_resume_ms = now_ms + ACCEPT_PAUSE_MS;
+    server->accept_suspended = true;
+    server->accept_resume_ms = now_ms + ACCEPT_BACKOFF_MS;
     if (server->accept_said_ms == 0 || now_ms - server->accept_said_ms >= ACCEPT_SAY_MS) {
         server->accept_said_ms = now_ms;
         log_warning(server->options.log, "connections are not accepted", LOG_TEXT("reason", strerror(failure)),
@@ -115,7 +115,7 @@ static bool server_accept_one(struct http_server *server, struct arrivals *arriv
     case ENFILE:
     case ENOBUFS:
     case ENOMEM:
-        server_pause_accepting(server, errno);
+        server_suspend_accepting(server, errno);
         if (server->options.reserve > 0) {
             (void)server_make_room(server, LIMIT_HTTP_ACCEPTS);
         }
@@ -136,7 +136,7 @@ static bool server_make_room_for_handshake(struct http_server *server)
 
 static void server_accept_again_in(struct http_server *server, uint64_t delay_ms)
 {
-    server->accept_paused = true;
+    server->accept_suspended = true;
     server->accept_resume_ms = server_now_ms(server) + delay_ms;
 }
 
@@ -147,21 +147,21 @@ static void server_gather_in_storm(struct http_server *server, size_t n_arrivals
     if (n_arrivals >= STORM_ARRIVALS) {
         server->storm_end_ms = now_ms + STORM_MS;
     }
-    if (n_arrivals > 0 && !server->acceptable && !server->accept_paused && now_ms < server->storm_end_ms) {
+    if (n_arrivals > 0 && !server->acceptable && !server->accept_suspended && now_ms < server->storm_end_ms) {
         server_accept_again_in(server, GATHER_MS);
     }
 }
 
 void server_accept(struct http_server *server)
 {
-    if (server->accept_paused && server_now_ms(server) >= server->accept_resume_ms) {
-        server->accept_paused = false;
+    if (server->accept_suspended && server_now_ms(server) >= server->accept_resume_ms) {
+        server->accept_suspended = false;
         server->acceptable = true;
     }
     const unsigned most = server->certificate == NULL ? LIMIT_HTTP_ACCEPTS : LIMIT_HTTP_GREETINGS;
     struct arrivals arrivals;
     arrivals.n = 0;
-    for (unsigned i = 0; server->acceptable && !server->accept_paused && i < most; i++) {
+    for (unsigned i = 0; server->acceptable && !server->accept_suspended && i < most; i++) {
         if (server_is_full(server)) {
             if (server->options.reserve > 0 && !server_make_room(server, most)) {
                 server_accept_again_in(server, EVICT_LOOK_MS);
@@ -183,8 +183,8 @@ void server_stop_listening(struct http_server *server)
 {
     /* Those who were connected by the kernel already are taken: closing the socket would reset them. */
     server->acceptable = true;
-    server->accept_paused = false;
-    while (server->acceptable && !server->accept_paused && !server_is_full(server)) {
+    server->accept_suspended = false;
+    while (server->acceptable && !server->accept_suspended && !server_is_full(server)) {
         struct arrivals arrivals = {.n = 0};
         (void)server_accept_one(server, &arrivals);
         server_welcome(server, &arrivals);
@@ -193,5 +193,5 @@ void server_stop_listening(struct http_server *server)
     (void)close(server->listen_fd);
     server->listen_fd = -1;
     server->acceptable = false;
-    server->accept_paused = false;
+    server->accept_suspended = false;
 }

@@ -30,12 +30,12 @@ struct http_server {
     bool is_compat;                     /* documented behaviour of MHD only */
     bool cuts_target_at_zero;           /* a defect of MHD before 1.0 */
     uint16_t port;
-    bool wanted;        /* something happened since the last run of MHD */
-    bool running;       /* inside that run */
-    bool has_completed; /* that run has ended an exchange */
-    bool hung_up;       /* the descriptor for hang-ups and first bytes is readable */
-    bool acceptable;    /* the listening socket is readable */
-    bool accept_paused; /* until accept_resume_ms */
+    bool wanted;           /* something happened since the last run of MHD */
+    bool running;          /* inside that run */
+    bool has_completed;    /* that run has ended an exchange */
+    bool hung_up;          /* the descriptor for hang-ups and first bytes is readable */
+    bool acceptable;       /* the listening socket is readable */
+    bool accept_suspended; /* until accept_resume_ms */
     bool quiesced;
     uint64_t event_ms; /* when it was last woken by anything but its timer */
     uint64_t accept_resume_ms;

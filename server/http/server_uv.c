@@ -46,7 +46,7 @@ static uint64_t server_time_left_ms(const struct http_server *server)
             earliest = first->deadline_ms;
         }
     }
-    if (server->accept_paused && server->accept_resume_ms < earliest) {
+    if (server->accept_suspended && server->accept_resume_ms < earliest) {
         earliest = server->accept_resume_ms;
     }
     earliest = server->watch_resume_ms < earliest ? server->watch_resume_ms : earliest;

@@ -14,15 +14,15 @@
 
 #include "peer/network.h"
 
-#define NETWORK_READ_BYTES      (256u * 1024u)
-#define NETWORK_DIAL_MS         2000u
-#define NETWORK_USER_TIMEOUT_MS 3000u        /* unacknowledged for this long: the connection ends as TIMED_OUT */
-#define NETWORK_NOT_SENT_BYTES  (128 * 1024) /* taken by the kernel, and not even sent once */
-#define NETWORK_BACKLOG         256
-#define NETWORK_ACCEPTS         64u  /* in one loop turn; the rest waits for the next */
-#define NETWORK_ACCEPT_PAUSE_MS 100u /* after accept failed for want of descriptors or memory */
-#define NETWORK_LISTEN_SOCKETS  8u   /* addresses of one listening name; more are ignored */
-#define NETWORK_WRITE_FAILED_MS 100u /* for the reading side to deliver what came and report the end itself */
+#define NETWORK_READ_BYTES        (256u * 1024u)
+#define NETWORK_DIAL_MS           2000u
+#define NETWORK_USER_TIMEOUT_MS   3000u        /* unacknowledged for this long: the connection ends as TIMED_OUT */
+#define NETWORK_NOT_SENT_BYTES    (128 * 1024) /* taken by the kernel, and not even sent once */
+#define NETWORK_BACKLOG           256
+#define NETWORK_ACCEPTS           64u  /* in one loop turn; the rest waits for the next */
+#define NETWORK_ACCEPT_BACKOFF_MS 100u /* after accept failed for want of descriptors or memory */
+#define NETWORK_LISTEN_SOCKETS    8u   /* addresses of one listening name; more are ignored */
+#define NETWORK_WRITE_FAILED_MS   100u /* for the reading side to deliver what came and report the end itself */
 
 struct network_uv {
     uv_loop_t *loop;

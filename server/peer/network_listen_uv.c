@@ -1,5 +1,5 @@
 /* From a listening name to accepted connections. The sockets are ours and libuv only polls them, because libuv 1.44's own
- * accept loop spins while the process is out of descriptors. Then we pause instead: the connections wait in the backlog. */
+ * accept loop spins while the process is out of descriptors. Then we back off instead: the connections wait in the backlog. */
 #include <errno.h>
 #include <netdb.h>
 #include <stdio.h>
@@ -25,7 +25,7 @@ struct listener {
     uint16_t port;
     bool closing;
     unsigned held; /* handles that libuv has */
-    uv_timer_t pause;
+    uv_timer_t backoff;
     struct listening_socket sockets[NETWORK_LISTEN_SOCKETS];
     unsigned n_sockets;
 };
@@ -75,17 +75,17 @@ static void listener_watch(struct listener *listener)
     }
 }
 
-static void pause_over(uv_timer_t *timer)
+static void backoff_over(uv_timer_t *timer)
 {
     listener_watch(timer->data);
 }
 
-static void listener_pause(struct listener *listener)
+static void listener_back_off(struct listener *listener)
 {
     for (unsigned i = 0; i < listener->n_sockets; i++) {
         CHECK(uv_poll_stop(&listener->sockets[i].poll) == 0);
     }
-    CHECK(uv_timer_start(&listener->pause, pause_over, NETWORK_ACCEPT_PAUSE_MS, 0) == 0);
+    CHECK(uv_timer_start(&listener->backoff, backoff_over, NETWORK_ACCEPT_BACKOFF_MS, 0) == 0);
 }
 
 static void socket_readable(uv_poll_t *poll, int status, int events)
@@ -103,7 +103,7 @@ static void socket_readable(uv_poll_t *poll, int status, int events)
         } else if (errno == EAGAIN || errno == EWOULDBLOCK) {
             return;
         } else if (errno == EMFILE || errno == ENFILE || errno == ENOBUFS || errno == ENOMEM) {
-            listener_pause(listener);
+            listener_back_off(listener);
             return;
         } /* else: that one connection is gone */
     }
@@ -126,7 +126,7 @@ static void poll_closed(uv_handle_t *handle)
     listener_let_go(socket->listener);
 }
 
-static void pause_closed(uv_handle_t *handle)
+static void backoff_closed(uv_handle_t *handle)
 {
     listener_let_go(handle->data);
 }
@@ -138,7 +138,7 @@ void network_uv_listener_close(struct listener *listener)
         uv_close((uv_handle_t *)&listener->sockets[i].poll, poll_closed);
         (void)close(listener->sockets[i].fd); /* uv_close has taken it out of epoll */
     }
-    uv_close((uv_handle_t *)&listener->pause, pause_closed);
+    uv_close((uv_handle_t *)&listener->backoff, backoff_closed);
 }
 
 uint16_t network_uv_listener_port(const struct listener *listener)
@@ -231,8 +231,8 @@ static struct listener *listener_new(struct network_uv *network, uint16_t port)
     listener->network = network;
     listener->port = port;
     network->open++;
-    CHECK(uv_timer_init(network->loop, &listener->pause) == 0);
-    listener->pause.data = listener;
+    CHECK(uv_timer_init(network->loop, &listener->backoff) == 0);
+    listener->backoff.data = listener;
     listener->held = 1;
     return listener;
 }

@@ -14,7 +14,7 @@ void request_acquire_batch(struct request *request);
 void acquire_batch_keep_result(struct request *item, struct slice body);
 void acquire_batch_note_failure(const struct request *item, enum operation_status status); /* it wasn't applied */
 void acquire_batch_end_item(struct request *item);                                         /* may free it */
-/* request_is_stale, asked only for the first item: after a pause it costs system calls. */
+/* request_is_stale, asked only for the first item: after a stall it costs system calls. */
 bool acquire_batch_is_stale(const struct request *item);
 /* True once the results so far exceed LIMIT_BATCH_RESPONSE_BYTES. */
 bool acquire_batch_is_large(const struct request *item);

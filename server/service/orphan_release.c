@@ -10,7 +10,7 @@
 #include "service/service_private.h"
 
 enum {
-    GIVE_BACK_PAUSE_MS = 500,
+    GIVE_BACK_DELAY_MS = 500,
     GIVE_BACK_UNKNOWN_MS = 600000, /* how long it is asked whether there is a grant, at most, and at most its TTL */
 };
 
@@ -100,7 +100,7 @@ static void orphan_release_done(struct operation *operation, enum operation_stat
         return;
     }
     if (service->give_backs == NULL) {
-        loop_timer_start(service->options.loop, service->orphan_release_timer, GIVE_BACK_PAUSE_MS);
+        loop_timer_start(service->options.loop, service->orphan_release_timer, GIVE_BACK_DELAY_MS);
     }
     request->next = service->give_backs;
     service->give_backs = request;

@@ -283,7 +283,7 @@ void service_note_turn(struct service *service, uint64_t wall_ns)
 {
     metrics_count_turn(service->metrics, wall_ns);
     uint64_t now_ms = loop_mono_ms(service->options.loop);
-    loop_pauses_note_turn(&service->pauses, now_ms);
+    loop_stalls_note_turn(&service->stalls, now_ms);
     firing_log_flush(&service->firing_log, service->options.log, now_ms);
     agent_log_flush(&service->agent_log, service->options.log, now_ms);
     if (wall_ns > HEALTH_STALL_MS * UINT64_C(1000000)) {

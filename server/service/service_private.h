@@ -65,7 +65,7 @@ struct service {
     uint64_t stall_seen_ms;
     struct timer *health_timer;
     size_t n_announced_problems; /* that this node had at its last report */
-    struct loop_pauses pauses;
+    struct loop_stalls stalls;
     struct metrics *metrics;
     struct subscribers *subscribers;
     struct backup *backup; /* the one that is being read; NULL: none */

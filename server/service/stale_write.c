@@ -4,28 +4,28 @@ enum {
     /* Below this age a closed connection means nothing: some clients close their sending half right after the request. */
     WAITED_MS = 100,
     OVERDUE_MS = 5000, /* the client is assumed gone: a close can be lost on the way */
-    BACKLOG_MS = 5000, /* time allowed for reading what piled up during a pause */
+    BACKLOG_MS = 5000, /* time allowed for reading what piled up during a stall */
 };
 
-static bool was_absent(const struct loop_pauses *pauses, uint64_t now_ms)
+static bool was_absent(const struct loop_stalls *stalls, uint64_t now_ms)
 {
-    return pauses->turn_ms != 0 && now_ms - pauses->turn_ms >= WAITED_MS; /* an idle loop wakes for every Raft tick */
+    return stalls->turn_ms != 0 && now_ms - stalls->turn_ms >= WAITED_MS; /* an idle loop wakes for every Raft tick */
 }
 
-void loop_pauses_note_turn(struct loop_pauses *pauses, uint64_t now_ms)
+void loop_stalls_note_turn(struct loop_stalls *stalls, uint64_t now_ms)
 {
-    if (was_absent(pauses, now_ms)) {
-        pauses->resumed_ms = now_ms;
+    if (was_absent(stalls, now_ms)) {
+        stalls->resumed_ms = now_ms;
     }
-    pauses->turn_ms = now_ms;
+    stalls->turn_ms = now_ms;
 }
 
-static uint64_t since_pause_ms(const struct loop_pauses *pauses, uint64_t now_ms)
+static uint64_t since_stall_ms(const struct loop_stalls *stalls, uint64_t now_ms)
 {
-    if (was_absent(pauses, now_ms)) {
+    if (was_absent(stalls, now_ms)) {
         return 0;
     }
-    return pauses->resumed_ms == 0 ? UINT64_MAX : now_ms - pauses->resumed_ms;
+    return stalls->resumed_ms == 0 ? UINT64_MAX : now_ms - stalls->resumed_ms;
 }
 
 bool stale_write_can_undo(const struct command *command)
@@ -50,19 +50,19 @@ bool stale_write_is_abandoned(const struct exchange *exchange)
     return exchange_age_ms(exchange) >= WAITED_MS && exchange_is_gone(exchange);
 }
 
-bool stale_write_on_arrival(const struct loop_pauses *pauses, uint64_t now_ms, const struct command *command,
+bool stale_write_on_arrival(const struct loop_stalls *stalls, uint64_t now_ms, const struct command *command,
                             const struct exchange *exchange)
 {
     /* A late acquire undoes nothing, but would hold its lock for nobody until the TTL expires. One without a client's key
      * is covered by orphan_release.c. */
     bool is_keyed_acquire = command->kind == COMMAND_ACQUIRE && slice_is_present(command->acquire.idempotency_key);
     bool can_undo = stale_write_can_undo(command);
-    uint64_t since_ms = since_pause_ms(pauses, now_ms);
+    uint64_t since_ms = since_stall_ms(stalls, now_ms);
     bool was_deferred = exchange_deferred_ms(exchange) >= WAITED_MS;
     if ((since_ms >= BACKLOG_MS && !was_deferred) || !(can_undo || is_keyed_acquire)) {
         return false;
     }
-    /* The kernel's age counts from the last bytes, and TLS sends some when it closes. So right after a pause the age is not
+    /* The kernel's age counts from the last bytes, and TLS sends some when it closes. So right after a stall the age is not
      * trusted to be small. */
     uint64_t age_ms = exchange_age_ms(exchange);
     bool has_waited = age_ms >= WAITED_MS || since_ms < WAITED_MS || was_deferred;

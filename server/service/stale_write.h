@@ -1,6 +1,6 @@
 /* stale_write: recognizes a write that was delayed in this node and abandoned by its client.
  *
- * A request can wait in the socket buffer of a paused node, behind a burst, or in the queue of a node that has no leader, while its
+ * A request can wait in the socket buffer of a stalled node, behind a burst, or in the queue of a node that has no leader, while its
  * client retries elsewhere and goes on to later requests. Started afterwards, it would undo them: restore an old policy, lift a
  * newer freeze, or free the slot of a later holder. Renewals, releases and revocations that name a fencing token are
  * harmless in any order, and are never stale. */
@@ -14,17 +14,17 @@
 #include "http/http.h"
 
 /* When the event loop was last absent for long enough that a request may have waited in the kernel. */
-struct loop_pauses {
+struct loop_stalls {
     uint64_t turn_ms;    /* end of the last iteration; 0: none yet */
-    uint64_t resumed_ms; /* end of the last pause; 0: none yet */
+    uint64_t resumed_ms; /* end of the last stall; 0: none yet */
 };
 
-void loop_pauses_note_turn(struct loop_pauses *pauses, uint64_t now_ms);
+void loop_stalls_note_turn(struct loop_stalls *stalls, uint64_t now_ms);
 
 /* Whether the command would undo its successors if it were applied after them. */
 bool stale_write_can_undo(const struct command *command);
-/* Whether a request that was just read is to be dropped. Makes system calls only after a pause or a long deferral. */
-bool stale_write_on_arrival(const struct loop_pauses *pauses, uint64_t now_ms, const struct command *command,
+/* Whether a request that was just read is to be dropped. Makes system calls only after a stall or a long deferral. */
+bool stale_write_on_arrival(const struct loop_stalls *stalls, uint64_t now_ms, const struct command *command,
                             const struct exchange *exchange);
 /* Whether the request has waited here and its client has closed the connection. One or two system calls. */
 bool stale_write_is_abandoned(const struct exchange *exchange);

@@ -463,7 +463,7 @@ static void request_submit(struct request *request, uint64_t wait_ms)
 bool request_is_stale(const struct request *request)
 {
     const struct service *service = request->service;
-    return stale_write_on_arrival(&service->pauses, loop_mono_ms(service->options.loop), &request->parsed.command,
+    return stale_write_on_arrival(&service->stalls, loop_mono_ms(service->options.loop), &request->parsed.command,
                                   request->exchange);
 }
 

@@ -14,7 +14,7 @@
 #include "tools/printer.h"
 #include "tools/tools.h"
 
-enum { ENTRIES_SHOWN = 20, LOOKS = 10, LOOK_PAUSE_MS = 100 };
+enum { ENTRIES_SHOWN = 20, LOOKS = 10, LOOK_DELAY_MS = 100 };
 
 struct look {
     struct storage *storage; /* NULL: not even the identity could be read */
@@ -67,12 +67,12 @@ static void look_end(struct look *look)
 static void look_until_sure(struct look *look, const struct tool_world *world, const struct disk *disk)
 {
     struct error_text before = {{0}};
-    const struct timespec pause = {.tv_nsec = LOOK_PAUSE_MS * 1000000L};
+    const struct timespec delay = {.tv_nsec = LOOK_DELAY_MS * 1000000L};
     look_begin(look, world, disk);
     for (int i = 1; i < LOOKS && look->error != ERROR_NONE && strcmp(look->text.text, before.text) != 0; i++) {
         before = look->text;
         look_end(look);
-        (void)nanosleep(&pause, NULL);
+        (void)nanosleep(&delay, NULL);
         look_begin(look, world, disk);
     }
 }

@@ -168,7 +168,7 @@ void declarations_replace(struct sync *sync, const char *holder, json_t *timetab
         list_append(sync, timetables, true);
         list_append(sync, timetables, false);
     }
-    declarations->paused_until_ms = 0;
+    declarations->backoff_until_ms = 0;
     declarations->failures = 0;
     state_save(sync, holder, timetables);
 }
@@ -245,7 +245,7 @@ static void clear_failures(struct declarations *declarations)
     declarations->blocked_by = 0;
 }
 
-static void pause_unavailable(struct sync *sync, const struct baton_result *result)
+static void back_off_unavailable(struct sync *sync, const struct baton_result *result)
 {
     struct declarations *declarations = &sync->declarations;
     if (atomic_load(&sync->client->stopping)) { /* a reload or the end broke it off */
@@ -255,21 +255,21 @@ static void pause_unavailable(struct sync *sync, const struct baton_result *resu
     result_clean(notice.text, sizeof notice.text, result->text);
     memcpy(notice.endpoint_error, result->endpoint_error, sizeof notice.endpoint_error);
     sync_notify(sync, &notice);
-    uint64_t pause_ms = (uint64_t)RETRY_FIRST_MS << (declarations->failures < 4 ? declarations->failures : 4);
+    uint64_t backoff_ms = (uint64_t)RETRY_FIRST_MS << (declarations->failures < 4 ? declarations->failures : 4);
     declarations->failures++;
     declarations->doubted_until_ms = clock_boot_ms() + DELAYED_MS;
-    declarations->paused_until_ms = clock_boot_ms() + result->remaining_ms + pause_ms / 2 + random_below(pause_ms);
+    declarations->backoff_until_ms = clock_boot_ms() + result->remaining_ms + backoff_ms / 2 + random_below(backoff_ms);
 }
 
 /* One warning for all jobs, which run without a timetable meanwhile. */
-static void pause_blocked(struct sync *sync, int cause, const char *text)
+static void back_off_blocked(struct sync *sync, int cause, const char *text)
 {
     struct declarations *declarations = &sync->declarations;
     if (declarations->blocked_by != cause) {
         sync_warn(sync, "timetables not declared", "", text);
     }
     declarations->blocked_by = cause;
-    declarations->paused_until_ms = clock_boot_ms() + BLOCKED_MS / 2 + random_below(BLOCKED_MS);
+    declarations->backoff_until_ms = clock_boot_ms() + BLOCKED_MS / 2 + random_below(BLOCKED_MS);
     for (size_t i = 0; i < declarations->count; i++) {
         /* An answer releases held firings, and only a service without a ledger never says which id a line has. */
         if (!declarations->list[i].is_answered && (cause == 404 || !declarations->list[i].has_legacy_id)) {
@@ -292,34 +292,34 @@ static bool is_only_ledger_down(struct sync *sync)
     return declarations->lone_failures >= LONE_FAILURES;
 }
 
-/* True if the request failed for a reason that concerns every schedule. All requests pause then. */
-static bool pause_if_general(struct sync *sync, const struct baton_result *result)
+/* True if the request failed for a reason that concerns every schedule. All requests back off then. */
+static bool back_off_if_general(struct sync *sync, const struct baton_result *result)
 {
     int status = result->http_status;
     if (status == 404 || status == 405) {
-        pause_blocked(sync, 404,
-                      "the service keeps no history: jobs run, but missed firings aren't recorded, and attempts are "
-                      "the policy's. Upgrade all of its nodes");
+        back_off_blocked(sync, 404,
+                         "the service keeps no history: jobs run, but missed firings aren't recorded, and attempts are "
+                         "the policy's. Upgrade all of its nodes");
     } else if (result->status == BATON_INVALID || status == 401 || status == 429) {
-        pause_blocked(sync, 401, result->text);
-        sync->declarations.paused_until_ms += result->remaining_ms;
+        back_off_blocked(sync, 401, result->text);
+        sync->declarations.backoff_until_ms += result->remaining_ms;
     } else if (result->status != BATON_UNAVAILABLE || status == 507) {
         return false;
     } else if (is_only_ledger_down(sync)) {
-        pause_blocked(sync, 404, result->text);
+        back_off_blocked(sync, 404, result->text);
     } else {
-        pause_unavailable(sync, result);
+        back_off_unavailable(sync, result);
     }
     return true;
 }
 
 /* ---- requests ---- */
 
-/* Before the declaration, which may change the expression and thereby drop open records. False: requests pause. */
+/* Before the declaration, which may change the expression and thereby drop open records. False: requests back off. */
 static bool read_history(struct sync *sync, const char *schedule)
 {
     struct baton_result result;
-    bool goes_on = history_read(sync, schedule, &result) == BATON_OK || !pause_if_general(sync, &result);
+    bool goes_on = history_read(sync, schedule, &result) == BATON_OK || !back_off_if_general(sync, &result);
     if (goes_on) {
         (void)json_object_set_new(sync->declarations.resumed, schedule, json_true());
     }
@@ -451,7 +451,7 @@ static void declare(struct sync *sync, struct declaration *declaration)
     if (is_accepted && is_own_conflict(sync, timetable)) {
         is_accepted = put_timetable(sync, path, declaration, &timetable, &result);
     }
-    if (is_accepted || acquire_awaits_upgrade(declaration->body, &result) || !pause_if_general(sync, &result)) {
+    if (is_accepted || acquire_awaits_upgrade(declaration->body, &result) || !back_off_if_general(sync, &result)) {
         clear_failures(&sync->declarations);
         if (is_accepted) {
             take_timetable(sync, declaration, timetable);
@@ -489,7 +489,7 @@ static void withdraw_first(struct sync *sync)
     struct baton_result result;
     delete_timetable(sync, pair, &result);
     if (result.status != BATON_OK && result.http_status != 404) {
-        if (pause_if_general(sync, &result)) {
+        if (back_off_if_general(sync, &result)) {
             return;
         }
         sync_warn(sync, "timetable not withdrawn", schedule, result.text);
@@ -512,9 +512,9 @@ static bool look_up_legacy_ids(struct sync *sync)
     /* First, since an event may ask for the next look-up while this one is under way. */
     declarations->needs_lookup = false;
     if (legacy_look_up(sync, &result) > 0) {
-        declarations->paused_until_ms = clock_boot_ms() + BLOCKED_MS;
+        declarations->backoff_until_ms = clock_boot_ms() + BLOCKED_MS;
         declarations->needs_lookup = true;
-    } else if (result.status != BATON_OK && pause_if_general(sync, &result)) {
+    } else if (result.status != BATON_OK && back_off_if_general(sync, &result)) {
         declarations->needs_lookup = true;
     }
     return !declarations->needs_lookup;
@@ -525,8 +525,8 @@ uint64_t declarations_work(struct sync *sync)
     struct declarations *declarations = &sync->declarations;
     uint64_t now_ms = clock_boot_ms();
     uint64_t due_ms = SYNC_NEVER;
-    if (now_ms < declarations->paused_until_ms) {
-        return declarations->paused_until_ms;
+    if (now_ms < declarations->backoff_until_ms) {
+        return declarations->backoff_until_ms;
     }
     if (json_array_size(declarations->doubted) > 0) {
         due_ms = declarations->doubted_until_ms;

@@ -127,7 +127,7 @@ static void stream_open(struct sync *sync)
 }
 
 /* For a stream that has ended. */
-static uint64_t stream_pause_ms(struct sync *sync)
+static uint64_t stream_backoff_ms(struct sync *sync)
 {
     struct feed *feed = &sync->feed;
     json_t *problem = response_take_json(&feed->stream);
@@ -149,7 +149,7 @@ static void stream_tend(struct sync *sync)
         return;
     }
     feed->failures = clock_boot_ms() - feed->opened_ms > LASTING_MS ? 0 : feed->failures;
-    feed->open_ms = clock_boot_ms() + stream_pause_ms(sync);
+    feed->open_ms = clock_boot_ms() + stream_backoff_ms(sync);
     feed->failures++;
     uint64_t poll_ms = in_about_ms(POLL_MS);
     feed->poll_ms = poll_ms < feed->poll_ms ? poll_ms : feed->poll_ms;

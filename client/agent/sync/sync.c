@@ -72,7 +72,8 @@ static uint64_t work(struct sync *sync)
     }
     uint64_t declare_ms = declarations_work(sync);
     uint64_t feed_ms = feed_work(sync);
-    declare_ms = sync->declarations.needs_lookup ? sync->declarations.paused_until_ms : declare_ms; /* after an event */
+    declare_ms =
+        sync->declarations.needs_lookup ? sync->declarations.backoff_until_ms : declare_ms; /* after an event */
     return MIN(orphans_ms, MIN(declare_ms, feed_ms));
 }
 

@@ -33,7 +33,7 @@ struct declarations {
     bool needs_lookup;         /* of those, before any other request */
     json_t *doubted;           /* schedules that were withdrawn just after an outage */
     uint64_t doubted_until_ms; /* then they are withdrawn again */
-    uint64_t paused_until_ms;
+    uint64_t backoff_until_ms;
     uint64_t save_due_ms;   /* SYNC_NEVER unless the last write of the state file has failed */
     unsigned failures;      /* requests without an answer, in a row */
     unsigned lone_failures; /* of those, the last ones during which the service served locks */

@@ -42,8 +42,8 @@ static void say(struct sync *sync, const char *text)
     }
 }
 
-/* Longer if the service or Kubernetes has asked for that since the last pause. */
-static void pause_ms(struct sync *sync, uint64_t ms)
+/* Longer if the service or Kubernetes has asked for that since the last sleep. */
+static void sleep_ms(struct sync *sync, uint64_t ms)
 {
     ms = MAX(ms, MAX(sync->retry_after_ms, sync->set.retry_after_ms));
     sync->retry_after_ms = sync->set.retry_after_ms = 0;
@@ -162,13 +162,13 @@ static int stop_pod(struct sync *sync, int ordinal)
         if (sync->set.is_denied || failures == READ_ATTEMPTS || throttled_ms > THROTTLED_MOST_MS) {
             return EXIT_UNAVAILABLE;
         }
-        pause_ms(sync, BUSY_MS);
+        sleep_ms(sync, BUSY_MS);
     }
     if (sync->set.replicas == 0 || ordinal < sync->set.replicas) {
         return EXIT_DONE;
     }
     while (sync_once(sync) != SYNC_DONE) {
-        pause_ms(sync, BUSY_MS);
+        sleep_ms(sync, BUSY_MS);
     }
     return EXIT_DONE;
 }
@@ -183,7 +183,7 @@ static _Noreturn void follow(struct sync *sync)
 {
     (void)signal(SIGTERM, exit_at_once); /* PID 1 has no default action */
     for (;;) {
-        pause_ms(sync, sync_once(sync) == SYNC_SURPLUS ? BUSY_MS : IDLE_MS);
+        sleep_ms(sync, sync_once(sync) == SYNC_SURPLUS ? BUSY_MS : IDLE_MS);
     }
 }
 

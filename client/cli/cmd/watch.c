@@ -132,21 +132,21 @@ static bool follow(struct watch *watch, const char *path, bool was_connected)
         command_complain("connection lost, reconnecting: %s", status == BATON_OK ? "the node closed it" : result.text);
         watch->has_lost = true;
     }
-    client_pause(watch->request->client, deadline_now_ns() + result.remaining_ms * NS_PER_MS); /* Retry-After */
+    client_sleep_until(watch->request->client, deadline_now_ns() + result.remaining_ms * NS_PER_MS); /* Retry-After */
     return true;
 }
 
 /* Frees `path`. An answer that ends at once shouldn't be asked for again at once. */
 static void follow_all(struct watch *watch, char *path)
 {
-    enum { PAUSE_FIRST_MS = 100, PAUSE_MOST_MS = 2000 };
-    unsigned pause_ms = PAUSE_FIRST_MS;
+    enum { BACKOFF_FIRST_MS = 100, BACKOFF_MOST_MS = 2000 };
+    unsigned backoff_ms = BACKOFF_FIRST_MS;
     bool was_connected = false;
     while (follow(watch, path, was_connected)) {
         was_connected = true;
-        pause_ms = watch->is_connected ? PAUSE_FIRST_MS : pause_ms * 2;
-        pause_ms = pause_ms > PAUSE_MOST_MS ? PAUSE_MOST_MS : pause_ms;
-        (void)nanosleep(&(struct timespec){.tv_sec = pause_ms / 1000, .tv_nsec = pause_ms % 1000 * 1000000}, NULL);
+        backoff_ms = watch->is_connected ? BACKOFF_FIRST_MS : backoff_ms * 2;
+        backoff_ms = backoff_ms > BACKOFF_MOST_MS ? BACKOFF_MOST_MS : backoff_ms;
+        (void)nanosleep(&(struct timespec){.tv_sec = backoff_ms / 1000, .tv_nsec = backoff_ms % 1000 * 1000000}, NULL);
     }
     free(path);
 }

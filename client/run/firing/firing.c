@@ -78,7 +78,7 @@ static void handle_check(const struct step *step, const struct firing_response *
 
 /* ---- attempts ---- */
 
-/* Each pause leaves enough of the window for a host that turns out to be alone. */
+/* Each delay leaves enough of the window for a host that turns out to be alone. */
 static void handle_failure(const struct step *step, const struct firing_response *response)
 {
     struct firing *firing = step->firing;

@@ -168,7 +168,7 @@ struct firing {
     uint64_t yield_until_ms;
     uint64_t last_attempt_token;
     uint64_t last_attempt_until_ms;
-    unsigned backoffs;      /* since the last attempt; pauses grow with them */
+    unsigned backoffs;      /* since the last attempt; delays grow with them */
     unsigned unused_grants; /* in a row */
     unsigned stage_reports; /* that the service has asked for */
 };

@@ -11,8 +11,8 @@
 
 enum {
     POLLING_MS = 10000, /* most jobs end sooner, and their standbys then need no connection of their own */
-    POLL_PAUSE_MS = 1000,
-    POLL_PAUSE_LEAST_MS = 100,
+    POLL_DELAY_MS = 1000,
+    POLL_DELAY_LEAST_MS = 100,
     PROMPT_REPORTS = 8, /* later ones are delayed, since a stage that keeps changing makes all hosts report again */
 };
 
@@ -23,25 +23,25 @@ enum {
 static void plan_attempt_poll(const struct step *step, const struct baton_result *result)
 {
     struct firing *firing = step->firing;
-    uint64_t pause_ms = POLL_PAUSE_MS;
+    uint64_t delay_ms = POLL_DELAY_MS;
     if (standby_awaits_last_attempt(firing)) {
-        pause_ms += 2 * (FIRING_LAST_ATTEMPT_MS - (firing->last_attempt_until_ms - step->now->boot_ms));
+        delay_ms += 2 * (FIRING_LAST_ATTEMPT_MS - (firing->last_attempt_until_ms - step->now->boot_ms));
     }
-    pause_ms = MIN(pause_ms, MAX(step->left_ms / 4, POLL_PAUSE_LEAST_MS));
+    delay_ms = MIN(delay_ms, MAX(step->left_ms / 4, POLL_DELAY_LEAST_MS));
     if (result->remaining_ms > 0) {
-        pause_ms = MIN(pause_ms, result->remaining_ms);
+        delay_ms = MIN(delay_ms, result->remaining_ms);
     }
-    step_ask_after(step, MIN(pause_ms, step_time_until(step, firing->standby_until_ms)));
+    step_ask_after(step, MIN(delay_ms, step_time_until(step, firing->standby_until_ms)));
 }
 
-/* The pause grows with the wait, and is up to a quarter shorter so that hosts drift apart. */
+/* The delay grows with the wait, and is up to a quarter shorter so that hosts drift apart. */
 static void plan_turn_poll(const struct step *step)
 {
     struct firing *firing = step->firing;
     uint64_t waited_ms = step->now->boot_ms + POLLING_MS - firing->poll_until_ms;
-    uint64_t pause_ms = MIN(acquire_poll_pause_ms(waited_ms), MAX(step->left_ms / 4, POLL_PAUSE_LEAST_MS));
-    pause_ms -= firing_times_mix(firing->seed + step->now->boot_ms) % (pause_ms / 4);
-    step_ask_after(step, MIN(pause_ms, step_time_until(step, firing->standby_until_ms)));
+    uint64_t delay_ms = MIN(acquire_poll_delay_ms(waited_ms), MAX(step->left_ms / 4, POLL_DELAY_LEAST_MS));
+    delay_ms -= firing_times_mix(firing->seed + step->now->boot_ms) % (delay_ms / 4);
+    step_ask_after(step, MIN(delay_ms, step_time_until(step, firing->standby_until_ms)));
 }
 
 /* An agent's polls share a batch, while each queued request needs a connection. */
@@ -64,7 +64,7 @@ static void plan_next_request(const struct step *step, const struct firing_respo
         plan_attempt_poll(step, response->result);
         return;
     }
-    /* The service has a queue for this obstacle. A request that has just come back from it pauses, so that it cannot spin. */
+    /* The service has a queue for this obstacle. A request that has just come back from it backs off, so that it cannot spin. */
     if (!refusal_is_frozen(response->result)) {
         firing->queues = true;
         if (was_queued) {
@@ -142,21 +142,21 @@ static uint64_t recheck_ms(const struct step *step, const struct firing_response
     if (!standby_awaits_turn(step, response)) {
         return FIRING_RECHECK_MS;
     }
-    return MIN(MAX(step->left_ms / 4, POLL_PAUSE_MS), FIRING_RECHECK_MS);
+    return MIN(MAX(step->left_ms / 4, POLL_DELAY_MS), FIRING_RECHECK_MS);
 }
 
 static void handle_decline_response(const struct step *step, const struct firing_response *response)
 {
     struct firing *firing = step->firing;
-    uint64_t pause_ms = recheck_ms(step, response);
+    uint64_t delay_ms = recheck_ms(step, response);
     bool goes_on = standby_outlasts_decline(step, response);
     if (firing->decline.reason == DECLINE_BUSY) {
         /* The firing asks as soon as its `limit` has a slot. Until then it only repeats the decline. */
-        firing->busy_until_ms = firing->declined_ms + pause_ms;
+        firing->busy_until_ms = firing->declined_ms + delay_ms;
     } else {
         /* Another check needs a window that it still fits into. */
-        goes_on = goes_on && step->rules->has_timetable && step->left_ms > pause_ms;
-        firing->ask_ms = firing->declined_ms + pause_ms;
+        goes_on = goes_on && step->rules->has_timetable && step->left_ms > delay_ms;
+        firing->ask_ms = firing->declined_ms + delay_ms;
     }
     firing->is_settled = !goes_on;
     firing->is_blocked = true;

@@ -5,8 +5,8 @@
 #include "run/firing/times.h"
 
 enum {
-    PAUSE_FIRST_MS = 250, /* doubled with each backoff */
-    PAUSE_DOUBLINGS = 5,
+    BACKOFF_FIRST_MS = 250, /* doubled with each backoff */
+    BACKOFF_DOUBLINGS = 5,
     UNUSED_GRANTS_MAX = 3, /* in a row, unless the host is persistent */
 };
 
@@ -21,18 +21,18 @@ uint64_t step_after_planned(const struct step *step, uint64_t ms)
     return left_ms > 0 ? step->now->boot_ms + (uint64_t)left_ms : 0;
 }
 
-void step_ask_after(const struct step *step, uint64_t pause_ms)
+void step_ask_after(const struct step *step, uint64_t delay_ms)
 {
-    step->firing->ask_ms = step->now->boot_ms + pause_ms;
+    step->firing->ask_ms = step->now->boot_ms + delay_ms;
 }
 
-/* Half to one and a half times the pause, so that hosts drift apart. That is shorter than a failed host waits for this one. */
+/* Half to one and a half times the delay, so that hosts drift apart. That is shorter than a failed host waits for this one. */
 void step_back_off(const struct step *step, unsigned doublings, uint64_t until_ms)
 {
-    uint64_t pause_ms = (uint64_t)PAUSE_FIRST_MS << MIN(doublings, PAUSE_DOUBLINGS);
-    pause_ms = MIN(pause_ms, MAX(step->left_ms / 4, PAUSE_FIRST_MS));
-    uint64_t drawn_ms = firing_times_mix(step->firing->seed + step->now->boot_ms) % pause_ms;
-    step_ask_after(step, MIN(pause_ms / 2 + drawn_ms, step_time_until(step, until_ms)));
+    uint64_t delay_ms = (uint64_t)BACKOFF_FIRST_MS << MIN(doublings, BACKOFF_DOUBLINGS);
+    delay_ms = MIN(delay_ms, MAX(step->left_ms / 4, BACKOFF_FIRST_MS));
+    uint64_t drawn_ms = firing_times_mix(step->firing->seed + step->now->boot_ms) % delay_ms;
+    step_ask_after(step, MIN(delay_ms / 2 + drawn_ms, step_time_until(step, until_ms)));
 }
 
 void step_reset_standby(const struct step *step)

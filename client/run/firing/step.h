@@ -20,9 +20,9 @@ uint64_t step_time_until(const struct step *step, uint64_t until_ms);
 /* The moment `ms` after the planned instant; 0: it has passed. */
 uint64_t step_after_planned(const struct step *step, uint64_t ms);
 
-void step_ask_after(const struct step *step, uint64_t pause_ms);
+void step_ask_after(const struct step *step, uint64_t delay_ms);
 
-/* Delays the next request by a random pause that grows with `doublings`, and ends by `until_ms`. */
+/* Postpones the next request by a random delay that grows with `doublings`, and ends by `until_ms`. */
 void step_back_off(const struct step *step, unsigned doublings, uint64_t until_ms);
 
 /* Forgets the last refusal and the last check. */

@@ -18,8 +18,8 @@
 #include "run/job/process.h"
 
 enum {
-    KILL_PAUSE_MS = 2,    /* between rounds of killing; doubled each time */
-    KILL_PAUSE_STEPS = 6, /* so often */
+    KILL_DELAY_MS = 2,    /* between rounds of killing; doubled each time */
+    KILL_DELAY_STEPS = 6, /* so often */
     FOREIGN_ROUNDS = 3,   /* when only other users' processes are left: give up after so many */
     GIVE_UP_MS = 5000,    /* after the deadline, or the first round when that is later */
 };
@@ -87,7 +87,7 @@ uint64_t guard_kill_below(struct guard_ending *ending, struct guard_shared *shar
         atomic_store(&shared->survivors, lived);
         return 0;
     }
-    return later(guard_now_ns(), (uint64_t)KILL_PAUSE_MS << (round < KILL_PAUSE_STEPS ? round : KILL_PAUSE_STEPS));
+    return later(guard_now_ns(), (uint64_t)KILL_DELAY_MS << (round < KILL_DELAY_STEPS ? round : KILL_DELAY_STEPS));
 }
 
 /* ---- what both do ---- */
@@ -200,7 +200,7 @@ static uint64_t guard_kill(struct guard *guard)
     if (atomic_load(&guard->shared->survivors) > 0) {
         guard_end(guard);
     }
-    return next != 0 ? next : later(guard_now_ns(), KILL_PAUSE_MS); /* what is dead is to be reaped */
+    return next != 0 ? next : later(guard_now_ns(), KILL_DELAY_MS); /* what is dead is to be reaped */
 }
 
 /* ---- the inner guard ---- */

@@ -14,7 +14,7 @@
 
 #include "run/job/guard.h"
 
-enum { CGROUP_PATIENCE_MS = 1000, CGROUP_PAUSE_MS = 5, STATUS_PATIENCE_MS = 1000 };
+enum { CGROUP_PATIENCE_MS = 1000, CGROUP_DELAY_MS = 5, STATUS_PATIENCE_MS = 1000 };
 
 struct job {
     struct guard_shared *shared;
@@ -309,7 +309,7 @@ static bool job_is_abandoned(struct job *job)
         atomic_store(&job->shared->over, true);
         return true;
     }
-    guard_set_timer(job->timer, now + (uint64_t)CGROUP_PAUSE_MS * NS_PER_MS);
+    guard_set_timer(job->timer, now + (uint64_t)CGROUP_DELAY_MS * NS_PER_MS);
     return job->cgroup.kill < 0 || now >= job->ending.give_up_ns;
 }
 

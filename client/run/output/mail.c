@@ -109,7 +109,7 @@ static void count_sender(void *count, int pid)
 
 bool mail_await_senders(void)
 {
-    const struct timespec pause = {.tv_nsec = RECHECK_MS * 1000000L};
+    const struct timespec delay = {.tv_nsec = RECHECK_MS * 1000000L};
     sigset_t stops;
     (void)sigemptyset(&stops);
     (void)sigaddset(&stops, SIGTERM);
@@ -117,7 +117,7 @@ bool mail_await_senders(void)
     for (int waited_ms = 0;; waited_ms += RECHECK_MS) {
         int count = 0;
         (void)tree_each_number("/proc", count_sender, &count);
-        if (count == 0 || waited_ms >= EXIT_PATIENCE_MS || sigtimedwait(&stops, NULL, &pause) > 0) {
+        if (count == 0 || waited_ms >= EXIT_PATIENCE_MS || sigtimedwait(&stops, NULL, &delay) > 0) {
             return count == 0;
         }
     }

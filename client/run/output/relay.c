@@ -17,7 +17,7 @@
 
 enum {
     FINISH_PATIENCE_MS = 2000, /* for a relay that is frozen, or stuck in a file system */
-    SIGNAL_PAUSE_MS = 20,
+    SIGNAL_DELAY_MS = 20,
 };
 
 static void close_file(int *fd)
@@ -152,7 +152,7 @@ void relay_finish(struct relay *relay)
     close_command_ends(relay);
     atomic_store(&relay->shared->is_finishing, true);
     uint64_t until_ns = deadline_now_ns() + (uint64_t)FINISH_PATIENCE_MS * NS_PER_MS;
-    for (int pause_ms = 0; !await_answer(relay, pause_ms) && deadline_now_ns() < until_ns; pause_ms = SIGNAL_PAUSE_MS) {
+    for (int delay_ms = 0; !await_answer(relay, delay_ms) && deadline_now_ns() < until_ns; delay_ms = SIGNAL_DELAY_MS) {
         (void)kill(relay->pid, RELAY_SIGNAL);
     }
 }

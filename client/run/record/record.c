@@ -16,7 +16,7 @@
 #include "run/job/cgroup.h"
 #include "run/job/tree.h"
 
-enum { ADOPT_TRIES = 20, ADOPT_PAUSE_NS = 50000000 };
+enum { ADOPT_TRIES = 20, ADOPT_DELAY_NS = 50000000 };
 
 void record_read_boot_id(char id[BOOT_ID_BYTES])
 {
@@ -72,7 +72,7 @@ bool record_adopt(struct record *record, const char *directory, uint64_t token)
         if (flock(record->fd, LOCK_EX | LOCK_NB) == 0) {
             return true;
         }
-        (void)nanosleep(&(struct timespec){.tv_nsec = ADOPT_PAUSE_NS}, NULL);
+        (void)nanosleep(&(struct timespec){.tv_nsec = ADOPT_DELAY_NS}, NULL);
     }
     record_leave(record);
     return false;

@@ -13,11 +13,11 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { ANSWER_MS = 5000, PAUSE_MS = 20000, OUTPUT_BYTES_MAX = 16 << 20, EXIT_NO_DATABASE = 1, EXIT_NO_KEY = 2 };
+enum { ANSWER_MS = 5000, BACKOFF_MS = 20000, OUTPUT_BYTES_MAX = 16 << 20, EXIT_NO_DATABASE = 1, EXIT_NO_KEY = 2 };
 
 /* The agent's loop looks up accounts for many jobs in a row. After one timeout, the others fail at once until this time.
- * Hosts have no pause: threads look them up, and one slow name says nothing about the next. */
-static _Atomic int64_t accounts_paused_until_ms;
+ * Hosts have no backoff: threads look them up, and one slow name says nothing about the next. */
+static _Atomic int64_t accounts_backoff_until_ms;
 
 static int64_t now_ms(void)
 {
@@ -121,7 +121,7 @@ FILE *getent_ask(const char *database, const char *key)
     /* glibc's getent would take "-x" for an option, and musl's takes "--" for a key. */
     const char *program = key[0] != 0 && key[0] != '-' ? program_find() : NULL;
     bool is_account = strcmp(database, "ahosts") != 0;
-    if (program == NULL || (is_account && now_ms() < accounts_paused_until_ms)) {
+    if (program == NULL || (is_account && now_ms() < accounts_backoff_until_ms)) {
         errno = program == NULL ? 0 : ETIMEDOUT;
         return NULL;
     }
@@ -135,7 +135,7 @@ FILE *getent_ask(const char *database, const char *key)
     }
     (void)fclose(output);
     if (error == ETIMEDOUT && is_account) {
-        accounts_paused_until_ms = now_ms() + PAUSE_MS;
+        accounts_backoff_until_ms = now_ms() + BACKOFF_MS;
     }
     errno = error == ENOENT ? 0 : error; /* its interpreter is missing */
     return NULL;

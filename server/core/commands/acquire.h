@@ -33,7 +33,7 @@ struct acquisition {
     const struct table_drain *drain;   /* DRAINED */
     struct slice blocking_job;         /* both as in struct blocker_view */
     struct slice blocking_host;
-    bool is_own_pause;
+    bool is_own_turn_pause;
     bool restates;           /* the previewed constraints are invalid, or would change something */
     uint64_t minimum_ms;     /* TTL_TOO_SHORT, TTL_TOO_LONG */
     uint64_t remaining_ms;   /* with outcome_is_delay */

@@ -83,7 +83,7 @@ bool acquire_refuses_parents(struct acquisition *acquisition)
 struct slots {
     uint64_t limit;
     uint64_t held;
-    struct pool pauses;
+    struct pool turn_pauses;
 };
 
 /* Members that reboot for another job. */
@@ -99,7 +99,7 @@ static struct slots slots_of_job(const struct acquisition *acquisition)
     uint64_t n_reboots = count_reboots(acquisition);
     return (struct slots){in_force->halts && n_reboots > 0 ? 0 : job_parallel(acquisition->table, in_force),
                           job_count_grants(acquisition->table, in_force->job) + n_reboots,
-                          pool_of(POOL_PAUSE_END, in_force->job)};
+                          pool_of(POOL_TURN_PAUSE_END, in_force->job)};
 }
 
 /* A group that doesn't exist yet is created with the grant. */
@@ -107,12 +107,12 @@ static struct slots slots_of_group(const struct lock_table *table, struct slice 
 {
     const struct table_group *group = groups_find(table, name);
     return (struct slots){group == NULL ? 1 : group->slots, group == NULL ? 0 : group->use->held,
-                          pool_of(POOL_GROUP_PAUSE_END, name)};
+                          pool_of(POOL_GROUP_TURN_PAUSE_END, name)};
 }
 
 static uint64_t count_free(const struct lock_table *table, struct slots slots)
 {
-    uint64_t taken = slots.held + pool_count(table, slots.pauses, table->numbers.now_ms + 1);
+    uint64_t taken = slots.held + pool_count(table, slots.turn_pauses, table->numbers.now_ms + 1);
     return slots.limit > taken ? slots.limit - taken : 0;
 }
 
@@ -134,7 +134,7 @@ uint64_t acquire_count_shared_slots(const struct acquisition *acquisition)
     return of_job < of_group ? of_job : of_group;
 }
 
-static bool refuse_pause(struct acquisition *acquisition, uint64_t end_ms)
+static bool refuse_turn_pause(struct acquisition *acquisition, uint64_t end_ms)
 {
     acquisition->code = OUTCOME_TURN_PAUSE;
     acquisition->remaining_ms = end_ms - acquisition->table->numbers.now_ms;
@@ -149,7 +149,7 @@ static bool refuses_slots(struct acquisition *acquisition, struct slots slots, e
         return true;
     }
     return count_free(table, slots) == 0 &&
-           refuse_pause(acquisition, pool_first(table, slots.pauses, table->numbers.now_ms + 1)->value);
+           refuse_turn_pause(acquisition, pool_first(table, slots.turn_pauses, table->numbers.now_ms + 1)->value);
 }
 
 bool acquire_refuses_shared_slots(struct acquisition *acquisition)
@@ -157,8 +157,8 @@ bool acquire_refuses_shared_slots(struct acquisition *acquisition)
     const struct constraints *in_force = &acquisition->in_force;
     uint64_t pause_end_ms = acquisition->draft->image.rolling.pause_end_ms;
     if (pause_end_ms > acquisition->table->numbers.now_ms) {
-        acquisition->is_own_pause = true;
-        return refuse_pause(acquisition, pause_end_ms);
+        acquisition->is_own_turn_pause = true;
+        return refuse_turn_pause(acquisition, pause_end_ms);
     }
     if (slice_is_present(in_force->job) &&
         refuses_slots(acquisition, slots_of_job(acquisition),

@@ -52,7 +52,7 @@ static void end_attempt(struct lock_table *table, const struct run_image *run, s
     struct rolling_image *rolling = &table->draft.image.rolling;
     const struct constraints in_force =
         job_constraints(table, schedule_job(&table->draft.image), &rolling->constraints);
-    uint64_t pause_ms = job_longest_pause_ms(table, pool_of(POOL_GROUP_PAUSE_LENGTH, group));
+    uint64_t pause_ms = job_longest_turn_pause_ms(table, pool_of(POOL_GROUP_TURN_PAUSE_LENGTH, group));
     pause_ms = pause_ms > in_force.pause_ms ? pause_ms : in_force.pause_ms;
     if (pause_ms > 0) {
         rolling->pause_end_ms = table->numbers.now_ms + pause_ms;

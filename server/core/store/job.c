@@ -14,7 +14,7 @@ static const struct constraints *first_constraints(const struct lock_table *tabl
     return mark == NULL ? &empty : &mark->entry->rolling.constraints;
 }
 
-uint64_t job_longest_pause_ms(const struct lock_table *table, struct pool pauses)
+uint64_t job_longest_turn_pause_ms(const struct lock_table *table, struct pool pauses)
 {
     return first_constraints(table, pauses)->pause_ms;
 }
@@ -77,7 +77,7 @@ struct constraints job_constraints(const struct lock_table *table, struct slice 
         take_fewer_failures(table, &in_force, own);
     }
     in_force.halts |= own->halts; /* without tolerating failures, which would pass a halt that the members obey */
-    uint64_t pause_ms = job_longest_pause_ms(table, pool_of(POOL_PAUSE_LENGTH, job));
+    uint64_t pause_ms = job_longest_turn_pause_ms(table, pool_of(POOL_TURN_PAUSE_LENGTH, job));
     uint64_t key = key_of_binding(table, job);
     in_force.pause_ms = own->pause_ms > pause_ms ? own->pause_ms : pause_ms;
     in_force.group = slice_is_present(own->group)

@@ -14,7 +14,7 @@
 struct constraints job_constraints(const struct lock_table *table, struct slice job, const struct constraints *own);
 uint32_t job_parallel(const struct lock_table *table, const struct constraints *in_force); /* in hosts */
 uint32_t job_max_failures(const struct lock_table *table, const struct constraints *in_force);
-uint64_t job_longest_pause_ms(const struct lock_table *table, struct pool pauses);
+uint64_t job_longest_turn_pause_ms(const struct lock_table *table, struct pool pauses);
 
 /* The policy of the schedule `job` (may be absent), or else that of the table's draft. Its limits count for each member
  * separately. False: neither has one. */

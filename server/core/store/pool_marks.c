@@ -160,8 +160,9 @@ static void mark_constraints(struct marking *marking)
     const struct constraints *own = &marking->entry->rolling.constraints;
     const struct agent_tally *agents = &marking->agents;
     bool has_agent = agents->n_up + agents->n_down + agents->n_stopped > 0;
-    mark_if(own->pause_ms > 0, marking, pool_of(POOL_PAUSE_LENGTH, own->job), LIMIT_TTL_MS - own->pause_ms);
-    mark_if(own->pause_ms > 0, marking, pool_of(POOL_GROUP_PAUSE_LENGTH, own->group), LIMIT_TTL_MS - own->pause_ms);
+    mark_if(own->pause_ms > 0, marking, pool_of(POOL_TURN_PAUSE_LENGTH, own->job), LIMIT_TTL_MS - own->pause_ms);
+    mark_if(own->pause_ms > 0, marking, pool_of(POOL_GROUP_TURN_PAUSE_LENGTH, own->group),
+            LIMIT_TTL_MS - own->pause_ms);
     mark_if(own->halts, marking, (struct pool){POOL_HALTING, own->job, own->max_failures_is_percent},
             own->max_failures);
     mark_if(own->staging != STAGING_NONE, marking, pool_of(POOL_STAGED, own->job), 0);
@@ -226,8 +227,8 @@ void pool_entry_mark(const struct lock_table *table, struct schedule_draft *draf
             (uint64_t)(entry->has_reboot ? REBOOT_UNENDED_MS : rolling->last_reboot.to_ms));
     mark_if(rolling->has_vanished, &marking, pool_of(POOL_HOST_VANISHED, entry->host), 0);
     mark_if(awaits_node, &marking, pool_of(POOL_HOST_MAJORITY, entry->host), 0);
-    mark_if(rolling->pause_end_ms != 0, &marking, pool_of(POOL_PAUSE_END, entry->job), rolling->pause_end_ms);
-    mark_if(true, &marking, pool_of(POOL_GROUP_PAUSE_END, rolling->pause_group), rolling->pause_end_ms);
+    mark_if(rolling->pause_end_ms != 0, &marking, pool_of(POOL_TURN_PAUSE_END, entry->job), rolling->pause_end_ms);
+    mark_if(true, &marking, pool_of(POOL_GROUP_TURN_PAUSE_END, rolling->pause_group), rolling->pause_end_ms);
     mark_if(rolling->halt.token != 0, &marking, pool_of(POOL_HALT, entry->job), 0);
     mark_if(true, &marking, pool_of(POOL_GROUP_HALT, rolling->halt.group), 0);
     mark_if(rolling->halt.token != 0 || entry->is_absent, &marking, pool_of(POOL_OUT, entry->job), 0);

@@ -19,38 +19,38 @@ enum pool_kind {
     /* By job. A placeholder counts as a member. */
     POOL_NAMED, /* its constraints name the job: members and former members */
     POOL_MEMBER,
-    POOL_JOINED,       /* joined_wall_ms, of members */
-    POOL_UNDRAINED,    /* 0 if its agent is up, else 1 */
-    POOL_PARALLEL,     /* parallel, with key 1 if that is a percentage; also of former members with a grant */
-    POOL_PAUSE_LENGTH, /* LIMIT_TTL_MS − pause_ms, of members with a pause */
-    POOL_HALTING,      /* max_failures, with key 1 if that is a percentage, of members with `halts` */
-    POOL_GROUPED,      /* members with a group; again with key 1 if an agent lists them */
-    POOL_DEPENDENT,    /* likewise, with parents */
-    POOL_TIMED,        /* members with a timetable */
+    POOL_JOINED,            /* joined_wall_ms, of members */
+    POOL_UNDRAINED,         /* 0 if its agent is up, else 1 */
+    POOL_PARALLEL,          /* parallel, with key 1 if that is a percentage; also of former members with a grant */
+    POOL_TURN_PAUSE_LENGTH, /* LIMIT_TTL_MS − pause_ms, of members with a pause */
+    POOL_HALTING,           /* max_failures, with key 1 if that is a percentage, of members with `halts` */
+    POOL_GROUPED,           /* members with a group; again with key 1 if an agent lists them */
+    POOL_DEPENDENT,         /* likewise, with parents */
+    POOL_TIMED,             /* members with a timetable */
     POOL_PROGRESS, /* pool_progress of the newest planned firing, with key 1 for a triggered child; also of former members with a grant */
     POOL_TRIGGERED, /* LIMIT_NUMBER_MAX − the number of the newest trigger since that firing */
     POOL_PLACEHOLDER,
-    POOL_ABSENT,    /* 0 if one of its agents is down, 1 if all have stopped */
-    POOL_HALT,      /* it has failed */
-    POOL_OUT,       /* it has failed or is absent */
-    POOL_FAILED,    /* undrained members for which member_has_failed holds, whatever their `on_error` */
-    POOL_REBOOTING, /* members whose host reboots: 1 if the member has no grant and is not drained, else 0 */
-    POOL_GRANT,     /* the token; not those of plain JOB */
-    POOL_PAUSE_END, /* the end of the pause after a run, which may have passed */
-    POOL_CURSOR,    /* the timetable's cursor, of present members */
-    POOL_STAGED,    /* members that declare a stage */
-    POOL_EPOCH,     /* LIMIT_NUMBER_MAX − the epoch of its stage report */
-    POOL_FAULT,     /* the stage, of members that have one and have failed or are absent */
-    POOL_SUCCESS,   /* the wall clock of the last success, with the stage as key */
+    POOL_ABSENT,         /* 0 if one of its agents is down, 1 if all have stopped */
+    POOL_HALT,           /* it has failed */
+    POOL_OUT,            /* it has failed or is absent */
+    POOL_FAILED,         /* undrained members for which member_has_failed holds, whatever their `on_error` */
+    POOL_REBOOTING,      /* members whose host reboots: 1 if the member has no grant and is not drained, else 0 */
+    POOL_GRANT,          /* the token; not those of plain JOB */
+    POOL_TURN_PAUSE_END, /* the end of the pause after a run, which may have passed */
+    POOL_CURSOR,         /* the timetable's cursor, of present members */
+    POOL_STAGED,         /* members that declare a stage */
+    POOL_EPOCH,          /* LIMIT_NUMBER_MAX − the epoch of its stage report */
+    POOL_FAULT,          /* the stage, of members that have one and have failed or are absent */
+    POOL_SUCCESS,        /* the wall clock of the last success, with the stage as key */
     /* By job, with firing_round as key. */
     POOL_UNFINISHED, /* the stage, of members that have one and whose turn is running or to come; key 0: in any round */
     POOL_REPORT,     /* the epoch of the report, or 0 if one is due, of waiting members that report their stage */
     POOL_SKIPPED,    /* members that have it as skipped_round_s */
     POOL_WAITING,    /* pool_rank, of members that are expected to ask for their turn */
     /* By group. */
-    POOL_GROUP_PAUSE_LENGTH,
+    POOL_GROUP_TURN_PAUSE_LENGTH,
     POOL_GROUP_ABSENT, /* as POOL_ABSENT, of members with `halts` */
-    POOL_GROUP_PAUSE_END,
+    POOL_GROUP_TURN_PAUSE_END,
     POOL_GROUP_HALT,
     /* One for the table. */
     POOL_LAST_REBOOT, /* the end of last_reboot, or REBOOT_UNENDED_MS */

@@ -9,7 +9,7 @@ enum { CAPACITY_UNFIT = 0, CAPACITY_RECOVERING = 1, CAPACITY_FIT = 2 };
 /* How long the reserve must be back before leadership is moved here unasked. Free space near the threshold comes and goes
  * with each snapshot, and leadership must not follow it. */
 #define RECOVERY_NS       (5000ull * NS_PER_MS)
-/* The pause after a handover doubles from 1 s to 32 s: the successor may be unable to win, and each try delays requests. */
+/* The backoff after a handover doubles from 1 s to 32 s: the successor may be unable to win, and each try delays requests. */
 #define BACKOFF_NS        (1000ull * NS_PER_MS)
 #define BACKOFF_DOUBLINGS 5u
 /* Election timeouts that a full node leaves to the others. They time out within two, and may split one vote. */

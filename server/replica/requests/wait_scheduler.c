@@ -144,8 +144,8 @@ static bool may_be_retry_delay(const struct replica *replica, const struct waite
 static enum verdict wait_until_cool(struct replica *replica, struct waiter *waiter, const struct probe *said)
 {
     struct wait_queue *queue = waiter->queue;
-    bool is_shared = said->code == OUTCOME_TURN_PAUSE && !said->is_own_pause;
-    queue->has_paused |= is_shared;
+    bool is_shared = said->code == OUTCOME_TURN_PAUSE && !said->is_own_turn_pause;
+    queue->has_met_turn_pause |= is_shared;
     if (queue->group != NULL) {
         queue->group->has_blocked |= is_shared;
     }
@@ -496,7 +496,7 @@ static void arm_queues(struct replica *replica, unsigned *left)
         struct wait_queue *queue = OWNER_OF(waiters->armed.first, struct wait_queue, armed);
         chain_remove(&queue->armed);
         --*left;
-        if (queue->is_rolling || queue->has_paused ||
+        if (queue->is_rolling || queue->has_met_turn_pause ||
             (queue->is_blocked && (count_ending(replica, queue, job_of(queue)) > 0 || may_cool_down(replica, queue)))) {
             wait_queue_mark(waiters, queue);
         }

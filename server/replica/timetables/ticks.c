@@ -14,7 +14,7 @@
 #define STEP_WORK      64u /* of one step, and so of one entry. A look at a timetable, with its tick, is one unit */
 #define ZONE_READ_WORK 8u
 #define CATCH_UP_WORK  8u                  /* a tick with several instants, or a gap */
-#define PAUSE_NS       (1000u * NS_PER_MS) /* without a turn for this long, the service was down */
+#define OUTAGE_NS      (1000u * NS_PER_MS) /* without a turn for this long, the service was down */
 #define REFRESH_NS     (50u * NS_PER_MS)   /* between two zones that are read again */
 #define SLACK_S        (2 * REPLICA_CLOCK_TOLERANCE_MS / 1000 + 1) /* leaders may disagree by this; it rewinds nothing */
 
@@ -99,7 +99,7 @@ void ticks_turn(struct replica *replica)
         return;
     }
     uint64_t now_ns = replica_now_ns(replica);
-    if (ticks->turn_ns == 0 || now_ns - ticks->turn_ns >= PAUSE_NS) {
+    if (ticks->turn_ns == 0 || now_ns - ticks->turn_ns >= OUTAGE_NS) {
         note_outage(ticks, now_ns);
     }
     ticks->turn_ns = now_ns;

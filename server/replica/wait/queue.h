@@ -75,7 +75,7 @@ struct wait_queue { /* of one job; lives as long as anybody is in it */
     bool is_moved;                  /* … after its group was asked for again */
     bool is_rolling;                /* a member has come to it, so one schedule's locks don't block all */
     bool has_several_groups;        /* its members do, so it is in none, and one full group doesn't block all */
-    bool has_paused;                /* a pause has blocked it */
+    bool has_met_turn_pause;        /* a turn pause has blocked it */
     struct chain unrecorded;        /* PARKED without a try, although their refusal would record something */
     struct chain_link recording;    /* it may have such waiters */
     uint64_t freeing_index;         /* of the newest entry proposed that may free one of its slots */

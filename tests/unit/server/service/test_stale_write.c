@@ -16,10 +16,10 @@ static const struct command policy = {.kind = COMMAND_PUT_SCHEDULE};
 /* A loop that was paused for a second, and has iterated every 10 ms since then. */
 static bool is_dropped(uint64_t since_pause_ms, const struct command *command, const struct exchange *exchange)
 {
-    struct loop_pauses pauses = {0};
-    loop_pauses_note_turn(&pauses, RESUMED_MS - 1000);
+    struct loop_stalls pauses = {0};
+    loop_stalls_note_turn(&pauses, RESUMED_MS - 1000);
     for (uint64_t ms = 0; ms < since_pause_ms; ms += 10) {
-        loop_pauses_note_turn(&pauses, RESUMED_MS + ms);
+        loop_stalls_note_turn(&pauses, RESUMED_MS + ms);
     }
     return stale_write_on_arrival(&pauses, RESUMED_MS + since_pause_ms, command, exchange);
 }
