@@ -8,70 +8,70 @@
 
 void min_heap_close(struct min_heap *heap)
 {
-    free(heap->nodes);
+    free(heap->links);
     *heap = (struct min_heap){0};
 }
 
-struct min_heap_node *min_heap_first(const struct min_heap *heap)
+struct min_heap_link *min_heap_first(const struct min_heap *heap)
 {
-    return heap->n == 0 ? NULL : heap->nodes[0];
+    return heap->n == 0 ? NULL : heap->links[0];
 }
 
-static void set(struct min_heap *heap, size_t at, struct min_heap_node *node)
+static void set(struct min_heap *heap, size_t at, struct min_heap_link *link)
 {
-    heap->nodes[at] = node;
-    node->place = at + 1;
+    heap->links[at] = link;
+    link->place = at + 1;
 }
 
-/* `node` belongs somewhere from the free place `at` up, or down. */
-static void settle(struct min_heap *heap, size_t at, struct min_heap_node *node)
+/* `link` belongs somewhere from the free place `at` up, or down. */
+static void settle(struct min_heap *heap, size_t at, struct min_heap_link *link)
 {
-    while (at > 0 && heap->nodes[(at - 1) / 2]->key > node->key) {
-        set(heap, at, heap->nodes[(at - 1) / 2]);
+    while (at > 0 && heap->links[(at - 1) / 2]->key > link->key) {
+        set(heap, at, heap->links[(at - 1) / 2]);
         at = (at - 1) / 2;
     }
     for (size_t below = 2 * at + 1; below < heap->n; below = 2 * at + 1) {
-        if (below + 1 < heap->n && heap->nodes[below + 1]->key < heap->nodes[below]->key) {
+        if (below + 1 < heap->n && heap->links[below + 1]->key < heap->links[below]->key) {
             below++;
         }
-        if (heap->nodes[below]->key >= node->key) {
+        if (heap->links[below]->key >= link->key) {
             break;
         }
-        set(heap, at, heap->nodes[below]);
+        set(heap, at, heap->links[below]);
         at = below;
     }
-    set(heap, at, node);
+    set(heap, at, link);
 }
 
 static void resize(struct min_heap *heap, size_t capacity)
 {
-    heap->nodes = realloc(heap->nodes, capacity * sizeof(struct min_heap_node *));
-    CHECK(heap->nodes != NULL);
+    heap->links = realloc(heap->links, capacity * sizeof(struct min_heap_link *));
+    CHECK(heap->links != NULL);
     heap->capacity = capacity;
 }
 
-void min_heap_put(struct min_heap *heap, struct min_heap_node *node, uint64_t key)
+void min_heap_put(struct min_heap *heap, struct min_heap_link *link, uint64_t key)
 {
-    node->key = key;
-    if (node->place == 0) {
+    link->key = key;
+    if (link->place == 0) {
         if (heap->n == heap->capacity) {
             resize(heap, heap->capacity == 0 ? CAPACITY_LEAST : 2 * heap->capacity);
         }
-        set(heap, heap->n++, node);
+        set(heap, heap->n++, link);
     }
-    settle(heap, node->place - 1, node);
+    settle(heap, link->place - 1, link);
 }
 
-void min_heap_remove(struct min_heap *heap, struct min_heap_node *node)
+void min_heap_remove(struct min_heap *heap, struct min_heap_link *link)
 {
-    if (node->place == 0) {
+    if (link->place == 0) {
         return;
     }
-    size_t at = node->place - 1;
-    CHECK(at < heap->n && heap->nodes[at] == node);
-    struct min_heap_node *last = heap->nodes[--heap->n];
-    node->place = 0;
-    if (last != node) {
+    size_t at = link->place - 1;
+    CHECK(at < heap->n && heap->links[at] == link);
+    struct min_heap_link *last = heap->links[--heap->n];
+    link->place = 0;
+    if (last != link) {
         settle(heap, at, last);
     }
     if (heap->capacity > CAPACITY_LEAST && heap->n < heap->capacity / 4) {

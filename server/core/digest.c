@@ -506,8 +506,8 @@ struct digest128 lock_table_digest(struct lock_table *table)
         fleet_visit(table, chain_fleet_item, &bytes);
     }
     struct table_cursor at;
-    for (struct table_node *node = table_first(table, &at); node != NULL; node = table_next(&at)) {
-        schedule_unpack(table_schedule(table, node), &table->draft);
+    for (struct table_handle *handle = table_first(table, &at); handle != NULL; handle = table_next(&at)) {
+        schedule_unpack(table_schedule(table, handle), &table->draft);
         ledger_unpack_all(&table->draft);
         add_schedule(&bytes, table, &table->draft.image);
         close_link(&bytes);

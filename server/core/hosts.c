@@ -89,11 +89,11 @@ bool lock_table_next_triggered_job(struct lock_table *table, const struct job_li
     while (table->index.triggered.count > 0 && position < list->n_jobs) {
         struct table_cursor at;
         table_seek_timetables(table, job_list_at(list, position), true, &at);
-        const struct table_node *node = table_next(&at);
-        if (node == NULL) {
+        const struct table_handle *handle = table_next(&at);
+        if (handle == NULL) {
             return false;
         }
-        const struct slice id = schedule_id(table_schedule(table, node));
+        const struct slice id = schedule_id(table_schedule(table, handle));
         if (job_list_has(list, id)) {
             return lock_table_timetable(table, id, view);
         }

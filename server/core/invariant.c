@@ -30,13 +30,13 @@ static void check_slots(const struct lock_table *table)
     uint64_t used = 0;
     CHECK(table->n_slots <= table->n_chunks * TABLE_CHUNK_SLOTS);
     for (uint32_t slot = 0; slot < table->n_slots; slot++) {
-        const struct table_node *node = table_node(table, slot);
-        CHECK(node->slot == slot);
-        used += table_schedule(table, node) != NULL ? 1 : 0;
+        const struct table_handle *handle = table_handle(table, slot);
+        CHECK(handle->slot == slot);
+        used += table_schedule(table, handle) != NULL ? 1 : 0;
     }
     CHECK(used == table->n_schedules);
     uint64_t unused = 0;
-    for (uint32_t slot = table->free_slot; slot != TABLE_NO_SLOT; slot = table_node(table, slot)->next_free) {
+    for (uint32_t slot = table->free_slot; slot != TABLE_NO_SLOT; slot = table_handle(table, slot)->next_free) {
         CHECK(table_schedule_at(table, slot) == NULL && ++unused <= table->n_slots);
     }
     CHECK(used + unused == table->n_slots);
@@ -51,24 +51,24 @@ void lock_table_check(const struct lock_table *table)
     uint64_t n_due = 0;
     struct slice before = {0};
     struct table_cursor at;
-    for (struct table_node *node = table_first(table, &at); node != NULL; node = table_next(&at)) {
-        schedule_unpack(table_schedule(table, node), draft);
+    for (struct table_handle *handle = table_first(table, &at); handle != NULL; handle = table_next(&at)) {
+        schedule_unpack(table_schedule(table, handle), draft);
         ledger_unpack_all(draft);
         CHECK(schedule_image_is_sound(&draft->image, &table->numbers) && groups_are_there(table, &draft->image));
         CHECK(slice_compare(before, draft->image.id) < 0);
         struct schedule_due due = schedule_image_due(&draft->image);
-        CHECK(heap_has(table, node, due));
+        CHECK(heap_has(table, handle, due));
         n_due += due.at_ms != SCHEDULE_NEVER_MS;
         uint64_t forget_ms = draft->image.forget_ms;
-        CHECK(forget_ms == schedule_forget_ms(table_schedule(table, node)));
-        CHECK(forget_ms == 0 || forgetting_has(table, node, forget_ms));
+        CHECK(forget_ms == schedule_forget_ms(table_schedule(table, handle)));
+        CHECK(forget_ms == 0 || forgetting_has(table, handle, forget_ms));
         n_forgetting += forget_ms == 0 ? 0 : 1;
-        CHECK(table_schedule(table, node)->counted_bytes == schedule_image_count_bytes(&draft->image));
-        CHECK(table_schedule(table, node)->epoch <= table->epoch);
-        before = schedule_id(table_schedule(table, node));
+        CHECK(table_schedule(table, handle)->counted_bytes == schedule_image_count_bytes(&draft->image));
+        CHECK(table_schedule(table, handle)->epoch <= table->epoch);
+        before = schedule_id(table_schedule(table, handle));
         sums.schedules++;
         sums.held += draft->image.n_grants;
-        sums.state_bytes += table_schedule(table, node)->counted_bytes;
+        sums.state_bytes += table_schedule(table, handle)->counted_bytes;
     }
     free(draft);
     CHECK(sums.schedules == table->n_schedules && sums.held == table->held);

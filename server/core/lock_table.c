@@ -62,14 +62,14 @@ void lock_table_close(struct lock_table *table)
     pools_close(table);
     forgetting_close(table);
     for (uint32_t slot = 0; slot < table->n_slots; slot++) {
-        free(table_schedule(table, table_node(table, slot)));
+        free(table_schedule(table, table_handle(table, slot)));
     }
     for (size_t i = 0; i < table->n_chunks; i++) {
         free(table->chunks[i]);
-        free(table->nodes[i]);
+        free(table->handles[i]);
     }
     free(table->chunks);
-    free(table->nodes);
+    free(table->handles);
     heap_close(table);
     free(table->snapshot.chunks);
     free(table->batch);
@@ -120,16 +120,16 @@ static void end_grant(struct lock_table *table, struct schedule_draft *draft, ui
 
 /* Ends the grants of one schedule that are over, up to the first that a grant of another goes before: with many slots, to
  * unpack and pack for each of them would cost the square of their number. */
-static void end_due(struct lock_table *table, struct table_node *node)
+static void end_due(struct lock_table *table, struct table_handle *handle)
 {
     struct schedule_draft *draft = &table->draft;
-    schedule_unpack(table_schedule(table, node), draft);
+    schedule_unpack(table_schedule(table, handle), draft);
     struct schedule_due due = schedule_image_due(&draft->image);
     do {
         end_grant(table, draft, due.token);
         due = schedule_image_due(&draft->image);
     } while (due.at_ms <= table->numbers.now_ms && due_before(due, second_due(table)));
-    table_keep(table, node, draft);
+    table_keep(table, handle, draft);
 }
 
 void lock_table_advance(struct lock_table *table, const struct apply_context *context)

@@ -6,27 +6,27 @@
 #include "agent/config/loader.h"
 
 /* Of a depth-first search. */
-struct node {
+struct vertex {
     const char *id;
     struct config_job *job;
-    const struct node *parent; /* the one that is being visited; NULL: the search is not inside this node */
+    const struct vertex *parent; /* the one that is being visited; NULL: the search is not inside this vertex */
     bool is_done;
 };
 
 struct graph {
     struct loader *loader;
-    struct node *nodes; /* one for each job, sorted by id */
+    struct vertex *vertices; /* one for each job, sorted by id */
     size_t count;
 };
 
-static int compare_nodes(const void *a, const void *b)
+static int compare_vertices(const void *a, const void *b)
 {
-    return strcmp(((const struct node *)a)->id, ((const struct node *)b)->id);
+    return strcmp(((const struct vertex *)a)->id, ((const struct vertex *)b)->id);
 }
 
-static struct node *node_find(const struct graph *graph, const char *id)
+static struct vertex *vertex_find(const struct graph *graph, const char *id)
 {
-    return bsearch(&(struct node){.id = id}, graph->nodes, graph->count, sizeof(struct node), compare_nodes);
+    return bsearch(&(struct vertex){.id = id}, graph->vertices, graph->count, sizeof(struct vertex), compare_vertices);
 }
 
 static struct place place_of_after(const struct config_job *job)
@@ -34,18 +34,18 @@ static struct place place_of_after(const struct config_job *job)
     return (struct place){job->file->path, job->after_line};
 }
 
-static bool fail_cycle(struct loader *loader, const struct node *first)
+static bool fail_cycle(struct loader *loader, const struct vertex *first)
 {
     (void)loader_fail(loader, place_of_after(first->job), "after: no job of this cycle could ever start: %s",
                       first->id);
-    const struct node *node = first;
+    const struct vertex *vertex = first;
     loader->involved = first->job->file;
     do {
         size_t len = strlen(loader->why);
-        node = node->parent;
-        loader->involved = files_blame(loader->options->previous, loader->involved, node->job->file);
-        (void)snprintf(loader->why + len, CONFIG_WHY_BYTES - len, " after %s", node->id);
-    } while (node != first);
+        vertex = vertex->parent;
+        loader->involved = files_blame(loader->options->previous, loader->involved, vertex->job->file);
+        (void)snprintf(loader->why + len, CONFIG_WHY_BYTES - len, " after %s", vertex->id);
+    } while (vertex != first);
     return false;
 }
 
@@ -71,19 +71,19 @@ static bool inherit_timetable(struct loader *loader, struct config_job *job, con
 }
 
 /* CONFIG_JOBS_MAX bounds the recursion. */
-static bool visit(const struct graph *graph, struct node *node)
+static bool visit(const struct graph *graph, struct vertex *vertex)
 {
-    struct config_job *job = node->job;
+    struct config_job *job = vertex->job;
     const struct config_job *first = NULL;
-    if (node->is_done || job->spec.constraints.after == NULL) {
+    if (vertex->is_done || job->spec.constraints.after == NULL) {
         return true;
     }
-    if (node->parent != NULL) {
-        return fail_cycle(graph->loader, node);
+    if (vertex->parent != NULL) {
+        return fail_cycle(graph->loader, vertex);
     }
     for (const char *const *id = job->spec.constraints.after; *id != NULL; id++) {
-        struct node *parent = node_find(graph, *id);
-        node->parent = parent;
+        struct vertex *parent = vertex_find(graph, *id);
+        vertex->parent = parent;
         if (parent != NULL && !visit(graph, parent)) {
             return false;
         }
@@ -91,14 +91,14 @@ static bool visit(const struct graph *graph, struct node *node)
             first = parent->job;
         }
     }
-    node->parent = NULL;
-    node->is_done = true;
+    vertex->parent = NULL;
+    vertex->is_done = true;
     return job_has_timetable(job) || inherit_timetable(graph->loader, job, first);
 }
 
 static bool check_member(const struct graph *graph, const struct config_job *job)
 {
-    const struct node *other = job->spec.is_rolling ? node_find(graph, job->schedule) : NULL;
+    const struct vertex *other = job->spec.is_rolling ? vertex_find(graph, job->schedule) : NULL;
     graph->loader->involved = job->file;
     return other == NULL ||
            loader_fail(graph->loader, (struct place){other->job->file->path, other->job->line},
@@ -110,7 +110,7 @@ static bool check_member(const struct graph *graph, const struct config_job *job
 static void warn_of_absent_parents(const struct graph *graph, const struct config_job *job)
 {
     for (const char *const *id = job->spec.constraints.after; id != NULL && *id != NULL; id++) {
-        if (node_find(graph, *id) == NULL) {
+        if (vertex_find(graph, *id) == NULL) {
             loader_warn(graph->loader, place_of_after(job),
                         "after: \"%.60s\" is not in this file, so \"%.60s\" starts only if it runs elsewhere", *id,
                         job->spec.id);
@@ -122,16 +122,16 @@ bool parents_resolve(struct loader *loader)
 {
     struct config_job *jobs = loader->config->jobs;
     struct graph graph = {.loader = loader, .count = (size_t)loader->config->job_count};
-    graph.nodes = client_arena_alloc(&loader->arena, (graph.count + 1) * sizeof *graph.nodes);
-    if (graph.nodes == NULL) {
+    graph.vertices = client_arena_alloc(&loader->arena, (graph.count + 1) * sizeof *graph.vertices);
+    if (graph.vertices == NULL) {
         return false;
     }
     for (size_t i = 0; i < graph.count; i++) {
-        graph.nodes[i] = (struct node){.id = jobs[i].spec.id, .job = &jobs[i]};
+        graph.vertices[i] = (struct vertex){.id = jobs[i].spec.id, .job = &jobs[i]};
     }
-    qsort(graph.nodes, graph.count, sizeof *graph.nodes, compare_nodes);
+    qsort(graph.vertices, graph.count, sizeof *graph.vertices, compare_vertices);
     for (size_t i = 0; i < graph.count; i++) {
-        if (!check_member(&graph, &jobs[i]) || !visit(&graph, node_find(&graph, jobs[i].spec.id))) {
+        if (!check_member(&graph, &jobs[i]) || !visit(&graph, vertex_find(&graph, jobs[i].spec.id))) {
             return false;
         }
         if (job_has_timetable(&jobs[i])) {

@@ -238,7 +238,7 @@ static void acquire_grant(struct acquisition *acquisition, struct outcome *outco
     if (slice_is_present(grant.group) && acquisition->group == NULL) {
         groups_add(table, &(struct group_image){.name = grant.group, .slots = 1, .is_implicit = true});
     }
-    table_keep(table, acquisition->node, draft);
+    table_keep(table, acquisition->handle, draft);
     const struct grant_image *granted = draft_find_grant(draft, token);
     outcome_set_grant(outcome, table, draft, granted);
     event_tell_grant(table, EVENT_GRANTED, &outcome->grant, granted->group);
@@ -372,7 +372,7 @@ void apply_acquire(struct lock_table *table, bool no_growth, const struct acquir
     struct acquisition acquisition = {.table = table, .command = command};
     acquire_decide(&acquisition, no_growth);
     if (may_inform(&acquisition, declared) &&
-        timetable_inform(table, acquisition.node, no_growth, command->declaration)) {
+        timetable_inform(table, acquisition.handle, no_growth, command->declaration)) {
         acquisition = (struct acquisition){.table = table, .command = command};
         acquire_decide(&acquisition, no_growth);
     }
@@ -390,7 +390,7 @@ void apply_acquire(struct lock_table *table, bool no_growth, const struct acquir
         acquire_grant(&acquisition, outcome);
     } else {
         if (traces.is_mismatch || traces.is_refusal || traces.is_report) {
-            table_keep(table, acquisition.node, acquisition.draft);
+            table_keep(table, acquisition.handle, acquisition.draft);
         }
         acquire_show(&acquisition, outcome);
     }

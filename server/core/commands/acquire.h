@@ -55,7 +55,7 @@ struct acquisition {
     bool has_new_report; /* it is in the draft */
     struct stage_hold hold;
     const struct table_group *group; /* in force; NULL: none */
-    struct table_node *node;         /* NULL: the schedule isn't remembered */
+    struct table_handle *handle;     /* NULL: the schedule isn't remembered */
     struct schedule_draft *draft;
     struct digest128 fingerprint;
     uint64_t estimate_ms;

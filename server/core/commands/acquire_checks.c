@@ -520,7 +520,7 @@ static bool acquire_refuses_hurry(struct acquisition *acquisition)
 static bool acquire_refuses_quota(struct acquisition *acquisition)
 {
     const struct acquire_command *command = acquisition->command;
-    if (acquisition->node != NULL ||
+    if (acquisition->handle != NULL ||
         !table_quota_is_reached(acquisition->table, command->quota_prefixes, command->max_schedules)) {
         return false;
     }
@@ -532,7 +532,7 @@ static bool acquire_refuses_growth(struct acquisition *acquisition, bool no_grow
 {
     const struct lock_table *table = acquisition->table;
     const struct acquire_command *command = acquisition->command;
-    bool is_new = acquisition->node == NULL;
+    bool is_new = acquisition->handle == NULL;
     const struct grant_growth grant = {.command = command,
                                        .occurrence = acquisition->key.name,
                                        .group = acquisition->in_force.group,
@@ -633,7 +633,7 @@ static struct constraints own_constraints(struct acquisition *acquisition)
 void acquire_open(struct acquisition *acquisition)
 {
     acquisition->draft = &acquisition->table->draft;
-    acquisition->node = table_open_draft(acquisition->table, acquisition->command->schedule_id);
+    acquisition->handle = table_open_draft(acquisition->table, acquisition->command->schedule_id);
     const struct constraints own = own_constraints(acquisition);
     acquisition->policy = policy_of(acquisition);
     acquisition->in_force = job_constraints(acquisition->table, schedule_job(&acquisition->draft->image), &own);

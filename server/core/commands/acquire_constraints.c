@@ -226,7 +226,7 @@ void acquire_show_full_job(const struct acquisition *acquisition, struct outcome
                                          .slots = parallel == PARALLEL_ALL ? LIMIT_GROUP_SLOTS : parallel,
                                          .held = job_count_grants(table, job),
                                          .schedules = pool_count(table, pool_of(POOL_MEMBER, job), 0)};
-    const struct table_node *plain = table_find(table, job);
+    const struct table_handle *plain = table_find(table, job);
     if (plain != NULL) {
         schedule_unpack(table_schedule(table, plain), &table->other);
         for (size_t i = 0; i < table->other.image.n_grants && i < LIMIT_GROUP_HOLDERS; i++) {

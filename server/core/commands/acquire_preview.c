@@ -90,15 +90,15 @@ static bool is_likely_granted(struct lock_table *table, const struct acquire_com
         table->fleet.drains.count > 0 || command->has_constraints) {
         return false;
     }
-    const struct table_node *node = table_find(table, command->schedule_id);
-    return node == NULL || schedule_forget_ms(table_schedule(table, node)) != 0;
+    const struct table_handle *handle = table_find(table, command->schedule_id);
+    return handle == NULL || schedule_forget_ms(table_schedule(table, handle)) != 0;
 }
 
 /* The declaration changes nothing, and the draft is open. */
 static void show_declaration(const struct acquisition *acquisition, struct outcome *outcome)
 {
     const struct put_timetable_command put = acquire_as_put(acquisition->command);
-    enum declaration_status status = timetable_judge_command(acquisition->table, acquisition->node, &put).status;
+    enum declaration_status status = timetable_judge_command(acquisition->table, acquisition->handle, &put).status;
     if (status != DECLARATION_NONE) {
         outcome_set_declaration(outcome, acquisition->table, status);
     }

@@ -306,7 +306,7 @@ static void withdraw_job(struct lock_table *table, const struct table_agent *age
         return;
     }
     struct timetable_image *timetable = &table->draft.image.timetable;
-    struct table_node *node = table_open_draft(table, id);
+    struct table_handle *handle = table_open_draft(table, id);
     if (!table->draft.image.has_timetable) {
         return;
     }
@@ -321,7 +321,7 @@ static void withdraw_job(struct lock_table *table, const struct table_agent *age
         timetable->hostless_wall_ms = agent->list->image.lost_wall_ms;
     }
     if (withdraws || dates) {
-        table_keep(table, node, &table->draft);
+        table_keep(table, handle, &table->draft);
     }
 }
 
@@ -406,9 +406,9 @@ static uint32_t retire_vanished(struct lock_table *table, struct slice host, str
             outcome->fleet.has_more = true;
             break;
         }
-        struct table_node *node = table_open_draft(table, member->id);
+        struct table_handle *handle = table_open_draft(table, member->id);
         table->draft.image.rolling.has_vanished = false;
-        table_keep(table, node, &table->draft);
+        table_keep(table, handle, &table->draft);
     }
     return n;
 }

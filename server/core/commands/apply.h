@@ -18,7 +18,7 @@ void apply_delete_schedule(struct lock_table *table, const struct delete_schedul
 void apply_revoke(struct lock_table *table, const struct revoke_command *command, struct outcome *outcome);
 const char *revoke_field_out_of_bounds(const struct revoke_command *command); /* NULL: none */
 /* Revokes all grants of the open draft, keeps it, and appends their runs to the outcome's as far as they fit. */
-void revoke_all(struct lock_table *table, struct table_node *node, const struct revoke_command *command,
+void revoke_all(struct lock_table *table, struct table_handle *handle, const struct revoke_command *command,
                 struct outcome *outcome);
 void apply_stop(struct lock_table *table, const struct revoke_command *command, struct outcome *outcome);
 void apply_resume(struct lock_table *table, const struct resume_command *command, struct outcome *outcome);

@@ -14,8 +14,8 @@ void apply_clear_occurrences(struct lock_table *table, struct slice schedule_id,
 {
     struct schedule_draft *draft = &table->draft;
     struct schedule_image *image = &draft->image;
-    struct table_node *node = table_open_draft(table, schedule_id);
-    if (node == NULL) {
+    struct table_handle *handle = table_open_draft(table, schedule_id);
+    if (handle == NULL) {
         outcome->code = OUTCOME_NOT_FOUND;
         return;
     }
@@ -29,7 +29,7 @@ void apply_clear_occurrences(struct lock_table *table, struct slice schedule_id,
     image->has_floor = false;
     image->floor_s = 0;
     image->floor_ns = 0;
-    table_keep(table, node, draft);
+    table_keep(table, handle, draft);
 }
 
 static bool refuse_if_held(struct lock_table *table, struct outcome *outcome)
@@ -42,7 +42,7 @@ static bool refuse_if_held(struct lock_table *table, struct outcome *outcome)
     return true;
 }
 
-static void purge_draft(struct lock_table *table, struct table_node *node)
+static void purge_draft(struct lock_table *table, struct table_handle *handle)
 {
     struct schedule_draft *draft = &table->draft;
     if (draft->image.has_policy) {
@@ -56,7 +56,7 @@ static void purge_draft(struct lock_table *table, struct table_node *node)
     if (draft->image.rolling.halt.token != 0) {
         event_tell_halt(table, true);
     }
-    table_drop(table, node);
+    table_drop(table, handle);
 }
 
 /* Also those that have left the job. False: a lock of the job is held, and nothing has changed. */
@@ -68,9 +68,9 @@ static bool purge_members(struct lock_table *table, struct slice job, struct out
         }
     }
     struct job_walk walk = job_walk_begin(job);
-    for (struct table_node *node; (node = job_walk_next(table, &walk)) != NULL;) {
+    for (struct table_handle *handle; (handle = job_walk_next(table, &walk)) != NULL;) {
         if (!slice_equal(table->draft.image.id, job)) {
-            purge_draft(table, node);
+            purge_draft(table, handle);
             outcome->n_affected++;
         }
     }
@@ -83,8 +83,8 @@ void apply_purge_schedule(struct lock_table *table, struct slice schedule_id, st
         return;
     }
     struct schedule_draft *draft = &table->draft;
-    struct table_node *node = table_open_draft(table, schedule_id);
-    if (node == NULL) {
+    struct table_handle *handle = table_open_draft(table, schedule_id);
+    if (handle == NULL) {
         bool is_found = removals_drop(table, schedule_id) || outcome->n_affected > 0 ||
                         members_drop_placeholder(table, schedule_id);
         outcome->code = is_found ? OUTCOME_DONE : OUTCOME_NOT_FOUND;
@@ -94,7 +94,7 @@ void apply_purge_schedule(struct lock_table *table, struct slice schedule_id, st
         return;
     }
     bool was_enforced = draft->image.timetable.definition.is_enforced;
-    purge_draft(table, node);
+    purge_draft(table, handle);
     (void)removals_drop(table, schedule_id);
     (void)members_drop_placeholder(table, schedule_id);
     if (was_enforced) {

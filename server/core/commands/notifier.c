@@ -34,7 +34,7 @@ static bool keeps_state(const struct lock_table *table)
 }
 
 /* Both change the draft, and return false if there is nothing to keep. */
-static bool register_lock(struct lock_table *table, const struct table_node *node,
+static bool register_lock(struct lock_table *table, const struct table_handle *handle,
                           const struct put_notifier_command *command, struct outcome *outcome)
 {
     struct schedule_draft *draft = &table->draft;
@@ -42,7 +42,7 @@ static bool register_lock(struct lock_table *table, const struct table_node *nod
         outcome->repeated = true;
     } else if (name_is_in_use(table)) {
         outcome->code = OUTCOME_NAME_IN_USE;
-    } else if (node == NULL && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
+    } else if (handle == NULL && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
         outcome->code = OUTCOME_CAPACITY;
         outcome->field = "max_schedules";
     } else {
@@ -76,16 +76,16 @@ void apply_put_notifier(struct lock_table *table, bool no_growth, const struct p
         outcome_refuse_field(outcome, field);
         return;
     }
-    struct table_node *node = table_open_draft(table, command->schedule_id);
+    struct table_handle *handle = table_open_draft(table, command->schedule_id);
     if (command->needs_policy && !table->draft.image.has_policy) {
         outcome->code = OUTCOME_FORBIDDEN;
         return;
     }
-    if (command->token == 0 ? !register_lock(table, node, command, outcome) : !store_state(table, command, outcome)) {
+    if (command->token == 0 ? !register_lock(table, handle, command, outcome) : !store_state(table, command, outcome)) {
         return;
     }
-    if (table_draft_fits(table, node, no_growth)) {
-        table_keep(table, node, &table->draft);
+    if (table_draft_fits(table, handle, no_growth)) {
+        table_keep(table, handle, &table->draft);
     } else {
         outcome->code = OUTCOME_CAPACITY;
     }

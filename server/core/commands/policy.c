@@ -38,18 +38,18 @@ void apply_put_schedule(struct lock_table *table, bool no_growth, const struct p
         outcome->group.name = text_keep(table->deleted.name, command->policy.group);
         return;
     }
-    struct table_node *node = table_open_draft(table, command->schedule_id);
+    struct table_handle *handle = table_open_draft(table, command->schedule_id);
     if (!draft->image.has_policy) {
         draft->image.has_policy = true;
         draft->image.policy.created_ms = table->numbers.now_ms;
     }
     draft->image.policy.policy = command->policy;
     draft_set_forgetting(draft, table->numbers.now_ms);
-    if (!table_draft_fits(table, node, no_growth)) {
+    if (!table_draft_fits(table, handle, no_growth)) {
         outcome->code = OUTCOME_CAPACITY;
         return;
     }
-    table_keep(table, node, draft);
+    table_keep(table, handle, draft);
     outcome->has_policy = true;
     outcome->policy = policy_view_of(table, draft);
     event_tell_policy(table, &outcome->policy, false);
@@ -59,7 +59,7 @@ void apply_delete_schedule(struct lock_table *table, const struct delete_schedul
                            struct outcome *outcome)
 {
     struct schedule_draft *draft = &table->draft;
-    struct table_node *node = table_open_draft(table, command->schedule_id);
+    struct table_handle *handle = table_open_draft(table, command->schedule_id);
     bool ends_removal = removals_drop(table, command->schedule_id);
     if (ends_removal && !draft->image.has_policy) { /* the response shows the defaults, which applied */
         outcome->has_policy = true;
@@ -83,5 +83,5 @@ void apply_delete_schedule(struct lock_table *table, const struct delete_schedul
     event_tell_policy(table, &outcome->policy, true);
     draft->image.has_policy = false;
     draft->image.policy = (struct policy_image){0};
-    table_keep_unless_empty(table, node, draft);
+    table_keep_unless_empty(table, handle, draft);
 }

@@ -28,8 +28,8 @@ struct reboot_obstacle reboot_find_job(struct lock_table *table, const struct gr
     struct schedule_draft *other = &table->other;
     struct table_cursor at;
     table_seek_held_by(table, host, slice_of(""), &at);
-    for (const struct table_node *node; (node = table_next(&at)) != NULL;) {
-        schedule_unpack(table_schedule(table, node), other);
+    for (const struct table_handle *handle; (handle = table_next(&at)) != NULL;) {
+        schedule_unpack(table_schedule(table, handle), other);
         for (size_t i = 0; i < other->image.n_grants && !schedule_is_notifier(table, &other->image); i++) {
             uint64_t token = other->grants[i].token;
             if (token != grant->token && token < token_limit && grant_is_running_job(&other->grants[i]) &&

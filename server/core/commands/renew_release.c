@@ -69,7 +69,7 @@ static void outcome_add_reboot_wait(struct outcome *outcome, const struct grant_
 void apply_renew(struct lock_table *table, const struct renew_command *command, struct outcome *outcome)
 {
     struct schedule_draft *draft = &table->draft;
-    struct table_node *node = table_open_draft(table, command->schedule_id);
+    struct table_handle *handle = table_open_draft(table, command->schedule_id);
     struct grant_image *grant = draft_find_grant(draft, command->token);
     struct run_image *run = draft_find_run(draft, command->token);
     if (is_anothers(command->bound_holder, run)) {
@@ -78,7 +78,7 @@ void apply_renew(struct lock_table *table, const struct renew_command *command, 
     }
     if (grant == NULL || grant->is_revoking) {
         if (grant != NULL && command->phase == PHASE_VERIFYING && reboot_history_note_return(table, grant)) {
-            table_keep(table, node, draft);
+            table_keep(table, handle, draft);
         }
         outcome_refuse_lost(outcome, table, draft, draft_find_run(draft, command->token));
         return;
@@ -109,7 +109,7 @@ void apply_renew(struct lock_table *table, const struct renew_command *command, 
     bool has_phase = command->phase != PHASE_NONE;
     bool must_wait = has_phase && phase_enter(table, grant, command);
     if (extend_grant(table, grant, run, ttl_ms, &command->reboot) || has_phase) {
-        table_keep(table, node, draft);
+        table_keep(table, handle, draft);
         grant = draft_find_grant(draft, command->token);
     }
     outcome_set_grant(outcome, table, draft, grant);
@@ -251,7 +251,7 @@ static void record_late_outcome(struct lock_table *table, struct run_image *run,
 
 /* The same when the run is kept no longer, but the occurrence is, and wasn't granted again: it has run all the same. What
  * was given back never ran. */
-static void record_forgotten_success(struct lock_table *table, struct table_node *node,
+static void record_forgotten_success(struct lock_table *table, struct table_handle *handle,
                                      const struct release_command *command)
 {
     struct schedule_draft *draft = &table->draft;
@@ -264,21 +264,21 @@ static void record_forgotten_success(struct lock_table *table, struct table_node
         table_date_success(table, draft);
     }
     firing_follow(table, occurrence->name);
-    table_keep(table, node, draft);
+    table_keep(table, handle, draft);
     halt_share_success(table, command->schedule_id, command->token, command->outcome);
 }
 
 /* `run` NULL: it isn't kept. */
-static void release_late(struct lock_table *table, struct table_node *node, struct run_image *run,
+static void release_late(struct lock_table *table, struct table_handle *handle, struct run_image *run,
                          const struct release_command *command)
 {
     if (run != NULL && takes_late_outcome(table, run, reported_by(command))) {
         record_late_outcome(table, run, command);
-        table_keep(table, node, &table->draft);
+        table_keep(table, handle, &table->draft);
         halt_share_success(table, command->schedule_id, command->token, reported_by(command));
     } else if (run == NULL && command->has_outcome && outcome_closes(command->outcome) &&
                table->numbers.rules_version >= RULES_VERSION_GROUPS) {
-        record_forgotten_success(table, node, command);
+        record_forgotten_success(table, handle, command);
     }
 }
 
@@ -286,7 +286,7 @@ static void release_late(struct lock_table *table, struct table_node *node, stru
 static void release_endless(struct lock_table *table, const struct release_command *command, struct outcome *outcome)
 {
     struct schedule_draft *draft = &table->draft;
-    struct table_node *node = table_open_draft(table, command->schedule_id);
+    struct table_handle *handle = table_open_draft(table, command->schedule_id);
     struct grant_image *grant = draft_find_endless(draft, command->bound_holder);
     if (grant == NULL) {
         outcome->repeated = true;
@@ -295,7 +295,7 @@ static void release_endless(struct lock_table *table, const struct release_comma
     uint64_t token = grant->token;
     release_grant(table, grant, RUN_SUCCEEDED);
     draft_trim(draft, token, &table->numbers);
-    table_keep(table, node, draft);
+    table_keep(table, handle, draft);
     halt_share_success(table, command->schedule_id, token, RUN_SUCCEEDED);
     outcome_set_run(outcome, draft, draft_find_run(draft, token));
 }
@@ -307,7 +307,7 @@ void apply_release(struct lock_table *table, const struct release_command *comma
         return;
     }
     struct schedule_draft *draft = &table->draft;
-    struct table_node *node = table_open_draft(table, command->schedule_id);
+    struct table_handle *handle = table_open_draft(table, command->schedule_id);
     struct run_image *run = draft_find_run(draft, command->token);
     struct grant_image *grant = draft_find_grant(draft, command->token);
     const char *field = malformed_field(command, run);
@@ -324,14 +324,14 @@ void apply_release(struct lock_table *table, const struct release_command *comma
         keep_report(table, run, &command->report);
         release_grant(table, grant, reported);
         draft_trim(draft, command->token, &table->numbers);
-        table_keep(table, node, draft);
+        table_keep(table, handle, draft);
         halt_share_success(table, command->schedule_id, command->token, reported);
         outcome_set_run(outcome, draft, draft_find_run(draft, command->token));
     } else if (run != NULL && is_repeated_release(run, reported)) {
         outcome->repeated = true;
         outcome_set_run(outcome, draft, run);
     } else {
-        release_late(table, node, run, command);
+        release_late(table, handle, run, command);
         outcome_refuse_lost(outcome, table, draft, draft_find_run(draft, command->token));
     }
 }

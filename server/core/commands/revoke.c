@@ -131,13 +131,13 @@ static void revoke_chosen(struct revocation *revocation)
     }
 }
 
-void revoke_all(struct lock_table *table, struct table_node *node, const struct revoke_command *command,
+void revoke_all(struct lock_table *table, struct table_handle *handle, const struct revoke_command *command,
                 struct outcome *outcome)
 {
     struct revocation revocation = {.table = table, .draft = &table->draft, .command = command};
     revoke_chosen(&revocation);
-    table_keep(table, node, &table->draft);
-    table_reopen_draft(table, node);
+    table_keep(table, handle, &table->draft);
+    table_reopen_draft(table, handle);
     answer_revoked(&revocation, outcome);
 }
 
@@ -149,14 +149,14 @@ void apply_revoke(struct lock_table *table, const struct revoke_command *command
         outcome_refuse_field(outcome, field);
         return;
     }
-    struct table_node *node = table_open_draft(table, command->schedule_id);
+    struct table_handle *handle = table_open_draft(table, command->schedule_id);
     if (command->token != 0 && draft_find_grant(&table->draft, command->token) == NULL) {
         answer_ended(&revocation, outcome);
         return;
     }
     revoke_chosen(&revocation);
     if (revocation.has_changed) {
-        table_keep(table, node, &table->draft);
+        table_keep(table, handle, &table->draft);
     }
     answer_revoked(&revocation, outcome);
     outcome->repeated = revocation.n_grants > 0 && !revocation.has_changed;

@@ -62,14 +62,14 @@ static struct slice find_round(struct lock_table *table, struct slice job, uint8
 
 /* A host must not start the stopped firing even if it has no record of it, or is paused or drained for now. This alone
  * closes no record, and is not counted in the outcome. */
-static void stop_round(struct lock_table *table, struct table_node *node, struct slice round)
+static void stop_round(struct lock_table *table, struct table_handle *handle, struct slice round)
 {
     const struct occurrence_key key = occurrence_key_of(round, table->numbers.rules_version);
     const struct occurrence_history history = draft_find_history(&table->draft, &key, table->numbers.rules_version);
     if (history.success == NULL && !history.is_running && mark_stopped(table, &key)) {
         draft_trim_occurrences(&table->draft, &table->numbers);
-        table_keep(table, node, &table->draft);
-        table_reopen_draft(table, node);
+        table_keep(table, handle, &table->draft);
+        table_reopen_draft(table, handle);
     }
 }
 
@@ -82,7 +82,7 @@ static bool is_to_be_stopped(const struct firing_image *record)
 }
 
 /* Stops the oldest open firing, and keeps the draft. False: there is none, or no room. */
-static bool stop_oldest_open(struct lock_table *table, struct table_node *node)
+static bool stop_oldest_open(struct lock_table *table, struct table_handle *handle)
 {
     struct schedule_draft *draft = &table->draft;
     size_t end = draft->image.n_firings;
@@ -100,7 +100,7 @@ static bool stop_oldest_open(struct lock_table *table, struct table_node *node)
     }
     firing_settle(table, end - 1);
     draft_trim_occurrences(draft, &table->numbers);
-    table_keep(table, node, draft);
+    table_keep(table, handle, draft);
     return true;
 }
 
@@ -116,17 +116,17 @@ void apply_stop(struct lock_table *table, const struct revoke_command *command, 
     const struct slice round = find_round(table, command->schedule_id, name);
     struct job_walk walk = job_walk_begin(command->schedule_id);
     outcome->code = OUTCOME_NOT_FOUND;
-    for (struct table_node *node; (node = job_walk_next(table, &walk)) != NULL;) {
+    for (struct table_handle *handle; (handle = job_walk_next(table, &walk)) != NULL;) {
         outcome->code = OUTCOME_DONE;
         if (slice_is_present(round)) {
-            stop_round(table, node, round);
+            stop_round(table, handle, round);
         }
         if (table->draft.image.n_grants > 0) {
             outcome->n_affected += stop_running(table);
-            revoke_all(table, node, &soft, outcome);
+            revoke_all(table, handle, &soft, outcome);
         } else if (!job_runs_only_on_members(table, table->draft.image.id)) {
-            for (; stop_oldest_open(table, node); outcome->n_affected++) {
-                table_reopen_draft(table, node);
+            for (; stop_oldest_open(table, handle); outcome->n_affected++) {
+                table_reopen_draft(table, handle);
             }
         }
     }
@@ -154,7 +154,7 @@ void apply_resume(struct lock_table *table, const struct resume_command *command
     struct rolling_image *rolling = &table->draft.image.rolling;
     struct job_walk walk = job_walk_begin(command->schedule_id);
     outcome->code = OUTCOME_NOT_FOUND;
-    for (struct table_node *node; (node = job_walk_next(table, &walk)) != NULL;) {
+    for (struct table_handle *handle; (handle = job_walk_next(table, &walk)) != NULL;) {
         outcome->code = OUTCOME_DONE;
         uint64_t token = token_to_waive(table, command->host);
         bool ends_halt = rolling->halt.token != 0 &&
@@ -166,7 +166,7 @@ void apply_resume(struct lock_table *table, const struct resume_command *command
             halt_end(table);
         }
         rolling->waived_token = token > rolling->waived_token ? token : rolling->waived_token;
-        table_keep(table, node, &table->draft);
+        table_keep(table, handle, &table->draft);
         outcome->n_affected++;
     }
 }

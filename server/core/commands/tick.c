@@ -252,7 +252,7 @@ void apply_tick(struct lock_table *table, const struct tick_command *command, st
 {
     struct schedule_draft *draft = &table->draft;
     struct schedule_image *image = &draft->image;
-    struct table_node *node = table_open_draft(table, command->schedule_id);
+    struct table_handle *handle = table_open_draft(table, command->schedule_id);
     if (!is_current(table, command)) {
         outcome->repeated = true;
         return;
@@ -272,8 +272,8 @@ void apply_tick(struct lock_table *table, const struct tick_command *command, st
         !image->timetable.definition.is_enforced) {
         const struct timetable_plan plan = timetable_plan_of(draft);
         event_tell_unused(table, &plan);
-        table_drop(table, node);
+        table_drop(table, handle);
     } else if (!outcome->repeated) {
-        table_keep(table, node, draft);
+        table_keep(table, handle, draft);
     }
 }

@@ -88,8 +88,8 @@ static void put_timetable(struct lock_table *table, bool no_growth, const struct
     struct declared declared = timetable_declare(table, no_growth, command);
     if (!declared.is_rejected && declared.status != DECLARATION_CAPACITY &&
         declaration_informs(&command->declaration)) {
-        struct table_node *node = table_open_draft(table, command->schedule_id);
-        has_changed |= timetable_inform(table, node, no_growth, &command->declaration);
+        struct table_handle *handle = table_open_draft(table, command->schedule_id);
+        has_changed |= timetable_inform(table, handle, no_growth, &command->declaration);
     }
     has_changed |= states && statement_record_declarer(table, command, STATED_BY_PUT);
     if (declared.status == DECLARATION_DECLARED && (was_enforced || command->declaration.definition.is_enforced)) {
@@ -137,9 +137,9 @@ bool lock_table_acquire_declares(struct lock_table *table, const struct acquire_
 }
 
 /* From a copy of its block, so that the answer may show what the table frees. */
-static void open_copy(struct lock_table *table, const struct table_node *node)
+static void open_copy(struct lock_table *table, const struct table_handle *handle)
 {
-    const struct schedule *schedule = table_schedule(table, node);
+    const struct schedule *schedule = table_schedule(table, handle);
     struct buffer *copy = &table->deleted.schedule;
     buffer_clear(copy);
     buffer_append(copy, schedule, offsetof(struct schedule, bytes) + schedule->packed_len);
@@ -172,12 +172,12 @@ void apply_delete_timetable(struct lock_table *table, const struct delete_timeta
                             struct outcome *outcome)
 {
     const struct timetable_image *timetable = &table->draft.image.timetable;
-    struct table_node *node = table_find_timetable(table, command->schedule_id);
-    if (node == NULL) {
+    struct table_handle *handle = table_find_timetable(table, command->schedule_id);
+    if (handle == NULL) {
         outcome->code = OUTCOME_NOT_FOUND;
         return;
     }
-    open_copy(table, node);
+    open_copy(table, handle);
     bool withdraws = slice_is_present(command->holder);
     if (!withdraws && timetable->definition.is_enforced && !command->is_admin) {
         outcome->code = OUTCOME_FORBIDDEN;
@@ -197,7 +197,7 @@ void apply_delete_timetable(struct lock_table *table, const struct delete_timeta
     } else {
         declarers_recall(table);
     }
-    table_keep_unless_empty(table, node, &table->draft);
+    table_keep_unless_empty(table, handle, &table->draft);
     if (outcome->is_timetable_gone && !is_finished) {
         record_removal(table, command, job);
     }

@@ -110,15 +110,15 @@ static bool is_remaining(struct lock_table *table, const struct firing_image *ro
 }
 
 /* Opens the next one. NULL: no more. */
-static struct table_node *next_target(struct lock_table *table, struct targets *targets)
+static struct table_handle *next_target(struct lock_table *table, struct targets *targets)
 {
-    struct table_node *node = job_walk_next(table, &targets->walk);
-    while (node != NULL &&
+    struct table_handle *handle = job_walk_next(table, &targets->walk);
+    while (handle != NULL &&
            (!table->draft.image.has_timetable || job_runs_only_on_members(table, table->draft.image.id) ||
             (targets->round.planned_s != 0 && !is_remaining(table, &targets->round)))) {
-        node = job_walk_next(table, &targets->walk);
+        handle = job_walk_next(table, &targets->walk);
     }
-    return node;
+    return handle;
 }
 
 /* Zero: there is none. */
@@ -222,13 +222,13 @@ void apply_trigger(struct lock_table *table, bool no_growth, const struct trigge
     record.rerun_of_s = command->rerun_of_s;
     record.is_forced = command->is_forced;
     record.continues_s = targets.round.planned_s;
-    for (struct table_node *node; (node = next_target(table, &targets)) != NULL;) {
+    for (struct table_handle *handle; (handle = next_target(table, &targets)) != NULL;) {
         record.is_solo = table->numbers.rules_version >= RULES_VERSION_ROUNDS &&
                          !slice_equal(schedule_job(&draft->image), command->schedule_id);
         record.window_end_ms = firing_trigger_window_end_ms(&draft->image.timetable.definition, table->numbers.wall_ms);
         (void)ledger_insert(draft, &record);
         draft->image.timetable.idle_since_s = 0;
-        table_keep(table, node, draft);
+        table_keep(table, handle, draft);
         const struct firing_event event = {
             .view = firing_view_of(draft, &record), .actor = command->actor, .reason = command->reason};
         event_tell_firing(table, EVENT_TRIGGERED, &event);

@@ -62,7 +62,7 @@ bool timetable_would_inform(const struct lock_table *table, const struct declara
             !slice_equal(info.description, stored->description) || !slice_equal(info.source, stored->source));
 }
 
-bool timetable_inform(struct lock_table *table, struct table_node *node, bool no_growth,
+bool timetable_inform(struct lock_table *table, struct table_handle *handle, bool no_growth,
                       const struct declaration *declaration)
 {
     struct job_info *stored = &table->draft.image.timetable.info;
@@ -71,14 +71,14 @@ bool timetable_inform(struct lock_table *table, struct table_node *node, bool no
         return false;
     }
     *stored = info_after(&before, declaration);
-    if (!table_draft_fits(table, node, no_growth)) {
+    if (!table_draft_fits(table, handle, no_growth)) {
         *stored = before;
         return false;
     }
     if ((stored->expected_every_ms == 0) != (before.expected_every_ms == 0)) {
         table->draft.image.timetable.expected_wall_ms = stored->expected_every_ms != 0 ? table->numbers.wall_ms : 0;
     }
-    table_keep(table, node, &table->draft);
+    table_keep(table, handle, &table->draft);
     return true;
 }
 
@@ -181,7 +181,7 @@ static bool has_other_times(const struct timetable_definition *a, const struct t
     return timetable_instants_hash(&plain_a) != timetable_instants_hash(&plain_b);
 }
 
-bool timetable_install(struct lock_table *table, const struct table_node *node, bool no_growth,
+bool timetable_install(struct lock_table *table, const struct table_handle *handle, bool no_growth,
                        const struct put_timetable_command *command)
 {
     struct schedule_image *image = &table->draft.image;
@@ -192,7 +192,8 @@ bool timetable_install(struct lock_table *table, const struct table_node *node, 
     bool is_change = !is_first && has_other_times(&image->timetable.definition, &definition);
     image->has_timetable = true;
     image->timetable.definition = definition;
-    if ((is_first && table->index.timetables.count >= LIMIT_TIMETABLES) || !table_draft_fits(table, node, no_growth)) {
+    if ((is_first && table->index.timetables.count >= LIMIT_TIMETABLES) ||
+        !table_draft_fits(table, handle, no_growth)) {
         return false;
     }
     (void)removals_drop(table, schedule_job(image));
@@ -248,7 +249,7 @@ bool timetable_lacks_policy(const struct lock_table *table, const struct put_tim
                        &policy);
 }
 
-struct declared timetable_judge_command(struct lock_table *table, const struct table_node *node,
+struct declared timetable_judge_command(struct lock_table *table, const struct table_handle *handle,
                                         const struct put_timetable_command *command)
 {
     if (timetable_lacks_policy(table, command)) {
@@ -258,7 +259,7 @@ struct declared timetable_judge_command(struct lock_table *table, const struct t
     if (field != NULL) {
         return (struct declared){.status = DECLARATION_INVALID, .field = field, .is_rejected = true};
     }
-    if (node == NULL && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
+    if (handle == NULL && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
         return (struct declared){.status = DECLARATION_CAPACITY, .field = "max_schedules", .is_rejected = true};
     }
     return (struct declared){.status = timetable_judge(table, command->holder, &command->declaration)};
@@ -267,20 +268,20 @@ struct declared timetable_judge_command(struct lock_table *table, const struct t
 struct declared timetable_declare(struct lock_table *table, bool no_growth, const struct put_timetable_command *command)
 {
     struct schedule_image *image = &table->draft.image;
-    struct table_node *node = table_open_draft(table, command->schedule_id);
-    const struct declared judged = timetable_judge_command(table, node, command);
+    struct table_handle *handle = table_open_draft(table, command->schedule_id);
+    const struct declared judged = timetable_judge_command(table, handle, command);
     if (judged.is_rejected) {
         return judged;
     }
     enum declaration_status status = judged.status;
     uint64_t hash_before = image->has_timetable ? timetable_definition_hash(&image->timetable.definition) : 0;
-    if (status == DECLARATION_DECLARED && !timetable_install(table, node, no_growth, command)) {
+    if (status == DECLARATION_DECLARED && !timetable_install(table, handle, no_growth, command)) {
         (void)table_open_draft(table, command->schedule_id);
         return (struct declared){.status = DECLARATION_CAPACITY};
     }
     const struct declarer_image declarer =
         declarer_of_declaration(table, command->holder, &command->declaration, table->numbers.wall_ms);
-    enum recorded recorded = declarers_record(table, node, no_growth, &declarer, status == DECLARATION_DECLARED);
+    enum recorded recorded = declarers_record(table, handle, no_growth, &declarer, status == DECLARATION_DECLARED);
     if (status != DECLARATION_DECLARED && recorded == RECORDED_NOTHING) {
         return (struct declared){.status = status};
     }
@@ -288,7 +289,7 @@ struct declared timetable_declare(struct lock_table *table, bool no_growth, cons
         tell_conflict(table, declarer.name);
     }
     image->timetable.idle_since_s = 0;
-    table_keep(table, node, &table->draft);
+    table_keep(table, handle, &table->draft);
     return (struct declared){.status = status, .has_changed = true};
 }
 

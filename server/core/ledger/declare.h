@@ -18,8 +18,8 @@ struct declared {
 struct declared timetable_declare(struct lock_table *table, bool no_growth,
                                   const struct put_timetable_command *command);
 
-/* The same for the open draft, which is `node` (NULL: new), without a change and room aside. */
-struct declared timetable_judge_command(struct lock_table *table, const struct table_node *node,
+/* The same for the open draft, which is `handle` (NULL: new), without a change and room aside. */
+struct declared timetable_judge_command(struct lock_table *table, const struct table_handle *handle,
                                         const struct put_timetable_command *command);
 
 /* Whether the command needs a policy, and neither the open draft nor its job has one. */
@@ -33,12 +33,12 @@ bool timetable_would_change(const struct lock_table *table, struct slice holder,
 
 /* Whether the declaration changes the job's description in the open draft; and doing so, if there is room, and keeping the draft. */
 bool timetable_would_inform(const struct lock_table *table, const struct declaration *declaration);
-bool timetable_inform(struct lock_table *table, struct table_node *node, bool no_growth,
+bool timetable_inform(struct lock_table *table, struct table_handle *handle, bool no_growth,
                       const struct declaration *declaration);
 
 /* These work on the table's draft, and leave it to the caller to keep it. */
-/* Installs the command's definition in `node` (NULL: new). False: there is no room, and the draft must not be kept. */
-bool timetable_install(struct lock_table *table, const struct table_node *node, bool no_growth,
+/* Installs the command's definition in `handle` (NULL: new). False: there is no room, and the draft must not be kept. */
+bool timetable_install(struct lock_table *table, const struct table_handle *handle, bool no_growth,
                        const struct put_timetable_command *command);
 /* Drops the recent firings that nobody has asked for, and closes the other open ones. */
 void timetable_delete(struct lock_table *table);

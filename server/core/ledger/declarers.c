@@ -262,7 +262,7 @@ static void supersede_others(struct schedule_draft *draft, const struct declarer
     }
 }
 
-enum recorded declarers_record(struct lock_table *table, const struct table_node *node, bool no_growth,
+enum recorded declarers_record(struct lock_table *table, const struct table_handle *handle, bool no_growth,
                                const struct declarer_image *declarer, bool is_author)
 {
     struct schedule_draft *draft = &table->draft;
@@ -282,7 +282,7 @@ enum recorded declarers_record(struct lock_table *table, const struct table_node
         (void)(declarer->is_agent ? unlisted_remove(draft, declarer->name) : unlisted_add(draft, declarer));
         recorded = RECORDED_SEEN;
     }
-    if (recorded != RECORDED_NOTHING && !table_draft_fits(table, node, no_growth)) {
+    if (recorded != RECORDED_NOTHING && !table_draft_fits(table, handle, no_growth)) {
         *timetable = before; /* its unlisted are still those of the packed block */
         if (place != NO_DECLARER) {
             draft->declarers[place] = replaced;

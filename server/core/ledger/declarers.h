@@ -19,7 +19,7 @@ bool declarer_is_stale(const struct timetable_image *timetable, const struct dec
 enum recorded { RECORDED_NOTHING, RECORDED_SEEN, RECORDED_DEFINITION };
 /* `is_author`: its declaration has just replaced the definition, so it gets an entry even in a full list. Without room
  * in the state nothing is recorded. */
-enum recorded declarers_record(struct lock_table *table, const struct table_node *node, bool no_growth,
+enum recorded declarers_record(struct lock_table *table, const struct table_handle *handle, bool no_growth,
                                const struct declarer_image *declarer, bool is_author);
 bool declarers_would_record(const struct lock_table *table, const struct declarer_image *declarer);
 

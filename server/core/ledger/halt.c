@@ -90,14 +90,14 @@ void halt_share_success(struct lock_table *table, struct slice schedule_id, uint
     bool is_plain = slice_equal(job, schedule_id);
     char member[2 * LIMIT_NAME_BYTES + 2];
     (void)snprintf(member, sizeof member, "%.*s@%.*s", SLICE_PRINT(job), SLICE_PRINT(run.holder));
-    struct table_node *node = table_open_draft(table, is_plain ? slice_of(member) : job);
-    if (node != NULL && slice_equal(schedule_job(&draft->image), job)) {
+    struct table_handle *handle = table_open_draft(table, is_plain ? slice_of(member) : job);
+    if (handle != NULL && slice_equal(schedule_job(&draft->image), job)) {
         bool dates = !is_plain && draft->image.has_policy && reported == RUN_SUCCEEDED;
         if (dates) {
             table_date_success(table, draft);
         }
         if ((retained != NULL && halt_end_by_run(table, &run)) || dates) {
-            table_keep(table, node, draft);
+            table_keep(table, handle, draft);
         }
     }
     (void)table_open_draft(table, schedule_id);

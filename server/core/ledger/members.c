@@ -43,42 +43,42 @@ void members_follow_timetable(struct lock_table *table, bool no_growth, struct s
     bool is_enforced = find_enforced(table, job, &plan);
     struct pool_walk walk = {.pool = pool_of(POOL_MEMBER, job)};
     for (const struct pool_entry *member; (member = pool_walk_next(table, &walk)) != NULL;) {
-        struct table_node *node = table_open_draft(table, member->id);
+        struct table_handle *handle = table_open_draft(table, member->id);
         struct timetable_definition *own = &table->draft.image.timetable.definition;
         struct put_timetable_command copy;
         if (!is_enforced && own->is_enforced) {
             own->is_enforced = false;
             tell_timetable(table);
             declarers_recall(table);
-            table_keep(table, node, &table->draft);
-        } else if (needs_copy(table, job, &copy) && timetable_install(table, node, no_growth, &copy)) {
-            table_keep(table, node, &table->draft);
+            table_keep(table, handle, &table->draft);
+        } else if (needs_copy(table, job, &copy) && timetable_install(table, handle, no_growth, &copy)) {
+            table_keep(table, handle, &table->draft);
         }
     }
 }
 
 /* ---- leaving ---- */
 
-static void leave(struct lock_table *table, struct table_node *node)
+static void leave(struct lock_table *table, struct table_handle *handle)
 {
     if (table->draft.image.has_timetable) {
         timetable_delete(table);
     }
     table->draft.image.rolling.membership = MEMBERSHIP_NONE;
-    table_keep_unless_empty(table, node, &table->draft);
+    table_keep_unless_empty(table, handle, &table->draft);
 }
 
 void member_forget(struct lock_table *table, struct slice schedule_id, bool has_vanished)
 {
-    struct table_node *node = table_open_draft(table, schedule_id);
+    struct table_handle *handle = table_open_draft(table, schedule_id);
     struct schedule_image *image = &table->draft.image;
     const struct slice job = schedule_job(image);
     image->rolling.has_vanished = has_vanished && table->numbers.rules_version >= RULES_VERSION_VANISHED_HOSTS;
     if (pool_count(table, pool_of(POOL_MEMBER, job), 0) == 1 && job_runs_only_on_members(table, job)) {
         image->rolling.membership = MEMBERSHIP_PLACEHOLDER;
-        table_keep(table, node, &table->draft);
+        table_keep(table, handle, &table->draft);
     } else {
-        leave(table, node);
+        leave(table, handle);
     }
 }
 
@@ -154,12 +154,12 @@ struct statement statement_judge(const struct lock_table *table, const struct pu
 }
 
 /* NULL: the constraints in the draft exceed none. */
-static const char *exceeded_limit(const struct lock_table *table, const struct table_node *node,
+static const char *exceeded_limit(const struct lock_table *table, const struct table_handle *handle,
                                   const struct put_timetable_command *command)
 {
     const struct rolling_image *rolling = &table->draft.image.rolling;
     const struct slice group = rolling->constraints.group;
-    if (node == NULL && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
+    if (handle == NULL && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
         return "max_schedules";
     }
     if (rolling->membership == MEMBERSHIP_NONE &&
@@ -172,7 +172,7 @@ static const char *exceeded_limit(const struct lock_table *table, const struct t
 
 /* Provides the group and the timetable that the draft's constraints need. A missing group gets one slot, and no event
  * tells of it. False: there is no room. */
-static bool provide(struct lock_table *table, const struct table_node *node, bool no_growth)
+static bool provide(struct lock_table *table, const struct table_handle *handle, bool no_growth)
 {
     const struct constraints *constraints = &table->draft.image.rolling.constraints;
     const struct group_image group = {.name = constraints->group, .slots = 1, .is_implicit = true};
@@ -185,7 +185,8 @@ static bool provide(struct lock_table *table, const struct table_node *node, boo
     }
     struct put_timetable_command copy;
     bool copies = needs_copy(table, constraints->job, &copy);
-    bool fits = copies ? timetable_install(table, node, no_growth, &copy) : table_draft_fits(table, node, no_growth);
+    bool fits =
+        copies ? timetable_install(table, handle, no_growth, &copy) : table_draft_fits(table, handle, no_growth);
     if (!fits && needs_group) {
         groups_remove(table, groups_find(table, group.name));
     } else if (fits && !copies && table->draft.image.has_timetable) {
@@ -197,7 +198,7 @@ static bool provide(struct lock_table *table, const struct table_node *node, boo
 bool statement_apply(struct lock_table *table, bool no_growth, const struct put_timetable_command *command,
                      enum statement_source source, struct outcome *outcome)
 {
-    struct table_node *node = table_open_draft(table, command->schedule_id);
+    struct table_handle *handle = table_open_draft(table, command->schedule_id);
     struct rolling_image *rolling = &table->draft.image.rolling;
     const struct statement statement = statement_judge(table, command, source);
     if (statement.bad_field != NULL) {
@@ -212,8 +213,8 @@ bool statement_apply(struct lock_table *table, bool no_growth, const struct put_
         return !statement.has_no_effect && members_drop_placeholder(table, command->schedule_id);
     }
     rolling->constraints = statement.constraints;
-    const char *limit = exceeded_limit(table, node, command);
-    if (limit != NULL || !provide(table, node, no_growth)) {
+    const char *limit = exceeded_limit(table, handle, command);
+    if (limit != NULL || !provide(table, handle, no_growth)) {
         *outcome = (struct outcome){.code = OUTCOME_CAPACITY, .field = limit};
         return false;
     }
@@ -223,7 +224,7 @@ bool statement_apply(struct lock_table *table, bool no_growth, const struct put_
     }
     rolling->has_vanished = false;
     rolling->membership = slice_is_present(rolling->constraints.job) ? MEMBERSHIP_ACTIVE : MEMBERSHIP_NONE;
-    table_keep_unless_empty(table, node, &table->draft);
+    table_keep_unless_empty(table, handle, &table->draft);
     (void)members_drop_placeholder(table, slice_is_present(command->constraints.job) ? command->constraints.job
                                                                                      : command->schedule_id);
     return true;
@@ -232,12 +233,12 @@ bool statement_apply(struct lock_table *table, bool no_growth, const struct put_
 bool statement_record_declarer(struct lock_table *table, const struct put_timetable_command *command,
                                enum statement_source source)
 {
-    struct table_node *node = table_open_draft(table, command->schedule_id);
+    struct table_handle *handle = table_open_draft(table, command->schedule_id);
     const struct declarer_image *own =
         statement_is_private(table, command, source) ? NULL : outdated_declarer(table, command);
     if (own != NULL) {
         table->draft.declarers[own - table->draft.declarers].constraints_hash = constraints_hash(&command->constraints);
-        table_keep(table, node, &table->draft);
+        table_keep(table, handle, &table->draft);
     }
     return own != NULL;
 }

@@ -81,7 +81,7 @@ static struct judgement judge_parent(struct lock_table *table, const struct time
     if (plan->hash == 0 || query.instant_s < 0 || query.instant_s >= FIRING_NEVER_S) {
         return pending;
     }
-    const struct table_node *plain = table_find(table, plan->schedule_id);
+    const struct table_handle *plain = table_find(table, plan->schedule_id);
     if (pool_first(table, pool_of(POOL_MEMBER, plan->schedule_id), 0) == NULL) {
         return (struct judgement){verdict_of_slot(table, plain->slot, &query), plan->schedule_id};
     }

@@ -194,11 +194,11 @@ static bool job_has_fault(struct lock_table *table, struct slice job, int64_t si
         return pool_first(table, pool_of(POOL_ABSENT, job), 0) != NULL ||
                pool_first(table, pool_of(POOL_FAILED, job), 0) != NULL;
     }
-    const struct table_node *node = table_find(table, job);
-    if (node == NULL) {
+    const struct table_handle *handle = table_find(table, job);
+    if (handle == NULL) {
         return false;
     }
-    schedule_unpack(table_schedule(table, node), &table->other);
+    schedule_unpack(table_schedule(table, handle), &table->other);
     return member_has_failed(&table->other.image) || schedule_is_absent(table, job, since_ms);
 }
 

@@ -79,34 +79,34 @@ void timetable_view_of(const struct lock_table *table, struct schedule_draft *dr
 
 /* ---- reads ---- */
 
-static bool read_view(struct lock_table *table, const struct table_node *node, struct timetable_view *view)
+static bool read_view(struct lock_table *table, const struct table_handle *handle, struct timetable_view *view)
 {
-    if (node != NULL) {
-        schedule_unpack(table_schedule(table, node), &table->draft);
+    if (handle != NULL) {
+        schedule_unpack(table_schedule(table, handle), &table->draft);
         timetable_view_of(table, &table->draft, view);
     }
-    return node != NULL;
+    return handle != NULL;
 }
 
-static bool read_plan(const struct lock_table *table, const struct table_node *node, struct timetable_plan *plan)
+static bool read_plan(const struct lock_table *table, const struct table_handle *handle, struct timetable_plan *plan)
 {
-    if (node != NULL) {
-        schedule_plan(table_schedule(table, node), plan);
+    if (handle != NULL) {
+        schedule_plan(table_schedule(table, handle), plan);
     }
-    return node != NULL;
+    return handle != NULL;
 }
 
-static const struct table_node *find_after(const struct lock_table *table, const struct list_query *query,
-                                           bool only_triggered)
+static const struct table_handle *find_after(const struct lock_table *table, const struct list_query *query,
+                                             bool only_triggered)
 {
     struct table_cursor at;
     table_seek_timetables(table, slice_compare(query->after_id, query->prefix) > 0 ? query->after_id : query->prefix,
                           only_triggered, &at);
-    const struct table_node *node = table_next(&at);
-    if (node != NULL && slice_equal(schedule_id(table_schedule(table, node)), query->after_id)) {
-        node = table_next(&at);
+    const struct table_handle *handle = table_next(&at);
+    if (handle != NULL && slice_equal(schedule_id(table_schedule(table, handle)), query->after_id)) {
+        handle = table_next(&at);
     }
-    return node != NULL && slice_begins(schedule_id(table_schedule(table, node)), query->prefix) ? node : NULL;
+    return handle != NULL && slice_begins(schedule_id(table_schedule(table, handle)), query->prefix) ? handle : NULL;
 }
 
 bool lock_table_timetable(struct lock_table *table, struct slice schedule_id, struct timetable_view *view)

@@ -1,4 +1,4 @@
-/* The happy path is short: down from the root to a leaf, by halves within each node, and there the value goes in or out.
+/* The happy path is short: down from the root to a leaf, by halves within each page, and there the value goes in or out.
  *
  *   inner  values    │ 3        │ 21       │      the first value below each child
  *          children  │ ●        │ ●        │
@@ -8,7 +8,7 @@
  * On the way down each child is made ready for what may come up from below: before an insertion it has room for one more
  * entry, before a removal it can spare one. A full child gives to the one beside it, and is split in two when that one is
  * nearly full as well; a poor child takes from the one beside it, or the two become one. So nothing ever goes back up but
- * a new first value, and a set that is filled in ascending order has full nodes. */
+ * a new first value, and a set that is filled in ascending order has full pages. */
 #include "core/model/btree.h"
 
 #include <assert.h>
@@ -17,22 +17,22 @@
 
 #include "base/check.h"
 
-#define NODE_LEN_MAX    60u
-#define NODE_LEN_MIN    20u /* but for the root */
-#define NODE_LEN_GIVEN  52u /* at most, of a node that is given entries by a full one, which so gets room for some */
-#define NODE_LEN_MERGED 45u /* at most, of two nodes that become one */
-#define HEIGHT_MAX      15u /* NODE_LEN_MIN to this power is more than there are numbers */
+#define PAGE_LEN_MAX    60u
+#define PAGE_LEN_MIN    20u /* but for the root */
+#define PAGE_LEN_GIVEN  52u /* at most, of a page that is given entries by a full one, which so gets room for some */
+#define PAGE_LEN_MERGED 45u /* at most, of two pages that become one */
+#define HEIGHT_MAX      15u /* PAGE_LEN_MIN to this power is more than there are numbers */
 
-struct ordered_node {
-    struct ordered_node *next; /* the one behind it on its level */
+struct ordered_page {
+    struct ordered_page *next; /* the one behind it on its level */
     size_t len;
     uint64_t total;                /* values in the leaves at or below it */
-    uint64_t values[NODE_LEN_MAX]; /* of an inner node: the first value below each child */
-    struct ordered_node *children[];
+    uint64_t values[PAGE_LEN_MAX]; /* of an inner page: the first value below each child */
+    struct ordered_page *children[];
 };
 
-#define LEAF_BYTES  sizeof(struct ordered_node)
-#define INNER_BYTES (LEAF_BYTES + NODE_LEN_MAX * sizeof(struct ordered_node *))
+#define LEAF_BYTES  sizeof(struct ordered_page)
+#define INNER_BYTES (LEAF_BYTES + PAGE_LEN_MAX * sizeof(struct ordered_page *))
 static_assert(INNER_BYTES < 1000, "1024 bytes are a large request to glibc");
 
 /* What is looked for: a probe, or (NULL) a value. */
@@ -41,9 +41,9 @@ struct target {
     uint64_t value;
 };
 
-/* The way from the root down to a leaf: inner nodes, and which child was taken. */
+/* The way from the root down to a leaf: inner pages, and which child was taken. */
 struct path {
-    struct ordered_node *nodes[HEIGHT_MAX];
+    struct ordered_page *pages[HEIGHT_MAX];
     size_t positions[HEIGHT_MAX];
     size_t len;
 };
@@ -55,11 +55,11 @@ void ordered_init(struct ordered *set, const struct ordered_order *order, const 
 
 void ordered_close(struct ordered *set)
 {
-    struct ordered_node *level = set->root;
+    struct ordered_page *level = set->root;
     for (size_t height = set->height; level != NULL; height--) {
-        struct ordered_node *below = height > 0 ? level->children[0] : NULL;
+        struct ordered_page *below = height > 0 ? level->children[0] : NULL;
         while (level != NULL) {
-            struct ordered_node *next = level->next;
+            struct ordered_page *next = level->next;
             free(level);
             level = next;
         }
@@ -86,14 +86,14 @@ static int compare(const struct ordered *set, const struct target *target, uint6
 }
 
 /* The position of the first value, from `begin` on, that doesn't go before the target, and whether it equals it. */
-static size_t position_of(const struct ordered *set, const struct ordered_node *node, const struct target *target,
+static size_t position_of(const struct ordered *set, const struct ordered_page *page, const struct target *target,
                           size_t begin, bool *is_equal)
 {
-    size_t end = node->len;
+    size_t end = page->len;
     *is_equal = false;
     while (begin < end) {
         size_t middle = begin + (end - begin) / 2;
-        int order = compare(set, target, node->values[middle]);
+        int order = compare(set, target, page->values[middle]);
         if (order == 0) {
             *is_equal = true;
             return middle;
@@ -108,26 +108,26 @@ static size_t position_of(const struct ordered *set, const struct ordered_node *
 }
 
 /* The child below which the target is or belongs. What goes before everything belongs below the first. */
-static size_t child_of(const struct ordered *set, const struct ordered_node *node, const struct target *target)
+static size_t child_of(const struct ordered *set, const struct ordered_page *page, const struct target *target)
 {
     bool is_equal;
-    size_t position = position_of(set, node, target, 1, &is_equal);
+    size_t position = position_of(set, page, target, 1, &is_equal);
     position -= is_equal ? 0 : 1;
-    CHECK(position < node->len);
+    CHECK(position < page->len);
     return position;
 }
 
 static struct ordered_cursor seek(const struct ordered *set, const struct target *target, bool *is_equal)
 {
-    const struct ordered_node *node = set->root;
+    const struct ordered_page *page = set->root;
     *is_equal = false;
-    if (node == NULL) {
+    if (page == NULL) {
         return (struct ordered_cursor){0};
     }
     for (size_t height = set->height; height > 0; height--) {
-        node = node->children[child_of(set, node, target)];
+        page = page->children[child_of(set, page, target)];
     }
-    return (struct ordered_cursor){.leaf = node, .position = position_of(set, node, target, 0, is_equal)};
+    return (struct ordered_cursor){.leaf = page, .position = position_of(set, page, target, 0, is_equal)};
 }
 
 bool ordered_find(const struct ordered *set, const void *probe, uint64_t *value)
@@ -148,11 +148,11 @@ struct ordered_cursor ordered_seek(const struct ordered *set, const void *probe)
 
 struct ordered_cursor ordered_first(const struct ordered *set)
 {
-    const struct ordered_node *node = set->root;
+    const struct ordered_page *page = set->root;
     for (size_t height = set->height; height > 0; height--) {
-        node = node->children[0];
+        page = page->children[0];
     }
-    return (struct ordered_cursor){.leaf = node};
+    return (struct ordered_cursor){.leaf = page};
 }
 
 bool ordered_next(struct ordered_cursor *cursor, uint64_t *value)
@@ -170,75 +170,75 @@ bool ordered_next(struct ordered_cursor *cursor, uint64_t *value)
 uint64_t ordered_rank(const struct ordered *set, const void *probe)
 {
     const struct target target = {.probe = probe};
-    const struct ordered_node *node = set->root;
+    const struct ordered_page *page = set->root;
     uint64_t rank = 0;
     bool is_equal;
-    if (node == NULL) {
+    if (page == NULL) {
         return 0;
     }
     for (size_t height = set->height; height > 0; height--) {
-        size_t position = child_of(set, node, &target);
+        size_t position = child_of(set, page, &target);
         for (size_t i = 0; i < position; i++) {
-            rank += node->children[i]->total;
+            rank += page->children[i]->total;
         }
-        node = node->children[position];
+        page = page->children[position];
     }
-    return rank + position_of(set, node, &target, 0, &is_equal);
+    return rank + position_of(set, page, &target, 0, &is_equal);
 }
 
-/* ---- entries and nodes ---- */
+/* ---- entries and pages ---- */
 
-static struct ordered_node *node_new(bool is_inner)
+static struct ordered_page *page_new(bool is_inner)
 {
-    struct ordered_node *node = calloc(1, is_inner ? INNER_BYTES : LEAF_BYTES);
-    CHECK(node != NULL);
-    return node;
+    struct ordered_page *page = calloc(1, is_inner ? INNER_BYTES : LEAF_BYTES);
+    CHECK(page != NULL);
+    return page;
 }
 
-static uint64_t node_sum(const struct ordered_node *node, bool is_inner)
+static uint64_t page_sum(const struct ordered_page *page, bool is_inner)
 {
-    uint64_t total = is_inner ? 0 : node->len;
-    for (size_t i = 0; is_inner && i < node->len; i++) {
-        total += node->children[i]->total;
+    uint64_t total = is_inner ? 0 : page->len;
+    for (size_t i = 0; is_inner && i < page->len; i++) {
+        total += page->children[i]->total;
     }
     return total;
 }
 
 struct entries {
-    struct ordered_node *node;
+    struct ordered_page *page;
     size_t begin;
 };
 
-/* Both ranges may lie in one node. The lengths are the caller's to set. */
+/* Both ranges may lie in one page. The lengths are the caller's to set. */
 static void move_entries(struct entries to, struct entries from, size_t count, bool is_inner)
 {
-    memmove(to.node->values + to.begin, from.node->values + from.begin, count * sizeof(uint64_t));
+    memmove(to.page->values + to.begin, from.page->values + from.begin, count * sizeof(uint64_t));
     if (is_inner) {
-        memmove(to.node->children + to.begin, from.node->children + from.begin, count * sizeof(struct ordered_node *));
+        memmove(to.page->children + to.begin, from.page->children + from.begin, count * sizeof(struct ordered_page *));
     }
 }
 
-static void open_gap(struct ordered_node *node, size_t position, size_t count, bool is_inner)
+static void open_gap(struct ordered_page *page, size_t position, size_t count, bool is_inner)
 {
-    CHECK(node->len + count <= NODE_LEN_MAX && position <= node->len);
-    move_entries((struct entries){node, position + count}, (struct entries){node, position}, node->len - position,
+    CHECK(page->len + count <= PAGE_LEN_MAX && position <= page->len);
+    move_entries((struct entries){page, position + count}, (struct entries){page, position}, page->len - position,
                  is_inner);
-    node->len += count;
+    page->len += count;
 }
 
-static void close_gap(struct ordered_node *node, size_t position, size_t count, bool is_inner)
+static void close_gap(struct ordered_page *page, size_t position, size_t count, bool is_inner)
 {
-    CHECK(position + count <= node->len);
-    node->len -= count;
-    move_entries((struct entries){node, position}, (struct entries){node, position + count}, node->len - position,
+    CHECK(position + count <= page->len);
+    page->len -= count;
+    move_entries((struct entries){page, position}, (struct entries){page, position + count}, page->len - position,
                  is_inner);
 }
 
 /* The child at `position` and the one behind it get equally many entries. */
-static void children_even_out(struct ordered_node *parent, size_t position, bool are_inner)
+static void children_even_out(struct ordered_page *parent, size_t position, bool are_inner)
 {
-    struct ordered_node *left = parent->children[position];
-    struct ordered_node *right = parent->children[position + 1];
+    struct ordered_page *left = parent->children[position];
+    struct ordered_page *right = parent->children[position + 1];
     size_t wanted = (left->len + right->len) / 2;
     if (left->len > wanted) {
         size_t count = left->len - wanted;
@@ -250,16 +250,16 @@ static void children_even_out(struct ordered_node *parent, size_t position, bool
         close_gap(right, 0, count, are_inner);
     }
     left->len = wanted;
-    left->total = node_sum(left, are_inner);
-    right->total = node_sum(right, are_inner);
+    left->total = page_sum(left, are_inner);
+    right->total = page_sum(right, are_inner);
     parent->values[position + 1] = right->values[0];
 }
 
 /* All entries of the child behind `position` go to the one there. */
-static void children_merge(struct ordered_node *parent, size_t position, bool are_inner)
+static void children_merge(struct ordered_page *parent, size_t position, bool are_inner)
 {
-    struct ordered_node *left = parent->children[position];
-    struct ordered_node *right = parent->children[position + 1];
+    struct ordered_page *left = parent->children[position];
+    struct ordered_page *right = parent->children[position + 1];
     move_entries((struct entries){left, left->len}, (struct entries){right, 0}, right->len, are_inner);
     left->len += right->len;
     left->total += right->total;
@@ -268,10 +268,10 @@ static void children_merge(struct ordered_node *parent, size_t position, bool ar
     close_gap(parent, position + 1, 1, true);
 }
 
-static void child_split(struct ordered_node *parent, size_t position, bool is_inner)
+static void child_split(struct ordered_page *parent, size_t position, bool is_inner)
 {
-    struct ordered_node *left = parent->children[position];
-    struct ordered_node *right = node_new(is_inner);
+    struct ordered_page *left = parent->children[position];
+    struct ordered_page *right = page_new(is_inner);
     right->next = left->next;
     left->next = right;
     open_gap(parent, position + 1, 1, true);
@@ -280,11 +280,11 @@ static void child_split(struct ordered_node *parent, size_t position, bool is_in
 }
 
 /* Room in the full child at `position`; its parent has some. */
-static void child_make_room(struct ordered_node *parent, size_t position, bool is_inner)
+static void child_make_room(struct ordered_page *parent, size_t position, bool is_inner)
 {
-    if (position > 0 && parent->children[position - 1]->len <= NODE_LEN_GIVEN) {
+    if (position > 0 && parent->children[position - 1]->len <= PAGE_LEN_GIVEN) {
         children_even_out(parent, position - 1, is_inner);
-    } else if (position + 1 < parent->len && parent->children[position + 1]->len <= NODE_LEN_GIVEN) {
+    } else if (position + 1 < parent->len && parent->children[position + 1]->len <= PAGE_LEN_GIVEN) {
         children_even_out(parent, position, is_inner);
     } else {
         child_split(parent, position, is_inner);
@@ -292,10 +292,10 @@ static void child_make_room(struct ordered_node *parent, size_t position, bool i
 }
 
 /* More entries for the child at `position`, which has as few as it may; its parent can spare one. */
-static void child_enrich(struct ordered_node *parent, size_t position, bool is_inner)
+static void child_enrich(struct ordered_page *parent, size_t position, bool is_inner)
 {
     position -= position > 0 ? 1 : 0;
-    if (parent->children[position]->len + parent->children[position + 1]->len <= NODE_LEN_MERGED) {
+    if (parent->children[position]->len + parent->children[position + 1]->len <= PAGE_LEN_MERGED) {
         children_merge(parent, position, is_inner);
     } else {
         children_even_out(parent, position, is_inner);
@@ -304,10 +304,10 @@ static void child_enrich(struct ordered_node *parent, size_t position, bool is_i
 
 /* ---- changing ---- */
 
-static void path_append(struct path *path, struct ordered_node *node, size_t position)
+static void path_append(struct path *path, struct ordered_page *page, size_t position)
 {
     CHECK(path->len < HEIGHT_MAX);
-    path->nodes[path->len] = node;
+    path->pages[path->len] = page;
     path->positions[path->len++] = position;
 }
 
@@ -315,7 +315,7 @@ static void path_append(struct path *path, struct ordered_node *node, size_t pos
 static void path_set_first(const struct path *path, uint64_t value)
 {
     for (size_t i = path->len; i-- > 0;) {
-        path->nodes[i]->values[path->positions[i]] = value;
+        path->pages[i]->values[path->positions[i]] = value;
         if (path->positions[i] > 0) {
             return;
         }
@@ -323,11 +323,11 @@ static void path_set_first(const struct path *path, uint64_t value)
 }
 
 /* `leaf`, where the path ends, has gained (1) or lost (-1) a value. */
-static void path_count(const struct path *path, struct ordered_node *leaf, int change)
+static void path_count(const struct path *path, struct ordered_page *leaf, int change)
 {
     leaf->total = leaf->len;
     for (size_t i = 0; i < path->len; i++) {
-        path->nodes[i]->total += (uint64_t)change;
+        path->pages[i]->total += (uint64_t)change;
     }
 }
 
@@ -335,9 +335,9 @@ static void grow_root(struct ordered *set)
 {
     if (set->root == NULL) {
         CHECK(set->height == 0);
-        set->root = node_new(false);
-    } else if (set->root->len == NODE_LEN_MAX) {
-        struct ordered_node *root = node_new(true);
+        set->root = page_new(false);
+    } else if (set->root->len == PAGE_LEN_MAX) {
+        struct ordered_page *root = page_new(true);
         root->len = 1;
         root->total = set->root->total;
         root->values[0] = set->root->values[0];
@@ -349,7 +349,7 @@ static void grow_root(struct ordered *set)
 
 static void shrink_root(struct ordered *set)
 {
-    struct ordered_node *root = set->root;
+    struct ordered_page *root = set->root;
     if (set->height > 0 && root->len == 1) {
         set->root = root->children[0];
         set->height--;
@@ -364,14 +364,14 @@ static void shrink_root(struct ordered *set)
  * a table that is loaded), and this spares them the search. */
 static bool append(struct ordered *set, uint64_t value)
 {
-    struct ordered_node *last = set->root;
+    struct ordered_page *last = set->root;
     struct path path;
     path.len = 0;
     for (size_t height = set->height; height > 0; height--) {
         path_append(&path, last, last->len - 1);
         last = last->children[last->len - 1];
     }
-    if (last == NULL || last->len == NODE_LEN_MAX ||
+    if (last == NULL || last->len == PAGE_LEN_MAX ||
         set->order->compare(set->argument, value, last->values[last->len - 1]) <= 0) {
         return false;
     }
@@ -389,24 +389,24 @@ bool ordered_insert(struct ordered *set, uint64_t value)
         return true;
     }
     grow_root(set);
-    struct ordered_node *node = set->root;
+    struct ordered_page *page = set->root;
     for (size_t height = set->height; height > 0; height--) {
-        size_t position = child_of(set, node, &target);
-        if (node->children[position]->len == NODE_LEN_MAX) {
-            child_make_room(node, position, height > 1);
-            position = child_of(set, node, &target);
+        size_t position = child_of(set, page, &target);
+        if (page->children[position]->len == PAGE_LEN_MAX) {
+            child_make_room(page, position, height > 1);
+            position = child_of(set, page, &target);
         }
-        path_append(&path, node, position);
-        node = node->children[position];
+        path_append(&path, page, position);
+        page = page->children[position];
     }
     bool is_equal;
-    size_t position = position_of(set, node, &target, 0, &is_equal);
+    size_t position = position_of(set, page, &target, 0, &is_equal);
     if (is_equal) {
         return false;
     }
-    open_gap(node, position, 1, false);
-    node->values[position] = value;
-    path_count(&path, node, 1);
+    open_gap(page, position, 1, false);
+    page->values[position] = value;
+    path_count(&path, page, 1);
     set->count++;
     if (position == 0) {
         path_set_first(&path, value);
@@ -418,27 +418,27 @@ bool ordered_remove(struct ordered *set, uint64_t value)
 {
     const struct target target = {.value = value};
     struct path path = {.len = 0};
-    struct ordered_node *node = set->root;
-    if (node == NULL) {
+    struct ordered_page *page = set->root;
+    if (page == NULL) {
         return false;
     }
     for (size_t height = set->height; height > 0; height--) {
-        size_t position = child_of(set, node, &target);
-        if (node->children[position]->len == NODE_LEN_MIN) {
-            child_enrich(node, position, height > 1);
-            position = child_of(set, node, &target);
+        size_t position = child_of(set, page, &target);
+        if (page->children[position]->len == PAGE_LEN_MIN) {
+            child_enrich(page, position, height > 1);
+            position = child_of(set, page, &target);
         }
-        path_append(&path, node, position);
-        node = node->children[position];
+        path_append(&path, page, position);
+        page = page->children[position];
     }
     bool is_equal;
-    size_t position = position_of(set, node, &target, 0, &is_equal);
+    size_t position = position_of(set, page, &target, 0, &is_equal);
     if (is_equal) {
-        close_gap(node, position, 1, false);
-        path_count(&path, node, -1);
+        close_gap(page, position, 1, false);
+        path_count(&path, page, -1);
         set->count--;
-        if (position == 0 && node->len > 0) {
-            path_set_first(&path, node->values[0]);
+        if (position == 0 && page->len > 0) {
+            path_set_first(&path, page->values[0]);
         }
     }
     shrink_root(set);
@@ -447,35 +447,35 @@ bool ordered_remove(struct ordered *set, uint64_t value)
 
 /* ---- checking ---- */
 
-static void check_node(const struct ordered *set, const struct ordered_node *node, size_t height)
+static void check_page(const struct ordered *set, const struct ordered_page *page, size_t height)
 {
-    if (node != set->root) {
-        CHECK(node->len >= NODE_LEN_MIN);
+    if (page != set->root) {
+        CHECK(page->len >= PAGE_LEN_MIN);
     }
-    CHECK(node->len >= (height > 0 ? 2 : 1) && node->len <= NODE_LEN_MAX);
-    CHECK(node->total == node_sum(node, height > 0));
-    for (size_t i = 1; i < node->len; i++) {
-        CHECK(set->order->compare(set->argument, node->values[i - 1], node->values[i]) < 0);
+    CHECK(page->len >= (height > 0 ? 2 : 1) && page->len <= PAGE_LEN_MAX);
+    CHECK(page->total == page_sum(page, height > 0));
+    for (size_t i = 1; i < page->len; i++) {
+        CHECK(set->order->compare(set->argument, page->values[i - 1], page->values[i]) < 0);
     }
-    if (node->next != NULL) {
-        CHECK(set->order->compare(set->argument, node->values[node->len - 1], node->next->values[0]) < 0);
+    if (page->next != NULL) {
+        CHECK(set->order->compare(set->argument, page->values[page->len - 1], page->next->values[0]) < 0);
     }
 }
 
 void ordered_check(const struct ordered *set)
 {
-    const struct ordered_node *level = set->root;
+    const struct ordered_page *level = set->root;
     uint64_t count = 0;
     CHECK(level != NULL || (set->count == 0 && set->height == 0));
     for (size_t height = set->height; level != NULL; height--) {
-        const struct ordered_node *first_below = height > 0 ? level->children[0] : NULL;
-        const struct ordered_node *below = first_below;
-        for (const struct ordered_node *node = level; node != NULL; node = node->next) {
-            check_node(set, node, height);
-            for (size_t i = 0; height > 0 && i < node->len; i++, below = below->next) {
-                CHECK(below != NULL && node->children[i] == below && node->values[i] == below->values[0]);
+        const struct ordered_page *first_below = height > 0 ? level->children[0] : NULL;
+        const struct ordered_page *below = first_below;
+        for (const struct ordered_page *page = level; page != NULL; page = page->next) {
+            check_page(set, page, height);
+            for (size_t i = 0; height > 0 && i < page->len; i++, below = below->next) {
+                CHECK(below != NULL && page->children[i] == below && page->values[i] == below->values[0]);
             }
-            count += height == 0 ? node->len : 0;
+            count += height == 0 ? page->len : 0;
         }
         CHECK(below == NULL);
         level = first_below;

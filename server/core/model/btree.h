@@ -2,7 +2,7 @@
  *
  * The numbers stand for something else (a slot, an address), and the owner's functions compare what they stand for; so
  * what one stands for must not come to compare differently while it is in the set. It is a B+ tree: some ten bytes for
- * each value, every call costs O(log n), and no request to the allocator is larger than a node, which is below what makes
+ * each value, every call costs O(log n), and no request to the allocator is larger than a page, which is below what makes
  * glibc tidy up all the small blocks that were freed before. It knows nothing of locks. */
 #ifndef BATON_CORE_MODEL_BTREE_H
 #define BATON_CORE_MODEL_BTREE_H
@@ -18,12 +18,12 @@ struct ordered_order {
     int (*compare_probe)(const void *argument, const void *probe, uint64_t value);
 };
 
-struct ordered_node;
+struct ordered_page;
 
 struct ordered {
     const struct ordered_order *order;
     const void *argument; /* of the functions in `order` */
-    struct ordered_node *root;
+    struct ordered_page *root;
     uint64_t count;
     size_t height; /* levels above the leaves */
 };
@@ -39,7 +39,7 @@ uint64_t ordered_rank(const struct ordered *set, const void *probe);            
 
 /* Between two values; a change of the set ends the walk. */
 struct ordered_cursor {
-    const struct ordered_node *leaf;
+    const struct ordered_page *leaf;
     size_t position;
 };
 struct ordered_cursor ordered_first(const struct ordered *set);

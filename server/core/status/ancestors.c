@@ -19,17 +19,17 @@ static int64_t newest_round_s(const struct lock_table *table, struct slice job)
 
 static bool parent_is_scripted(struct lock_table *table, struct slice id)
 {
-    const struct table_node *node = table_find(table, id);
-    if (node == NULL) {
+    const struct table_handle *handle = table_find(table, id);
+    if (handle == NULL) {
         return false;
     }
-    schedule_unpack(table_schedule(table, node), &table->other);
+    schedule_unpack(table_schedule(table, handle), &table->other);
     return job_is_scripted(table, &table->other.image);
 }
 
 static bool job_holds_lock(struct lock_table *table, struct slice job)
 {
-    const struct table_node *plain = table_find(table, job);
+    const struct table_handle *plain = table_find(table, job);
     size_t n_plain_grants = 0;
     if (plain != NULL) {
         schedule_unpack(table_schedule(table, plain), &table->other);

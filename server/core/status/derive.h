@@ -158,8 +158,8 @@ bool job_is_rolling(const struct lock_table *table, struct slice id);
 /* The first rolling job from `prefix` on that comes after `last`; absent: none. */
 struct slice job_next_rolling(const struct lock_table *table, struct slice prefix, struct slice last);
 /* The same for a set of schedules. `at` has its table. */
-const struct table_node *table_seek_after(const struct ordered *set, struct slice prefix, struct slice last,
-                                          struct table_cursor *at);
+const struct table_handle *table_seek_after(const struct ordered *set, struct slice prefix, struct slice last,
+                                            struct table_cursor *at);
 
 typedef void member_visit(void *arg, struct derivation *derivation, uint32_t slot);
 void member_walk_step(struct member_walk *walk, struct derivation *derivation, member_visit *visit, void *arg);

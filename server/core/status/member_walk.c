@@ -25,13 +25,14 @@ bool job_is_rolling(const struct lock_table *table, struct slice id)
     return slice_equal(job_next_rolling(table, id, slice_of(NULL)), id);
 }
 
-const struct table_node *table_seek_after(const struct ordered *set, struct slice prefix, struct slice last,
-                                          struct table_cursor *at)
+const struct table_handle *table_seek_after(const struct ordered *set, struct slice prefix, struct slice last,
+                                            struct table_cursor *at)
 {
     const struct slice from = slice_compare(last, prefix) > 0 ? last : prefix;
     at->at = ordered_seek(set, &from);
-    const struct table_node *node = table_next(at);
-    return node != NULL && slice_equal(schedule_id(table_schedule(at->table, node)), last) ? table_next(at) : node;
+    const struct table_handle *handle = table_next(at);
+    return handle != NULL && slice_equal(schedule_id(table_schedule(at->table, handle)), last) ? table_next(at)
+                                                                                               : handle;
 }
 
 static void walk_through(struct member_walk *walk, const struct ordered *set, size_t most,
@@ -43,18 +44,19 @@ static void walk_through(struct member_walk *walk, const struct ordered *set, si
     bytes[walk->job.len] = '@';
     const struct slice prefix = {.base = bytes, .len = walk->job.len + 1};
     struct table_cursor at = {.table = table};
-    const struct table_node *node = table_seek_after(set, prefix, name_copy_get(&walk->last), &at);
-    for (; node != NULL && slice_begins(schedule_id(table_schedule(table, node)), prefix); node = table_next(&at)) {
-        visit(arg, derivation, node->slot);
+    const struct table_handle *handle = table_seek_after(set, prefix, name_copy_get(&walk->last), &at);
+    for (; handle != NULL && slice_begins(schedule_id(table_schedule(table, handle)), prefix);
+         handle = table_next(&at)) {
+        visit(arg, derivation, handle->slot);
         if (--most == 0) {
-            name_copy_set(&walk->last, schedule_id(table_schedule(table, node)));
+            name_copy_set(&walk->last, schedule_id(table_schedule(table, handle)));
             return;
         }
     }
     walk->is_done = true;
-    node = table_find(table, name_copy_get(&walk->job));
-    if (node != NULL) {
-        visit(arg, derivation, node->slot);
+    handle = table_find(table, name_copy_get(&walk->job));
+    if (handle != NULL) {
+        visit(arg, derivation, handle->slot);
     }
 }
 

@@ -73,10 +73,10 @@ static struct pending_run draft_find_pending_run(struct derivation *derivation)
 struct pending_run schedule_find_pending_run(struct derivation *derivation, struct slice id)
 {
     struct lock_table *table = derivation->table;
-    const struct table_node *node = table_find(table, id);
-    if (node == NULL) {
+    const struct table_handle *handle = table_find(table, id);
+    if (handle == NULL) {
         return (struct pending_run){0};
     }
-    table_reopen_draft(table, node);
+    table_reopen_draft(table, handle);
     return draft_find_pending_run(derivation);
 }

@@ -85,8 +85,8 @@ struct retry_facts retry_find_facts(struct derivation *derivation, struct slice 
 {
     struct lock_table *table = derivation->table;
     struct retry_facts facts = {.host = name};
-    const struct table_node *node = table_find(table, id);
-    if (node == NULL) {
+    const struct table_handle *handle = table_find(table, id);
+    if (handle == NULL) {
         return facts;
     }
     const struct schedule_image *image = &table->draft.image;

@@ -277,9 +277,9 @@ static bool scan_range_prefix(const struct status_scan *scan, struct slice *pref
     return slice_begins(*prefix, is_narrower ? covered : scan->prefix);
 }
 
-static bool node_is_in_range(const struct lock_table *table, const struct table_node *node, struct slice prefix)
+static bool handle_is_in_range(const struct lock_table *table, const struct table_handle *handle, struct slice prefix)
 {
-    return node != NULL && (prefix.len == 0 || slice_begins(schedule_id(table_schedule(table, node)), prefix));
+    return handle != NULL && (prefix.len == 0 || slice_begins(schedule_id(table_schedule(table, handle)), prefix));
 }
 
 bool status_scan_step(struct lock_table *table, struct status_scan *scan, struct status_time now,
@@ -296,14 +296,14 @@ bool status_scan_step(struct lock_table *table, struct status_scan *scan, struct
     bool has_rolling = has_range && slice_is_present(rolling) && slice_begins(rolling, prefix);
     struct table_cursor at = {.table = table};
     const struct ordered *set = scan->only_timetabled ? &table->index.timetables : &table->index.by_id;
-    const struct table_node *node = table_seek_after(set, prefix, name_copy_get(&scan->last), &at);
-    for (size_t n = 1; has_range && node_is_in_range(table, node, prefix); node = table_next(&at), n++) {
-        if (has_rolling && slice_compare(schedule_id(table_schedule(table, node)), rolling) >= 0) {
+    const struct table_handle *handle = table_seek_after(set, prefix, name_copy_get(&scan->last), &at);
+    for (size_t n = 1; has_range && handle_is_in_range(table, handle, prefix); handle = table_next(&at), n++) {
+        if (has_rolling && slice_compare(schedule_id(table_schedule(table, handle)), rolling) >= 0) {
             break;
         }
-        bool is_match = scan_count(table, scan, node->slot, now, match);
+        bool is_match = scan_count(table, scan, handle->slot, now, match);
         if (is_match || n == STEP_SCHEDULES) {
-            name_copy_set(&scan->last, schedule_id(table_schedule(table, node)));
+            name_copy_set(&scan->last, schedule_id(table_schedule(table, handle)));
             return is_match;
         }
     }

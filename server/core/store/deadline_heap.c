@@ -1,5 +1,5 @@
 /* The binary heap of what is due: of the schedules with a live grant that has an end, the one that ends first is at 0. The dues stand in
- * the heap itself, since at a million schedules each look at a node would miss the cache. Each node knows its position, so
+ * the heap itself, since at a million schedules each look at a handle would miss the cache. Each handle knows its position, so
  * that a renewal moves it in place. It lies in blocks that never move: one array would be copied when it grows, which with a
  * million schedules held up the loop for 8 to 28 ms.
  *
@@ -32,9 +32,9 @@ static bool ends_before(struct heap_entry a, struct heap_entry b)
     return ahead != 0 ? ahead < 0 : a.token < b.token;
 }
 
-static struct table_node *node_of(const struct lock_table *table, struct heap_entry entry)
+static struct table_handle *handle_of(const struct lock_table *table, struct heap_entry entry)
 {
-    return table_node(table, (uint32_t)(entry.at_and_slot & SLOT_MASK));
+    return table_handle(table, (uint32_t)(entry.at_and_slot & SLOT_MASK));
 }
 
 static struct heap_entry *heap_at(const struct lock_table *table, size_t position)
@@ -45,7 +45,7 @@ static struct heap_entry *heap_at(const struct lock_table *table, size_t positio
 static void heap_put(struct lock_table *table, size_t position, struct heap_entry entry)
 {
     *heap_at(table, position) = entry;
-    node_of(table, entry)->heap_position = (uint32_t)position;
+    handle_of(table, entry)->heap_position = (uint32_t)position;
 }
 
 /* Both give the position where the entry belongs when it starts from `position`, which they leave free. */
@@ -84,11 +84,11 @@ static void heap_place(struct lock_table *table, size_t position, struct heap_en
     heap_put(table, position, entry);
 }
 
-static void heap_remove(struct lock_table *table, struct table_node *node)
+static void heap_remove(struct lock_table *table, struct table_handle *handle)
 {
-    size_t position = node->heap_position;
+    size_t position = handle->heap_position;
     struct heap_entry last = *heap_at(table, --table->heap_len);
-    node->heap_position = TABLE_NOT_DUE;
+    handle->heap_position = TABLE_NOT_DUE;
     if (position < table->heap_len) {
         heap_place(table, position, last);
     }
@@ -116,14 +116,14 @@ void heap_close(struct lock_table *table)
     free(table->heap);
 }
 
-void heap_set(struct lock_table *table, struct table_node *node, struct schedule_due due)
+void heap_set(struct lock_table *table, struct table_handle *handle, struct schedule_due due)
 {
-    bool is_in = node->heap_position != TABLE_NOT_DUE;
+    bool is_in = handle->heap_position != TABLE_NOT_DUE;
     if (due.at_ms != SCHEDULE_NEVER_MS) {
-        struct heap_entry entry = {.at_and_slot = due.at_ms << SLOT_BITS | node->slot, .token = due.token};
-        heap_place(table, is_in ? node->heap_position : heap_append(table), entry);
+        struct heap_entry entry = {.at_and_slot = due.at_ms << SLOT_BITS | handle->slot, .token = due.token};
+        heap_place(table, is_in ? handle->heap_position : heap_append(table), entry);
     } else if (is_in) {
-        heap_remove(table, node);
+        heap_remove(table, handle);
     }
 }
 
@@ -159,19 +159,19 @@ size_t heap_count_due(const struct lock_table *table, uint64_t until_ms, size_t 
     return count;
 }
 
-struct table_node *heap_first(const struct lock_table *table)
+struct table_handle *heap_first(const struct lock_table *table)
 {
     CHECK(table->heap_len > 0);
-    return node_of(table, *heap_at(table, 0));
+    return handle_of(table, *heap_at(table, 0));
 }
 
-bool heap_has(const struct lock_table *table, const struct table_node *node, struct schedule_due due)
+bool heap_has(const struct lock_table *table, const struct table_handle *handle, struct schedule_due due)
 {
-    size_t position = node->heap_position;
+    size_t position = handle->heap_position;
     if (due.at_ms == SCHEDULE_NEVER_MS) {
         return position == TABLE_NOT_DUE;
     }
     struct schedule_due found = heap_due(table, position);
-    return position < table->heap_len && node_of(table, *heap_at(table, position)) == node &&
+    return position < table->heap_len && handle_of(table, *heap_at(table, position)) == handle &&
            found.at_ms == due.at_ms && found.token == due.token;
 }

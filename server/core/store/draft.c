@@ -7,20 +7,20 @@
 #include "core/store/slab.h"
 #include "core/store/table.h"
 
-struct table_node *table_open_draft(struct lock_table *table, struct slice schedule_id)
+struct table_handle *table_open_draft(struct lock_table *table, struct slice schedule_id)
 {
-    struct table_node *node = table_find(table, schedule_id);
-    if (node != NULL) {
-        schedule_unpack(table_schedule(table, node), &table->draft);
+    struct table_handle *handle = table_find(table, schedule_id);
+    if (handle != NULL) {
+        schedule_unpack(table_schedule(table, handle), &table->draft);
     } else {
         schedule_draft_init(&table->draft, schedule_id);
     }
-    return node;
+    return handle;
 }
 
-void table_reopen_draft(struct lock_table *table, const struct table_node *node)
+void table_reopen_draft(struct lock_table *table, const struct table_handle *handle)
 {
-    schedule_unpack(table_schedule(table, node), &table->draft);
+    schedule_unpack(table_schedule(table, handle), &table->draft);
 }
 
 /* A lock token can register any unused name, so the flag yields to whatever makes the schedule a job, also later. Only a
@@ -154,15 +154,15 @@ bool table_has_room(const struct lock_table *table, struct table_growth growth)
     return (!growth.is_new || table->n_schedules < schedules) && table->state_bytes + growth.bytes <= bytes;
 }
 
-bool table_draft_fits(const struct lock_table *table, const struct table_node *node, bool no_growth)
+bool table_draft_fits(const struct lock_table *table, const struct table_handle *handle, bool no_growth)
 {
     uint32_t bytes = draft_count_bytes(&table->draft);
-    uint32_t bytes_before = node == NULL ? 0 : table_schedule(table, node)->counted_bytes;
+    uint32_t bytes_before = handle == NULL ? 0 : table_schedule(table, handle)->counted_bytes;
     if (bytes <= bytes_before) {
         return true;
     }
     const struct table_growth growth = {
-        .bytes = bytes - bytes_before, .is_new = node == NULL, .has_policy = table->draft.image.has_policy};
+        .bytes = bytes - bytes_before, .is_new = handle == NULL, .has_policy = table->draft.image.has_policy};
     return !no_growth && table_has_room(table, growth);
 }
 

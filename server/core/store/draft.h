@@ -5,9 +5,9 @@
 #include "core/store/table.h"
 
 /* Fills the draft with the schedule; NULL when it isn't remembered, and then the draft is empty. */
-struct table_node *table_open_draft(struct lock_table *table, struct slice schedule_id);
+struct table_handle *table_open_draft(struct lock_table *table, struct slice schedule_id);
 /* Fills it anew with a schedule that was kept, so that its slices outlive the changes of other schedules. */
-void table_reopen_draft(struct lock_table *table, const struct table_node *node);
+void table_reopen_draft(struct lock_table *table, const struct table_handle *handle);
 
 /* Its lock is a notifier's: no freeze or drain blocks it, and it is no job. */
 bool schedule_is_notifier(const struct lock_table *table, const struct schedule_image *image);
@@ -34,8 +34,8 @@ struct table_growth {
     bool has_policy;
 };
 bool table_has_room(const struct lock_table *table, struct table_growth growth);
-/* The same for the table's draft, which is `node` (NULL: new) with changes. What doesn't grow always fits. */
-bool table_draft_fits(const struct lock_table *table, const struct table_node *node, bool no_growth);
+/* The same for the table's draft, which is `handle` (NULL: new) with changes. What doesn't grow always fits. */
+bool table_draft_fits(const struct lock_table *table, const struct table_handle *handle, bool no_growth);
 /* The same for a group or a freeze, which may go into the reserve as well. */
 bool table_has_room_for(const struct lock_table *table, uint64_t bytes);
 

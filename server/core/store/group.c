@@ -289,17 +289,17 @@ void outcome_add_group_holder(struct outcome *outcome, struct lock_table *table,
 void outcome_set_group_holders(struct outcome *outcome, struct lock_table *table, const struct table_group *group)
 {
     const struct group_grant probe = {.use = group->use};
-    const struct table_node *unpacked = NULL; /* into `other`: the next grant is often of the same schedule */
+    const struct table_handle *unpacked = NULL; /* into `other`: the next grant is often of the same schedule */
     struct ordered_cursor at = ordered_seek(&table->groups.grants, &probe);
     uint64_t address;
     outcome_set_group(outcome, group);
     outcome->holders = table->outcome_holders;
     while (outcome->n_holders < LIMIT_GROUP_HOLDERS && ordered_next(&at, &address) &&
            grant_at(address)->use == group->use) {
-        const struct table_node *node = table_node(table, grant_at(address)->slot);
-        if (node != unpacked) {
-            schedule_unpack(table_schedule(table, node), &table->other);
-            unpacked = node;
+        const struct table_handle *handle = table_handle(table, grant_at(address)->slot);
+        if (handle != unpacked) {
+            schedule_unpack(table_schedule(table, handle), &table->other);
+            unpacked = handle;
         }
         outcome_add_group_holder(outcome, table, grant_at(address)->token);
     }
@@ -386,13 +386,13 @@ static size_t collect_policies(const struct lock_table *table, const struct grou
     static_assert(sizeof(struct schedule_glance) < 16u * 1024u, "it is small enough for the stack");
     size_t n = 0;
     struct table_cursor at;
-    for (const struct table_node *node = table_first(table, &at); node != NULL; node = table_next(&at)) {
+    for (const struct table_handle *handle = table_first(table, &at); handle != NULL; handle = table_next(&at)) {
         struct schedule_glance glance;
-        schedule_glance(table_schedule(table, node), &glance);
+        schedule_glance(table_schedule(table, handle), &glance);
         if (slice_is_present(glance.head.policy_group)) {
             uses[n++] = use_of(table, glance.head.policy_group);
         }
-        const struct pool_entry *entry = pools_find(table, schedule_id(table_schedule(table, node)));
+        const struct pool_entry *entry = pools_find(table, schedule_id(table_schedule(table, handle)));
         if (entry != NULL && slice_is_present(entry->rolling.constraints.group)) {
             uses[n++] = use_of(table, entry->rolling.constraints.group);
         }
@@ -425,9 +425,9 @@ static uint64_t check_grants(const struct lock_table *table, const struct table_
     uint64_t address;
     uint64_t held = 0;
     while (ordered_next(&at, &address) && grant_at(address)->use == group->use) {
-        const struct table_node *node = table_node(table, grant_at(address)->slot);
-        CHECK(table_schedule(table, node) != NULL);
-        schedule_unpack(table_schedule(table, node), draft);
+        const struct table_handle *handle = table_handle(table, grant_at(address)->slot);
+        CHECK(table_schedule(table, handle) != NULL);
+        schedule_unpack(table_schedule(table, handle), draft);
         const struct grant_image *grant = draft_find_grant(draft, grant_at(address)->token);
         CHECK(grant != NULL && slice_equal(grant->group, group_name(group)));
         held++;

@@ -164,10 +164,10 @@ void index_add_holding(struct lock_table *table, uint64_t holder_hash, uint32_t 
 
 /* ---- keeping up ---- */
 
-/* What becomes of a schedule, whose old state `node` has still. */
+/* What becomes of a schedule, whose old state `handle` has still. */
 struct change {
     struct lock_table *table;
-    const struct table_node *node;
+    const struct table_handle *handle;
     const struct schedule_image *image;
     bool is_unpacked; /* the old state, into the index' own draft */
 };
@@ -181,7 +181,7 @@ static struct slice former_holder_of(struct change *change, uint64_t token)
         return run->holder;
     }
     if (!change->is_unpacked) {
-        schedule_unpack(table_schedule(change->table, change->node), before);
+        schedule_unpack(table_schedule(change->table, change->handle), before);
         change->is_unpacked = true;
     }
     return holder_of(&before->image, token);
@@ -191,7 +191,7 @@ static void remove_holding(struct change *change, uint64_t token)
 {
     uint64_t hash = index_holder_hash(change->table, former_holder_of(change, token));
     if (!has_holder_hash(change->table, change->image, hash)) {
-        (void)ordered_remove(&change->table->index.holdings, holding_of(hash, change->node->slot));
+        (void)ordered_remove(&change->table->index.holdings, holding_of(hash, change->handle->slot));
     }
 }
 
@@ -199,7 +199,7 @@ static void remove_holding(struct change *change, uint64_t token)
 static void update_holdings(struct change *change, const struct schedule_glance *before)
 {
     const struct schedule_image *image = change->image;
-    uint32_t slot = change->node->slot;
+    uint32_t slot = change->handle->slot;
     size_t kept = 0;
     for (size_t i = 0; i < before->head.n_grants; i++) {
         if (kept < image->n_grants && image->grants[kept].token == before->tokens[i]) {
@@ -257,7 +257,7 @@ static void update_notifiers(struct table_index *index, uint32_t slot, const str
 static void update(struct change *change, const struct schedule_glance *before)
 {
     struct table_index *index = &change->table->index;
-    uint32_t slot = change->node->slot;
+    uint32_t slot = change->handle->slot;
     update_membership(&index->live, slot, before->head.n_grants > 0, change->image->n_grants > 0);
     update_membership(&index->policies, slot, before->head.has_policy, change->image->has_policy);
     groups_change_policy(change->table, before->head.policy_group, group_of_policy(change->image));
@@ -266,70 +266,70 @@ static void update(struct change *change, const struct schedule_glance *before)
     update_timetable(index, slot, &before->head, change->image);
 }
 
-void index_change(struct lock_table *table, const struct table_node *node, const struct schedule_image *image)
+void index_change(struct lock_table *table, const struct table_handle *handle, const struct schedule_image *image)
 {
-    struct change change = {.table = table, .node = node, .image = image};
+    struct change change = {.table = table, .handle = handle, .image = image};
     struct schedule_glance before;
-    schedule_glance(table_schedule(table, node), &before);
+    schedule_glance(table_schedule(table, handle), &before);
     update(&change, &before);
 }
 
-void index_add_schedule(struct lock_table *table, const struct table_node *node, const struct schedule_image *image)
+void index_add_schedule(struct lock_table *table, const struct table_handle *handle, const struct schedule_image *image)
 {
     struct table_index *index = &table->index;
-    CHECK(ordered_insert(&index->by_id, node->slot));
-    update_membership(&index->live, node->slot, false, image->n_grants > 0);
-    update_membership(&index->policies, node->slot, false, image->has_policy);
-    update_timetable(index, node->slot, &(struct schedule_head){0}, image);
-    update_notifiers(index, node->slot, image);
+    CHECK(ordered_insert(&index->by_id, handle->slot));
+    update_membership(&index->live, handle->slot, false, image->n_grants > 0);
+    update_membership(&index->policies, handle->slot, false, image->has_policy);
+    update_timetable(index, handle->slot, &(struct schedule_head){0}, image);
+    update_notifiers(index, handle->slot, image);
     groups_change_policy(table, (struct slice){0}, group_of_policy(image));
     for (size_t i = 0; i < image->n_grants; i++) {
-        const struct group_share share = {image->grants[i].group, image->grants[i].token, node->slot};
+        const struct group_share share = {image->grants[i].group, image->grants[i].token, handle->slot};
         groups_add_grant(table, &share);
     }
 }
 
-void index_add(struct lock_table *table, const struct table_node *node, const struct schedule_image *image)
+void index_add(struct lock_table *table, const struct table_handle *handle, const struct schedule_image *image)
 {
-    index_add_schedule(table, node, image);
+    index_add_schedule(table, handle, image);
     for (size_t i = 0; i < image->n_grants; i++) {
-        index_add_holding(table, hash_of_grant(table, image, i), node->slot);
+        index_add_holding(table, hash_of_grant(table, image, i), handle->slot);
     }
 }
 
-void index_remove(struct lock_table *table, const struct table_node *node)
+void index_remove(struct lock_table *table, const struct table_handle *handle)
 {
     struct schedule_glance before;
-    schedule_glance(table_schedule(table, node), &before);
+    schedule_glance(table_schedule(table, handle), &before);
     CHECK(before.head.n_grants == 0);
-    update_membership(&table->index.policies, node->slot, before.head.has_policy, false);
+    update_membership(&table->index.policies, handle->slot, before.head.has_policy, false);
     groups_change_policy(table, before.head.policy_group, (struct slice){0});
-    update_timetable(&table->index, node->slot, &before.head, NULL);
-    (void)ordered_remove(&table->index.notifiers, node->slot);
-    CHECK(ordered_remove(&table->index.by_id, node->slot));
+    update_timetable(&table->index, handle->slot, &before.head, NULL);
+    (void)ordered_remove(&table->index.notifiers, handle->slot);
+    CHECK(ordered_remove(&table->index.by_id, handle->slot));
 }
 
 /* ---- asking ---- */
 
-struct table_node *table_find(const struct lock_table *table, struct slice id)
+struct table_handle *table_find(const struct lock_table *table, struct slice id)
 {
     uint32_t *recent = &table->index.recent[checksum_64(id.base, id.len) % RECENT_IDS];
     const struct schedule *cached = *recent == 0 ? NULL : table_schedule_at(table, *recent - 1);
     if (cached != NULL && slice_equal(schedule_id(cached), id)) {
-        return table_node(table, *recent - 1);
+        return table_handle(table, *recent - 1);
     }
     uint64_t slot;
     if (!ordered_find(&table->index.by_id, &id, &slot)) {
         return NULL;
     }
     *recent = (uint32_t)slot + 1;
-    return table_node(table, (uint32_t)slot);
+    return table_handle(table, (uint32_t)slot);
 }
 
 uint64_t lock_table_schedule_cost(const struct lock_table *table, struct slice id)
 {
-    const struct table_node *node = table_find(table, id);
-    const struct schedule *schedule = node == NULL ? NULL : table_schedule(table, node);
+    const struct table_handle *handle = table_find(table, id);
+    const struct schedule *schedule = handle == NULL ? NULL : table_schedule(table, handle);
     const uint64_t lookup_cost = 512; /* freezes take one lookup for each length of a scope */
     uint64_t lookups = table->freezes.by_scope.count < id.len ? table->freezes.by_scope.count : id.len;
     return lookups * lookup_cost + (schedule == NULL ? 0 : (uint64_t)schedule->counted_bytes + schedule->packed_len);
@@ -361,17 +361,17 @@ bool table_quota_is_reached(const struct lock_table *table, struct slice prefixe
     return slice_is_present(prefixes) && ids_count_under(&table->index.by_id, prefixes) >= max_schedules;
 }
 
-struct table_node *table_find_timetable(const struct lock_table *table, struct slice id)
+struct table_handle *table_find_timetable(const struct lock_table *table, struct slice id)
 {
     uint64_t slot;
-    return ordered_find(&table->index.timetables, &id, &slot) ? table_node(table, (uint32_t)slot) : NULL;
+    return ordered_find(&table->index.timetables, &id, &slot) ? table_handle(table, (uint32_t)slot) : NULL;
 }
 
-struct table_node *table_next_due(const struct lock_table *table, uint64_t *position)
+struct table_handle *table_next_due(const struct lock_table *table, uint64_t *position)
 {
     const uint64_t first = *position + 1;
     struct ordered_cursor at = ordered_seek(&table->index.due, &first);
-    return ordered_next(&at, position) ? table_node(table, (uint32_t)(*position & HOLDING_SLOT_MASK)) : NULL;
+    return ordered_next(&at, position) ? table_handle(table, (uint32_t)(*position & HOLDING_SLOT_MASK)) : NULL;
 }
 
 void table_seek_timetables(const struct lock_table *table, struct slice id, bool only_triggered,
@@ -381,7 +381,7 @@ void table_seek_timetables(const struct lock_table *table, struct slice id, bool
     *cursor = (struct table_cursor){.table = table, .at = ordered_seek(set, &id)};
 }
 
-struct table_node *table_first(const struct lock_table *table, struct table_cursor *cursor)
+struct table_handle *table_first(const struct lock_table *table, struct table_cursor *cursor)
 {
     *cursor = (struct table_cursor){.table = table, .at = ordered_first(&table->index.by_id)};
     return table_next(cursor);
@@ -406,7 +406,7 @@ void table_seek_held_by(const struct lock_table *table, struct slice name, struc
                                     .holder_hash = probe.holder_hash};
 }
 
-struct table_node *table_next(struct table_cursor *cursor)
+struct table_handle *table_next(struct table_cursor *cursor)
 {
     uint64_t value;
     if (!ordered_next(&cursor->at, &value)) {
@@ -418,7 +418,7 @@ struct table_node *table_next(struct table_cursor *cursor)
         }
         value &= HOLDING_SLOT_MASK;
     }
-    return table_node(cursor->table, (uint32_t)value);
+    return table_handle(cursor->table, (uint32_t)value);
 }
 
 /* ---- checking ---- */
@@ -431,17 +431,17 @@ static void check_member(struct ordered_cursor *members, uint32_t slot, bool is_
 }
 
 /* Returns how many holdings the schedule has. */
-static size_t check_holdings_of(const struct lock_table *table, const struct table_node *node,
+static size_t check_holdings_of(const struct lock_table *table, const struct table_handle *handle,
                                 struct schedule_draft *draft)
 {
     size_t n = 0;
-    schedule_unpack(table_schedule(table, node), draft);
+    schedule_unpack(table_schedule(table, handle), draft);
     uint64_t hashes[DRAFT_GRANTS];
     for (size_t i = 0; i < draft->image.n_grants; i++) {
         uint64_t holding;
         const struct holding_probe probe = {hash_of_grant(table, &draft->image, i), draft->image.id};
         CHECK(ordered_find(&table->index.holdings, &probe, &holding));
-        CHECK(holding == holding_of(probe.holder_hash, node->slot));
+        CHECK(holding == holding_of(probe.holder_hash, handle->slot));
         size_t same = 0;
         for (hashes[n] = probe.holder_hash; hashes[same] != probe.holder_hash;) {
             same++;
@@ -461,15 +461,15 @@ static void check_timetables(const struct lock_table *table, struct schedule_dra
     struct ordered_cursor triggered = ordered_first(&index->triggered);
     struct table_cursor at;
     uint64_t value;
-    for (const struct table_node *node = table_first(table, &at); node != NULL; node = table_next(&at)) {
+    for (const struct table_handle *handle = table_first(table, &at); handle != NULL; handle = table_next(&at)) {
         struct schedule_glance glance;
-        schedule_glance(table_schedule(table, node), &glance);
-        check_member(&timetables, node->slot, glance.head.has_timetable);
-        check_member(&triggered, node->slot, glance.head.has_trigger);
+        schedule_glance(table_schedule(table, handle), &glance);
+        check_member(&timetables, handle->slot, glance.head.has_timetable);
+        check_member(&triggered, handle->slot, glance.head.has_trigger);
         if (glance.head.has_timetable) {
-            schedule_unpack(table_schedule(table, node), draft);
+            schedule_unpack(table_schedule(table, handle), draft);
             ledger_unpack_all(draft);
-            const uint64_t due = due_of(ledger_due_s(&draft->image), node->slot);
+            const uint64_t due = due_of(ledger_due_s(&draft->image), handle->slot);
             CHECK(ordered_find(&index->due, &due, &value));
             CHECK(glance.head.has_trigger == (ledger_count_triggers(&draft->image) > 0));
         }
@@ -492,12 +492,12 @@ void index_check(const struct lock_table *table)
     struct table_cursor at;
     uint64_t left_over;
     uint64_t n_holdings = 0;
-    for (const struct table_node *node = table_first(table, &at); node != NULL; node = table_next(&at)) {
+    for (const struct table_handle *handle = table_first(table, &at); handle != NULL; handle = table_next(&at)) {
         struct schedule_glance glance;
-        schedule_glance(table_schedule(table, node), &glance);
-        check_member(&live, node->slot, glance.head.n_grants > 0);
-        check_member(&policies, node->slot, glance.head.has_policy);
-        n_holdings += check_holdings_of(table, node, draft);
+        schedule_glance(table_schedule(table, handle), &glance);
+        check_member(&live, handle->slot, glance.head.n_grants > 0);
+        check_member(&policies, handle->slot, glance.head.has_policy);
+        n_holdings += check_holdings_of(table, handle, draft);
     }
     CHECK(!ordered_next(&live, &left_over) && !ordered_next(&policies, &left_over));
     CHECK(index->by_id.count == table->n_schedules && index->holdings.count == n_holdings);

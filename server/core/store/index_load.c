@@ -87,7 +87,7 @@ static size_t add_schedule(struct lock_table *table, const struct loaded_schedul
                            struct loaded_grant *grants)
 {
     const struct schedule_image *image = &table->draft.image;
-    index_add_schedule(table, table_node(table, loaded->slot), image);
+    index_add_schedule(table, table_handle(table, loaded->slot), image);
     pools_update(table, loaded->slot, &table->draft);
     for (size_t i = 0; i < image->n_grants; i++) {
         const struct slice holder = schedule_image_find_run(image, image->grants[i].token)->holder;

@@ -91,8 +91,8 @@ struct constraints job_constraints(const struct lock_table *table, struct slice 
 
 bool job_policy(const struct lock_table *table, struct slice job, struct policy *policy)
 {
-    const struct table_node *node = slice_is_present(job) ? table_find(table, job) : NULL;
-    if (node != NULL && schedule_policy(table_schedule(table, node), policy)) {
+    const struct table_handle *handle = slice_is_present(job) ? table_find(table, job) : NULL;
+    if (handle != NULL && schedule_policy(table_schedule(table, handle), policy)) {
         return true;
     }
     *policy = table->draft.image.policy.policy;
@@ -121,7 +121,7 @@ bool job_draft_is_rolling(const struct lock_table *table)
 uint64_t job_count_grants(const struct lock_table *table, struct slice job)
 {
     uint64_t n = pool_count(table, pool_of(POOL_GRANT, job), 0);
-    const struct table_node *plain = table_find(table, job);
+    const struct table_handle *plain = table_find(table, job);
     if (plain != NULL) {
         struct schedule_glance glance;
         schedule_glance(table_schedule(table, plain), &glance);
@@ -164,9 +164,9 @@ struct job_walk job_walk_begin(struct slice job)
     return (struct job_walk){.named.pool = pool_of(POOL_NAMED, job)};
 }
 
-struct table_node *job_walk_next(struct lock_table *table, struct job_walk *walk)
+struct table_handle *job_walk_next(struct lock_table *table, struct job_walk *walk)
 {
-    struct table_node *plain = walk->has_begun ? NULL : table_open_draft(table, walk->named.pool.name);
+    struct table_handle *plain = walk->has_begun ? NULL : table_open_draft(table, walk->named.pool.name);
     walk->has_begun = true;
     const struct pool_entry *entry = plain != NULL ? NULL : pool_walk_next(table, &walk->named);
     return entry == NULL ? plain : table_open_draft(table, entry->id);

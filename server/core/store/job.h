@@ -40,6 +40,6 @@ struct job_walk {
 };
 struct job_walk job_walk_begin(struct slice job);
 /* Opens the next one in the table's draft. NULL: no more. */
-struct table_node *job_walk_next(struct lock_table *table, struct job_walk *walk);
+struct table_handle *job_walk_next(struct lock_table *table, struct job_walk *walk);
 
 #endif

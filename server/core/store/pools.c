@@ -271,12 +271,12 @@ void pools_check(const struct lock_table *table)
     uint64_t n_entries = 0;
     uint64_t n_marks = 0;
     struct table_cursor at;
-    for (const struct table_node *node = table_first(table, &at); node != NULL; node = table_next(&at)) {
-        schedule_unpack(table_schedule(table, node), draft);
-        struct pool_entry *expected = entry_new(table, node->slot, draft);
+    for (const struct table_handle *handle = table_first(table, &at); handle != NULL; handle = table_next(&at)) {
+        schedule_unpack(table_schedule(table, handle), draft);
+        struct pool_entry *expected = entry_new(table, handle->slot, draft);
         if (expected != NULL) {
             const struct pool_entry *entry = entry_find(table, expected->id);
-            CHECK(entry != NULL && entry->slot == node->slot && entry->n_marks == expected->n_marks);
+            CHECK(entry != NULL && entry->slot == handle->slot && entry->n_marks == expected->n_marks);
             for (size_t i = 0; i < entry->n_marks; i++) {
                 CHECK(compare_marks(NULL, (uintptr_t)&entry->marks[i], (uintptr_t)&expected->marks[i]) == 0);
             }

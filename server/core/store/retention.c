@@ -31,9 +31,9 @@ static int compare_probe(const void *argument, const void *probe, uint64_t value
 
 static const struct ordered_order order_of_waiting = {.compare = compare_waiting, .compare_probe = compare_probe};
 
-static uint64_t waiting_of(const struct table_node *node, uint64_t forget_ms)
+static uint64_t waiting_of(const struct table_handle *handle, uint64_t forget_ms)
 {
-    return forget_ms << SLOT_BITS | node->slot;
+    return forget_ms << SLOT_BITS | handle->slot;
 }
 
 void forgetting_open(struct lock_table *table)
@@ -46,28 +46,28 @@ void forgetting_close(struct lock_table *table)
     ordered_close(&table->forgetting);
 }
 
-void forgetting_add(struct lock_table *table, const struct table_node *node)
+void forgetting_add(struct lock_table *table, const struct table_handle *handle)
 {
-    uint64_t forget_ms = schedule_forget_ms(table_schedule(table, node));
-    CHECK(forget_ms == 0 || ordered_insert(&table->forgetting, waiting_of(node, forget_ms)));
+    uint64_t forget_ms = schedule_forget_ms(table_schedule(table, handle));
+    CHECK(forget_ms == 0 || ordered_insert(&table->forgetting, waiting_of(handle, forget_ms)));
 }
 
-void forgetting_remove(struct lock_table *table, const struct table_node *node)
+void forgetting_remove(struct lock_table *table, const struct table_handle *handle)
 {
-    uint64_t forget_ms = schedule_forget_ms(table_schedule(table, node));
-    CHECK(forget_ms == 0 || ordered_remove(&table->forgetting, waiting_of(node, forget_ms)));
+    uint64_t forget_ms = schedule_forget_ms(table_schedule(table, handle));
+    CHECK(forget_ms == 0 || ordered_remove(&table->forgetting, waiting_of(handle, forget_ms)));
 }
 
-struct table_node *forgetting_first(const struct lock_table *table)
+struct table_handle *forgetting_first(const struct lock_table *table)
 {
     struct ordered_cursor at = ordered_first(&table->forgetting);
     uint64_t waiting;
-    return ordered_next(&at, &waiting) ? table_node(table, (uint32_t)(waiting & ((1u << SLOT_BITS) - 1))) : NULL;
+    return ordered_next(&at, &waiting) ? table_handle(table, (uint32_t)(waiting & ((1u << SLOT_BITS) - 1))) : NULL;
 }
 
 uint64_t forgetting_next_ms(const struct lock_table *table)
 {
-    const struct table_node *first = forgetting_first(table);
+    const struct table_handle *first = forgetting_first(table);
     return first == NULL ? SCHEDULE_NEVER_MS : schedule_forget_ms(table_schedule(table, first));
 }
 
@@ -82,15 +82,15 @@ size_t forgetting_count_due(const struct lock_table *table, uint64_t until_ms, s
     return count;
 }
 
-bool forgetting_has(const struct lock_table *table, const struct table_node *node, uint64_t forget_ms)
+bool forgetting_has(const struct lock_table *table, const struct table_handle *handle, uint64_t forget_ms)
 {
-    uint64_t waiting = waiting_of(node, forget_ms);
+    uint64_t waiting = waiting_of(handle, forget_ms);
     return ordered_find(&table->forgetting, &waiting, &waiting);
 }
 
 /* Nothing refuses a command for the sake of a ledger. So a ledger takes only the room that the rest of its schedule
  * leaves, and once the state is half full it grows only up to LIMIT_FIRINGS_ASSURED records. */
-static void trim_ledger(const struct lock_table *table, const struct table_node *node, struct schedule_draft *draft)
+static void trim_ledger(const struct lock_table *table, const struct table_handle *handle, struct schedule_draft *draft)
 {
     const struct ledger_size before = draft->ledger_before;
     struct ledger_size most = {.n = LIMIT_FIRINGS, .counted_bytes = before.counted_bytes};
@@ -98,7 +98,7 @@ static void trim_ledger(const struct lock_table *table, const struct table_node 
         most.n = before.n > LIMIT_FIRINGS_ASSURED ? before.n : LIMIT_FIRINGS_ASSURED;
     }
     uint64_t limit = LIMIT_STATE_BYTES - (draft->image.has_policy ? 0 : LIMIT_STATE_RESERVE_BYTES);
-    uint64_t others = table->state_bytes - (node == NULL ? 0 : table_schedule(table, node)->counted_bytes);
+    uint64_t others = table->state_bytes - (handle == NULL ? 0 : table_schedule(table, handle)->counted_bytes);
     uint64_t taken = others + draft_count_bytes(draft) - ledger_size_of(draft).counted_bytes;
     if (taken + most.counted_bytes < limit) {
         most.counted_bytes = (uint32_t)(limit - taken);
@@ -106,29 +106,29 @@ static void trim_ledger(const struct lock_table *table, const struct table_node 
     ledger_trim(draft, most);
 }
 
-void table_keep(struct lock_table *table, struct table_node *node, struct schedule_draft *draft)
+void table_keep(struct lock_table *table, struct table_handle *handle, struct schedule_draft *draft)
 {
     if (ledger_exists(draft)) {
-        trim_ledger(table, node, draft);
+        trim_ledger(table, handle, draft);
     }
-    if (node != NULL) {
-        forgetting_remove(table, node);
+    if (handle != NULL) {
+        forgetting_remove(table, handle);
     }
-    forgetting_add(table, table_commit(table, node, draft));
+    forgetting_add(table, table_commit(table, handle, draft));
 }
 
-void table_keep_unless_empty(struct lock_table *table, struct table_node *node, struct schedule_draft *draft)
+void table_keep_unless_empty(struct lock_table *table, struct table_handle *handle, struct schedule_draft *draft)
 {
     if (draft_is_empty(draft)) {
-        table_drop(table, node);
+        table_drop(table, handle);
         return;
     }
     draft_set_forgetting(draft, table->numbers.now_ms);
-    table_keep(table, node, draft);
+    table_keep(table, handle, draft);
 }
 
-void table_drop(struct lock_table *table, struct table_node *node)
+void table_drop(struct lock_table *table, struct table_handle *handle)
 {
-    forgetting_remove(table, node);
-    table_remove(table, node);
+    forgetting_remove(table, handle);
+    table_remove(table, handle);
 }

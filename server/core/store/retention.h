@@ -6,18 +6,18 @@
 
 void forgetting_open(struct lock_table *table);
 void forgetting_close(struct lock_table *table);
-/* Both go by the block that `node` has; one that isn't to be forgotten is no matter. */
-void forgetting_add(struct lock_table *table, const struct table_node *node);
-void forgetting_remove(struct lock_table *table, const struct table_node *node);
-struct table_node *forgetting_first(const struct lock_table *table); /* NULL: none is to be forgotten */
-uint64_t forgetting_next_ms(const struct lock_table *table);         /* SCHEDULE_NEVER_MS: the same */
+/* Both go by the block that `handle` has; one that isn't to be forgotten is no matter. */
+void forgetting_add(struct lock_table *table, const struct table_handle *handle);
+void forgetting_remove(struct lock_table *table, const struct table_handle *handle);
+struct table_handle *forgetting_first(const struct lock_table *table); /* NULL: none is to be forgotten */
+uint64_t forgetting_next_ms(const struct lock_table *table);           /* SCHEDULE_NEVER_MS: the same */
 size_t forgetting_count_due(const struct lock_table *table, uint64_t until_ms, size_t most); /* at most `most` */
-bool forgetting_has(const struct lock_table *table, const struct table_node *node, uint64_t forget_ms);
+bool forgetting_has(const struct lock_table *table, const struct table_handle *handle, uint64_t forget_ms);
 
 /* table_commit and table_remove, for whoever isn't new to forgetting: what commands call. */
-void table_keep(struct lock_table *table, struct table_node *node, struct schedule_draft *draft);
-void table_drop(struct lock_table *table, struct table_node *node);
+void table_keep(struct lock_table *table, struct table_handle *handle, struct schedule_draft *draft);
+void table_drop(struct lock_table *table, struct table_handle *handle);
 /* One of the two, after a policy or a timetable was deleted. */
-void table_keep_unless_empty(struct lock_table *table, struct table_node *node, struct schedule_draft *draft);
+void table_keep_unless_empty(struct lock_table *table, struct table_handle *handle, struct schedule_draft *draft);
 
 #endif

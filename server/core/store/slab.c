@@ -145,87 +145,87 @@ static void add_chunk(struct lock_table *table)
     if (table->n_chunks == table->chunks_capacity) {
         table->chunks_capacity = table->chunks_capacity == 0 ? 16 : 2 * table->chunks_capacity;
         table->chunks = grown(table->chunks, table->chunks_capacity, sizeof(struct table_chunk *));
-        table->nodes = grown(table->nodes, table->chunks_capacity, sizeof(struct table_node *));
+        table->handles = grown(table->handles, table->chunks_capacity, sizeof(struct table_handle *));
         if (!table->has_snapshot) {
             table_reserve_snapshot(table);
         }
     }
     struct table_chunk *chunk = calloc(1, sizeof *chunk);
-    struct table_node *nodes = calloc(TABLE_CHUNK_SLOTS, sizeof *nodes);
-    CHECK(chunk != NULL && nodes != NULL);
+    struct table_handle *handles = calloc(TABLE_CHUNK_SLOTS, sizeof *handles);
+    CHECK(chunk != NULL && handles != NULL);
     chunk->epoch = table->epoch;
     table->chunks[table->n_chunks] = chunk;
-    table->nodes[table->n_chunks++] = nodes;
+    table->handles[table->n_chunks++] = handles;
 }
 
-static struct table_node *take_slot(struct lock_table *table)
+static struct table_handle *take_slot(struct lock_table *table)
 {
     if (table->free_slot != TABLE_NO_SLOT) {
-        struct table_node *node = table_node(table, table->free_slot);
-        table->free_slot = node->next_free;
-        return node;
+        struct table_handle *handle = table_handle(table, table->free_slot);
+        table->free_slot = handle->next_free;
+        return handle;
     }
     uint32_t slot = table->n_slots++;
     CHECK(slot < TABLE_NO_SLOT);
     if (slot / TABLE_CHUNK_SLOTS == table->n_chunks) {
         add_chunk(table);
     }
-    struct table_node *node = table_node(table, slot);
-    node->slot = slot;
-    return node;
+    struct table_handle *handle = table_handle(table, slot);
+    handle->slot = slot;
+    return handle;
 }
 
-struct table_node *table_add_unindexed(struct lock_table *table, struct schedule_draft *draft)
+struct table_handle *table_add_unindexed(struct lock_table *table, struct schedule_draft *draft)
 {
-    struct table_node *node = take_slot(table);
+    struct table_handle *handle = take_slot(table);
     struct schedule *schedule = schedule_pack(draft, table->epoch, &table->scratch);
-    set_slot(table, node->slot, schedule);
+    set_slot(table, handle->slot, schedule);
     table->state_bytes += schedule->counted_bytes;
     table->n_schedules++;
-    node->heap_position = TABLE_NOT_DUE;
-    heap_set(table, node, schedule_image_due(&draft->image));
-    return node;
+    handle->heap_position = TABLE_NOT_DUE;
+    heap_set(table, handle, schedule_image_due(&draft->image));
+    return handle;
 }
 
-struct table_node *table_add(struct lock_table *table, struct schedule_draft *draft)
+struct table_handle *table_add(struct lock_table *table, struct schedule_draft *draft)
 {
-    struct table_node *node = table_add_unindexed(table, draft);
-    index_add(table, node, &draft->image);
-    return node;
+    struct table_handle *handle = table_add_unindexed(table, draft);
+    index_add(table, handle, &draft->image);
+    return handle;
 }
 
-static void table_replace(struct lock_table *table, struct table_node *node, struct schedule_draft *draft)
+static void table_replace(struct lock_table *table, struct table_handle *handle, struct schedule_draft *draft)
 {
-    struct schedule *before = table_schedule(table, node);
-    index_change(table, node, &draft->image);
+    struct schedule *before = table_schedule(table, handle);
+    index_change(table, handle, &draft->image);
     struct schedule *schedule = schedule_pack(draft, table->epoch, &table->scratch);
-    set_slot(table, node->slot, schedule);
+    set_slot(table, handle->slot, schedule);
     table->state_bytes += schedule->counted_bytes;
     table->state_bytes -= before->counted_bytes;
     discard_schedule(table, before);
-    heap_set(table, node, schedule_image_due(&draft->image));
+    heap_set(table, handle, schedule_image_due(&draft->image));
 }
 
-struct table_node *table_commit(struct lock_table *table, struct table_node *node, struct schedule_draft *draft)
+struct table_handle *table_commit(struct lock_table *table, struct table_handle *handle, struct schedule_draft *draft)
 {
-    if (node == NULL) {
-        node = table_add(table, draft);
+    if (handle == NULL) {
+        handle = table_add(table, draft);
     } else {
-        table_replace(table, node, draft);
+        table_replace(table, handle, draft);
     }
-    pools_update(table, node->slot, draft);
-    return node;
+    pools_update(table, handle->slot, draft);
+    return handle;
 }
 
-void table_remove(struct lock_table *table, struct table_node *node)
+void table_remove(struct lock_table *table, struct table_handle *handle)
 {
-    struct schedule *schedule = table_schedule(table, node);
+    struct schedule *schedule = table_schedule(table, handle);
     pools_remove(table, schedule_id(schedule));
-    index_remove(table, node); /* so it has no grant, and isn't in the heap */
-    set_slot(table, node->slot, NULL);
+    index_remove(table, handle); /* so it has no grant, and isn't in the heap */
+    set_slot(table, handle->slot, NULL);
     table->state_bytes -= schedule->counted_bytes;
     table->n_schedules--;
     discard_schedule(table, schedule);
-    node->next_free = table->free_slot;
-    table->free_slot = node->slot;
+    handle->next_free = table->free_slot;
+    table->free_slot = handle->slot;
 }

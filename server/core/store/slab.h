@@ -4,9 +4,9 @@
 
 #include "core/store/table.h"
 
-static inline struct table_node *table_node(const struct lock_table *table, uint32_t slot)
+static inline struct table_handle *table_handle(const struct lock_table *table, uint32_t slot)
 {
-    return &table->nodes[slot / TABLE_CHUNK_SLOTS][slot % TABLE_CHUNK_SLOTS];
+    return &table->handles[slot / TABLE_CHUNK_SLOTS][slot % TABLE_CHUNK_SLOTS];
 }
 
 /* NULL: the slot is free. */
@@ -15,18 +15,18 @@ static inline struct schedule *table_schedule_at(const struct lock_table *table,
     return table->chunks[slot / TABLE_CHUNK_SLOTS]->schedules[slot % TABLE_CHUNK_SLOTS];
 }
 
-static inline struct schedule *table_schedule(const struct lock_table *table, const struct table_node *node)
+static inline struct schedule *table_schedule(const struct lock_table *table, const struct table_handle *handle)
 {
-    return table_schedule_at(table, node->slot);
+    return table_schedule_at(table, handle->slot);
 }
 
-/* Makes `draft`'s content the state of its schedule, which `node` is (NULL: a new one). Its slices point into the table
+/* Makes `draft`'s content the state of its schedule, which `handle` is (NULL: a new one). Its slices point into the table
  * afterwards, until the next change. It must have changed nothing but what the caller counts itself (`held`). */
-struct table_node *table_commit(struct lock_table *table, struct table_node *node, struct schedule_draft *draft);
-struct table_node *table_add(struct lock_table *table, struct schedule_draft *draft); /* a new one */
+struct table_handle *table_commit(struct lock_table *table, struct table_handle *handle, struct schedule_draft *draft);
+struct table_handle *table_add(struct lock_table *table, struct schedule_draft *draft); /* a new one */
 /* The same, but no index has it yet: index_load is to follow. */
-struct table_node *table_add_unindexed(struct lock_table *table, struct schedule_draft *draft);
-void table_remove(struct lock_table *table, struct table_node *node);
+struct table_handle *table_add_unindexed(struct lock_table *table, struct schedule_draft *draft);
+void table_remove(struct lock_table *table, struct table_handle *handle);
 /* Makes room in the snapshot for all chunks that there can be before the list of chunks grows again. */
 void table_reserve_snapshot(struct lock_table *table);
 void table_sweep(struct lock_table *table, size_t budget);

@@ -14,12 +14,12 @@ void status_cache_drop_slot(struct status_cache *cache, uint32_t slot)
     }
 }
 
-static void drop_node(struct status_cache *cache, const struct table_node *node)
+static void drop_handle(struct status_cache *cache, const struct table_handle *handle)
 {
     if (++cache->n_dropped > DROPS_MAX) {
         cache->entries.len = 0;
-    } else if (node != NULL) {
-        status_cache_drop_slot(cache, node->slot);
+    } else if (handle != NULL) {
+        status_cache_drop_slot(cache, handle->slot);
     }
 }
 
@@ -31,7 +31,7 @@ void status_cache_drop_agent(struct lock_table *table, const struct table_agent 
         return;
     }
     for (size_t i = 0; list->status_reads != cache->n_reads && cache->entries.len > 0 && i < list->n_jobs; i++) {
-        drop_node(cache, table_find(table, list->listings[i].id));
+        drop_handle(cache, table_find(table, list->listings[i].id));
     }
     list->status_reads = cache->n_reads;
 }

@@ -8,12 +8,12 @@
  *                 │ the same
  *   heap: (due, slot), the first to be due at [0]; forgetting: (instant, slot), in order
  *                 ▲
- *                 │ nodes[slot / 64][slot % 64]: where in the heap a slot is
+ *                 │ handles[slot / 64][slot % 64]: where in the heap a slot is
  *
  *   groups: (name, slots) by name, their grants by token;   freezes: by scope, and by deadline
  *
- * Every schedule has a slot, a small number. By slot one finds its node, which only the loop's thread ever sees, and its
- * packed block, which a snapshot sees as well; a node has no pointer to that, for eight bytes are much at a million. Ordered sets of slots are there for look-up and for lists. There is no
+ * Every schedule has a slot, a small number. By slot one finds its handle, which only the loop's thread ever sees, and its
+ * packed block, which a snapshot sees as well; a handle has no pointer to that, for eight bytes are much at a million. Ordered sets of slots are there for look-up and for lists. There is no
  * hash table: it would stall the loop when it grows at a million schedules, would need a keyed hash against names chosen
  * to collide, and would still need the sets beside it; some twenty comparisons cost less than parsing the request did.
  *
@@ -54,7 +54,7 @@ static inline bool table_wall_is_sound(int64_t wall_ms)
     return wall_ms >= -TABLE_WALL_MAX_MS && wall_ms <= TABLE_WALL_MAX_MS;
 }
 
-struct table_node {
+struct table_handle {
     uint32_t slot;
     union {
         uint32_t heap_position; /* TABLE_NOT_DUE: it has no live grant that ends */
@@ -166,7 +166,7 @@ struct lock_table {
     struct table_freezes freezes;
     struct table_fleet fleet;
     struct table_pools pools;
-    struct table_node **nodes; /* arrays of TABLE_CHUNK_SLOTS, as many as there are chunks */
+    struct table_handle **handles; /* arrays of TABLE_CHUNK_SLOTS, as many as there are chunks */
     struct table_chunk **chunks;
     size_t n_chunks;
     size_t chunks_capacity;

@@ -179,11 +179,11 @@ static const struct run_image *last_ended(const struct schedule_image *image)
 void lock_table_view(struct lock_table *table, struct slice schedule_id, struct schedule_view *view)
 {
     *view = (struct schedule_view){.frozen = lock_table_is_frozen(table, schedule_id)};
-    const struct table_node *node = table_find(table, schedule_id);
-    if (node == NULL) {
+    const struct table_handle *handle = table_find(table, schedule_id);
+    if (handle == NULL) {
         return;
     }
-    schedule_unpack(table_schedule(table, node), &table->draft);
+    schedule_unpack(table_schedule(table, handle), &table->draft);
     view->n_holders = grant_views_of(table, &table->draft, table->view_holders);
     view->holders = table->view_holders;
     const struct run_image *last = last_ended(&table->draft.image);

@@ -318,14 +318,14 @@ static void end_waits(struct replica *replica)
 {
     struct waiters *waiters = replica->waiters;
     uint64_t now_ns = replica_now_ns(replica);
-    struct min_heap_node *node = min_heap_first(&waiters->ends);
-    for (unsigned n = 0; node != NULL && node->key <= now_ns && !replica->dead; n++) {
+    struct min_heap_link *link = min_heap_first(&waiters->ends);
+    for (unsigned n = 0; link != NULL && link->key <= now_ns && !replica->dead; n++) {
         if (n == LIMIT_WAITER_LOOKS) {
             replica_want_turn(replica);
             return;
         }
-        end_wait(replica, OWNER_OF(node, struct waiter, end), now_ns);
-        node = min_heap_first(&waiters->ends);
+        end_wait(replica, OWNER_OF(link, struct waiter, end), now_ns);
+        link = min_heap_first(&waiters->ends);
     }
 }
 

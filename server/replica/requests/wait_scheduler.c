@@ -301,10 +301,10 @@ static void look_at_queues(struct replica *replica, unsigned *left)
 /* The oldest of all its queues; NULL: nobody wants a look. */
 static struct waiter *group_next(struct waiters *waiters, struct wait_group *group)
 {
-    struct min_heap_node *node;
-    while ((node = min_heap_first(&group->candidates)) != NULL) {
-        struct wait_queue *queue = OWNER_OF(node, struct wait_queue, candidate);
-        uint64_t arrival = node->key;
+    struct min_heap_link *link;
+    while ((link = min_heap_first(&group->candidates)) != NULL) {
+        struct wait_queue *queue = OWNER_OF(link, struct wait_queue, candidate);
+        uint64_t arrival = link->key;
         struct waiter *next = wait_queue_next(waiters, queue);
         if (next != NULL && next->arrival == arrival) {
             return next;
@@ -507,9 +507,9 @@ static void wake_in_time(struct replica *replica)
 {
     struct waiters *waiters = replica->waiters;
     uint64_t now_ns = replica_now_ns(replica);
-    struct min_heap_node *node;
-    while ((node = min_heap_first(&waiters->cools)) != NULL && node->key <= now_ns) {
-        wait_queue_mark(waiters, OWNER_OF(node, struct wait_queue, cool));
+    struct min_heap_link *link;
+    while ((link = min_heap_first(&waiters->cools)) != NULL && link->key <= now_ns) {
+        wait_queue_mark(waiters, OWNER_OF(link, struct wait_queue, cool));
     }
 }
 

@@ -193,7 +193,7 @@ void wait_wakeup_packed(struct replica *replica, const struct command *command)
 void wait_wakeup_downtime(struct replica *replica)
 {
     struct waiters *waiters = replica->waiters;
-    for (struct min_heap_node *node; (node = min_heap_first(&waiters->cools)) != NULL;) {
-        wait_queue_mark(waiters, OWNER_OF(node, struct wait_queue, cool));
+    for (struct min_heap_link *link; (link = min_heap_first(&waiters->cools)) != NULL;) {
+        wait_queue_mark(waiters, OWNER_OF(link, struct wait_queue, cool));
     }
 }

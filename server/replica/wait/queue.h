@@ -65,10 +65,10 @@ struct wait_queue { /* of one job; lives as long as anybody is in it */
     struct wait_group *group;
     struct chain_link of_group;
     struct chain_link ready;        /* it has no group, and wants a look */
-    struct min_heap_node candidate; /* … and in its group's heap, when it has one */
+    struct min_heap_link candidate; /* … and in its group's heap, when it has one */
     struct waiter *next;            /* whom to look at next; NULL: everybody has been since it was marked */
     bool is_blocked;                /* nobody in it could be granted now, until something happens */
-    struct min_heap_node cool;      /* when something in its way ends by time, by the monotonic clock */
+    struct min_heap_link cool;      /* when something in its way ends by time, by the monotonic clock */
     struct chain_link armed;        /* when it comes to an end by time is to be found out */
     struct chain_link swept;        /* everybody in it is to be looked at … */
     struct waiter *sweep;           /* … from here on */
@@ -124,7 +124,7 @@ struct waiter {
     struct hashed_link by_number;
     struct chain_link turn; /* in fresh, called_first, called, dismissed, cancelled or unrecorded */
     struct chain_link rotation;
-    struct min_heap_node end; /* when something becomes of it by itself, by the monotonic clock */
+    struct min_heap_link end; /* when something becomes of it by itself, by the monotonic clock */
     uint64_t until_ns;        /* the end of its wait */
     struct wait_queue *queue; /* NULL: in none */
     struct chain_link place;  /* in it */

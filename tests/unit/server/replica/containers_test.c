@@ -17,7 +17,7 @@
 
 struct thing {
     struct chain_link link;
-    struct min_heap_node node;
+    struct min_heap_link node;
     struct hashed_link hashed;
     bool is_in;
 };
