@@ -155,7 +155,7 @@ static json_t *definitions_render(const struct agent *agent, const json_t *ids)
     return definitions;
 }
 
-/* The members of a heartbeat that report a rejection; none for "". */
+/* The fields of a heartbeat that report a rejection; none for "". */
 static json_t *rejection_render(const char *kind, const char *rejection)
 {
     char text[CONFIG_WHY_BYTES];
@@ -166,12 +166,12 @@ static json_t *rejection_render(const char *kind, const char *rejection)
 
 static json_t *file_rejection_render(const struct agent *agent, const char *rejection)
 {
-    json_t *members = rejection_render("file", rejection);
+    json_t *fields = rejection_render("file", rejection);
     const char *prefix = file_errors_unlisted_prefix(agent->config);
     if (prefix != NULL && agent->rejection_support == REJECTIONS_WITH_PREFIX) {
-        (void)json_object_set_new(members, "rejected_prefix", json_string(prefix));
+        (void)json_object_set_new(fields, "rejected_prefix", json_string(prefix));
     }
-    return members;
+    return fields;
 }
 
 static bool has_failed_reload(const struct agent *agent)

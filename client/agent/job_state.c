@@ -279,7 +279,7 @@ static bool depends_on_ledger(const struct pending *pending, int64_t late_ms)
     const struct firing_rules *rules = &pending->firing.rules;
     bool may_have_backlog = pending->firing.window_end_ms > pending->ends_s * SECOND_MS;
     bool may_have_waited = late_ms >= SECOND_MS && (rules->has_constraints || pending->job_state->job->limit != NULL);
-    return may_have_backlog || (may_have_waited && !rules->has_window && !rules->is_member);
+    return may_have_backlog || (may_have_waited && !rules->has_window && !rules->is_participant);
 }
 
 /* Moves the plan on by one firing, or over all that were passed. Returns as job_state_advance. */

@@ -23,7 +23,7 @@ struct firing_rules pending_rules(const struct config_job *job)
         .has_window = spec->window_ms != 0 && !spec->skips_if_blocked,
         .stands_by = true,
         .asks_in_batches = true,
-        .is_member = spec->is_rolling,
+        .is_participant = spec->is_rolling,
         .has_constraints = spec_has_constraints(spec),
         .has_checks = spec_has_checks(spec),
         .has_stage = spec_has_stage(spec),
@@ -88,7 +88,7 @@ bool pending_is_given_up(const struct pending *pending)
     }
     if (pending->was_refused) {
         /* A rejected request never reached the ledger, so the round still waits for this host. */
-        bool is_awaited = pending->firing.rules.is_member &&
+        bool is_awaited = pending->firing.rules.is_participant &&
                           (pending->refusal.skip == SKIP_DENIED || pending->refusal.skip == SKIP_INVALID);
         return outcome_is_dropped(&pending->refusal) && !is_awaited && pending->cancelled_by == NULL;
     }

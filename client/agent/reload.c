@@ -175,10 +175,10 @@ void agent_end_retirements(struct agent *agent)
 static void follow_switch(const struct agent *agent, struct job_state *job_state, const json_t *previous)
 {
     const struct config_job *job = job_state->job;
-    char member[2 * BATON_NAME_MAX + 2];
-    (void)snprintf(member, sizeof member, "%s@%s", job->spec.id,
+    char participant[2 * BATON_NAME_MAX + 2];
+    (void)snprintf(participant, sizeof participant, "%s@%s", job->spec.id,
                    agent->config != NULL ? agent->config->holder : job_state->holder);
-    const char *other = json_object_get(previous, job->spec.id) != NULL ? job->spec.id : member;
+    const char *other = json_object_get(previous, job->spec.id) != NULL ? job->spec.id : participant;
     struct job_state *old = agent_find_job_state(agent, other);
     bool is_still_configured = old != NULL && old->holder == job_state->holder;
     if (json_object_get(previous, other) != NULL && !is_still_configured) {

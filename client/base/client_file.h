@@ -37,7 +37,7 @@ void client_file_anchor_variable(void);
 /* False: there is no client file. */
 bool client_file_find(char path[PATH_MAX]);
 
-/* Reads the client file, and points the unset members of `options` into `file` where it applies. False: file->why says why no
+/* Reads the client file, and points the unset fields of `options` into `file` where it applies. False: file->why says why no
  * client can be opened. An invalid file is an error only if `options` has no endpoints. */
 bool client_file_apply(struct client_file *file, struct baton_options *options);
 

@@ -459,11 +459,11 @@ enum baton_status baton_acquire(struct baton *client, const struct baton_request
     char id[BATON_NAME_MAX + 1];
     struct baton_constraints constraints =
         request->constraints != NULL ? *request->constraints : (struct baton_constraints){0};
-    struct baton_request member = *request;
+    struct baton_request participant = *request;
     constraints.job = request->schedule;
-    member.schedule = id;
-    member.constraints = &constraints;
+    participant.schedule = id;
+    participant.constraints = &constraints;
     *lock = NULL;
-    return name_member(constraints.job, client->holder, id, result) ? acquire(client, &member, lock, result)
-                                                                    : BATON_INVALID;
+    return name_participant(constraints.job, client->holder, id, result) ? acquire(client, &participant, lock, result)
+                                                                         : BATON_INVALID;
 }

@@ -24,7 +24,7 @@ bool acquire_body_needs_calendar(const json_t *body);
 /* Whether its constraints need feature version 6. */
 bool acquire_body_needs_rounds(const json_t *body);
 
-/* Removes `"constraints": {}`, which 0.4.0 doesn't know. False: the body has no such member. */
+/* Removes `"constraints": {}`, which 0.4.0 doesn't know. False: the body has no such field. */
 bool acquire_body_drop_empty_constraints(json_t *body);
 
 /* Removes the fields that 0.3.0 doesn't know. False: there were none. */

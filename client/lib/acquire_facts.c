@@ -22,7 +22,7 @@ static bool is_held_for(const json_t *problem, const char *occurrence)
 void acquire_read_facts(const struct baton_request *request, struct acquire_reply *reply)
 {
     static const struct {
-        const char *member;
+        const char *field;
         enum baton_fact fact;
     } flags[] = {
         {"same_occurrence", BATON_SAME_OCCURRENCE},
@@ -35,7 +35,7 @@ void acquire_read_facts(const struct baton_request *request, struct acquire_repl
     const json_t *timetable = json_object_get(response, "timetable");
     struct baton_result *result = &reply->result;
     for (size_t i = 0; i < sizeof flags / sizeof flags[0]; i++) {
-        result->facts |= json_is_true(json_object_get(response, flags[i].member)) ? flags[i].fact : 0;
+        result->facts |= json_is_true(json_object_get(response, flags[i].field)) ? flags[i].fact : 0;
     }
     if (result->status == BATON_HELD && is_held_for(response, request->occurrence)) {
         result->facts |= BATON_SAME_OCCURRENCE;

@@ -39,7 +39,7 @@ json_t *legacy_health_details(const json_t *health)
     return details;
 }
 
-static bool member_contains(const json_t *object, const char *key, const char *words)
+static bool field_contains(const json_t *object, const char *key, const char *words)
 {
     const char *text = json_string_value(json_object_get(object, key));
     return text != NULL && strstr(text, words) != NULL;
@@ -48,7 +48,7 @@ static bool member_contains(const json_t *object, const char *key, const char *w
 bool legacy_awaits_upgrade(const json_t *problem)
 {
     return json_object_get(problem, "feature_version") != NULL ||
-           member_contains(problem, "detail", "cluster feature version");
+           field_contains(problem, "detail", "cluster feature version");
 }
 
 bool legacy_lacks_percentages(const char *detail)
@@ -58,5 +58,5 @@ bool legacy_lacks_percentages(const char *detail)
 
 bool legacy_round_is_paused(const json_t *round)
 {
-    return json_is_true(json_object_get(round, "paused")) || member_contains(round, "text", "waiting: paused");
+    return json_is_true(json_object_get(round, "paused")) || field_contains(round, "text", "waiting: paused");
 }

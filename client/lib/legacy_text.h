@@ -11,7 +11,7 @@
 json_t *legacy_heartbeat(const json_t *body);
 
 /* A new reference to the `details` of a response to GET /health. For a node up to 0.6.0 they are built from `reasons` and `notes`,
- * and lack the member `name`. The array is empty if `health` is NULL or no such response. */
+ * and lack the field `name`. The array is empty if `health` is NULL or no such response. */
 json_t *legacy_health_details(const json_t *health);
 
 /* Whether a problem says that the request needs a newer cluster feature version. 0.5.0 and 0.6.0 lack `feature_version`. */

@@ -32,7 +32,7 @@ enum baton_status baton_escape_name(const char *name, char id[BATON_NAME_MAX + 1
     return result_set(result, BATON_OK, "%s", "");
 }
 
-bool name_member(const char *job, const char *holder, char id[BATON_NAME_MAX + 1], struct baton_result *result)
+bool name_participant(const char *job, const char *holder, char id[BATON_NAME_MAX + 1], struct baton_result *result)
 {
     if (snprintf(id, BATON_NAME_MAX + 1, "%s@%s", job, holder) <= BATON_NAME_MAX && name_is_schedule(id)) {
         return true;

@@ -28,16 +28,16 @@ enum baton_status result_set_problem(struct baton_result *result, int http_statu
 /* The `code` of a problem; NULL when `answer` isn't one. Lives as long as `answer`. */
 const char *result_code(const json_t *answer);
 
-/* A member that is a string; else "". */
+/* A field that is a string; else "". */
 const char *result_string(const json_t *object, const char *key);
 
-/* NULL for "", so that an optional member is left out. */
+/* NULL for "", so that an optional field is left out. */
 const char *result_nonempty(const char *text);
 
-/* Whether a member is the string `text`. Never if that is NULL. */
+/* Whether a field is the string `text`. Never if that is NULL. */
 bool result_has_string(const json_t *object, const char *key, const char *text);
 
-/* A member that is a number from 0 to 2^53; else false, and 0. */
+/* A field that is a number from 0 to 2^53; else false, and 0. */
 bool result_number(const json_t *object, const char *key, uint64_t *number);
 
 /* The entry of a lock's `holders` that has `token`; NULL: none. */
@@ -54,7 +54,7 @@ bool name_is_printable(const char *name, size_t most);
 bool name_is_schedule(const char *name);
 
 /* Writes JOB@HOLDER, the schedule of one host of a rolling job. False: that is no valid ID, and `result` says why. */
-bool name_member(const char *job, const char *holder, char id[BATON_NAME_MAX + 1], struct baton_result *result);
+bool name_participant(const char *job, const char *holder, char id[BATON_NAME_MAX + 1], struct baton_result *result);
 
 /* In a path, a control character is a stray line end or escape sequence rather than part of a name. */
 bool name_has_control(const char *name);

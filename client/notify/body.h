@@ -12,7 +12,7 @@ enum body_format {
     BODY_TEAMS,
     BODY_GOOGLE_CHAT,
     BODY_TEXT,
-    /* The members of BODY_TEAMS and of BODY_SLACK; no value of --format. The URL of a Logic Apps or Power Automate flow doesn't
+    /* The fields of BODY_TEAMS and of BODY_SLACK; no value of --format. The URL of a Logic Apps or Power Automate flow doesn't
      * show which of them it reads. Teams limits the size of the card that the flow posts, not that of the request. */
     BODY_WORKFLOW,
     BODY_FORMATS,
@@ -36,7 +36,7 @@ const char *body_content_type(enum body_format format);
 /* malloc'd. Consumes `changes`, which only BODY_SLACK has and needs; they are the first of `total`. Not for BODY_WORKFLOW. */
 char *body_render(enum body_format format, const char *text, json_t *changes, size_t total);
 
-/* One JSON object with the members of two, which it frees. malloc'd. */
+/* One JSON object with the fields of two, which it frees. malloc'd. */
 char *body_merge(char *first, char *second);
 
 #endif

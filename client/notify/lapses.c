@@ -29,14 +29,14 @@ struct lapses {
     json_t *removals;
     int64_t removed_ms;
     bool has_several_jobs;
-    json_t *leaving; /* its keys are the hosts of the members among them */
+    json_t *leaving; /* its keys are the hosts of the participants among them */
     /* Under `mutex`. */
     pthread_mutex_t mutex;
     json_t *events;
     json_t *retired; /* the time by host */
 };
 
-/* The members JOB@HOST of a rolling job count as one. */
+/* The participants JOB@HOST of a rolling job count as one. */
 static bool is_same_job(const json_t *a, const json_t *b)
 {
     const char *first = result_string(a, "schedule_id");
@@ -52,8 +52,8 @@ static void lapses_check_host(struct lapses *lapses, const char *host, int64_t a
     }
 }
 
-/* NULL: the event is not about a member JOB@HOST. */
-static const char *member_host_of(const json_t *event)
+/* NULL: the event is not about a participant JOB@HOST. */
+static const char *participant_host_of(const json_t *event)
 {
     const char *id = result_string(event, "schedule_id");
     size_t job_len = strlen(result_string(event, "job"));
@@ -68,7 +68,7 @@ static void lapses_add_removal(struct lapses *lapses, json_t *event)
         json_object_clear(lapses->leaving);
     }
     lapses->removed_ms = instant_of(event, "at");
-    const char *host = member_host_of(event);
+    const char *host = participant_host_of(event);
     if (host != NULL) {
         lapses_check_host(lapses, host, lapses->removed_ms);
         json_object_set_new(lapses->leaving, host, json_null());

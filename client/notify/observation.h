@@ -123,7 +123,7 @@ struct subject *observation_find(const struct observation *observation, const ch
 
 void observation_close(struct observation *observation);
 
-/* A member that is an RFC 3339 instant; else 0. */
+/* A field that is an RFC 3339 instant; else 0. */
 int64_t instant_of(const json_t *object, const char *key);
 
 /* Returns `memory`, unless it is NULL. */

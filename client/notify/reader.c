@@ -20,7 +20,7 @@ enum {
 /* Jobs or hosts. */
 struct collection {
     const char *path;
-    const char *member; /* of a page */
+    const char *field;  /* of a page */
     const char *name;   /* of an item */
     const char *broken; /* states */
     enum subject_kind kind;
@@ -55,7 +55,7 @@ enum selection { SELECT_BROKEN, SELECT_CHANGED, SELECT_RECORDED };
 static void reader_add_page(struct reader *reader, const struct collection *collection, const json_t *page,
                             enum selection selection)
 {
-    const json_t *items = json_object_get(page, collection->member);
+    const json_t *items = json_object_get(page, collection->field);
     reader->rows += json_array_size(items);
     if (collection == &jobs && selection != SELECT_RECORDED) {
         bulk_add_page(reader->bulk, page, selection == SELECT_BROKEN ? reader->problems : NULL);

@@ -15,7 +15,7 @@ struct reader {
     json_t *problems;           /* of all pages, during reader_run */
     struct bulk *bulk;          /* while the jobs are read */
     bool is_truncated;          /* some were on no page */
-    bool has_quiet_since;       /* the first page has that member, which an old node lacks */
+    bool has_quiet_since;       /* the first page has that field, which an old node lacks */
     size_t rows;                /* out: its cost, in objects read */
     struct baton_result result; /* out: why it failed */
 };

@@ -210,8 +210,8 @@ char *attempt_run_query(struct attempt *attempt, char *const *command, uint64_t 
 /* A turn that has begun goes on when its agent restarts. */
 static bool is_called_off(const struct run *run, bool has_begun)
 {
-    return has_begun && run->firing.rules.is_member ? run->control.stop_signal != 0
-                                                    : control_is_stopping(&run->control);
+    return has_begun && run->firing.rules.is_participant ? run->control.stop_signal != 0
+                                                         : control_is_stopping(&run->control);
 }
 
 /* Keeps the lock for `ms` without a command. False: nothing may start any more. */

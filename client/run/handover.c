@@ -13,7 +13,7 @@ static bool put_commands(json_t *message, const struct spec *spec)
     json_t *commands = json_object();
     bool is_put = json_object_set_new(message, "commands", commands) == 0;
     for (const struct key *key = spec_keys; is_put && key->name != NULL; key++) {
-        char *const *word = key_is_run_command(key) ? *(char **const *)((const char *)spec + key->member) : NULL;
+        char *const *word = key_is_run_command(key) ? *(char **const *)((const char *)spec + key->offset) : NULL;
         json_t *list = word != NULL ? json_array() : NULL;
         is_put = word == NULL || json_object_set_new(commands, key->name, list) == 0;
         for (; is_put && word != NULL && *word != NULL; word++) {
@@ -37,7 +37,7 @@ bool handover_get_commands(const struct handover *handover, struct spec *spec, s
         for (size_t i = 0; i < json_array_size(list); i++) {
             command[i] = (char *)json_string_value(json_array_get(list, i));
         }
-        *(char ***)((char *)spec + key->member) = command;
+        *(char ***)((char *)spec + key->offset) = command;
     }
     return true;
 }
@@ -73,7 +73,7 @@ bool handover_send(int channel, const struct handover *handover, const struct fi
         handover->timetable, "sent_ns", (json_int_t)handover->sent_ns, "endpoint", handover->endpoint, "planned_ms",
         (json_int_t)firing->planned_ms, "window_end_ms", (json_int_t)firing->window_end_ms, "last_start_ms",
         (json_int_t)firing->last_start_ms, "jitter_ms", (json_int_t)firing->rules.jitter_ms, "has_yielded",
-        handover->has_yielded, "is_member", firing->rules.is_member, "fresh_until_ms",
+        handover->has_yielded, "is_member", firing->rules.is_participant, "fresh_until_ms",
         (json_int_t)firing->fresh_until_ms, "window_until_ms", (json_int_t)handover->window_until_ms);
     errno = ENOMEM;
     bool is_sent = put_stage(message, &firing->stage) && send_with_job(channel, handover, message, spec);
@@ -120,7 +120,7 @@ bool handover_receive(int channel, struct handover *handover, struct firing *fir
     firing->rules.has_timetable = true;
     firing->rules.jitter_ms = (uint64_t)integer_of(message, "jitter_ms");
     firing->has_yielded = json_is_true(json_object_get(message, "has_yielded"));
-    firing->rules.is_member = json_is_true(json_object_get(message, "is_member"));
+    firing->rules.is_participant = json_is_true(json_object_get(message, "is_member"));
     firing->fresh_until_ms = (uint64_t)integer_of(message, "fresh_until_ms");
     firing->stage.is_known = result_number(message, "stage", &firing->stage.number);
     firing->planned_ms = integer_of(message, "planned_ms");

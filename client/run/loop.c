@@ -138,8 +138,8 @@ static bool check_grant(struct run *run)
 /* An earlier process on this host may have failed without letting the others go first, as before a restart. */
 static bool owes_turn(struct run *run)
 {
-    if (run->grant.attempt <= 1 || run->firing.has_yielded || !run->options.standby || run->firing.rules.is_member ||
-        !run->firing.rules.has_timetable) {
+    if (run->grant.attempt <= 1 || run->firing.has_yielded || !run->options.standby ||
+        run->firing.rules.is_participant || !run->firing.rules.has_timetable) {
         return false;
     }
     const struct peers peers = run_read_peers(run);

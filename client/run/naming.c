@@ -167,7 +167,7 @@ bool naming_open(struct naming *naming, struct firing *firing, const struct run_
                   .has_window = options->spec.window_ms != 0,
                   .stands_by = options->standby,
                   .has_own_key = options->key != NULL,
-                  .is_member = options->spec.is_rolling,
+                  .is_participant = options->spec.is_rolling,
                   .has_constraints = spec_has_constraints(&options->spec),
                   .has_checks = spec_has_checks(&options->spec),
                   .has_stage = spec_has_stage(&options->spec),

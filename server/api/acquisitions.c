@@ -46,8 +46,8 @@ bool take_acquisitions(const struct given *given)
     }
     given->request->acquisitions = items;
     given->request->n_acquisitions = n;
-    return fits || refuse_member(given, API_INVALID_FIELD, given->row->name,
-                                 "The body has too much content: send a smaller request.");
+    return fits || refuse_named_field(given, API_INVALID_FIELD, given->row->name,
+                                      "The body has too much content: send a smaller request.");
 }
 
 void api_render_acquisitions(const struct slice *results, size_t n, struct api_answer *answer)

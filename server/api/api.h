@@ -202,7 +202,7 @@ struct api_request {
     bool wants_text;              /* the body is a form, and the client doesn't ask for JSON */
     bool has_release;             /* an acquire: the body names the field, with this value */
     bool release;
-    bool wants_notes; /* the acquire has a field that came with timetables, so its response may have such members */
+    bool wants_notes; /* the acquire has a field that came with timetables, so its response may have such fields */
     struct api_inline_timetable timetable;
     struct api_events events;                   /* API_EVENTS */
     const struct api_acquisition *acquisitions; /* API_ACQUIRE_BATCH, which has no command of its own */

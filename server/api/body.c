@@ -28,7 +28,7 @@ static bool refuse_unknown(const struct field_list *fields, const char *name, co
     char suggestion[SUGGEST_BYTES];
     suggest_name(slice_of(name), known, fields->n, suggestion);
     free(known);
-    return refuse_member(given, API_UNKNOWN_FIELD, name, "The field is unknown. %s", suggestion);
+    return refuse_named_field(given, API_UNKNOWN_FIELD, name, "The field is unknown. %s", suggestion);
 }
 
 static bool is_given(const struct field_row *row, const json_t *value)
@@ -45,7 +45,8 @@ static bool fill_gaps(const struct field_list *fields, const json_t *object, con
             continue;
         }
         if (row->required) {
-            return refuse_member(given, API_INVALID_FIELD, row->name, "The required field %s is missing.", row->name);
+            return refuse_named_field(given, API_INVALID_FIELD, row->name, "The required field %s is missing.",
+                                      row->name);
         }
         if (row->otherwise != 0) {
             request_set_number(given->request, row, row->otherwise);
@@ -243,7 +244,7 @@ bool body_parse(const struct api_input *input, struct arena *arena, struct api_r
     return parsed && complete_command(request, answer);
 }
 
-bool take_item_fields(const struct given *given, size_t i, const struct field_list *fields, const char *members,
+bool take_item_fields(const struct given *given, size_t i, const struct field_list *fields, const char *field_names,
                       struct api_request *one)
 {
     struct given item = *given;
@@ -251,8 +252,8 @@ bool take_item_fields(const struct given *given, size_t i, const struct field_li
     item.place = (struct field_place){.field = given->row->name, .item = i};
     json_t *object = json_array_get(given->value, i);
     if (!json_is_object(object)) {
-        return refuse_member(&item, API_INVALID_FIELD, NULL, "Each item of %s must be an object with %s.",
-                             given->row->name, members);
+        return refuse_named_field(&item, API_INVALID_FIELD, NULL, "Each item of %s must be an object with %s.",
+                                  given->row->name, field_names);
     }
     return take_object_fields(fields, object, item);
 }

@@ -75,7 +75,7 @@ const struct api_code_row *code_row_named(const char *code)
     check_failed("a code of the table", __FILE__, __LINE__);
 }
 
-void problem_put_members(struct json_writer *json, const struct api_code_row *row, const char *detail)
+void problem_put_fields(struct json_writer *json, const struct api_code_row *row, const char *detail)
 {
     char type[64];
     (void)snprintf(type, sizeof type, "urn:baton:problem:%s", row->code);
@@ -96,7 +96,7 @@ struct json_writer problem_begin(struct api_answer *answer, const struct api_cod
         return json;
     }
     answer->content_type = "application/problem+json";
-    problem_put_members(&json, row, detail);
+    problem_put_fields(&json, row, detail);
     return json;
 }
 

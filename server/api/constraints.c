@@ -4,7 +4,7 @@
 #include "api/field.h"
 #include "api/render.h"
 
-/* The members of a `constraints` object are parsed into an acquire of their own. */
+/* The fields of a `constraints` object are parsed into an acquire of their own. */
 static struct constraints *constraints_of(const struct given *given)
 {
     return &given->request->command.acquire.constraints;
@@ -91,7 +91,8 @@ bool parse_parents(const struct given *given)
     for (size_t i = 0; i < n; i++) {
         struct slice parent = string_of(json_array_get(given->value, i));
         if (!schedule_id_is_valid(parent)) {
-            return refuse_member(given, API_INVALID_FIELD, "after", "Each item of after must be a job id: " NAME_FORM);
+            return refuse_named_field(given, API_INVALID_FIELD, "after",
+                                      "Each item of after must be a job id: " NAME_FORM);
         }
         if (lists(lines, parent)) {
             return refuse_value(given, "name each job once, but repeats %.*s", SLICE_PRINT(parent));
@@ -103,7 +104,7 @@ bool parse_parents(const struct given *given)
     return n == 0 || take_copy(given, lines);
 }
 
-static bool has_member(const json_t *object, const char *name)
+static bool has_field(const json_t *object, const char *name)
 {
     const json_t *value = json_object_get(object, name);
     return value != NULL && !json_is_null(value);
@@ -113,11 +114,12 @@ static bool check_without_job(const struct given *object)
 {
     static const char *const names[] = {"parallel", "pause_ms", "on_error", "max_failures", "stage", "reboots"};
     for (size_t i = 0; i < sizeof names / sizeof names[0]; i++) {
-        if (has_member(object->value, names[i])) {
-            return refuse_member(object, API_INVALID_FIELD, names[i],
-                                 "The field %s applies only to a job that runs on each host. Set constraints.job, or "
-                                 "omit it.",
-                                 names[i]);
+        if (has_field(object->value, names[i])) {
+            return refuse_named_field(
+                object, API_INVALID_FIELD, names[i],
+                "The field %s applies only to a job that runs on each host. Set constraints.job, or "
+                "omit it.",
+                names[i]);
         }
     }
     return true;
@@ -140,13 +142,13 @@ bool parse_constraints(const struct given *given)
     if (has_job && constraints->parallel == 0) {
         constraints->parallel = 1;
     }
-    if (has_job && !has_member(given->value, "on_error")) {
+    if (has_job && !has_field(given->value, "on_error")) {
         constraints->halts = constraints->parallel != PARALLEL_ALL || constraints->staging != STAGING_NONE ||
-                             constraints->reboots || has_member(given->value, "max_failures");
+                             constraints->reboots || has_field(given->value, "max_failures");
     }
     if (has_job && !constraints->halts && constraints->max_failures > 0) {
-        return refuse_member(&object, API_INVALID_FIELD, "max_failures",
-                             "The field max_failures applies only with on_error \"stop\". Omit one of the two.");
+        return refuse_named_field(&object, API_INVALID_FIELD, "max_failures",
+                                  "The field max_failures applies only with on_error \"stop\". Omit one of the two.");
     }
     request_set(given->request, given->row->at, constraints, sizeof *constraints);
     return has_job || check_without_job(&object);
@@ -160,7 +162,7 @@ bool check_constraints(const struct constraints *constraints, struct slice sched
         return refuse(answer, API_INVALID_FIELD, slice_of("holder"),
                       "The field constraints.job requires holder: send the name of the host.");
     }
-    if (slice_is_present(job) && !slice_equal(member_host(schedule_id, job), holder)) {
+    if (slice_is_present(job) && !slice_equal(participant_host(schedule_id, job), holder)) {
         return refuse(
             answer, API_INVALID_FIELD, slice_of("constraints.job"),
             "With constraints.job, the schedule id must be JOB@HOLDER, here %.*s@%.*s. A schedule id is " NAME_FORM,

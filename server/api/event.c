@@ -1,6 +1,6 @@
 /* event: what happens, as text/event-stream has it, and the id with which a reader says what it has seen.
  *
- * An event is a few lines: its id, if it has one, its kind, and one line of JSON, for JSON escapes the ends of lines. Members
+ * An event is a few lines: its id, if it has one, its kind, and one line of JSON, for JSON escapes the ends of lines. Fields
  * that don't apply are left out of no event of a kind: what there is not is null, as in every answer. */
 #include <inttypes.h>
 
@@ -85,7 +85,7 @@ static void event_end(struct json_writer *json)
 static void put_firing_event(struct json_writer *json, const struct event *event)
 {
     json_put_text(json, "schedule_id", event->firing.view.schedule_id);
-    render_firing_members(json, &event->firing.view);
+    render_firing_fields(json, &event->firing.view);
     if (event->kind == EVENT_TRIGGERED) {
         json_put_text_or_null(json, "actor", event->firing.actor);
         json_put_text_or_null(json, "trigger_reason", event->firing.reason);
@@ -120,34 +120,34 @@ static void put_halt_event(struct json_writer *json, const struct event *event)
     }
 }
 
-static void put_event_members(struct json_writer *json, const struct event *event)
+static void put_event_fields(struct json_writer *json, const struct event *event)
 {
     switch (event->kind) {
     case EVENT_GRANTED:
     case EVENT_RENEWED:
-        render_lock_members(json, &event->grant, LOCK_WITHOUT_METADATA);
+        render_lock_fields(json, &event->grant, LOCK_WITHOUT_METADATA);
         json_put_text_or_null(json, "group", event->group);
         return;
     case EVENT_RELEASED:
     case EVENT_EXPIRED:
     case EVENT_REVOKED:
         json_put_text(json, "schedule_id", event->run.schedule_id);
-        render_run_members(json, &event->run);
+        render_run_fields(json, &event->run);
         json_put_text_or_null(json, "group", event->group);
         if (event->kind == EVENT_REVOKED) {
             json_put_flag(json, "freed", event->run.is_newly_freed);
         }
         return;
     case EVENT_POLICY:
-        render_schedule_members(json, &event->policy);
+        render_schedule_fields(json, &event->policy);
         json_put_flag(json, "deleted", event->is_gone);
         return;
     case EVENT_GROUP:
-        render_group_members(json, &event->of_group);
+        render_group_fields(json, &event->of_group);
         json_put_flag(json, "deleted", event->is_gone);
         return;
     case EVENT_FREEZE:
-        render_freeze_members(json, &event->freeze);
+        render_freeze_fields(json, &event->freeze);
         json_put_flag(json, "ended", event->is_gone);
         return;
     case EVENT_HOST:
@@ -159,7 +159,7 @@ static void put_event_members(struct json_writer *json, const struct event *even
     case EVENT_DRAIN:
         json_put_text(json, "host", event->drain.host);
         json_put_flag(json, "drained", !event->is_gone);
-        render_drain_members(json, &event->drain.view);
+        render_drain_fields(json, &event->drain.view);
         return;
     case EVENT_MEMBER:
         json_put_text(json, "name", event->member.name);
@@ -172,7 +172,7 @@ static void put_event_members(struct json_writer *json, const struct event *even
         put_firing_event(json, event);
         return;
     case EVENT_TIMETABLE:
-        render_definition_members(json, &event->timetable);
+        render_definition_fields(json, &event->timetable);
         json_put_flag(json, "deleted", event->is_gone);
         json_put_flag_if_set(json, "unused", event->is_unused);
         return;
@@ -186,7 +186,7 @@ void api_render_event(uint64_t generation, const struct event *event, struct buf
 {
     buffer_printf(text, "id: %" PRIu64 "-%" PRIu64 "-%" PRIu32 "\n", generation, event->index, event->number);
     struct json_writer json = event_begin(text, event_type_names[event->kind], event->wall_ms);
-    put_event_members(&json, event);
+    put_event_fields(&json, event);
     if (slice_is_present(event->job)) {
         json_put_text(&json, "job", event->job);
     }

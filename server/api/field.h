@@ -90,10 +90,10 @@ const struct field_list *cannot_start_fields(void); /* the id goes into schedule
 /* ---- body.c ---- */
 
 const struct field_row *field_find(const struct field_list *fields, const char *name); /* NULL: there is none */
-/* Takes every member of `object` as the field that it is; `given` is all but its row and value. */
+/* Takes every key of `object` as the field that it is; `given` is all but its row and value. */
 bool take_object_fields(const struct field_list *fields, json_t *object, struct given given) MUST_CHECK;
-/* Takes item `i` of an array of objects into `one`. `members` names the fields, for the refusal of an item that is no object. */
-bool take_item_fields(const struct given *given, size_t i, const struct field_list *fields, const char *members,
+/* Takes item `i` of an array of objects into `one`. `field_names` names the fields, for the refusal of an item that is no object. */
+bool take_item_fields(const struct given *given, size_t i, const struct field_list *fields, const char *field_names,
                       struct api_request *one);
 /* Derives and checks what depends on several fields. */
 bool complete_command(struct api_request *request, struct api_answer *answer) MUST_CHECK;
@@ -133,8 +133,8 @@ bool take_copy(const struct given *given, struct slice text) MUST_CHECK; /* of a
 
 /* Refused, and false: "The field PLACE must be …", with `must` as the rest. */
 bool refuse_value(const struct given *given, const char *must, ...) PRINTF_LIKE(2, 3);
-/* … with a whole sentence, and another code. `name` is of a member of the object at `place`; NULL: the object itself. */
-bool refuse_member(const struct given *given, enum api_code code, const char *name, const char *detail, ...)
+/* … with a whole sentence, and another code. `name` is of a field of the object at `place`; NULL: the object itself. */
+bool refuse_named_field(const struct given *given, enum api_code code, const char *name, const char *detail, ...)
     PRINTF_LIKE(4, 5);
 
 #endif

@@ -3,11 +3,11 @@
 #include "base/limits.h"
 
 /* Offset 0 of a request is its route, which no field sets: it means nowhere. */
-#define AT(member) offsetof(struct api_request, member)
+#define AT(field) offsetof(struct api_request, field)
 
 /* The fields of a struct declaration that lies at `base` in the request. */
-#define IN_DECLARATION(base, member) ((base) + offsetof(struct declaration, member))
-#define IN_DEFINITION(base, member)  IN_DECLARATION(base, definition.member)
+#define IN_DECLARATION(base, field) ((base) + offsetof(struct declaration, field))
+#define IN_DEFINITION(base, field)  IN_DECLARATION(base, definition.field)
 /* clang-format off */
 #define DECLARATION_FIELDS(base)                                                                                       \
     {"cron", FIELD_TEXT, .min = 1, .max = LIMIT_CRON_BYTES, .at = IN_DEFINITION(base, cron)},                          \
@@ -43,7 +43,7 @@ static const struct field_row timetable_fields[] = {
      .given_at = AT(command.put_timetable.has_constraints)},
 };
 
-#define CONSTRAINT(member) AT(command.acquire.constraints.member)
+#define CONSTRAINT(field) AT(command.acquire.constraints.field)
 static const struct field_row constraints_object_fields[] = {
     {"job", FIELD_NAME, .min = 1, .max = LIMIT_NAME_BYTES, .at = CONSTRAINT(job)},
     {"parallel", FIELD_PARALLEL, .min = 1, .max = LIMIT_JOB_HOSTS, .at = CONSTRAINT(parallel)},
@@ -150,7 +150,7 @@ static const struct field_row revoke_fields[] = {
     {"force", FIELD_FLAG, .at = AT(command.revoke.force)},
 };
 
-#define POLICY(member) AT(command.put_schedule.policy.member)
+#define POLICY(field) AT(command.put_schedule.policy.field)
 static const struct field_row schedule_fields[] = {
     {"estimated_duration_ms", FIELD_NUMBER, .max = LIMIT_TTL_MS, .at = POLICY(estimate_ms)},
     {"safety_margin_ms", FIELD_NUMBER, .max = LIMIT_TTL_MS, .otherwise = LIMIT_DEFAULT_MARGIN_MS,
@@ -175,7 +175,7 @@ static const struct field_row freeze_fields[] = {
     {"starts_at", FIELD_INSTANT, .min = 1, .max = LIMIT_OCCURRENCE_BYTES, .at = AT(command.put_freeze.start_s)},
 };
 
-#define REPORT(member) AT(command.heartbeat.report.member)
+#define REPORT(field) AT(command.heartbeat.report.field)
 static const struct field_row heartbeat_fields[] = {
     {"host", FIELD_VISIBLE, .required = true, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(command.heartbeat.host)},
     {"agent", FIELD_NAME, .required = true, .min = 1, .max = LIMIT_NAME_BYTES, .at = AT(command.heartbeat.agent)},

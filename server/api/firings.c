@@ -19,7 +19,7 @@ static void put_run_of_firing(struct json_writer *json, const struct firing_view
     json_put_text_or_null(json, "message", firing->message);
 }
 
-void render_firing_members(struct json_writer *json, const struct firing_view *firing)
+void render_firing_fields(struct json_writer *json, const struct firing_view *firing)
 {
     const struct firing_image *record = &firing->record;
     char name[FIRING_NAME_BYTES];
@@ -58,7 +58,7 @@ static void put_firing(struct json_writer *json, const char *key, const struct f
         return;
     }
     json_begin(json, key, '{');
-    render_firing_members(json, firing);
+    render_firing_fields(json, firing);
     json_end(json, '}');
 }
 
@@ -85,7 +85,7 @@ static void put_next_at(struct json_writer *json, int64_t next_s)
     json_put_instant_or_null(json, "next_at", next_s > 0 && next_s < FIRING_NEVER_S, next_s * 1000);
 }
 
-void render_definition_members(struct json_writer *json, const struct timetable_plan *plan)
+void render_definition_fields(struct json_writer *json, const struct timetable_plan *plan)
 {
     const struct timetable_definition *definition = &plan->definition;
     json_put_text(json, "schedule_id", plan->schedule_id);
@@ -142,11 +142,11 @@ static void put_info(struct json_writer *json, const struct job_info *info)
     }
 }
 
-void render_timetable_members(struct json_writer *json, const struct timetable_view *view,
-                              const struct api_answer *answer)
+void render_timetable_fields(struct json_writer *json, const struct timetable_view *view,
+                             const struct api_answer *answer)
 {
     int64_t age_ms = (int64_t)answer->now_ms - view->changed_ms; /* a follower's estimate of now may lag */
-    render_definition_members(json, &view->plan);
+    render_definition_fields(json, &view->plan);
     json_put_number_or_null(json, "changed_age_ms", view->has_changed, age_ms > 0 ? (uint64_t)age_ms : 0);
     put_declarers(json, "declarers", view, false);
     put_declarers(json, "conflicts", view, true);
@@ -165,14 +165,14 @@ void render_timetable(struct json_writer *json, const char *key, const struct ti
                       const struct api_answer *answer)
 {
     json_begin(json, key, '{');
-    render_timetable_members(json, view, answer);
+    render_timetable_fields(json, view, answer);
     json_end(json, '}');
 }
 
 void api_render_timetable(const struct timetable_view *timetable, struct api_answer *answer)
 {
     struct json_writer json = answer_begin(answer, 200);
-    render_timetable_members(&json, timetable, answer);
+    render_timetable_fields(&json, timetable, answer);
     answer_end(&json);
 }
 

@@ -55,7 +55,8 @@ bool take_jobs(const struct given *given)
     item.place = (struct field_place){.field = given->row->name, .item = write_job_lines(given->value, n, &lines)};
     bool is_taken;
     if (item.place.item < n) {
-        is_taken = refuse_member(&item, API_INVALID_FIELD, NULL, "Each item of jobs must be a schedule id: " NAME_FORM);
+        is_taken =
+            refuse_named_field(&item, API_INVALID_FIELD, NULL, "Each item of jobs must be a schedule id: " NAME_FORM);
     } else if (lines.len > LIMIT_AGENT_JOBS_BYTES) {
         is_taken = refuse_value(given, "have at most %u bytes of ids, counting one more for each: use several agents",
                                 LIMIT_AGENT_JOBS_BYTES);
@@ -244,7 +245,7 @@ void api_render_heartbeat(const struct api_request *request, const struct fleet_
         for (size_t t = 0; t < timetable->n_triggers; t++) {
             json_begin(&json, NULL, '{');
             json_put_text(&json, "schedule_id", timetable->plan.schedule_id);
-            render_firing_members(&json, &timetable->triggers[t]);
+            render_firing_fields(&json, &timetable->triggers[t]);
             json_end(&json, '}');
         }
     }

@@ -5,7 +5,7 @@
 
 #include "api/api.h"
 
-/* Compact JSON at the end of `text`. Every function writes one member of an object, or with the key NULL one item of an
+/* Compact JSON at the end of `text`. Every function writes one field of an object, or with the key NULL one item of an
  * array or the outermost value; commas come by themselves. Keys are literals that need no escape. */
 struct json_writer {
     struct buffer *text;
@@ -40,10 +40,10 @@ struct json_writer answer_begin(struct api_answer *answer, unsigned status);
 void answer_end(struct json_writer *json);
 /* A whole answer of one line of plain text; the newline is added. */
 void answer_line(struct api_answer *answer, unsigned status, const char *format, ...) PRINTF_LIKE(3, 4);
-/* Begins a problem (RFC 9457), with the members that all problems have. `row` is of the table. */
+/* Begins a problem (RFC 9457), with the fields that all problems have. `row` is of the table. */
 struct json_writer problem_begin(struct api_answer *answer, const struct api_code_row *row, const char *detail);
-/* These members alone, for a problem inside of an answer. */
-void problem_put_members(struct json_writer *json, const struct api_code_row *row, const char *detail);
+/* These fields alone, for a problem inside of an answer. */
+void problem_put_fields(struct json_writer *json, const struct api_code_row *row, const char *detail);
 
 /* Refused: fills `answer` and returns false, so that a parser can `return refuse(…)`. `field` names the place; it may
  * come from the client and be any bytes. The detail is a sentence. */

@@ -25,7 +25,7 @@ static size_t string_end(struct slice body, size_t i, size_t end)
 struct reading {
     const char *array;  /* the field that is such an array; NULL: none is */
     struct slice field; /* absent: none has begun */
-    struct slice member;
+    struct slice item_field;
     size_t depth;
     size_t n_values;
     size_t max_values;
@@ -54,7 +54,7 @@ static void read_open(struct reading *reading, uint8_t c)
     default:
         break;
     }
-    reading->member = reading->depth > 2 ? reading->member : (struct slice){0};
+    reading->item_field = reading->depth > 2 ? reading->item_field : (struct slice){0};
     reading->depth++;
     reading->n_values++;
 }
@@ -67,7 +67,7 @@ static void read_comma(struct reading *reading)
         reading->is_array = false;
     } else if (reading->depth == 2) {
         reading->item++;
-        reading->member = (struct slice){0};
+        reading->item_field = (struct slice){0};
     } else if (reading->depth == 3) {
         reading->is_key = reading->item_is_object;
     }
@@ -78,7 +78,7 @@ static void read_string(struct reading *reading, struct slice string)
     if (reading->is_key && reading->depth == 1) {
         reading->field = string;
     } else if (reading->is_key) {
-        reading->member = string;
+        reading->item_field = string;
     }
     reading->is_key = false;
 }
@@ -112,11 +112,11 @@ static struct slice reading_place(const struct reading *reading, char text[PLACE
     if (!reading->is_array || reading->depth < 2) {
         return reading->field;
     }
-    bool has_member = slice_is_present(reading->member);
-    struct slice member = has_member ? reading->member : slice_of("");
-    member.len = member.len < PLACE_BYTES ? member.len : PLACE_BYTES;
-    (void)snprintf(text, PLACE_BYTES, "%s[%zu]%s%.*s", reading->array, reading->item, has_member ? "." : "",
-                   SLICE_PRINT(member));
+    bool has_item_field = slice_is_present(reading->item_field);
+    struct slice item_field = has_item_field ? reading->item_field : slice_of("");
+    item_field.len = item_field.len < PLACE_BYTES ? item_field.len : PLACE_BYTES;
+    (void)snprintf(text, PLACE_BYTES, "%s[%zu]%s%.*s", reading->array, reading->item, has_item_field ? "." : "",
+                   SLICE_PRINT(item_field));
     return slice_of(text);
 }
 

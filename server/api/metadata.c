@@ -6,7 +6,7 @@
 #include "api/field.h"
 #include "base/limits.h"
 
-/* Whether `test` holds for each item or member of `value`, if it has any. */
+/* Whether `test` holds for each item or field of `value`, if it has any. */
 static bool holds_for_children(const json_t *value, bool (*test)(const json_t *child, int argument), int argument)
 {
     size_t i;

@@ -44,7 +44,7 @@ void render_reboot_obstacle(struct json_writer *json, struct reboot_obstacle obs
     buffer_close(&text);
 }
 
-void render_lock_members(struct json_writer *json, const struct grant_view *grant, enum lock_form form)
+void render_lock_fields(struct json_writer *json, const struct grant_view *grant, enum lock_form form)
 {
     json_put_text(json, "schedule_id", grant->schedule_id);
     json_put_text(json, "holder", grant->holder);
@@ -82,7 +82,7 @@ void render_lock_members(struct json_writer *json, const struct grant_view *gran
 void render_lock(struct json_writer *json, const char *key, const struct grant_view *grant, enum lock_form form)
 {
     json_begin(json, key, '{');
-    render_lock_members(json, grant, form);
+    render_lock_fields(json, grant, form);
     json_end(json, '}');
 }
 
@@ -107,7 +107,7 @@ static void put_end(struct json_writer *json, const struct run_view *run)
     }
 }
 
-void render_run_members(struct json_writer *json, const struct run_view *run)
+void render_run_fields(struct json_writer *json, const struct run_view *run)
 {
     bool has_late = run->late_outcome != RUN_OUTCOME_NONE;
     const char *late = has_late ? run_outcome_name((enum run_outcome)run->late_outcome) : NULL;
@@ -137,7 +137,7 @@ void render_run(struct json_writer *json, const char *key, const struct run_view
         return;
     }
     json_begin(json, key, '{');
-    render_run_members(json, run);
+    render_run_fields(json, run);
     json_end(json, '}');
 }
 
@@ -150,7 +150,7 @@ void render_runs(struct json_writer *json, const char *key, const struct run_vie
     json_end(json, ']');
 }
 
-void render_schedule_members(struct json_writer *json, const struct policy_view *view)
+void render_schedule_fields(struct json_writer *json, const struct policy_view *view)
 {
     const struct policy *policy = &view->policy;
     json_put_text(json, "schedule_id", view->schedule_id);
@@ -165,7 +165,7 @@ void render_schedule_members(struct json_writer *json, const struct policy_view 
     json_put_text_or_null(json, "description", policy->description);
 }
 
-void render_group_members(struct json_writer *json, const struct group_view *group)
+void render_group_fields(struct json_writer *json, const struct group_view *group)
 {
     json_put_text(json, "name", group->name);
     json_put_number(json, "slots", group->slots);
@@ -173,7 +173,7 @@ void render_group_members(struct json_writer *json, const struct group_view *gro
     json_put_number(json, "schedules", group->schedules);
 }
 
-void render_freeze_members(struct json_writer *json, const struct freeze_view *freeze)
+void render_freeze_fields(struct json_writer *json, const struct freeze_view *freeze)
 {
     json_put_text(json, "scope", freeze->scope);
     json_put_text(json, "reason", freeze->reason);
@@ -184,7 +184,7 @@ void render_freeze_members(struct json_writer *json, const struct freeze_view *f
     json_put_instant(json, "expires_at", freeze->expires_wall_ms);
 }
 
-void render_drain_members(struct json_writer *json, const struct freeze_view *drain)
+void render_drain_fields(struct json_writer *json, const struct freeze_view *drain)
 {
     json_put_text(json, "actor", drain->actor);
     json_put_text(json, "reason", drain->reason);
@@ -199,6 +199,6 @@ void render_drain(struct json_writer *json, const struct freeze_view *drain)
         return;
     }
     json_begin(json, "drain", '{');
-    render_drain_members(json, drain);
+    render_drain_fields(json, drain);
     json_end(json, '}');
 }

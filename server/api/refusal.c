@@ -532,8 +532,8 @@ static void put_freeze(struct json_writer *json, const struct outcome *outcome)
     json_put_flag_if_set(json, "drained", freeze.is_drain);
 }
 
-/* The members that the contract names for this code. */
-static void put_members(struct json_writer *json, const struct outcome *outcome)
+/* The fields that the contract names for this code. */
+static void put_fields(struct json_writer *json, const struct outcome *outcome)
 {
     const struct run_view *run = outcome->has_run ? &outcome->run : NULL;
     switch (released_code(outcome->code)) {
@@ -588,14 +588,14 @@ static unsigned seconds_rounded_up(uint64_t ms)
     return (unsigned)(seconds == 0 ? 1 : seconds < most_s ? seconds : most_s);
 }
 
-void render_refusal_members(struct json_writer *json, const struct api_request *request, const struct outcome *outcome)
+void render_refusal_fields(struct json_writer *json, const struct api_request *request, const struct outcome *outcome)
 {
     struct buffer detail;
     buffer_init(&detail);
     refusal_write_detail(request, outcome, &detail);
-    problem_put_members(json, code_row_named(released_code_name(outcome->code)), (const char *)detail.base);
+    problem_put_fields(json, code_row_named(released_code_name(outcome->code)), (const char *)detail.base);
     buffer_close(&detail);
-    put_members(json, outcome);
+    put_fields(json, outcome);
 }
 
 /* Of the FleetLock protocol, whose errors have no more than this. */
@@ -623,7 +623,7 @@ static void render_refusal_whole(const struct api_request *request, const struct
     struct json_writer json = answer_begin(answer, code_row_named(released_code_name(outcome->code))->status);
     answer->content_type = "application/problem+json";
     answer->retry_after_s = answer->status == 503 ? 1 : 0;
-    render_refusal_members(&json, request, outcome);
+    render_refusal_fields(&json, request, outcome);
     if (request->route == API_ACQUIRE && answer->status == 409) {
         render_acquire_notes(&json, request, outcome);
     } else {

@@ -17,9 +17,9 @@ static void render_results(const struct api_request *request, const struct outco
         json_begin(json, NULL, '{');
         if (result->code == OUTCOME_DONE) {
             CHECK(result->has_grant);
-            render_lock_members(json, &result->grant, LOCK_WITHOUT_METADATA);
+            render_lock_fields(json, &result->grant, LOCK_WITHOUT_METADATA);
         } else {
-            render_refusal_members(json, request, result);
+            render_refusal_fields(json, request, result);
         }
         json_end(json, '}');
     }
@@ -48,17 +48,17 @@ static void render_done(const struct api_request *request, const struct outcome 
     case COMMAND_ACQUIRE:
     case COMMAND_RENEW:
         CHECK(outcome->has_grant);
-        render_lock_members(json, &outcome->grant, LOCK_WHOLE);
+        render_lock_fields(json, &outcome->grant, LOCK_WHOLE);
         render_acquire_notes(json, request, outcome);
         return;
     case COMMAND_RELEASE:
         CHECK(outcome->has_run);
-        render_run_members(json, &outcome->run);
+        render_run_fields(json, &outcome->run);
         return;
     case COMMAND_PUT_SCHEDULE:
     case COMMAND_DELETE_SCHEDULE:
         CHECK(outcome->has_policy);
-        render_schedule_members(json, &outcome->policy);
+        render_schedule_fields(json, &outcome->policy);
         return;
     case COMMAND_REVOKE:
         render_runs(json, request->route == API_STOP ? "runs" : "revoked", outcome->runs, outcome->n_runs);
@@ -72,12 +72,12 @@ static void render_done(const struct api_request *request, const struct outcome 
     case COMMAND_PUT_GROUP:
     case COMMAND_DELETE_GROUP:
         CHECK(outcome->has_group);
-        render_group_members(json, &outcome->group);
+        render_group_fields(json, &outcome->group);
         return;
     case COMMAND_PUT_FREEZE:
     case COMMAND_DELETE_FREEZE:
         CHECK(outcome->has_freeze);
-        render_freeze_members(json, &outcome->freeze);
+        render_freeze_fields(json, &outcome->freeze);
         if (command_pause_start_s(&request->command) != 0) {
             json_put_instant(json, "starts_at", command_pause_start_s(&request->command) * 1000);
             json_put_flag(json, "changed", !outcome->repeated);
@@ -93,13 +93,13 @@ static void render_done(const struct api_request *request, const struct outcome 
         return;
     case COMMAND_PUT_TIMETABLE:
     case COMMAND_DELETE_TIMETABLE:
-        render_timetable_members(json, outcome->timetable, answer);
+        render_timetable_fields(json, outcome->timetable, answer);
         if (request->command.kind == COMMAND_DELETE_TIMETABLE) {
             json_put_flag(json, "deleted", outcome->is_timetable_gone);
         }
         return;
     case COMMAND_TRIGGER:
-        render_firing_members(json, outcome->firing);
+        render_firing_fields(json, outcome->firing);
         if (outcome->n_affected > 0) {
             json_put_number(json, "hosts", outcome->n_affected);
         }
@@ -217,7 +217,7 @@ void api_render_schedule(const struct policy_view *policy, const struct run_view
                          struct api_answer *answer)
 {
     struct json_writer json = answer_begin(answer, 200);
-    render_schedule_members(&json, policy);
+    render_schedule_fields(&json, policy);
     render_run(&json, "last_run", last_run);
     json_put_instant_or_null(&json, "last_success_at", policy->has_success, policy->last_success_wall_ms);
     json_put_flag(&json, "overdue", policy->overdue_ms != UINT64_MAX && answer->now_ms >= policy->overdue_ms);
@@ -231,14 +231,14 @@ void api_render_schedule(const struct policy_view *policy, const struct run_view
 void api_render_group(const struct group_view *group, struct api_answer *answer)
 {
     struct json_writer json = answer_begin(answer, 200);
-    render_group_members(&json, group);
+    render_group_fields(&json, group);
     answer_end(&json);
 }
 
 void api_render_freeze(const struct freeze_view *freeze, struct api_answer *answer)
 {
     struct json_writer json = answer_begin(answer, 200);
-    render_freeze_members(&json, freeze);
+    render_freeze_fields(&json, freeze);
     answer_end(&json);
 }
 
@@ -276,7 +276,7 @@ void api_render_schedules(const struct api_schedules *page, struct api_answer *a
     json_begin(&json, "schedules", '[');
     for (size_t i = 0, t = 0; i < page->n_policies; i++) {
         json_begin(&json, NULL, '{');
-        render_schedule_members(&json, &page->policies[i]);
+        render_schedule_fields(&json, &page->policies[i]);
         if (t < page->n_timetables &&
             slice_equal(page->timetables[t].plan.schedule_id, page->policies[i].schedule_id)) {
             render_timetable(&json, "timetable", &page->timetables[t++], answer);
@@ -294,7 +294,7 @@ void api_render_groups(const struct group_view *groups, size_t n, bool more, str
     json_begin(&json, "groups", '[');
     for (size_t i = 0; i < n; i++) {
         json_begin(&json, NULL, '{');
-        render_group_members(&json, &groups[i]);
+        render_group_fields(&json, &groups[i]);
         json_end(&json, '}');
     }
     json_end(&json, ']');
@@ -308,7 +308,7 @@ void api_render_freezes(const struct freeze_view *freezes, size_t n, bool more, 
     json_begin(&json, "freezes", '[');
     for (size_t i = 0; i < n; i++) {
         json_begin(&json, NULL, '{');
-        render_freeze_members(&json, &freezes[i]);
+        render_freeze_fields(&json, &freezes[i]);
         json_end(&json, '}');
     }
     json_end(&json, ']');
@@ -324,7 +324,7 @@ void api_render_planned_pauses(const struct freeze_view *pauses, size_t n, bool 
     for (size_t i = 0; i < n; i++) {
         int64_t start_ms = pauses[i].expires_wall_ms - (int64_t)pauses[i].ttl_ms;
         json_begin(&json, NULL, '{');
-        render_freeze_members(&json, &pauses[i]);
+        render_freeze_fields(&json, &pauses[i]);
         json_put_instant(&json, "starts_at", start_ms);
         json_end(&json, '}');
         (void)snprintf(next, sizeof next, "%.*s!%lld", SLICE_PRINT(pauses[i].scope), (long long)(start_ms / 1000));

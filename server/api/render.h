@@ -1,4 +1,4 @@
-/* render: the objects of the contract that several answers are made of. Every object has all of its members, in the order
+/* render: the objects of the contract that several answers are made of. Every object has all of its fields, in the order
  * of the contract; what there is not is null. */
 #ifndef BATON_API_RENDER_H
 #define BATON_API_RENDER_H
@@ -14,25 +14,25 @@ void render_locks(struct json_writer *json, const char *key, const struct grant_
 void render_run(struct json_writer *json, const char *key, const struct run_view *run);
 void render_runs(struct json_writer *json, const char *key, const struct run_view *runs, size_t n);
 
-/* The members of these objects, for an answer that is such an object. */
-void render_lock_members(struct json_writer *json, const struct grant_view *grant, enum lock_form form);
-void render_run_members(struct json_writer *json, const struct run_view *run);
-void render_schedule_members(struct json_writer *json, const struct policy_view *view);
-void render_group_members(struct json_writer *json, const struct group_view *group);
+/* The fields of these objects, for an answer that is such an object. */
+void render_lock_fields(struct json_writer *json, const struct grant_view *grant, enum lock_form form);
+void render_run_fields(struct json_writer *json, const struct run_view *run);
+void render_schedule_fields(struct json_writer *json, const struct policy_view *view);
+void render_group_fields(struct json_writer *json, const struct group_view *group);
 void render_blocked_by(struct json_writer *json, enum outcome_code code); /* nothing for a code without one */
-void render_freeze_members(struct json_writer *json, const struct freeze_view *freeze);
-void render_drain_members(struct json_writer *json, const struct freeze_view *drain);
-void render_drain(struct json_writer *json, const struct freeze_view *drain); /* the member `drain`; NULL is null */
+void render_freeze_fields(struct json_writer *json, const struct freeze_view *freeze);
+void render_drain_fields(struct json_writer *json, const struct freeze_view *drain);
+void render_drain(struct json_writer *json, const struct freeze_view *drain); /* the field `drain`; NULL is null */
 /* Ends the answer that a list is, after its `next`. */
 void render_list_end(struct json_writer *json, const struct api_answer *answer);
 
 /* ---- firings.c ---- */
 
-void render_firing_members(struct json_writer *json, const struct firing_view *firing);
-void render_definition_members(struct json_writer *json, const struct timetable_plan *plan);
+void render_firing_fields(struct json_writer *json, const struct firing_view *firing);
+void render_definition_fields(struct json_writer *json, const struct timetable_plan *plan);
 /* `now_ms` is cluster time. */
-void render_timetable_members(struct json_writer *json, const struct timetable_view *view,
-                              const struct api_answer *answer);
+void render_timetable_fields(struct json_writer *json, const struct timetable_view *view,
+                             const struct api_answer *answer);
 void render_timetable(struct json_writer *json, const char *key, const struct timetable_view *view,
                       const struct api_answer *answer);
 const char *declaration_detail(enum declaration_status status); /* why it was not stored; NULL: it was */
@@ -54,9 +54,9 @@ void render_constraints(struct json_writer *json, const struct constraints *cons
 
 /* ---- refusal.c ---- */
 
-/* The problem that a refusal of core is; and its members alone, for a problem inside of an answer. */
+/* The problem that a refusal of core is; and its fields alone, for a problem inside of an answer. */
 void render_refusal(const struct api_request *request, const struct outcome *outcome, struct api_answer *answer);
-void render_refusal_members(struct json_writer *json, const struct api_request *request, const struct outcome *outcome);
+void render_refusal_fields(struct json_writer *json, const struct api_request *request, const struct outcome *outcome);
 /* Appends the sentences that say what to do, and a zero byte. */
 void refusal_write_detail(const struct api_request *request, const struct outcome *outcome, struct buffer *detail);
 /* False: `field` names none of the limits that the service finds for a CAPACITY outcome. */

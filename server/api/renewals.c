@@ -26,9 +26,9 @@ static bool refuse_twice(const struct given *given, const struct renew_batch_com
     }
     struct given item = *given;
     item.place = (struct field_place){given->row->name, second};
-    return refuse_member(&item, API_INVALID_FIELD, NULL,
-                         "This item repeats the schedule and token of %s[%zu]: send each grant once.", given->row->name,
-                         first);
+    return refuse_named_field(&item, API_INVALID_FIELD, NULL,
+                              "This item repeats the schedule and token of %s[%zu]: send each grant once.",
+                              given->row->name, first);
 }
 
 bool take_renewals(const struct given *given)
@@ -40,8 +40,8 @@ bool take_renewals(const struct given *given)
     }
     struct renew_command *renewals = arena_alloc(given->arena, n * sizeof *renewals);
     if (renewals == NULL) {
-        return refuse_member(given, API_INVALID_FIELD, given->row->name,
-                             "The body has too much content: send a smaller request.");
+        return refuse_named_field(given, API_INVALID_FIELD, given->row->name,
+                                  "The body has too much content: send a smaller request.");
     }
     for (size_t i = 0; i < n; i++) {
         if (!take_renewal(given, i, &renewals[i])) {

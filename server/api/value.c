@@ -28,7 +28,7 @@ static struct slice render_place(struct field_place place, const char *name, cha
     return slice_of(text);
 }
 
-bool refuse_member(const struct given *given, enum api_code code, const char *name, const char *detail, ...)
+bool refuse_named_field(const struct given *given, enum api_code code, const char *name, const char *detail, ...)
 {
     char place[PLACE_BYTES];
     char sentence[MUST_BYTES];
@@ -77,8 +77,8 @@ bool take_copy(const struct given *given, struct slice text)
 {
     struct slice copy = arena_copy(given->arena, text);
     request_set(given->request, given->row->at, &copy, sizeof copy);
-    return slice_is_present(copy) || refuse_member(given, API_INVALID_FIELD, given->row->name,
-                                                   "The body has too much content: send a smaller request.");
+    return slice_is_present(copy) || refuse_named_field(given, API_INVALID_FIELD, given->row->name,
+                                                        "The body has too much content: send a smaller request.");
 }
 
 /* ---- by kind ---- */
@@ -180,9 +180,9 @@ static bool take_timetable(const struct given *given)
     if (!json_is_object(given->value)) {
         return refuse_value(given, "be an object with cron or every_ms");
     }
-    struct given member = *given;
-    member.place = (struct field_place){.field = given->row->name, .item = FIELD_NO_ITEM};
-    return take_object_fields(inline_timetable_fields(), given->value, member);
+    struct given nested = *given;
+    nested.place = (struct field_place){.field = given->row->name, .item = FIELD_NO_ITEM};
+    return take_object_fields(inline_timetable_fields(), given->value, nested);
 }
 
 static bool parse_decline(const struct given *given)

@@ -3,7 +3,7 @@
  * One token a line, with blanks between: NAME ROLE PREFIXES [HOLDER] SHA-256 [QUOTA...] [expires=RFC3339].
  * ROLE is read, lock or admin, PREFIXES
  * are beginnings of schedule ids with a '*' behind each and commas between ("*" is all), SHA-256 is that of the secret in
- * hexadecimal, and a QUOTA is max_NAME=N, for a member of struct token. Empty lines and those that begin with '#' are comments. The
+ * hexadecimal, and a QUOTA is max_NAME=N, for a field of struct token. Empty lines and those that begin with '#' are comments. The
  * secrets themselves are only with the clients, and no error message repeats a line: it may be a secret.
  *
  * A token outlives its file: whoever was let in by it keeps it until it is let go of, and is told whether it still counts. */

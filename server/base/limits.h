@@ -224,12 +224,12 @@
 #define LIMIT_ACK_MS              (7ull * 24u * 3600u * 1000u)
 /* Remembered jobs that were removed from all hosts. Past it: the oldest is dropped. */
 #define LIMIT_REMOVALS            10000u
-/* Members of one rolling job. Past it: 507 `capacity` for a new one. */
+/* Participants of one rolling job. Past it: 507 `capacity` for a new one. */
 #define LIMIT_JOB_HOSTS           10000u
-/* The highest stage of a member. Past it: 400 `invalid_field`. */
+/* The highest stage of a participant. Past it: 400 `invalid_field`. */
 #define LIMIT_STAGE               1000000u
-/* How long a waiting member leaves its turn to one that has an older last start and does not ask. It outlasts an agent's longest
- * delay between polls. Past it: the member takes the turn. */
+/* How long a waiting participant leaves its turn to one that has an older last start and does not ask. It outlasts an agent's longest
+ * delay between polls. Past it: the participant takes the turn. */
 #define LIMIT_TURN_HOLD_MS        5000u
 /* Parents of a job. Past it: 400 `invalid_field`. */
 #define LIMIT_PARENTS             8u

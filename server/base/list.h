@@ -18,8 +18,8 @@ struct chain {
     size_t n;
 };
 
-/* The thing whose member `link` points to; `link` isn't NULL. */
-#define OWNER_OF(link, type, member) ((type *)(void *)((char *)(link)-offsetof(type, member)))
+/* The thing whose field `link` points to; `link` isn't NULL. */
+#define OWNER_OF(link, type, field) ((type *)(void *)((char *)(link)-offsetof(type, field)))
 
 void chain_append(struct chain *chain, struct chain_link *link); /* in none before */
 /* The same, but before the links at the end of the chain that it `precedes`: equal ones keep their order of arrival. */

@@ -28,12 +28,12 @@ static bool firing_facts_are_valid(const void *facts)
 }
 
 static const struct field firing_facts_fields[] = {
-    {"hash", .value = MEMBER(firing_facts, hash)},
-    {"instant_s", .value = MEMBER(firing_facts, instant_s), .rule = &seconds_rule},
-    {"is_planned", .value = MEMBER(firing_facts, is_planned)},
-    {"previous_s", .value = MEMBER(firing_facts, previous_s), .rule = &seconds_rule},
-    {"next_s", .value = MEMBER(firing_facts, next_s), .rule = &seconds_rule},
-    {"local_s", .value = MEMBER(firing_facts, local_s), .rule = &seconds_rule},
+    {"hash", .value = AT(firing_facts, hash)},
+    {"instant_s", .value = AT(firing_facts, instant_s), .rule = &seconds_rule},
+    {"is_planned", .value = AT(firing_facts, is_planned)},
+    {"previous_s", .value = AT(firing_facts, previous_s), .rule = &seconds_rule},
+    {"next_s", .value = AT(firing_facts, next_s), .rule = &seconds_rule},
+    {"local_s", .value = AT(firing_facts, local_s), .rule = &seconds_rule},
 };
 static const struct layout firing_facts_layout = {&wire__firing_facts__descriptor, sizeof(struct firing_facts),
                                                   FIELDS(firing_facts_fields), .is_empty = firing_facts_are_empty,
@@ -93,8 +93,8 @@ static void parent_facts_from_wire(struct wire_reader *reader, const void *messa
 }
 
 static const struct field parent_facts_fields[] = {
-    {"hash", .value = MEMBER(parent_facts, hash)},
-    {"at_s", .value = MEMBER(parent_facts, at_s), .rule = &seconds_rule},
+    {"hash", .value = AT(parent_facts, hash)},
+    {"at_s", .value = AT(parent_facts, at_s), .rule = &seconds_rule},
     {"instants_s", .is_custom = true},
 };
 static const struct layout parent_facts_layout = {
@@ -157,37 +157,37 @@ static const struct rule stage_rule = {.most = LIMIT_STAGE};
 static const struct rule wait_age_rule = {.most = WAIT_LONG};
 
 static const struct field acquire_fields[] = {
-    {"schedule_id", .value = MEMBER(acquire_command, schedule_id), .rule = &name_rule},
-    {"holder", .value = MEMBER(acquire_command, holder), .rule = &holder_rule},
-    {"idempotency_key", .value = MEMBER(acquire_command, idempotency_key), .rule = &occurrence_rule},
-    {"occurrence", .value = MEMBER(acquire_command, occurrence), .rule = &occurrence_rule},
-    {"metadata", .value = MEMBER(acquire_command, metadata), .rule = &metadata_rule},
-    {"ttl_ms", .value = MEMBER(acquire_command, ttl_ms), .flag = MEMBER(acquire_command, has_ttl), .rule = &ttl_rule},
-    {"estimate_ms", .value = MEMBER(acquire_command, estimate_ms), .flag = MEMBER(acquire_command, has_estimate),
+    {"schedule_id", .value = AT(acquire_command, schedule_id), .rule = &name_rule},
+    {"holder", .value = AT(acquire_command, holder), .rule = &holder_rule},
+    {"idempotency_key", .value = AT(acquire_command, idempotency_key), .rule = &occurrence_rule},
+    {"occurrence", .value = AT(acquire_command, occurrence), .rule = &occurrence_rule},
+    {"metadata", .value = AT(acquire_command, metadata), .rule = &metadata_rule},
+    {"ttl_ms", .value = AT(acquire_command, ttl_ms), .flag = AT(acquire_command, has_ttl), .rule = &ttl_rule},
+    {"estimate_ms", .value = AT(acquire_command, estimate_ms), .flag = AT(acquire_command, has_estimate),
      .rule = &estimate_rule},
-    {"is_endless", .value = MEMBER(acquire_command, is_endless)},
-    {"needs_policy", .value = MEMBER(acquire_command, needs_policy)},
-    {"quota_prefixes", .value = MEMBER(acquire_command, quota_prefixes)},
+    {"is_endless", .value = AT(acquire_command, is_endless)},
+    {"needs_policy", .value = AT(acquire_command, needs_policy)},
+    {"quota_prefixes", .value = AT(acquire_command, quota_prefixes)},
     {"max_schedules", .is_custom = true},
-    {"occurrence_period_s", .value = MEMBER(acquire_command, occurrence_period_s)},
-    {"wants_firing", .value = MEMBER(acquire_command, wants_firing)},
-    {"is_provisional", .value = MEMBER(acquire_command, is_provisional)},
-    {"is_standby", .value = MEMBER(acquire_command, is_standby)},
-    {"declaration", .value = MEMBER(acquire_command, declaration), .is_pointer = true, .layout = &declaration_layout},
-    {"facts", .value = MEMBER(acquire_command, facts), .layout = &firing_facts_layout},
-    {"constraints", .value = MEMBER(acquire_command, constraints), .flag = MEMBER(acquire_command, has_constraints),
+    {"occurrence_period_s", .value = AT(acquire_command, occurrence_period_s)},
+    {"wants_firing", .value = AT(acquire_command, wants_firing)},
+    {"is_provisional", .value = AT(acquire_command, is_provisional)},
+    {"is_standby", .value = AT(acquire_command, is_standby)},
+    {"declaration", .value = AT(acquire_command, declaration), .is_pointer = true, .layout = &declaration_layout},
+    {"facts", .value = AT(acquire_command, facts), .layout = &firing_facts_layout},
+    {"constraints", .value = AT(acquire_command, constraints), .flag = AT(acquire_command, has_constraints),
      .layout = &constraints_layout},
-    {"parents", .value = MEMBER(acquire_command, parents), .layout = &parent_facts_layout},
-    {"knows_reruns", .value = MEMBER(acquire_command, knows_reruns)},
-    {"decline", .value = MEMBER(acquire_command, decline)},
-    {"decline_message", .value = MEMBER(acquire_command, decline_message), .rule = &message_rule},
-    {"may_overlap", .value = MEMBER(acquire_command, may_overlap)},
-    {"stage", .value = MEMBER(acquire_command, stage), .flag = MEMBER(acquire_command, has_stage), .rule = &stage_rule},
-    {"wait_age", .value = MEMBER(acquire_command, wait_age), .rule = &wait_age_rule},
-    {"has_stage_failed", .value = MEMBER(acquire_command, has_stage_failed)},
-    {"start_within_ms", .value = MEMBER(acquire_command, start_within_ms), .rule = &estimate_rule},
-    {"lets_expire", .value = MEMBER(acquire_command, lets_expire)},
-    {"skips_overlap", .value = MEMBER(acquire_command, skips_overlap)},
+    {"parents", .value = AT(acquire_command, parents), .layout = &parent_facts_layout},
+    {"knows_reruns", .value = AT(acquire_command, knows_reruns)},
+    {"decline", .value = AT(acquire_command, decline)},
+    {"decline_message", .value = AT(acquire_command, decline_message), .rule = &message_rule},
+    {"may_overlap", .value = AT(acquire_command, may_overlap)},
+    {"stage", .value = AT(acquire_command, stage), .flag = AT(acquire_command, has_stage), .rule = &stage_rule},
+    {"wait_age", .value = AT(acquire_command, wait_age), .rule = &wait_age_rule},
+    {"has_stage_failed", .value = AT(acquire_command, has_stage_failed)},
+    {"start_within_ms", .value = AT(acquire_command, start_within_ms), .rule = &estimate_rule},
+    {"lets_expire", .value = AT(acquire_command, lets_expire)},
+    {"skips_overlap", .value = AT(acquire_command, skips_overlap)},
 };
 const struct layout acquire_layout = {&wire__acquire__descriptor, sizeof(struct acquire_command),
                                       FIELDS(acquire_fields),     .is_valid = acquire_is_valid,
@@ -196,8 +196,8 @@ const struct layout acquire_layout = {&wire__acquire__descriptor, sizeof(struct 
 /* ---- renew, release and revoke ---- */
 
 static const struct field voter_fact_fields[] = {
-    {"node", .value = MEMBER(voter_fact, node), .rule = &name_rule},
-    {"is_up", .value = MEMBER(voter_fact, is_up)},
+    {"node", .value = AT(voter_fact, node), .rule = &name_rule},
+    {"is_up", .value = AT(voter_fact, is_up)},
 };
 static const struct layout voter_fact_layout = {&wire__voter_fact__descriptor, sizeof(struct voter_fact),
                                                 FIELDS(voter_fact_fields)};
@@ -214,16 +214,16 @@ static bool renew_is_valid(const void *record)
 
 static const struct rule stated_phase_rule = {.most = PHASE_REBOOTING};
 static const struct field renew_fields[] = {
-    {"schedule_id", .value = MEMBER(renew_command, schedule_id), .rule = &name_rule},
-    {"token", .value = MEMBER(renew_command, token)},
-    {"ttl_ms", .value = MEMBER(renew_command, ttl_ms), .flag = MEMBER(renew_command, has_ttl), .rule = &ttl_rule},
-    {"bound_holder", .value = MEMBER(renew_command, bound_holder), .rule = &holder_rule},
-    {"phase", .value = MEMBER(renew_command, phase), .rule = &stated_phase_rule},
-    {"sequence", .value = MEMBER(renew_command, reboot.sequence)},
-    {"reboot_ttl_ms", .value = MEMBER(renew_command, reboot.ttl_ms), .rule = &ttl_rule},
-    {"inhibitor", .value = MEMBER(renew_command, reboot.inhibitor), .rule = &obstacle_name_rule},
-    {"voters", .value = MEMBER(renew_command, reboot.voters), .is_pointer = true,
-     .count = MEMBER(renew_command, reboot.n_voters), .most_items = LIMIT_MEMBERS, .layout = &voter_fact_layout},
+    {"schedule_id", .value = AT(renew_command, schedule_id), .rule = &name_rule},
+    {"token", .value = AT(renew_command, token)},
+    {"ttl_ms", .value = AT(renew_command, ttl_ms), .flag = AT(renew_command, has_ttl), .rule = &ttl_rule},
+    {"bound_holder", .value = AT(renew_command, bound_holder), .rule = &holder_rule},
+    {"phase", .value = AT(renew_command, phase), .rule = &stated_phase_rule},
+    {"sequence", .value = AT(renew_command, reboot.sequence)},
+    {"reboot_ttl_ms", .value = AT(renew_command, reboot.ttl_ms), .rule = &ttl_rule},
+    {"inhibitor", .value = AT(renew_command, reboot.inhibitor), .rule = &obstacle_name_rule},
+    {"voters", .value = AT(renew_command, reboot.voters), .is_pointer = true,
+     .count = AT(renew_command, reboot.n_voters), .most_items = LIMIT_MEMBERS, .layout = &voter_fact_layout},
 };
 static const struct layout renew_layout = {&wire__renew__descriptor, sizeof(struct renew_command), FIELDS(renew_fields),
                                            .is_valid = renew_is_valid};
@@ -242,9 +242,9 @@ static bool renew_batch_is_valid(const void *record)
 }
 
 static const struct field renew_batch_fields[] = {
-    {"renewals", .value = MEMBER(renew_batch_command, renewals), .is_pointer = true,
-     .count = MEMBER(renew_batch_command, n_renewals), .most_items = LIMIT_RENEWALS, .layout = &renew_layout},
-    {"bound_holder", .value = MEMBER(renew_batch_command, bound_holder), .rule = &holder_rule},
+    {"renewals", .value = AT(renew_batch_command, renewals), .is_pointer = true,
+     .count = AT(renew_batch_command, n_renewals), .most_items = LIMIT_RENEWALS, .layout = &renew_layout},
+    {"bound_holder", .value = AT(renew_batch_command, bound_holder), .rule = &holder_rule},
 };
 static const struct layout renew_batch_layout = {&wire__renew_batch__descriptor, sizeof(struct renew_batch_command),
                                                  FIELDS(renew_batch_fields), .is_valid = renew_batch_is_valid};
@@ -260,23 +260,23 @@ static bool release_is_valid(const void *record)
 }
 
 static const struct field release_fields[] = {
-    {"schedule_id", .value = MEMBER(release_command, schedule_id), .rule = &name_rule},
-    {"token", .value = MEMBER(release_command, token)},
-    {"outcome", .value = MEMBER(release_command, outcome), .flag = MEMBER(release_command, has_outcome)},
-    {"bound_holder", .value = MEMBER(release_command, bound_holder), .rule = &holder_rule},
-    {"is_endless", .value = MEMBER(release_command, is_endless)},
-    {"report", .value = MEMBER(release_command, report), .layout = &report_layout},
+    {"schedule_id", .value = AT(release_command, schedule_id), .rule = &name_rule},
+    {"token", .value = AT(release_command, token)},
+    {"outcome", .value = AT(release_command, outcome), .flag = AT(release_command, has_outcome)},
+    {"bound_holder", .value = AT(release_command, bound_holder), .rule = &holder_rule},
+    {"is_endless", .value = AT(release_command, is_endless)},
+    {"report", .value = AT(release_command, report), .layout = &report_layout},
 };
 static const struct layout release_layout = {&wire__release__descriptor, sizeof(struct release_command),
                                              FIELDS(release_fields), .is_valid = release_is_valid};
 
 static const struct field revoke_fields[] = {
-    {"schedule_id", .value = MEMBER(revoke_command, schedule_id), .rule = &name_rule},
-    {"actor", .value = MEMBER(revoke_command, actor), .rule = &holder_rule},
-    {"reason", .value = MEMBER(revoke_command, reason), .rule = &reason_rule},
-    {"token", .value = MEMBER(revoke_command, token)},
-    {"force", .value = MEMBER(revoke_command, force)},
-    {"is_stop", .value = MEMBER(revoke_command, is_stop)},
+    {"schedule_id", .value = AT(revoke_command, schedule_id), .rule = &name_rule},
+    {"actor", .value = AT(revoke_command, actor), .rule = &holder_rule},
+    {"reason", .value = AT(revoke_command, reason), .rule = &reason_rule},
+    {"token", .value = AT(revoke_command, token)},
+    {"force", .value = AT(revoke_command, force)},
+    {"is_stop", .value = AT(revoke_command, is_stop)},
 };
 static const struct layout revoke_layout = {&wire__revoke__descriptor, sizeof(struct revoke_command),
                                             FIELDS(revoke_fields)};
@@ -284,44 +284,44 @@ static const struct layout revoke_layout = {&wire__revoke__descriptor, sizeof(st
 /* ---- policies, groups and freezes ---- */
 
 static const struct field put_schedule_fields[] = {
-    {"schedule_id", .value = MEMBER(put_schedule_command, schedule_id), .rule = &name_rule},
-    {"policy", .value = MEMBER(put_schedule_command, policy), .layout = &policy_layout},
+    {"schedule_id", .value = AT(put_schedule_command, schedule_id), .rule = &name_rule},
+    {"policy", .value = AT(put_schedule_command, policy), .layout = &policy_layout},
 };
 static const struct layout put_schedule_layout = {&wire__put_schedule__descriptor, sizeof(struct put_schedule_command),
                                                   FIELDS(put_schedule_fields)};
 
 static const struct field delete_schedule_fields[] = {
-    {"schedule_id", .value = MEMBER(delete_schedule_command, schedule_id), .rule = &name_rule},
+    {"schedule_id", .value = AT(delete_schedule_command, schedule_id), .rule = &name_rule},
 };
 static const struct layout delete_schedule_layout = {
     &wire__delete_schedule__descriptor, sizeof(struct delete_schedule_command), FIELDS(delete_schedule_fields)};
 
 static const struct field put_group_fields[] = {
-    {"name", .value = MEMBER(put_group_command, name), .rule = &name_rule},
-    {"slots", .value = MEMBER(put_group_command, slots), .rule = &group_slots_rule},
+    {"name", .value = AT(put_group_command, name), .rule = &name_rule},
+    {"slots", .value = AT(put_group_command, slots), .rule = &group_slots_rule},
 };
 static const struct layout put_group_layout = {&wire__put_group__descriptor, sizeof(struct put_group_command),
                                                FIELDS(put_group_fields)};
 
 static const struct field delete_group_fields[] = {
-    {"name", .value = MEMBER(delete_group_command, name), .rule = &name_rule},
+    {"name", .value = AT(delete_group_command, name), .rule = &name_rule},
 };
 static const struct layout delete_group_layout = {&wire__delete_group__descriptor, sizeof(struct delete_group_command),
                                                   FIELDS(delete_group_fields)};
 
 static const struct field put_freeze_fields[] = {
-    {"scope", .value = MEMBER(put_freeze_command, scope), .rule = &scope_rule},
-    {"actor", .value = MEMBER(put_freeze_command, actor), .rule = &holder_rule},
-    {"reason", .value = MEMBER(put_freeze_command, reason), .rule = &reason_rule},
-    {"ttl_ms", .value = MEMBER(put_freeze_command, ttl_ms), .rule = &freeze_ttl_rule},
-    {"start_s", .value = MEMBER(put_freeze_command, start_s), .rule = &pause_start_rule},
+    {"scope", .value = AT(put_freeze_command, scope), .rule = &scope_rule},
+    {"actor", .value = AT(put_freeze_command, actor), .rule = &holder_rule},
+    {"reason", .value = AT(put_freeze_command, reason), .rule = &reason_rule},
+    {"ttl_ms", .value = AT(put_freeze_command, ttl_ms), .rule = &freeze_ttl_rule},
+    {"start_s", .value = AT(put_freeze_command, start_s), .rule = &pause_start_rule},
 };
 static const struct layout put_freeze_layout = {&wire__put_freeze__descriptor, sizeof(struct put_freeze_command),
                                                 FIELDS(put_freeze_fields)};
 
 static const struct field delete_freeze_fields[] = {
-    {"scope", .value = MEMBER(delete_freeze_command, scope), .rule = &scope_rule},
-    {"start_s", .value = MEMBER(delete_freeze_command, start_s), .rule = &pause_start_rule},
+    {"scope", .value = AT(delete_freeze_command, scope), .rule = &scope_rule},
+    {"start_s", .value = AT(delete_freeze_command, start_s), .rule = &pause_start_rule},
 };
 static const struct layout delete_freeze_layout = {&wire__delete_freeze__descriptor,
                                                    sizeof(struct delete_freeze_command), FIELDS(delete_freeze_fields)};
@@ -329,7 +329,7 @@ static const struct layout delete_freeze_layout = {&wire__delete_freeze__descrip
 /* ---- the cluster ---- */
 
 static const struct field leader_fields[] = {
-    {"member_id_floor", .value = MEMBER(leader_command, member_id_floor)},
+    {"member_id_floor", .value = AT(leader_command, member_id_floor)},
 };
 static const struct layout leader_layout = {&wire__leader__descriptor, sizeof(struct leader_command),
                                             FIELDS(leader_fields)};
@@ -348,7 +348,7 @@ static void rules_from_wire(struct wire_reader *reader, const void *message, voi
 }
 
 static const struct field rules_fields[] = {
-    {"version", .value = MEMBER(rules_command, version)},
+    {"version", .value = AT(rules_command, version)},
 };
 static const struct layout rules_layout = {&wire__rules__descriptor, sizeof(struct rules_command), FIELDS(rules_fields),
                                            .is_valid = rules_are_valid, .from_wire = rules_from_wire};
@@ -360,26 +360,26 @@ static bool member_facts_are_empty(const void *record)
 }
 
 static const struct field member_facts_fields[] = {
-    {"id", .value = MEMBER(member_facts, id)},
-    {"is_same", .value = MEMBER(member_facts, is_same)},
-    {"objection", .value = MEMBER(member_facts, objection), .rule = &objection_rule},
+    {"id", .value = AT(member_facts, id)},
+    {"is_same", .value = AT(member_facts, is_same)},
+    {"objection", .value = AT(member_facts, objection), .rule = &objection_rule},
 };
 static const struct layout member_facts_layout = {&wire__member_facts__descriptor, sizeof(struct member_facts),
                                                   FIELDS(member_facts_fields), .is_empty = member_facts_are_empty};
 
 static const struct field add_member_fields[] = {
-    {"name", .value = MEMBER(add_member_command, name), .rule = &name_rule},
-    {"incarnation", .value = MEMBER(add_member_command, incarnation), .is_fixed = true},
-    {"http", .value = MEMBER(add_member_command, http), .rule = &address_rule},
-    {"raft", .value = MEMBER(add_member_command, raft), .rule = &address_rule},
-    {"facts", .value = MEMBER(add_member_command, facts), .layout = &member_facts_layout},
+    {"name", .value = AT(add_member_command, name), .rule = &name_rule},
+    {"incarnation", .value = AT(add_member_command, incarnation), .is_fixed = true},
+    {"http", .value = AT(add_member_command, http), .rule = &address_rule},
+    {"raft", .value = AT(add_member_command, raft), .rule = &address_rule},
+    {"facts", .value = AT(add_member_command, facts), .layout = &member_facts_layout},
 };
 static const struct layout add_member_layout = {&wire__add_member__descriptor, sizeof(struct add_member_command),
                                                 FIELDS(add_member_fields)};
 
 static const struct field remove_member_fields[] = {
-    {"name", .value = MEMBER(remove_member_command, name), .rule = &name_rule},
-    {"facts", .value = MEMBER(remove_member_command, facts), .layout = &member_facts_layout},
+    {"name", .value = AT(remove_member_command, name), .rule = &name_rule},
+    {"facts", .value = AT(remove_member_command, facts), .layout = &member_facts_layout},
 };
 static const struct layout remove_member_layout = {&wire__remove_member__descriptor,
                                                    sizeof(struct remove_member_command), FIELDS(remove_member_fields)};
@@ -391,15 +391,15 @@ static bool end_change_is_valid(const void *record)
 }
 
 static const struct field end_change_fields[] = {
-    {"id", .value = MEMBER(end_change_command, id)},
-    {"removes", .value = MEMBER(end_change_command, removes)},
+    {"id", .value = AT(end_change_command, id)},
+    {"removes", .value = AT(end_change_command, removes)},
 };
 static const struct layout end_change_layout = {&wire__end_change__descriptor, sizeof(struct end_change_command),
                                                 FIELDS(end_change_fields), .is_valid = end_change_is_valid};
 
 static const struct field transfer_fields[] = {
-    {"to", .value = MEMBER(transfer_command, to), .rule = &name_rule},
-    {"facts", .value = MEMBER(transfer_command, facts), .layout = &member_facts_layout},
+    {"to", .value = AT(transfer_command, to), .rule = &name_rule},
+    {"facts", .value = AT(transfer_command, facts), .layout = &member_facts_layout},
 };
 static const struct layout transfer_layout = {&wire__transfer__descriptor, sizeof(struct transfer_command),
                                               FIELDS(transfer_fields)};
@@ -429,24 +429,24 @@ static void put_timetable_from_wire(struct wire_reader *reader, const void *mess
 }
 
 static const struct field put_timetable_fields[] = {
-    {"schedule_id", .value = MEMBER(put_timetable_command, schedule_id), .rule = &name_rule},
-    {"holder", .value = MEMBER(put_timetable_command, holder), .rule = &holder_rule},
-    {"declaration", .value = MEMBER(put_timetable_command, declaration), .layout = &declaration_layout},
-    {"needs_policy", .value = MEMBER(put_timetable_command, needs_policy)},
-    {"quota_prefixes", .value = MEMBER(put_timetable_command, quota_prefixes)},
-    {"max_schedules", .value = MEMBER(put_timetable_command, max_schedules)},
-    {"constraints", .value = MEMBER(put_timetable_command, constraints),
-     .flag = MEMBER(put_timetable_command, has_constraints), .layout = &constraints_layout},
+    {"schedule_id", .value = AT(put_timetable_command, schedule_id), .rule = &name_rule},
+    {"holder", .value = AT(put_timetable_command, holder), .rule = &holder_rule},
+    {"declaration", .value = AT(put_timetable_command, declaration), .layout = &declaration_layout},
+    {"needs_policy", .value = AT(put_timetable_command, needs_policy)},
+    {"quota_prefixes", .value = AT(put_timetable_command, quota_prefixes)},
+    {"max_schedules", .value = AT(put_timetable_command, max_schedules)},
+    {"constraints", .value = AT(put_timetable_command, constraints), .flag = AT(put_timetable_command, has_constraints),
+     .layout = &constraints_layout},
 };
 static const struct layout put_timetable_layout = {
     &wire__put_timetable__descriptor,   sizeof(struct put_timetable_command), FIELDS(put_timetable_fields),
     .is_valid = put_timetable_is_valid, .to_wire = put_timetable_to_wire,     .from_wire = put_timetable_from_wire};
 
 static const struct field delete_timetable_fields[] = {
-    {"schedule_id", .value = MEMBER(delete_timetable_command, schedule_id), .rule = &name_rule},
-    {"holder", .value = MEMBER(delete_timetable_command, holder), .rule = &holder_rule},
-    {"is_admin", .value = MEMBER(delete_timetable_command, is_admin)},
-    {"agent", .value = MEMBER(delete_timetable_command, agent), .rule = &holder_rule},
+    {"schedule_id", .value = AT(delete_timetable_command, schedule_id), .rule = &name_rule},
+    {"holder", .value = AT(delete_timetable_command, holder), .rule = &holder_rule},
+    {"is_admin", .value = AT(delete_timetable_command, is_admin)},
+    {"agent", .value = AT(delete_timetable_command, agent), .rule = &holder_rule},
 };
 static const struct layout delete_timetable_layout = {
     &wire__delete_timetable__descriptor, sizeof(struct delete_timetable_command), FIELDS(delete_timetable_fields)};
@@ -460,38 +460,38 @@ static void tick_from_wire(struct wire_reader *reader, const void *message, void
 }
 
 static const struct field tick_fields[] = {
-    {"schedule_id", .value = MEMBER(tick_command, schedule_id), .rule = &name_rule},
-    {"hash", .value = MEMBER(tick_command, hash)},
-    {"expected_next_s", .value = MEMBER(tick_command, expected_next_s), .rule = &seconds_rule},
-    {"next_s", .value = MEMBER(tick_command, next_s), .rule = &seconds_rule},
-    {"gap_count", .value = MEMBER(tick_command, gap_count), .rule = &gap_count_rule},
-    {"gap_first_s", .value = MEMBER(tick_command, gap_first_s), .rule = &seconds_rule},
-    {"gap_last_s", .value = MEMBER(tick_command, gap_last_s), .rule = &seconds_rule},
-    {"instants_s", .value = MEMBER(tick_command, instants_s), .is_pointer = true,
-     .count = MEMBER(tick_command, n_instants), .most_items = LIMIT_TICK_INSTANTS, .rule = &seconds_rule},
-    {"outage_from_ms", .value = MEMBER(tick_command, outage_from_ms)},
-    {"outage_to_ms", .value = MEMBER(tick_command, outage_to_ms)},
-    {"locals_s", .value = MEMBER(tick_command, locals_s), .is_pointer = true, .count = MEMBER(tick_command, n_instants),
+    {"schedule_id", .value = AT(tick_command, schedule_id), .rule = &name_rule},
+    {"hash", .value = AT(tick_command, hash)},
+    {"expected_next_s", .value = AT(tick_command, expected_next_s), .rule = &seconds_rule},
+    {"next_s", .value = AT(tick_command, next_s), .rule = &seconds_rule},
+    {"gap_count", .value = AT(tick_command, gap_count), .rule = &gap_count_rule},
+    {"gap_first_s", .value = AT(tick_command, gap_first_s), .rule = &seconds_rule},
+    {"gap_last_s", .value = AT(tick_command, gap_last_s), .rule = &seconds_rule},
+    {"instants_s", .value = AT(tick_command, instants_s), .is_pointer = true, .count = AT(tick_command, n_instants),
+     .most_items = LIMIT_TICK_INSTANTS, .rule = &seconds_rule},
+    {"outage_from_ms", .value = AT(tick_command, outage_from_ms)},
+    {"outage_to_ms", .value = AT(tick_command, outage_to_ms)},
+    {"locals_s", .value = AT(tick_command, locals_s), .is_pointer = true, .count = AT(tick_command, n_instants),
      .most_items = LIMIT_TICK_INSTANTS, .rule = &seconds_rule},
 };
 static const struct layout tick_layout = {&wire__tick__descriptor, sizeof(struct tick_command), FIELDS(tick_fields),
                                           .from_wire = tick_from_wire};
 
 static const struct field trigger_fields[] = {
-    {"schedule_id", .value = MEMBER(trigger_command, schedule_id), .rule = &name_rule},
-    {"idempotency_key", .value = MEMBER(trigger_command, idempotency_key), .rule = &occurrence_rule},
-    {"actor", .value = MEMBER(trigger_command, actor), .rule = &holder_rule},
-    {"reason", .value = MEMBER(trigger_command, reason), .rule = &message_rule},
-    {"rerun_of_s", .value = MEMBER(trigger_command, rerun_of_s), .rule = &seconds_rule},
-    {"is_forced", .value = MEMBER(trigger_command, is_forced)},
-    {"is_for_remaining", .value = MEMBER(trigger_command, is_for_remaining)},
+    {"schedule_id", .value = AT(trigger_command, schedule_id), .rule = &name_rule},
+    {"idempotency_key", .value = AT(trigger_command, idempotency_key), .rule = &occurrence_rule},
+    {"actor", .value = AT(trigger_command, actor), .rule = &holder_rule},
+    {"reason", .value = AT(trigger_command, reason), .rule = &message_rule},
+    {"rerun_of_s", .value = AT(trigger_command, rerun_of_s), .rule = &seconds_rule},
+    {"is_forced", .value = AT(trigger_command, is_forced)},
+    {"is_for_remaining", .value = AT(trigger_command, is_for_remaining)},
 };
 static const struct layout trigger_layout = {&wire__trigger__descriptor, sizeof(struct trigger_command),
                                              FIELDS(trigger_fields)};
 
 static const struct field resume_fields[] = {
-    {"schedule_id", .value = MEMBER(resume_command, schedule_id), .rule = &name_rule},
-    {"host", .value = MEMBER(resume_command, host), .rule = &holder_rule},
+    {"schedule_id", .value = AT(resume_command, schedule_id), .rule = &name_rule},
+    {"host", .value = AT(resume_command, host), .rule = &holder_rule},
 };
 static const struct layout resume_layout = {&wire__resume__descriptor, sizeof(struct resume_command),
                                             FIELDS(resume_fields)};
@@ -505,18 +505,18 @@ static bool heartbeat_is_short(const void *record)
 }
 
 static const struct field agent_report_fields[] = {
-    {"version", .value = MEMBER(heartbeat_command, report.version), .rule = &agent_version_rule},
-    {"forget_after_ms", .value = MEMBER(heartbeat_command, report.forget_after_ms)},
-    {"jobs", .value = MEMBER(heartbeat_command, report.jobs), .rule = &job_list_rule},
-    {"cannot_start", .value = MEMBER(heartbeat_command, report.cannot_start), .rule = &cannot_start_rule},
-    {"definitions", .value = MEMBER(heartbeat_command, report.definitions)},
-    {"rejection", .value = MEMBER(heartbeat_command, report.rejection), .rule = &message_rule},
-    {"instance", .value = MEMBER(heartbeat_command, report.instance)},
-    {"rejection_kind", .value = MEMBER(heartbeat_command, report.rejection_kind)},
-    {"clock_error_ms", .value = MEMBER(heartbeat_command, report.clock_error_ms)},
-    {"boot_id", .value = MEMBER(heartbeat_command, report.boot_id), .rule = &holder_rule},
-    {"warnings", .value = MEMBER(heartbeat_command, report.warnings), .rule = &cannot_start_rule},
-    {"rejection_prefixes", .value = MEMBER(heartbeat_command, report.rejection_prefixes)},
+    {"version", .value = AT(heartbeat_command, report.version), .rule = &agent_version_rule},
+    {"forget_after_ms", .value = AT(heartbeat_command, report.forget_after_ms)},
+    {"jobs", .value = AT(heartbeat_command, report.jobs), .rule = &job_list_rule},
+    {"cannot_start", .value = AT(heartbeat_command, report.cannot_start), .rule = &cannot_start_rule},
+    {"definitions", .value = AT(heartbeat_command, report.definitions)},
+    {"rejection", .value = AT(heartbeat_command, report.rejection), .rule = &message_rule},
+    {"instance", .value = AT(heartbeat_command, report.instance)},
+    {"rejection_kind", .value = AT(heartbeat_command, report.rejection_kind)},
+    {"clock_error_ms", .value = AT(heartbeat_command, report.clock_error_ms)},
+    {"boot_id", .value = AT(heartbeat_command, report.boot_id), .rule = &holder_rule},
+    {"warnings", .value = AT(heartbeat_command, report.warnings), .rule = &cannot_start_rule},
+    {"rejection_prefixes", .value = AT(heartbeat_command, report.rejection_prefixes)},
 };
 static const struct layout agent_report_layout = {&wire__agent_report__descriptor, sizeof(struct heartbeat_command),
                                                   FIELDS(agent_report_fields), .is_empty = heartbeat_is_short};
@@ -536,48 +536,48 @@ static void heartbeat_from_wire(struct wire_reader *reader, const void *message,
 }
 
 static const struct field heartbeat_fields[] = {
-    {"host", .value = MEMBER(heartbeat_command, host), .rule = &holder_rule},
-    {"agent", .value = MEMBER(heartbeat_command, agent), .rule = &name_rule},
-    {"revision", .value = MEMBER(heartbeat_command, revision)},
+    {"host", .value = AT(heartbeat_command, host), .rule = &holder_rule},
+    {"agent", .value = AT(heartbeat_command, agent), .rule = &name_rule},
+    {"revision", .value = AT(heartbeat_command, revision)},
     {"report", .layout = &agent_report_layout},
-    {"is_stopping", .value = MEMBER(heartbeat_command, is_stopping)},
-    {"prefixes", .value = MEMBER(heartbeat_command, prefixes)},
-    {"max_agents", .value = MEMBER(heartbeat_command, max_agents)},
-    {"is_displaced", .value = MEMBER(heartbeat_command, is_displaced)},
-    {"keeps_report", .value = MEMBER(heartbeat_command, keeps_report)},
-    {"max_host_agents", .value = MEMBER(heartbeat_command, max_host_agents)},
-    {"max_listed_jobs", .value = MEMBER(heartbeat_command, max_listed_jobs)},
+    {"is_stopping", .value = AT(heartbeat_command, is_stopping)},
+    {"prefixes", .value = AT(heartbeat_command, prefixes)},
+    {"max_agents", .value = AT(heartbeat_command, max_agents)},
+    {"is_displaced", .value = AT(heartbeat_command, is_displaced)},
+    {"keeps_report", .value = AT(heartbeat_command, keeps_report)},
+    {"max_host_agents", .value = AT(heartbeat_command, max_host_agents)},
+    {"max_listed_jobs", .value = AT(heartbeat_command, max_listed_jobs)},
 };
 static const struct layout heartbeat_layout = {&wire__heartbeat__descriptor, sizeof(struct heartbeat_command),
                                                FIELDS(heartbeat_fields), .is_valid = heartbeat_is_valid,
                                                .from_wire = heartbeat_from_wire};
 
 static const struct field put_node_fields[] = {
-    {"name", .value = MEMBER(put_node_command, name), .rule = &name_rule},
-    {"boot_id", .value = MEMBER(put_node_command, boot_id), .rule = &holder_rule},
+    {"name", .value = AT(put_node_command, name), .rule = &name_rule},
+    {"boot_id", .value = AT(put_node_command, boot_id), .rule = &holder_rule},
 };
 static const struct layout put_node_layout = {&wire__put_node__descriptor, sizeof(struct put_node_command),
                                               FIELDS(put_node_fields)};
 
 static const struct field agent_timeout_fields[] = {
-    {"host", .value = MEMBER(agent_timeout_command, host), .rule = &holder_rule},
-    {"agent", .value = MEMBER(agent_timeout_command, agent), .rule = &name_rule},
-    {"forgets", .value = MEMBER(agent_timeout_command, forgets)},
-    {"last_seen_wall_ms", .value = MEMBER(agent_timeout_command, last_seen_wall_ms)},
+    {"host", .value = AT(agent_timeout_command, host), .rule = &holder_rule},
+    {"agent", .value = AT(agent_timeout_command, agent), .rule = &name_rule},
+    {"forgets", .value = AT(agent_timeout_command, forgets)},
+    {"last_seen_wall_ms", .value = AT(agent_timeout_command, last_seen_wall_ms)},
 };
 static const struct layout agent_timeout_layout = {&wire__agent_timeout__descriptor,
                                                    sizeof(struct agent_timeout_command), FIELDS(agent_timeout_fields)};
 
 static const struct field host_fields[] = {
-    {"host", .value = MEMBER(host_command, host), .rule = &holder_rule},
+    {"host", .value = AT(host_command, host), .rule = &holder_rule},
 };
 static const struct layout host_layout = {&wire__host__descriptor, sizeof(struct host_command), FIELDS(host_fields)};
 
 static const struct field put_drain_fields[] = {
-    {"host", .value = MEMBER(put_drain_command, host), .rule = &holder_rule},
-    {"actor", .value = MEMBER(put_drain_command, actor), .rule = &holder_rule},
-    {"reason", .value = MEMBER(put_drain_command, reason), .rule = &reason_rule},
-    {"ttl_ms", .value = MEMBER(put_drain_command, ttl_ms), .rule = &drain_ttl_rule},
+    {"host", .value = AT(put_drain_command, host), .rule = &holder_rule},
+    {"actor", .value = AT(put_drain_command, actor), .rule = &holder_rule},
+    {"reason", .value = AT(put_drain_command, reason), .rule = &reason_rule},
+    {"ttl_ms", .value = AT(put_drain_command, ttl_ms), .rule = &drain_ttl_rule},
 };
 static const struct layout put_drain_layout = {&wire__put_drain__descriptor, sizeof(struct put_drain_command),
                                                FIELDS(put_drain_fields)};
@@ -589,21 +589,21 @@ static bool put_notifier_is_valid(const void *record)
 }
 
 static const struct field put_notifier_fields[] = {
-    {"schedule_id", .value = MEMBER(put_notifier_command, schedule_id), .rule = &name_rule},
-    {"token", .value = MEMBER(put_notifier_command, token)},
-    {"state", .value = MEMBER(put_notifier_command, state), .rule = &notifier_state_rule},
-    {"bound_holder", .value = MEMBER(put_notifier_command, bound_holder), .rule = &holder_rule},
-    {"needs_policy", .value = MEMBER(put_notifier_command, needs_policy)},
-    {"quota_prefixes", .value = MEMBER(put_notifier_command, quota_prefixes)},
-    {"max_schedules", .value = MEMBER(put_notifier_command, max_schedules)},
+    {"schedule_id", .value = AT(put_notifier_command, schedule_id), .rule = &name_rule},
+    {"token", .value = AT(put_notifier_command, token)},
+    {"state", .value = AT(put_notifier_command, state), .rule = &notifier_state_rule},
+    {"bound_holder", .value = AT(put_notifier_command, bound_holder), .rule = &holder_rule},
+    {"needs_policy", .value = AT(put_notifier_command, needs_policy)},
+    {"quota_prefixes", .value = AT(put_notifier_command, quota_prefixes)},
+    {"max_schedules", .value = AT(put_notifier_command, max_schedules)},
 };
 static const struct layout put_notifier_layout = {&wire__put_notifier__descriptor, sizeof(struct put_notifier_command),
                                                   FIELDS(put_notifier_fields), .is_valid = put_notifier_is_valid};
 
 static const struct field put_ack_fields[] = {
-    {"schedule_id", .value = MEMBER(put_ack_command, schedule_id), .rule = &name_rule},
-    {"causes", .value = MEMBER(put_ack_command, causes), .rule = &ack_causes_rule},
-    {"ttl_ms", .value = MEMBER(put_ack_command, ttl_ms), .rule = &drain_ttl_rule},
+    {"schedule_id", .value = AT(put_ack_command, schedule_id), .rule = &name_rule},
+    {"causes", .value = AT(put_ack_command, causes), .rule = &ack_causes_rule},
+    {"ttl_ms", .value = AT(put_ack_command, ttl_ms), .rule = &drain_ttl_rule},
 };
 static const struct layout put_ack_layout = {&wire__put_ack__descriptor, sizeof(struct put_ack_command),
                                              FIELDS(put_ack_fields)};
@@ -611,9 +611,9 @@ static const struct layout put_ack_layout = {&wire__put_ack__descriptor, sizeof(
 /* ---- any command ---- */
 
 static const struct field origin_fields[] = {
-    {"actor", .value = MEMBER(origin, actor), .rule = &holder_rule},
-    {"reason", .value = MEMBER(origin, reason), .rule = &reason_rule},
-    {"token_name", .value = MEMBER(origin, token_name), .rule = &holder_rule},
+    {"actor", .value = AT(origin, actor), .rule = &holder_rule},
+    {"reason", .value = AT(origin, reason), .rule = &reason_rule},
+    {"token_name", .value = AT(origin, token_name), .rule = &holder_rule},
 };
 const struct layout origin_layout = {&wire__origin__descriptor, sizeof(struct origin), FIELDS(origin_fields)};
 

@@ -9,7 +9,7 @@ struct copier {
     size_t text_bytes;
 };
 
-static bool copy_members(struct copier *copier, const struct layout *layout, void *record);
+static bool copy_fields(struct copier *copier, const struct layout *layout, void *record);
 
 static bool copy_text(struct copier *copier, struct slice *text)
 {
@@ -46,7 +46,7 @@ static bool copy_items(struct copier *copier, const struct field *field, const P
     for (size_t i = 0; fits && i < n; i++) {
         void *item = items + i * size;
         if (field->layout != NULL) {
-            fits = copy_members(copier, field->layout, item);
+            fits = copy_fields(copier, field->layout, item);
         } else if (proto->type == PROTOBUF_C_TYPE_BYTES) {
             fits = copy_text(copier, item);
         }
@@ -55,7 +55,7 @@ static bool copy_items(struct copier *copier, const struct field *field, const P
 }
 
 /* Turns a shallow copy into a deep one. */
-static bool copy_members(struct copier *copier, const struct layout *layout, void *record)
+static bool copy_fields(struct copier *copier, const struct layout *layout, void *record)
 {
     const ProtobufCFieldDescriptor *proto = layout->descriptor->fields;
     for (const struct field *field = layout->fields, *end = field + layout->n_fields; field < end; field++, proto++) {
@@ -79,8 +79,8 @@ bool copy_command(struct arena *arena, const struct command *from, struct comman
     *to = *from;
     const struct layout *layout = command_layout(from->kind);
     struct copier copier = {.arena = arena};
-    return (layout == NULL || copy_members(&copier, layout, command_body(to))) &&
-           copy_members(&copier, &origin_layout, &to->origin);
+    return (layout == NULL || copy_fields(&copier, layout, command_body(to))) &&
+           copy_fields(&copier, &origin_layout, &to->origin);
 }
 
 void copy_outcome(struct arena *arena, const struct outcome *from, const struct outcome *shared, struct outcome *to)
@@ -90,7 +90,7 @@ void copy_outcome(struct arena *arena, const struct outcome *from, const struct 
         to->holders = NULL;
     }
     struct copier copier = {.arena = arena};
-    CHECK(copy_members(&copier, &outcome_layout, to));
+    CHECK(copy_fields(&copier, &outcome_layout, to));
     /* These travel as a freeze, so the layout has no rows for them. */
     struct slice *texts[] = {&to->blocker.job, &to->blocker.host, &to->blocker.message,
                              &to->ack.job,     &to->ack.actor,    &to->ack.reason};
@@ -105,7 +105,7 @@ void copy_outcome(struct arena *arena, const struct outcome *from, const struct 
 size_t acquire_move_texts(struct acquire_command *acquire, struct declaration *declaration, char *to)
 {
     struct copier copier = {.texts = to};
-    CHECK(copy_members(&copier, &acquire_layout, acquire) && copy_members(&copier, &declaration_layout, declaration));
+    CHECK(copy_fields(&copier, &acquire_layout, acquire) && copy_fields(&copier, &declaration_layout, declaration));
     return copier.text_bytes;
 }
 

@@ -21,13 +21,13 @@
 
 #include "codec/wire.h"
 
-/* A member of a struct. Size 0: there is none. */
-struct member {
+/* Where a value lies in a struct. Size 0: there is none. */
+struct location {
     uint32_t offset;
     uint32_t size;
 };
 /* clang-format off */
-#define MEMBER(type, name) {offsetof(struct type, name), sizeof(((struct type *)NULL)->name)}
+#define AT(type, name) {offsetof(struct type, name), sizeof(((struct type *)NULL)->name)}
 /* clang-format on */
 
 /* The range of a number, or of a text's length in bytes. An unsigned number above INT64_MAX counts as negative. */
@@ -39,9 +39,9 @@ struct rule {
 
 struct field {
     const char *name;            /* in the .proto file */
-    struct member value;         /* none: the nested message holds members of the same struct */
-    struct member flag;          /* a bool: the value is present */
-    struct member count;         /* a size_t: the length of a list */
+    struct location value;       /* none: the nested message holds values of the same struct */
+    struct location flag;        /* a bool: the value is present */
+    struct location count;       /* a size_t: the length of a list */
     const struct rule *rule;     /* of the value, or of each item of a list; NULL: any value is valid */
     const struct layout *layout; /* of a nested message */
     size_t most_items;           /* of a list; 0: only the arena limits it */

@@ -90,7 +90,7 @@ static void decode_field(struct wire_reader *reader, const struct field *field, 
     }
 }
 
-/* The members that the layout maps are zero when this is called. */
+/* The values that the layout maps are zero when this is called. */
 static void decode_message(struct wire_reader *reader, const struct layout *layout, const void *message, void *record)
 {
     reader_expect(reader, wire_is_known(message), ERROR_VERSION);

@@ -106,15 +106,15 @@ static bool encode_items(const struct field *field, const ProtobufCFieldDescript
 /* Whether an optional number, flag or text is written. */
 static bool value_is_set(const struct field *field, const ProtobufCFieldDescriptor *proto, const uint8_t *record)
 {
-    const struct member member = field->flag.size != 0 ? field->flag : field->value;
-    const void *value = record + member.offset;
-    if (member.size == sizeof(bool)) {
+    const struct location location = field->flag.size != 0 ? field->flag : field->value;
+    const void *value = record + location.offset;
+    if (location.size == sizeof(bool)) {
         return *(const bool *)value;
     }
     if (proto->type == PROTOBUF_C_TYPE_BYTES) {
         return slice_is_present(*(const struct slice *)value);
     }
-    return member.size == sizeof(uint64_t) ? *(const uint64_t *)value != 0 : *(const uint32_t *)value != 0;
+    return location.size == sizeof(uint64_t) ? *(const uint64_t *)value != 0 : *(const uint32_t *)value != 0;
 }
 
 /* False: it is absent. */

@@ -32,23 +32,23 @@ SAME_NUMBER(MEMBER_REMOVED + 1, WIRE__MEMBER_STEP__REMOVED);
 /* ---- grants and runs ---- */
 
 static const struct field grant_fields[] = {
-    {"schedule_id", .value = MEMBER(grant_view, schedule_id), .rule = &name_rule},
-    {"holder", .value = MEMBER(grant_view, holder), .rule = &holder_rule},
-    {"occurrence", .value = MEMBER(grant_view, occurrence), .rule = &occurrence_rule},
-    {"metadata", .value = MEMBER(grant_view, metadata), .rule = &metadata_rule},
-    {"token", .value = MEMBER(grant_view, token)},
-    {"ttl_ms", .value = MEMBER(grant_view, ttl_ms)},
-    {"remaining_ms", .value = MEMBER(grant_view, remaining_ms)},
-    {"acquired_wall_ms", .value = MEMBER(grant_view, acquired_wall_ms)},
-    {"expires_wall_ms", .value = MEMBER(grant_view, expires_wall_ms)},
-    {"attempt", .value = MEMBER(grant_view, attempt)},
-    {"is_revoking", .value = MEMBER(grant_view, is_revoking)},
-    {"is_provisional", .value = MEMBER(grant_view, is_provisional)},
-    {"phase", .value = MEMBER(grant_view, phase), .rule = &phase_rule},
-    {"phase_wall_ms", .value = MEMBER(grant_view, phase_wall_ms)},
-    {"awaits_locks", .value = MEMBER(grant_view, awaits_locks)},
-    {"reboot_obstacle", .value = MEMBER(grant_view, reboot_obstacle), .layout = &reboot_obstacle_layout},
-    {"lets_expire", .value = MEMBER(grant_view, lets_expire)},
+    {"schedule_id", .value = AT(grant_view, schedule_id), .rule = &name_rule},
+    {"holder", .value = AT(grant_view, holder), .rule = &holder_rule},
+    {"occurrence", .value = AT(grant_view, occurrence), .rule = &occurrence_rule},
+    {"metadata", .value = AT(grant_view, metadata), .rule = &metadata_rule},
+    {"token", .value = AT(grant_view, token)},
+    {"ttl_ms", .value = AT(grant_view, ttl_ms)},
+    {"remaining_ms", .value = AT(grant_view, remaining_ms)},
+    {"acquired_wall_ms", .value = AT(grant_view, acquired_wall_ms)},
+    {"expires_wall_ms", .value = AT(grant_view, expires_wall_ms)},
+    {"attempt", .value = AT(grant_view, attempt)},
+    {"is_revoking", .value = AT(grant_view, is_revoking)},
+    {"is_provisional", .value = AT(grant_view, is_provisional)},
+    {"phase", .value = AT(grant_view, phase), .rule = &phase_rule},
+    {"phase_wall_ms", .value = AT(grant_view, phase_wall_ms)},
+    {"awaits_locks", .value = AT(grant_view, awaits_locks)},
+    {"reboot_obstacle", .value = AT(grant_view, reboot_obstacle), .layout = &reboot_obstacle_layout},
+    {"lets_expire", .value = AT(grant_view, lets_expire)},
 };
 const struct layout grant_layout = {&wire__grant__descriptor, sizeof(struct grant_view), FIELDS(grant_fields)};
 
@@ -75,22 +75,22 @@ static void run_from_wire(struct wire_reader *reader, const void *message, void 
 }
 
 static const struct field run_fields[] = {
-    {"schedule_id", .value = MEMBER(run_view, schedule_id), .rule = &name_rule},
-    {"holder", .value = MEMBER(run_view, holder), .rule = &holder_rule},
-    {"occurrence", .value = MEMBER(run_view, occurrence), .rule = &occurrence_rule},
-    {"actor", .value = MEMBER(run_view, actor), .rule = &holder_rule},
-    {"reason", .value = MEMBER(run_view, reason), .rule = &message_rule},
-    {"token", .value = MEMBER(run_view, token)},
-    {"duration_ms", .value = MEMBER(run_view, duration_ms)},
-    {"acquired_wall_ms", .value = MEMBER(run_view, acquired_wall_ms)},
-    {"ended_wall_ms", .value = MEMBER(run_view, ended_wall_ms)},
-    {"outcome", .value = MEMBER(run_view, outcome), .rule = &run_outcome_rule},
+    {"schedule_id", .value = AT(run_view, schedule_id), .rule = &name_rule},
+    {"holder", .value = AT(run_view, holder), .rule = &holder_rule},
+    {"occurrence", .value = AT(run_view, occurrence), .rule = &occurrence_rule},
+    {"actor", .value = AT(run_view, actor), .rule = &holder_rule},
+    {"reason", .value = AT(run_view, reason), .rule = &message_rule},
+    {"token", .value = AT(run_view, token)},
+    {"duration_ms", .value = AT(run_view, duration_ms)},
+    {"acquired_wall_ms", .value = AT(run_view, acquired_wall_ms)},
+    {"ended_wall_ms", .value = AT(run_view, ended_wall_ms)},
+    {"outcome", .value = AT(run_view, outcome), .rule = &run_outcome_rule},
     {"late_outcome", .is_custom = true},
-    {"attempt", .value = MEMBER(run_view, attempt)},
-    {"is_newly_revoked", .value = MEMBER(run_view, is_newly_revoked)},
-    {"is_newly_freed", .value = MEMBER(run_view, is_newly_freed)},
-    {"report", .value = MEMBER(run_view, report), .layout = &report_layout},
-    {"is_unreported", .value = MEMBER(run_view, is_unreported)},
+    {"attempt", .value = AT(run_view, attempt)},
+    {"is_newly_revoked", .value = AT(run_view, is_newly_revoked)},
+    {"is_newly_freed", .value = AT(run_view, is_newly_freed)},
+    {"report", .value = AT(run_view, report), .layout = &report_layout},
+    {"is_unreported", .value = AT(run_view, is_unreported)},
 };
 static const struct layout run_layout = {&wire__run__descriptor,   sizeof(struct run_view), FIELDS(run_fields),
                                          .is_valid = run_is_valid, .to_wire = run_to_wire,  .from_wire = run_from_wire};
@@ -106,33 +106,32 @@ static void policy_view_from_wire(struct wire_reader *reader, const void *messag
 }
 
 static const struct field policy_view_fields[] = {
-    {"schedule_id", .value = MEMBER(policy_view, schedule_id), .rule = &name_rule},
-    {"policy", .value = MEMBER(policy_view, policy), .layout = &policy_layout},
-    {"last_success_wall_ms", .value = MEMBER(policy_view, last_success_wall_ms),
-     .flag = MEMBER(policy_view, has_success)},
+    {"schedule_id", .value = AT(policy_view, schedule_id), .rule = &name_rule},
+    {"policy", .value = AT(policy_view, policy), .layout = &policy_layout},
+    {"last_success_wall_ms", .value = AT(policy_view, last_success_wall_ms), .flag = AT(policy_view, has_success)},
 };
 static const struct layout policy_view_layout = {&wire__policy_view__descriptor, sizeof(struct policy_view),
                                                  FIELDS(policy_view_fields), .from_wire = policy_view_from_wire};
 
 static const struct field group_view_fields[] = {
-    {"name", .value = MEMBER(group_view, name), .rule = &name_rule},
-    {"slots", .value = MEMBER(group_view, slots), .rule = &group_slots_rule},
-    {"held", .value = MEMBER(group_view, held)},
-    {"schedules", .value = MEMBER(group_view, schedules)},
+    {"name", .value = AT(group_view, name), .rule = &name_rule},
+    {"slots", .value = AT(group_view, slots), .rule = &group_slots_rule},
+    {"held", .value = AT(group_view, held)},
+    {"schedules", .value = AT(group_view, schedules)},
 };
 static const struct layout group_view_layout = {&wire__group_view__descriptor, sizeof(struct group_view),
                                                 FIELDS(group_view_fields)};
 
 static const struct field freeze_view_fields[] = {
-    {"scope", .value = MEMBER(freeze_view, scope), .rule = &scope_rule},
-    {"actor", .value = MEMBER(freeze_view, actor), .rule = &holder_rule},
-    {"reason", .value = MEMBER(freeze_view, reason), .rule = &reason_rule},
-    {"ttl_ms", .value = MEMBER(freeze_view, ttl_ms), .rule = &freeze_ttl_rule},
-    {"remaining_ms", .value = MEMBER(freeze_view, remaining_ms)},
-    {"created_wall_ms", .value = MEMBER(freeze_view, created_wall_ms)},
-    {"expires_wall_ms", .value = MEMBER(freeze_view, expires_wall_ms)},
-    {"is_drain", .value = MEMBER(freeze_view, is_drain)},
-    {"is_endless", .value = MEMBER(freeze_view, is_endless)},
+    {"scope", .value = AT(freeze_view, scope), .rule = &scope_rule},
+    {"actor", .value = AT(freeze_view, actor), .rule = &holder_rule},
+    {"reason", .value = AT(freeze_view, reason), .rule = &reason_rule},
+    {"ttl_ms", .value = AT(freeze_view, ttl_ms), .rule = &freeze_ttl_rule},
+    {"remaining_ms", .value = AT(freeze_view, remaining_ms)},
+    {"created_wall_ms", .value = AT(freeze_view, created_wall_ms)},
+    {"expires_wall_ms", .value = AT(freeze_view, expires_wall_ms)},
+    {"is_drain", .value = AT(freeze_view, is_drain)},
+    {"is_endless", .value = AT(freeze_view, is_endless)},
 };
 static const struct layout freeze_view_layout = {&wire__freeze_view__descriptor, sizeof(struct freeze_view),
                                                  FIELDS(freeze_view_fields)};
@@ -159,8 +158,8 @@ static void member_view_from_wire(struct wire_reader *reader, const void *messag
 }
 
 static const struct field member_view_fields[] = {
-    {"id", .value = MEMBER(member_view, id)},
-    {"name", .value = MEMBER(member_view, name)},
+    {"id", .value = AT(member_view, id)},
+    {"name", .value = AT(member_view, name)},
     {"step", .is_custom = true},
 };
 static const struct layout member_view_layout = {&wire__member_view__descriptor, sizeof(struct member_view),
@@ -177,22 +176,22 @@ static bool acquire_notes_are_empty(const void *outcome)
 }
 
 static const struct field acquire_notes_fields[] = {
-    {"attempts_left", .value = MEMBER(outcome, notes.attempts_left), .flag = MEMBER(outcome, notes.has_attempts_left)},
-    {"is_same_occurrence", .value = MEMBER(outcome, notes.is_same_occurrence)},
-    {"is_retry_delay", .value = MEMBER(outcome, notes.is_retry_delay)},
-    {"is_below_floor", .value = MEMBER(outcome, notes.is_below_floor)},
-    {"is_ahead", .value = MEMBER(outcome, notes.is_ahead)},
-    {"is_unplanned", .value = MEMBER(outcome, notes.is_unplanned)},
-    {"is_surplus_standby", .value = MEMBER(outcome, notes.is_surplus_standby)},
-    {"next_s", .value = MEMBER(outcome, notes.next_s), .rule = &seconds_rule},
-    {"declaration", .value = MEMBER(outcome, notes.declaration), .rule = &declaration_status_rule},
-    {"conflicts", .value = MEMBER(outcome, notes.conflicts), .is_pointer = true,
-     .count = MEMBER(outcome, notes.n_conflicts), .most_items = LIMIT_DECLARERS, .rule = &declarer_rule},
+    {"attempts_left", .value = AT(outcome, notes.attempts_left), .flag = AT(outcome, notes.has_attempts_left)},
+    {"is_same_occurrence", .value = AT(outcome, notes.is_same_occurrence)},
+    {"is_retry_delay", .value = AT(outcome, notes.is_retry_delay)},
+    {"is_below_floor", .value = AT(outcome, notes.is_below_floor)},
+    {"is_ahead", .value = AT(outcome, notes.is_ahead)},
+    {"is_unplanned", .value = AT(outcome, notes.is_unplanned)},
+    {"is_surplus_standby", .value = AT(outcome, notes.is_surplus_standby)},
+    {"next_s", .value = AT(outcome, notes.next_s), .rule = &seconds_rule},
+    {"declaration", .value = AT(outcome, notes.declaration), .rule = &declaration_status_rule},
+    {"conflicts", .value = AT(outcome, notes.conflicts), .is_pointer = true, .count = AT(outcome, notes.n_conflicts),
+     .most_items = LIMIT_DECLARERS, .rule = &declarer_rule},
     {"obstacle", .is_custom = true}, /* a part of the code */
-    {"planned_s", .value = MEMBER(outcome, notes.planned_s), .rule = &seconds_rule},
-    {"is_rerun", .value = MEMBER(outcome, notes.is_rerun)},
-    {"refused_wall_ms", .value = MEMBER(outcome, notes.refused_wall_ms)},
-    {"start_left_ms", .value = MEMBER(outcome, notes.start_left_ms)},
+    {"planned_s", .value = AT(outcome, notes.planned_s), .rule = &seconds_rule},
+    {"is_rerun", .value = AT(outcome, notes.is_rerun)},
+    {"refused_wall_ms", .value = AT(outcome, notes.refused_wall_ms)},
+    {"start_left_ms", .value = AT(outcome, notes.start_left_ms)},
 };
 static const struct layout acquire_notes_layout = {&wire__acquire_notes__descriptor, sizeof(struct outcome),
                                                    FIELDS(acquire_notes_fields), .is_empty = acquire_notes_are_empty};
@@ -204,11 +203,9 @@ static bool fleet_notes_are_empty(const void *record)
 }
 
 static const struct field fleet_notes_fields[] = {
-    {"revision", .value = MEMBER(fleet_notes, revision)},
-    {"declare_epoch", .value = MEMBER(fleet_notes, declare_epoch)},
-    {"is_drained", .value = MEMBER(fleet_notes, is_drained)},
-    {"n_forgotten", .value = MEMBER(fleet_notes, n_forgotten)},
-    {"has_more", .value = MEMBER(fleet_notes, has_more)},
+    {"revision", .value = AT(fleet_notes, revision)},     {"declare_epoch", .value = AT(fleet_notes, declare_epoch)},
+    {"is_drained", .value = AT(fleet_notes, is_drained)}, {"n_forgotten", .value = AT(fleet_notes, n_forgotten)},
+    {"has_more", .value = AT(fleet_notes, has_more)},
 };
 static const struct layout fleet_notes_layout = {&wire__fleet_notes__descriptor, sizeof(struct fleet_notes),
                                                  FIELDS(fleet_notes_fields), .is_empty = fleet_notes_are_empty};
@@ -216,16 +213,16 @@ static const struct layout fleet_notes_layout = {&wire__fleet_notes__descriptor,
 /* ---- timetables ---- */
 
 static const struct field firing_view_fields[] = {
-    {"schedule_id", .value = MEMBER(firing_view, schedule_id), .rule = &name_rule},
-    {"record", .value = MEMBER(firing_view, record), .layout = &firing_layout},
-    {"message", .value = MEMBER(firing_view, message), .rule = &message_rule},
+    {"schedule_id", .value = AT(firing_view, schedule_id), .rule = &name_rule},
+    {"record", .value = AT(firing_view, record), .layout = &firing_layout},
+    {"message", .value = AT(firing_view, message), .rule = &message_rule},
 };
 static const struct layout firing_view_layout = {&wire__firing_view__descriptor, sizeof(struct firing_view),
                                                  FIELDS(firing_view_fields)};
 
 static const struct field declarer_view_fields[] = {
-    {"name", .value = MEMBER(declarer_view, name), .rule = &declarer_rule},
-    {"is_conflict", .value = MEMBER(declarer_view, is_conflict)},
+    {"name", .value = AT(declarer_view, name), .rule = &declarer_rule},
+    {"is_conflict", .value = AT(declarer_view, is_conflict)},
 };
 static const struct layout declarer_view_layout = {&wire__declarer_view__descriptor, sizeof(struct declarer_view),
                                                    FIELDS(declarer_view_fields)};
@@ -237,24 +234,24 @@ static bool timetable_view_is_valid(const void *record)
 }
 
 static const struct field timetable_view_fields[] = {
-    {"schedule_id", .value = MEMBER(timetable_view, plan.schedule_id), .rule = &name_rule},
-    {"definition", .value = MEMBER(timetable_view, plan.definition), .layout = &definition_layout},
-    {"hash", .value = MEMBER(timetable_view, plan.hash)},
-    {"next_s", .value = MEMBER(timetable_view, plan.next_s), .rule = &seconds_rule},
-    {"due_s", .value = MEMBER(timetable_view, plan.due_s)},
-    {"changed_ms", .value = MEMBER(timetable_view, changed_ms), .flag = MEMBER(timetable_view, has_changed)},
-    {"declarers", .value = MEMBER(timetable_view, declarers), .count = MEMBER(timetable_view, n_declarers),
+    {"schedule_id", .value = AT(timetable_view, plan.schedule_id), .rule = &name_rule},
+    {"definition", .value = AT(timetable_view, plan.definition), .layout = &definition_layout},
+    {"hash", .value = AT(timetable_view, plan.hash)},
+    {"next_s", .value = AT(timetable_view, plan.next_s), .rule = &seconds_rule},
+    {"due_s", .value = AT(timetable_view, plan.due_s)},
+    {"changed_ms", .value = AT(timetable_view, changed_ms), .flag = AT(timetable_view, has_changed)},
+    {"declarers", .value = AT(timetable_view, declarers), .count = AT(timetable_view, n_declarers),
      .most_items = LIMIT_DECLARERS, .layout = &declarer_view_layout},
-    {"unplanned_occurrence", .value = MEMBER(timetable_view, unplanned_occurrence), .rule = &occurrence_rule},
-    {"unplanned_holder", .value = MEMBER(timetable_view, unplanned_holder), .rule = &holder_rule},
-    {"last_firing", .value = MEMBER(timetable_view, last_firing), .flag = MEMBER(timetable_view, has_last_firing),
+    {"unplanned_occurrence", .value = AT(timetable_view, unplanned_occurrence), .rule = &occurrence_rule},
+    {"unplanned_holder", .value = AT(timetable_view, unplanned_holder), .rule = &holder_rule},
+    {"last_firing", .value = AT(timetable_view, last_firing), .flag = AT(timetable_view, has_last_firing),
      .layout = &firing_view_layout},
-    {"last_problem", .value = MEMBER(timetable_view, last_problem), .flag = MEMBER(timetable_view, has_last_problem),
+    {"last_problem", .value = AT(timetable_view, last_problem), .flag = AT(timetable_view, has_last_problem),
      .layout = &firing_view_layout},
-    {"triggers", .value = MEMBER(timetable_view, triggers), .count = MEMBER(timetable_view, n_triggers),
+    {"triggers", .value = AT(timetable_view, triggers), .count = AT(timetable_view, n_triggers),
      .most_items = LIMIT_TRIGGERS, .layout = &firing_view_layout},
-    {"info", .value = MEMBER(timetable_view, info), .layout = &job_info_layout},
-    {"constraints", .value = MEMBER(timetable_view, constraints), .layout = &constraints_layout},
+    {"info", .value = AT(timetable_view, info), .layout = &job_info_layout},
+    {"constraints", .value = AT(timetable_view, constraints), .layout = &constraints_layout},
 };
 static const struct layout timetable_view_layout = {&wire__timetable_view__descriptor, sizeof(struct timetable_view),
                                                     FIELDS(timetable_view_fields), .is_valid = timetable_view_is_valid};
@@ -321,14 +318,14 @@ static void result_from_wire(struct wire_reader *reader, const void *message, vo
 static const struct field result_fields[] = {
     {"code", .is_custom = true},
     {"field", .is_custom = true},
-    {"grant", .value = MEMBER(outcome, grant), .flag = MEMBER(outcome, has_grant), .layout = &grant_layout},
-    {"run", .value = MEMBER(outcome, run), .flag = MEMBER(outcome, has_run), .layout = &run_layout},
-    {"holder", .value = MEMBER(outcome, holders), .is_pointer = true, .count = MEMBER(outcome, n_holders),
-     .most_items = 1, .layout = &grant_layout},
-    {"minimum_ms", .value = MEMBER(outcome, minimum_ms)},
-    {"maximum_ms", .value = MEMBER(outcome, maximum_ms)},
-    {"estimate_ms", .value = MEMBER(outcome, estimate_ms)},
-    {"margin_ms", .value = MEMBER(outcome, margin_ms)},
+    {"grant", .value = AT(outcome, grant), .flag = AT(outcome, has_grant), .layout = &grant_layout},
+    {"run", .value = AT(outcome, run), .flag = AT(outcome, has_run), .layout = &run_layout},
+    {"holder", .value = AT(outcome, holders), .is_pointer = true, .count = AT(outcome, n_holders), .most_items = 1,
+     .layout = &grant_layout},
+    {"minimum_ms", .value = AT(outcome, minimum_ms)},
+    {"maximum_ms", .value = AT(outcome, maximum_ms)},
+    {"estimate_ms", .value = AT(outcome, estimate_ms)},
+    {"margin_ms", .value = AT(outcome, margin_ms)},
 };
 static const struct layout result_layout = {&wire__renewal_outcome__descriptor, sizeof(struct outcome),
                                             FIELDS(result_fields), .to_wire = result_to_wire,
@@ -367,30 +364,30 @@ static void head_from_wire(struct wire_reader *reader, const void *message, void
 static const struct field outcome_fields[] = {
     {"code", .is_custom = true},
     {"field", .is_custom = true},
-    {"repeat", .value = MEMBER(outcome, repeated)},
-    {"grant", .value = MEMBER(outcome, grant), .flag = MEMBER(outcome, has_grant), .layout = &grant_layout},
-    {"run", .value = MEMBER(outcome, run), .flag = MEMBER(outcome, has_run), .layout = &run_layout},
-    {"holders", .value = MEMBER(outcome, holders), .is_pointer = true, .count = MEMBER(outcome, n_holders),
+    {"repeat", .value = AT(outcome, repeated)},
+    {"grant", .value = AT(outcome, grant), .flag = AT(outcome, has_grant), .layout = &grant_layout},
+    {"run", .value = AT(outcome, run), .flag = AT(outcome, has_run), .layout = &run_layout},
+    {"holders", .value = AT(outcome, holders), .is_pointer = true, .count = AT(outcome, n_holders),
      .most_items = LIMIT_SLOTS, .layout = &grant_layout},
-    {"remaining_ms", .value = MEMBER(outcome, remaining_ms)},
-    {"minimum_ms", .value = MEMBER(outcome, minimum_ms)},
-    {"maximum_ms", .value = MEMBER(outcome, maximum_ms)},
-    {"estimate_ms", .value = MEMBER(outcome, estimate_ms)},
-    {"margin_ms", .value = MEMBER(outcome, margin_ms)},
-    {"policy", .value = MEMBER(outcome, policy), .flag = MEMBER(outcome, has_policy), .layout = &policy_view_layout},
-    {"runs", .value = MEMBER(outcome, runs), .is_pointer = true, .count = MEMBER(outcome, n_runs),
-     .most_items = LIMIT_SLOTS, .layout = &run_layout},
-    {"group", .value = MEMBER(outcome, group), .flag = MEMBER(outcome, has_group), .layout = &group_view_layout},
-    {"freeze", .value = MEMBER(outcome, freeze), .flag = MEMBER(outcome, has_freeze), .layout = &freeze_view_layout},
-    {"results", .value = MEMBER(outcome, results), .is_pointer = true, .count = MEMBER(outcome, n_results),
+    {"remaining_ms", .value = AT(outcome, remaining_ms)},
+    {"minimum_ms", .value = AT(outcome, minimum_ms)},
+    {"maximum_ms", .value = AT(outcome, maximum_ms)},
+    {"estimate_ms", .value = AT(outcome, estimate_ms)},
+    {"margin_ms", .value = AT(outcome, margin_ms)},
+    {"policy", .value = AT(outcome, policy), .flag = AT(outcome, has_policy), .layout = &policy_view_layout},
+    {"runs", .value = AT(outcome, runs), .is_pointer = true, .count = AT(outcome, n_runs), .most_items = LIMIT_SLOTS,
+     .layout = &run_layout},
+    {"group", .value = AT(outcome, group), .flag = AT(outcome, has_group), .layout = &group_view_layout},
+    {"freeze", .value = AT(outcome, freeze), .flag = AT(outcome, has_freeze), .layout = &freeze_view_layout},
+    {"results", .value = AT(outcome, results), .is_pointer = true, .count = AT(outcome, n_results),
      .most_items = LIMIT_RENEWALS, .layout = &result_layout},
-    {"member", .value = MEMBER(outcome, member), .flag = MEMBER(outcome, has_member), .layout = &member_view_layout},
+    {"member", .value = AT(outcome, member), .flag = AT(outcome, has_member), .layout = &member_view_layout},
     {"notes", .layout = &acquire_notes_layout},
-    {"timetable", .value = MEMBER(outcome, timetable), .is_pointer = true, .layout = &timetable_view_layout},
-    {"is_timetable_gone", .value = MEMBER(outcome, is_timetable_gone)},
-    {"firing", .value = MEMBER(outcome, firing), .is_pointer = true, .layout = &firing_view_layout},
-    {"fleet", .value = MEMBER(outcome, fleet), .layout = &fleet_notes_layout},
-    {"n_affected", .value = MEMBER(outcome, n_affected)},
+    {"timetable", .value = AT(outcome, timetable), .is_pointer = true, .layout = &timetable_view_layout},
+    {"is_timetable_gone", .value = AT(outcome, is_timetable_gone)},
+    {"firing", .value = AT(outcome, firing), .is_pointer = true, .layout = &firing_view_layout},
+    {"fleet", .value = AT(outcome, fleet), .layout = &fleet_notes_layout},
+    {"n_affected", .value = AT(outcome, n_affected)},
 };
 const struct layout outcome_layout = {&wire__outcome__descriptor, sizeof(struct outcome), FIELDS(outcome_fields),
                                       .to_wire = head_to_wire, .from_wire = head_from_wire};

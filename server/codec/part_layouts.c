@@ -46,15 +46,15 @@ static bool policy_is_valid(const void *policy)
 }
 
 static const struct field policy_fields[] = {
-    {"estimate_ms", .value = MEMBER(policy, estimate_ms)},
-    {"margin_ms", .value = MEMBER(policy, margin_ms)},
-    {"max_ttl_ms", .value = MEMBER(policy, max_ttl_ms)},
-    {"min_hold_ms", .value = MEMBER(policy, min_hold_ms)},
-    {"slots", .value = MEMBER(policy, slots)},
-    {"max_attempts", .value = MEMBER(policy, max_attempts)},
-    {"description", .value = MEMBER(policy, description), .rule = &message_rule},
-    {"group", .value = MEMBER(policy, group), .rule = &name_rule},
-    {"expected_every_ms", .value = MEMBER(policy, expected_every_ms)},
+    {"estimate_ms", .value = AT(policy, estimate_ms)},
+    {"margin_ms", .value = AT(policy, margin_ms)},
+    {"max_ttl_ms", .value = AT(policy, max_ttl_ms)},
+    {"min_hold_ms", .value = AT(policy, min_hold_ms)},
+    {"slots", .value = AT(policy, slots)},
+    {"max_attempts", .value = AT(policy, max_attempts)},
+    {"description", .value = AT(policy, description), .rule = &message_rule},
+    {"group", .value = AT(policy, group), .rule = &name_rule},
+    {"expected_every_ms", .value = AT(policy, expected_every_ms)},
 };
 const struct layout policy_layout = {&wire__policy__descriptor, sizeof(struct policy), FIELDS(policy_fields),
                                      .is_valid = policy_is_valid};
@@ -79,18 +79,18 @@ static bool has_no_constraints(const void *constraints)
 }
 
 static const struct field constraints_fields[] = {
-    {"job", .value = MEMBER(constraints, job), .rule = &name_rule},
-    {"group", .value = MEMBER(constraints, group), .rule = &name_rule},
-    {"after", .value = MEMBER(constraints, after), .rule = &parents_rule},
-    {"pause_ms", .value = MEMBER(constraints, pause_ms)},
-    {"parallel", .value = MEMBER(constraints, parallel)},
-    {"halts", .value = MEMBER(constraints, halts)},
-    {"parallel_is_percent", .value = MEMBER(constraints, parallel_is_percent)},
-    {"max_failures", .value = MEMBER(constraints, max_failures)},
-    {"max_failures_is_percent", .value = MEMBER(constraints, max_failures_is_percent)},
-    {"reboots", .value = MEMBER(constraints, reboots)},
-    {"staging", .value = MEMBER(constraints, staging)},
-    {"stage", .value = MEMBER(constraints, stage)},
+    {"job", .value = AT(constraints, job), .rule = &name_rule},
+    {"group", .value = AT(constraints, group), .rule = &name_rule},
+    {"after", .value = AT(constraints, after), .rule = &parents_rule},
+    {"pause_ms", .value = AT(constraints, pause_ms)},
+    {"parallel", .value = AT(constraints, parallel)},
+    {"halts", .value = AT(constraints, halts)},
+    {"parallel_is_percent", .value = AT(constraints, parallel_is_percent)},
+    {"max_failures", .value = AT(constraints, max_failures)},
+    {"max_failures_is_percent", .value = AT(constraints, max_failures_is_percent)},
+    {"reboots", .value = AT(constraints, reboots)},
+    {"staging", .value = AT(constraints, staging)},
+    {"stage", .value = AT(constraints, stage)},
 };
 const struct layout constraints_layout = {&wire__constraints__descriptor, sizeof(struct constraints),
                                           FIELDS(constraints_fields), .is_empty = has_no_constraints};
@@ -105,8 +105,8 @@ static bool reboot_awaits_nothing(const void *record)
 
 static const struct rule obstacle_kind_rule = {.least = 1, .most = REBOOT_OBSTACLE_KINDS - 1};
 static const struct field reboot_obstacle_fields[] = {
-    {"kind", .value = MEMBER(reboot_obstacle, kind), .rule = &obstacle_kind_rule},
-    {"name", .value = MEMBER(reboot_obstacle, name), .rule = &obstacle_name_rule},
+    {"kind", .value = AT(reboot_obstacle, kind), .rule = &obstacle_kind_rule},
+    {"name", .value = AT(reboot_obstacle, name), .rule = &obstacle_name_rule},
 };
 const struct layout reboot_obstacle_layout = {&wire__reboot_obstacle__descriptor, sizeof(struct reboot_obstacle),
                                               FIELDS(reboot_obstacle_fields), .is_empty = reboot_awaits_nothing};
@@ -126,9 +126,9 @@ static bool report_is_valid(const void *record)
 }
 
 static const struct field report_fields[] = {
-    {"message", .value = MEMBER(run_report, message), .rule = &message_rule},
-    {"exit_code", .value = MEMBER(run_report, exit_code), .flag = MEMBER(run_report, has_exit_code)},
-    {"failure", .value = MEMBER(run_report, failure)},
+    {"message", .value = AT(run_report, message), .rule = &message_rule},
+    {"exit_code", .value = AT(run_report, exit_code), .flag = AT(run_report, has_exit_code)},
+    {"failure", .value = AT(run_report, failure)},
 };
 const struct layout report_layout = {&wire__report__descriptor, sizeof(struct run_report), FIELDS(report_fields),
                                      .is_empty = report_is_empty, .is_valid = report_is_valid};
@@ -141,13 +141,13 @@ static const struct rule source_rule = {0, LIMIT_NAME_BYTES, text_is_utf8};
 
 /* Only the texts are checked. The lock table refuses a definition that is out of range, because that must not stop an acquire. */
 static const struct field definition_fields[] = {
-    {"cron", .value = MEMBER(timetable_definition, cron), .rule = &cron_rule},
-    {"every_ms", .value = MEMBER(timetable_definition, every_ms)},
-    {"timezone", .value = MEMBER(timetable_definition, timezone), .rule = &timezone_rule},
-    {"window_ms", .value = MEMBER(timetable_definition, window_ms)},
-    {"retry_delay_ms", .value = MEMBER(timetable_definition, retry_delay_ms)},
-    {"max_attempts", .value = MEMBER(timetable_definition, max_attempts)},
-    {"is_enforced", .value = MEMBER(timetable_definition, is_enforced)},
+    {"cron", .value = AT(timetable_definition, cron), .rule = &cron_rule},
+    {"every_ms", .value = AT(timetable_definition, every_ms)},
+    {"timezone", .value = AT(timetable_definition, timezone), .rule = &timezone_rule},
+    {"window_ms", .value = AT(timetable_definition, window_ms)},
+    {"retry_delay_ms", .value = AT(timetable_definition, retry_delay_ms)},
+    {"max_attempts", .value = AT(timetable_definition, max_attempts)},
+    {"is_enforced", .value = AT(timetable_definition, is_enforced)},
 };
 const struct layout definition_layout = {&wire__definition__descriptor, sizeof(struct timetable_definition),
                                          FIELDS(definition_fields)};
@@ -160,12 +160,12 @@ static bool job_info_is_empty(const void *record)
 }
 
 static const struct field job_info_fields[] = {
-    {"estimate_ms", .value = MEMBER(job_info, estimate_ms)},
-    {"description", .value = MEMBER(job_info, description), .rule = &message_rule},
-    {"source", .value = MEMBER(job_info, source), .rule = &source_rule},
-    {"expected_every_ms", .value = MEMBER(job_info, expected_every_ms)},
-    {"first_request_within_ms", .value = MEMBER(job_info, first_request_within_ms)},
-    {"last_request_within_ms", .value = MEMBER(job_info, last_request_within_ms)},
+    {"estimate_ms", .value = AT(job_info, estimate_ms)},
+    {"description", .value = AT(job_info, description), .rule = &message_rule},
+    {"source", .value = AT(job_info, source), .rule = &source_rule},
+    {"expected_every_ms", .value = AT(job_info, expected_every_ms)},
+    {"first_request_within_ms", .value = AT(job_info, first_request_within_ms)},
+    {"last_request_within_ms", .value = AT(job_info, last_request_within_ms)},
 };
 const struct layout job_info_layout = {&wire__job_info__descriptor, sizeof(struct job_info), FIELDS(job_info_fields),
                                        .is_empty = job_info_is_empty};
@@ -177,21 +177,21 @@ static bool declared_info_is_empty(const void *declaration)
 
 /* In a declaration, an estimate of 0 differs from none. */
 static const struct field declared_info_fields[] = {
-    {"estimate_ms", .value = MEMBER(declaration, info.estimate_ms), .flag = MEMBER(declaration, has_estimate)},
-    {"description", .value = MEMBER(declaration, info.description), .rule = &message_rule},
-    {"source", .value = MEMBER(declaration, info.source), .rule = &source_rule},
-    {"expected_every_ms", .value = MEMBER(declaration, info.expected_every_ms),
-     .flag = MEMBER(declaration, has_expected_every)},
-    {"first_request_within_ms", .value = MEMBER(declaration, info.first_request_within_ms)},
-    {"last_request_within_ms", .value = MEMBER(declaration, info.last_request_within_ms)},
+    {"estimate_ms", .value = AT(declaration, info.estimate_ms), .flag = AT(declaration, has_estimate)},
+    {"description", .value = AT(declaration, info.description), .rule = &message_rule},
+    {"source", .value = AT(declaration, info.source), .rule = &source_rule},
+    {"expected_every_ms", .value = AT(declaration, info.expected_every_ms),
+     .flag = AT(declaration, has_expected_every)},
+    {"first_request_within_ms", .value = AT(declaration, info.first_request_within_ms)},
+    {"last_request_within_ms", .value = AT(declaration, info.last_request_within_ms)},
 };
 static const struct layout declared_info_layout = {&wire__job_info__descriptor, sizeof(struct declaration),
                                                    FIELDS(declared_info_fields), .is_empty = declared_info_is_empty};
 
 static const struct field declaration_fields[] = {
-    {"definition", .value = MEMBER(declaration, definition), .layout = &definition_layout},
-    {"keeps_existing", .value = MEMBER(declaration, keeps_existing)},
-    {"is_admin", .value = MEMBER(declaration, is_admin)},
+    {"definition", .value = AT(declaration, definition), .layout = &definition_layout},
+    {"keeps_existing", .value = AT(declaration, keeps_existing)},
+    {"is_admin", .value = AT(declaration, is_admin)},
     {"hash", .is_custom = true}, /* this and the next are in the command's firing_facts */
     {"next_s", .is_custom = true},
     {"info", .layout = &declared_info_layout},
@@ -231,34 +231,34 @@ static bool firing_is_valid(const void *record)
 }
 
 static const struct field firing_fields[] = {
-    {"planned_s", .value = MEMBER(firing_image, planned_s)},
+    {"planned_s", .value = AT(firing_image, planned_s)},
     {"first_s", .is_custom = true},
     {"count", .is_custom = true},
-    {"window_end_ms", .value = MEMBER(firing_image, window_end_ms)},
-    {"trigger", .value = MEMBER(firing_image, trigger)},
-    {"trigger_key", .value = MEMBER(firing_image, trigger_key)},
-    {"state", .value = MEMBER(firing_image, state), .rule = &firing_state_rule},
-    {"reason", .value = MEMBER(firing_image, reason), .rule = &firing_reason_rule},
-    {"attempts", .value = MEMBER(firing_image, attempts)},
-    {"is_ahead", .value = MEMBER(firing_image, is_ahead)},
-    {"is_unplanned", .value = MEMBER(firing_image, is_unplanned)},
-    {"is_claimed", .value = MEMBER(firing_image, is_claimed)},
-    {"exit_code", .value = MEMBER(firing_image, exit_code), .flag = MEMBER(firing_image, has_exit_code)},
-    {"token", .value = MEMBER(firing_image, token)},
-    {"holder", .value = MEMBER(firing_image, holder), .rule = &holder_rule},
-    {"started_wall_ms", .value = MEMBER(firing_image, started_wall_ms)},
-    {"ended_wall_ms", .value = MEMBER(firing_image, ended_wall_ms)},
-    {"was_missed", .value = MEMBER(firing_image, was_missed)},
-    {"local_s", .value = MEMBER(firing_image, local_s)},
-    {"rerun_of_s", .value = MEMBER(firing_image, rerun_of_s), .rule = &seconds_rule},
-    {"is_forced", .value = MEMBER(firing_image, is_forced)},
-    {"is_solo", .value = MEMBER(firing_image, is_solo)},
-    {"continues_s", .value = MEMBER(firing_image, continues_s), .rule = &seconds_rule},
-    {"is_given_up", .value = MEMBER(firing_image, is_given_up)},
-    {"skip_s", .value = MEMBER(firing_image, skip_s), .rule = &seconds_rule},
-    {"is_excused", .value = MEMBER(firing_image, is_excused)},
-    {"has_rebooted", .value = MEMBER(firing_image, has_rebooted)},
-    {"is_unreported", .value = MEMBER(firing_image, is_unreported)},
+    {"window_end_ms", .value = AT(firing_image, window_end_ms)},
+    {"trigger", .value = AT(firing_image, trigger)},
+    {"trigger_key", .value = AT(firing_image, trigger_key)},
+    {"state", .value = AT(firing_image, state), .rule = &firing_state_rule},
+    {"reason", .value = AT(firing_image, reason), .rule = &firing_reason_rule},
+    {"attempts", .value = AT(firing_image, attempts)},
+    {"is_ahead", .value = AT(firing_image, is_ahead)},
+    {"is_unplanned", .value = AT(firing_image, is_unplanned)},
+    {"is_claimed", .value = AT(firing_image, is_claimed)},
+    {"exit_code", .value = AT(firing_image, exit_code), .flag = AT(firing_image, has_exit_code)},
+    {"token", .value = AT(firing_image, token)},
+    {"holder", .value = AT(firing_image, holder), .rule = &holder_rule},
+    {"started_wall_ms", .value = AT(firing_image, started_wall_ms)},
+    {"ended_wall_ms", .value = AT(firing_image, ended_wall_ms)},
+    {"was_missed", .value = AT(firing_image, was_missed)},
+    {"local_s", .value = AT(firing_image, local_s)},
+    {"rerun_of_s", .value = AT(firing_image, rerun_of_s), .rule = &seconds_rule},
+    {"is_forced", .value = AT(firing_image, is_forced)},
+    {"is_solo", .value = AT(firing_image, is_solo)},
+    {"continues_s", .value = AT(firing_image, continues_s), .rule = &seconds_rule},
+    {"is_given_up", .value = AT(firing_image, is_given_up)},
+    {"skip_s", .value = AT(firing_image, skip_s), .rule = &seconds_rule},
+    {"is_excused", .value = AT(firing_image, is_excused)},
+    {"has_rebooted", .value = AT(firing_image, has_rebooted)},
+    {"is_unreported", .value = AT(firing_image, is_unreported)},
 };
 const struct layout firing_layout = {&wire__firing__descriptor, sizeof(struct firing_image),
                                      FIELDS(firing_fields),     .is_valid = firing_is_valid,

@@ -3,9 +3,9 @@
 #include "codec/layouts.h"
 #include "codec/snapshot.pb-c.h"
 
-SAME_NUMBER(MEMBERSHIP_NONE, WIRE__MEMBERSHIP__MEMBERSHIP_NONE);
-SAME_NUMBER(MEMBERSHIP_ACTIVE, WIRE__MEMBERSHIP__MEMBERSHIP_ACTIVE);
-SAME_NUMBER(MEMBERSHIP_PLACEHOLDER, WIRE__MEMBERSHIP__MEMBERSHIP_PLACEHOLDER);
+SAME_NUMBER(PARTICIPATION_NONE, WIRE__MEMBERSHIP__MEMBERSHIP_NONE);
+SAME_NUMBER(PARTICIPATION_ACTIVE, WIRE__MEMBERSHIP__MEMBERSHIP_ACTIVE);
+SAME_NUMBER(PARTICIPATION_PLACEHOLDER, WIRE__MEMBERSHIP__MEMBERSHIP_PLACEHOLDER);
 SAME_NUMBER(AGENT_UP, WIRE__AGENT_STATE__AGENT_UP);
 SAME_NUMBER(AGENT_STOPPED, WIRE__AGENT_STATE__AGENT_STOPPED);
 SAME_NUMBER(AGENT_DOWN, WIRE__AGENT_STATE__AGENT_DOWN);
@@ -13,36 +13,36 @@ SAME_NUMBER(AGENT_DOWN, WIRE__AGENT_STATE__AGENT_DOWN);
 /* ---- downtime, groups and freezes ---- */
 
 static const struct field outage_fields[] = {
-    {"at_ms", .value = MEMBER(outage, at_ms)},
-    {"lost_ms", .value = MEMBER(outage, lost_ms)},
+    {"at_ms", .value = AT(outage, at_ms)},
+    {"lost_ms", .value = AT(outage, lost_ms)},
 };
 static const struct layout outage_layout = {&wire__outage__descriptor, sizeof(struct outage), FIELDS(outage_fields)};
 
 static const struct field downtime_fields[] = {
-    {"anchor_ms", .value = MEMBER(downtime, anchor_ms), .flag = MEMBER(downtime, has_anchor)},
-    {"anchor_wall_ms", .value = MEMBER(downtime, anchor_wall_ms)},
-    {"has_new_leader", .value = MEMBER(downtime, has_new_leader)},
-    {"outages", .value = MEMBER(downtime, outages), .count = MEMBER(downtime, n_outages), .most_items = LIMIT_OUTAGES,
+    {"anchor_ms", .value = AT(downtime, anchor_ms), .flag = AT(downtime, has_anchor)},
+    {"anchor_wall_ms", .value = AT(downtime, anchor_wall_ms)},
+    {"has_new_leader", .value = AT(downtime, has_new_leader)},
+    {"outages", .value = AT(downtime, outages), .count = AT(downtime, n_outages), .most_items = LIMIT_OUTAGES,
      .layout = &outage_layout},
 };
 const struct layout downtime_layout = {&wire__downtime__descriptor, sizeof(struct downtime), FIELDS(downtime_fields)};
 
 static const struct field group_image_fields[] = {
-    {"name", .value = MEMBER(group_image, name), .rule = &name_rule},
-    {"slots", .value = MEMBER(group_image, slots)},
-    {"is_implicit", .value = MEMBER(group_image, is_implicit)},
+    {"name", .value = AT(group_image, name), .rule = &name_rule},
+    {"slots", .value = AT(group_image, slots)},
+    {"is_implicit", .value = AT(group_image, is_implicit)},
 };
 const struct layout group_image_layout = {&wire__group_image__descriptor, sizeof(struct group_image),
                                           FIELDS(group_image_fields)};
 
 static const struct field freeze_image_fields[] = {
-    {"scope", .value = MEMBER(freeze_image, scope), .rule = &scope_rule},
-    {"actor", .value = MEMBER(freeze_image, actor), .rule = &holder_rule},
-    {"reason", .value = MEMBER(freeze_image, reason), .rule = &reason_rule},
-    {"ttl_ms", .value = MEMBER(freeze_image, ttl_ms), .rule = &freeze_ttl_rule},
-    {"deadline_ms", .value = MEMBER(freeze_image, deadline_ms)},
-    {"created_wall_ms", .value = MEMBER(freeze_image, created_wall_ms)},
-    {"end_wall_ms", .value = MEMBER(freeze_image, end_wall_ms)},
+    {"scope", .value = AT(freeze_image, scope), .rule = &scope_rule},
+    {"actor", .value = AT(freeze_image, actor), .rule = &holder_rule},
+    {"reason", .value = AT(freeze_image, reason), .rule = &reason_rule},
+    {"ttl_ms", .value = AT(freeze_image, ttl_ms), .rule = &freeze_ttl_rule},
+    {"deadline_ms", .value = AT(freeze_image, deadline_ms)},
+    {"created_wall_ms", .value = AT(freeze_image, created_wall_ms)},
+    {"end_wall_ms", .value = AT(freeze_image, end_wall_ms)},
 };
 const struct layout freeze_image_layout = {&wire__freeze_image__descriptor, sizeof(struct freeze_image),
                                            FIELDS(freeze_image_fields)};
@@ -50,44 +50,44 @@ const struct layout freeze_image_layout = {&wire__freeze_image__descriptor, size
 /* ---- drains, job lists and agents ---- */
 
 static const struct field drain_terms_fields[] = {
-    {"host", .value = MEMBER(drain_image, host), .rule = &holder_rule},
-    {"actor", .value = MEMBER(drain_image, actor), .rule = &holder_rule},
-    {"reason", .value = MEMBER(drain_image, reason), .rule = &reason_rule},
-    {"ttl_ms", .value = MEMBER(drain_image, ttl_ms), .rule = &drain_ttl_rule},
+    {"host", .value = AT(drain_image, host), .rule = &holder_rule},
+    {"actor", .value = AT(drain_image, actor), .rule = &holder_rule},
+    {"reason", .value = AT(drain_image, reason), .rule = &reason_rule},
+    {"ttl_ms", .value = AT(drain_image, ttl_ms), .rule = &drain_ttl_rule},
 };
 static const struct layout drain_terms_layout = {&wire__put_drain__descriptor, sizeof(struct drain_image),
                                                  FIELDS(drain_terms_fields)};
 
 static const struct field drain_image_fields[] = {
     {"drain", .layout = &drain_terms_layout},
-    {"deadline_ms", .value = MEMBER(drain_image, deadline_ms)},
-    {"created_wall_ms", .value = MEMBER(drain_image, created_wall_ms)},
-    {"end_wall_ms", .value = MEMBER(drain_image, end_wall_ms)},
+    {"deadline_ms", .value = AT(drain_image, deadline_ms)},
+    {"created_wall_ms", .value = AT(drain_image, created_wall_ms)},
+    {"end_wall_ms", .value = AT(drain_image, end_wall_ms)},
 };
 const struct layout drain_image_layout = {&wire__drain_image__descriptor, sizeof(struct drain_image),
                                           FIELDS(drain_image_fields)};
 
 static const struct rule action_kind_rule = {.most = ACTION_KINDS - 1};
 static const struct field action_image_fields[] = {
-    {"number", .value = MEMBER(action_image, number)},
-    {"kind", .value = MEMBER(action_image, kind), .rule = &action_kind_rule},
-    {"subject", .value = MEMBER(action_image, subject), .rule = &declarer_rule},
-    {"host", .value = MEMBER(action_image, host), .rule = &holder_rule},
-    {"origin", .value = MEMBER(action_image, origin), .layout = &origin_layout},
-    {"at_ms", .value = MEMBER(action_image, at_ms)},
-    {"wall_ms", .value = MEMBER(action_image, wall_ms)},
-    {"ttl_ms", .value = MEMBER(action_image, ttl_ms), .rule = &drain_ttl_rule},
-    {"causes", .value = MEMBER(action_image, causes), .rule = &ack_causes_rule},
-    {"start_s", .value = MEMBER(action_image, start_s), .rule = &pause_start_rule},
+    {"number", .value = AT(action_image, number)},
+    {"kind", .value = AT(action_image, kind), .rule = &action_kind_rule},
+    {"subject", .value = AT(action_image, subject), .rule = &declarer_rule},
+    {"host", .value = AT(action_image, host), .rule = &holder_rule},
+    {"origin", .value = AT(action_image, origin), .layout = &origin_layout},
+    {"at_ms", .value = AT(action_image, at_ms)},
+    {"wall_ms", .value = AT(action_image, wall_ms)},
+    {"ttl_ms", .value = AT(action_image, ttl_ms), .rule = &drain_ttl_rule},
+    {"causes", .value = AT(action_image, causes), .rule = &ack_causes_rule},
+    {"start_s", .value = AT(action_image, start_s), .rule = &pause_start_rule},
 };
 const struct layout action_image_layout = {&wire__action_image__descriptor, sizeof(struct action_image),
                                            FIELDS(action_image_fields)};
 
 static const struct field job_list_image_fields[] = {
-    {"jobs", .value = MEMBER(job_list_image, jobs), .rule = &job_list_rule},
-    {"lost_wall_ms", .value = MEMBER(job_list_image, lost_wall_ms)},
-    {"orphan_index", .value = MEMBER(job_list_image, orphan_index)},
-    {"definitions", .value = MEMBER(job_list_image, definitions)},
+    {"jobs", .value = AT(job_list_image, jobs), .rule = &job_list_rule},
+    {"lost_wall_ms", .value = AT(job_list_image, lost_wall_ms)},
+    {"orphan_index", .value = AT(job_list_image, orphan_index)},
+    {"definitions", .value = AT(job_list_image, definitions)},
 };
 const struct layout job_list_image_layout = {&wire__job_list_image__descriptor, sizeof(struct job_list_image),
                                              FIELDS(job_list_image_fields)};
@@ -100,18 +100,18 @@ static void agent_report_from_wire(struct wire_reader *reader, const void *messa
 }
 
 static const struct field agent_report_fields[] = {
-    {"version", .value = MEMBER(agent_image, version), .rule = &agent_version_rule},
-    {"forget_after_ms", .value = MEMBER(agent_image, forget_after_ms)},
+    {"version", .value = AT(agent_image, version), .rule = &agent_version_rule},
+    {"forget_after_ms", .value = AT(agent_image, forget_after_ms)},
     {"jobs", .is_custom = true}, /* empty: an image refers to its jobs by jobs_hash */
-    {"cannot_start", .value = MEMBER(agent_image, cannot_start), .rule = &cannot_start_rule},
+    {"cannot_start", .value = AT(agent_image, cannot_start), .rule = &cannot_start_rule},
     {"definitions", .is_custom = true}, /* likewise */
-    {"rejection", .value = MEMBER(agent_image, rejection), .rule = &message_rule},
-    {"instance", .value = MEMBER(agent_image, instance)},
-    {"rejection_kind", .value = MEMBER(agent_image, rejection_kind)},
-    {"clock_error_ms", .value = MEMBER(agent_image, clock_error_ms)},
-    {"boot_id", .value = MEMBER(agent_image, boot_id), .rule = &holder_rule},
-    {"warnings", .value = MEMBER(agent_image, warnings), .rule = &cannot_start_rule},
-    {"rejection_prefixes", .value = MEMBER(agent_image, rejection_prefixes)},
+    {"rejection", .value = AT(agent_image, rejection), .rule = &message_rule},
+    {"instance", .value = AT(agent_image, instance)},
+    {"rejection_kind", .value = AT(agent_image, rejection_kind)},
+    {"clock_error_ms", .value = AT(agent_image, clock_error_ms)},
+    {"boot_id", .value = AT(agent_image, boot_id), .rule = &holder_rule},
+    {"warnings", .value = AT(agent_image, warnings), .rule = &cannot_start_rule},
+    {"rejection_prefixes", .value = AT(agent_image, rejection_prefixes)},
 };
 static const struct layout agent_report_layout = {&wire__agent_report__descriptor, sizeof(struct agent_image),
                                                   FIELDS(agent_report_fields), .from_wire = agent_report_from_wire};
@@ -123,45 +123,45 @@ static bool agent_image_is_valid(const void *image)
 }
 
 static const struct field agent_image_fields[] = {
-    {"host", .value = MEMBER(agent_image, host), .rule = &holder_rule},
-    {"name", .value = MEMBER(agent_image, name), .rule = &name_rule},
+    {"host", .value = AT(agent_image, host), .rule = &holder_rule},
+    {"name", .value = AT(agent_image, name), .rule = &name_rule},
     {"report", .layout = &agent_report_layout},
-    {"jobs_hash", .value = MEMBER(agent_image, jobs_hash)},
-    {"state", .value = MEMBER(agent_image, state)},
-    {"up_index", .value = MEMBER(agent_image, up_index)},
-    {"since_wall_ms", .value = MEMBER(agent_image, since_wall_ms)},
-    {"seen_wall_ms", .value = MEMBER(agent_image, seen_wall_ms)},
-    {"last_down_wall_ms", .value = MEMBER(agent_image, last_down_wall_ms)},
-    {"rejected_wall_ms", .value = MEMBER(agent_image, rejected_wall_ms)},
-    {"cloned_wall_ms", .value = MEMBER(agent_image, cloned_wall_ms)},
-    {"clone_seen_wall_ms", .value = MEMBER(agent_image, clone_seen_wall_ms)},
+    {"jobs_hash", .value = AT(agent_image, jobs_hash)},
+    {"state", .value = AT(agent_image, state)},
+    {"up_index", .value = AT(agent_image, up_index)},
+    {"since_wall_ms", .value = AT(agent_image, since_wall_ms)},
+    {"seen_wall_ms", .value = AT(agent_image, seen_wall_ms)},
+    {"last_down_wall_ms", .value = AT(agent_image, last_down_wall_ms)},
+    {"rejected_wall_ms", .value = AT(agent_image, rejected_wall_ms)},
+    {"cloned_wall_ms", .value = AT(agent_image, cloned_wall_ms)},
+    {"clone_seen_wall_ms", .value = AT(agent_image, clone_seen_wall_ms)},
 };
 const struct layout agent_image_layout = {&wire__agent_image__descriptor, sizeof(struct agent_image),
                                           FIELDS(agent_image_fields), .is_valid = agent_image_is_valid};
 
 static const struct field node_image_fields[] = {
-    {"name", .value = MEMBER(node_image, name), .rule = &name_rule},
-    {"boot_id", .value = MEMBER(node_image, boot_id), .rule = &holder_rule},
-    {"host", .value = MEMBER(node_image, host), .rule = &holder_rule},
+    {"name", .value = AT(node_image, name), .rule = &name_rule},
+    {"boot_id", .value = AT(node_image, boot_id), .rule = &holder_rule},
+    {"host", .value = AT(node_image, host), .rule = &holder_rule},
 };
 const struct layout node_image_layout = {&wire__node_image__descriptor, sizeof(struct node_image),
                                          FIELDS(node_image_fields)};
 
 static const struct field removal_image_fields[] = {
-    {"job", .value = MEMBER(removal_image, job), .rule = &name_rule},
-    {"host", .value = MEMBER(removal_image, host), .rule = &holder_rule},
-    {"wall_ms", .value = MEMBER(removal_image, wall_ms)},
+    {"job", .value = AT(removal_image, job), .rule = &name_rule},
+    {"host", .value = AT(removal_image, host), .rule = &holder_rule},
+    {"wall_ms", .value = AT(removal_image, wall_ms)},
 };
 const struct layout removal_image_layout = {&wire__removal_image__descriptor, sizeof(struct removal_image),
                                             FIELDS(removal_image_fields)};
 
 static const struct field planned_pause_fields[] = {
-    {"scope", .value = MEMBER(planned_pause, scope), .rule = &scope_rule},
-    {"actor", .value = MEMBER(planned_pause, actor), .rule = &holder_rule},
-    {"reason", .value = MEMBER(planned_pause, reason), .rule = &reason_rule},
-    {"start_s", .value = MEMBER(planned_pause, start_s), .rule = &pause_start_rule},
-    {"ttl_ms", .value = MEMBER(planned_pause, ttl_ms), .rule = &freeze_ttl_rule},
-    {"has_begun", .value = MEMBER(planned_pause, has_begun)},
+    {"scope", .value = AT(planned_pause, scope), .rule = &scope_rule},
+    {"actor", .value = AT(planned_pause, actor), .rule = &holder_rule},
+    {"reason", .value = AT(planned_pause, reason), .rule = &reason_rule},
+    {"start_s", .value = AT(planned_pause, start_s), .rule = &pause_start_rule},
+    {"ttl_ms", .value = AT(planned_pause, ttl_ms), .rule = &freeze_ttl_rule},
+    {"has_begun", .value = AT(planned_pause, has_begun)},
 };
 const struct layout planned_pause_layout = {&wire__planned_pause__descriptor, sizeof(struct planned_pause),
                                             FIELDS(planned_pause_fields)};
@@ -169,23 +169,23 @@ const struct layout planned_pause_layout = {&wire__planned_pause__descriptor, si
 /* ---- a schedule's grants, runs and occurrences ---- */
 
 static const struct field grant_image_fields[] = {
-    {"token", .value = MEMBER(grant_image, token)},
-    {"granted_ms", .value = MEMBER(grant_image, granted_ms)},
-    {"deadline_ms", .value = MEMBER(grant_image, deadline_ms)},
-    {"ttl_ms", .value = MEMBER(grant_image, ttl_ms)},
-    {"granted_ttl_ms", .value = MEMBER(grant_image, granted_ttl_ms)},
-    {"estimate_ms", .value = MEMBER(grant_image, estimate_ms)},
-    {"margin_ms", .value = MEMBER(grant_image, margin_ms)},
-    {"max_ttl_ms", .value = MEMBER(grant_image, max_ttl_ms)},
-    {"metadata", .value = MEMBER(grant_image, metadata), .rule = &metadata_rule},
-    {"is_revoking", .value = MEMBER(grant_image, is_revoking)},
-    {"group", .value = MEMBER(grant_image, group), .rule = &name_rule},
-    {"phase", .value = MEMBER(grant_image, phase), .rule = &phase_rule},
-    {"phase_wall_ms", .value = MEMBER(grant_image, phase_wall_ms)},
-    {"has_reboot", .value = MEMBER(grant_image, has_reboot)},
-    {"reboot_sequence", .value = MEMBER(grant_image, reboot.sequence)},
-    {"reboot_next_token", .value = MEMBER(grant_image, reboot.next_token)},
-    {"reboot_obstacle", .value = MEMBER(grant_image, reboot.obstacle), .layout = &reboot_obstacle_layout},
+    {"token", .value = AT(grant_image, token)},
+    {"granted_ms", .value = AT(grant_image, granted_ms)},
+    {"deadline_ms", .value = AT(grant_image, deadline_ms)},
+    {"ttl_ms", .value = AT(grant_image, ttl_ms)},
+    {"granted_ttl_ms", .value = AT(grant_image, granted_ttl_ms)},
+    {"estimate_ms", .value = AT(grant_image, estimate_ms)},
+    {"margin_ms", .value = AT(grant_image, margin_ms)},
+    {"max_ttl_ms", .value = AT(grant_image, max_ttl_ms)},
+    {"metadata", .value = AT(grant_image, metadata), .rule = &metadata_rule},
+    {"is_revoking", .value = AT(grant_image, is_revoking)},
+    {"group", .value = AT(grant_image, group), .rule = &name_rule},
+    {"phase", .value = AT(grant_image, phase), .rule = &phase_rule},
+    {"phase_wall_ms", .value = AT(grant_image, phase_wall_ms)},
+    {"has_reboot", .value = AT(grant_image, has_reboot)},
+    {"reboot_sequence", .value = AT(grant_image, reboot.sequence)},
+    {"reboot_next_token", .value = AT(grant_image, reboot.next_token)},
+    {"reboot_obstacle", .value = AT(grant_image, reboot.obstacle), .layout = &reboot_obstacle_layout},
 };
 static const struct layout grant_image_layout = {&wire__grant_image__descriptor, sizeof(struct grant_image),
                                                  FIELDS(grant_image_fields)};
@@ -207,47 +207,47 @@ static void run_image_from_wire(struct wire_reader *reader, const void *message,
 }
 
 static const struct field run_image_fields[] = {
-    {"token", .value = MEMBER(run_image, token)},
-    {"granted_ms", .value = MEMBER(run_image, granted_ms)},
-    {"ended_ms", .value = MEMBER(run_image, ended_ms)},
-    {"acquired_wall_ms", .value = MEMBER(run_image, acquired_wall_ms)},
-    {"ended_wall_ms", .value = MEMBER(run_image, ended_wall_ms)},
-    {"holder", .value = MEMBER(run_image, holder), .rule = &holder_rule},
-    {"occurrence", .value = MEMBER(run_image, occurrence), .rule = &occurrence_rule},
-    {"idempotency_key", .value = MEMBER(run_image, idempotency_key), .rule = &occurrence_rule},
-    {"actor", .value = MEMBER(run_image, actor), .rule = &holder_rule},
-    {"reason", .value = MEMBER(run_image, reason), .rule = &message_rule},
-    {"fingerprint", .value = MEMBER(run_image, fingerprint.bytes), .is_fixed = true},
-    {"outcome", .value = MEMBER(run_image, outcome), .rule = &run_outcome_rule},
+    {"token", .value = AT(run_image, token)},
+    {"granted_ms", .value = AT(run_image, granted_ms)},
+    {"ended_ms", .value = AT(run_image, ended_ms)},
+    {"acquired_wall_ms", .value = AT(run_image, acquired_wall_ms)},
+    {"ended_wall_ms", .value = AT(run_image, ended_wall_ms)},
+    {"holder", .value = AT(run_image, holder), .rule = &holder_rule},
+    {"occurrence", .value = AT(run_image, occurrence), .rule = &occurrence_rule},
+    {"idempotency_key", .value = AT(run_image, idempotency_key), .rule = &occurrence_rule},
+    {"actor", .value = AT(run_image, actor), .rule = &holder_rule},
+    {"reason", .value = AT(run_image, reason), .rule = &message_rule},
+    {"fingerprint", .value = AT(run_image, fingerprint.bytes), .is_fixed = true},
+    {"outcome", .value = AT(run_image, outcome), .rule = &run_outcome_rule},
     {"late_outcome", .is_custom = true},
-    {"attempt", .value = MEMBER(run_image, attempt)},
-    {"is_released", .value = MEMBER(run_image, is_released)},
-    {"is_unconfirmed", .value = MEMBER(run_image, is_unconfirmed)},
-    {"is_named", .value = MEMBER(run_image, is_named)},
-    {"report", .value = MEMBER(run_image, report), .layout = &report_layout},
-    {"may_overlap", .value = MEMBER(run_image, may_overlap)},
-    {"lets_expire", .value = MEMBER(run_image, lets_expire)},
-    {"takes_triggers", .value = MEMBER(run_image, takes_triggers)},
+    {"attempt", .value = AT(run_image, attempt)},
+    {"is_released", .value = AT(run_image, is_released)},
+    {"is_unconfirmed", .value = AT(run_image, is_unconfirmed)},
+    {"is_named", .value = AT(run_image, is_named)},
+    {"report", .value = AT(run_image, report), .layout = &report_layout},
+    {"may_overlap", .value = AT(run_image, may_overlap)},
+    {"lets_expire", .value = AT(run_image, lets_expire)},
+    {"takes_triggers", .value = AT(run_image, takes_triggers)},
 };
 static const struct layout run_image_layout = {&wire__run_image__descriptor, sizeof(struct run_image),
                                                FIELDS(run_image_fields), .to_wire = run_image_to_wire,
                                                .from_wire = run_image_from_wire};
 
 static const struct field instant_fields[] = {
-    {"seconds", .value = MEMBER(occurrence_image, instant_s)},
-    {"nanoseconds", .value = MEMBER(occurrence_image, instant_ns)},
+    {"seconds", .value = AT(occurrence_image, instant_s)},
+    {"nanoseconds", .value = AT(occurrence_image, instant_ns)},
 };
 static const struct layout instant_layout = {&wire__instant__descriptor, sizeof(struct occurrence_image),
                                              FIELDS(instant_fields)};
 
 static const struct field occurrence_image_fields[] = {
-    {"name", .value = MEMBER(occurrence_image, name), .rule = &occurrence_rule},
-    {"instant", .flag = MEMBER(occurrence_image, is_instant), .layout = &instant_layout},
-    {"attempts", .value = MEMBER(occurrence_image, attempts)},
-    {"succeeded", .value = MEMBER(occurrence_image, succeeded)},
-    {"run_token", .value = MEMBER(occurrence_image, run_token)},
-    {"order", .value = MEMBER(occurrence_image, order)},
-    {"is_stopped", .value = MEMBER(occurrence_image, is_stopped)},
+    {"name", .value = AT(occurrence_image, name), .rule = &occurrence_rule},
+    {"instant", .flag = AT(occurrence_image, is_instant), .layout = &instant_layout},
+    {"attempts", .value = AT(occurrence_image, attempts)},
+    {"succeeded", .value = AT(occurrence_image, succeeded)},
+    {"run_token", .value = AT(occurrence_image, run_token)},
+    {"order", .value = AT(occurrence_image, order)},
+    {"is_stopped", .value = AT(occurrence_image, is_stopped)},
 };
 static const struct layout occurrence_image_layout = {&wire__occurrence_image__descriptor,
                                                       sizeof(struct occurrence_image), FIELDS(occurrence_image_fields)};
@@ -255,12 +255,12 @@ static const struct layout occurrence_image_layout = {&wire__occurrence_image__d
 /* ---- its timetable ---- */
 
 static const struct field declarer_image_fields[] = {
-    {"name", .value = MEMBER(declarer_image, name), .rule = &declarer_rule},
-    {"hash", .value = MEMBER(declarer_image, hash)},
-    {"seen_wall_ms", .value = MEMBER(declarer_image, seen_wall_ms)},
-    {"is_agent", .value = MEMBER(declarer_image, is_agent)},
-    {"is_superseded", .value = MEMBER(declarer_image, is_superseded)},
-    {"constraints_hash", .value = MEMBER(declarer_image, constraints_hash)},
+    {"name", .value = AT(declarer_image, name), .rule = &declarer_rule},
+    {"hash", .value = AT(declarer_image, hash)},
+    {"seen_wall_ms", .value = AT(declarer_image, seen_wall_ms)},
+    {"is_agent", .value = AT(declarer_image, is_agent)},
+    {"is_superseded", .value = AT(declarer_image, is_superseded)},
+    {"constraints_hash", .value = AT(declarer_image, constraints_hash)},
 };
 static const struct layout declarer_image_layout = {&wire__declarer_image__descriptor, sizeof(struct declarer_image),
                                                     FIELDS(declarer_image_fields)};
@@ -272,27 +272,27 @@ static bool timetable_image_is_valid(const void *record)
 }
 
 static const struct field timetable_image_fields[] = {
-    {"definition", .value = MEMBER(timetable_image, definition), .layout = &definition_layout},
-    {"next_s", .value = MEMBER(timetable_image, next_s), .rule = &seconds_rule},
-    {"changed_ms", .value = MEMBER(timetable_image, changed_ms), .flag = MEMBER(timetable_image, has_changed)},
-    {"changed_wall_ms", .value = MEMBER(timetable_image, changed_wall_ms)},
-    {"last_closed_s", .value = MEMBER(timetable_image, last_closed_s)},
-    {"idle_since_s", .value = MEMBER(timetable_image, idle_since_s)},
-    {"unplanned_occurrence", .value = MEMBER(timetable_image, unplanned_occurrence), .rule = &occurrence_rule},
-    {"unplanned_holder", .value = MEMBER(timetable_image, unplanned_holder), .rule = &holder_rule},
-    {"declarers", .value = MEMBER(timetable_image, declarers), .is_pointer = true,
-     .count = MEMBER(timetable_image, n_declarers), .most_items = LIMIT_DECLARERS, .layout = &declarer_image_layout},
-    {"unlisted", .value = MEMBER(timetable_image, unlisted)},
-    {"hostless_wall_ms", .value = MEMBER(timetable_image, hostless_wall_ms)},
-    {"info", .value = MEMBER(timetable_image, info), .layout = &job_info_layout},
-    {"note_message", .value = MEMBER(timetable_image, note.message), .rule = &message_rule},
-    {"note_planned_s", .value = MEMBER(timetable_image, note.planned_s)},
-    {"note_trigger", .value = MEMBER(timetable_image, note.trigger)},
-    {"note_reason", .value = MEMBER(timetable_image, note.reason), .rule = &firing_reason_rule},
-    {"expected_wall_ms", .value = MEMBER(timetable_image, expected_wall_ms)},
-    {"note_halting_host", .value = MEMBER(timetable_image, note.cause.halting_host), .rule = &declarer_rule},
-    {"note_has_stage_failed", .value = MEMBER(timetable_image, note.cause.has_stage_failed)},
-    {"note_wall_ms", .value = MEMBER(timetable_image, note.wall_ms)},
+    {"definition", .value = AT(timetable_image, definition), .layout = &definition_layout},
+    {"next_s", .value = AT(timetable_image, next_s), .rule = &seconds_rule},
+    {"changed_ms", .value = AT(timetable_image, changed_ms), .flag = AT(timetable_image, has_changed)},
+    {"changed_wall_ms", .value = AT(timetable_image, changed_wall_ms)},
+    {"last_closed_s", .value = AT(timetable_image, last_closed_s)},
+    {"idle_since_s", .value = AT(timetable_image, idle_since_s)},
+    {"unplanned_occurrence", .value = AT(timetable_image, unplanned_occurrence), .rule = &occurrence_rule},
+    {"unplanned_holder", .value = AT(timetable_image, unplanned_holder), .rule = &holder_rule},
+    {"declarers", .value = AT(timetable_image, declarers), .is_pointer = true,
+     .count = AT(timetable_image, n_declarers), .most_items = LIMIT_DECLARERS, .layout = &declarer_image_layout},
+    {"unlisted", .value = AT(timetable_image, unlisted)},
+    {"hostless_wall_ms", .value = AT(timetable_image, hostless_wall_ms)},
+    {"info", .value = AT(timetable_image, info), .layout = &job_info_layout},
+    {"note_message", .value = AT(timetable_image, note.message), .rule = &message_rule},
+    {"note_planned_s", .value = AT(timetable_image, note.planned_s)},
+    {"note_trigger", .value = AT(timetable_image, note.trigger)},
+    {"note_reason", .value = AT(timetable_image, note.reason), .rule = &firing_reason_rule},
+    {"expected_wall_ms", .value = AT(timetable_image, expected_wall_ms)},
+    {"note_halting_host", .value = AT(timetable_image, note.cause.halting_host), .rule = &declarer_rule},
+    {"note_has_stage_failed", .value = AT(timetable_image, note.cause.has_stage_failed)},
+    {"note_wall_ms", .value = AT(timetable_image, note.wall_ms)},
 };
 static const struct layout timetable_image_layout = {&wire__timetable_image__descriptor, sizeof(struct timetable_image),
                                                      FIELDS(timetable_image_fields),
@@ -300,7 +300,7 @@ static const struct layout timetable_image_layout = {&wire__timetable_image__des
 
 /* ---- its constraints, and their state ---- */
 
-static const struct rule membership_rule = {.most = MEMBERSHIP_PLACEHOLDER};
+static const struct rule participation_rule = {.most = PARTICIPATION_PLACEHOLDER};
 
 static bool halt_is_valid(const struct halt_image *halt)
 {
@@ -323,25 +323,25 @@ static bool rolling_image_is_valid(const void *record)
 }
 
 static const struct field rolling_image_fields[] = {
-    {"constraints", .value = MEMBER(rolling_image, constraints), .layout = &constraints_layout},
-    {"membership", .value = MEMBER(rolling_image, membership), .rule = &membership_rule},
-    {"pause_end_ms", .value = MEMBER(rolling_image, pause_end_ms)},
-    {"pause_group", .value = MEMBER(rolling_image, pause_group), .rule = &name_rule},
-    {"halt_token", .value = MEMBER(rolling_image, halt.token)},
-    {"halt_holder", .value = MEMBER(rolling_image, halt.holder), .rule = &holder_rule},
-    {"halt_group", .value = MEMBER(rolling_image, halt.group), .rule = &name_rule},
-    {"halt_since_wall_ms", .value = MEMBER(rolling_image, halt.since_wall_ms)},
-    {"halt_reason", .value = MEMBER(rolling_image, halt.reason)},
-    {"report_epoch", .value = MEMBER(rolling_image, report.epoch)},
-    {"report_until_s", .value = MEMBER(rolling_image, report.until_s)},
-    {"report_stage", .value = MEMBER(rolling_image, report.stage)},
-    {"waived_token", .value = MEMBER(rolling_image, waived_token)},
-    {"joined_wall_ms", .value = MEMBER(rolling_image, joined_wall_ms)},
-    {"skipped_round_s", .value = MEMBER(rolling_image, skipped_round_s)},
-    {"reboot_from_wall_ms", .value = MEMBER(rolling_image, last_reboot.from_ms)},
-    {"reboot_to_wall_ms", .value = MEMBER(rolling_image, last_reboot.to_ms)},
-    {"rebooted_wall_ms", .value = MEMBER(rolling_image, rebooted_wall_ms)},
-    {"has_vanished", .value = MEMBER(rolling_image, has_vanished)},
+    {"constraints", .value = AT(rolling_image, constraints), .layout = &constraints_layout},
+    {"membership", .value = AT(rolling_image, participation), .rule = &participation_rule},
+    {"pause_end_ms", .value = AT(rolling_image, pause_end_ms)},
+    {"pause_group", .value = AT(rolling_image, pause_group), .rule = &name_rule},
+    {"halt_token", .value = AT(rolling_image, halt.token)},
+    {"halt_holder", .value = AT(rolling_image, halt.holder), .rule = &holder_rule},
+    {"halt_group", .value = AT(rolling_image, halt.group), .rule = &name_rule},
+    {"halt_since_wall_ms", .value = AT(rolling_image, halt.since_wall_ms)},
+    {"halt_reason", .value = AT(rolling_image, halt.reason)},
+    {"report_epoch", .value = AT(rolling_image, report.epoch)},
+    {"report_until_s", .value = AT(rolling_image, report.until_s)},
+    {"report_stage", .value = AT(rolling_image, report.stage)},
+    {"waived_token", .value = AT(rolling_image, waived_token)},
+    {"joined_wall_ms", .value = AT(rolling_image, joined_wall_ms)},
+    {"skipped_round_s", .value = AT(rolling_image, skipped_round_s)},
+    {"reboot_from_wall_ms", .value = AT(rolling_image, last_reboot.from_ms)},
+    {"reboot_to_wall_ms", .value = AT(rolling_image, last_reboot.to_ms)},
+    {"rebooted_wall_ms", .value = AT(rolling_image, rebooted_wall_ms)},
+    {"has_vanished", .value = AT(rolling_image, has_vanished)},
 };
 static const struct layout rolling_image_layout = {&wire__rolling_image__descriptor, sizeof(struct rolling_image),
                                                    FIELDS(rolling_image_fields), .is_empty = rolling_image_is_empty,
@@ -350,47 +350,47 @@ static const struct layout rolling_image_layout = {&wire__rolling_image__descrip
 /* ---- the schedule ---- */
 
 static const struct field floor_fields[] = {
-    {"seconds", .value = MEMBER(schedule_image, floor_s)},
-    {"nanoseconds", .value = MEMBER(schedule_image, floor_ns)},
+    {"seconds", .value = AT(schedule_image, floor_s)},
+    {"nanoseconds", .value = AT(schedule_image, floor_ns)},
 };
 static const struct layout floor_layout = {&wire__instant__descriptor, sizeof(struct schedule_image),
                                            FIELDS(floor_fields)};
 
 static const struct field policy_image_fields[] = {
-    {"policy", .value = MEMBER(policy_image, policy), .layout = &policy_layout},
-    {"created_ms", .value = MEMBER(policy_image, created_ms)},
+    {"policy", .value = AT(policy_image, policy), .layout = &policy_layout},
+    {"created_ms", .value = AT(policy_image, created_ms)},
 };
 static const struct layout policy_image_layout = {&wire__policy_image__descriptor, sizeof(struct policy_image),
                                                   FIELDS(policy_image_fields)};
 
 static const struct field success_fields[] = {
-    {"ended_ms", .value = MEMBER(schedule_image, last_success_ms)},
-    {"ended_wall_ms", .value = MEMBER(schedule_image, last_success_wall_ms)},
+    {"ended_ms", .value = AT(schedule_image, last_success_ms)},
+    {"ended_wall_ms", .value = AT(schedule_image, last_success_wall_ms)},
 };
 static const struct layout success_layout = {&wire__success__descriptor, sizeof(struct schedule_image),
                                              FIELDS(success_fields)};
 
 static const struct field schedule_image_fields[] = {
-    {"id", .value = MEMBER(schedule_image, id), .rule = &name_rule},
-    {"floor", .flag = MEMBER(schedule_image, has_floor), .layout = &floor_layout},
-    {"next_order", .value = MEMBER(schedule_image, next_order)},
-    {"forget_ms", .value = MEMBER(schedule_image, forget_ms)},
-    {"grants", .value = MEMBER(schedule_image, grants), .is_pointer = true, .count = MEMBER(schedule_image, n_grants),
+    {"id", .value = AT(schedule_image, id), .rule = &name_rule},
+    {"floor", .flag = AT(schedule_image, has_floor), .layout = &floor_layout},
+    {"next_order", .value = AT(schedule_image, next_order)},
+    {"forget_ms", .value = AT(schedule_image, forget_ms)},
+    {"grants", .value = AT(schedule_image, grants), .is_pointer = true, .count = AT(schedule_image, n_grants),
      .layout = &grant_image_layout},
-    {"runs", .value = MEMBER(schedule_image, runs), .is_pointer = true, .count = MEMBER(schedule_image, n_runs),
+    {"runs", .value = AT(schedule_image, runs), .is_pointer = true, .count = AT(schedule_image, n_runs),
      .layout = &run_image_layout},
-    {"occurrences", .value = MEMBER(schedule_image, occurrences), .is_pointer = true,
-     .count = MEMBER(schedule_image, n_occurrences), .layout = &occurrence_image_layout},
-    {"policy", .value = MEMBER(schedule_image, policy), .flag = MEMBER(schedule_image, has_policy),
+    {"occurrences", .value = AT(schedule_image, occurrences), .is_pointer = true,
+     .count = AT(schedule_image, n_occurrences), .layout = &occurrence_image_layout},
+    {"policy", .value = AT(schedule_image, policy), .flag = AT(schedule_image, has_policy),
      .layout = &policy_image_layout},
-    {"last_success", .flag = MEMBER(schedule_image, has_success), .layout = &success_layout},
-    {"timetable", .value = MEMBER(schedule_image, timetable), .flag = MEMBER(schedule_image, has_timetable),
+    {"last_success", .flag = AT(schedule_image, has_success), .layout = &success_layout},
+    {"timetable", .value = AT(schedule_image, timetable), .flag = AT(schedule_image, has_timetable),
      .layout = &timetable_image_layout},
-    {"firings", .value = MEMBER(schedule_image, firings), .is_pointer = true,
-     .count = MEMBER(schedule_image, n_firings), .most_items = FIRINGS_MAX, .layout = &firing_layout},
-    {"is_notifier", .value = MEMBER(schedule_image, is_notifier)},
-    {"notifier_state", .value = MEMBER(schedule_image, notifier_state), .rule = &notifier_state_rule},
-    {"rolling", .value = MEMBER(schedule_image, rolling), .layout = &rolling_image_layout},
+    {"firings", .value = AT(schedule_image, firings), .is_pointer = true, .count = AT(schedule_image, n_firings),
+     .most_items = FIRINGS_MAX, .layout = &firing_layout},
+    {"is_notifier", .value = AT(schedule_image, is_notifier)},
+    {"notifier_state", .value = AT(schedule_image, notifier_state), .rule = &notifier_state_rule},
+    {"rolling", .value = AT(schedule_image, rolling), .layout = &rolling_image_layout},
 };
 const struct layout schedule_image_layout = {&wire__schedule_image__descriptor, sizeof(struct schedule_image),
                                              FIELDS(schedule_image_fields)};

@@ -37,7 +37,7 @@ baton_room(core
         ledger/halt.c
         ledger/last_request.c
         ledger/local_time.c
-        ledger/members.c
+        ledger/participants.c
         ledger/parents.c
         ledger/precedence.c
         ledger/reboot_history.c
@@ -80,7 +80,7 @@ baton_room(core
         status/job_hosts.c
         status/late_retry.c
         status/lost.c
-        status/member_walk.c
+        status/participant_walk.c
         status/notes.c
         status/notifiers.c
         status/overdue.c

@@ -2,7 +2,7 @@
 
 #include "core/store/actions.h"
 
-static bool id_is_of_member(struct slice id, struct slice job)
+static bool id_is_of_participant(struct slice id, struct slice job)
 {
     return id.len > job.len && slice_begins(id, job) && id.base[job.len] == '@';
 }
@@ -11,8 +11,8 @@ static bool subject_concerns(struct slice subject, struct slice job)
 {
     bool is_prefix = subject.len > 0 && subject.base[subject.len - 1] == '*';
     return (is_prefix ? slice_begins(job, (struct slice){.base = subject.base, .len = subject.len - 1})
-                      : slice_equal(subject, job) || id_is_of_member(job, subject)) ||
-           id_is_of_member(subject, job);
+                      : slice_equal(subject, job) || id_is_of_participant(job, subject)) ||
+           id_is_of_participant(subject, job);
 }
 
 static bool query_selects(const struct action_query *query, const struct action_image *action)

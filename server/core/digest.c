@@ -284,7 +284,7 @@ static void add_rolling(struct buffer *bytes, const struct rolling_image *rollin
     add_number(bytes, rolling->constraints.pause_ms);
     add_number(bytes, rolling->constraints.parallel);
     add_number(bytes, rolling->constraints.halts);
-    add_number(bytes, rolling->membership);
+    add_number(bytes, rolling->participation);
     add_number(bytes, rolling->halt.token);
     add_number(bytes, (uint64_t)rolling->halt.since_wall_ms);
     add_number(bytes, rolling->halt.reason);

@@ -334,7 +334,7 @@ static bool success_is_sound(const struct schedule_image *image, const struct ta
 }
 
 /* Nobody ever locked it: all that there is is its policy, timetable, ledger, notifier or constraints. A schedule that was locked keeps its
- * last runs. Since rules 5 a stop may have marked its occurrences, and a member dated its success. */
+ * last runs. Since rules 5 a stop may have marked its occurrences, and a participant dated its success. */
 static bool is_untouched(const struct schedule_image *image, const struct table_image *numbers)
 {
     bool has_memory = image->n_occurrences > 0 || image->has_success || image->has_floor || image->next_order != 1;

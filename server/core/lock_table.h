@@ -139,14 +139,14 @@ struct probe {
     uint64_t free_slots;    /* DONE: so many grants could follow one another now, by slots and group */
     bool is_repeat;         /* DONE: of a key whose grant lives; it takes no slot */
     bool is_full;           /* LOCK_HELD: every slot is taken, so that nobody else would be granted one either */
-    bool is_own_turn_pause; /* TURN_PAUSE: it holds back only this member, and not the whole job */
+    bool is_own_turn_pause; /* TURN_PAUSE: it holds back only this participant, and not the whole job */
     /* So many grants could follow one another in the whole job, by `parallel`, group and pauses. UINT64_MAX: it is not rolling. */
     uint64_t free_job_slots;
     struct slice group; /* in force; absent: none; valid until the table's next change */
     /* Applying it would record something even if it is refused: its declaration, the reason of its firing, or a mismatch. The
      * rest of the probe is about the state without that declaration. */
     bool needs_entry;
-    /* A member's round (0: it has none), and its place in it: the lowest rank goes first. */
+    /* A participant's round (0: it has none), and its place in it: the lowest rank goes first. */
     uint64_t round;
     uint64_t rank;
     int64_t round_s; /* its planned instant, or that of its trigger */

@@ -20,7 +20,7 @@ struct report_row {
     struct round_note note;   /* its result */
 };
 
-/* Set the first four members, and zero the rest. */
+/* Set the first four fields, and zero the rest. */
 struct report_reader {
     const struct permit *permit;
     struct slice job;         /* only this one; absent: all */

@@ -30,7 +30,7 @@ static inline struct slice name_copy_get(const struct name_copy *copy) /* absent
 }
 
 /* A position among the schedules JOB@HOST, which plain JOB follows. Set `job`, and zero the rest. */
-struct member_walk {
+struct participant_walk {
     struct name_copy job;
     struct name_copy last;
     bool is_done;
@@ -91,7 +91,7 @@ struct round {
     size_t n_rebooted;
     size_t n_notable;                     /* hosts that neither have succeeded nor just wait for their turn */
     struct round_note notes[ROUND_NOTES]; /* the worst of them, worst first */
-    /* Members that joined after it began, and have no part in it. */
+    /* Participants that joined after it began, and have no part in it. */
     size_t n_late;
     struct name_copy late[ROUND_NOTES];
     bool is_whole;            /* it is no retry */
@@ -100,9 +100,9 @@ struct round {
 };
 enum firing_state round_state(const struct round *round);
 
-/* Reads rounds from the newest to the oldest. Set `walk.job` and the next six members, and zero the rest. */
+/* Reads rounds from the newest to the oldest. Set `walk.job` and the next six fields, and zero the rest. */
 struct round_reader {
-    struct member_walk walk;
+    struct participant_walk walk;
     const struct permit *permit;
     struct slice occurrence; /* only this round; absent: all */
     struct slice before;     /* otherwise only those older than this one; absent: all */

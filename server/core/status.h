@@ -9,7 +9,7 @@
 #include "core/rounds.h"
 
 #define STATUS_NO_HOST_MS 120000 /* without an available agent */
-#define STATUS_STOPPED_MS 30000  /* for the agent of a member to restart */
+#define STATUS_STOPPED_MS 30000  /* for the agent of a participant to restart */
 #define STATUS_OVERRUN_MS 60000  /* added to the multiple of the expected duration */
 #define STATUS_START_MS   30000  /* for another host to start a firing that one could not */
 #define STATUS_RETRY_MS   90000  /* for the next attempt to begin, after the retry delay */
@@ -38,8 +38,8 @@ enum job_cause_kind {
     CAUSE_NO_HOST,
     CAUSE_HOST_DOWN,
     CAUSE_OVERRUN,
-    CAUSE_HALT,        /* the last problem counts towards max_failures */
-    CAUSE_MEMBER_DOWN, /* or, with `on_error: stop`, its agent has stopped */
+    CAUSE_HALT,             /* the last problem counts towards max_failures */
+    CAUSE_PARTICIPANT_DOWN, /* or, with `on_error: stop`, its agent has stopped */
     CAUSE_LAST_PROBLEM,
     CAUSE_OVERDUE,
     CAUSE_CANNOT_START, /* a warning in the states new and ok: every available agent says so */
@@ -78,7 +78,7 @@ struct pending_run {
 /* What has become of a new run since the problem. */
 enum retry_state { RETRY_NONE, RETRY_WAITING, RETRY_RUNNING, RETRY_SKIPPED };
 
-/* What decides whether to advise a trigger. A job that is not rolling has only the members up to `job`. */
+/* What decides whether to advise a trigger. A job that is not rolling has only the fields up to `job`. */
 struct retry_facts {
     enum retry_state state;
     struct pending_run pending;
@@ -106,7 +106,7 @@ struct job_cause {
     int64_t certificate_expired_s; /* the service adds it, if that may have kept the hosts away */
     uint64_t token;                /* HOST_DOWN, OVERRUN: of the lock */
     bool is_revoked;               /* that lock, which stays until it is released or expires */
-    int64_t absent_wall_ms;        /* HOST_DOWN, MEMBER_DOWN: since when `holder` is; else 0 */
+    int64_t absent_wall_ms;        /* HOST_DOWN, PARTICIPANT_DOWN: since when `holder` is; else 0 */
     /* Only status_of_job fills these. */
     enum agent_state agent; /* of `holder` in a rolling job; AGENT_UP also if it has none */
     struct retry_facts retry;
@@ -132,7 +132,7 @@ struct job_firing {
     enum next_attempt next_attempt;
 };
 
-/* The member has declined because its stage command failed. */
+/* The participant has declined because its stage command failed. */
 static inline bool firing_lacks_stage(const struct firing_view *view)
 {
     return view->record.reason == FIRING_REASON_DECLINED && view->cause.has_stage_failed;
@@ -169,7 +169,7 @@ struct halt_status {
 struct job_host {
     struct slice name;
     enum agent_state state; /* of its agents that list the job */
-    bool has_agent;         /* a member may have none, and then no state */
+    bool has_agent;         /* a participant may have none, and then no state */
     bool is_drained;
     bool is_rebooting;
     struct slice cannot_start; /* the message; absent: it can */
@@ -240,7 +240,7 @@ struct job_status {
     const struct round *whole_round; /* the same among those for all hosts, with its retries counted */
     const struct round *problem_round;
     struct freeze_view freeze;   /* while it is paused, or overdue in a pause; else its scope is absent */
-    bool is_member;              /* its id is JOB@HOST */
+    bool is_participant;         /* its id is JOB@HOST */
     bool is_caused_by_plain;     /* it is rolling, but has its state from a host that uses plain JOB */
     bool has_agent;              /* which would run a trigger */
     bool is_scripted;            /* it has no agent, and a trigger waits until somebody runs its script */
@@ -257,7 +257,7 @@ struct job_status {
     struct job_holder holders[LIMIT_SLOTS];
 };
 
-/* The parts of a rolling job are its members, and plain JOB while a host uses that. The job has the worst state among the parts of
+/* The parts of a rolling job are its participants, and plain JOB while a host uses that. The job has the worst state among the parts of
  * the highest precedence, so hosts that are paused or left out decide only if there are no others. */
 enum precedence { PRECEDENCE_DRAINED, PRECEDENCE_SKIPPED, PRECEDENCE_PAUSED, PRECEDENCE_COUNTED };
 
@@ -296,9 +296,9 @@ struct part_problem {
     uint8_t occurrence[LIMIT_OCCURRENCE_BYTES];
 };
 
-/* Reads one job, in steps if it is rolling. Its members are private, and its slices point into itself. */
+/* Reads one job, in steps if it is rolling. Its fields are private, and its slices point into itself. */
 struct job_summary {
-    struct member_walk walk;
+    struct participant_walk walk;
     const struct permit *permit; /* a halt by a job outside of it shows no names */
     bool is_rolling;
     bool wants_causes; /* the job has an acknowledgement, or gets one */
@@ -316,12 +316,12 @@ struct job_summary {
     struct part_problem newest_problem;
     struct job_history history;
     struct round problem_round;
-    /* The member whose definition is shown. */
+    /* The participant whose definition is shown. */
     struct name_copy typical;
     uint64_t typical_hash;
     size_t n_votes;
     uint32_t typical_definition;
-    struct name_copy typical_group; /* of the members with that definition */
+    struct name_copy typical_group; /* of the participants with that definition */
     size_t n_definition_votes;
     struct overdue_hosts overdue;
     struct overdue_hosts overdue_skipping;
@@ -433,7 +433,7 @@ struct status_filter {
     bool wants_notes;
 };
 
-/* A walk in the order of ids. The table may change between its steps, or be another one. Set the first five members, and zero
+/* A walk in the order of ids. The table may change between its steps, or be another one. Set the first five fields, and zero
  * the rest. */
 struct status_scan {
     const struct permit *permit; /* these four choose the jobs that are counted */
@@ -449,11 +449,11 @@ struct status_scan {
     struct name_copy last;
     /* The rolling job that is being counted, unless its id is empty. */
     struct {
-        struct member_walk walk;
+        struct participant_walk walk;
         struct part_tally tally;
         bool has_later_problem;
         bool may_have_notes;
-        uint32_t fingerprint; /* of the first member */
+        uint32_t fingerprint; /* of the first participant */
     } rolling;
 };
 

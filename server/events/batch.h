@@ -20,7 +20,7 @@ struct event_topic {
     bool is_of_schedule; /* or of a freeze, whose scope may be one */
     uint32_t type;       /* its API_EVENT_BIT; 0: no filter applies to it */
     bool is_of_cluster;  /* for those only who may see everything */
-    size_t job_len;      /* of JOB, if the name is a member's JOB@HOST; else 0 */
+    size_t job_len;      /* of JOB, if the name is a participant's JOB@HOST; else 0 */
 };
 struct event_topic event_topic(const struct event *event); /* its name is the event's */
 
@@ -28,7 +28,7 @@ struct event_topic event_topic(const struct event *event); /* its name is the ev
 struct event_filter {
     uint32_t types;              /* a set of API_EVENT_BIT */
     const struct permit *permit; /* only what it covers; kept by the reader's owner */
-    struct slice schedule;       /* this one's and its members' only; absent: any */
+    struct slice schedule;       /* this one's and its participants' only; absent: any */
     struct slice prefix;         /* of names; absent: any */
     uint8_t schedule_bytes[LIMIT_NAME_BYTES];
     uint8_t prefix_bytes[LIMIT_NAME_BYTES];

@@ -54,7 +54,7 @@ static void put_ack(struct fleet_metrics *metrics, const struct job_status *job,
 /* A series for the host that causes the job's state, and one for each further down host that the acknowledgement covers. */
 static void put_acks(struct fleet_metrics *metrics, struct lock_table *table, const struct job_status *job)
 {
-    bool is_of_holder = job->cause.kind == CAUSE_HOST_DOWN || job->cause.kind == CAUSE_MEMBER_DOWN;
+    bool is_of_holder = job->cause.kind == CAUSE_HOST_DOWN || job->cause.kind == CAUSE_PARTICIPANT_DOWN;
     const struct slice root = is_of_holder ? job->cause.holder : job->absent_host.name;
     const struct slice first = slice_is_present(root) ? root : slice_of("");
     put_ack(metrics, job, first);

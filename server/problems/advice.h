@@ -33,7 +33,7 @@ enum advice_verb {
 const char *advice_verb_name(enum advice_verb verb);               /* "trigger", "host rm", … */
 bool advice_verb_parse(struct slice name, enum advice_verb *verb); /* false: it is unknown */
 
-/* Unused members are absent or 0. */
+/* Unused fields are absent or 0. */
 struct advised_action {
     enum advice_verb verb;
     /* What it acts on. With both a job and a host, that host's part of a rolling job. */

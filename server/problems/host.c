@@ -115,9 +115,9 @@ static size_t read_job_messages(const struct host_facts *host, struct slice line
     size_t n = 0;
     for (struct slice id, text; job_messages_next(&lines, &id, &text);) {
         const struct slice job = {.base = id.base, .len = id.len > host->name.len ? id.len - host->name.len - 1 : 0};
-        bool is_member = slice_equal(member_host(id, job), host->name);
+        bool is_participant = slice_equal(participant_host(id, job), host->name);
         if (host->shows_job(host->scope, id)) {
-            messages[n++] = (struct job_message){is_member ? job : id, text};
+            messages[n++] = (struct job_message){is_participant ? job : id, text};
         }
     }
     return n;

@@ -14,7 +14,8 @@ static void problem_find_root(struct problem *problem, const struct job_status *
     const struct job_cause *cause = &job->cause;
     if (cause->kind == CAUSE_NO_HOST) {
         problem_set_root(problem, PROBLEM_OF_HOST, job->absent_host.name);
-    } else if (cause->kind == CAUSE_HOST_DOWN || (cause->kind == CAUSE_MEMBER_DOWN && cause->agent == AGENT_DOWN)) {
+    } else if (cause->kind == CAUSE_HOST_DOWN ||
+               (cause->kind == CAUSE_PARTICIPANT_DOWN && cause->agent == AGENT_DOWN)) {
         problem_set_root(problem, PROBLEM_OF_HOST, cause->holder);
     } else if (job_missed_for(job, FIRING_REASON_HALTED)) {
         problem_set_root(problem, PROBLEM_OF_JOB, job->halt.job);

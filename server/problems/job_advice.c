@@ -9,9 +9,9 @@
 
 /* ---- actions ---- */
 
-static bool job_has_members(const struct job_status *job)
+static bool job_has_participants(const struct job_status *job)
 {
-    return slice_is_present(job->constraints.job) && !job->is_member;
+    return slice_is_present(job->constraints.job) && !job->is_participant;
 }
 
 static struct advised_action action_on_job(enum advice_verb verb, const struct job_status *job)
@@ -23,7 +23,7 @@ static struct advised_action action_on_job(enum advice_verb verb, const struct j
 static struct advised_action action_on_culprit(enum advice_verb verb, const struct job_status *job)
 {
     struct advised_action action = action_on_job(verb, job);
-    if (job_has_members(job) && !job->is_caused_by_plain) {
+    if (job_has_participants(job) && !job->is_caused_by_plain) {
         action.host = job->cause.holder;
     }
     return action;
@@ -112,7 +112,7 @@ static bool round_is_unfinished(const struct job_status *job)
     const size_t *counts = job->round->counts;
     /* Its host may have succeeded in the round, and is then not among the remaining. */
     bool is_of_one_host = job->cause.kind == CAUSE_LAST_PROBLEM && job->history.problem.view.record.is_solo;
-    return job_has_members(job) && !is_of_one_host &&
+    return job_has_participants(job) && !is_of_one_host &&
            (counts[ROUND_FAILED] > 1 || counts[ROUND_MISSED] > 0 || problem_is_missed_turn(job));
 }
 
@@ -212,7 +212,7 @@ static struct advised_action waiver_of(struct slice job_id, const struct retry_f
  * A job that no host has any more cannot do harm. */
 static bool waiver_is_safe(const struct job_status *job, const struct retry_facts *failed, enum firing_reason reason)
 {
-    bool has_no_hosts = !job->has_timetable && !job->is_member && slice_equal(failed->job, job->id);
+    bool has_no_hosts = !job->has_timetable && !job->is_participant && slice_equal(failed->job, job->id);
     return has_no_hosts || (reason == FIRING_REASON_EXIT_CODE && !failed->has_stage);
 }
 
@@ -594,7 +594,7 @@ static bool failed_host_cannot_retry(const struct job_status *job)
 static void advise_waiver_of_failure(struct advice *advice, const struct job_status *job)
 {
     const struct retry_facts *failed = &job->cause.retry;
-    const struct advised_action waiver = waiver_of(job->is_member ? job->constraints.job : job->id, failed);
+    const struct advised_action waiver = waiver_of(job->is_participant ? job->constraints.job : job->id, failed);
     if (waiver_is_safe(job, failed, job->history.problem.view.record.reason)) {
         advice_add(advice, waiver);
     } else {

@@ -38,7 +38,7 @@ static const char *const reason_phrases[FIRING_REASONS] = {
 };
 
 /* Where a host of a rolling job needs other words. */
-static const char *const member_phrases[FIRING_REASONS] = {
+static const char *const participant_phrases[FIRING_REASONS] = {
     [FIRING_REASON_NOBODY_ASKED] = "was missed because that host did not ask for it",
     [FIRING_REASON_GROUP_FULL] = "was missed because the window closed before its turn",
     [FIRING_REASON_HOSTS_BUSY] = "was missed because that host was at its limit of jobs",
@@ -93,7 +93,7 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
                          : record->state == FIRING_OPEN ? "cannot start because its stage command fails"
                                                         : "was missed because its stage command failed";
     if (slice_is_present(job->constraints.job) && !firing_reason_is_failure(record->reason)) {
-        phrase = member_phrases[record->reason] != NULL ? member_phrases[record->reason] : phrase;
+        phrase = participant_phrases[record->reason] != NULL ? participant_phrases[record->reason] : phrase;
         buffer_printf(text, "%s on %.*s %s", subject, SLICE_PRINT(record->holder), phrase);
     } else if (slice_is_present(record->holder) && record->reason != FIRING_REASON_NONE) {
         buffer_printf(text, "%s %s on %.*s", subject, phrase, SLICE_PRINT(record->holder));
@@ -154,7 +154,7 @@ static const char *describe_cause(const struct job_status *job, struct buffer *t
     case CAUSE_HOST_DOWN:
         buffer_printf(text, "It holds its lock on %.*s, whose agent is down.", SLICE_PRINT(cause->holder));
         return "host_down";
-    case CAUSE_MEMBER_DOWN:
+    case CAUSE_PARTICIPANT_DOWN:
         buffer_printf(text, "Its agent on %.*s %s%s.", SLICE_PRINT(cause->holder),
                       cause->agent == AGENT_STOPPED ? "has stopped" : "is down",
                       job->constraints.halts && job->is_halted ? ", so the other hosts are halted" : "");

@@ -243,7 +243,7 @@ static bool request_reboots_foreign_host(const struct request *request, const st
     }
     const struct slice id = command->renew.schedule_id;
     for (size_t len = 1; len < id.len; len++) {
-        const struct slice host = member_host(id, (struct slice){.base = id.base, .len = len});
+        const struct slice host = participant_host(id, (struct slice){.base = id.base, .len = len});
         if (slice_is_present(host) && host_is_foreign(replica_table(replica), permit, host)) {
             return true;
         }

@@ -8,7 +8,7 @@
 
 struct service;
 
-/* The table may change between two steps. Set the first six members, and zero the rest. */
+/* The table may change between two steps. Set the first six fields, and zero the rest. */
 struct problem_search {
     struct service *service;
     struct problem_list *list;

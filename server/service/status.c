@@ -13,7 +13,7 @@
 #include "service/routes.h"
 #include "service/service_private.h"
 
-/* Each round takes a walk over all members, also if only one of them had a part in it. */
+/* Each round takes a walk over all participants, also if only one of them had a part in it. */
 #define ROUNDS_READS_MAX (4 * (size_t)LIMIT_JOB_HOSTS)
 
 /* The response that is being made, for the first request of the queue. */
@@ -137,10 +137,10 @@ static void prepare_ack(struct request *request, const struct job_summary *summa
         api_render_problem(API_NOT_FOUND, NULL, "There is no job with this id. GET /status lists the jobs.", answer);
         return;
     }
-    if ((JOB_STATE_BIT(job.state) & JOB_STATES_PROBLEM) == 0 || job.is_member) {
+    if ((JOB_STATE_BIT(job.state) & JOB_STATES_PROBLEM) == 0 || job.is_participant) {
         api_render_problem(API_NOT_FOUND, NULL,
-                           job.is_member ? "This is one host of a rolling job. Acknowledge the job itself."
-                                         : "The job has no problem to acknowledge.",
+                           job.is_participant ? "This is one host of a rolling job. Acknowledge the job itself."
+                                              : "The job has no problem to acknowledge.",
                            answer);
         return;
     }

@@ -37,7 +37,8 @@ void audit_follow_rolling(struct audit *audit, const struct contract_command *co
     counts->blocked_by_stage += outcome->code == OUTCOME_EARLIER_STAGE;
     counts->blocked_by_stage_report += outcome->code == OUTCOME_STAGE_REPORT_DUE;
     counts->blocked_by_order += outcome->code == OUTCOME_OUT_OF_ORDER;
-    counts->blocked_by_reboot += outcome->code == OUTCOME_MEMBER_REBOOTING || outcome->code == OUTCOME_HOST_REBOOTING;
+    counts->blocked_by_reboot +=
+        outcome->code == OUTCOME_PARTICIPANT_REBOOTING || outcome->code == OUTCOME_HOST_REBOOTING;
     counts->reboots += command->kind == CONTRACT_RENEW && outcome->has_grant && outcome->grant.phase == PHASE_REBOOTING;
 }
 

@@ -202,7 +202,8 @@ static void runner_answered(struct client *client, enum operation_status status,
         wake_in(runner, rng_between(rng_of(runner), 5, 400));
     } else if (kind == CONTRACT_ACQUIRE) {
         ask_answered(runner, outcome);
-    } else if (kind == CONTRACT_RENEW && (outcome->code == OUTCOME_DONE || outcome->code == OUTCOME_MEMBER_REBOOTING)) {
+    } else if (kind == CONTRACT_RENEW &&
+               (outcome->code == OUTCOME_DONE || outcome->code == OUTCOME_PARTICIPANT_REBOOTING)) {
         run_job(runner);
     } else {
         plan(runner, NULL, rng_below(rng_of(runner), 2000));

@@ -37,7 +37,7 @@ static void close_file(FILE *file)
 enum match { MATCH_NO, MATCH_PERHAPS, MATCH_YES };
 
 /* A group's name may be in parentheses. Too many groups count as a membership. */
-static bool is_member(const char *user, const char *word)
+static bool is_in_group(const char *user, const char *word)
 {
     char name[LINE_BYTES];
     word += word[0] == '(';
@@ -69,7 +69,7 @@ static enum match match_list(char *list, const char *user)
         if (strcasecmp(word, "ALL") == 0 ||
             (user != NULL ? strcmp(word, user) == 0 : strcasecmp(word, "LOCAL") == 0 || strcmp(word, "cron") == 0)) {
             match = MATCH_YES;
-        } else if (user != NULL ? strchr(word, '@') != NULL || is_member(user, word) : strcmp(word, "crond") == 0) {
+        } else if (user != NULL ? strchr(word, '@') != NULL || is_in_group(user, word) : strcmp(word, "crond") == 0) {
             match = MAX(match, MATCH_PERHAPS);
         }
     }

@@ -34,7 +34,7 @@ static void warn_of_other_programs(struct loader *loader, const struct value *ma
     for (const struct key *key = spec_keys; key->name != NULL; key++) {
         const struct value *value = key_is_run_command(key) ? value_or_default(mapping, defaults, key->name) : NULL;
         char *const *words =
-            value != NULL && value->text == NULL ? *(char **const *)((const char *)&job->spec + key->member) : NULL;
+            value != NULL && value->text == NULL ? *(char **const *)((const char *)&job->spec + key->offset) : NULL;
         if (words != NULL) {
             program.name = words[0];
             warn_of_program(loader, value->place, key->name, &program, user);
@@ -61,7 +61,7 @@ static void warn_of_sandbox(struct loader *loader, const struct value *mapping, 
         bool is_default = value != NULL && value == value_get(defaults, key->name);
         if (value != NULL && !(is_default && loader->has_warned_of_setuid_default) &&
             warn_of_setuid(loader, value->place, key->name,
-                           *(char **const *)((const char *)&job->spec + key->member))) {
+                           *(char **const *)((const char *)&job->spec + key->offset))) {
             loader->has_warned_of_setuid_default |= is_default;
         }
     }

@@ -8,7 +8,7 @@
 #include "agent/crontab/crontab.h"
 
 /* A key that is not set adds nothing, so that a release with more keys computes the same hash. */
-static uint64_t hash_key(uint64_t hash, const struct key *key, const void *member)
+static uint64_t hash_key(uint64_t hash, const struct key *key, const void *field)
 {
     char number[32];
     const char *text = NULL;
@@ -17,25 +17,25 @@ static uint64_t hash_key(uint64_t hash, const struct key *key, const void *membe
     case KEY_TEXT:
     case KEY_ID:
     case KEY_CHOICE:
-        text = *(const char *const *)member;
+        text = *(const char *const *)field;
         break;
     case KEY_SWITCH:
-        text = *(const bool *)member ? key->words[1] : NULL;
+        text = *(const bool *)field ? key->words[1] : NULL;
         break;
     case KEY_MODE:
-        text = *(const unsigned *)member != 0 ? key->words[*(const unsigned *)member] : NULL;
+        text = *(const unsigned *)field != 0 ? key->words[*(const unsigned *)field] : NULL;
         break;
     case KEY_DURATION:
     case KEY_NUMBER:
     case KEY_HOST_COUNT:
-        (void)snprintf(number, sizeof number, "%" PRIu64, *(const uint64_t *)member);
-        text = *(const uint64_t *)member != 0 ? number : NULL;
+        (void)snprintf(number, sizeof number, "%" PRIu64, *(const uint64_t *)field);
+        text = *(const uint64_t *)field != 0 ? number : NULL;
         break;
     case KEY_WORDS:
     case KEY_COMMAND:
     case KEY_IDS:
     case KEY_EXIT_CODES:
-        words = *(char **const *)member;
+        words = *(char **const *)field;
         break;
     case KEY_CUSTOM:
         break;
@@ -59,12 +59,12 @@ static uint64_t hash_variables(const struct config_variable *variable)
 
 uint16_t config_job_hash(const struct config_job *job)
 {
-    struct spec spec = job->spec; /* a fixed stage is no member that a key names */
+    struct spec spec = job->spec; /* a fixed stage is no field that a key names */
     spec.timezone = job->timetable.every_s == 0 ? job->timetable.zone->name : NULL;
     spec.directory = job->is_directory_optional ? NULL : spec.directory;
     uint64_t hash = crontab_hash(CRONTAB_HASH_START, job->input != NULL ? job->input : "");
     for (const struct key *key = spec_keys; key->name != NULL; key++) {
-        hash = hash_key(hash, key, (const char *)&spec + key->member);
+        hash = hash_key(hash, key, (const char *)&spec + key->offset);
     }
     hash += hash_variables(job->environment);
     return (uint16_t)(hash ^ hash >> 16 ^ hash >> 32 ^ hash >> 48);

@@ -66,7 +66,7 @@ static bool read_key(struct loader *loader, const struct key *key, const struct 
     reader.label = given != NULL ? given->key : key->name;
     if (spec_read(&reader, key, given != NULL ? given->text : NULL, given != NULL ? given->words : NULL, &job->spec)) {
         return value == NULL || !key_is_run_command(key) ||
-               check_run_command(loader, value, *(char ***)((char *)&job->spec + key->member));
+               check_run_command(loader, value, *(char ***)((char *)&job->spec + key->offset));
     }
     if (reader.is_too_long) {
         (void)loader_fail(loader, mapping->place, "job \"%.60s\"%s", job->spec.id, reader.why + strlen(reader.label));

@@ -12,17 +12,17 @@
 
 enum { TEXT_BYTES_MAX = 4096, ENDPOINTS_MAX = 32 };
 
-#define AT(member_) offsetof(struct config, member_)
+#define AT(field) offsetof(struct config, field)
 
-/* A key without a member is read by name. */
+/* A key without a field is read by name. */
 static const struct key agent_keys[] = {
-    {"holder", KEY_TEXT, .member = AT(holder)},
-    {"name", KEY_TEXT, .member = AT(name)},
-    {"forget_after", KEY_DURATION, .member = AT(forget_after_ms)},
+    {"holder", KEY_TEXT, .offset = AT(holder)},
+    {"name", KEY_TEXT, .offset = AT(name)},
+    {"forget_after", KEY_DURATION, .offset = AT(forget_after_ms)},
     {"endpoints", KEY_WORDS, .file_most = ENDPOINTS_MAX},
-    {"token_file", KEY_TEXT, .member = AT(token_file)},
-    {"ca_file", KEY_TEXT, .member = AT(ca_file)},
-    {"listen", KEY_TEXT, .member = AT(listen)},
+    {"token_file", KEY_TEXT, .offset = AT(token_file)},
+    {"ca_file", KEY_TEXT, .offset = AT(ca_file)},
+    {"listen", KEY_TEXT, .offset = AT(listen)},
     {"log_level", .type = KEY_TEXT},
     {"log_format", KEY_SWITCH, AT(logs_json), .words = {"text", "json"}},
     {"watch", KEY_SWITCH, AT(is_watched), .words = {"false", "true"}},
@@ -287,7 +287,7 @@ bool keys_read_agent(struct loader *loader, const struct value *mapping)
     for (const struct value *value = mapping->first; value != NULL; value = value->next) {
         const struct key *key = key_find(agent_keys, value->key);
         struct spec_reader reader = {.label = value->key};
-        if (key != NULL && key->member != 0 && !spec_read(&reader, key, value->text, NULL, config)) {
+        if (key != NULL && key->offset != 0 && !spec_read(&reader, key, value->text, NULL, config)) {
             return loader_fail(loader, value->place, "%s", reader.why);
         }
     }

@@ -96,7 +96,7 @@ static bool visit(const struct graph *graph, struct vertex *vertex)
     return job_has_timetable(job) || inherit_timetable(graph->loader, job, first);
 }
 
-static bool check_member(const struct graph *graph, const struct config_job *job)
+static bool check_participant(const struct graph *graph, const struct config_job *job)
 {
     const struct vertex *other = job->spec.is_rolling ? vertex_find(graph, job->schedule) : NULL;
     graph->loader->involved = job->file;
@@ -131,7 +131,7 @@ bool parents_resolve(struct loader *loader)
     }
     qsort(graph.vertices, graph.count, sizeof *graph.vertices, compare_vertices);
     for (size_t i = 0; i < graph.count; i++) {
-        if (!check_member(&graph, &jobs[i]) || !visit(&graph, vertex_find(&graph, jobs[i].spec.id))) {
+        if (!check_participant(&graph, &jobs[i]) || !visit(&graph, vertex_find(&graph, jobs[i].spec.id))) {
             return false;
         }
         if (job_has_timetable(&jobs[i])) {

@@ -157,7 +157,7 @@ static enum baton_status post(struct identity *identity, struct baton_call call,
     return result->status;
 }
 
-/* A body with the agent's names and one more member. */
+/* A body with the agent's names and one more field. */
 static json_t *body_brief(const struct identity *identity, const char *key, const char *text)
 {
     return json_pack("{s:s, s:s, s:s}", "host", result_string(identity->body, "host"), "agent",
@@ -571,11 +571,11 @@ void heartbeat_configure(struct heartbeat *heartbeat, struct baton *client, json
     (void)eventfd_write(heartbeat->wake, 1);
 }
 
-void heartbeat_amend(struct heartbeat *heartbeat, json_t *members)
+void heartbeat_amend(struct heartbeat *heartbeat, json_t *fields)
 {
     (void)pthread_mutex_lock(&heartbeat->mutex);
     heartbeat->amendments = heartbeat->amendments != NULL ? heartbeat->amendments : json_object();
-    (void)json_object_update_new(heartbeat->amendments, members);
+    (void)json_object_update_new(heartbeat->amendments, fields);
     (void)pthread_mutex_unlock(&heartbeat->mutex);
     (void)eventfd_write(heartbeat->wake, 1);
 }

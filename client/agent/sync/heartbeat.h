@@ -53,8 +53,8 @@ void heartbeat_close(struct heartbeat *heartbeat);
  * over both arguments. */
 void heartbeat_configure(struct heartbeat *heartbeat, struct baton *client, json_t *body);
 
-/* Replaces these members of the body, and sends it at once if that is a change. Takes over `members`. */
-void heartbeat_amend(struct heartbeat *heartbeat, json_t *members);
+/* Replaces these fields of the body, and sends it at once if that is a change. Takes over `fields`. */
+void heartbeat_amend(struct heartbeat *heartbeat, json_t *fields);
 
 /* Sends the body of `call` as one heartbeat, on the caller's thread. Repeats it without `rejected_kind` if the service doesn't know that. */
 enum baton_status heartbeat_post(struct baton *client, struct baton_call call, json_t **response,

@@ -196,9 +196,9 @@ bool sync_configure(struct sync *sync, struct baton *client, json_t *timetables,
     return true;
 }
 
-void sync_amend_heartbeat(struct sync *sync, json_t *members)
+void sync_amend_heartbeat(struct sync *sync, json_t *fields)
 {
-    heartbeat_amend(sync->heartbeat, members);
+    heartbeat_amend(sync->heartbeat, fields);
 }
 
 void sync_reconcile(struct sync *sync, const char *schedule)

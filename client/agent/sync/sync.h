@@ -95,7 +95,7 @@ const char *sync_records(const struct sync *sync);
  * Takes over all three arguments. False: one is NULL or memory ran out, and nothing has changed. */
 bool sync_configure(struct sync *sync, struct baton *client, json_t *timetables, json_t *heartbeat);
 
-void sync_amend_heartbeat(struct sync *sync, json_t *members); /* see heartbeat_amend */
+void sync_amend_heartbeat(struct sync *sync, json_t *fields); /* see heartbeat_amend */
 
 /* For a schedule of which the service may have something else: declares it again if it is configured, and else withdraws it. */
 void sync_reconcile(struct sync *sync, const char *schedule);

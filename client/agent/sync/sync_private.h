@@ -103,7 +103,7 @@ struct sync {
 /* notices.c */
 void sync_notify(struct sync *sync, const struct sync_notice *notice);
 void sync_warn(struct sync *sync, const char *message, const char *schedule, const char *text);
-/* A notice with the members of a ledger record. False: it isn't one. */
+/* A notice with the fields of a ledger record. False: it isn't one. */
 bool sync_notice_parse(enum sync_kind kind, const char *schedule, const json_t *firing, struct sync_notice *notice);
 enum baton_status sync_get(struct sync *sync, const char *path, json_t **answer, struct baton_result *result);
 /* Visits the timetables on all pages of GET /timetables?QUERY. */
@@ -130,7 +130,8 @@ enum baton_status history_read(struct sync *sync, const char *schedule, struct b
 /* legacy_lookup.c */
 /* Sends a SYNC_LEGACY_ID for each one that is used without being in the cluster, or the reverse. Returns how many. */
 size_t legacy_look_up(struct sync *sync, struct baton_result *result);
-const json_t *legacy_find(const struct sync *sync, const char *schedule); /* of the id or of a member; NULL: none */
+const json_t *legacy_find(const struct sync *sync,
+                          const char *schedule); /* of the id or of a participant; NULL: none */
 
 /* presence.c: acts on the heartbeats' news. Returns until when declarations and the feed have to wait for the first heartbeat. */
 uint64_t presence_work(struct sync *sync);

@@ -38,7 +38,7 @@ json_t *commands_find_warnings(const struct config *config, const struct config_
     struct program program = program_of(job);
     for (const struct key *key = spec_keys; key->name != NULL; key++) {
         char *const *words =
-            key->type == KEY_COMMAND ? *(char **const *)((const char *)&job->spec + key->member) : NULL;
+            key->type == KEY_COMMAND ? *(char **const *)((const char *)&job->spec + key->offset) : NULL;
         bool is_unused = words == job->spec.reboot_command && job->spec.reboot_if == NULL;
         if (words != NULL && !is_unused) {
             program.name = words[0];

@@ -4,7 +4,7 @@
 
 #include "cli/api/request.h"
 
-/* A cursor over one list. Set the first six members, and zero the rest. */
+/* A cursor over one list. Set the first six fields, and zero the rest. */
 struct pages {
     struct request *request;
     char *path;           /* owned */

@@ -58,7 +58,7 @@ json_t *request_find(struct request *request, struct baton_call *call);
 /* The second half of request_call, for a caller that inspects the result of baton_call first. False: it was an error. */
 bool request_check(struct request *request, const struct baton_result *result, const json_t *answer);
 
-/* Adds a member to a body; nothing when it is OPTION_ABSENT. */
+/* Adds a field to a body; nothing when it is OPTION_ABSENT. */
 void request_set_number(json_t *body, const char *key, uint64_t value);
 
 /* request_call for what may be sent twice. Frees `path`. */

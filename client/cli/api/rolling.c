@@ -9,34 +9,35 @@ bool rolling_is_job(const json_t *job)
     return result_has_string(json_object_get(job, "constraints"), "hosts", "each");
 }
 
-json_t *rolling_members(struct request *request, const char *id)
+json_t *rolling_participants(struct request *request, const char *id)
 {
-    json_t *members = json_array();
+    json_t *participants = json_array();
     struct pages pages = {.request = request,
                           .path = request_path("/timetables?prefix=", id, "%40"),
                           .key = "timetables",
                           .is_optional = true};
     char shortest[BATON_NAME_MAX + 1];
-    bool may_have_members = name_member(id, "a", shortest, NULL);
-    for (json_t *timetable; may_have_members && (timetable = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
+    bool may_have_participants = name_participant(id, "a", shortest, NULL);
+    for (json_t *timetable; may_have_participants && (timetable = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
         if (result_has_string(json_object_get(timetable, "constraints"), "job", id)) {
-            json_array_append(members, timetable);
+            json_array_append(participants, timetable);
         }
     }
     pages_close(&pages);
-    return members;
+    return participants;
 }
 
-void rolling_add_former_members(struct request *request, const char *id, json_t *members)
+void rolling_add_former_participants(struct request *request, const char *id, json_t *participants)
 {
     struct round_pages pages = {.request = request, .job = id};
     while (round_pages_next(&pages) != NULL) {
     }
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        (void)json_object_del(pages.members, result_string(json_array_get(members, i), "schedule_id"));
+    for (size_t i = 0; i < json_array_size(participants); i++) {
+        (void)json_object_del(pages.participants, result_string(json_array_get(participants, i), "schedule_id"));
     }
-    for (void *at = json_object_iter(pages.members); at != NULL; at = json_object_iter_next(pages.members, at)) {
-        (void)json_array_append_new(members, json_pack("{s:s}", "schedule_id", json_object_iter_key(at)));
+    for (void *at = json_object_iter(pages.participants); at != NULL;
+         at = json_object_iter_next(pages.participants, at)) {
+        (void)json_array_append_new(participants, json_pack("{s:s}", "schedule_id", json_object_iter_key(at)));
     }
     round_pages_close(&pages);
 }

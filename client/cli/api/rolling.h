@@ -7,11 +7,11 @@
 /* `job` is an entry of GET /status, or NULL. */
 bool rolling_is_job(const json_t *job);
 
-/* The timetables of the job's members, as a new array. It is empty for any other job. An error sets request->code. */
-json_t *rolling_members(struct request *request, const char *id);
+/* The timetables of the job's participants, as a new array. It is empty for any other job. An error sets request->code. */
+json_t *rolling_participants(struct request *request, const char *id);
 
 /* Appends the other hosts that have a part in a retained round. These have only "schedule_id". */
-void rolling_add_former_members(struct request *request, const char *id, json_t *members);
+void rolling_add_former_participants(struct request *request, const char *id, json_t *participants);
 
 /* The response to GET /firings. For a rolling job, "firings" has its rounds, with their hosts only for --json.
  * NULL: the error was reported. */

@@ -12,12 +12,13 @@ static char *page_path(const struct round_pages *pages, const char *parameter, c
     return request_query(path, parameter, json_string_value(json_object_get(round, "occurrence")));
 }
 
-/* ---- nodes up to 0.6.0: the members' ledgers name the older rounds, which are read one by one ---- */
+/* ---- nodes up to 0.6.0: the participants' ledgers name the older rounds, which are read one by one ---- */
 
 static void read_ledgers(struct round_pages *pages)
 {
     pages->firings = json_object();
-    for (void *at = json_object_iter(pages->members); at != NULL; at = json_object_iter_next(pages->members, at)) {
+    for (void *at = json_object_iter(pages->participants); at != NULL;
+         at = json_object_iter_next(pages->participants, at)) {
         json_t *ledger =
             request_try(pages->request, "GET", request_path("/schedules/", json_object_iter_key(at), "/firings"));
         const json_t *firings = json_object_get(ledger, "firings");
@@ -76,12 +77,12 @@ static json_t *read_older(struct round_pages *pages)
     return page;
 }
 
-static void note_members(struct round_pages *pages, const json_t *turns)
+static void note_participants(struct round_pages *pages, const json_t *turns)
 {
     char id[BATON_NAME_MAX + 1];
     for (size_t i = 0; i < json_array_size(turns); i++) {
-        if (name_member(pages->job, result_string(json_array_get(turns, i), "host"), id, NULL)) {
-            (void)json_object_set(pages->members, id, json_true());
+        if (name_participant(pages->job, result_string(json_array_get(turns, i), "host"), id, NULL)) {
+            (void)json_object_set(pages->participants, id, json_true());
         }
     }
 }
@@ -99,9 +100,9 @@ json_t *round_pages_next(struct round_pages *pages)
     json_decref(pages->page);
     pages->page = page;
     pages->last = last;
-    pages->members = is_first ? json_object() : pages->members;
+    pages->participants = is_first ? json_object() : pages->participants;
     for (size_t i = 0; i < json_array_size(rounds); i++) {
-        note_members(pages, json_object_get(json_array_get(rounds, i), "hosts"));
+        note_participants(pages, json_object_get(json_array_get(rounds, i), "hosts"));
     }
     return rounds;
 }
@@ -109,6 +110,6 @@ json_t *round_pages_next(struct round_pages *pages)
 void round_pages_close(struct round_pages *pages)
 {
     json_decref(pages->page);
-    json_decref(pages->members);
+    json_decref(pages->participants);
     json_decref(pages->firings);
 }

@@ -64,14 +64,14 @@ static void suggest(struct baton *client, const struct collection *collection, c
 {
     json_t *known = json_object();
     names_read(client, collection, known);
-    bool is_member = strchr(typed, '@') != NULL;
-    if (collection == &collection_jobs && is_member) { /* the status lists no members of rolling jobs */
+    bool is_participant = strchr(typed, '@') != NULL;
+    if (collection == &collection_jobs && is_participant) { /* the status lists no participants of rolling jobs */
         names_read(client, &timetables, known);
     }
     struct words names = {0};
     for (void *at = json_object_iter(known); at != NULL; at = json_object_iter_next(known, at)) {
         const char *name = json_object_iter_key(at);
-        bool is_sibling = !is_member && numbers_differ(name, typed) && strstr(name, typed) == NULL;
+        bool is_sibling = !is_participant && numbers_differ(name, typed) && strstr(name, typed) == NULL;
         if (strcmp(name, typed) != 0 && !(may_be_unused && is_sibling)) {
             words_add(&names, "%s", name);
         }
@@ -151,7 +151,7 @@ bool suggest_if_unmatched(struct baton *client, const char *scope, char text[SUG
 {
     char prefix[SUGGESTION_BYTES];
     (void)snprintf(prefix, sizeof prefix, "%.*s", (int)strcspn(scope, "*"), scope);
-    /* The status lists no members of rolling jobs, which a prefix such as patch@db matches. */
+    /* The status lists no participants of rolling jobs, which a prefix such as patch@db matches. */
     if (prefix[0] == 0 || !lacks_prefix(client, &collection_jobs, prefix) ||
         !lacks_prefix(client, &timetables, prefix)) {
         return false;

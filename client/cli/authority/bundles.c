@@ -26,7 +26,7 @@ bool authority_set_receiver(struct authority *authority)
     return true;
 }
 
-static void members_copy(json_t *target, const json_t *source, const char *const *keys)
+static void fields_copy(json_t *target, const json_t *source, const char *const *keys)
 {
     for (; *keys != NULL; keys++) {
         state_set(target, *keys, json_incref(json_object_get(source, *keys)));
@@ -42,8 +42,7 @@ static json_t *bundle_create(struct authority *authority, const char *kind, cons
 {
     json_t *bundle =
         system_require(json_pack("{si ss ss s[]}", "baton_bundle", BUNDLE_FORMAT, "kind", kind, "name", name, "nodes"));
-    members_copy(bundle, authority->state,
-                 (const char *[]){"serial", "expires_s", "ca", "first_ca", "ca_serial", NULL});
+    fields_copy(bundle, authority->state, (const char *[]){"serial", "expires_s", "ca", "first_ca", "ca_serial", NULL});
     if (state_text(bundle, "first_ca") != NULL) {
         state_set(bundle, "baton_bundle", json_integer(BUNDLE_FORMAT_WITH_CHANGES));
     }
@@ -52,7 +51,7 @@ static json_t *bundle_create(struct authority *authority, const char *kind, cons
     json_object_foreach(authority->nodes, key, node)
     {
         json_t *address = json_object();
-        members_copy(address, node, (const char *[]){"name", "host", "http_port", "raft_port", NULL});
+        fields_copy(address, node, (const char *[]){"name", "host", "http_port", "raft_port", NULL});
         (void)json_array_append_new(json_object_get(bundle, "nodes"), address);
     }
     return authority_keep(authority, bundle);
@@ -71,11 +70,11 @@ static bool bundle_update(struct authority *authority, json_t *bundle, const cha
     json_t *old = authority_keep(authority, json_load_file(authority_path(authority, file), 0, NULL));
     bool needs_setup = true;
     if (old != NULL && bundle_checksum_matches(old)) {
-        members_copy(old, bundle, (const char *[]){"serial", "checksum", NULL});
+        fields_copy(old, bundle, (const char *[]){"serial", "checksum", NULL});
         if (json_equal(old, bundle)) {
             return true;
         }
-        members_copy(old, bundle, (const char *[]){"expires_s", NULL});
+        fields_copy(old, bundle, (const char *[]){"expires_s", NULL});
         needs_setup = !json_equal(old, bundle);
     }
     char *text = bundle_render(bundle);
@@ -108,10 +107,10 @@ static bool node_write(struct authority *authority, const char *name, const json
 {
     json_t *bundle = bundle_create(authority, "node", name);
     bool joins = json_is_true(json_object_get(node, "joins")) || authority_is_grown_founder(authority, node);
-    members_copy(bundle, node, (const char *[]){"valid_from_s", "expires_s", "certificate", "key", NULL});
-    members_copy(bundle, authority->state, (const char *[]){"cluster_key", NULL});
-    members_copy(bundle, json_object_get(authority->state, "receiver"),
-                 (const char *[]){"webhook", "notify_command", NULL});
+    fields_copy(bundle, node, (const char *[]){"valid_from_s", "expires_s", "certificate", "key", NULL});
+    fields_copy(bundle, authority->state, (const char *[]){"cluster_key", NULL});
+    fields_copy(bundle, json_object_get(authority->state, "receiver"),
+                (const char *[]){"webhook", "notify_command", NULL});
     state_set(bundle, "cluster",
               json_string(joins ? state_text(node, "entry") : state_text(authority->state, "founders")));
     moves_add(authority, bundle);
@@ -147,7 +146,7 @@ static bool token_write(struct authority *authority, const char *name, const jso
     }
     json_t *bundle = bundle_create(authority, kind, name);
     state_set(bundle, "token", token_secret(authority, name));
-    members_copy(bundle, token, (const char *[]){"holder", NULL});
+    fields_copy(bundle, token, (const char *[]){"holder", NULL});
     const char *holder = state_text(token, "holder");
     bool is_admin = strcmp(kind, "admin") == 0;
     const char *place = is_admin ? "your machine" : "each job host";

@@ -209,12 +209,12 @@ static void runs_print(struct request *request, const char *id, uint64_t limit, 
 {
     json_t *response = runs_read(request, id, limit);
     json_t *runs = json_object_get(response, "runs");
-    json_t *members = rolling_members(request, id);
-    if (json_array_size(members) == 0 && json_array_size(runs) == 0) { /* it may be a removed rolling job */
-        rolling_add_former_members(request, id, members);
+    json_t *participants = rolling_participants(request, id);
+    if (json_array_size(participants) == 0 && json_array_size(runs) == 0) { /* it may be a removed rolling job */
+        rolling_add_former_participants(request, id, participants);
     }
-    for (size_t i = 0; i < json_array_size(members) && request->code == 0; i++) {
-        json_t *more = runs_read(request, result_string(json_array_get(members, i), "schedule_id"), limit);
+    for (size_t i = 0; i < json_array_size(participants) && request->code == 0; i++) {
+        json_t *more = runs_read(request, result_string(json_array_get(participants, i), "schedule_id"), limit);
         runs_merge(runs, json_object_get(more, "runs"), limit);
         json_decref(more);
     }
@@ -224,7 +224,7 @@ static void runs_print(struct request *request, const char *id, uint64_t limit, 
         }
         listing_print_response(request, json_incref(response), "runs", layout);
     }
-    json_decref(members);
+    json_decref(participants);
     json_decref(response);
 }
 

@@ -29,7 +29,7 @@ struct search {
     const char *job;
     struct logs_time time; /* of --firing */
     bool follows;
-    bool is_exact; /* a schedule JOB@NAME is another job, not a member of this one */
+    bool is_exact; /* a schedule JOB@NAME is another job, not a participant of this one */
     char own_directory[PATH_MAX];
     const char *kept_in; /* the state directory with the job's newest output; NULL: none */
     /* Of the last look at the archives. */
@@ -211,7 +211,7 @@ static json_t *read_turns(struct search *search)
 
 /* Names the hosts of a rolling job's wanted firings, and returns their number. None is named if this host is among them, since it
  * then has the same job. */
-static size_t print_members(const struct search *search, const json_t *firings)
+static size_t print_participants(const struct search *search, const json_t *firings)
 {
     bool has_run_here = logs_time_select(&search->time, firings, baton_holder(search->request.client)) != NULL;
     size_t count = 0;
@@ -240,7 +240,7 @@ static void explain_absence(struct search *search, const json_t *firing, bool ha
     if (is_elsewhere(search, firing)) {
         print_location(search, firing);
     }
-    if (is_elsewhere(search, firing) || print_members(search, turns) > 0) {
+    if (is_elsewhere(search, firing) || print_participants(search, turns) > 0) {
         command_complain("a host has the output only if the job sets keep_output: N");
     } else if (has_trace || !has_answer || job_is_known(search)) {
         explain_not_kept(search);
@@ -316,7 +316,7 @@ static void list_kept(const struct search *search, const char *schedule, const j
 
 /* ---- the command ---- */
 
-/* Only a rolling job has members. If the service doesn't say what the job is, its own files go first. */
+/* Only a rolling job has participants. If the service doesn't say what the job is, its own files go first. */
 static void choose_schedules(struct search *search)
 {
     json_t *job = request_peek(search->request.client, request_path("/status/", search->job, ""));

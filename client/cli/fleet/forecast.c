@@ -19,7 +19,7 @@ struct pause {
 };
 
 struct job {
-    json_t *row; /* the members that all its firings share */
+    json_t *row; /* the fields that all its firings share */
     const char *id;
     const char *group;
     struct timetable timetable;

@@ -10,7 +10,7 @@
 #include "lib/result.h"
 #include "shared/system/errors.h"
 
-enum { MEMBER_BYTES = 2 * BATON_NAME_MAX + 2 };
+enum { PARTICIPANT_BYTES = 2 * BATON_NAME_MAX + 2 };
 
 /* `host` NULL: those of all hosts. */
 static int64_t halts_delete(struct request *request, const char *host)
@@ -27,7 +27,7 @@ static int64_t halts_delete(struct request *request, const char *host)
 
 /* ---- live locks ---- */
 
-/* The response that lists those of the job's members, or NULL. */
+/* The response that lists those of the job's participants, or NULL. */
 static json_t *locks_peek(const struct request *request)
 {
     return request_peek(request->client, request_path("/locks?limit=1000&prefix=", request->arguments.list[0], "%40"));
@@ -86,14 +86,14 @@ int64_t halt_end_all(struct request *request)
 static void host_refuse(struct request *request, const char *host)
 {
     const char *id = request->arguments.list[0];
-    json_t *members = rolling_members(request, id);
-    const char **names = calloc(json_array_size(members) + 1, sizeof *names);
+    json_t *participants = rolling_participants(request, id);
+    const char **names = calloc(json_array_size(participants) + 1, sizeof *names);
     if (names == NULL) {
         abort();
     }
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        const char *member = result_string(json_array_get(members, i), "schedule_id");
-        names[i] = member + strnlen(member, strlen(id) + 1);
+    for (size_t i = 0; i < json_array_size(participants); i++) {
+        const char *participant = result_string(json_array_get(participants, i), "schedule_id");
+        names[i] = participant + strnlen(participant, strlen(id) + 1);
     }
     const char *nearest = options_nearest(host, names);
     if (nearest != NULL) {
@@ -103,31 +103,31 @@ static void host_refuse(struct request *request, const char *host)
     }
     request_fail(request, EXIT_REFUSED);
     free(names);
-    json_decref(members);
+    json_decref(participants);
 }
 
 /* A host that was forgotten may still have a halt. */
 static void host_require(struct request *request, const json_t *job, const char *host)
 {
     const json_t *halt = json_object_get(job, "halt");
-    char id[MEMBER_BYTES];
+    char id[PARTICIPANT_BYTES];
     (void)snprintf(id, sizeof id, "%.256s@%.256s", request->arguments.list[0], host);
-    json_t *member =
+    json_t *participant =
         name_is_schedule(id) ? request_try(request, "GET", request_path(collection_jobs.item_path, id, "")) : NULL;
-    bool is_known = member != NULL || (result_has_string(halt, "job", request->arguments.list[0]) &&
-                                       result_has_string(halt, "host", host));
+    bool is_known = participant != NULL || (result_has_string(halt, "job", request->arguments.list[0]) &&
+                                            result_has_string(halt, "host", host));
     if (request->code == 0 && !is_known && !rolling_is_job(job)) {
         command_complain("%s is not a rolling job: baton drain keeps jobs off a host", request->arguments.list[0]);
         request_fail(request, EXIT_REFUSED);
     } else if (request->code == 0 && !is_known) {
         host_refuse(request, host);
     }
-    json_decref(member);
+    json_decref(participant);
 }
 
 static void host_drain(struct request *request, const char *host)
 {
-    char reason[MEMBER_BYTES];
+    char reason[PARTICIPANT_BYTES];
     (void)snprintf(reason, sizeof reason, "%.256s was resumed without it", request->arguments.list[0]);
     json_t *body = actor_body(request, request->actor, request->reason != NULL ? request->reason : reason);
     if (body != NULL) {

@@ -1,6 +1,6 @@
 /* history: what the files of `baton history` share.
  *
- * A row is a firing, a run or an admin's action as the service shows it, with these members added: `kind` ("firing", "run" or
+ * A row is a firing, a run or an admin's action as the service shows it, with these fields added: `kind` ("firing", "run" or
  * "action"), `at`, `host`, `result`, `note`, and where they are known `lateness_ms` and `duration_ms`. */
 #ifndef BATON_CLI_FLEET_HISTORY_H
 #define BATON_CLI_FLEET_HISTORY_H
@@ -11,7 +11,7 @@
 struct history_range {
     int64_t since_ms;
     uint64_t limit;                   /* the newest rows; OPTION_ABSENT: all */
-    const struct show_field *columns; /* the rows of rounds need only these; NULL: all their members */
+    const struct show_field *columns; /* the rows of rounds need only these; NULL: all their fields */
 };
 
 /* ---- history_rows.c: each appends to the array `rows`; an error sets request->code ---- */

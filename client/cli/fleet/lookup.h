@@ -36,7 +36,7 @@ bool lookup_timetable(const json_t *job, struct zone_cache *zones, int64_t now_s
 /* Prints `sentence` on standard error, with the names that are closest to the command's argument. */
 void lookup_suggest(struct request *request, const struct collection *collection, const char *sentence);
 
-/* Members of a response. A missing one is 0 or false. */
+/* Fields of a response. A missing one is 0 or false. */
 int64_t field_number(const json_t *object, const char *key);
 bool field_flag(const json_t *object, const char *key);
 

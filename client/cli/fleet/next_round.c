@@ -22,7 +22,7 @@
 struct turn {
     const struct plan *plan;
     json_t *host; /* its part of the result */
-    char member[BATON_NAME_MAX + 1];
+    char participant[BATON_NAME_MAX + 1];
     const char *exclusion; /* why the host gets no turn; NULL: it gets one */
     bool has_agent;
     int64_t rank;
@@ -44,7 +44,7 @@ struct plan {
     int64_t planned_s;   /* NEVER_S: only a trigger starts it */
     int64_t begin_s;
     json_t *pauses;     /* those in force, then the planned ones by start */
-    json_t *timetables; /* by the member's id */
+    json_t *timetables; /* by the participant's id */
     struct turn *turns;
     size_t n_turns;
     struct group *groups; /* with room for one per host */
@@ -78,13 +78,13 @@ static bool scope_covers(const char *scope, const char *id)
     return strncmp(scope, id, len) == 0 && (scope[len] == '*' || id[len] == 0);
 }
 
-/* The first instant from `at_s` on at which the member is not paused. */
-static int64_t pause_end_s(const struct plan *plan, const char *member, int64_t at_s)
+/* The first instant from `at_s` on at which the participant is not paused. */
+static int64_t pause_end_s(const struct plan *plan, const char *participant, int64_t at_s)
 {
     for (size_t i = 0; i < json_array_size(plan->pauses); i++) {
         const json_t *pause = json_array_get(plan->pauses, i);
         const char *scope = result_string(pause, "scope");
-        if ((scope_covers(scope, member) || scope_covers(scope, result_string(plan->job, "id"))) &&
+        if ((scope_covers(scope, participant) || scope_covers(scope, result_string(plan->job, "id"))) &&
             instant_or(pause, "starts_at", 0) <= at_s) {
             at_s = MAX(at_s, instant_or(pause, "expires_at", NEVER_S));
         }
@@ -107,7 +107,7 @@ static int64_t turn_find_free_ms(const void *context, int64_t at_ms)
 {
     const struct turn *turn = context;
     int64_t begin_s = turn->plan->begin_s;
-    int64_t free_s = pause_end_s(turn->plan, turn->member, MAX(begin_s + at_ms / 1000, turn->drain_end_s));
+    int64_t free_s = pause_end_s(turn->plan, turn->participant, MAX(begin_s + at_ms / 1000, turn->drain_end_s));
     return free_s == NEVER_S ? ROUND_NEVER_MS : MAX(at_ms, (free_s - begin_s) * 1000);
 }
 
@@ -141,7 +141,7 @@ static struct firing_rules turn_infer_rules(const struct turn *turn, const json_
     return (struct firing_rules){.has_timetable = true,
                                  .has_window = field_number(timetable, "window_ms") > 0 && within_ms == 0,
                                  .stands_by = turn->has_agent || field_number(timetable, "max_attempts") > 1,
-                                 .is_member = true,
+                                 .is_participant = true,
                                  .has_constraints = true,
                                  .wait_ms = is_trigger && turn->has_agent ? FIRING_TRIGGER_WAIT_MS : delays_ms,
                                  .pause_wait_ms = delays_ms};
@@ -173,7 +173,7 @@ static const char *turn_find_exclusion(const struct turn *turn, const json_t *ro
     if (turn_gives_up(turn, timetable, turn->has_agent ? WAIT_FOR_DRAIN : WAIT_FOR_PAUSE, turn->drain_end_s)) {
         return "drained";
     }
-    if (turn_gives_up(turn, timetable, WAIT_FOR_PAUSE, pause_end_s(plan, turn->member, plan->begin_s))) {
+    if (turn_gives_up(turn, timetable, WAIT_FOR_PAUSE, pause_end_s(plan, turn->participant, plan->begin_s))) {
         return "paused";
     }
     if (turn->has_agent && strcmp(agent, "up") != 0 && !field_flag(row, "rebooting")) {
@@ -200,15 +200,15 @@ static void plan_add_host(struct plan *plan, const json_t *row)
                           .rank = field_number(row, "rank"),
                           .drain_end_s = drain_end_s(plan, row),
                           .timing.stage = json_is_integer(stage) ? json_integer_value(stage) : NO_STAGE};
-    (void)name_member(result_string(plan->job, "id"), result_string(row, "host"), turn->member, NULL);
-    const json_t *timetable = json_object_get(plan->timetables, turn->member);
+    (void)name_participant(result_string(plan->job, "id"), result_string(row, "host"), turn->participant, NULL);
+    const json_t *timetable = json_object_get(plan->timetables, turn->participant);
     turn->exclusion = turn_find_exclusion(turn, row, timetable);
     turn->free_ms = turn_find_free_ms(turn, 0);
     turn->host = json_pack("{s:s, s:n, s:O?, s:b, s:n, s:b, s:o, s:o}", "host", result_string(row, "host"), "order",
                            "stage", stage, "reports_stage",
                            result_has_string(json_object_get(timetable, "constraints"), "stage", "reported"),
                            "left_out", "halts", field_flag(row, "halts"), "paused_until",
-                           end_new(plan, pause_end_s(plan, turn->member, plan->begin_s)), "drained_until",
+                           end_new(plan, pause_end_s(plan, turn->participant, plan->begin_s)), "drained_until",
                            end_new(plan, turn->drain_end_s));
     plan->n_undrained += timetable != NULL && turn->drain_end_s <= plan->begin_s;
     plan->is_skipped = plan->is_skipped || turn_ends_round(turn, timetable);
@@ -249,7 +249,7 @@ static struct round_slots *plan_join_group(struct plan *plan, const char *name)
 static void plan_admit_hosts(struct plan *plan)
 {
     for (struct turn *turn = plan->turns; turn < plan->turns + plan->n_turns; turn++) {
-        const json_t *timetable = json_object_get(plan->timetables, turn->member);
+        const json_t *timetable = json_object_get(plan->timetables, turn->participant);
         if (turn->exclusion == NULL && turn->has_agent && plan->is_skipped) {
             turn->exclusion = "paused";
         }
@@ -394,29 +394,29 @@ static json_t *list_read(struct request *request, char *path, const char *key)
 
 static json_t *timetables_read(struct request *request, const char *id)
 {
-    json_t *members = rolling_members(request, id);
+    json_t *participants = rolling_participants(request, id);
     json_t *by_id = json_object();
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        json_t *timetable = json_array_get(members, i);
+    for (size_t i = 0; i < json_array_size(participants); i++) {
+        json_t *timetable = json_array_get(participants, i);
         json_object_set(by_id, result_string(timetable, "schedule_id"), timetable);
     }
-    json_decref(members);
+    json_decref(participants);
     return by_id;
 }
 
 int64_t next_round_count_group_turns(struct request *request, const json_t *job, const json_t *slots)
 {
-    json_t *members = rolling_members(request, result_string(job, "id"));
+    json_t *participants = rolling_participants(request, result_string(job, "id"));
     json_t *counts = json_object();
     int64_t most = 0;
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        const char *name = group_name_of(job, json_array_get(members, i));
+    for (size_t i = 0; i < json_array_size(participants); i++) {
+        const char *name = group_name_of(job, json_array_get(participants, i));
         int64_t n_hosts = field_number(counts, name) + 1;
         json_object_set_new(counts, name, json_integer(n_hosts));
         most = MAX(most, howmany(n_hosts, group_count_slots(slots, name)));
     }
     json_decref(counts);
-    json_decref(members);
+    json_decref(participants);
     return most;
 }
 

@@ -5,7 +5,7 @@
 
 #include "cli/api/request.h"
 
-/* Arrays of entries as in GET /status. That of a job gets the member "job", if its page has that job. */
+/* Arrays of entries as in GET /status. That of a job gets the field "job", if its page has that job. */
 struct problems {
     json_t *problems;
     json_t *notes;

@@ -67,29 +67,30 @@ static bool timetables_differ(const json_t *a, const json_t *b)
     return differ;
 }
 
-static void newer_keep(json_t *merged, const json_t *member, const char *key)
+static void newer_keep(json_t *merged, const json_t *participant, const char *key)
 {
-    if (strcmp(result_string(json_object_get(member, key), "planned_at"),
+    if (strcmp(result_string(json_object_get(participant, key), "planned_at"),
                result_string(json_object_get(merged, key), "planned_at")) > 0) {
-        json_object_set(merged, key, json_object_get(member, key));
+        json_object_set(merged, key, json_object_get(participant, key));
     }
 }
 
 /* The timetable of a rolling job's first host, with the others as declarers, and as conflicts if theirs differs. NULL: it has none. */
-static json_t *members_merge(struct request *request, const char *job)
+static json_t *participants_merge(struct request *request, const char *job)
 {
-    json_t *members = rolling_members(request, job);
-    json_t *merged = request->code == 0 ? json_incref(json_array_get(members, 0)) : NULL;
-    for (size_t i = 1; i < json_array_size(members); i++) {
-        const json_t *member = json_array_get(members, i);
-        json_array_extend(json_object_get(merged, "declarers"), json_object_get(member, "declarers"));
-        json_array_extend(json_object_get(merged, "conflicts"),
-                          json_object_get(member, timetables_differ(merged, member) ? "declarers" : "conflicts"));
-        newer_keep(merged, member, "last_firing");
-        newer_keep(merged, member, "last_problem");
+    json_t *participants = rolling_participants(request, job);
+    json_t *merged = request->code == 0 ? json_incref(json_array_get(participants, 0)) : NULL;
+    for (size_t i = 1; i < json_array_size(participants); i++) {
+        const json_t *participant = json_array_get(participants, i);
+        json_array_extend(json_object_get(merged, "declarers"), json_object_get(participant, "declarers"));
+        json_array_extend(
+            json_object_get(merged, "conflicts"),
+            json_object_get(participant, timetables_differ(merged, participant) ? "declarers" : "conflicts"));
+        newer_keep(merged, participant, "last_firing");
+        newer_keep(merged, participant, "last_problem");
     }
     (void)json_object_set_new(merged, "schedule_id", json_string(job));
-    json_decref(members);
+    json_decref(participants);
     return merged;
 }
 
@@ -104,7 +105,7 @@ static void get(struct request *request, const char *schedule, bool only_policy)
     if (only_policy) {
         (void)json_object_del(response, "timetable");
     } else if (result.status == BATON_OK || request_is_not_found(&result)) {
-        timetable = members_merge(request, schedule);
+        timetable = participants_merge(request, schedule);
         if (timetable == NULL && result.status != BATON_OK) {
             timetable = request_try(request, "GET", request_path("/schedules/", schedule, "/timetable"));
         }

@@ -71,7 +71,7 @@ static void print_table(struct pages *policies, struct pages *timetables)
     listing_close(&listing);
 }
 
-/* "schedules" has only policies, because programs rely on their members. */
+/* "schedules" has only policies, because programs rely on their fields. */
 static void print_document(struct pages *policies, struct pages *timetables)
 {
     const struct request *request = policies->request;

@@ -15,16 +15,17 @@ struct removal {
 };
 
 /* Removes the part from each host of a rolling job. Returns the last response; NULL: there was none. */
-static json_t *members_remove(struct request *request, const json_t *members, const char *route, bool is_timetable)
+static json_t *participants_remove(struct request *request, const json_t *participants, const char *route,
+                                   bool is_timetable)
 {
     json_t *last = NULL;
-    for (size_t i = 0; i < json_array_size(members); i++) {
-        const json_t *member = json_array_get(members, i);
-        if (is_timetable && json_is_true(json_object_get(member, "enforced"))) {
+    for (size_t i = 0; i < json_array_size(participants); i++) {
+        const json_t *participant = json_array_get(participants, i);
+        if (is_timetable && json_is_true(json_object_get(participant, "enforced"))) {
             continue; /* removing the job's own timetable hands this one back to its host */
         }
-        json_t *response =
-            request_try(request, "DELETE", request_path("/schedules/", result_string(member, "schedule_id"), route));
+        json_t *response = request_try(request, "DELETE",
+                                       request_path("/schedules/", result_string(participant, "schedule_id"), route));
         if (response != NULL) {
             json_decref(last);
             last = response;
@@ -45,14 +46,14 @@ static void idle_require(struct request *request, const char *id)
 }
 
 /* Before feature version 7, the service purges one schedule at a time. Returns the last response; NULL: there was none. */
-static json_t *job_purge(struct request *request, const char *job, json_t *members)
+static json_t *job_purge(struct request *request, const char *job, json_t *participants)
 {
     json_t *response = request_try(request, "DELETE", request_path("/schedules/", job, PURGE_ROUTE));
     if (json_object_get(response, "hosts") != NULL) {
         return response;
     }
-    rolling_add_former_members(request, job, members);
-    json_t *last = members_remove(request, members, PURGE_ROUTE, false);
+    rolling_add_former_participants(request, job, participants);
+    json_t *last = participants_remove(request, participants, PURGE_ROUTE, false);
     if (last == NULL) {
         return response;
     }
@@ -81,10 +82,10 @@ static void remove_part(struct request *request, const char *schedule, const str
         request->what = "policy for schedule";
     }
     request->names_job = true;
-    json_t *members = route[0] != 0 ? rolling_members(request, schedule) : NULL;
-    json_t *response = removal->purge ? job_purge(request, schedule, members)
-                                      : members_remove(request, members, route, removal->timetable);
-    json_decref(members);
+    json_t *participants = route[0] != 0 ? rolling_participants(request, schedule) : NULL;
+    json_t *response = removal->purge ? job_purge(request, schedule, participants)
+                                      : participants_remove(request, participants, route, removal->timetable);
+    json_decref(participants);
     if (response != NULL) {
         if (!removal->purge) {
             json_decref(request_try(request, "DELETE", request_path("/schedules/", schedule, route)));

@@ -86,7 +86,7 @@ static void handle_failure(const struct step *step, const struct firing_response
     step_reset_standby(step);
     firing->backoffs = firing->unused_grants = 0;
     firing->is_settled = response->attempts_left == 0 || !rules->stands_by;
-    if (rules->is_member) { /* the service enforces the retry delay */
+    if (rules->is_participant) { /* the service enforces the retry delay */
         return;
     }
     uint64_t delay_ms = response->event == FIRING_FAILED ? MIN(rules->retry_delay_ms, step->left_ms) : 0;

@@ -73,7 +73,7 @@ static void plan_next_request(const struct step *step, const struct firing_respo
         return;
     }
     /* Other hosts or jobs may be waiting for this turn, so the host should notice the obstacle's end soon. */
-    if (step->rules->is_member || standby_awaits_turn(step, response)) {
+    if (step->rules->is_participant || standby_awaits_turn(step, response)) {
         plan_turn_poll(step);
         return;
     }

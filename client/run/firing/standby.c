@@ -37,7 +37,7 @@ static bool interrupts_round(const struct step *step, const struct firing_respon
 
 static enum wait_obstacle obstacle_of_drain(const struct step *step, const struct firing_response *response)
 {
-    bool was_waiting = step->rules->is_member ? interrupts_round(step, response) : step->firing->awaits_turn;
+    bool was_waiting = step->rules->is_participant ? interrupts_round(step, response) : step->firing->awaits_turn;
     if (was_waiting) {
         return WAIT_FOR_DRAIN_IN_TURN;
     }

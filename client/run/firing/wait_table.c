@@ -25,7 +25,7 @@ static const struct row table[WAIT_OBSTACLES] = {
     /* The last attempt passes to another host only if its holder never starts it. */
     [WAIT_FOR_LAST_ATTEMPT]      = {WAIT_BRIEFLY,     WAIT_BRIEFLY, WAIT_BRIEFLY, WAIT_BRIEFLY},
 
-    /* No other host makes up for a member, so it waits for its own run of the last round. */
+    /* No other host makes up for a participant, so it waits for its own run of the last round. */
     [WAIT_FOR_EARLIER_RUN]       = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_TURN},
     /* The holder may be dead, and its lock must not cost this firing too. */
     [WAIT_FOR_EARLIER_FIRING]    = {WAIT_ON_TIME,     WAIT_WINDOW,  WAIT_ON_TIME, WAIT_TURN},
@@ -43,11 +43,11 @@ static const struct row table[WAIT_OBSTACLES] = {
     [WAIT_FOR_PARENT]            = {WAIT_NO,          WAIT_WINDOW,  WAIT_TURN,    WAIT_TURN},
     [WAIT_FOR_LIMIT]             = {WAIT_WINDOW,      WAIT_WINDOW,  WAIT_WINDOW,  WAIT_WINDOW},
 
-    /* A pause is meant to skip firings. A member still asks for as long as its own settings could have delayed it. */
+    /* A pause is meant to skip firings. A participant still asks for as long as its own settings could have delayed it. */
     [WAIT_FOR_PAUSE]             = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_DELAYS},
     /* A round that has begun should not end with only some of its hosts done. */
     [WAIT_FOR_PAUSE_IN_ROUND]    = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_TURN},
-    /* A short drain must not cost a member its turn. After a long one, a start would be a surprise. */
+    /* A short drain must not cost a participant its turn. After a long one, a start would be a surprise. */
     [WAIT_FOR_DRAIN]             = {WAIT_NO,          WAIT_WINDOW,  WAIT_NO,      WAIT_HOUR},
     /* A refusal for a drain leaves the firing's record as it was, so the service still counts on this host. */
     [WAIT_FOR_DRAIN_IN_TURN]     = {WAIT_TURN,        WAIT_TURN,    WAIT_TURN,    WAIT_TURN},
@@ -73,7 +73,7 @@ static enum wait_limit row_find_longest(const struct row *row, const struct firi
     if (rules->has_window) {
         limit = MAX(limit, row->window);
     }
-    if (rules->is_member && rules->has_timetable) {
+    if (rules->is_participant && rules->has_timetable) {
         limit = MAX(limit, row->rolling);
     } else if (rules->has_constraints) {
         limit = MAX(limit, row->linked);
@@ -86,7 +86,7 @@ static enum wait_limit row_find_longest(const struct row *row, const struct firi
 static bool waits_without_standby(const struct firing_rules *rules, enum wait_obstacle obstacle, enum wait_limit limit)
 {
     if (obstacle == WAIT_FOR_SERVICE) {
-        return rules->is_member && rules->has_window;
+        return rules->is_participant && rules->has_window;
     }
     return limit == WAIT_TURN || obstacle == WAIT_FOR_ONLY_IF;
 }
@@ -106,8 +106,8 @@ static uint64_t turn_limit_ms(const struct firing_rules *rules, enum wait_obstac
     if (rules->has_timetable) {
         return WAIT_FOREVER;
     }
-    /* Without a timetable there is no window. A member still waits for a slot, or most hosts would never run the job. */
-    bool awaits_slot = rules->is_member && rules->wait_ms == 0 && obstacle == WAIT_FOR_SLOT;
+    /* Without a timetable there is no window. A participant still waits for a slot, or most hosts would never run the job. */
+    bool awaits_slot = rules->is_participant && rules->wait_ms == 0 && obstacle == WAIT_FOR_SLOT;
     return awaits_slot ? HOUR_MS : 0;
 }
 

@@ -161,11 +161,11 @@ bool user_become(const struct user *user)
 
 bool user_is_granted(const struct user *user, const struct stat *file, int access)
 {
-    bool is_member = false;
+    bool is_in_group = false;
     for (int i = 0; i < user->group_count; i++) {
-        is_member = is_member || user->groups[i] == file->st_gid;
+        is_in_group = is_in_group || user->groups[i] == file->st_gid;
     }
-    unsigned shift = file->st_uid == user->uid ? 6 : is_member ? 3 : 0;
+    unsigned shift = file->st_uid == user->uid ? 6 : is_in_group ? 3 : 0;
     return user->uid == 0 || (file->st_mode >> shift & (unsigned)access) != 0;
 }
 

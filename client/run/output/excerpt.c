@@ -177,7 +177,7 @@ static bool ends_with(const char *name, const char *end, const char *word)
 }
 
 /* NAME: value and "NAME":value. A colon also follows the name of an exception, such as KeyError, and the cause follows that. */
-static void mark_members(struct source *source)
+static void mark_fields(struct source *source)
 {
     for (const char *at = source->bytes; (at = find(source, at, ":", 1)) != NULL;) {
         const char *end = at++;
@@ -293,7 +293,7 @@ void excerpt_render_screen(const struct screen *screen, char *const *variables, 
         source.len = screen_copy_text(screen, source.bytes);
         mark_variables(&source, variables);
         mark_assignments(&source);
-        mark_members(&source);
+        mark_fields(&source);
         mark_bearers(&source);
         mark_urls(&source);
         if (screen->is_cut) {

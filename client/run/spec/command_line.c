@@ -96,27 +96,27 @@ static void add_argument(struct words *arguments, const struct key *key, const c
 void spec_add_arguments(const struct spec *spec, struct words *arguments)
 {
     for (const struct key *key = spec_keys; key->name != NULL; key++) {
-        const void *member = (const char *)spec + key->member;
+        const void *field = (const char *)spec + key->offset;
         char text[32];
         if ((key->flags & KEY_IN_RUN) == 0 || key_is_run_command(key)) {
             continue;
         }
         if (key->type == KEY_SWITCH) {
-            add_argument(arguments, key, *(const bool *)member ? key->words[1] : NULL);
+            add_argument(arguments, key, *(const bool *)field ? key->words[1] : NULL);
         } else if (key->type == KEY_DURATION || key->type == KEY_NUMBER) {
-            uint64_t number = *(const uint64_t *)member;
+            uint64_t number = *(const uint64_t *)field;
             (void)snprintf(text, sizeof text, "%" PRIu64, number);
             if (number != 0 || key->preset != NULL) {
                 add_argument(arguments, key, key->type == KEY_DURATION ? DURATION_TEXT(number) : text);
             }
         } else if (key->type == KEY_EXIT_CODES) {
-            char *const *codes = *(char **const *)member;
+            char *const *codes = *(char **const *)field;
             add_argument(arguments, key, codes[1] == NULL ? codes[0] : NULL);
             for (size_t i = 0; codes[1] != NULL && codes[i] != NULL; i++) {
                 words_add(arguments, "--%s=%s", option_of(key), codes[i]);
             }
         } else {
-            add_argument(arguments, key, *(const char *const *)member);
+            add_argument(arguments, key, *(const char *const *)field);
         }
     }
 }

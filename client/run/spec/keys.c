@@ -5,7 +5,7 @@
 #include "run/spec/spec.h"
 #include "shared/system/text.h"
 
-#define AT(member_) offsetof(struct spec, member_)
+#define AT(field) offsetof(struct spec, field)
 
 enum { HOUR_MS = 3600000, WEEK_MS = 7 * 24 * HOUR_MS };
 

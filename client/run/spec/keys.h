@@ -13,7 +13,7 @@
 
 enum { SPEC_KEYS_MAX = 64, SPEC_WORDS_MAX = 1024 /* of a command */, SPEC_STAGE_MAX = 1000000 };
 
-/* The comments name the type of the member. */
+/* The comments name the type of the field. */
 enum key_type {
     KEY_TEXT,       /* const char * */
     KEY_ID,         /* const char *, with the prefix */
@@ -48,7 +48,7 @@ enum key_flag {
 struct key {
     const char *name; /* NULL ends a table */
     enum key_type type;
-    size_t member;    /* its offset */
+    size_t offset;    /* of its field */
     const char *help; /* one line, for --help and the manual */
     unsigned flags;
     const char *alias; /* another name in files */

@@ -238,15 +238,15 @@ static bool read_list(struct spec_reader *reader, const struct key *key, char **
 
 bool spec_read(struct spec_reader *reader, const struct key *key, const char *text, char **words, void *record)
 {
-    void *member = (char *)record + key->member;
-    const char **text_member = member;
+    void *field = (char *)record + key->offset;
+    const char **text_field = field;
     bool is_second = false;
     reader->entry = -1;
     if (key->given != 0) {
         *((bool *)record + key->given) = text != NULL || words != NULL;
     }
     if (words != NULL) {
-        return read_list(reader, key, words, member);
+        return read_list(reader, key, words, field);
     }
     if (text == NULL) {
         text = reader->source == SPEC_CRONTAB && key->crontab_preset != NULL ? key->crontab_preset : key->preset;
@@ -256,36 +256,36 @@ bool spec_read(struct spec_reader *reader, const struct key *key, const char *te
     }
     switch (key->type) {
     case KEY_TEXT:
-        *text_member = text;
+        *text_field = text;
         return strlen(text) <= most_of(reader, key) ||
                fail(reader, ": shorten it to %d bytes", (int)most_of(reader, key));
     case KEY_ID:
-        *text_member = spec_read_id(reader, text);
-        return *text_member != NULL;
+        *text_field = spec_read_id(reader, text);
+        return *text_field != NULL;
     case KEY_CHOICE:
-        *text_member = read_choice(reader, key, text, &is_second) ? key->words[is_second] : NULL;
-        return *text_member != NULL;
+        *text_field = read_choice(reader, key, text, &is_second) ? key->words[is_second] : NULL;
+        return *text_field != NULL;
     case KEY_SWITCH:
-        return read_choice(reader, key, text, member);
+        return read_choice(reader, key, text, field);
     case KEY_MODE:
-        return read_mode(reader, key, text, member);
+        return read_mode(reader, key, text, field);
     case KEY_DURATION:
-        return read_duration(reader, key, text, member);
+        return read_duration(reader, key, text, field);
     case KEY_NUMBER:
-        return read_number(reader, key, text, member);
+        return read_number(reader, key, text, field);
     case KEY_HOST_COUNT:
-        return read_host_count(reader, key, text, member);
+        return read_host_count(reader, key, text, field);
     case KEY_WORDS:
     case KEY_COMMAND:
         if ((key->flags & KEY_OR_NUMBER) != 0 && looks_like_number(text)) {
             return read_fixed_stage(reader, text, record);
         }
-        *(char ***)member = spec_read_shell_line(reader, text);
-        return *(char ***)member != NULL;
+        *(char ***)field = spec_read_shell_line(reader, text);
+        return *(char ***)field != NULL;
     case KEY_IDS:
     case KEY_EXIT_CODES:
         words = split(reader, text);
-        return words != NULL && read_entries(reader, key, words, member);
+        return words != NULL && read_entries(reader, key, words, field);
     case KEY_CUSTOM:
         break;
     }
@@ -318,11 +318,11 @@ const char *spec_complete(struct spec_reader *reader, struct spec *spec, const c
                    is_option ? "--on-error" : "on_error:");
         return NULL;
     }
-    char *member = allocate(reader, BATON_NAME_MAX + 1);
-    if (member != NULL && !name_member(spec->id, holder, member, &result)) {
+    char *participant = allocate(reader, BATON_NAME_MAX + 1);
+    if (participant != NULL && !name_participant(spec->id, holder, participant, &result)) {
         reader->label = reader->source == SPEC_OPTIONS ? "--each-host" : "hosts";
         (void)fail(reader, ": %s%s", result.text, reader->source == SPEC_OPTIONS ? " with --holder" : "");
         return NULL;
     }
-    return member;
+    return participant;
 }

@@ -1,4 +1,4 @@
-/* reader: turns what a user wrote for a key into its member, by the key's type and range.
+/* reader: turns what a user wrote for a key into its field, by the key's type and range.
  * A function that returns false or NULL has set `why`, which begins with `label`. */
 #ifndef BATON_RUN_SPEC_READER_H
 #define BATON_RUN_SPEC_READER_H
@@ -23,7 +23,7 @@ struct spec_reader {
     char why[512];
 };
 
-/* One of `text` and `words` is given, or neither for the key's default. The member may borrow the text, and a
+/* One of `text` and `words` is given, or neither for the key's default. The field may borrow the text, and a
  * command's words. `record` is the struct that the key's table describes. */
 bool spec_read(struct spec_reader *reader, const struct key *key, const char *text, char **words, void *record);
 

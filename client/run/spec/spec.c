@@ -57,7 +57,7 @@ static bool is_same_list(char *const *a, char *const *b)
     return a == b;
 }
 
-static bool is_same_member(enum key_type type, const void *a, const void *b)
+static bool is_same_field(enum key_type type, const void *a, const void *b)
 {
     switch (type) {
     case KEY_TEXT:
@@ -87,7 +87,7 @@ bool spec_is_same(const struct spec *a, const struct spec *b, unsigned flags)
 {
     for (const struct key *key = spec_keys; key->name != NULL; key++) {
         if ((key->flags & flags) != 0 &&
-            !is_same_member(key->type, (const char *)a + key->member, (const char *)b + key->member)) {
+            !is_same_field(key->type, (const char *)a + key->offset, (const char *)b + key->offset)) {
             return false;
         }
     }

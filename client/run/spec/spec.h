@@ -11,7 +11,7 @@
 
 enum overlap { OVERLAP_FORBID, OVERLAP_ALLOW, OVERLAP_SKIP };
 
-/* A key with neither a value nor a default leaves its member zero. Lists end with NULL, and are never empty. */
+/* A key with neither a value nor a default leaves its field zero. Lists end with NULL, and are never empty. */
 struct spec {
     const char *id; /* with the prefix */
     const char *description;

@@ -1,7 +1,7 @@
 /* bundle: the file that gives one host its cluster and its secrets. batond links this too.
  *
- * A bundle is a JSON object with the members of the struct, `baton_bundle` (the format version) and `checksum`. The checksum is
- * the SHA-256 of the other members as compact JSON with sorted keys, so changed line endings do no harm. */
+ * A bundle is a JSON object with the fields of the struct, `baton_bundle` (the format version) and `checksum`. The checksum is
+ * the SHA-256 of the other fields as compact JSON with sorted keys, so changed line endings do no harm. */
 #ifndef BATON_SHARED_BUNDLE_BUNDLE_H
 #define BATON_SHARED_BUNDLE_BUNDLE_H
 

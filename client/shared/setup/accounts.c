@@ -26,7 +26,7 @@ static bool user_add(const char *name, const char *home)
              runs((const char *[]){"adduser", "-S", "-D", "-G", name, "-H", "-h", home, "-s", shell, name, NULL})));
 }
 
-static bool member_add(const char *name)
+static bool group_join(const char *name)
 {
     const struct group *group = getgrnam("baton");
     for (size_t i = 0; group != NULL && group->gr_mem[i] != NULL; i++) {
@@ -46,7 +46,7 @@ bool accounts_add(struct setup *setup, const char *archive, enum setup_service s
         return true;
     }
     const char *home = setup_format(setup, "/var/lib/%s", service == SETUP_NODE ? "baton" : name);
-    if (accounts_add_group("baton") && user_add(name, home) && (service == SETUP_NODE || member_add(name))) {
+    if (accounts_add_group("baton") && user_add(name, home) && (service == SETUP_NODE || group_join(name))) {
         return true;
     }
     if (system_has_systemd()) {

@@ -97,7 +97,7 @@ void api_render_join(const struct api_join *join, struct buffer *body)
     json_end(&json, '}');
 }
 
-static struct slice member_text(const json_t *root, const char *key)
+static struct slice field_text(const json_t *root, const char *key)
 {
     const json_t *value = json_object_get(root, key);
     return (struct slice){.base = (const uint8_t *)json_string_value(value), .len = json_string_length(value)};
@@ -110,11 +110,11 @@ bool api_parse_joined(unsigned status, struct slice body, struct api_joined *joi
     json_t *root = body.len == 0 ? NULL : json_loadb((const char *)body.base, body.len, 0, &error);
     json_int_t id = json_integer_value(json_object_get(root, "id"));
     bool is_joined = status == 202 && id > 0 &&
-                     hexadecimal_parse(member_text(root, "cluster_id"), joined->cluster_id, sizeof joined->cluster_id);
+                     hexadecimal_parse(field_text(root, "cluster_id"), joined->cluster_id, sizeof joined->cluster_id);
     if (is_joined) {
         joined->id = (uint64_t)id;
     } else {
-        struct slice detail = member_text(root, "detail");
+        struct slice detail = field_text(root, "detail");
         detail = detail.len > 0 ? detail : slice_of("not a batond response");
         detail.len = detail.len < DETAIL_SHOWN_BYTES ? detail.len : DETAIL_SHOWN_BYTES;
         (void)error_set(why, ERROR_INVALID, "it responded with %u: %.*s", status, SLICE_PRINT(detail));

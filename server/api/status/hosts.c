@@ -4,7 +4,7 @@
 #include "api/render.h"
 #include "core/model/legacy_text.h"
 
-/* The members that a host and an agent share. */
+/* The fields that a host and an agent share. */
 struct presence {
     const struct agent_image *image; /* NULL: there is no agent */
     int64_t seen_wall_ms;
@@ -85,7 +85,7 @@ static void put_jobs(struct json_writer *json, const struct api_host *host)
     json_end(json, ']');
 }
 
-static void put_host_members(struct json_writer *json, const struct api_host *host)
+static void put_host_fields(struct json_writer *json, const struct api_host *host)
 {
     const struct presence presence = host_presence(host);
     json_put_text(json, "name", host->name);
@@ -100,7 +100,7 @@ static void put_host_members(struct json_writer *json, const struct api_host *ho
 void api_render_host(const struct api_host *host, struct api_answer *answer)
 {
     struct json_writer json = answer_begin(answer, 200);
-    put_host_members(&json, host);
+    put_host_fields(&json, host);
     answer_end(&json);
 }
 
@@ -108,7 +108,7 @@ void api_render_host_item(const struct api_host *host, struct buffer *items)
 {
     struct json_writer json = {.text = items, .follows = items->len > 0};
     json_begin(&json, NULL, '{');
-    put_host_members(&json, host);
+    put_host_fields(&json, host);
     json_end(&json, '}');
 }
 

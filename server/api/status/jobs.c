@@ -110,7 +110,7 @@ static void put_planned_pauses(struct json_writer *json, const struct job_status
         json_put_text(json, "reason", pause->reason);
         json_put_instant(json, "starts_at", pause->start_s * 1000);
         json_put_instant(json, "expires_at", planned_pause_end_ms(pause));
-        json_put_flag_if_set(json, "partial", planned_pause_is_of_members(pause, job->id));
+        json_put_flag_if_set(json, "partial", planned_pause_is_of_participants(pause, job->id));
         json_end(json, '}');
     }
     json_end(json, ']');
@@ -173,7 +173,7 @@ static void put_halt(struct json_writer *json, const struct halt_status *halt)
     json_end(json, '}');
 }
 
-/* As render_firing_members, but a run has no planned instant, and any occurrence or none. */
+/* As render_firing_fields, but a run has no planned instant, and any occurrence or none. */
 static void put_run_as_firing(struct json_writer *json, const struct job_firing *run)
 {
     const struct firing_image *record = &run->view.record;
@@ -204,7 +204,7 @@ static void put_detail(struct json_writer *json, const struct api_job_detail *de
         if (firing->is_run) {
             put_run_as_firing(json, firing);
         } else {
-            render_firing_members(json, &firing->view);
+            render_firing_fields(json, &firing->view);
         }
         json_end(json, '}');
     }
@@ -236,7 +236,7 @@ static void put_problems(struct json_writer *json, const struct job_status *job)
     problem_list_close(&list);
 }
 
-static void put_job_members(struct json_writer *json, const struct job_status *job, const struct api_job_detail *detail)
+static void put_job_fields(struct json_writer *json, const struct job_status *job, const struct api_job_detail *detail)
 {
     json_put_text(json, "id", job->id);
     json_put_word(json, "state", job_state_names[job->state]);
@@ -279,7 +279,7 @@ static void put_job_members(struct json_writer *json, const struct job_status *j
 void api_render_job(const struct job_status *job, const struct api_job_detail *detail, struct api_answer *answer)
 {
     struct json_writer json = answer_begin(answer, 200);
-    put_job_members(&json, job, detail);
+    put_job_fields(&json, job, detail);
     answer_end(&json);
 }
 
@@ -295,7 +295,7 @@ void api_render_jobs_item(const struct job_status *job, const struct api_job_det
 {
     struct json_writer json = {.text = &answer->body, .follows = answer->body.base[answer->body.len - 1] != '['};
     json_begin(&json, NULL, '{');
-    put_job_members(&json, job, detail);
+    put_job_fields(&json, job, detail);
     json_end(&json, '}');
 }
 

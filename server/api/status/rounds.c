@@ -150,7 +150,7 @@ static bool names_paused_host(const struct round *round)
     return false;
 }
 
-static void put_round_members(struct json_writer *json, const struct round *round)
+static void put_round_fields(struct json_writer *json, const struct round *round)
 {
     const struct firing_image record = {.planned_s = round->key.planned_s, .trigger = round->key.trigger};
     char name[FIRING_NAME_BYTES];
@@ -182,7 +182,7 @@ void render_round(struct json_writer *json, const char *key, const struct round 
         return;
     }
     json_begin(json, key, '{');
-    put_round_members(json, round);
+    put_round_fields(json, round);
     json_end(json, '}');
 }
 
@@ -204,7 +204,7 @@ void api_render_rounds_host(const struct round *round, struct slice host, const 
     }
     json_begin(&json, NULL, '{');
     json_put_text(&json, "host", host);
-    render_firing_members(&json, firing);
+    render_firing_fields(&json, firing);
     if (round->latest.has_stage) {
         json_put_number(&json, "stage", round->latest.stage);
     }
@@ -219,7 +219,7 @@ void api_render_rounds_item(const struct round *round, struct api_answer *answer
 {
     struct json_writer json = {.text = &answer->body};
     json_end(&json, ']');
-    put_round_members(&json, round);
+    put_round_fields(&json, round);
     json_end(&json, '}');
 }
 

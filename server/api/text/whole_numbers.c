@@ -1,7 +1,7 @@
 /* whole_numbers: turns 600000.0 and 6e5 into integers.
  *
  * jansson rounds them to doubles, in which 1.00000000000000000001 and 1e-400 look whole too, so the literal decides.
- * jansson keeps the order of members and duplicates are refused: the n-th real of the tree is the n-th of the text. */
+ * jansson keeps the order of keys and duplicates are refused: the n-th real of the tree is the n-th of the text. */
 #include "api/text/whole_numbers.h"
 
 #include <string.h>
@@ -77,7 +77,7 @@ struct walk {
     const json_t *array;
 };
 
-/* `has_fields`: the members of this object, or of the items of this array, are fields of the request. */
+/* `has_fields`: the keys of this object, or of the items of this array, are fields of the request. */
 static void visit(struct walk *walk, json_t *value, bool has_fields)
 {
     if (json_is_real(value)) {
@@ -87,14 +87,14 @@ static void visit(struct walk *walk, json_t *value, bool has_fields)
         visit(walk, json_array_get(value, i), value == walk->array);
     }
     for (void *at = json_object_iter(value); at != NULL; at = json_object_iter_next(value, at)) {
-        json_t *member = json_object_iter_value(at);
-        if (!has_fields || !json_is_real(member)) {
+        json_t *field = json_object_iter_value(at);
+        if (!has_fields || !json_is_real(field)) {
             const char *key = json_object_iter_key(at);
-            bool is_nested = has_fields && json_is_object(member) &&
+            bool is_nested = has_fields && json_is_object(field) &&
                              (strcmp(key, "timetable") == 0 || strcmp(key, "constraints") == 0);
-            visit(walk, member, member == walk->array || is_nested);
-        } else if (is_whole(member, next_real(&walk->rest))) {
-            CHECK(json_object_iter_set_new(value, at, json_integer((json_int_t)json_real_value(member))) == 0);
+            visit(walk, field, field == walk->array || is_nested);
+        } else if (is_whole(field, next_real(&walk->rest))) {
+            CHECK(json_object_iter_set_new(value, at, json_integer((json_int_t)json_real_value(field))) == 0);
         }
     }
 }

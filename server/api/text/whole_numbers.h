@@ -6,8 +6,8 @@
 
 #include "base/slice.h"
 
-/* Replaces each real that is written as an exactly whole number by an integer, in the members of the object `root` and of
- * its member `array` or that one's items (NULL: none). `root` was loaded from `body`. */
+/* Replaces each real that is written as an exactly whole number by an integer, in the fields of the object `root` and of
+ * its field `array` or that one's items (NULL: none). `root` was loaded from `body`. */
 void whole_numbers_to_integers(json_t *root, struct slice body, const char *array);
 
 #endif

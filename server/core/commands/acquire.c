@@ -7,7 +7,7 @@
 
 #include "core/commands/apply.h"
 #include "core/ledger/declare.h"
-#include "core/ledger/members.h"
+#include "core/ledger/participants.h"
 #include "core/model/feature_version.h"
 #include "core/store/event.h"
 #include "core/store/fleet.h"
@@ -52,7 +52,7 @@ static enum firing_reason reason_of_refusal(const struct acquisition *acquisitio
         return FIRING_REASON_GROUP_FULL;
     case OUTCOME_TURN_PAUSE:
     case OUTCOME_JOB_FULL:
-    case OUTCOME_MEMBER_REBOOTING:
+    case OUTCOME_PARTICIPANT_REBOOTING:
     case OUTCOME_OUT_OF_ORDER:
     case OUTCOME_INVALID_FIELD: /* after the occurrence was checked: two groups */
     case OUTCOME_GROUP_FULL:

@@ -5,7 +5,7 @@
 
 #include "core/commands/acquire.h"
 #include "core/commands/apply.h"
-#include "core/ledger/members.h"
+#include "core/ledger/participants.h"
 #include "core/model/feature_version.h"
 #include "core/model/ledger.h"
 #include "core/store/downtime.h"
@@ -567,11 +567,11 @@ static bool acquire_refuses_unknown(struct acquisition *acquisition)
                      acquisition, OUTCOME_FORBIDDEN);
 }
 
-/* Its run would pass for that of the member's host. */
+/* Its run would pass for that of the participant's host. */
 static bool acquire_refuses_other_host(struct acquisition *acquisition)
 {
     const struct schedule_image *image = &acquisition->draft->image;
-    const struct slice host = member_host(image->id, image->rolling.constraints.job);
+    const struct slice host = participant_host(image->id, image->rolling.constraints.job);
     if (!slice_is_present(host) || slice_equal(host, acquisition->command->holder)) {
         return false;
     }
@@ -603,7 +603,7 @@ static const struct policy *policy_of(struct acquisition *acquisition)
 }
 
 /* The schedule's own constraints for this acquire. Those that are not stored add to the stored ones. A stored stage stays, because the
- * other members go by it. */
+ * other participants go by it. */
 static struct constraints own_constraints(struct acquisition *acquisition)
 {
     struct constraints *stored = &acquisition->draft->image.rolling.constraints;

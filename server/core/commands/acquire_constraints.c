@@ -86,13 +86,13 @@ struct slots {
     struct pool turn_pauses;
 };
 
-/* Members that reboot for another job. */
+/* Participants that reboot for another job. */
 static uint64_t count_reboots(const struct acquisition *acquisition)
 {
     return pool_count(acquisition->table, pool_of(POOL_REBOOTING, acquisition->in_force.job), 1);
 }
 
-/* A job that halts for an absent member has no slot while one reboots for another job. Otherwise that member occupies one. */
+/* A job that halts for an absent participant has no slot while one reboots for another job. Otherwise that participant occupies one. */
 static struct slots slots_of_job(const struct acquisition *acquisition)
 {
     const struct constraints *in_force = &acquisition->in_force;
@@ -162,7 +162,7 @@ bool acquire_refuses_shared_slots(struct acquisition *acquisition)
     }
     if (slice_is_present(in_force->job) &&
         refuses_slots(acquisition, slots_of_job(acquisition),
-                      count_reboots(acquisition) > 0 ? OUTCOME_MEMBER_REBOOTING : OUTCOME_JOB_FULL)) {
+                      count_reboots(acquisition) > 0 ? OUTCOME_PARTICIPANT_REBOOTING : OUTCOME_JOB_FULL)) {
         return true;
     }
     if (acquisition->has_two_groups) { /* of the policy and of the constraints; a grant can take a slot of only one */
@@ -225,7 +225,7 @@ void acquire_show_full_job(const struct acquisition *acquisition, struct outcome
     outcome->group = (struct group_view){.name = job,
                                          .slots = parallel == PARALLEL_ALL ? LIMIT_GROUP_SLOTS : parallel,
                                          .held = job_count_grants(table, job),
-                                         .schedules = pool_count(table, pool_of(POOL_MEMBER, job), 0)};
+                                         .schedules = pool_count(table, pool_of(POOL_PARTICIPANT, job), 0)};
     const struct table_handle *plain = table_find(table, job);
     if (plain != NULL) {
         schedule_unpack(table_schedule(table, plain), &table->other);

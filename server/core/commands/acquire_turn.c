@@ -34,7 +34,7 @@ void acquire_find_turn(struct acquisition *acquisition)
     if (!slice_is_present(image->rolling.constraints.job) || acquisition->trigger.is_solo) {
         return;
     }
-    /* Others can wait only for a member that has a ledger. Nobody waits for one without a stage. */
+    /* Others can wait only for a participant that has a ledger. Nobody waits for one without a stage. */
     bool may_join = image->has_timetable || acquisition->command->declaration != NULL ||
                     acquisition->in_force.staging == STAGING_NONE;
     if (acquisition->trigger.number != 0) {
@@ -107,7 +107,7 @@ bool acquire_refuses_rollout(struct acquisition *acquisition)
     return acquisition->remaining_ms > 0 && refuse_turn(acquisition, OUTCOME_TURN_PAUSE);
 }
 
-/* Whether the members that go first need all free slots. One of another group needs none of this group's, and none of the job's
+/* Whether the participants that go first need all free slots. One of another group needs none of this group's, and none of the job's
  * while its own group is full. */
 static bool are_slots_reserved(const struct acquisition *acquisition)
 {

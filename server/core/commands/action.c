@@ -7,7 +7,7 @@
 /* Sets kind, subject, host and TTL. False: such a command is not recorded. */
 static bool action_describe(const struct command *command, struct action_image *action)
 {
-#define AT(member) offsetof(struct command, member)
+#define AT(field) offsetof(struct command, field)
     static const struct {
         size_t subject_at; /* 0: it is no action */
         enum action_kind kind;

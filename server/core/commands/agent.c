@@ -2,7 +2,7 @@
  * forgotten. */
 #include "core/commands/apply.h"
 #include "core/ledger/declarers.h"
-#include "core/ledger/members.h"
+#include "core/ledger/participants.h"
 #include "core/model/feature_version.h"
 #include "core/store/draft.h"
 #include "core/store/event.h"
@@ -290,8 +290,8 @@ void apply_heartbeat(struct lock_table *table, bool no_growth, const struct hear
 
 /* ---- forgetting ---- */
 
-/* A host can have 640,000 jobs, and no entry may stall the nodes. So one command forgets one agent or this many members. */
-#define PORTION_MEMBERS 500u /* part of rules 6 */
+/* A host can have 640,000 jobs, and no entry may stall the nodes. So one command forgets one agent or this many participants. */
+#define PORTION_PARTICIPANTS 500u /* part of rules 6 */
 
 static bool forgets_in_portions(const struct lock_table *table)
 {
@@ -325,50 +325,50 @@ static void withdraw_job(struct lock_table *table, const struct table_agent *age
     }
 }
 
-/* Up to PORTION_MEMBERS of the host's members that only one agent lists. */
-struct own_members {
-    struct slice ids[PORTION_MEMBERS];
+/* Up to PORTION_PARTICIPANTS of the host's participants that only one agent lists. */
+struct own_participants {
+    struct slice ids[PORTION_PARTICIPANTS];
     size_t n;
     size_t next; /* the position of a further one in the list, or the list's size */
 };
 
-static void own_members_advance(const struct lock_table *table, const struct table_agent *agent,
-                                const struct job_sharers *sharers, struct own_members *members)
+static void own_participants_advance(const struct lock_table *table, const struct table_agent *agent,
+                                     const struct job_sharers *sharers, struct own_participants *participants)
 {
-    for (members->n = 0; members->next < agent->list->n_jobs; members->next++) {
-        const struct slice id = job_list_at(agent->list, members->next);
-        const struct pool_entry *entry = sharers->states[members->next] == 0 ? pools_find(table, id) : NULL;
-        if (entry == NULL || entry->rolling.membership != MEMBERSHIP_ACTIVE ||
+    for (participants->n = 0; participants->next < agent->list->n_jobs; participants->next++) {
+        const struct slice id = job_list_at(agent->list, participants->next);
+        const struct pool_entry *entry = sharers->states[participants->next] == 0 ? pools_find(table, id) : NULL;
+        if (entry == NULL || entry->rolling.participation != PARTICIPATION_ACTIVE ||
             !slice_equal(entry->host, agent->image.host)) {
             continue;
         }
-        if (members->n == PORTION_MEMBERS) {
+        if (participants->n == PORTION_PARTICIPANTS) {
             return;
         }
-        members->ids[members->n++] = id;
+        participants->ids[participants->n++] = id;
     }
 }
 
-/* False: only a portion of its members was forgotten, and the agent stays. */
+/* False: only a portion of its participants was forgotten, and the agent stays. */
 static bool forget_agent(struct lock_table *table, struct table_agent *agent, bool has_vanished)
 {
     struct job_sharers sharers;
-    struct own_members members = {0};
+    struct own_participants participants = {0};
     agents_find_sharers(table, agent, &sharers);
-    own_members_advance(table, agent, &sharers, &members);
-    if (forgets_in_portions(table) && members.next < agent->list->n_jobs) {
-        for (size_t i = 0; i < members.n; i++) {
-            member_forget(table, members.ids[i], has_vanished);
-            withdraw_job(table, agent, members.ids[i], false); /* a placeholder keeps its timetable */
+    own_participants_advance(table, agent, &sharers, &participants);
+    if (forgets_in_portions(table) && participants.next < agent->list->n_jobs) {
+        for (size_t i = 0; i < participants.n; i++) {
+            participant_forget(table, participants.ids[i], has_vanished);
+            withdraw_job(table, agent, participants.ids[i], false); /* a placeholder keeps its timetable */
         }
         return false;
     }
     for (size_t i = 0; i < agent->list->n_jobs; i++) {
         withdraw_job(table, agent, job_list_at(agent->list, i), sharers.states[i] != 0);
     }
-    for (; members.n > 0; own_members_advance(table, agent, &sharers, &members)) {
-        for (size_t i = 0; i < members.n; i++) {
-            member_forget(table, members.ids[i], has_vanished);
+    for (; participants.n > 0; own_participants_advance(table, agent, &sharers, &participants)) {
+        for (size_t i = 0; i < participants.n; i++) {
+            participant_forget(table, participants.ids[i], has_vanished);
         }
     }
     tell_agent(table, agent, true);
@@ -378,19 +378,19 @@ static bool forget_agent(struct lock_table *table, struct table_agent *agent, bo
 }
 
 /* Of a host without agents. Returns how many. */
-static uint32_t forget_members(struct lock_table *table, struct slice host, struct outcome *outcome)
+static uint32_t forget_participants(struct lock_table *table, struct slice host, struct outcome *outcome)
 {
     uint32_t n = 0;
     struct pool_walk walk = {.pool = pool_of(POOL_HOST, host)};
-    for (const struct pool_entry *member; (member = pool_walk_next(table, &walk)) != NULL;) {
-        if (member->rolling.membership != MEMBERSHIP_ACTIVE) {
+    for (const struct pool_entry *participant; (participant = pool_walk_next(table, &walk)) != NULL;) {
+        if (participant->rolling.participation != PARTICIPATION_ACTIVE) {
             continue;
         }
-        if (n == PORTION_MEMBERS && forgets_in_portions(table)) {
+        if (n == PORTION_PARTICIPANTS && forgets_in_portions(table)) {
             outcome->fleet.has_more = true;
             break;
         }
-        member_forget(table, member->id, false);
+        participant_forget(table, participant->id, false);
         n++;
     }
     return n;
@@ -401,12 +401,12 @@ static uint32_t retire_vanished(struct lock_table *table, struct slice host, str
 {
     uint32_t n = 0;
     struct pool_walk walk = {.pool = pool_of(POOL_HOST_VANISHED, host)};
-    for (const struct pool_entry *member; (member = pool_walk_next(table, &walk)) != NULL; n++) {
-        if (n == PORTION_MEMBERS) {
+    for (const struct pool_entry *participant; (participant = pool_walk_next(table, &walk)) != NULL; n++) {
+        if (n == PORTION_PARTICIPANTS) {
             outcome->fleet.has_more = true;
             break;
         }
-        struct table_handle *handle = table_open_draft(table, member->id);
+        struct table_handle *handle = table_open_draft(table, participant->id);
         table->draft.image.rolling.has_vanished = false;
         table_keep(table, handle, &table->draft);
     }
@@ -448,7 +448,7 @@ static struct table_agent *first_absent_agent(const struct lock_table *table, st
     return agent;
 }
 
-/* Forgets the host's agents that are not up. If none is left, its members leave their jobs and its drain ends. */
+/* Forgets the host's agents that are not up. If none is left, its participants leave their jobs and its drain ends. */
 void apply_forget_host(struct lock_table *table, struct slice host, struct outcome *outcome)
 {
     for (struct table_agent *agent; (agent = first_absent_agent(table, host)) != NULL;) {
@@ -460,11 +460,11 @@ void apply_forget_host(struct lock_table *table, struct slice host, struct outco
     }
     struct table_drain *drain = drains_find(table, host);
     bool is_up = agents_count_of(table, host) > 0;
-    uint32_t n_members = is_up ? 0 : forget_members(table, host, outcome);
-    n_members += is_up ? 0 : retire_vanished(table, host, outcome);
+    uint32_t n_participants = is_up ? 0 : forget_participants(table, host, outcome);
+    n_participants += is_up ? 0 : retire_vanished(table, host, outcome);
     if (drain != NULL && !is_up && !outcome->fleet.has_more) {
         drains_end(table, drain);
-    } else if (outcome->fleet.n_forgotten == 0 && n_members == 0) {
+    } else if (outcome->fleet.n_forgotten == 0 && n_participants == 0) {
         outcome->code = is_up ? OUTCOME_HOST_IS_UP : OUTCOME_NOT_FOUND;
     }
 }

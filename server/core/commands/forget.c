@@ -1,6 +1,6 @@
 /* An admin's repairs: clearing a schedule's occurrence memory, and purging all of a schedule or rolling job. */
 #include "core/commands/apply.h"
-#include "core/ledger/members.h"
+#include "core/ledger/participants.h"
 #include "core/ledger/view.h"
 #include "core/model/feature_version.h"
 #include "core/store/draft.h"
@@ -60,7 +60,7 @@ static void purge_draft(struct lock_table *table, struct table_handle *handle)
 }
 
 /* Also those that have left the job. False: a lock of the job is held, and nothing has changed. */
-static bool purge_members(struct lock_table *table, struct slice job, struct outcome *outcome)
+static bool purge_participants(struct lock_table *table, struct slice job, struct outcome *outcome)
 {
     for (struct job_walk walk = job_walk_begin(job); job_walk_next(table, &walk) != NULL;) {
         if (refuse_if_held(table, outcome)) {
@@ -79,14 +79,14 @@ static bool purge_members(struct lock_table *table, struct slice job, struct out
 
 void apply_purge_schedule(struct lock_table *table, struct slice schedule_id, struct outcome *outcome)
 {
-    if (table->numbers.rules_version >= RULES_VERSION_JOB_PURGE && !purge_members(table, schedule_id, outcome)) {
+    if (table->numbers.rules_version >= RULES_VERSION_JOB_PURGE && !purge_participants(table, schedule_id, outcome)) {
         return;
     }
     struct schedule_draft *draft = &table->draft;
     struct table_handle *handle = table_open_draft(table, schedule_id);
     if (handle == NULL) {
         bool is_found = removals_drop(table, schedule_id) || outcome->n_affected > 0 ||
-                        members_drop_placeholder(table, schedule_id);
+                        participants_drop_placeholder(table, schedule_id);
         outcome->code = is_found ? OUTCOME_DONE : OUTCOME_NOT_FOUND;
         return;
     }
@@ -96,8 +96,8 @@ void apply_purge_schedule(struct lock_table *table, struct slice schedule_id, st
     bool was_enforced = draft->image.timetable.definition.is_enforced;
     purge_draft(table, handle);
     (void)removals_drop(table, schedule_id);
-    (void)members_drop_placeholder(table, schedule_id);
+    (void)participants_drop_placeholder(table, schedule_id);
     if (was_enforced) {
-        members_follow_timetable(table, true, schedule_id);
+        participants_follow_timetable(table, true, schedule_id);
     }
 }

@@ -48,7 +48,7 @@ bool phase_is_refused(struct lock_table *table, const struct grant_image *grant,
         !reboot_lacks_slot(table, &reboots)) {
         return false;
     }
-    *outcome = (struct outcome){.code = OUTCOME_MEMBER_REBOOTING, .has_group = true, .group = reboots};
+    *outcome = (struct outcome){.code = OUTCOME_PARTICIPANT_REBOOTING, .has_group = true, .group = reboots};
     return true;
 }
 

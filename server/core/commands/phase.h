@@ -20,7 +20,7 @@ bool phase_enter(struct lock_table *table, struct grant_image *grant, const stru
 
 /* ---- reboot_obstacles.c: the last two overwrite table->other ---- */
 
-/* Whether `parallel` other members of the job are rebooting, for whatever job. If so, `reboots` counts them. */
+/* Whether `parallel` other participants of the job are rebooting, for whatever job. If so, `reboots` counts them. */
 bool reboot_lacks_slot(const struct lock_table *table, struct group_view *reboots);
 /* What keeps the host in PHASE_WAITING_TO_REBOOT. */
 struct reboot_obstacle reboot_find_obstacle(struct lock_table *table, const struct grant_image *grant,

@@ -1,4 +1,4 @@
-/* What a host waits for before it reboots. The open draft is the member that asks. */
+/* What a host waits for before it reboots. The open draft is the participant that asks. */
 #include "core/commands/phase.h"
 #include "core/hosts.h"
 #include "core/model/feature_version.h"
@@ -51,8 +51,8 @@ bool reboot_lacks_slot(const struct lock_table *table, struct group_view *reboot
     *reboots = (struct group_view){.name = job,
                                    .slots = job_parallel(table, &in_force),
                                    .held = pool_count(table, pool_of(POOL_REBOOTING, job), 0),
-                                   .schedules = pool_count(table, pool_of(POOL_MEMBER, job), 0)};
-    return reboots->held >= reboots->slots && !host_is_rebooting(table, member_host(image->id, job));
+                                   .schedules = pool_count(table, pool_of(POOL_PARTICIPANT, job), 0)};
+    return reboots->held >= reboots->slots && !host_is_rebooting(table, participant_host(image->id, job));
 }
 
 /* ---- the majority ---- */

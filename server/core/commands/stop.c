@@ -124,7 +124,7 @@ void apply_stop(struct lock_table *table, const struct revoke_command *command, 
         if (table->draft.image.n_grants > 0) {
             outcome->n_affected += stop_running(table);
             revoke_all(table, handle, &soft, outcome);
-        } else if (!job_runs_only_on_members(table, table->draft.image.id)) {
+        } else if (!job_runs_only_on_participants(table, table->draft.image.id)) {
             for (; stop_oldest_open(table, handle); outcome->n_affected++) {
                 table_reopen_draft(table, handle);
             }
@@ -137,7 +137,7 @@ void apply_stop(struct lock_table *table, const struct revoke_command *command, 
 static uint64_t token_to_waive(const struct lock_table *table, struct slice host)
 {
     const struct schedule_image *image = &table->draft.image;
-    bool holds_stages = rolling_stage(&image->rolling) != STAGE_LAST && member_has_failed(image);
+    bool holds_stages = rolling_stage(&image->rolling) != STAGE_LAST && participant_has_failed(image);
     for (size_t i = image->n_runs; table->numbers.rules_version >= RULES_VERSION_ROUNDS && i-- > 0;) {
         const struct run_image *run = &image->runs[i];
         bool is_live = schedule_image_has_grant(image, run->token);

@@ -73,10 +73,11 @@ struct ticking {
 /* Why nobody asked, where that is no fault. */
 static enum firing_reason reason_of_silence(const struct lock_table *table)
 {
-    if (job_member_is_drained(table)) {
+    if (job_participant_is_drained(table)) {
         return FIRING_REASON_DRAINED;
     }
-    return job_runs_only_on_members(table, table->draft.image.id) ? FIRING_REASON_SKIPPED : FIRING_REASON_NOBODY_ASKED;
+    return job_runs_only_on_participants(table, table->draft.image.id) ? FIRING_REASON_SKIPPED
+                                                                       : FIRING_REASON_NOBODY_ASKED;
 }
 
 static void close_record(struct ticking *ticking, size_t position)
@@ -88,7 +89,7 @@ static void close_record(struct ticking *ticking, size_t position)
         ticking->is_abandoned |= (record->planned_s - timetable->idle_since_s) * 1000 >= (int64_t)LIMIT_FORGET_MS;
     }
     (void)firing_offer_reason(record, SOURCE_NO_CANDIDATE, reason_of_silence(ticking->table));
-    if (ticking->table->numbers.rules_version >= RULES_VERSION_ROUNDS && job_member_is_drained(ticking->table)) {
+    if (ticking->table->numbers.rules_version >= RULES_VERSION_ROUNDS && job_participant_is_drained(ticking->table)) {
         (void)firing_offer_reason(record, SOURCE_DRAINED_IN_QUEUE, FIRING_REASON_DRAINED);
     }
     reboots_explain_miss(ticking->table, record);
@@ -141,7 +142,7 @@ static void note_outage(const struct tick_command *command, struct firing_image 
     }
 }
 
-/* A host that is off cannot learn of a pause, and would start the firing after its reboot. Members have ledger/skips.h. */
+/* A host that is off cannot learn of a pause, and would start the firing after its reboot. Participants have ledger/skips.h. */
 static void note_pause(const struct lock_table *table, struct firing_image *record)
 {
     const struct schedule_image *image = &table->draft.image;

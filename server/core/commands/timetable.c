@@ -2,7 +2,7 @@
 #include "core/commands/apply.h"
 #include "core/ledger/declare.h"
 #include "core/ledger/declarers.h"
-#include "core/ledger/members.h"
+#include "core/ledger/participants.h"
 #include "core/ledger/rollout.h"
 #include "core/ledger/view.h"
 #include "core/model/feature_version.h"
@@ -93,7 +93,7 @@ static void put_timetable(struct lock_table *table, bool no_growth, const struct
     }
     has_changed |= states && statement_record_declarer(table, command, STATED_BY_PUT);
     if (declared.status == DECLARATION_DECLARED && (was_enforced || command->declaration.definition.is_enforced)) {
-        members_follow_timetable(table, no_growth, command->schedule_id);
+        participants_follow_timetable(table, no_growth, command->schedule_id);
         (void)table_open_draft(table, command->schedule_id);
     }
     declared.has_changed |= has_changed;
@@ -161,7 +161,8 @@ static bool withdraw(struct lock_table *table, const struct delete_timetable_com
 static void record_removal(struct lock_table *table, const struct delete_timetable_command *command, struct slice job)
 {
     bool is_of_agent = slice_is_present(command->holder) && slice_is_present(command->agent);
-    bool remains = table_find_timetable(table, job) != NULL || pool_first(table, pool_of(POOL_MEMBER, job), 0) != NULL;
+    bool remains =
+        table_find_timetable(table, job) != NULL || pool_first(table, pool_of(POOL_PARTICIPANT, job), 0) != NULL;
     if (table->numbers.rules_version >= RULES_VERSION_REMOVALS && is_of_agent && !remains && !id_is_generated(job)) {
         removals_put(table,
                      &(struct removal_image){.job = job, .host = command->holder, .wall_ms = table->numbers.wall_ms});
@@ -202,6 +203,6 @@ void apply_delete_timetable(struct lock_table *table, const struct delete_timeta
         record_removal(table, command, job);
     }
     if (was_enforced && outcome->is_timetable_gone) {
-        members_follow_timetable(table, true, command->schedule_id);
+        participants_follow_timetable(table, true, command->schedule_id);
     }
 }

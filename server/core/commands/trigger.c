@@ -1,7 +1,7 @@
 /* trigger: an extra firing, planned now. Its number is a token, so no name is given twice, not even after a purge or a
  * restore.
  *
- * The members of a rolling job all get the trigger under one number, or none does if one of them refuses it. A trigger for the remaining
+ * The participants of a rolling job all get the trigger under one number, or none does if one of them refuses it. A trigger for the remaining
  * hosts continues the newest round that was for all of them. */
 #include "core/commands/apply.h"
 #include "core/ledger/settle.h"
@@ -114,7 +114,7 @@ static struct table_handle *next_target(struct lock_table *table, struct targets
 {
     struct table_handle *handle = job_walk_next(table, &targets->walk);
     while (handle != NULL &&
-           (!table->draft.image.has_timetable || job_runs_only_on_members(table, table->draft.image.id) ||
+           (!table->draft.image.has_timetable || job_runs_only_on_participants(table, table->draft.image.id) ||
             (targets->round.planned_s != 0 && !is_remaining(table, &targets->round)))) {
         handle = job_walk_next(table, &targets->walk);
     }
@@ -187,7 +187,7 @@ static bool name_is_used(struct lock_table *table, uint64_t number)
            draft_find_history(&table->draft, &key, table->numbers.rules_version).newest != NULL;
 }
 
-/* One pass, so that its cost is bounded. A member that has used up a later number in advance only loses the trigger itself. */
+/* One pass, so that its cost is bounded. A participant that has used up a later number in advance only loses the trigger itself. */
 static uint64_t choose_number(struct lock_table *table, struct targets targets)
 {
     while (next_target(table, &targets) != NULL) {

@@ -300,7 +300,7 @@ void timetable_delete(struct lock_table *table)
     event_tell_timetable(table, &plan, true);
     drop_unasked(table);
     draft->image.has_timetable = false;
-    draft->image.rolling.membership = MEMBERSHIP_NONE;
+    draft->image.rolling.participation = PARTICIPATION_NONE;
     draft->image.timetable = (struct timetable_image){.declarers = draft->declarers};
     for (size_t i = draft->image.n_firings; i-- > 0;) {
         if (firing_is_waiting(&draft->firings[i])) {

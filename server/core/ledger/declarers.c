@@ -358,8 +358,8 @@ bool timetable_is_abandoned(const struct lock_table *table, struct slice holder)
     for (const struct job_list *list; n_up <= n_own && (list = job_lists_next(&at)) != NULL;) {
         n_up += list->n_up;
     }
-    /* A member may withdraw its copy of the job's enforced timetable. */
-    bool stays = image->timetable.definition.is_enforced && image->rolling.membership == MEMBERSHIP_NONE;
+    /* A participant may withdraw its copy of the job's enforced timetable. */
+    bool stays = image->timetable.definition.is_enforced && image->rolling.participation == PARTICIPATION_NONE;
     return !stays && n_up == n_own && unlisted_count_fresh(&image->timetable) == 0;
 }
 

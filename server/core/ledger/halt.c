@@ -46,7 +46,7 @@ static void halt_begin(struct lock_table *table, const struct run_image *run, st
     }
 }
 
-/* The pause is the longest that the job has in force, or that any member declares together with the grant's group. */
+/* The pause is the longest that the job has in force, or that any participant declares together with the grant's group. */
 static void end_attempt(struct lock_table *table, const struct run_image *run, struct slice group)
 {
     struct rolling_image *rolling = &table->draft.image.rolling;
@@ -76,7 +76,7 @@ void halt_free_slot(struct lock_table *table, struct grant_image *grant)
 }
 
 /* A host moves between JOB and JOB@HOST when its file gains or loses `hosts: each`, so a success in one ends its halt
- * in the other. A member's success also counts as the last success of JOB, if that has a policy. */
+ * in the other. A participant's success also counts as the last success of JOB, if that has a policy. */
 void halt_share_success(struct lock_table *table, struct slice schedule_id, uint64_t token, enum run_outcome reported)
 {
     struct schedule_draft *draft = &table->draft;
@@ -88,9 +88,9 @@ void halt_share_success(struct lock_table *table, struct slice schedule_id, uint
     const struct run_image run = retained != NULL ? *retained : (struct run_image){.holder = slice_of("")};
     const struct slice job = schedule_job(&draft->image);
     bool is_plain = slice_equal(job, schedule_id);
-    char member[2 * LIMIT_NAME_BYTES + 2];
-    (void)snprintf(member, sizeof member, "%.*s@%.*s", SLICE_PRINT(job), SLICE_PRINT(run.holder));
-    struct table_handle *handle = table_open_draft(table, is_plain ? slice_of(member) : job);
+    char participant[2 * LIMIT_NAME_BYTES + 2];
+    (void)snprintf(participant, sizeof participant, "%.*s@%.*s", SLICE_PRINT(job), SLICE_PRINT(run.holder));
+    struct table_handle *handle = table_open_draft(table, is_plain ? slice_of(participant) : job);
     if (handle != NULL && slice_equal(schedule_job(&draft->image), job)) {
         bool dates = !is_plain && draft->image.has_policy && reported == RUN_SUCCEEDED;
         if (dates) {

@@ -14,8 +14,8 @@ void parents_find_plans(const struct lock_table *table, struct slice after, stru
     for (struct slice parent; lines_next(&after, &parent);) {
         CHECK(query->n_parents < LIMIT_PARENTS);
         struct timetable_plan *plan = &query->plans[query->n_parents++];
-        const struct pool_mark *member = pool_first(table, pool_of(POOL_TIMED, parent), 0);
-        if (!lock_table_plan(table, member != NULL ? member->entry->id : parent, plan)) {
+        const struct pool_mark *participant = pool_first(table, pool_of(POOL_TIMED, parent), 0);
+        if (!lock_table_plan(table, participant != NULL ? participant->entry->id : parent, plan)) {
             *plan = (struct timetable_plan){0};
         }
         plan->schedule_id = parent;
@@ -47,8 +47,8 @@ static bool index_applies(const struct lock_table *table, struct slice job, cons
     return has_corrections(table) && (query->trigger == 0 || follows_all);
 }
 
-/* The index has each member's verdict on its newest firing, so only members with another newest firing are unpacked. */
-static struct judgement judge_members(struct lock_table *table, struct slice job, struct verdict_query query)
+/* The index has each participant's verdict on its newest firing, so only participants with another newest firing are unpacked. */
+static struct judgement judge_participants(struct lock_table *table, struct slice job, struct verdict_query query)
 {
     const struct pool progress = {POOL_PROGRESS, job, query.trigger != 0};
     bool uses_index = index_applies(table, job, &query);
@@ -56,7 +56,7 @@ static struct judgement judge_members(struct lock_table *table, struct slice job
     struct judgement first = {.verdict = PARENT_DRAINED};
     for (const struct pool_mark *mark; first.verdict != PARENT_PENDING && (mark = pool_next(&at)) != NULL;) {
         enum parent_verdict verdict = (enum parent_verdict)(mark->value % PARENT_VERDICTS);
-        bool is_former = mark->entry->rolling.membership == MEMBERSHIP_NONE;
+        bool is_former = mark->entry->rolling.participation == PARTICIPATION_NONE;
         if (is_former && !has_corrections(table)) {
             continue;
         }
@@ -82,13 +82,13 @@ static struct judgement judge_parent(struct lock_table *table, const struct time
         return pending;
     }
     const struct table_handle *plain = table_find(table, plan->schedule_id);
-    if (pool_first(table, pool_of(POOL_MEMBER, plan->schedule_id), 0) == NULL) {
+    if (pool_first(table, pool_of(POOL_PARTICIPANT, plan->schedule_id), 0) == NULL) {
         return (struct judgement){verdict_of_slot(table, plain->slot, &query), plan->schedule_id};
     }
     query.is_excused = true; /* plain JOB counts only while it holds a lock */
     bool plain_runs =
         has_corrections(table) && plain != NULL && verdict_of_slot(table, plain->slot, &query) == PARENT_PENDING;
-    return plain_runs ? pending : judge_members(table, plan->schedule_id, query);
+    return plain_runs ? pending : judge_participants(table, plan->schedule_id, query);
 }
 
 /* An ended freeze leaves no trace, so after it only the child's own record tells that it came due during one. */

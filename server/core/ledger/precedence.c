@@ -14,7 +14,7 @@ static const uint32_t replaces[] = {
     [SOURCE_DECLINE] = ANY_REASON & ~REASON(COULD_NOT_START),
     /* The host had its turn, so what it waited for is no longer the reason. But a skip raises no alert, so it must not hide a problem. */
     [SOURCE_SKIP_AFTER_GRANT] = ANY_REASON & ~(REASON(COULD_NOT_START) | REASON(DECLINED) | REASON(SERVICE_DOWN)),
-    /* The later stages wait for the member until its record has this reason. */
+    /* The later stages wait for the participant until its record has this reason. */
     [SOURCE_SKIP_IN_STAGE] = ANY_REASON,
     /* These two reasons show that the lock was free for the firing, so the earlier run is not why it has not started. */
     [SOURCE_OVERLAP_SKIP] = ANY_REASON & ~(REASON(COULD_NOT_START) | REASON(DECLINED)),

@@ -13,13 +13,13 @@ enum reason_source {
     SOURCE_STOP,             /* an admin stopped the firing */
     SOURCE_DECLINE,          /* `declined` or `hosts_busy`, in an acquire or a release */
     SOURCE_SKIP_AFTER_GRANT, /* `skipped` in a release */
-    SOURCE_SKIP_IN_STAGE,    /* `skipped` by a member that declares a stage, in an acquire or a release */
+    SOURCE_SKIP_IN_STAGE,    /* `skipped` by a participant that declares a stage, in an acquire or a release */
     SOURCE_OVERLAP_SKIP,     /* an acquire with `skip_overlap` met an earlier run; since feature version 8 */
     SOURCE_UNUSED_GRANT,     /* a grant lapsed, or was abandoned without a report */
     SOURCE_SKIPPED_PARENT,   /* an acquire was refused because a parent was skipped */
-    SOURCE_DRAINED_IN_QUEUE, /* the window closed on a member that was drained while it waited; since feature version 6 */
-    SOURCE_AFTER_REBOOT,     /* any refusal of a firing that has waited for a reboot; since feature version 7 */
-    SOURCE_NO_CANDIDATE,     /* why no host tried to run it: an outage, a drain, or `skipped` in an acquire */
+    SOURCE_DRAINED_IN_QUEUE, /* the window closed on a participant that was drained while it waited; since feature version 6 */
+    SOURCE_AFTER_REBOOT, /* any refusal of a firing that has waited for a reboot; since feature version 7 */
+    SOURCE_NO_CANDIDATE, /* why no host tried to run it: an outage, a drain, or `skipped` in an acquire */
 };
 
 enum reason_source reason_source_of_refusal(enum firing_reason reason, bool is_of_parent);

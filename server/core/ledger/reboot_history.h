@@ -1,4 +1,4 @@
-/* reboot_history: records the reboots that took place, in the member and in the firing of the table's draft. Private to core.
+/* reboot_history: records the reboots that took place, in the participant and in the firing of the table's draft. Private to core.
  *
  * A phase does not prove a reboot: the holder may give up, or its reboot command may fail. But a holder that has asked to reboot
  * verifies or succeeds only in a new boot, which another job of its host may have ordered. A holder that got the permission and was

@@ -21,9 +21,9 @@ enum scope { SCOPE_NONE, SCOPE_OWN_HOSTS, SCOPE_AWAITED_HOSTS };
 
 static bool host_has_schedule(const struct lock_table *table, struct slice host, struct slice id)
 {
-    const struct pool_entry *member = pools_find(table, id);
-    if (member != NULL && slice_is_present(member->host)) {
-        return slice_equal(member->host, host);
+    const struct pool_entry *participant = pools_find(table, id);
+    if (participant != NULL && slice_is_present(participant->host)) {
+        return slice_equal(participant->host, host);
     }
     const struct agent_tally agents = agents_tally(table, host, id, slice_of(NULL));
     return agents.n_up + agents.n_down + agents.n_stopped > 0 && drains_find(table, host) == NULL;
@@ -37,17 +37,17 @@ static struct constraints constraints_in_force(const struct lock_table *table, s
                          : job_constraints(table, id, &none);
 }
 
-/* `turn` is the member that rebooted its host. */
+/* `turn` is the participant that rebooted its host. */
 static bool schedule_awaits_host(const struct lock_table *table, struct slice id, const struct pool_entry *turn,
                                  unsigned generations)
 {
     const struct pool_entry *entry = pools_find(table, id);
-    const struct pool_entry *member = pools_find_member(table, entry != NULL ? entry->job : id, turn->host);
+    const struct pool_entry *participant = pools_find_participant(table, entry != NULL ? entry->job : id, turn->host);
     struct constraints in_force = constraints_in_force(table, id);
-    bool is_member = member != NULL && member->rolling.membership != MEMBERSHIP_NONE;
+    bool is_participant = participant != NULL && participant->rolling.participation != PARTICIPATION_NONE;
     bool shares_group =
         slice_is_present(in_force.group) && slice_equal(in_force.group, turn->rolling.constraints.group);
-    if (is_member || shares_group || host_has_schedule(table, turn->host, id)) {
+    if (is_participant || shares_group || host_has_schedule(table, turn->host, id)) {
         return true;
     }
     for (struct slice parent; generations > 0 && lines_next(&in_force.after, &parent);) {
@@ -187,10 +187,10 @@ static bool schedule_is_absent(const struct lock_table *table, struct slice id, 
     return true;
 }
 
-/* Whether the job, or one of its members, is absent or has failed in its last attempt. */
+/* Whether the job, or one of its participants, is absent or has failed in its last attempt. */
 static bool job_has_fault(struct lock_table *table, struct slice job, int64_t since_ms)
 {
-    if (pool_first(table, pool_of(POOL_MEMBER, job), 0) != NULL) {
+    if (pool_first(table, pool_of(POOL_PARTICIPANT, job), 0) != NULL) {
         return pool_first(table, pool_of(POOL_ABSENT, job), 0) != NULL ||
                pool_first(table, pool_of(POOL_FAILED, job), 0) != NULL;
     }
@@ -199,7 +199,7 @@ static bool job_has_fault(struct lock_table *table, struct slice job, int64_t si
         return false;
     }
     schedule_unpack(table_schedule(table, handle), &table->other);
-    return member_has_failed(&table->other.image) || schedule_is_absent(table, job, since_ms);
+    return participant_has_failed(&table->other.image) || schedule_is_absent(table, job, since_ms);
 }
 
 static bool ancestor_has_fault(struct lock_table *table, struct slice id, int64_t since_ms, unsigned generations)

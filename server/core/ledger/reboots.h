@@ -1,8 +1,8 @@
 /* reboots: what planned reboots mean for the firings of the schedule in the draft. Private to core; since feature version 7.
  *
- * Each member of a rolling job stores when its last reboot began and ended. During that time the reboot holds back
+ * Each participant of a rolling job stores when its last reboot began and ended. During that time the reboot holds back
  *   - the schedules of its host;
- *   - indirectly, those that wait for that host: the other members of its rolling jobs, the group of its turn, and their children;
+ *   - indirectly, those that wait for that host: the other participants of its rolling jobs, the group of its turn, and their children;
  *   - all schedules during an outage, as when the only node is on that host.
  * A firing's reason says whether it waits for one of its own hosts, for others, or for something that no reboot explains. */
 #ifndef BATON_CORE_LEDGER_REBOOTS_H

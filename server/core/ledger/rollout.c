@@ -11,8 +11,8 @@
 #include "core/store/retention.h"
 #include "core/store/slab.h"
 
-/* The job's first member during the rollout; else NULL. */
-static const struct pool_entry *find_first_member(const struct lock_table *table)
+/* The job's first participant during the rollout; else NULL. */
+static const struct pool_entry *find_first_participant(const struct lock_table *table)
 {
     const struct slice job = table->draft.image.rolling.constraints.job;
     const struct pool_mark *first = slice_is_present(job) ? pool_first(table, pool_of(POOL_JOINED, job), 0) : NULL;
@@ -30,8 +30,9 @@ static bool has_host_without_job(const struct lock_table *table, struct slice jo
 {
     struct ordered_cursor at = ordered_first(&table->fleet.agents);
     for (const struct table_agent *agent; (agent = agents_next(&at)) != NULL;) {
-        const struct pool_entry *member = pools_find_member(table, job, agent->image.host);
-        if (agent->image.state == AGENT_UP && (member == NULL || member->rolling.membership != MEMBERSHIP_ACTIVE)) {
+        const struct pool_entry *participant = pools_find_participant(table, job, agent->image.host);
+        if (agent->image.state == AGENT_UP &&
+            (participant == NULL || participant->rolling.participation != PARTICIPATION_ACTIVE)) {
             return true;
         }
     }
@@ -39,7 +40,7 @@ static bool has_host_without_job(const struct lock_table *table, struct slice jo
 }
 
 /* A host that has joined after the planned instant gets its record only with its first request. */
-static bool has_member_without_record(const struct lock_table *table, struct slice job, const struct turn *turn)
+static bool has_participant_without_record(const struct lock_table *table, struct slice job, const struct turn *turn)
 {
     struct pool_cursor at = pool_seek(table, pool_of(POOL_PROGRESS, job), 0);
     for (const struct pool_mark *mark;
@@ -53,8 +54,8 @@ static bool has_member_without_record(const struct lock_table *table, struct sli
 
 uint64_t rollout_wait_ms(const struct lock_table *table, const struct turn *turn)
 {
-    const struct pool_entry *first = find_first_member(table);
-    bool waits = first != NULL && ((turn_is_planned(turn) && has_member_without_record(table, first->job, turn)) ||
+    const struct pool_entry *first = find_first_participant(table);
+    bool waits = first != NULL && ((turn_is_planned(turn) && has_participant_without_record(table, first->job, turn)) ||
                                    has_host_without_job(table, first->job));
     return waits ? (uint64_t)(first->rolling.joined_wall_ms + ROLLOUT_MS - table->numbers.wall_ms) : 0;
 }
@@ -87,7 +88,7 @@ static void join_trigger(struct lock_table *table, const struct firing_image *or
 void rollout_join_triggers(struct lock_table *table)
 {
     struct schedule_draft *draft = &table->draft;
-    const struct pool_entry *first = draft->image.has_timetable ? find_first_member(table) : NULL;
+    const struct pool_entry *first = draft->image.has_timetable ? find_first_participant(table) : NULL;
     if (first == NULL) {
         return;
     }

@@ -1,10 +1,10 @@
 /* rollout: the first seconds of a job with stages, while its file reaches the hosts. Private to core. Since feature version 7.
  *
  * A round has only the hosts that have the job, so the first one to load it would run without its canary. For ROLLOUT_MS after the first
- * member has joined, no agent's turn starts while a host that is up lacks the job, and a new member gets the triggers so far. Its agent
+ * participant has joined, no agent's turn starts while a host that is up lacks the job, and a new participant gets the triggers so far. Its agent
  * finds a planned firing by itself.
  *
- * Both functions are about the member in the table's draft. */
+ * Both functions are about the participant in the table's draft. */
 #ifndef BATON_CORE_LEDGER_ROLLOUT_H
 #define BATON_CORE_LEDGER_ROLLOUT_H
 

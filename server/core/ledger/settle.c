@@ -135,16 +135,16 @@ static void settle_stopped(struct lock_table *table, size_t position, const stru
         record->reason = FIRING_REASON_STOPPED;
     } else {
         (void)firing_offer_reason(record, SOURCE_STOP,
-                                  job_member_is_drained(table) ? FIRING_REASON_DRAINED : FIRING_REASON_CANCELLED);
+                                  job_participant_is_drained(table) ? FIRING_REASON_DRAINED : FIRING_REASON_CANCELLED);
     }
     firing_close(table, position);
 }
 
-/* No other host can run a member's trigger. Left open, it would count as pending and be offered to the agent again. */
+/* No other host can run a participant's trigger. Left open, it would count as pending and be offered to the agent again. */
 static bool is_skip_final(const struct lock_table *table, const struct firing_image *record)
 {
     return record->reason == FIRING_REASON_SKIPPED && record->trigger != 0 &&
-           table->draft.image.rolling.membership != MEMBERSHIP_NONE;
+           table->draft.image.rolling.participation != PARTICIPATION_NONE;
 }
 
 static bool is_skip_in_stage(const struct lock_table *table, enum firing_reason reason)

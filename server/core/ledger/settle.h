@@ -51,7 +51,7 @@ void firing_note_grant(struct lock_table *table, const struct firing_request *re
  * open record that has no attempt and no live grant; since rules 5, only until the window is over. */
 bool firing_note_refusal(struct lock_table *table, const struct firing_request *request, enum firing_reason reason);
 bool firing_note_unplanned(struct schedule_draft *draft, const struct firing_request *request);
-/* After firing_note_refusal has recorded a decline: closes a trigger that a member has skipped, with an event. */
+/* After firing_note_refusal has recorded a decline: closes a trigger that a participant has skipped, with an event. */
 void firing_follow_decline(struct lock_table *table, const struct occurrence_key *key);
 
 #endif

@@ -40,7 +40,7 @@ static struct skip find_skip(const struct lock_table *table, int64_t planned_ms)
     if (began_before(freeze, planned_ms)) {
         return (struct skip){FIRING_REASON_FROZEN, wait_ms};
     }
-    const struct table_drain *drain = drains_find(table, member_host(image->id, schedule_job(image)));
+    const struct table_drain *drain = drains_find(table, participant_host(image->id, schedule_job(image)));
     if (freeze == NULL && drain != NULL && drain->image.created_wall_ms < planned_ms) {
         return (struct skip){FIRING_REASON_DRAINED, wait_ms > DRAIN_WAIT_MS ? wait_ms : DRAIN_WAIT_MS};
     }

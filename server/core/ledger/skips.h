@@ -1,8 +1,8 @@
-/* skips: the turns that a pause or drain costs the members of a rolling job without a window. Private to core. Since feature version 7.
+/* skips: the turns that a pause or drain costs the participants of a rolling job without a window. Private to core. Since feature version 7.
  *
  * An agent gives up a firing that came due during a pause once its jitter and wait have passed, and one that came due during a drain
  * after an hour. A tick closes the record at that time, so that the turn is also over for a host that is off, or restarts. A pause or
- * drain that begins during the round only delays it. Once a pause of the whole job has cost one member its turn, the round is over for all
+ * drain that begins during the round only delays it. Once a pause of the whole job has cost one participant its turn, the round is over for all
  * agents, also for those that would wait longer or get the job later.
  *
  * All functions are about the table's draft. */

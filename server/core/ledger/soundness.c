@@ -250,7 +250,7 @@ static bool report_is_sound(const struct rolling_image *rolling)
            is_instant(report->until_s) && report->stage <= LIMIT_STAGE;
 }
 
-static bool member_times_are_sound(const struct rolling_image *rolling, const struct table_image *numbers)
+static bool participant_times_are_sound(const struct rolling_image *rolling, const struct table_image *numbers)
 {
     const struct wall_span reboot = rolling->last_reboot;
     if (rolling->joined_wall_ms == 0 && rolling->skipped_round_s == 0 && reboot.from_ms == 0 && reboot.to_ms == 0 &&
@@ -267,13 +267,13 @@ static bool member_times_are_sound(const struct rolling_image *rolling, const st
 bool rolling_is_sound(const struct schedule_image *image, const struct table_image *numbers)
 {
     const struct rolling_image *rolling = &image->rolling;
-    const struct slice host = member_host(image->id, rolling->constraints.job);
+    const struct slice host = participant_host(image->id, rolling->constraints.job);
     return (!rolling_is_used(rolling) || numbers->rules_version >= RULES_VERSION_ROLLING) &&
            (!rolling_needs_rounds(rolling) || numbers->rules_version >= RULES_VERSION_ROUNDS) &&
-           report_is_sound(rolling) && member_times_are_sound(rolling, numbers) &&
+           report_is_sound(rolling) && participant_times_are_sound(rolling, numbers) &&
            rolling->waived_token < numbers->next_token &&
            constraints_field_out_of_range(&rolling->constraints, image->id, host) == NULL &&
-           rolling->membership <= (slice_is_present(host) ? MEMBERSHIP_PLACEHOLDER : MEMBERSHIP_NONE) &&
+           rolling->participation <= (slice_is_present(host) ? PARTICIPATION_PLACEHOLDER : PARTICIPATION_NONE) &&
            halt_is_sound(&rolling->halt, numbers) && rolling->pause_end_ms <= numbers->now_ms + LIMIT_TTL_MS &&
            (rolling->pause_end_ms != 0 ? is_group(rolling->pause_group) : !slice_is_present(rolling->pause_group));
 }

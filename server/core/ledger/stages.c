@@ -49,13 +49,13 @@ struct stage_report stages_take_report(const struct lock_table *table, const str
 /* ---- holds ---- */
 
 /* A pause changes no mark, so it is looked up here. */
-static bool is_waited_for(const struct lock_table *table, const struct turn *turn, const struct pool_entry *member)
+static bool is_waited_for(const struct lock_table *table, const struct turn *turn, const struct pool_entry *participant)
 {
-    return !slice_equal(member->id, table->draft.image.id) &&
-           (member->has_grant || turn->is_forced || freezes_find_over(table, member->id) == NULL);
+    return !slice_equal(participant->id, table->draft.image.id) &&
+           (participant->has_grant || turn->is_forced || freezes_find_over(table, participant->id) == NULL);
 }
 
-/* The first mark below `value` of a member that is waited for; NULL: none. */
+/* The first mark below `value` of a participant that is waited for; NULL: none. */
 static const struct pool_mark *find_below(const struct lock_table *table, const struct turn *turn, struct pool pool,
                                           uint64_t value)
 {
@@ -68,7 +68,7 @@ static const struct pool_mark *find_below(const struct lock_table *table, const 
     return NULL;
 }
 
-/* A member that the trigger for the remaining hosts has left out still owes its success, in whatever firing it has open. */
+/* A participant that the trigger for the remaining hosts has left out still owes its success, in whatever firing it has open. */
 static const struct pool_mark *find_unfinished(const struct lock_table *table, const struct turn *turn)
 {
     const struct pool of_any_round = pool_of(POOL_UNFINISHED, own_job(table));
@@ -89,11 +89,12 @@ static const struct pool_mark *find_unfinished(const struct lock_table *table, c
     return NULL;
 }
 
-/* A drained member cannot make up for its failure, and without a halt nothing would point to it. */
-static bool is_fault_excused(const struct lock_table *table, const struct turn *turn, const struct pool_entry *member)
+/* A drained participant cannot make up for its failure, and without a halt nothing would point to it. */
+static bool is_fault_excused(const struct lock_table *table, const struct turn *turn,
+                             const struct pool_entry *participant)
 {
-    return table->numbers.rules_version >= RULES_VERSION_OWN_ROUND && member->is_drained &&
-           member->rolling.halt.token == 0 && member->attempted_s < turn->planned_s;
+    return table->numbers.rules_version >= RULES_VERSION_OWN_ROUND && participant->is_drained &&
+           participant->rolling.halt.token == 0 && participant->attempted_s < turn->planned_s;
 }
 
 static const struct pool_mark *find_fault(const struct lock_table *table, const struct turn *turn)
@@ -105,7 +106,7 @@ static const struct pool_mark *find_fault(const struct lock_table *table, const 
         if (pool_first(table, successes, (uint64_t)turn->began_s * 1000) != NULL) {
             continue;
         }
-        /* The member's own mark has the stage that it had before this report. */
+        /* The participant's own mark has the stage that it had before this report. */
         struct pool_cursor at = pool_seek(table, faults, mark->value);
         for (const struct pool_mark *other; (other = pool_next(&at)) != NULL && other->value == mark->value;) {
             if (!slice_equal(other->entry->id, table->draft.image.id) && !is_fault_excused(table, turn, other->entry)) {

@@ -1,28 +1,28 @@
 /* stages: whose turn it is within a round. Private to core. Since feature version 6.
  *
- * Stages. A member waits while one with a lower stage is running or has yet to run. Drained, paused, skipped and absent members are not
- * waited for. But a stage in which a member has failed or is absent holds the later ones until one of its members succeeds.
- * A member that gives a firing up during a pause or drain says so with a skip, and is not waited for afterwards either, unless it asks again.
- * A forced trigger passes pauses, so it waits for paused members too. A trigger for the remaining hosts leaves out those that have an open
- * firing, so it waits for the lower stages in any round: from feature version 7 on, only for members without a success in the round that it
- * continues. From then on, the failure of a drained member that has caused no halt holds no later round or trigger.
+ * Stages. A participant waits while one with a lower stage is running or has yet to run. Drained, paused, skipped and absent participants are not
+ * waited for. But a stage in which a participant has failed or is absent holds the later ones until one of its participants succeeds.
+ * A participant that gives a firing up during a pause or drain says so with a skip, and is not waited for afterwards either, unless it asks again.
+ * A forced trigger passes pauses, so it waits for paused participants too. A trigger for the remaining hosts leaves out those that have an open
+ * firing, so it waits for the lower stages in any round: from feature version 7 on, only for participants without a success in the round that it
+ * continues. From then on, the failure of a drained participant that has caused no halt holds no later round or trigger.
  *
- * Reports. A member with STAGING_REPORTED sends its stage with each acquire, and no member starts while one has yet to report. A report
- * that differs from the member's last one begins a new *epoch* of the job, which outdates the reports of all others. An acquire with an
- * outdated report is refused with OUTCOME_STAGE_REPORT_DUE, and the member's next acquire counts as a new report. So a request that has
+ * Reports. A participant with STAGING_REPORTED sends its stage with each acquire, and no participant starts while one has yet to report. A report
+ * that differs from the participant's last one begins a new *epoch* of the job, which outdates the reports of all others. An acquire with an
+ * outdated report is refused with OUTCOME_STAGE_REPORT_DUE, and the participant's next acquire counts as a new report. So a request that has
  * waited in the queue never passes for a new one.
  *
- * Order. Within a stage, the member with the oldest last start goes first. The leader sorts its queue that way. The table only keeps a
- * slot free for members that have not asked yet: against an acquire with WAIT_BRIEF, and against one that an agent sends before it
+ * Order. Within a stage, the participant with the oldest last start goes first. The leader sorts its queue that way. The table only keeps a
+ * slot free for participants that have not asked yet: against an acquire with WAIT_BRIEF, and against one that an agent sends before it
  * queues. The order is therefore no reason to wait for more than LIMIT_TURN_HOLD_MS.
  *
- * All functions are about the member in the table's draft. */
+ * All functions are about the participant in the table's draft. */
 #ifndef BATON_CORE_LEDGER_STAGES_H
 #define BATON_CORE_LEDGER_STAGES_H
 
 #include "core/store/pools.h"
 
-/* A member's place in a round. */
+/* A participant's place in a round. */
 struct turn {
     uint64_t round; /* firing_round; 0: there is no round */
     int64_t planned_s;
@@ -56,13 +56,13 @@ struct stage_hold {
     uint32_t stage;    /* of `host`, with STAGE and FAULT */
     struct slice host; /* valid until the table's next change */
 };
-/* What keeps the member from starting. Its report in the draft may be newer than the stored one. */
+/* What keeps the participant from starting. Its report in the draft may be newer than the stored one. */
 struct stage_hold stages_find_hold(const struct lock_table *table, const struct turn *turn);
 
-/* How many members go before it, and how many more may once the round is open for them. */
+/* How many participants go before it, and how many more may once the round is open for them. */
 uint64_t stages_count_ahead(const struct lock_table *table, const struct turn *turn);
 uint64_t stages_count_unopened(const struct lock_table *table, const struct turn *turn);
-/* Before the first of the members that go before it. */
+/* Before the first of the participants that go before it. */
 struct pool_cursor stages_seek_ahead(const struct lock_table *table, const struct turn *turn);
 
 #endif

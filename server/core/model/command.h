@@ -77,7 +77,7 @@ struct leader_command {
     uint64_t member_id_floor; /* highest id of the configuration + 1; the state's counter never falls below */
 };
 
-/* What the leader knows about the wait of a member's acquire. See ledger/stages.h. */
+/* What the leader knows about the wait of a participant's acquire. See ledger/stages.h. */
 enum wait_age { WAIT_NONE, WAIT_BRIEF, WAIT_LONG };
 
 struct acquire_command {
@@ -130,7 +130,7 @@ struct acquire_command {
     struct parent_facts parents;
 
     /* Since rules 6, and no part of the fingerprint. */
-    bool has_stage; /* the report of a member with STAGING_REPORTED */
+    bool has_stage; /* the report of a participant with STAGING_REPORTED */
     uint32_t stage; /* 0 … LIMIT_STAGE */
     enum wait_age wait_age;
 
@@ -334,7 +334,7 @@ struct trigger_command {
     struct slice reason;
     int64_t rerun_of_s; /* 0: none. Both since rules 5 */
     bool is_forced;
-    bool is_for_remaining; /* only the members that have not succeeded since the newest round; since rules 6 */
+    bool is_for_remaining; /* only the participants that have not succeeded since the newest round; since rules 6 */
 };
 
 struct resume_command {

@@ -4,7 +4,7 @@
 #include "base/checksum.h"
 #include "core/model/fleet.h"
 
-struct slice member_host(struct slice schedule_id, struct slice job)
+struct slice participant_host(struct slice schedule_id, struct slice job)
 {
     if (job.len == 0 || schedule_id.len < job.len + 2 || !slice_begins(schedule_id, job) ||
         schedule_id.base[job.len] != '@') {
@@ -49,7 +49,7 @@ const char *constraints_field_out_of_range(const struct constraints *constraints
                                            struct slice holder)
 {
     bool has_job = slice_is_present(constraints->job);
-    if (has_job ? holder.len == 0 || !slice_equal(member_host(schedule_id, constraints->job), holder)
+    if (has_job ? holder.len == 0 || !slice_equal(participant_host(schedule_id, constraints->job), holder)
                 : constraints->parallel != 0 || constraints->pause_ms != 0 || constraints->halts ||
                       constraints_need_rounds(constraints)) {
         return "job";

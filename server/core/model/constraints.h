@@ -1,8 +1,8 @@
 /* constraints: the keys of a rolling job, a group and parents, and the state that enforces them. Since rules 5.
  *
- * Each host of a rolling job has a schedule JOB@HOST whose constraints name JOB. That schedule is a member of the job
- * until its timetable is deleted or its host is forgotten, and a former member afterwards. The job of any other
- * schedule is its own id, so the schedule JOB itself ("plain JOB"), the members and the former members all belong to
+ * Each host of a rolling job has a schedule JOB@HOST whose constraints name JOB. That schedule is a participant of the job
+ * until its timetable is deleted or its host is forgotten, and a former participant afterwards. The job of any other
+ * schedule is its own id, so the schedule JOB itself ("plain JOB"), the participants and the former participants all belong to
  * one job.
  *
  * docs/internals/rolling.md says which file enforces which rule. */
@@ -12,7 +12,7 @@
 #include "core/model/firing.h"
 
 #define PARALLEL_ALL UINT32_MAX
-#define STAGE_LAST   (LIMIT_STAGE + 1) /* of a member that has none */
+#define STAGE_LAST   (LIMIT_STAGE + 1) /* of a participant that has none */
 
 enum staging {
     STAGING_NONE,
@@ -21,7 +21,7 @@ enum staging {
 };
 
 /* All zero: empty. All but `group` and `after` need a job, and have their defaults filled in. A percentage is of the undrained
- * members. */
+ * participants. */
 struct constraints {
     struct slice job;   /* absent: the schedule runs on one host */
     struct slice group; /* absent: none */
@@ -57,7 +57,7 @@ bool constraints_equal(const struct constraints *a, const struct constraints *b)
 /* Of group and parents. 0 if they have neither, or have a job. */
 uint32_t constraints_hash(const struct constraints *constraints);
 /* HOST of JOB@HOST; absent if the id has another form, or `job` is absent. */
-struct slice member_host(struct slice schedule_id, struct slice job);
+struct slice participant_host(struct slice schedule_id, struct slice job);
 
 /* What the leader resolved for an acquire with parents. It overwrites all of it; zero means nothing is known. */
 struct parent_facts {
@@ -76,17 +76,17 @@ struct halt_image {
     enum firing_reason reason; /* of the newest; a reason of failure */
 };
 
-/* The last stage that a member with STAGING_REPORTED has reported; all zero: none. See ledger/stages.h. */
+/* The last stage that a participant with STAGING_REPORTED has reported; all zero: none. See ledger/stages.h. */
 struct stage_report {
     uint64_t epoch;
     int64_t until_s; /* it counts for the rounds that are planned up to then; 0: a new one is due */
     uint32_t stage;
 };
 
-enum membership {
-    MEMBERSHIP_NONE, /* the schedule has no job, or is a former member */
-    MEMBERSHIP_ACTIVE,
-    MEMBERSHIP_PLACEHOLDER, /* the job's last member, whose host was forgotten */
+enum participation {
+    PARTICIPATION_NONE, /* the schedule has no job, or is a former participant */
+    PARTICIPATION_ACTIVE,
+    PARTICIPATION_PLACEHOLDER, /* the job's last participant, whose host was forgotten */
 };
 
 /* On the wall clock, with both ends. */
@@ -99,7 +99,7 @@ struct wall_span {
  * of the state, so a full state cannot prevent them. */
 struct rolling_image {
     struct constraints constraints;
-    enum membership membership;
+    enum participation participation;
     struct halt_image halt;
     uint64_t pause_end_ms;    /* of the pause after its last run, in state time; 0: none. The next grant clears it */
     struct slice pause_group; /* whose slot the pause also occupies; absent: none */
@@ -107,7 +107,7 @@ struct rolling_image {
     struct stage_report report;
     uint64_t waived_token; /* a resume has waived the failures of all runs up to this one */
     /* Since rules 7. */
-    int64_t joined_wall_ms;       /* when it last became a member; 0: unknown */
+    int64_t joined_wall_ms;       /* when it last became a participant; 0: unknown */
     int64_t skipped_round_s;      /* its newest firing that a pause of the whole job has skipped; 0: none */
     struct wall_span last_reboot; /* of its host, in its turn. Zero: none. Ignore its end while it lasts */
     int64_t rebooted_wall_ms;     /* of the last one that took place (ledger/reboot_history.h); 0: none */

@@ -16,7 +16,7 @@
  * agents, drains and notifiers, and declarers follow presence. They add rolling jobs, dependencies, declines and overlapping grants.
  *
  * Rules 6 let a holder return a grant without a reason. They add stages, the order of turns, percentages, tolerated failures, phases
- * and reboots, and correct the rules for absent members and for parents. They record admin actions, and add acknowledgements.
+ * and reboots, and correct the rules for absent participants and for parents. They record admin actions, and add acknowledgements.
  *
  * Rules 7 store the causes of refusals and rejections as fields. feature_version.h lists their other changes.
  *

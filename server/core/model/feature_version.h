@@ -44,7 +44,7 @@
 #define RULES_VERSION_KEPT_RANGES        5u
 /* A grant can be returned without changing the reason of its firing. */
 #define RULES_VERSION_RETURNED_GRANTS    6u
-/* Rounds have stages, an order, reboots and tolerated failures, and a stopped member halts like one that is down. */
+/* Rounds have stages, an order, reboots and tolerated failures, and a stopped participant halts like one that is down. */
 #define RULES_VERSION_ROUNDS             6u
 /* A parent is judged by its locks and triggers too, and only agents decide the constraints of a job that they list. */
 #define RULES_VERSION_PARENTS            6u
@@ -56,7 +56,7 @@
 #define RULES_VERSION_ACTIONS            6u
 /* A heartbeat may carry quotas of a host's agents and of listed jobs. */
 #define RULES_VERSION_FLEET_QUOTAS       6u
-/* One command forgets one agent of a host, and a limited number of its members. */
+/* One command forgets one agent of a host, and a limited number of its participants. */
 #define RULES_VERSION_HOST_PORTIONS      6u
 /* The halting host, a failed stage command, the time of a refusal and the kind of an agent's rejection are stored as fields. */
 #define RULES_VERSION_CAUSES             7u
@@ -64,15 +64,15 @@
 #define RULES_VERSION_START_WINDOW       7u
 /* Agents report warnings and their boot id, by which nodes are matched to hosts. */
 #define RULES_VERSION_HOST_FACTS         7u
-/* A tick closes a member's firing that a pause or drain has skipped. */
+/* A tick closes a participant's firing that a pause or drain has skipped. */
 #define RULES_VERSION_SKIPPED_TURNS      7u
-/* A member has the times of its last reboot, which explain and excuse missed firings. */
+/* A participant has the times of its last reboot, which explain and excuse missed firings. */
 #define RULES_VERSION_REBOOT_DELAYS      7u
-/* A purge of a rolling job includes its present and former members. */
+/* A purge of a rolling job includes its present and former participants. */
 #define RULES_VERSION_JOB_PURGE          7u
 /* A turn is held back only by its own round and its own group. */
 #define RULES_VERSION_OWN_ROUND          7u
-/* A member has the time at which it joined, and a new job with stages waits briefly for its other hosts. */
+/* A participant has the time at which it joined, and a new job with stages waits briefly for its other hosts. */
 #define RULES_VERSION_ROLLOUT            7u
 /* A reboot waits for the majority, a pause, earlier jobs and inhibitors, and has its own deadline. */
 #define RULES_VERSION_REBOOT_WAIT        7u
@@ -82,13 +82,13 @@
 #define RULES_VERSION_REMOVALS           7u
 /* An agent that fails to start changes only its rejection. */
 #define RULES_VERSION_FAILED_START       7u
-/* A member and its firings record the reboots that took place. */
+/* A participant and its firings record the reboots that took place. */
 #define RULES_VERSION_REBOOT_HISTORY     7u
-/* A former member records that its agent timed out. */
+/* A former participant records that its agent timed out. */
 #define RULES_VERSION_VANISHED_HOSTS     7u
 /* A freeze can be planned for a later time. */
 #define RULES_VERSION_PLANNED_PAUSES     7u
-/* Earlier failures do not halt a job whose members all have `on_error: continue`. */
+/* Earlier failures do not halt a job whose participants all have `on_error: continue`. */
 #define RULES_VERSION_CONTINUE           7u
 /* A holder can announce that it will let its lock expire, and that expiry is no failure. */
 #define RULES_VERSION_PLANNED_EXPIRY     8u

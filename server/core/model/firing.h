@@ -133,9 +133,9 @@ struct firing_image {
     bool is_unplanned; /* its instant is no firing of the timetable, unless a tick opens it later */
     bool is_claimed;   /* an unconfirmed grant is live: the state stays, and no tick closes the record */
     bool is_forced;    /* of a trigger, since rules 5: it passes freezes */
-    bool is_solo;      /* of a trigger, since rules 6: it was for this member alone */
+    bool is_solo;      /* of a trigger, since rules 6: it was for this participant alone */
     bool was_missed;   /* since rules 5: a late grant has taken it out of the state missed, and it has not succeeded */
-    /* Of an open record, since rules 6: its member, which has a stage, has skipped it during a pause or drain and not asked since. */
+    /* Of an open record, since rules 6: its participant, which has a stage, has skipped it during a pause or drain and not asked since. */
     bool is_given_up;
     bool is_excused;    /* of a miss, since rules 7: a reboot held it back until the next firing, so it is no problem */
     bool has_rebooted;  /* since rules 7: one of its attempts included a reboot (ledger/reboot_history.h) */
@@ -151,7 +151,7 @@ struct firing_image {
     int64_t ended_wall_ms; /* 0 while it runs */
 };
 
-/* Identifies the record's round among the members of a job. Triggers sort after planned firings. */
+/* Identifies the record's round among the participants of a job. Triggers sort after planned firings. */
 static inline uint64_t firing_round(const struct firing_image *record)
 {
     return record->trigger != 0 ? (uint64_t)FIRING_NEVER_S + record->trigger : (uint64_t)record->planned_s;
@@ -165,7 +165,7 @@ static inline bool firing_has_been_missed(const struct firing_image *record)
 /* What status needs to know about a refusal, beyond its reason. */
 struct refusal_cause {
     struct slice halting_host; /* HALTED. Empty: it belongs to another job, and is not disclosed */
-    bool has_stage_failed;     /* DECLINED: the member's stage command has failed */
+    bool has_stage_failed;     /* DECLINED: the participant's stage command has failed */
 };
 
 static inline bool refusal_cause_is_stated(const struct refusal_cause *cause)

@@ -117,7 +117,7 @@ void pack_rolling(struct packing *out, struct rolling_image *rolling)
     put_number(out, rolling->constraints.pause_ms);
     put_number(out, rolling->constraints.parallel);
     put_number(out, rolling->constraints.halts);
-    put_number(out, rolling->membership);
+    put_number(out, rolling->participation);
     put_number(out, rolling->halt.token);
     put_signed(out, rolling->halt.since_wall_ms);
     put_number(out, rolling->halt.reason);
@@ -149,7 +149,7 @@ void unpack_rolling(struct packed *in, struct rolling_image *rolling)
     rolling->constraints.pause_ms = take_number(in);
     rolling->constraints.parallel = (uint32_t)take_number(in);
     rolling->constraints.halts = take_number(in) != 0;
-    rolling->membership = (enum membership)take_number(in);
+    rolling->participation = (enum participation)take_number(in);
     rolling->halt.token = take_number(in);
     rolling->halt.since_wall_ms = take_signed(in);
     rolling->halt.reason = (enum firing_reason)take_number(in);

@@ -225,7 +225,7 @@ static inline int64_t planned_pause_end_ms(const struct planned_pause *pause)
 }
 
 /* Whether its scope is JOB@HOST or JOB@PREFIX*. */
-static inline bool planned_pause_is_of_members(const struct planned_pause *pause, struct slice job)
+static inline bool planned_pause_is_of_participants(const struct planned_pause *pause, struct slice job)
 {
     return pause->scope.len > job.len && pause->scope.base[job.len] == '@' && slice_begins(pause->scope, job);
 }

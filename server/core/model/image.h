@@ -150,7 +150,7 @@ struct schedule_image {
     struct rolling_image rolling;
 };
 
-/* It is or was a member. */
+/* It is or was a participant. */
 static inline bool schedule_has_job(const struct schedule_image *image)
 {
     return slice_is_present(image->rolling.constraints.job);

@@ -27,7 +27,7 @@ static inline bool firing_is_waiting(const struct firing_image *record)
     return record->state == FIRING_OPEN && !record->is_claimed;
 }
 
-/* It is waiting, and its member has not said that it leaves the firing out. */
+/* It is waiting, and its participant has not said that it leaves the firing out. */
 static inline bool firing_is_to_come(const struct firing_image *record)
 {
     return firing_is_waiting(record) && record->reason != FIRING_REASON_SKIPPED && !record->is_given_up;

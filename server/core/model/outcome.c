@@ -51,7 +51,7 @@ static bool runs_answer(const struct outcome *outcome, const struct revoke_comma
     for (size_t i = 0; i < outcome->n_runs; i++) {
         const struct slice id = outcome->runs[i].schedule_id;
         bool is_covered = slice_equal(id, revoke->schedule_id) ||
-                          (revoke->is_stop && slice_is_present(member_host(id, revoke->schedule_id)));
+                          (revoke->is_stop && slice_is_present(participant_host(id, revoke->schedule_id)));
         if (outcome->runs[i].outcome != RUN_REVOKED || !is_covered) {
             return false;
         }
@@ -199,7 +199,7 @@ bool outcome_is_delay(enum outcome_code code)
 
 bool outcome_awaits_turn(enum outcome_code code)
 {
-    return code == OUTCOME_JOB_FULL || code == OUTCOME_MEMBER_REBOOTING || code == OUTCOME_EARLIER_STAGE ||
+    return code == OUTCOME_JOB_FULL || code == OUTCOME_PARTICIPANT_REBOOTING || code == OUTCOME_EARLIER_STAGE ||
            code == OUTCOME_OUT_OF_ORDER;
 }
 

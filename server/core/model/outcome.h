@@ -41,7 +41,7 @@
 #define OUTCOME_CORE_TABLE(X)                                                                                          \
     X(DRAINED, "drained")                                                                                              \
     X(HALTED, "halted")                 /* by a failed run */                                                          \
-    X(HOST_DOWN, "host_down")           /* halted by an absent member */                                               \
+    X(HOST_DOWN, "host_down")           /* halted by an absent participant */                                          \
     X(HOST_REBOOTING, "host_rebooting") /* the holder's own host */                                                    \
     X(PARENT_PENDING, "parent_pending")                                                                                \
     X(PARENT_SKIPPED, "parent_skipped")                                                                                \
@@ -49,11 +49,11 @@
     X(DECLINED, "declined")                                                                                            \
     X(RERUN_UNSUPPORTED, "rerun_unsupported") /* by the client */                                                      \
     X(STAGE_REPORT_DUE, "stage_report_due")                                                                            \
-    X(TURN_PAUSE, "turn_pause")             /* the job's `pause` between turns, or its rollout */                      \
-    X(JOB_FULL, "job_full")                 /* `parallel` members are running */                                       \
-    X(MEMBER_REBOOTING, "member_rebooting") /* another host of the job */                                              \
+    X(TURN_PAUSE, "turn_pause")                  /* the job's `pause` between turns, or its rollout */                 \
+    X(JOB_FULL, "job_full")                      /* `parallel` participants are running */                             \
+    X(PARTICIPANT_REBOOTING, "member_rebooting") /* another host of the job */                                         \
     X(EARLIER_STAGE, "earlier_stage")                                                                                  \
-    X(OUT_OF_ORDER, "out_of_order") /* members with an older last start go first */
+    X(OUT_OF_ORDER, "out_of_order") /* participants with an older last start go first */
 
 #define OUTCOME_ALL(X) OUTCOME_TABLE(X) OUTCOME_CORE_TABLE(X)
 
@@ -252,7 +252,7 @@ struct outcome {
 
     uint64_t remaining_ms; /* with outcome_is_delay */
     /* DONE: the firings that a stop has ended, the halts that RESUME has ended, the schedules of a rolling job's trigger,
-     * the members that a purge has removed. */
+     * the participants that a purge has removed. */
     uint32_t n_affected;
 
     struct acquire_notes notes;
@@ -273,7 +273,7 @@ bool outcome_is_halt(enum outcome_code code);
 bool outcome_is_of_parent(enum outcome_code code);
 bool outcome_has_blocker(enum outcome_code code);
 bool outcome_is_delay(enum outcome_code code);          /* it ends at a known time */
-bool outcome_awaits_turn(enum outcome_code code);       /* other members of the rolling job go first */
+bool outcome_awaits_turn(enum outcome_code code);       /* other participants of the rolling job go first */
 bool outcome_may_be_waited_out(enum outcome_code code); /* by an acquire with a wait */
 const char *outcome_code_name(enum outcome_code code);  /* "lock_held", "halted", … */
 const char *run_outcome_name(enum run_outcome outcome); /* "running", "succeeded", … */

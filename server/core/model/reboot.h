@@ -12,7 +12,7 @@ enum reboot_obstacle_kind {
     REBOOT_AWAITS_INHIBITOR,      /* the holder's text */
     REBOOT_AWAITS_MISSING_NODE,   /* a node that the majority would need */
     REBOOT_AWAITS_REBOOTING_NODE, /* likewise, and its host is rebooting */
-    REBOOT_AWAITS_REBOOTING_HOST, /* another member of the job */
+    REBOOT_AWAITS_REBOOTING_HOST, /* another participant of the job */
 };
 #define REBOOT_OBSTACLE_KINDS (REBOOT_AWAITS_REBOOTING_HOST + 1)
 

@@ -97,7 +97,7 @@ static bool has_joined_since(const struct schedule_draft *draft, const struct ev
     const struct schedule_image *image = &draft->image;
     bool is_new = found->has_older_record ? image->timetable.changed_wall_ms > instant_s * 1000
                                           : ledger_size_of(draft).n < LIMIT_FIRINGS_ASSURED;
-    return image->rolling.membership != MEMBERSHIP_NONE && is_new;
+    return image->rolling.participation != PARTICIPATION_NONE && is_new;
 }
 
 enum parent_verdict verdict_on_firing(struct schedule_draft *draft, const struct verdict_query *query)

@@ -18,7 +18,7 @@ static const char *cause_name(const struct job_status *status)
     case CAUSE_NO_HOST:
         return "no_host";
     case CAUSE_HOST_DOWN:
-    case CAUSE_MEMBER_DOWN:
+    case CAUSE_PARTICIPANT_DOWN:
         return "host_down";
     case CAUSE_OVERRUN:
         return "overrun 0"; /* as in search_add_lock */
@@ -163,7 +163,7 @@ static void causes_add_schedule(struct job_causes *causes, struct derivation *de
         return;
     }
     job_visit_stuck(derivation, &own->history, search_add_lock, &search);
-    bool is_down = member_absence_wall_ms(derivation) != 0;
+    bool is_down = participant_absence_wall_ms(derivation) != 0;
     if (is_down) {
         causes_add(causes, "host_down", part_host(table), search.success_ms);
     }

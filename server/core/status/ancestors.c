@@ -5,7 +5,7 @@
 #include "core/store/job_halt.h"
 #include "core/store/slab.h"
 
-/* 0: no member has a planned firing. */
+/* 0: no participant has a planned firing. */
 static int64_t newest_round_s(const struct lock_table *table, struct slice job)
 {
     const struct pool progress = pool_of(POOL_PROGRESS, job);

@@ -59,7 +59,8 @@ bool job_check_overdue(struct derivation *derivation, struct job_status *status)
 /* Visits each lock that overruns, and each whose holder is down. */
 typedef void cause_visit(void *arg, int64_t since_wall_ms, struct job_cause cause);
 void job_visit_stuck(struct derivation *derivation, const struct job_history *history, cause_visit *visit, void *arg);
-int64_t member_absence_wall_ms(struct derivation *derivation); /* since when that has been a problem; 0: it is none */
+int64_t
+participant_absence_wall_ms(struct derivation *derivation); /* since when that has been a problem; 0: it is none */
 uint64_t job_estimate_ms(const struct lock_table *table,
                          const struct grant_image *grant); /* NULL: of the job. 0: none */
 int64_t job_usual_ms(const struct schedule_image *image, const struct job_history *history); /* -1: unknown */
@@ -73,7 +74,7 @@ bool job_is_scripted(const struct lock_table *table, const struct schedule_image
 
 /* ---- history.c ---- */
 
-bool firing_is_excused(const struct firing_image *record, bool is_member); /* such a miss is no problem */
+bool firing_is_excused(const struct firing_image *record, bool is_participant); /* such a miss is no problem */
 enum blame reason_blame(enum firing_reason reason);
 size_t job_recent_firings(struct lock_table *table, size_t most, struct job_firing *firings);
 struct job_history job_derive_history(struct derivation *derivation);
@@ -107,8 +108,8 @@ const struct agent_image *job_deciding_agent(const struct lock_table *table, str
 /* Since when the holder's agents that list the job have been down; 0: they are not, or its host is drained or rebooting. */
 int64_t job_holder_down_wall_ms(const struct lock_table *table, struct slice id, struct slice holder);
 
-/* The deciding agent of a member that is absent, as store/pools.h defines it; NULL: it is not. */
-const struct agent_image *member_absent_agent(const struct lock_table *table, struct slice id);
+/* The deciding agent of a participant that is absent, as store/pools.h defines it; NULL: it is not. */
+const struct agent_image *participant_absent_agent(const struct lock_table *table, struct slice id);
 bool job_awaits_reboot(const struct lock_table *table, struct slice id); /* of an undrained host that lists it */
 
 /* The job's available agents. */
@@ -146,13 +147,13 @@ struct pending_run schedule_find_pending_run(struct derivation *derivation,
 
 /* ---- notes.c ---- */
 
-/* Adds the draft's slow run and closed firing to those of other members. */
+/* Adds the draft's slow run and closed firing to those of other participants. */
 void job_find_notes(struct derivation *derivation, const struct job_history *history, struct job_notes *notes);
 void notes_name_differing(struct job_notes *notes, struct slice host); /* if there is room */
-/* Whether the draft by itself has a note. The members of a job may also differ from each other. */
+/* Whether the draft by itself has a note. The participants of a job may also differ from each other. */
 bool job_may_have_notes(struct derivation *derivation, const struct job_history *history);
 
-/* ---- member_walk.c ---- */
+/* ---- participant_walk.c ---- */
 
 bool job_is_rolling(const struct lock_table *table, struct slice id);
 /* The first rolling job from `prefix` on that comes after `last`; absent: none. */
@@ -161,14 +162,16 @@ struct slice job_next_rolling(const struct lock_table *table, struct slice prefi
 const struct table_handle *table_seek_after(const struct ordered *set, struct slice prefix, struct slice last,
                                             struct table_cursor *at);
 
-typedef void member_visit(void *arg, struct derivation *derivation, uint32_t slot);
-void member_walk_step(struct member_walk *walk, struct derivation *derivation, member_visit *visit, void *arg);
+typedef void participant_visit(void *arg, struct derivation *derivation, uint32_t slot);
+void participant_walk_step(struct participant_walk *walk, struct derivation *derivation, participant_visit *visit,
+                           void *arg);
 /* Only the first LIMIT_SLOTS that have a grant. */
-void member_walk_held(struct member_walk *walk, struct derivation *derivation, member_visit *visit, void *arg);
-/* Fills the draft. False: only its id looks like a member's. */
-bool member_walk_open(const struct member_walk *walk, struct lock_table *table, uint32_t slot);
+void participant_walk_held(struct participant_walk *walk, struct derivation *derivation, participant_visit *visit,
+                           void *arg);
+/* Fills the draft. False: only its id looks like a participant's. */
+bool participant_walk_open(const struct participant_walk *walk, struct lock_table *table, uint32_t slot);
 
-static inline void member_walk_rewind(struct member_walk *walk)
+static inline void participant_walk_rewind(struct participant_walk *walk)
 {
     walk->last.len = 0;
     walk->is_done = false;

@@ -159,7 +159,7 @@ static int64_t unstartable_wall_ms(struct derivation *derivation, const struct f
                : 0;
 }
 
-/* It holds back all members, so it is a problem from the first failure on, like a missing program. */
+/* It holds back all participants, so it is a problem from the first failure on, like a missing program. */
 static bool stage_command_fails(const struct schedule_draft *draft, const struct firing_image *record)
 {
     if (!firing_is_waiting(record) || draft->image.rolling.constraints.staging != STAGING_REPORTED) {
@@ -183,11 +183,11 @@ struct judged_firing {
     enum next_attempt next_attempt;
 };
 
-bool firing_is_excused(const struct firing_image *record, bool is_member)
+bool firing_is_excused(const struct firing_image *record, bool is_participant)
 {
     enum firing_reason reason = record->reason;
     return record->is_excused || reason == FIRING_REASON_FROZEN || reason == FIRING_REASON_SKIPPED ||
-           (is_member && reason == FIRING_REASON_DRAINED);
+           (is_participant && reason == FIRING_REASON_DRAINED);
 }
 
 enum blame reason_blame(enum firing_reason reason)

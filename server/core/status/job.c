@@ -127,14 +127,14 @@ static int64_t rolling_since_wall_ms(const struct job_summary *summary)
     return has_failed_since && summary->tally.state == JOB_OK ? 0 : summary->since_wall_ms;
 }
 
-/* Leaves the typical member in the draft. */
+/* Leaves the typical participant in the draft. */
 static bool describe_rolling(struct derivation *derivation, const struct job_summary *summary,
                              struct job_status *status)
 {
     if (summary->typical.len == 0) {
         return false;
     }
-    member_walk_held(&(struct member_walk){.job = summary->walk.job}, derivation, add_part_holders, status);
+    participant_walk_held(&(struct participant_walk){.job = summary->walk.job}, derivation, add_part_holders, status);
     (void)table_open_draft(derivation->table, name_copy_get(&summary->typical));
     describe_definition(derivation->table, status);
     status->state = tally_state(&summary->tally);
@@ -190,7 +190,7 @@ static void describe_halt(struct derivation *derivation, const struct permit *pe
     if (halt.code == OUTCOME_HOST_DOWN) {
         status->halt.group = halt.entry->rolling.constraints.group;
         status->halt.reason = FIRING_REASON_NONE;
-        status->halt.since_wall_ms = member_absent_agent(table, halt.entry->id)->since_wall_ms;
+        status->halt.since_wall_ms = participant_absent_agent(table, halt.entry->id)->since_wall_ms;
     }
     if (!permit_covers(permit, halt.entry->id)) {
         status->halt.host = slice_of("another-host"); /* as in a refusal */
@@ -218,7 +218,7 @@ static struct retry_facts find_retry(struct derivation *derivation, const struct
 {
     const struct job_cause *cause = &status->cause;
     if (!summary->is_rolling || !slice_is_present(cause->holder)) {
-        return retry_find_facts(derivation, status->id, status->is_member ? cause->holder : slice_of(NULL));
+        return retry_find_facts(derivation, status->id, status->is_participant ? cause->holder : slice_of(NULL));
     }
     const struct name_copy *id = cause->kind == CAUSE_OVERDUE ? &overdue_hosts_of(summary)->id : &summary->worst;
     return retry_find_facts(derivation, name_copy_get(id), cause->holder);
@@ -268,16 +268,16 @@ static void describe_overdue(const struct lock_table *table, const struct job_su
     }
 }
 
-/* Why the host of the cause cannot start the job, or its member of a rolling one. */
+/* Why the host of the cause cannot start the job, or its participant of a rolling one. */
 static struct slice find_cannot_start_message(const struct lock_table *table, const struct job_status *status,
                                               bool is_rolling)
 {
     const struct slice host = status->cause.holder;
-    uint8_t member[2 * LIMIT_NAME_BYTES + 1];
-    memcpy(member, status->id.base, status->id.len);
-    member[status->id.len] = '@';
-    memcpy(member + status->id.len + 1, host.base, host.len);
-    const struct slice id = {.base = member, .len = status->id.len + (is_rolling ? 1 + host.len : 0)};
+    uint8_t participant[2 * LIMIT_NAME_BYTES + 1];
+    memcpy(participant, status->id.base, status->id.len);
+    participant[status->id.len] = '@';
+    memcpy(participant + status->id.len + 1, host.base, host.len);
+    const struct slice id = {.base = participant, .len = status->id.len + (is_rolling ? 1 + host.len : 0)};
     return job_host_named(table, id, host).cannot_start;
 }
 
@@ -300,7 +300,7 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
     if (freeze == NULL && status->state == JOB_PAUSED) {
         freeze = freezes_find_over(table, name_copy_get(&summary->worst));
     }
-    status->is_member = !summary->is_rolling && schedule_has_job(&table->draft.image);
+    status->is_participant = !summary->is_rolling && schedule_has_job(&table->draft.image);
     status->is_caused_by_plain = slice_equal(name_copy_get(&summary->worst), status->id);
     describe_constraints(table, status);
     if (summary->is_rolling && status->constraints.staging == STAGING_FIXED) { /* each host has its own */

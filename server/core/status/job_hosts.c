@@ -77,10 +77,10 @@ int64_t job_holder_down_wall_ms(const struct lock_table *table, struct slice id,
                                                                                               : 0;
 }
 
-const struct agent_image *member_absent_agent(const struct lock_table *table, struct slice id)
+const struct agent_image *participant_absent_agent(const struct lock_table *table, struct slice id)
 {
-    const struct pool_entry *member = pools_find(table, id);
-    return member != NULL && member->is_absent ? job_deciding_agent(table, member->host, id) : NULL;
+    const struct pool_entry *participant = pools_find(table, id);
+    return participant != NULL && participant->is_absent ? job_deciding_agent(table, participant->host, id) : NULL;
 }
 
 bool job_awaits_reboot(const struct lock_table *table, struct slice id)

@@ -17,7 +17,7 @@ static bool run_outlasts_firing(const struct schedule_image *image, const struct
 
 /* Whether the host skipped the last firing that was decided and not excused. A skip for the host's own unfinished run doesn't count,
  * since that run may hang. */
-static bool member_is_skipping(struct schedule_draft *draft)
+static bool participant_is_skipping(struct schedule_draft *draft)
 {
     for (size_t i = 0; ledger_reach(draft, i); i++) {
         const struct firing_image *record = &draft->firings[i];
@@ -52,7 +52,7 @@ unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue)
 {
     struct schedule_draft *draft = &derivation->table->draft;
     const struct schedule_image *image = &draft->image;
-    bool counts = !schedule_has_job(image) || image->rolling.membership == MEMBERSHIP_ACTIVE;
+    bool counts = !schedule_has_job(image) || image->rolling.participation == PARTICIPATION_ACTIVE;
     int64_t paused_s = counts ? only_firing_paused_s(draft) : 0;
     if (paused_s != 0) {
         *overdue = (struct overdue){.since_wall_ms = paused_s * 1000};
@@ -74,7 +74,7 @@ unsigned overdue_derive(struct derivation *derivation, struct overdue *overdue)
         return image->has_success ? PART_ON_TIME : 0;
     }
     *overdue = (struct overdue){.since_wall_ms = due_wall_ms, .expected_ms = expected_ms};
-    return schedule_has_job(image) && member_is_skipping(draft) ? PART_OVERDUE_SKIPPING : PART_OVERDUE;
+    return schedule_has_job(image) && participant_is_skipping(draft) ? PART_OVERDUE_SKIPPING : PART_OVERDUE;
 }
 
 /* A host may skip for good, as a replica skips the job of its primary, as long as some other host succeeds. */

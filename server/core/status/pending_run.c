@@ -37,7 +37,7 @@ static bool firing_is_expected(struct derivation *derivation, const struct firin
     }
     /* The hosts may have dropped a late retry, unless something else explains the delay. */
     return firing_find_late_retry(derivation, record).since_wall_ms == 0 || draft_lacks_slot(table) ||
-           member_absent_agent(table, table->draft.image.id) != NULL;
+           participant_absent_agent(table, table->draft.image.id) != NULL;
 }
 
 static struct pending_run draft_find_pending_run(struct derivation *derivation)

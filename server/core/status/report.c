@@ -6,11 +6,12 @@
 #include "core/store/job.h"
 #include "core/store/job_halt.h"
 
-static bool member_halts_job(const struct lock_table *table, const struct pool_entry *member)
+static bool participant_halts_job(const struct lock_table *table, const struct pool_entry *participant)
 {
-    bool is_out = member->rolling.halt.token != 0 ||
-                  (member->is_absent && job_constraints(table, member->job, &member->rolling.constraints).halts);
-    return is_out && job_is_halted(table, member->job);
+    bool is_out =
+        participant->rolling.halt.token != 0 ||
+        (participant->is_absent && job_constraints(table, participant->job, &participant->rolling.constraints).halts);
+    return is_out && job_is_halted(table, participant->job);
 }
 
 /* False: the draft has neither a firing nor a run. */
@@ -32,21 +33,21 @@ static bool find_last_turn(struct lock_table *table, struct firing_image *turn)
 }
 
 static void row_fill(struct report_row *row, struct lock_table *table, const struct permit *permit,
-                     const struct pool_entry *member)
+                     const struct pool_entry *participant)
 {
-    (void)table_open_draft(table, member->id);
-    *row = (struct report_row){.job = member->job,
-                               .host = job_host_named(table, member->id, member->host),
-                               .has_vanished = member->rolling.has_vanished,
-                               .is_paused = freezes_find_over(table, member->id) != NULL,
-                               .halts_job = member_halts_job(table, member),
-                               .stage = rolling_stage(&member->rolling),
+    (void)table_open_draft(table, participant->id);
+    *row = (struct report_row){.job = participant->job,
+                               .host = job_host_named(table, participant->id, participant->host),
+                               .has_vanished = participant->rolling.has_vanished,
+                               .is_paused = freezes_find_over(table, participant->id) != NULL,
+                               .halts_job = participant_halts_job(table, participant),
+                               .stage = rolling_stage(&participant->rolling),
                                .rank = pool_rank(&table->draft.image, 0),
                                .success_wall_ms = table->draft.image.last_success_wall_ms,
-                               .reboot_wall_ms = member->rolling.rebooted_wall_ms};
+                               .reboot_wall_ms = participant->rolling.rebooted_wall_ms};
     row->has_turn = find_last_turn(table, &row->turn);
     if (row->has_turn) {
-        row->note = round_note_of(table, permit, member->host, &row->turn);
+        row->note = round_note_of(table, permit, participant->host, &row->turn);
     }
     if (row->note.result == ROUND_WAITING && firing_reason_is_failure(row->note.reason)) {
         row->note.result = ROUND_FAILED; /* although it may try again */
@@ -71,8 +72,8 @@ static bool entry_has_row(const struct lock_table *table, const struct pool_entr
     if (entry->rolling.has_vanished) {
         return job_is_rolling(table, entry->job);
     }
-    return entry->rolling.membership == MEMBERSHIP_ACTIVE ||
-           (slice_is_present(entry->host) && member_halts_job(table, entry));
+    return entry->rolling.participation == PARTICIPATION_ACTIVE ||
+           (slice_is_present(entry->host) && participant_halts_job(table, entry));
 }
 
 bool report_reader_step(struct lock_table *table, struct report_reader *reader, struct report_row *row)

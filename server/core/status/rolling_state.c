@@ -1,4 +1,4 @@
-/* The state of a rolling job, from the states of its parts: its members, and plain JOB while a host uses that. */
+/* The state of a rolling job, from the states of its parts: its participants, and plain JOB while a host uses that. */
 #include "core/ledger/declarers.h"
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
@@ -26,7 +26,7 @@ struct slice part_host(const struct lock_table *table)
     const struct schedule_image *image = &table->draft.image;
     struct job_host hosts[STATUS_DETAILS];
     if (schedule_has_job(image)) {
-        return member_host(image->id, schedule_job(image));
+        return participant_host(image->id, schedule_job(image));
     }
     if (job_list_hosts(table, image->id, hosts) > 0) {
         return hosts[0].name;
@@ -59,7 +59,7 @@ static bool part_has_host(const struct lock_table *table, bool has_skipped)
 {
     const struct schedule_image *image = &table->draft.image;
     if (schedule_has_job(image)) {
-        return image->rolling.membership != MEMBERSHIP_NONE;
+        return image->rolling.participation != PARTICIPATION_NONE;
     }
     return image->n_grants > 0 || job_is_listed(table, image->id) ||
            (slice_is_present(plain_declarer(image)) && !has_skipped);
@@ -73,7 +73,7 @@ unsigned part_derive(struct derivation *derivation, struct job_status *status)
     if (image->n_grants > 0) {
         derivation->until_ms = 0; /* the estimate may be that of plain JOB's policy, which the cache does not follow */
     }
-    bool is_blocking = image->rolling.halt.token != 0 || status->cause.kind == CAUSE_MEMBER_DOWN;
+    bool is_blocking = image->rolling.halt.token != 0 || status->cause.kind == CAUSE_PARTICIPANT_DOWN;
     unsigned flags = is_blocking ? PART_BLOCKS : 0;
     bool has_skipped = part_has_skipped(&derivation->table->draft);
     if (part_has_host(derivation->table, has_skipped)) {

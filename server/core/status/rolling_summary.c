@@ -50,7 +50,7 @@ static bool problem_replace(struct part_problem *kept, const struct job_status *
     const struct firing_image *record = &part->history.problem.view.record;
     const struct problem_rank rank = {.severity = severity,
                                       .has_halt = part->cause.kind == CAUSE_HALT,
-                                      .is_down = part->cause.kind == CAUSE_MEMBER_DOWN,
+                                      .is_down = part->cause.kind == CAUSE_PARTICIPANT_DOWN,
                                       .planned_s = record->planned_s,
                                       .blame = reason_blame(record->reason),
                                       .problem_wall_ms = part->history.problem_wall_ms};
@@ -115,7 +115,7 @@ static void summary_add_shown(struct job_summary *summary, struct slice id, unsi
     summary->shown[summary->n_shown++].weight = weight;
 }
 
-/* Boyer and Moore's vote finds the timetable that most members have, if there is one. */
+/* Boyer and Moore's vote finds the timetable that most participants have, if there is one. */
 static void summary_add_timetable(struct job_summary *summary, const struct schedule_image *image)
 {
     const struct timetable_image *timetable = &image->timetable;
@@ -177,7 +177,7 @@ static void summary_add_part(struct job_summary *summary, const struct lock_tabl
         name_copy_set(&summary->unable, job_unable_host(table, image->id));
     }
     if (!schedule_has_job(image) && summary->typical.len > 0) {
-        /* Each host that uses plain JOB disagrees with the members. */
+        /* Each host that uses plain JOB disagrees with the participants. */
         struct job_host hosts[STATUS_DETAILS];
         size_t n_listing = job_list_hosts(table, image->id, hosts);
         bool has_only_halt = flags == PART_BLOCKS;
@@ -198,7 +198,7 @@ static void summary_visit_first(void *arg, struct derivation *derivation, uint32
     struct job_summary *summary = arg;
     struct schedule_draft *draft = &derivation->table->draft;
     struct job_status status;
-    if (!member_walk_open(&summary->walk, derivation->table, slot)) {
+    if (!participant_walk_open(&summary->walk, derivation->table, slot)) {
         return;
     }
     unsigned flags = part_derive(derivation, &status);
@@ -236,10 +236,10 @@ static void summary_begin_counting(struct job_summary *summary)
     summary->whole_round.key = summary->whole.running.planned_s != 0 ? summary->whole.running : summary->whole.newest;
     summary->whole_round.counts_retries = true;
     summary->is_counting = true;
-    member_walk_rewind(&summary->walk);
+    participant_walk_rewind(&summary->walk);
 }
 
-static bool member_conflicts(const struct job_summary *summary, const struct lock_table *table)
+static bool participant_conflicts(const struct job_summary *summary, const struct lock_table *table)
 {
     const struct schedule_image *image = &table->draft.image;
     const struct agent_image *agent = job_deciding_agent(table, part_host(table), image->id);
@@ -262,7 +262,7 @@ static void summary_visit_second(void *arg, struct derivation *derivation, uint3
     struct job_summary *summary = arg;
     struct lock_table *table = derivation->table;
     struct firing_view view;
-    if (!member_walk_open(&summary->walk, table, slot)) {
+    if (!participant_walk_open(&summary->walk, table, slot)) {
         return;
     }
     (void)round_add_host(&summary->round, table, summary->permit, &view);
@@ -271,10 +271,10 @@ static void summary_visit_second(void *arg, struct derivation *derivation, uint3
     if (summary->wants_causes) {
         summary_add_causes(summary, derivation);
     }
-    if (table->draft.image.rolling.membership != MEMBERSHIP_ACTIVE) {
+    if (table->draft.image.rolling.participation != PARTICIPATION_ACTIVE) {
         return;
     }
-    bool conflicts = member_conflicts(summary, table);
+    bool conflicts = participant_conflicts(summary, table);
     uint32_t definition = job_definition_on(table, table->draft.image.id, part_host(table));
     if (definition != 0 && definition == summary->typical_definition && summary->reference.len == 0) {
         name_copy_set(&summary->reference, part_host(table));
@@ -303,8 +303,8 @@ bool job_summary_step(struct job_summary *summary, struct lock_table *table, str
     if (!summary->is_rolling) {
         return true;
     }
-    member_walk_step(&summary->walk, &(struct derivation){.table = table, .now = now},
-                     summary->is_counting ? summary_visit_second : summary_visit_first, summary);
+    participant_walk_step(&summary->walk, &(struct derivation){.table = table, .now = now},
+                          summary->is_counting ? summary_visit_second : summary_visit_first, summary);
     if (summary->walk.is_done && !summary->is_counting) {
         summary_begin_counting(summary);
     }

@@ -1,4 +1,4 @@
-/* Each walk over a job's members counts one round, and finds the key of the next older one. */
+/* Each walk over a job's participants counts one round, and finds the key of the next older one. */
 #include "core/ledger/stages.h"
 #include "core/ledger/view.h"
 #include "core/model/ledger.h"
@@ -21,7 +21,7 @@ static size_t find_record(struct schedule_draft *draft, struct round_key key)
     return key.trigger == 0 ? ledger_find_range(draft, key.planned_s) : LEDGER_NONE;
 }
 
-/* Members get their ticks one after another, so one that is about to get its record counts as waiting. */
+/* Participants get their ticks one after another, so one that is about to get its record counts as waiting. */
 static bool find_firing(struct schedule_draft *draft, struct round_key key, struct firing_view *view)
 {
     size_t position = find_record(draft, key);
@@ -120,7 +120,7 @@ static bool note_awaits_turn(const struct round_note *note)
             note->reason == FIRING_REASON_STAGE);
 }
 
-/* The member whose reboot for another job keeps this one from starting; absent: none. */
+/* The participant whose reboot for another job keeps this one from starting; absent: none. */
 static struct slice find_awaited_reboot(const struct lock_table *table, struct slice host)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -171,7 +171,8 @@ struct round_note round_note_of(const struct lock_table *table, const struct per
                               .has_exit_code = record->has_exit_code,
                               .exit_code = record->exit_code,
                               .stage = rolling_stage(&table->draft.image.rolling)};
-    note.has_left = schedule_has_job(&table->draft.image) && table->draft.image.rolling.membership != MEMBERSHIP_ACTIVE;
+    note.has_left =
+        schedule_has_job(&table->draft.image) && table->draft.image.rolling.participation != PARTICIPATION_ACTIVE;
     note.has_stage = note.stage != STAGE_LAST;
     name_copy_set(&note.host, host);
     bool is_unstarted = firing_is_waiting(record) && record->attempts == 0;
@@ -228,7 +229,7 @@ static void round_add_latecomer(struct round *round, const struct lock_table *ta
 {
     const struct rolling_image *rolling = &table->draft.image.rolling;
     int64_t joined_s = rolling->joined_wall_ms / 1000;
-    if (rolling->membership != MEMBERSHIP_ACTIVE || joined_s < round->key.planned_s ||
+    if (rolling->participation != PARTICIPATION_ACTIVE || joined_s < round->key.planned_s ||
         (round->superseded_s != 0 && joined_s > round->superseded_s)) {
         return;
     }
@@ -357,7 +358,7 @@ static void reader_visit(void *arg, struct derivation *derivation, uint32_t slot
     struct lock_table *table = derivation->table;
     struct firing_view view;
     reader->n_read++;
-    if (!member_walk_open(&reader->walk, table, slot)) {
+    if (!participant_walk_open(&reader->walk, table, slot)) {
         return;
     }
     const struct slice host = round_add_host(&reader->round, table, reader->permit, &view);
@@ -384,7 +385,7 @@ bool round_reader_step(struct lock_table *table, struct round_reader *reader)
         return false;
     }
     if (reader->walk.is_done) {
-        member_walk_rewind(&reader->walk);
+        participant_walk_rewind(&reader->walk);
         if (reader_seeks_bound(reader)) {
             reader->bound = reader->next;
             reader->round.superseded_s = reader->bound.planned_s;
@@ -395,7 +396,7 @@ bool round_reader_step(struct lock_table *table, struct round_reader *reader)
         }
         reader->next = (struct round_key){0};
     }
-    member_walk_step(&reader->walk, &(struct derivation){.table = table}, reader_visit, reader);
+    participant_walk_step(&reader->walk, &(struct derivation){.table = table}, reader_visit, reader);
     reader->is_done = reader->walk.is_done && reader->next.planned_s == 0;
     return reader->walk.is_done && reader->round.n_hosts > 0;
 }

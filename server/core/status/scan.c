@@ -3,7 +3,7 @@
  * Deriving a state takes microseconds, so each slot caches its result, apart from freezes. Changes of the table drop entries
  * (store/status_cache.h). An entry also ends shortly before time could change it, and all are dropped when the wall clock moves
  * against cluster time, and when an outage is recorded, which may be later.
- * A rolling job is counted from the entries of its members. */
+ * A rolling job is counted from the entries of its participants. */
 #include <stdlib.h>
 
 #include "core/status/derive.h"
@@ -49,11 +49,11 @@ static uint32_t capped(uint64_t value, uint32_t max)
     return value < max ? (uint32_t)value : max;
 }
 
-/* A hash of what the members of a job should agree on, so that a scan sees a difference without unpacking them. 0: it is no member. */
-static uint32_t member_fingerprint(const struct lock_table *table)
+/* A hash of what the participants of a job should agree on, so that a scan sees a difference without unpacking them. 0: it is no participant. */
+static uint32_t participant_fingerprint(const struct lock_table *table)
 {
     const struct schedule_image *image = &table->draft.image;
-    if (image->rolling.membership != MEMBERSHIP_ACTIVE) {
+    if (image->rolling.participation != PARTICIPATION_ACTIVE) {
         return 0;
     }
     struct constraints shared = image->rolling.constraints;
@@ -76,7 +76,7 @@ static int64_t entry_derive(struct lock_table *table, uint32_t slot, struct stat
     unsigned flags = schedule_has_job(image) ? part_derive(&derivation, &status) : 0;
     bool is_job = flags != 0;
     if (!schedule_has_job(image) && job_is_rolling(table, image->id)) {
-        derivation.until_ms = 0; /* plain JOB becomes a job again, without a change, when the last member goes */
+        derivation.until_ms = 0; /* plain JOB becomes a job again, without a change, when the last participant goes */
     } else if (!schedule_has_job(image)) {
         is_job = job_derive_state(&derivation, &status);
         flags = overdue_derive(&derivation, &status.overdue);
@@ -92,7 +92,7 @@ static int64_t entry_derive(struct lock_table *table, uint32_t slot, struct stat
                                    .job_len = (uint8_t)image->rolling.constraints.job.len,
                                    .flags = (uint8_t)flags,
                                    .may_have_notes = may_have_notes,
-                                   .fingerprint = member_fingerprint(table)};
+                                   .fingerprint = participant_fingerprint(table)};
     return problem_wall_ms;
 }
 
@@ -190,7 +190,7 @@ static void rolling_add_plain(struct status_scan *scan, struct derivation *deriv
     const struct schedule_image *image = &table->draft.image;
     struct job_status status;
     status_cache_drop_slot(&table->status, slot);
-    if (!member_walk_open(&scan->rolling.walk, table, slot)) {
+    if (!participant_walk_open(&scan->rolling.walk, table, slot)) {
         return;
     }
     unsigned flags = part_derive(derivation, &status);
@@ -218,7 +218,7 @@ static void rolling_visit(void *arg, struct derivation *derivation, uint32_t slo
         return;
     }
     (void)tally_add(&scan->rolling.tally, table,
-                    &(struct part){id, member_host(id, job), (enum job_state)entry->state, entry->flags});
+                    &(struct part){id, participant_host(id, job), (enum job_state)entry->state, entry->flags});
     scan->rolling.fingerprint = scan->rolling.fingerprint != 0 ? scan->rolling.fingerprint : entry->fingerprint;
     scan->rolling.may_have_notes |=
         entry->may_have_notes || (entry->fingerprint != 0 && entry->fingerprint != scan->rolling.fingerprint);
@@ -247,8 +247,8 @@ static bool rolling_step(struct lock_table *table, struct status_scan *scan, str
                          struct status_match *match)
 {
     const struct status_filter *filter = &scan->filter;
-    member_walk_step(&scan->rolling.walk, &(struct derivation){.table = table, .now = now, .is_brief = true},
-                     rolling_visit, scan);
+    participant_walk_step(&scan->rolling.walk, &(struct derivation){.table = table, .now = now, .is_brief = true},
+                          rolling_visit, scan);
     if (!scan->rolling.walk.is_done) {
         return false;
     }

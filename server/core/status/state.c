@@ -214,19 +214,20 @@ bool job_check_overdue(struct derivation *derivation, struct job_status *status)
     return status->cause.kind != CAUSE_NONE;
 }
 
-int64_t member_absence_wall_ms(struct derivation *derivation)
+int64_t participant_absence_wall_ms(struct derivation *derivation)
 {
     const struct lock_table *table = derivation->table;
     const struct schedule_image *image = &table->draft.image;
     const struct agent_image *agent =
-        image->rolling.membership == MEMBERSHIP_ACTIVE ? member_absent_agent(table, image->id) : NULL;
+        image->rolling.participation == PARTICIPATION_ACTIVE ? participant_absent_agent(table, image->id) : NULL;
     if (agent == NULL) {
         return 0;
     }
     if (agents_tally(table, agent->host, image->id, slice_of(NULL)).n_down > 0) {
         return agent->since_wall_ms;
     }
-    derivation->until_ms = 0; /* the cache follows neither the feature version nor the constraints of other members */
+    derivation->until_ms =
+        0; /* the cache follows neither the feature version nor the constraints of other participants */
     int64_t due_wall_ms = agent->since_wall_ms + STATUS_STOPPED_MS;
     bool counts = table->numbers.rules_version >= RULES_VERSION_ROUNDS &&
                   job_constraints(table, schedule_job(image), &image->rolling.constraints).halts;
@@ -249,10 +250,10 @@ static bool check_failing(struct derivation *derivation, struct job_status *stat
     }
     /* That the host did not return from its reboot says more than that it is down. */
     bool is_explained = history->n_problems > 0 && history->problem.is_unreturned;
-    int64_t absent_wall_ms = is_explained ? 0 : member_absence_wall_ms(derivation);
+    int64_t absent_wall_ms = is_explained ? 0 : participant_absence_wall_ms(derivation);
     if (absent_wall_ms != 0) {
-        cause =
-            (struct job_cause){.kind = CAUSE_MEMBER_DOWN, .holder = part_host(table), .absent_wall_ms = absent_wall_ms};
+        cause = (struct job_cause){
+            .kind = CAUSE_PARTICIPANT_DOWN, .holder = part_host(table), .absent_wall_ms = absent_wall_ms};
         status_add_cause(status, absent_wall_ms, cause);
     }
     if (image->rolling.halt.token != 0) {
@@ -270,7 +271,7 @@ static bool draft_is_job(struct lock_table *table)
     const struct schedule_image *image = &draft->image;
     return !schedule_is_notifier(table, image) &&
            (image->has_timetable || image->has_policy || image->n_grants > 0 || image->rolling.halt.token != 0 ||
-            image->rolling.membership != MEMBERSHIP_NONE || job_has_run_outside_ledger(draft));
+            image->rolling.participation != PARTICIPATION_NONE || job_has_run_outside_ledger(draft));
 }
 
 bool job_derive_own_state(struct derivation *derivation, struct job_status *status)

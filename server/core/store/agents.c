@@ -205,13 +205,13 @@ struct table_agent *agents_put(struct lock_table *table, const struct agent_imag
     return agent;
 }
 
-/* A member's marks depend on which states its agents have, not on how many have each. */
+/* A participant's marks depend on which states its agents have, not on how many have each. */
 void agents_remove(struct lock_table *table, struct table_agent *agent, const struct job_sharers *sharers)
 {
     unlink_agent(table, agent);
     for (size_t i = 0; i < agent->list->n_jobs; i++) {
         if ((sharers->states[i] & 1u << agent->image.state) == 0) {
-            pools_update_member(table, agent->list->listings[i].id);
+            pools_update_participant(table, agent->list->listings[i].id);
         }
     }
     discard_agent(table, agent);

@@ -18,7 +18,7 @@ void table_end_run(struct lock_table *table, struct schedule_draft *draft, struc
                    enum run_outcome ended);
 void table_free_slot(struct lock_table *table, struct schedule_draft *draft, struct grant_image *grant);
 void table_date_success(const struct lock_table *table, struct schedule_draft *draft); /* the newest is of now */
-/* A reboot of the member's host begins or ends now. */
+/* A reboot of the participant's host begins or ends now. */
 void table_date_reboot(const struct lock_table *table, struct schedule_draft *draft, bool begins);
 /* Brings the occurrence memory and the last success up to date after `outcome` was stored in the run, as its own or as its late
  * one. `counted`: the run counted as an attempt before. */

@@ -1,4 +1,4 @@
-/* fleet_sets: the members of the table that fleet.h describes. */
+/* fleet_sets: the fields of the table that fleet.h describes. */
 #ifndef BATON_CORE_STORE_FLEET_SETS_H
 #define BATON_CORE_STORE_FLEET_SETS_H
 

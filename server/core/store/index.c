@@ -217,7 +217,7 @@ static void update_holdings(struct change *change, const struct schedule_glance 
     }
 }
 
-static void update_membership(struct ordered *set, uint32_t slot, bool is_in, bool will_be_in)
+static void update_set(struct ordered *set, uint32_t slot, bool is_in, bool will_be_in)
 {
     if (is_in != will_be_in) {
         CHECK(will_be_in ? ordered_insert(set, slot) : ordered_remove(set, slot));
@@ -237,8 +237,8 @@ static void update_timetable(struct table_index *index, uint32_t slot, const str
     if (!before->has_timetable && !has_timetable) {
         return;
     }
-    update_membership(&index->timetables, slot, before->has_timetable, has_timetable);
-    update_membership(&index->triggered, slot, before->has_trigger, has_timetable && ledger_count_triggers(image) > 0);
+    update_set(&index->timetables, slot, before->has_timetable, has_timetable);
+    update_set(&index->triggered, slot, before->has_trigger, has_timetable && ledger_count_triggers(image) > 0);
     uint64_t due_before = before->has_timetable ? due_of(before->due_s, slot) : 0;
     uint64_t due = has_timetable ? due_of(ledger_due_s(image), slot) : 0;
     if (due != due_before) {
@@ -258,8 +258,8 @@ static void update(struct change *change, const struct schedule_glance *before)
 {
     struct table_index *index = &change->table->index;
     uint32_t slot = change->handle->slot;
-    update_membership(&index->live, slot, before->head.n_grants > 0, change->image->n_grants > 0);
-    update_membership(&index->policies, slot, before->head.has_policy, change->image->has_policy);
+    update_set(&index->live, slot, before->head.n_grants > 0, change->image->n_grants > 0);
+    update_set(&index->policies, slot, before->head.has_policy, change->image->has_policy);
     groups_change_policy(change->table, before->head.policy_group, group_of_policy(change->image));
     update_holdings(change, before);
     update_notifiers(index, slot, change->image);
@@ -278,8 +278,8 @@ void index_add_schedule(struct lock_table *table, const struct table_handle *han
 {
     struct table_index *index = &table->index;
     CHECK(ordered_insert(&index->by_id, handle->slot));
-    update_membership(&index->live, handle->slot, false, image->n_grants > 0);
-    update_membership(&index->policies, handle->slot, false, image->has_policy);
+    update_set(&index->live, handle->slot, false, image->n_grants > 0);
+    update_set(&index->policies, handle->slot, false, image->has_policy);
     update_timetable(index, handle->slot, &(struct schedule_head){0}, image);
     update_notifiers(index, handle->slot, image);
     groups_change_policy(table, (struct slice){0}, group_of_policy(image));
@@ -302,7 +302,7 @@ void index_remove(struct lock_table *table, const struct table_handle *handle)
     struct schedule_glance before;
     schedule_glance(table_schedule(table, handle), &before);
     CHECK(before.head.n_grants == 0);
-    update_membership(&table->index.policies, handle->slot, before.head.has_policy, false);
+    update_set(&table->index.policies, handle->slot, before.head.has_policy, false);
     groups_change_policy(table, before.head.policy_group, (struct slice){0});
     update_timetable(&table->index, handle->slot, &before.head, NULL);
     (void)ordered_remove(&table->index.notifiers, handle->slot);
@@ -423,11 +423,11 @@ struct table_handle *table_next(struct table_cursor *cursor)
 
 /* ---- checking ---- */
 
-/* The schedule in `slot` is the next member, or none at all. */
-static void check_member(struct ordered_cursor *members, uint32_t slot, bool is_member)
+/* The schedule in `slot` is the next of the set, or none at all. */
+static void check_in_set(struct ordered_cursor *cursor, uint32_t slot, bool is_in)
 {
-    uint64_t member;
-    CHECK(!is_member || (ordered_next(members, &member) && member == slot));
+    uint64_t next;
+    CHECK(!is_in || (ordered_next(cursor, &next) && next == slot));
 }
 
 /* Returns how many holdings the schedule has. */
@@ -464,8 +464,8 @@ static void check_timetables(const struct lock_table *table, struct schedule_dra
     for (const struct table_handle *handle = table_first(table, &at); handle != NULL; handle = table_next(&at)) {
         struct schedule_glance glance;
         schedule_glance(table_schedule(table, handle), &glance);
-        check_member(&timetables, handle->slot, glance.head.has_timetable);
-        check_member(&triggered, handle->slot, glance.head.has_trigger);
+        check_in_set(&timetables, handle->slot, glance.head.has_timetable);
+        check_in_set(&triggered, handle->slot, glance.head.has_trigger);
         if (glance.head.has_timetable) {
             schedule_unpack(table_schedule(table, handle), draft);
             ledger_unpack_all(draft);
@@ -495,8 +495,8 @@ void index_check(const struct lock_table *table)
     for (const struct table_handle *handle = table_first(table, &at); handle != NULL; handle = table_next(&at)) {
         struct schedule_glance glance;
         schedule_glance(table_schedule(table, handle), &glance);
-        check_member(&live, handle->slot, glance.head.n_grants > 0);
-        check_member(&policies, handle->slot, glance.head.has_policy);
+        check_in_set(&live, handle->slot, glance.head.n_grants > 0);
+        check_in_set(&policies, handle->slot, glance.head.has_policy);
         n_holdings += check_holdings_of(table, handle, draft);
     }
     CHECK(!ordered_next(&live, &left_over) && !ordered_next(&policies, &left_over));

@@ -55,7 +55,7 @@ static void take_fewer_failures(const struct lock_table *table, struct constrain
     }
 }
 
-/* The key of the members whose group and parents bind the others. */
+/* The key of the participants whose group and parents bind the others. */
 static uint64_t key_of_binding(const struct lock_table *table, struct slice job)
 {
     const struct pool_mark *first = pool_first(table, pool_of(POOL_UNDRAINED, job), 0);
@@ -76,7 +76,7 @@ struct constraints job_constraints(const struct lock_table *table, struct slice 
     if (in_force.halts) {
         take_fewer_failures(table, &in_force, own);
     }
-    in_force.halts |= own->halts; /* without tolerating failures, which would pass a halt that the members obey */
+    in_force.halts |= own->halts; /* without tolerating failures, which would pass a halt that the participants obey */
     uint64_t pause_ms = job_longest_turn_pause_ms(table, pool_of(POOL_TURN_PAUSE_LENGTH, job));
     uint64_t key = key_of_binding(table, job);
     in_force.pause_ms = own->pause_ms > pause_ms ? own->pause_ms : pause_ms;
@@ -130,7 +130,7 @@ uint64_t job_count_grants(const struct lock_table *table, struct slice job)
     return n;
 }
 
-bool job_runs_only_on_members(const struct lock_table *table, struct slice job)
+bool job_runs_only_on_participants(const struct lock_table *table, struct slice job)
 {
     if (pool_first(table, pool_of(POOL_TIMED, job), 0) == NULL) {
         return false;
@@ -150,11 +150,11 @@ bool job_has_agent_up(const struct lock_table *table, struct slice schedule_id)
     return false;
 }
 
-bool job_member_is_drained(const struct lock_table *table)
+bool job_participant_is_drained(const struct lock_table *table)
 {
     const struct schedule_image *image = &table->draft.image;
-    return image->rolling.membership != MEMBERSHIP_NONE &&
-           drains_find(table, member_host(image->id, schedule_job(image))) != NULL;
+    return image->rolling.participation != PARTICIPATION_NONE &&
+           drains_find(table, participant_host(image->id, schedule_job(image))) != NULL;
 }
 
 /* ---- walks ---- */

@@ -22,7 +22,7 @@ static struct job_halt halt_by(const struct pool_mark *mark)
                       : (struct job_halt){OUTCOME_HALTED, entry->rolling.halt.holder, entry};
 }
 
-/* The first absent member on another host; NULL: none. */
+/* The first absent participant on another host; NULL: none. */
 static const struct pool_mark *find_absent(const struct lock_table *table, struct pool absent, struct slice holder)
 {
     struct pool_cursor at = pool_seek(table, absent, 0);
@@ -58,15 +58,15 @@ static const struct pool_mark *find_in_version_5(const struct lock_table *table,
 /* A host that asks is evidently there, so its own absence does not count. */
 static bool is_only_absent(const struct lock_table *table, struct slice job, struct slice holder)
 {
-    const struct pool_entry *entry = slice_is_present(holder) ? pools_find_member(table, job, holder) : NULL;
+    const struct pool_entry *entry = slice_is_present(holder) ? pools_find_participant(table, job, holder) : NULL;
     return entry != NULL && entry->is_absent && entry->rolling.halt.token == 0;
 }
 
-/* A job without members has no `on_error`, so the failures of its former members still count. */
+/* A job without participants has no `on_error`, so the failures of its former participants still count. */
 static bool continues_on_error(const struct lock_table *table, struct slice job, const struct constraints *in_force)
 {
     return table->numbers.rules_version >= RULES_VERSION_CONTINUE && !in_force->halts &&
-           pool_first(table, pool_of(POOL_MEMBER, job), 0) != NULL;
+           pool_first(table, pool_of(POOL_PARTICIPANT, job), 0) != NULL;
 }
 
 static bool exceeds_max_failures(const struct lock_table *table, struct slice job, const struct constraints *in_force,

@@ -2,7 +2,7 @@
  *
  * A job is *halted* while more than `max_failures` of its hosts have failed or, with `halts` in force, are absent. Then only its failed
  * hosts start. A halted job also halts each group that one of these hosts has a halt in, or names together with `halts`.
- * Since feature version 7, a job that has members is halted only with `halts` in force. */
+ * Since feature version 7, a job that has participants is halted only with `halts` in force. */
 #ifndef BATON_CORE_STORE_JOB_HALT_H
 #define BATON_CORE_STORE_JOB_HALT_H
 
@@ -16,7 +16,7 @@ struct job_halt {
 /* What halts `holder` (absent: anybody else), first in `job` and then in its group. `in_force` has the group in force, which may be
  * the policy's. The result is valid until the table's next change.
  *
- * Before feature version 6 a member whose agents have stopped is not absent, and an absent one halts the failed hosts too. */
+ * Before feature version 6 a participant whose agents have stopped is not absent, and an absent one halts the failed hosts too. */
 struct job_halt job_find_halt(const struct lock_table *table, struct slice job, const struct constraints *in_force,
                               struct slice holder);
 bool job_is_halted(const struct lock_table *table, struct slice job); /* by its own hosts; since feature version 6 */

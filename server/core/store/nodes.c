@@ -61,7 +61,7 @@ void nodes_clear(struct lock_table *table)
     }
 }
 
-/* A host that runs scripts has no agent, but is a member of its jobs. */
+/* A host that runs scripts has no agent, but is a participant of its jobs. */
 struct slice lock_table_node_host(const struct lock_table *table, struct slice node)
 {
     if (!slice_is_present(node) || agents_count_of(table, node) > 0 ||

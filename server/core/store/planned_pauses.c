@@ -345,7 +345,7 @@ const struct planned_pause *planned_pauses_find_blocking(const struct lock_table
     return pause != NULL ? pause : find_pending_at(table, schedule_id, instant_s * 1000);
 }
 
-size_t planned_pauses_list(const struct lock_table *table, struct slice schedule_id, bool includes_members,
+size_t planned_pauses_list(const struct lock_table *table, struct slice schedule_id, bool includes_participants,
                            const struct planned_pause *pauses[LIMIT_JOB_PLANNED_PAUSES])
 {
     const struct slice job = job_of(table, schedule_id);
@@ -353,8 +353,8 @@ size_t planned_pauses_list(const struct lock_table *table, struct slice schedule
     size_t n = 0;
     for (const struct planned_pause *pause;
          n < LIMIT_JOB_PLANNED_PAUSES && (pause = planned_pauses_next(&at)) != NULL;) {
-        bool is_of_members = includes_members && planned_pause_is_of_members(pause, schedule_id);
-        if (!pause->has_begun && (is_of_members || scope_covers(pause->scope, schedule_id, job))) {
+        bool is_of_participants = includes_participants && planned_pause_is_of_participants(pause, schedule_id);
+        if (!pause->has_begun && (is_of_participants || scope_covers(pause->scope, schedule_id, job))) {
             pauses[n++] = pause;
         }
     }

@@ -38,7 +38,7 @@ const struct planned_pause *planned_pauses_find_blocking(const struct lock_table
                                                          int64_t instant_s);
 
 /* Those over the schedule or its job that have not begun, earliest first. Returns how many. */
-size_t planned_pauses_list(const struct lock_table *table, struct slice schedule_id, bool includes_members,
+size_t planned_pauses_list(const struct lock_table *table, struct slice schedule_id, bool includes_participants,
                            const struct planned_pause *pauses[LIMIT_JOB_PLANNED_PAUSES]);
 
 bool planned_pauses_load(struct lock_table *table, const struct planned_pause *pause); /* false: it is refused */

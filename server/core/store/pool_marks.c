@@ -54,7 +54,7 @@ uint64_t pool_rank(const struct schedule_image *image, uint32_t stage)
     return pool_rank_of_stage(stage) | (started < latest ? started : latest);
 }
 
-bool member_has_failed(const struct schedule_image *image)
+bool participant_has_failed(const struct schedule_image *image)
 {
     const struct run_image *run = last_attempt(image, false);
     return image->rolling.halt.token != 0 ||
@@ -68,8 +68,8 @@ static void mark_progress(struct marking *marking)
     struct schedule_draft *draft = marking->draft;
     const struct slice job = marking->entry->job;
     struct verdict_query query = {.instant_s = verdict_newest_instant_s(draft),
-                                  .is_excused =
-                                      marking->entry->is_drained || draft->image.rolling.membership == MEMBERSHIP_NONE};
+                                  .is_excused = marking->entry->is_drained ||
+                                                draft->image.rolling.participation == PARTICIPATION_NONE};
     mark_if(true, marking, pool_of(POOL_PROGRESS, job),
             pool_progress(query.instant_s, verdict_on_firing(draft, &query)));
     query.trigger = LIMIT_NUMBER_MAX + 1;
@@ -88,7 +88,7 @@ static bool stands_aside(enum firing_reason reason)
            reason == FIRING_REASON_COULD_NOT_START;
 }
 
-/* Returns whether the turn is running or to come. A trigger of this member alone is no round. */
+/* Returns whether the turn is running or to come. A trigger of this participant alone is no round. */
 static bool mark_turn(struct marking *marking, const struct firing_image *record)
 {
     const struct schedule_image *image = &marking->draft->image;
@@ -135,7 +135,7 @@ static void mark_turns(struct marking *marking)
     mark_if(skipped_round != 0, marking, (struct pool){POOL_SKIPPED, job, skipped_round}, 0);
     mark_if(report->epoch != 0, marking, pool_of(POOL_EPOCH, job), LIMIT_NUMBER_MAX - report->epoch);
     if (stage != STAGE_LAST) {
-        mark_if(is_absent || member_has_failed(image), marking, pool_of(POOL_FAULT, job), stage);
+        mark_if(is_absent || participant_has_failed(image), marking, pool_of(POOL_FAULT, job), stage);
         mark_if(image->has_success && image->last_success_wall_ms > 0, marking, (struct pool){POOL_SUCCESS, job, stage},
                 (uint64_t)image->last_success_wall_ms);
     }
@@ -153,7 +153,7 @@ static void mark_turns(struct marking *marking)
     }
 }
 
-/* ---- as a member ---- */
+/* ---- as a participant ---- */
 
 static void mark_constraints(struct marking *marking)
 {
@@ -172,7 +172,7 @@ static void mark_constraints(struct marking *marking)
     }
 }
 
-static void mark_member(const struct lock_table *table, struct marking *marking)
+static void mark_participant(const struct lock_table *table, struct marking *marking)
 {
     struct pool_entry *entry = marking->entry;
     const struct schedule_image *image = &marking->draft->image;
@@ -181,15 +181,15 @@ static void mark_member(const struct lock_table *table, struct marking *marking)
     bool is_rebooting = host_is_rebooting(table, entry->host);
     entry->is_drained = drains_find(table, entry->host) != NULL;
     entry->is_absent = agents.n_up == 0 && agents.n_down + agents.n_stopped > 0 && !entry->is_drained && !is_rebooting;
-    mark_if(true, marking, pool_of(POOL_MEMBER, own->job), 0);
+    mark_if(true, marking, pool_of(POOL_PARTICIPANT, own->job), 0);
     mark_if(true, marking, pool_of(POOL_JOINED, own->job), (uint64_t)entry->rolling.joined_wall_ms);
     mark_if(true, marking, pool_of(POOL_HOST, entry->host), 0);
     mark_if(!entry->is_drained, marking, pool_of(POOL_UNDRAINED, own->job), agents.n_up == 0);
     mark_if(image->has_timetable, marking, pool_of(POOL_TIMED, own->job), 0);
-    mark_if(entry->rolling.membership == MEMBERSHIP_PLACEHOLDER, marking, pool_of(POOL_PLACEHOLDER, own->job), 0);
+    mark_if(entry->rolling.participation == PARTICIPATION_PLACEHOLDER, marking, pool_of(POOL_PLACEHOLDER, own->job), 0);
     mark_if(entry->is_absent, marking, pool_of(POOL_ABSENT, own->job), agents.n_down == 0);
     mark_if(entry->is_absent && own->halts, marking, pool_of(POOL_GROUP_ABSENT, own->group), agents.n_down == 0);
-    mark_if(!entry->is_drained && member_has_failed(image), marking, pool_of(POOL_FAILED, own->job), 0);
+    mark_if(!entry->is_drained && participant_has_failed(image), marking, pool_of(POOL_FAILED, own->job), 0);
     mark_if(is_rebooting, marking, pool_of(POOL_REBOOTING, own->job), image->n_grants == 0 && !entry->is_drained);
     mark_constraints(marking);
     mark_turns(marking);
@@ -204,10 +204,10 @@ void pool_entry_mark(const struct lock_table *table, struct schedule_draft *draf
     struct pool_mark marks[MARKS_MAX];
     struct marking marking = {.draft = draft, .entry = entry, .marks = marks};
     entry->has_grant = draft->image.n_grants > 0;
-    if (rolling->membership != MEMBERSHIP_NONE) {
-        mark_member(table, &marking);
+    if (rolling->participation != PARTICIPATION_NONE) {
+        mark_participant(table, &marking);
     }
-    if (slice_is_present(own->job) && (rolling->membership != MEMBERSHIP_NONE || draft->image.n_grants > 0)) {
+    if (slice_is_present(own->job) && (rolling->participation != PARTICIPATION_NONE || draft->image.n_grants > 0)) {
         mark_if(true, &marking, (struct pool){POOL_PARALLEL, own->job, own->parallel_is_percent}, own->parallel);
         mark_progress(&marking);
     }

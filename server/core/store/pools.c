@@ -79,7 +79,7 @@ static struct pool_entry *entry_new(const struct lock_table *table, uint32_t slo
     for (size_t i = 0; i < sizeof texts / sizeof texts[0]; at += texts[i++]->len) {
         *texts[i] = text_keep(at, *texts[i]);
     }
-    entry->host = member_host(entry->id, entry->rolling.constraints.job);
+    entry->host = participant_host(entry->id, entry->rolling.constraints.job);
     entry->job = slice_is_present(entry->host) ? entry->rolling.constraints.job : entry->id;
     pool_entry_mark(table, draft, entry);
     return entry;
@@ -148,7 +148,7 @@ void pools_update(struct lock_table *table, uint32_t slot, struct schedule_draft
     bool had_reboot = before != NULL && before->has_reboot;
     entry_replace(table, before, entry);
     if (entry != NULL && entry->has_reboot != had_reboot) {
-        const struct slice host = member_host(draft->image.id, schedule_job(&draft->image));
+        const struct slice host = participant_host(draft->image.id, schedule_job(&draft->image));
         pools_update_host(table, host);
         struct ordered_cursor at = agents_seek(table, host);
         for (const struct table_agent *agent; (agent = agents_next_of(&at, host)) != NULL;) {
@@ -162,10 +162,10 @@ void pools_remove(struct lock_table *table, struct slice schedule_id)
     entry_replace(table, entry_find(table, schedule_id), NULL);
 }
 
-void pools_update_member(struct lock_table *table, struct slice schedule_id)
+void pools_update_participant(struct lock_table *table, struct slice schedule_id)
 {
     struct pool_entry *before = entry_find(table, schedule_id);
-    if (before != NULL && before->rolling.membership != MEMBERSHIP_NONE) {
+    if (before != NULL && before->rolling.participation != PARTICIPATION_NONE) {
         schedule_unpack(table_schedule_at(table, before->slot), &table->other);
         entry_replace(table, before, entry_new(table, before->slot, &table->other));
     }
@@ -175,7 +175,7 @@ void pools_update_host(struct lock_table *table, struct slice host)
 {
     struct pool_walk walk = {.pool = pool_of(POOL_HOST, host)};
     for (const struct pool_entry *entry; (entry = pool_walk_next(table, &walk)) != NULL;) {
-        pools_update_member(table, entry->id);
+        pools_update_participant(table, entry->id);
     }
 }
 
@@ -197,7 +197,7 @@ const struct pool_entry *pools_find_after(const struct lock_table *table, struct
     return NULL;
 }
 
-const struct pool_entry *pools_find_member(const struct lock_table *table, struct slice job, struct slice host)
+const struct pool_entry *pools_find_participant(const struct lock_table *table, struct slice job, struct slice host)
 {
     char id[2 * LIMIT_NAME_BYTES + 2];
     (void)snprintf(id, sizeof id, "%.*s@%.*s", SLICE_PRINT(job), SLICE_PRINT(host));

@@ -4,7 +4,7 @@
  *
  *     (kind, name of a job, group or host, key, value, schedule id)
  *
- * A pool is the marks with one kind, name and key. Its size and its lowest value cost O(log n), so no acquire walks through the members
+ * A pool is the marks with one kind, name and key. Its size and its lowest value cost O(log n), so no acquire walks through the participants
  * of its job. The index is derived from schedules, agents and drains, and is in no snapshot. An entry is replaced whenever its
  * schedule or its host changes. */
 #ifndef BATON_CORE_STORE_POOLS_H
@@ -13,43 +13,43 @@
 #include "core/model/verdict.h"
 #include "core/store/table.h"
 
-/* Key and value are 0 unless they are stated. A member is *absent* if agents of its host list it, none of them is up, and the host is
+/* Key and value are 0 unless they are stated. A participant is *absent* if agents of its host list it, none of them is up, and the host is
  * neither drained nor rebooting. It is *present* if it is neither absent nor drained. */
 enum pool_kind {
-    /* By job. A placeholder counts as a member. */
-    POOL_NAMED, /* its constraints name the job: members and former members */
-    POOL_MEMBER,
-    POOL_JOINED,            /* joined_wall_ms, of members */
+    /* By job. A placeholder counts as a participant. */
+    POOL_NAMED, /* its constraints name the job: participants and former participants */
+    POOL_PARTICIPANT,
+    POOL_JOINED,            /* joined_wall_ms, of participants */
     POOL_UNDRAINED,         /* 0 if its agent is up, else 1 */
-    POOL_PARALLEL,          /* parallel, with key 1 if that is a percentage; also of former members with a grant */
-    POOL_TURN_PAUSE_LENGTH, /* LIMIT_TTL_MS − pause_ms, of members with a pause */
-    POOL_HALTING,           /* max_failures, with key 1 if that is a percentage, of members with `halts` */
-    POOL_GROUPED,           /* members with a group; again with key 1 if an agent lists them */
+    POOL_PARALLEL,          /* parallel, with key 1 if that is a percentage; also of former participants with a grant */
+    POOL_TURN_PAUSE_LENGTH, /* LIMIT_TTL_MS − pause_ms, of participants with a pause */
+    POOL_HALTING,           /* max_failures, with key 1 if that is a percentage, of participants with `halts` */
+    POOL_GROUPED,           /* participants with a group; again with key 1 if an agent lists them */
     POOL_DEPENDENT,         /* likewise, with parents */
-    POOL_TIMED,             /* members with a timetable */
-    POOL_PROGRESS, /* pool_progress of the newest planned firing, with key 1 for a triggered child; also of former members with a grant */
+    POOL_TIMED,             /* participants with a timetable */
+    POOL_PROGRESS, /* pool_progress of the newest planned firing, with key 1 for a triggered child; also of former participants with a grant */
     POOL_TRIGGERED, /* LIMIT_NUMBER_MAX − the number of the newest trigger since that firing */
     POOL_PLACEHOLDER,
-    POOL_ABSENT,         /* 0 if one of its agents is down, 1 if all have stopped */
-    POOL_HALT,           /* it has failed */
-    POOL_OUT,            /* it has failed or is absent */
-    POOL_FAILED,         /* undrained members for which member_has_failed holds, whatever their `on_error` */
-    POOL_REBOOTING,      /* members whose host reboots: 1 if the member has no grant and is not drained, else 0 */
-    POOL_GRANT,          /* the token; not those of plain JOB */
+    POOL_ABSENT,    /* 0 if one of its agents is down, 1 if all have stopped */
+    POOL_HALT,      /* it has failed */
+    POOL_OUT,       /* it has failed or is absent */
+    POOL_FAILED,    /* undrained participants for which participant_has_failed holds, whatever their `on_error` */
+    POOL_REBOOTING, /* participants whose host reboots: 1 if the participant has no grant and is not drained, else 0 */
+    POOL_GRANT,     /* the token; not those of plain JOB */
     POOL_TURN_PAUSE_END, /* the end of the pause after a run, which may have passed */
-    POOL_CURSOR,         /* the timetable's cursor, of present members */
-    POOL_STAGED,         /* members that declare a stage */
+    POOL_CURSOR,         /* the timetable's cursor, of present participants */
+    POOL_STAGED,         /* participants that declare a stage */
     POOL_EPOCH,          /* LIMIT_NUMBER_MAX − the epoch of its stage report */
-    POOL_FAULT,          /* the stage, of members that have one and have failed or are absent */
+    POOL_FAULT,          /* the stage, of participants that have one and have failed or are absent */
     POOL_SUCCESS,        /* the wall clock of the last success, with the stage as key */
     /* By job, with firing_round as key. */
-    POOL_UNFINISHED, /* the stage, of members that have one and whose turn is running or to come; key 0: in any round */
-    POOL_REPORT,     /* the epoch of the report, or 0 if one is due, of waiting members that report their stage */
-    POOL_SKIPPED,    /* members that have it as skipped_round_s */
-    POOL_WAITING,    /* pool_rank, of members that are expected to ask for their turn */
+    POOL_UNFINISHED, /* the stage, of participants that have one and whose turn is running or to come; key 0: in any round */
+    POOL_REPORT,  /* the epoch of the report, or 0 if one is due, of waiting participants that report their stage */
+    POOL_SKIPPED, /* participants that have it as skipped_round_s */
+    POOL_WAITING, /* pool_rank, of participants that are expected to ask for their turn */
     /* By group. */
     POOL_GROUP_TURN_PAUSE_LENGTH,
-    POOL_GROUP_ABSENT, /* as POOL_ABSENT, of members with `halts` */
+    POOL_GROUP_ABSENT, /* as POOL_ABSENT, of participants with `halts` */
     POOL_GROUP_TURN_PAUSE_END,
     POOL_GROUP_HALT,
     /* One for the table. */
@@ -58,7 +58,7 @@ enum pool_kind {
     POOL_HOST_REBOOT,   /* schedules whose grant has a reboot */
     POOL_HOST_MAJORITY, /* schedules whose reboot waits for a missing node */
     POOL_HOST_VANISHED, /* has_vanished */
-    POOL_HOST,          /* members */
+    POOL_HOST,          /* participants */
 };
 #define POOL_KINDS (POOL_HOST + 1)
 
@@ -112,11 +112,11 @@ static inline uint64_t pool_progress(int64_t instant_s, enum parent_verdict verd
     return (uint64_t)instant_s * PARENT_VERDICTS + verdict;
 }
 
-/* Orders the members of a round: by stage, then by their last start. */
+/* Orders the participants of a round: by stage, then by their last start. */
 uint64_t pool_rank(const struct schedule_image *image, uint32_t stage);
-uint64_t pool_rank_of_stage(uint32_t stage); /* of a member that has never started */
-/* Whether the member's last attempt failed, and no resume has waived that. */
-bool member_has_failed(const struct schedule_image *image);
+uint64_t pool_rank_of_stage(uint32_t stage); /* of a participant that has never started */
+/* Whether the participant's last attempt failed, and no resume has waived that. */
+bool participant_has_failed(const struct schedule_image *image);
 /* Sets the marks and flags of a new entry. */
 void pool_entry_mark(const struct lock_table *table, struct schedule_draft *draft, struct pool_entry *entry);
 
@@ -133,7 +133,8 @@ void pools_update(struct lock_table *table, uint32_t slot, struct schedule_draft
 void pools_remove(struct lock_table *table, struct slice schedule_id);
 /* An agent or the drain of this host has changed. Overwrites table->other. */
 void pools_update_host(struct lock_table *table, struct slice host);
-void pools_update_member(struct lock_table *table, struct slice schedule_id); /* the same for one, if it has an entry */
+void pools_update_participant(struct lock_table *table,
+                              struct slice schedule_id); /* the same for one, if it has an entry */
 void pools_check(const struct lock_table *table);
 
 /* ---- reading: results are valid until the table's next change ---- */
@@ -141,8 +142,8 @@ void pools_check(const struct lock_table *table);
 const struct pool_entry *pools_find(const struct lock_table *table, struct slice schedule_id); /* NULL: it has none */
 /* The entry with the next higher id; NULL: none. */
 const struct pool_entry *pools_find_after(const struct lock_table *table, struct slice schedule_id);
-/* Also finds a former member. */
-const struct pool_entry *pools_find_member(const struct lock_table *table, struct slice job, struct slice host);
+/* Also finds a former participant. */
+const struct pool_entry *pools_find_participant(const struct lock_table *table, struct slice job, struct slice host);
 bool host_is_rebooting(const struct lock_table *table, struct slice host);
 
 struct pool_cursor {

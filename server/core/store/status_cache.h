@@ -16,7 +16,7 @@ struct __attribute__((packed)) status_entry {
     uint8_t job_len;    /* of the rolling job that the schedule names; 0: none */
     uint8_t flags;      /* PART_* of status/derive.h */
     bool may_have_notes;
-    uint32_t fingerprint; /* of what the members of a job should agree on; 0: it is no member that counts */
+    uint32_t fingerprint; /* of what the participants of a job should agree on; 0: it is no participant that counts */
 };
 
 struct status_cache {

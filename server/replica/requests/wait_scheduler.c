@@ -8,7 +8,7 @@
  *
  * Some things happen without a mark: a schedule that forgets an old occurrence raises its floor, the window of a running firing
  * ends, a host goes down, another job's reboot or pause ends, it frees one of a job's several groups, or constraints change in a
- * schedule without a timetable. So ticks probe a few waiters in rotation: members, those with an occurrence, and those that have
+ * schedule without a timetable. So ticks probe a few waiters in rotation: participants, those with an occurrence, and those that have
  * met such an obstacle. */
 #include "replica/requests/wait_scheduler.h"
 
@@ -194,7 +194,7 @@ static enum verdict wait_for_turn(struct replica *replica, struct waiter *waiter
     if (code == OUTCOME_OUT_OF_ORDER) {
         look_again_at(replica, waiter->queue, waiter_hold_end_ns(waiter));
     }
-    if (code == OUTCOME_MEMBER_REBOOTING && waiter->queue->group != NULL) {
+    if (code == OUTCOME_PARTICIPANT_REBOOTING && waiter->queue->group != NULL) {
         waiter->queue->group->has_blocked = true;
     }
     /* A stage holds back only a part of the round, and so does the order within one of several groups. */
@@ -408,7 +408,7 @@ static bool others_wait(const struct waiter *waiter)
     return queue->n_parked + queue->n_hopes > 0 || (group != NULL && group->n_parked + group->n_hopes > 0);
 }
 
-/* The try that records a member's refusal would take a slot that is freed just before it. So it is put off until that can't happen. */
+/* The try that records a participant's refusal would take a slot that is freed just before it. So it is put off until that can't happen. */
 static void park_unrecorded(struct waiters *waiters, struct waiter *waiter)
 {
     struct wait_queue *queue = waiter->queue;

@@ -43,7 +43,7 @@ static void note_room(struct waiters *waiters, struct wait_group *group)
     wait_group_mark(waiters, group);
 }
 
-/* Its policy, constraints, attempts, windows or retry delay may have changed, or there is a trigger to take. Of a member, that can
+/* Its policy, constraints, attempts, windows or retry delay may have changed, or there is a trigger to take. Of a participant, that can
  * decide only its own waiters, but make room for all of its job. */
 static void note_schedule(struct waiters *waiters, const struct event *event, struct slice schedule_id)
 {
@@ -67,7 +67,7 @@ static void note_slot(struct waiters *waiters, const struct event *event, bool i
     if (queue != NULL && is_free) {
         wait_queue_mark(waiters, queue);
     }
-    if (slice_is_present(event->job)) { /* some may wait since before it was a member */
+    if (slice_is_present(event->job)) { /* some may wait since before it was a participant */
         sweep(waiters, waiters_queue(waiters, run->schedule_id));
     }
     if (slice_is_present(run->occurrence)) {

@@ -32,7 +32,7 @@ static int64_t instant_end_ms(struct lock_table *table, const struct acquire_com
 uint64_t wait_window_left_ms(struct replica *replica, struct replica_wall_time now, const struct waiter *waiter)
 {
     const struct acquire_command *command = &waiter->command;
-    if (!waiter->is_member || !now.is_agreed || !slice_is_present(command->occurrence)) {
+    if (!waiter->is_participant || !now.is_agreed || !slice_is_present(command->occurrence)) {
         return UINT64_MAX;
     }
     bool is_trigger = slice_begins(command->occurrence, slice_of(FIRING_TRIGGER_PREFIX));

@@ -148,7 +148,7 @@ void facts_refresh(struct replica *replica, struct replica_wall_time now, struct
     resolve_parents(replica, now, acquire);
 }
 
-/* A member that stands by asks again with a wait, so it can afford to be refused for the order. */
+/* A participant that stands by asks again with a wait, so it can afford to be refused for the order. */
 static enum wait_age wait_age_of(const struct replica *replica, const struct acquire_command *acquire)
 {
     bool will_wait = acquire->is_standby && slice_is_present(acquire->constraints.job);

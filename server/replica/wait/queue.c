@@ -221,8 +221,8 @@ static void choose_queue(struct waiters *waiters, struct waiter *waiter, struct 
     const struct queue_names names = lock_table_queue_of(table, &waiter->command);
     struct wait_queue *queue = waiters_queue(waiters, names.job);
     waiter->queue = queue == NULL ? wait_queue_new(waiters, names.job, names.group) : queue;
-    waiter->is_member = !slice_equal(names.job, waiter->command.schedule_id);
-    if (waiter->is_member && !waiter->queue->is_rolling) {
+    waiter->is_participant = !slice_equal(names.job, waiter->command.schedule_id);
+    if (waiter->is_participant && !waiter->queue->is_rolling) {
         waiter->queue->is_rolling = true;
         waiters->n_rolling++;
         wait_queue_mark(waiters, waiter->queue);
@@ -286,7 +286,7 @@ static void take_place(struct waiter *waiter, struct lock_table *table)
 {
     struct chain *waiters = &waiter->queue->waiters;
     struct probe probe = {0};
-    if (waiter->is_member) {
+    if (waiter->is_participant) {
         lock_table_probe(table, &waiter->command, &probe);
     }
     waiter->is_in_round = probe.round != 0;
@@ -324,7 +324,7 @@ void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_t
         duplicates_join(waiters, waiter, kind);
     }
     bool has_occurrence = slice_is_present(waiter_occurrence(waiter));
-    if (has_occurrence || waiter->is_member) {
+    if (has_occurrence || waiter->is_participant) {
         waiter_join_rotation(waiters, waiter);
     }
     if (has_occurrence && waiter->command.is_standby) {

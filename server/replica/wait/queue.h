@@ -14,8 +14,8 @@
  *
  * NEW, CALLED, PROPOSED and PARKED ones stand in the queue of their job, and keep their places unless their ranks
  * change; when leadership ends, all leave. The queue is FIFO, except that a planned firing goes before later planned firings,
- * and that the members of one round stand in the order of their ranks.
- * A job is one schedule, or a rolling job with its members.
+ * and that the participants of one round stand in the order of their ranks.
+ * A job is one schedule, or a rolling job with its participants.
  * Queues of one group hang together. So do duplicates: the waiters of one schedule, and those of them with the same
  * occurrence, or the same key. */
 #ifndef BATON_REPLICA_WAIT_QUEUE_H
@@ -73,8 +73,8 @@ struct wait_queue { /* of one job; lives as long as anybody is in it */
     struct chain_link swept;        /* everybody in it is to be looked at … */
     struct waiter *sweep;           /* … from here on */
     bool is_moved;                  /* … after its group was asked for again */
-    bool is_rolling;                /* a member has come to it, so one schedule's locks don't block all */
-    bool has_several_groups;        /* its members do, so it is in none, and one full group doesn't block all */
+    bool is_rolling;                /* a participant has come to it, so one schedule's locks don't block all */
+    bool has_several_groups;        /* its participants do, so it is in none, and one full group doesn't block all */
     bool has_met_turn_pause;        /* a turn pause has blocked it */
     struct chain unrecorded;        /* PARKED without a try, although their refusal would record something */
     struct chain_link recording;    /* it may have such waiters */
@@ -111,7 +111,7 @@ struct waiter {
     bool is_surplus;          /* it wants to stand by, but enough others do: it is tried once */
     bool has_declared;        /* an earlier try installed its timetable */
     bool has_overtaken;       /* it was put before a later firing */
-    bool is_member;           /* its queue is named after its job, not its schedule */
+    bool is_participant;      /* its queue is named after its job, not its schedule */
     bool is_in_round;         /* it has a round and a rank of its own */
     bool is_rotating;         /* it has joined `rotating` */
     bool was_next;            /* it was its queue's `next` when it was last unparked */
@@ -184,7 +184,7 @@ uint64_t waiters_count(const struct waiters *waiters);
 
 struct slice waiter_occurrence(const struct waiter *waiter); /* the client's, or the leader's; absent: none */
 
-uint64_t waiter_hold_end_ns(const struct waiter *waiter); /* until then a member's wait is brief */
+uint64_t waiter_hold_end_ns(const struct waiter *waiter); /* until then a participant's wait is brief */
 enum wait_age waiter_age(const struct waiter *waiter, uint64_t now_ns);
 
 /* Joins the queue of its job as NEW, in the group that the table names. Its facts must be resolved, and arrived_ns set. */

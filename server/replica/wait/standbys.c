@@ -10,7 +10,7 @@ static struct waiter *standby_of(struct chain_link *link)
 
 static bool may_be_dismissed(const struct waiter *waiter)
 {
-    return waiter->state == WAITER_PARKED && (waiter->command.is_standby || waiter->is_member) &&
+    return waiter->state == WAITER_PARKED && (waiter->command.is_standby || waiter->is_participant) &&
            waiter->command.is_provisional;
 }
 

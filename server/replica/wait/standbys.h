@@ -1,7 +1,7 @@
 /* standbys: the places of a firing's standbys, and which standbys are dismissed because their hosts may be unreachable.
  *
  * A frozen or disconnected host closes no connection. Its standby is dismissed with a response that makes a live client ask
- * again. That is done only to provisional standbys and members that are parked. */
+ * again. That is done only to provisional standbys and participants that are parked. */
 #ifndef BATON_REPLICA_WAIT_STANDBYS_H
 #define BATON_REPLICA_WAIT_STANDBYS_H
 

@@ -330,7 +330,7 @@ static void a_released_code_and_its_obstacle_decode_to_the_cores_code(void **sta
     assert_true(DECODE_OUTCOME(f, "\x08\x09\x7a\x12" FREEZE_VIEW OBSTACLE("\x0b")));
     assert_int_equal(f->frame.outcomes.results[0].outcome.code, OUTCOME_HOST_REBOOTING);
     assert_true(DECODE_OUTCOME(f, "\x08\x0c\x72\x0a" GROUP OBSTACLE("\x0b")));
-    assert_int_equal(f->frame.outcomes.results[0].outcome.code, OUTCOME_MEMBER_REBOOTING);
+    assert_int_equal(f->frame.outcomes.results[0].outcome.code, OUTCOME_PARTICIPANT_REBOOTING);
     assert_false(DECODE_OUTCOME(f, "\x08\x09" OBSTACLE("\3")));               /* a halt without its freeze */
     assert_false(DECODE_OUTCOME(f, "\x08\x0c\x72\x0a" GROUP OBSTACLE("\3"))); /* a halt as group_full */
 }

@@ -103,7 +103,7 @@ TOO_NEW(CHANGE_DEFINE)
     X(group_of_no_halt, image->rolling.halt.group = TEXT("g"))                                                         \
     X(time_of_no_halt, image->rolling.halt.since_wall_ms = 1)                                                          \
     X(reason_of_no_halt, image->rolling.halt.reason = FIRING_REASON_EXIT_CODE)                                         \
-    X(member_of_no_job, image->rolling.membership = MEMBERSHIP_ACTIVE)                                                 \
+    X(member_of_no_job, image->rolling.participation = PARTICIPATION_ACTIVE)                                           \
     X(parallel_of_no_job, image->rolling.constraints.parallel = 1)                                                     \
     X(pause_of_no_job, image->rolling.constraints.pause_ms = 1)                                                        \
     X(halts_of_no_job, image->rolling.constraints.halts = true)                                                        \

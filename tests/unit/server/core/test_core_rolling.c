@@ -485,7 +485,7 @@ static const struct outcome *ask_in_group(struct fixture *f, const char *id, con
 {
     struct command command = member_ask("");
     command.acquire.schedule_id = slice_of(id);
-    command.acquire.holder = member_host(slice_of(id), slice_of(job));
+    command.acquire.holder = participant_host(slice_of(id), slice_of(job));
     command.acquire.constraints.job = slice_of(job);
     command.acquire.constraints.group = slice_of(group);
     return apply(f, command);

@@ -492,7 +492,7 @@ static void one_host_reboots_at_a_time_for_whatever_job(void **state)
     assert_int_equal(ask(&fleet, 0), OUTCOME_DONE);
     expect_code(renew(&fleet, "backup", backup, PHASE_REBOOTING), OUTCOME_INVALID_FIELD);
     assert_true(renew(&fleet, "other@h1", other, PHASE_REBOOTING)->grant.awaits_locks);
-    expect_code(renew(&fleet, ids[0], fleet.tokens[0], PHASE_REBOOTING), OUTCOME_MEMBER_REBOOTING);
+    expect_code(renew(&fleet, ids[0], fleet.tokens[0], PHASE_REBOOTING), OUTCOME_PARTICIPANT_REBOOTING);
     expect_code(fixture_release(&fleet.f, "backup", backup, RUN_SUCCEEDED), OUTCOME_DONE);
     assert_false(renew(&fleet, "other@h1", other, PHASE_REBOOTING)->grant.awaits_locks);
     assert_int_equal(
@@ -501,10 +501,10 @@ static void one_host_reboots_at_a_time_for_whatever_job(void **state)
     end(&fleet, 0, RUN_SUCCEEDED);
     beat(&fleet, 1, true);
     reload(&fleet);
-    assert_int_equal(ask(&fleet, 2), OUTCOME_MEMBER_REBOOTING);
+    assert_int_equal(ask(&fleet, 2), OUTCOME_PARTICIPANT_REBOOTING);
     beat(&fleet, 1, false);
     expect_code(renew(&fleet, "other@h1", other, PHASE_VERIFYING), OUTCOME_DONE);
-    assert_int_equal(ask(&fleet, 2), OUTCOME_MEMBER_REBOOTING);
+    assert_int_equal(ask(&fleet, 2), OUTCOME_PARTICIPANT_REBOOTING);
     expect_code(fixture_release(&fleet.f, "other@h1", other, RUN_SUCCEEDED), OUTCOME_DONE);
     assert_int_equal(ask(&fleet, 2), OUTCOME_DONE);
     fixture_close(&fleet.f);

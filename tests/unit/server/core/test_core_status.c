@@ -479,7 +479,7 @@ static void a_member_that_is_down_is_a_problem_unless_it_is_drained(void **state
     time_out(&f, "h2");
     firings_at(&f, 200);
     expect_since(&f, "failing", 0);
-    assert_int_equal(job.cause.kind, CAUSE_MEMBER_DOWN);
+    assert_int_equal(job.cause.kind, CAUSE_PARTICIPANT_DOWN);
     expect_text(job.halt.host, "h2");
     (void)fixture_apply(
         &f, &(struct command){.kind = COMMAND_PUT_DRAIN,
@@ -505,7 +505,7 @@ static void a_stopped_member_halts_at_once_and_is_a_problem_after_30_seconds(voi
     expect_text(job.halt.host, "h2");
     firings_at(&f, 30);
     expect_since(&f, "failing", 30);
-    assert_int_equal(job.cause.kind, CAUSE_MEMBER_DOWN);
+    assert_int_equal(job.cause.kind, CAUSE_PARTICIPANT_DOWN);
     assert_int_equal(job.cause.agent, AGENT_STOPPED);
     beat(&f, (struct beat){.host = "h2", .jobs = "job@h2\n"});
     expect_state(&f, "new");

@@ -103,7 +103,7 @@ static void a_host_that_returns_between_the_walks_stays_acknowledged(void **stat
         acknowledge(&f);
         walk_first(&f);
         join(&f, "h1", false);
-        expect_still_acknowledged(&f, is_running ? CAUSE_HOST_DOWN : CAUSE_MEMBER_DOWN);
+        expect_still_acknowledged(&f, is_running ? CAUSE_HOST_DOWN : CAUSE_PARTICIPANT_DOWN);
         fixture_close(&f);
     }
 }
@@ -120,7 +120,7 @@ static void the_success_of_another_host_ends_no_ack_between_the_walks(void **sta
     assert_true(is_acknowledged(&f, "failing"));
     walk_first(&f);
     join(&f, "h1", false);
-    expect_still_acknowledged(&f, CAUSE_MEMBER_DOWN);
+    expect_still_acknowledged(&f, CAUSE_PARTICIPANT_DOWN);
     fixture_close(&f);
 }
 

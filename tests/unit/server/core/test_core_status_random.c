@@ -158,7 +158,7 @@ static unsigned check_job(struct traffic *t, const char *id)
     unsigned state = status_of_job(f->table, &summary, now_of(f), &job) ? job.state : NO_JOB;
     unsigned listed = listed_state(f, (struct status_scan){.filter.states = JOB_STATES_ALL});
     bool is_member =
-        state != NO_JOB && !summary.is_rolling && slice_is_present(member_host(job.id, job.constraints.job));
+        state != NO_JOB && !summary.is_rolling && slice_is_present(participant_host(job.id, job.constraints.job));
     expect(listed == (is_member ? NO_JOB : state));
     if (listed != NO_JOB && step % 8 == 0) {
         expect(permit == NULL || !slice_begins(job.halt.job, slice_of("job")));

@@ -26,7 +26,7 @@
     .constraints.job = S("j"), .cause.holder = S("a"), .cause.retry.job = S("j"), .cause.retry.host = S("a")
 #define A_HAS_AGENT .cause.retry.has_agent = true
 #define A_IS_DOWN                                                                                                      \
-    ON_HOST_A, A_HAS_AGENT, .state = JOB_FAILING, .cause.kind = CAUSE_MEMBER_DOWN, .cause.retry.is_away = true
+    ON_HOST_A, A_HAS_AGENT, .state = JOB_FAILING, .cause.kind = CAUSE_PARTICIPANT_DOWN, .cause.retry.is_away = true
 #define A_HAS_FAILED(why) ON_HOST_A, .state = JOB_FAILING, .cause.kind = CAUSE_HALT, PROBLEM(why)
 #define A_HALTS(why)      A_HAS_FAILED(why), .halt.job = S("j"), .halt.host = S("a")
 

@@ -415,7 +415,7 @@ static void plain_job_starts_after_the_reboot_of_a_member(void **state)
     ask_host(r, r->leader, 2);
     expect_waiting(r->leader, "job", 2);
     cluster_run(&r->cluster, 5000);
-    expect_refused(&r->cluster, &r->hosts[1], OUTCOME_MEMBER_REBOOTING);
+    expect_refused(&r->cluster, &r->hosts[1], OUTCOME_PARTICIPANT_REBOOTING);
     expect_waits(r, 2);
     finish(r, 0, RUN_SUCCEEDED);
     expect_granted(&r->cluster, &r->hosts[2]);

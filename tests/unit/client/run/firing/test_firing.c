@@ -141,7 +141,7 @@ static void test_constraints_are_awaited_without_a_window(void **state)
         {.has_constraints = true, .has_timetable = true, .stands_by = true, .asks_in_batches = true},
         {.has_constraints = true, .has_timetable = true, .wait_ms = 4000},
         {.has_constraints = true, .wait_ms = 4000},
-        {.has_constraints = true, .is_member = true},
+        {.has_constraints = true, .is_participant = true},
         {.has_constraints = true},
     };
     static const struct {
@@ -179,7 +179,7 @@ static void test_a_member_queues_at_once_and_retries_without_yielding(void **sta
     const struct firing_rules rules = {.has_timetable = true,
                                        .stands_by = true,
                                        .asks_in_batches = true,
-                                       .is_member = true,
+                                       .is_participant = true,
                                        .has_constraints = true,
                                        .has_checks = true};
     struct firing firing = firing_with(rules, WINDOW_MS);
@@ -212,7 +212,7 @@ static void test_a_decline_is_recorded_and_then_checked_again(void **state)
     } rows[] = {
         {{.stands_by = true}, "frozen", "declined", DECLINE_CONDITION, false},
         {{.has_window = true}, "frozen", "declined", DECLINE_CONDITION, true},
-        {{.is_member = true}, "frozen", "declined", DECLINE_CONDITION, true},
+        {{.is_participant = true}, "frozen", "declined", DECLINE_CONDITION, true},
         {{.has_window = true}, "occurrence_done", "", DECLINE_CONDITION, false},
         {{.has_constraints = true}, "frozen", "dependency", DECLINE_CONDITION, true},
         {{.has_window = true}, "frozen", "declined", DECLINE_SKIP, false},

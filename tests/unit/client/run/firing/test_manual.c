@@ -18,7 +18,7 @@ static const struct firing_rules columns[] = {
     {.has_timetable = true, .stands_by = true},
     {.has_timetable = true, .stands_by = true, .has_window = true},
     {.has_timetable = true, .stands_by = true, .has_constraints = true},
-    {.has_timetable = true, .stands_by = true, .has_constraints = true, .is_member = true},
+    {.has_timetable = true, .stands_by = true, .has_constraints = true, .is_participant = true},
 };
 
 static const char *const obstacles[WAIT_OBSTACLES] = {

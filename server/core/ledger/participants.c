@@ -1,4 +1,4 @@
-#include "core/ledger/members.h"
+#include "core/ledger/participants.h"
 
 #include "core/ledger/declare.h"
 #include "core/ledger/declarers.h"
@@ -37,13 +37,13 @@ static void tell_timetable(struct lock_table *table)
     event_tell_timetable(table, &plan, false);
 }
 
-void members_follow_timetable(struct lock_table *table, bool no_growth, struct slice job)
+void participants_follow_timetable(struct lock_table *table, bool no_growth, struct slice job)
 {
     struct timetable_plan plan;
     bool is_enforced = find_enforced(table, job, &plan);
-    struct pool_walk walk = {.pool = pool_of(POOL_MEMBER, job)};
-    for (const struct pool_entry *member; (member = pool_walk_next(table, &walk)) != NULL;) {
-        struct table_handle *handle = table_open_draft(table, member->id);
+    struct pool_walk walk = {.pool = pool_of(POOL_PARTICIPANT, job)};
+    for (const struct pool_entry *participant; (participant = pool_walk_next(table, &walk)) != NULL;) {
+        struct table_handle *handle = table_open_draft(table, participant->id);
         struct timetable_definition *own = &table->draft.image.timetable.definition;
         struct put_timetable_command copy;
         if (!is_enforced && own->is_enforced) {
@@ -64,18 +64,18 @@ static void leave(struct lock_table *table, struct table_handle *handle)
     if (table->draft.image.has_timetable) {
         timetable_delete(table);
     }
-    table->draft.image.rolling.membership = MEMBERSHIP_NONE;
+    table->draft.image.rolling.participation = PARTICIPATION_NONE;
     table_keep_unless_empty(table, handle, &table->draft);
 }
 
-void member_forget(struct lock_table *table, struct slice schedule_id, bool has_vanished)
+void participant_forget(struct lock_table *table, struct slice schedule_id, bool has_vanished)
 {
     struct table_handle *handle = table_open_draft(table, schedule_id);
     struct schedule_image *image = &table->draft.image;
     const struct slice job = schedule_job(image);
     image->rolling.has_vanished = has_vanished && table->numbers.rules_version >= RULES_VERSION_VANISHED_HOSTS;
-    if (pool_count(table, pool_of(POOL_MEMBER, job), 0) == 1 && job_runs_only_on_members(table, job)) {
-        image->rolling.membership = MEMBERSHIP_PLACEHOLDER;
+    if (pool_count(table, pool_of(POOL_PARTICIPANT, job), 0) == 1 && job_runs_only_on_participants(table, job)) {
+        image->rolling.participation = PARTICIPATION_PLACEHOLDER;
         table_keep(table, handle, &table->draft);
     } else {
         leave(table, handle);
@@ -87,7 +87,7 @@ static const struct pool_mark *find_placeholder(const struct lock_table *table, 
     return pool_first(table, pool_of(POOL_PLACEHOLDER, job), 0);
 }
 
-bool members_drop_placeholder(struct lock_table *table, struct slice job)
+bool participants_drop_placeholder(struct lock_table *table, struct slice job)
 {
     const struct pool_mark *placeholder = find_placeholder(table, job);
     if (placeholder == NULL) {
@@ -111,7 +111,7 @@ bool statement_is_private(const struct lock_table *table, const struct put_timet
                           enum statement_source source)
 {
     const struct schedule_image *image = &table->draft.image;
-    bool joins = slice_is_present(command->constraints.job) && image->rolling.membership != MEMBERSHIP_ACTIVE;
+    bool joins = slice_is_present(command->constraints.job) && image->rolling.participation != PARTICIPATION_ACTIVE;
     if (table->numbers.rules_version < RULES_VERSION_PARENTS || joins || !slice_is_present(command->holder) ||
         !job_has_agent_up(table, image->id)) {
         return false;
@@ -129,7 +129,7 @@ struct statement statement_judge(const struct lock_table *table, const struct pu
         return (struct statement){.constraints = *stored, .has_no_effect = true};
     }
     const char *field = constraints_field_out_of_range(&stated, command->schedule_id, command->holder);
-    /* A member ignores empty constraints, and refuses others that don't name its job. */
+    /* A participant ignores empty constraints, and refuses others that don't name its job. */
     bool leaves_job = slice_is_present(stored->job) && !slice_equal(stored->job, stated.job);
     if (field != NULL || (leaves_job && !constraints_are_empty(&stated))) {
         return (struct statement){.constraints = *stored, .bad_field = field != NULL ? field : "job"};
@@ -147,7 +147,7 @@ struct statement statement_judge(const struct lock_table *table, const struct pu
     struct statement statement = {.constraints = leaves_job ? *stored : stated};
     statement.is_change = !constraints_equal(stored, &statement.constraints) ||
                           (slice_is_present(stated.job) &&
-                           (rolling->membership != MEMBERSHIP_ACTIVE || needs_copy(table, stated.job, &copy)));
+                           (rolling->participation != PARTICIPATION_ACTIVE || needs_copy(table, stated.job, &copy)));
     statement.has_no_effect = !statement.is_change && outdated_declarer(table, command) == NULL &&
                               find_placeholder(table, command->schedule_id) == NULL;
     return statement;
@@ -162,8 +162,8 @@ static const char *exceeded_limit(const struct lock_table *table, const struct t
     if (handle == NULL && table_quota_is_reached(table, command->quota_prefixes, command->max_schedules)) {
         return "max_schedules";
     }
-    if (rolling->membership == MEMBERSHIP_NONE &&
-        pool_count(table, pool_of(POOL_MEMBER, rolling->constraints.job), 0) >= LIMIT_JOB_HOSTS) {
+    if (rolling->participation == PARTICIPATION_NONE &&
+        pool_count(table, pool_of(POOL_PARTICIPANT, rolling->constraints.job), 0) >= LIMIT_JOB_HOSTS) {
         return "hosts";
     }
     bool needs_group = slice_is_present(group) && groups_find(table, group) == NULL;
@@ -210,7 +210,7 @@ bool statement_apply(struct lock_table *table, bool no_growth, const struct put_
         return false;
     }
     if (!statement.is_change) {
-        return !statement.has_no_effect && members_drop_placeholder(table, command->schedule_id);
+        return !statement.has_no_effect && participants_drop_placeholder(table, command->schedule_id);
     }
     rolling->constraints = statement.constraints;
     const char *limit = exceeded_limit(table, handle, command);
@@ -218,15 +218,15 @@ bool statement_apply(struct lock_table *table, bool no_growth, const struct put_
         *outcome = (struct outcome){.code = OUTCOME_CAPACITY, .field = limit};
         return false;
     }
-    bool joins = slice_is_present(rolling->constraints.job) && rolling->membership != MEMBERSHIP_ACTIVE;
+    bool joins = slice_is_present(rolling->constraints.job) && rolling->participation != PARTICIPATION_ACTIVE;
     if (joins && table->numbers.rules_version >= RULES_VERSION_ROLLOUT && table->numbers.wall_ms > 0) {
         rolling->joined_wall_ms = table->numbers.wall_ms;
     }
     rolling->has_vanished = false;
-    rolling->membership = slice_is_present(rolling->constraints.job) ? MEMBERSHIP_ACTIVE : MEMBERSHIP_NONE;
+    rolling->participation = slice_is_present(rolling->constraints.job) ? PARTICIPATION_ACTIVE : PARTICIPATION_NONE;
     table_keep_unless_empty(table, handle, &table->draft);
-    (void)members_drop_placeholder(table, slice_is_present(command->constraints.job) ? command->constraints.job
-                                                                                     : command->schedule_id);
+    (void)participants_drop_placeholder(table, slice_is_present(command->constraints.job) ? command->constraints.job
+                                                                                          : command->schedule_id);
     return true;
 }
 

@@ -3,8 +3,8 @@
 #include "core/store/pools.h"
 #include "core/store/slab.h"
 
-/* A halt keeps a job in the list after its last member has left. */
-static const enum pool_kind rolling_pools[] = {POOL_MEMBER, POOL_HALT};
+/* A halt keeps a job in the list after its last participant has left. */
+static const enum pool_kind rolling_pools[] = {POOL_PARTICIPANT, POOL_HALT};
 
 struct slice job_next_rolling(const struct lock_table *table, struct slice prefix, struct slice last)
 {
@@ -35,8 +35,8 @@ const struct table_handle *table_seek_after(const struct ordered *set, struct sl
                                                                                                : handle;
 }
 
-static void walk_through(struct member_walk *walk, const struct ordered *set, size_t most,
-                         struct derivation *derivation, member_visit *visit, void *arg)
+static void walk_through(struct participant_walk *walk, const struct ordered *set, size_t most,
+                         struct derivation *derivation, participant_visit *visit, void *arg)
 {
     const struct lock_table *table = derivation->table;
     uint8_t bytes[LIMIT_NAME_BYTES + 1];
@@ -60,17 +60,19 @@ static void walk_through(struct member_walk *walk, const struct ordered *set, si
     }
 }
 
-void member_walk_step(struct member_walk *walk, struct derivation *derivation, member_visit *visit, void *arg)
+void participant_walk_step(struct participant_walk *walk, struct derivation *derivation, participant_visit *visit,
+                           void *arg)
 {
     walk_through(walk, &derivation->table->index.by_id, STEP_SCHEDULES, derivation, visit, arg);
 }
 
-void member_walk_held(struct member_walk *walk, struct derivation *derivation, member_visit *visit, void *arg)
+void participant_walk_held(struct participant_walk *walk, struct derivation *derivation, participant_visit *visit,
+                           void *arg)
 {
     walk_through(walk, &derivation->table->index.live, LIMIT_SLOTS, derivation, visit, arg);
 }
 
-bool member_walk_open(const struct member_walk *walk, struct lock_table *table, uint32_t slot)
+bool participant_walk_open(const struct participant_walk *walk, struct lock_table *table, uint32_t slot)
 {
     schedule_unpack(table_schedule_at(table, slot), &table->draft);
     return slice_equal(schedule_job(&table->draft.image), name_copy_get(&walk->job));
