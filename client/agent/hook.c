@@ -62,27 +62,27 @@ void hook_add_job(struct words *environment, const struct preparation *preparati
     const struct words *file_variables = &preparation->file.variables;
     for (size_t i = 0; i < file_variables->count; i++) {
         if (config_job_allows_override(job, file_variables->list[i])) {
-            words_set(environment, file_variables->list[i]);
+            words_set_if_absent(environment, file_variables->list[i]);
         }
     }
     char **variables = config_job_environment(job);
     environment->is_broken = environment->is_broken || variables == NULL;
     for (size_t i = 0; variables != NULL && variables[i] != NULL; i++) {
-        words_set(environment, variables[i]);
+        words_set_if_absent(environment, variables[i]);
     }
     free((void *)variables);
     const char *const names[] = {"HOME", "USER", "LOGNAME"};
     for (size_t i = 0; user != NULL && i < sizeof names / sizeof names[0]; i++) {
         char variable[PATH_MAX];
         (void)snprintf(variable, sizeof variable, "%s=%s", names[i], i == 0 ? user->home : user->name);
-        words_set(environment, variable);
+        words_set_if_absent(environment, variable);
     }
     if (!job->has_clean_environment) {
         words_inherit(environment, user == NULL || user->is_caller);
     } else if (getenv(CLIENT_FILE_VARIABLE) != NULL) {
         char variable[sizeof CLIENT_FILE_VARIABLE + PATH_MAX];
         (void)snprintf(variable, sizeof variable, CLIENT_FILE_VARIABLE "=%s", getenv(CLIENT_FILE_VARIABLE));
-        words_set(environment, variable);
+        words_set_if_absent(environment, variable);
     }
 }
 

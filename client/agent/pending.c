@@ -22,7 +22,7 @@ struct firing_rules pending_rules(const struct config_job *job)
         .has_timetable = true,
         .has_window = spec->window_ms != 0 && !spec->skips_if_blocked,
         .stands_by = true,
-        .asks_in_batches = true,
+        .is_agent = true,
         .is_participant = spec->is_rolling,
         .has_constraints = spec_has_constraints(spec),
         .has_checks = spec_has_checks(spec),

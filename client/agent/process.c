@@ -22,7 +22,7 @@ void words_inherit(struct words *words, bool has_token)
         if (!has_prefix(*at, "BATON_") || has_prefix(*at, "BATON_ENDPOINT=") || has_prefix(*at, "BATON_CA_FILE=") ||
             has_prefix(*at, "BATON_TIMEOUT=") || has_prefix(*at, CLIENT_FILE_VARIABLE "=") ||
             (has_token && has_prefix(*at, "BATON_TOKEN_FILE="))) {
-            words_set(words, *at);
+            words_set_if_absent(words, *at);
         }
     }
 }

@@ -34,7 +34,7 @@ const char *words_get(const struct words *words, const char *name)
     return NULL;
 }
 
-void words_set(struct words *words, const char *variable)
+void words_set_if_absent(struct words *words, const char *variable)
 {
     if (words_get(words, variable) == NULL) {
         words_add(words, "%s", variable);

@@ -13,7 +13,7 @@ struct words {
 };
 
 void words_add(struct words *words, const char *format, ...) __attribute__((format(printf, 2, 3)));
-void words_set(struct words *words, const char *variable); /* adds "NAME=value" unless NAME is there */
+void words_set_if_absent(struct words *words, const char *variable); /* adds "NAME=value" unless NAME is there */
 /* The value of a variable, or NULL. `name` ends at a zero byte or "=". */
 const char *words_get(const struct words *words, const char *name);
 void words_close(struct words *words);

@@ -37,7 +37,7 @@ static pid_t shell_start(const struct receiver *receiver)
     struct words environment = {0};
     words_add(&environment, "BATON_SUBJECT=%s", receiver->message.subject);
     for (char **variable = environ; *variable != NULL; variable++) {
-        words_set(&environment, *variable);
+        words_set_if_absent(&environment, *variable);
     }
     size_t len = strlen(receiver->message.body);
     int input = memfd_create("message", MFD_CLOEXEC);

@@ -126,7 +126,7 @@ void run_environment(const struct run *run, struct words *environment)
         }
     }
     for (size_t i = 0; i < run->environment_file.variables.count; i++) {
-        words_set(environment, run->environment_file.variables.list[i]);
+        words_set_if_absent(environment, run->environment_file.variables.list[i]);
     }
     const struct user *account = run->user != NULL ? run->user : &(const struct user){0};
     const char *directory = run->options.spec.directory;

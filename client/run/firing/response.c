@@ -49,7 +49,7 @@ static bool polls_for_attempt(const struct step *step)
 {
     const struct firing *firing = step->firing;
     bool is_short_wait = step->now->boot_ms < firing->poll_until_ms || standby_awaits_last_attempt(firing);
-    return step->rules->asks_in_batches && !firing->is_blocked && is_short_wait;
+    return step->rules->is_agent && !firing->is_blocked && is_short_wait;
 }
 
 static void plan_next_request(const struct step *step, const struct firing_response *response)
@@ -113,7 +113,7 @@ static void handle_outage(struct step *step, const struct baton_result *result)
     step->decision.is_silent = standby_awaits_last_attempt(firing);
     firing->is_blocked = firing->is_blocked || firing->standby_until_ms == 0;
     firing->is_settled = left_ms == 0;
-    firing->queues = firing->queues && !step->rules->asks_in_batches;
+    firing->queues = firing->queues && !step->rules->is_agent;
     step_back_off(step, 0, until_ms);
     /* The service may have said when to ask again. */
     firing->ask_ms = MAX(firing->ask_ms, step->now->boot_ms + MIN(result->remaining_ms, left_ms));
@@ -224,7 +224,7 @@ void response_handle(struct step *step, const struct firing_response *response)
         handle_stage_report(step);
     } else if (replaces_key(step, response) && step_retry_grant(step)) {
         step->decision.needs_new_key = true;
-    } else if (step->rules->asks_in_batches && refusal_kind_of(result) == REFUSAL_UNAVAILABLE) {
+    } else if (step->rules->is_agent && refusal_kind_of(result) == REFUSAL_UNAVAILABLE) {
         /* An agent outlasts an error of the service, such as a full disk. */
         step_back_off(step, firing->backoffs++, WAIT_FOREVER);
     } else {

@@ -15,12 +15,12 @@ enum { EXPIRY_LAG_MS = 1500 }; /* by which the service may end a lock late */
 /* Only an agent tells a drain from a pause. */
 static bool is_agent_drained(const struct step *step, const struct firing_response *response)
 {
-    return step->rules->asks_in_batches && json_is_true(json_object_get(response->problem, "drained"));
+    return step->rules->is_agent && json_is_true(json_object_get(response->problem, "drained"));
 }
 
 static bool is_agent_retry(const struct step *step)
 {
-    return step->rules->asks_in_batches && step->rules->attempts > 1 && step->firing->is_attempted;
+    return step->rules->is_agent && step->rules->attempts > 1 && step->firing->is_attempted;
 }
 
 /* Whether a pause or drain has begun since the firing came due. A service of 0.5.0 does not say when it began, but a host that was
@@ -48,7 +48,7 @@ static enum wait_obstacle obstacle_of_drain(const struct step *step, const struc
 static enum wait_obstacle obstacle_of_frozen(const struct step *step, const struct firing_response *response)
 {
     /* A `baton run` would not survive the reboot, so for it that is one more halt. */
-    if (step->rules->asks_in_batches && refusal_is_own_reboot(response->result)) {
+    if (step->rules->is_agent && refusal_is_own_reboot(response->result)) {
         return WAIT_FOR_REBOOT;
     }
     if (refusal_is_constraint(response->result)) {
@@ -259,7 +259,7 @@ bool standby_outlasts_decline(const struct step *step, const struct firing_respo
         return false;
     }
     /* A `baton run` reports a rejected request with its exit code. */
-    if (!step->rules->asks_in_batches && refusal_is_rejection(result)) {
+    if (!step->rules->is_agent && refusal_is_rejection(result)) {
         return false;
     }
     /* The firing is skipped whatever the checks say, once the job's `wait` is over. */

@@ -241,7 +241,7 @@ static bool set_variables(struct environment_file *file, const struct words *ass
         return false;
     }
     for (size_t i = assignments->count; i-- > 0;) {
-        words_set(&file->variables, assignments->list[i]);
+        words_set_if_absent(&file->variables, assignments->list[i]);
     }
     if (assignments->is_broken || file->variables.is_broken) {
         words_close(&file->variables);

@@ -98,7 +98,7 @@ static void test_each_refusal_has_its_wait(void **state)
         {.has_timetable = true, .wait_ms = 4000},
         {.has_timetable = true, .stands_by = true, .attempts = 1},
         {.has_timetable = true, .stands_by = true, .attempts = 3},
-        {.has_timetable = true, .stands_by = true, .attempts = 3, .asks_in_batches = true, .jitter_ms = 5000},
+        {.has_timetable = true, .stands_by = true, .attempts = 3, .is_agent = true, .jitter_ms = 5000},
         {.has_timetable = true, .stands_by = true, .attempts = 1, .has_window = true},
     };
     static const struct {
@@ -138,7 +138,7 @@ static void test_constraints_are_awaited_without_a_window(void **state)
     static const struct firing_rules rules[] = {
         {.has_timetable = true, .stands_by = true}, /* a host with the old file */
         {.has_constraints = true, .has_timetable = true},
-        {.has_constraints = true, .has_timetable = true, .stands_by = true, .asks_in_batches = true},
+        {.has_constraints = true, .has_timetable = true, .stands_by = true, .is_agent = true},
         {.has_constraints = true, .has_timetable = true, .wait_ms = 4000},
         {.has_constraints = true, .wait_ms = 4000},
         {.has_constraints = true, .is_participant = true},
@@ -178,7 +178,7 @@ static void test_a_member_queues_at_once_and_retries_without_yielding(void **sta
     (void)state;
     const struct firing_rules rules = {.has_timetable = true,
                                        .stands_by = true,
-                                       .asks_in_batches = true,
+                                       .is_agent = true,
                                        .is_participant = true,
                                        .has_constraints = true,
                                        .has_checks = true};
@@ -498,7 +498,7 @@ static void world_open(struct world *world, uint64_t seed)
     for (struct host *host = world->hosts; host < world->hosts + world->count; host++) {
         const struct firing_rules rules = {.has_timetable = true,
                                            .stands_by = true,
-                                           .asks_in_batches = draw(world, 2) == 0,
+                                           .is_agent = draw(world, 2) == 0,
                                            .attempts = world->attempts_left,
                                            .retry_delay_ms = world->retry_delay_ms,
                                            .jitter_ms = jitter_ms};
