@@ -4,6 +4,7 @@
     tests/checks/modules.py [BUILD]
 
 Every product folder has a row, the table has no cycle, includes follow it, and folders and private headers stay small.
+Every `FILE:FUNCTION` that the page names is defined in that file below server/.
 With BUILD, a directory in which batond and baton are built, the calls between object files must follow the table too.
 """
 
@@ -25,6 +26,7 @@ MAX_PRIVATE_HEADER_LINES = 250
 
 ROW = re.compile(r"^\| `((?:server|client)/[a-z_/]+)` \|.*\|(.*)\|$", re.MULTILINE)
 NAME = re.compile(r"`([a-z_/]+)`")
+LOCATION = re.compile(r"`([\w/]+\.c):(\w+)`")
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+)"', re.MULTILINE)
 PRIVATE_NAME = re.compile(r"_(private|internal)\w*\.h$")
 
@@ -87,6 +89,14 @@ def check_table(table: Table, files: Files) -> Iterator[str]:
         except graphlib.CycleError as error:
             yield f"ARCHITECTURE.md has a cycle: {' <- '.join(error.args[1])}"
             break
+
+
+def check_locations(page: str, files: Files) -> Iterator[str]:
+    """A definition starts in the first column and has a body, unlike a call or a declaration."""
+    for name, function in LOCATION.findall(page):
+        definition = rf"^(?:\w[\w *]*[ *])?{function}\([^;{{]*\)\n\{{"
+        if not re.search(definition, files.get(f"server/{name}", ""), re.MULTILINE):
+            yield f"ARCHITECTURE.md names {function}, which server/{name} does not define"
 
 
 def check_includes(table: Table, files: Files) -> Iterator[str]:
@@ -176,6 +186,10 @@ def self_test() -> None:
         assert expected in "".join(check_sources(table, tree | change)), expected
     assert "cycle" in "".join(check_table(table | {"server/a/b": {"server/c"}}, tree))
     assert "no source files" in "".join(check_table(table | {"server/c": {"server/d"}}, tree))
+    source = {"server/a/x.c": "void g(void);\nstatic int *do_f(int a,\n    int b)\n{\n    h();\n}\n"}
+    assert not list(check_locations("`a/x.c:do_f`", source))
+    for location in ("`a/x.c:f`", "`a/x.c:g`", "`a/x.c:h`", "`a/y.c:do_f`"):
+        assert list(check_locations(location, source)), location
     assert not list(check_calls(table, {"server/a/b/x.c": {"f"}}, {"server/c/x.c": {"f"}}))
     assert list(check_calls(table, {"server/a/x.c": {"f"}}, {"server/a/b/x.c": {"f"}}))
     client = read_table("| `client/a` | | `c` |\n| `client/a/b` | | |\n| `client/c` | | |\n| `client/c/d` | | |\n")
@@ -191,17 +205,18 @@ def main() -> int:
         sys.exit(__doc__)
     self_test()
     root = Path(__file__).resolve().parents[2]
-    table = read_table((root / "ARCHITECTURE.md").read_text(encoding="utf-8"))
+    page = (root / "ARCHITECTURE.md").read_text(encoding="utf-8")
+    table = read_table(page)
     paths = sorted(path for side in SIDES for path in (root / side).rglob("*.[ch]"))
     files = {path.relative_to(root).as_posix(): path.read_text(encoding="utf-8") for path in paths}
-    problems = check_sources(table, files)
-    checked = "includes"
+    problems = [*check_sources(table, files), *check_locations(page, files)]
+    checked = f"{len(LOCATION.findall(page))} functions and the includes"
     if len(sys.argv) == 2:
         build = Path(sys.argv[1])
         defined = read_symbols(root, build, files, "--defined-only")
         undefined = read_symbols(root, build, files, "--undefined-only")
         problems += [*check_calls(table, defined, undefined), *check_file_cycles(defined, undefined)]
-        checked = f"includes and the calls of {len(defined)} objects"
+        checked += f" and calls of {len(defined)} objects"
     print(*problems, f"{len(table)} folders, {checked} checked, {len(problems)} problems", sep="\n")
     return 1 if problems else 0
 
