@@ -1,4 +1,5 @@
-/* The layout of each kind of command, and the rules between its fields. */
+/* Converts commands to and from their protobuf messages, for log entries and for forwarding to the leader. Each kind of
+ * command has a layout table (layout.h), and some have a function that validates combinations of fields. */
 #include "codec/layouts.h"
 #include "core/model/feature_version.h"
 

@@ -1,13 +1,14 @@
-/* An entry is a prefix of 16 bytes, the message `Entry` of entry.proto, and zeros up to a multiple of 8:
+/* The format of a log entry: a 16-byte prefix, the message `Entry` of entry.proto, and zeros up to a multiple of 8.
  *
- *   0  "BTNE"
- *   4  u16 format, 1
- *   6  u16 zero
- *   8  u32 length of the message
- *  12  u32 rules version that its commands need
+ *    0  "BTNE"
+ *    4  u16 format, 1
+ *    6  u16 zero
+ *    8  u32 length of the message
+ *   12  u32 feature version that its commands need
  *
- * Format and rules come before everything that depends on them, so that an older build can say what it would need. What
- * is read here has passed a checksum: bytes that make no sense are a bug or a foreign file, and the caller stops. */
+ * The format and the feature version come first, so that an older build can report which version it would need. The
+ * bytes have passed a checksum before they are decoded. A malformed entry therefore means a bug or a foreign file, and
+ * the caller stops the node. */
 #include "codec/entry.h"
 
 #include <string.h>
@@ -47,7 +48,7 @@ static void entry_append_header(const struct entry *entry, struct buffer *bytes)
     wire_append(&part.base, bytes);
 }
 
-/* One command as an Entry of its own, which joins those before it. */
+/* Encodes the command as an Entry message of its own. Protobuf merges concatenated messages into one. */
 bool entry_commands_add(struct entry_commands *commands, const struct command *command)
 {
     struct wire_writer writer;

@@ -1,7 +1,15 @@
-/* entry: the bytes of one log entry (all operations of one loop turn), through protobuf-c.
+/* entry: encodes and decodes one Raft log entry, which holds a batch of commands and the leader's time.
  *
- * The bytes are kept for ever and read by later versions: tests/unit/server/codec/golden holds them, and changing a field's meaning is not
- * done. An entry that can't be understood is a reason to stop (law 9), so decoding tells why. */
+ * server/codec converts between the plain structs of core and bytes, using protobuf-c: log entries (this file),
+ * messages between members (frame.h), snapshots (snapshot.h) and backups (backup.h). It validates in both directions
+ * and does no I/O.
+ *
+ * The leader (replica/requests/batches.c) adds commands with entry_commands_add, and finishes the entry with
+ * entry_encode_with. Every node calls entry_decode when it applies the committed entry (replica/requests/apply.c). A
+ * node that cannot decode an entry stops (law 9), so errors say why.
+ *
+ * Later releases must read these bytes, so the meaning of a field never changes. tests/unit/server/codec/golden holds
+ * samples. */
 #ifndef BATON_CODEC_ENTRY_H
 #define BATON_CODEC_ENTRY_H
 
@@ -12,41 +20,42 @@
 #define ENTRY_MEMORY_FACTOR 160u
 
 struct entry {
-    uint8_t run_id[16]; /* the proposing process */
-    uint64_t batch;     /* counts that process's entries; with run_id it finds the requests again */
-    uint64_t now_ms;    /* proposer's cluster time */
+    uint8_t run_id[16]; /* identifies the leader's process that proposed the entry */
+    uint64_t batch;     /* numbers that process's entries, so that it can find the waiting requests */
+    uint64_t now_ms;    /* the leader's cluster time */
     int64_t wall_ms;
     bool no_growth;
     bool wall_is_agreed;    /* as in apply_context; it needs rules 4, and encoding raises rules_version to that */
-    uint32_t rules_version; /* the newest rules that any of its commands needs, or later ones */
+    uint32_t rules_version; /* at least the highest feature version that any command needs */
     const struct command *commands;
     size_t n_commands;
 };
 
-/* The commands of an entry while they are collected, encoded as they come. Begins as zeros; its owner closes `bytes`. */
+/* Collects the commands of an entry, and encodes each as it is added. Zero-initialize it; the owner closes `bytes`. */
 struct entry_commands {
     struct buffer bytes;
-    uint32_t rules_version; /* the newest that any of them needs; 0 without one */
-    size_t limit_bytes;     /* of the entry, if less than LIMIT_ENTRY_BYTES; else 0 */
+    uint32_t rules_version; /* the highest feature version that a command needs; 0 if empty */
+    size_t limit_bytes;     /* a size limit for the entry below LIMIT_ENTRY_BYTES; 0: none */
 };
-/* False, and nothing is added, when the entry might become longer than its limit; a first one always fits. CHECKs that
- * the command keeps to the contract's rules (names, lengths, ranges): one that doesn't would stop every node that reads it. */
+/* Adds a command. Returns false and adds nothing if the entry could exceed its limit; the first command always fits. An
+ * invalid name, length or range fails a CHECK here, because in the log it would stop every node. */
 bool entry_commands_add(struct entry_commands *commands, const struct command *command) MUST_CHECK;
-/* What an entry without commands takes, at most. */
+/* An upper bound for the size of an entry without commands. */
 size_t entry_overhead(void);
 
-/* Appends the entry to `bytes`. The length is a multiple of 8, as libraft demands of a log entry. CHECKs that each command can be
- * added as above, and needs no newer rules than the entry says. */
+/* Appends the entry to `bytes`, padded to a multiple of 8 as libraft requires. CHECKs that each command is valid, fits,
+ * and needs no higher feature version than entry->rules_version. */
 void entry_encode(const struct entry *entry, struct buffer *bytes);
-/* The same with `commands` in place of those of `entry`. */
+/* Like entry_encode, but takes the already encoded `commands` instead of entry->commands. */
 void entry_encode_with(const struct entry *entry, const struct entry_commands *commands, struct buffer *bytes);
 
-/* Commands and strings live in `arena` and in `bytes`; a well-formed entry takes at most ENTRY_MEMORY_FACTOR times its length of the arena.
- * ERROR_INVALID: not an entry. ERROR_VERSION: it has a format, rules (needed, or raised to), a kind of command or a field
- * newer than this build. `text` says which. */
+/* The decoded commands and strings point into `arena` and `bytes`. A well-formed entry takes at most
+ * ENTRY_MEMORY_FACTOR times its length from the arena. ERROR_INVALID: the bytes are not an entry. ERROR_VERSION: the
+ * format, the feature version, a kind of command or a field is newer than this build. `text` says which. */
 enum error entry_decode(struct slice bytes, struct arena *arena, struct entry *entry, struct error_text *text)
     MUST_CHECK;
-/* The same from the first bytes alone: whether this build knows the format and the rules. Cheap, also for a long log. */
+/* Checks only the prefix and the padding, including whether this build knows the format and the feature version. It is
+ * cheap enough to run on the whole log at startup. */
 enum error entry_check(struct slice bytes, struct error_text *text) MUST_CHECK;
 
 #endif

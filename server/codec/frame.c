@@ -1,5 +1,6 @@
-/* One table says of each kind what it is called, how long it may be, and who encodes and decodes it. The kinds of the
- * handshake and of clocks are in this file; Raft's are in frame_raft.c, those of requests in frame_operations.c. */
+/* Dispatches the encoding and decoding of frames. One table gives each kind its name, size limit, encoder and decoder.
+ * The frames of the handshake and of clocks are implemented here, Raft's in frame_raft.c, and those of forwarded
+ * requests in frame_operations.c. */
 #include "codec/frame.h"
 
 #include "codec/frame_wire.h"

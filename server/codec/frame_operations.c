@@ -1,5 +1,5 @@
-/* Operations on their way to the leader, outcomes on their way back, what is taken back, and read indexes. These run once
- * for each batch of requests: items are packed one by one straight into the frame's bytes. */
+/* Encodes and decodes the frames of forwarded requests: a follower's operations, the leader's outcomes, cancellations
+ * of waits, and read indexes. A frame carries a batch, whose items are packed one by one directly into its bytes. */
 #include "codec/frame_wire.h"
 #include "codec/layouts.h"
 

@@ -1,8 +1,8 @@
-/* Raft's messages, and the chunks of a snapshot.
+/* Encodes and decodes Raft's messages, such as AppendEntries, and the chunks of a snapshot.
  *
- * Log entries and chunks are most of what crosses between nodes, so their bytes are not put into the message, from where
- * protobuf-c would copy them out again. Such a body is a u32 length, a message of that length, and the raw bytes up to
- * the end of the body; what is decoded points there. */
+ * Log entries and chunks are most of the traffic between nodes, so their bytes stay outside the protobuf message, where
+ * protobuf-c would copy them. Such a body is a u32 length, a message of that length, and then the raw bytes. The
+ * decoded frame points into the body. */
 #include <string.h>
 
 #include "codec/frame_wire.h"

@@ -1,5 +1,6 @@
-/* The layouts of outcomes. Outcomes only pass between members and are never stored. But two versions meet during an upgrade, so codes
- * have their own numbers on the wire. */
+/* Converts outcomes to and from their protobuf messages, which the leader sends to a follower that forwarded a command.
+ * Outcomes are never stored. Different releases exchange them during an upgrade, so the codes have fixed numbers on the
+ * wire. */
 #include "codec/layouts.h"
 #include "core/model/released_outcome.h"
 

@@ -1,5 +1,5 @@
-/* Which outcomes may cross: those that an answer can be made of. Looked at on their way out, where a broken one is a bug, and
- * on their way in, so that nobody behind has to. */
+/* Checks that an outcome has the parts that its code requires, so that a response can be rendered from it. An invalid
+ * outcome is a bug when it is encoded, and an invalid frame when it is decoded. */
 #include "codec/layouts.h"
 #include "core/model/released_outcome.h"
 

@@ -1,7 +1,7 @@
-/* An entry begins with lock_table_advance, which moves the state's time and ends what is over; then come its commands,
- * one after another. A command unpacks its schedule into the table's draft, decides, and either refuses, leaving
- * everything as it was, or commits the draft. Nothing here can fail but for a bug or for want of memory, and both end
- * the process (law 8). */
+/* The two steps of applying a committed log entry. lock_table_advance moves the state time, and is the only place where
+ * a lock expires (end_grant). lock_table_apply then dispatches each command to its function in core/commands. A command
+ * unpacks its schedule into the table's draft, decides, and stores the draft with table_keep if anything has changed.
+ * Only a bug or a lack of memory can make either step fail, and both abort the process (law 8). */
 #include "core/lock_table.h"
 
 #include <stdlib.h>
@@ -81,7 +81,7 @@ void lock_table_close(struct lock_table *table)
 
 /* ---- time ---- */
 
-/* The due that follows the first of the heap. */
+/* The second earliest deadline in the heap. */
 static struct schedule_due second_due(const struct lock_table *table)
 {
     struct schedule_due second = {.at_ms = SCHEDULE_NEVER_MS};
@@ -104,7 +104,7 @@ static void end_grant(struct lock_table *table, struct schedule_draft *draft, ui
         table_end_run(table, draft, run, RUN_ABANDONED);
     } else if (is_planned) {
         table_end_run(table, draft, run, RUN_ENDED);
-    } else if (!grant->is_revoking) { /* or it ended when it was revoked, and only its slot is freed */
+    } else if (!grant->is_revoking) { /* a revoked grant's run has already ended, so only its slot is freed */
         run->lets_expire = false;
         table_end_run(table, draft, run, RUN_EXPIRED);
         run->report.failure = grant->has_reboot ? FIRING_REASON_UNVERIFIED : FIRING_REASON_NONE;
@@ -118,8 +118,8 @@ static void end_grant(struct lock_table *table, struct schedule_draft *draft, ui
     draft_trim(draft, token, &table->numbers);
 }
 
-/* Ends the grants of one schedule that are over, up to the first that a grant of another goes before: with many slots, to
- * unpack and pack for each of them would cost the square of their number. */
+/* Expires the due grants of one schedule, until a grant of another schedule is next in order. Unpacking and packing the
+ * schedule for each grant would take quadratic time with many slots. */
 static void end_due(struct lock_table *table, struct table_handle *handle)
 {
     struct schedule_draft *draft = &table->draft;
@@ -229,7 +229,7 @@ static void apply_leader(struct lock_table *table, const struct leader_command *
     downtime_note_leader(&table->numbers);
 }
 
-/* What codec lets through this build can apply (law 9), and no rule is ever taken back. */
+/* The codec has rejected any version that this build cannot apply (law 9). The feature version never decreases. */
 static void apply_rules(struct lock_table *table, const struct rules_command *command)
 {
     CHECK(command->version <= rules_version_newest());

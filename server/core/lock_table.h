@@ -1,12 +1,19 @@
-/* lock_table: the replicated state machine.
+/* lock_table: the replicated state machine, and the entry header of server/core.
  *
- * Who holds which schedule, which occurrences have run, what every token was given for. It is pure and total: the same
- * commands in the same order give the same state on every node and every build; there is no clock, no I/O, no JSON, no
- * Raft and no logging here, and no command can fail, for every refusal is an outcome. It must not know how its bytes
- * look on a disk or a wire (codec), nor who asks (node).
+ * The table owns all replicated state: each schedule's grants (held locks), runs, occurrences, policy and timetable, as
+ * well as groups, freezes, agents and the counter for fencing tokens. A schedule is everything that is stored under one
+ * lock name.
  *
- * Time is an argument: an entry carries the proposer's cluster time, the state's time is the largest seen, and a lock is
- * over when state time ≥ its deadline. Nothing ends between entries. */
+ * Every node has its own table. For each committed log entry, replica/requests/apply.c calls lock_table_advance once,
+ * and then lock_table_apply for each command. The log holds commands, not their results: apply is deterministic, so the
+ * leader and each follower compute the same outcome, fencing token and deadline. Apply never fails, because a refusal
+ * is an outcome too. The other functions serve reads, the leader's previews and snapshots. Unless a comment says
+ * otherwise, call them on the event loop's thread.
+ *
+ * The table does no I/O, reads no clock, and knows nothing of Raft, JSON or the encoding (codec). Each entry carries
+ * the leader's cluster time, and the table's *state time* is the largest such time that has been applied. A lock
+ * expires when an entry moves the state time to its deadline or beyond, so it never expires between entries or by the
+ * wall clock. */
 #ifndef BATON_CORE_LOCK_TABLE_H
 #define BATON_CORE_LOCK_TABLE_H
 
@@ -26,33 +33,35 @@
 
 struct lock_table;
 
-struct lock_table *lock_table_open(void);        /* empty, time 0, next token 1; never NULL */
+struct lock_table *lock_table_open(void);        /* empty: state time 0, next fencing token 1. Never NULL */
 void lock_table_close(struct lock_table *table); /* NULL is allowed; its snapshot must have been released */
 
-/* Begins an entry: moves the state's time, and ends every lock whose deadline it has reached (in order of deadline, then
- * token), and after them every freeze (in order of deadline, then those that only the wall clock ends; ties by scope). Called once
- * for each entry, before its commands. */
+/* Begins an entry; call it once, before the entry's commands. It moves the state time forward to context->now_ms,
+ * forgets schedules that have been idle for too long, and expires every lock whose deadline has been reached, in the
+ * order of deadline and then fencing token. After that it begins the planned pauses and ends the freezes and drains
+ * that are due. */
 void lock_table_advance(struct lock_table *table, const struct apply_context *context);
 
-/* Applies one command of the entry begun last (with its context) and fills `outcome`, whose slices are valid until the
- * next change. The schedule id, holder, key, occurrence and metadata are stored as they come, but never beyond their limits:
- * a longer or an empty one is INVALID_FIELD. Which bytes they may have is for api and codec to check. */
+/* Applies one command of the current entry, whose context must be the one given to lock_table_advance, and fills
+ * `outcome`. The outcome's slices are valid until the table's next change. The table checks only the length of the
+ * schedule id, holder, idempotency key, occurrence and metadata (INVALID_FIELD); api and codec check their syntax. */
 void lock_table_apply(struct lock_table *table, const struct apply_context *context, const struct command *command,
                       struct outcome *outcome);
 
 /* ---- reading ---- */
 
-/* State time at which the next thing ends or is forgotten; UINT64_MAX when nothing is pending. */
+/* The state time at which the next lock, freeze or drain ends or the next schedule is forgotten. UINT64_MAX: none. */
 uint64_t lock_table_next_deadline(const struct lock_table *table);
 
-/* … and the same but for forgetting, which is about days, and with the ends of freezes and drains: the leader proposes a tick then.
- * UINT64_MAX: none. (What is overdue, or has cooled down, changes nothing in the table, so no tick is needed for it.) */
+/* Like lock_table_next_deadline, but ignores the forgetting of schedules, which is not urgent. An idle leader proposes
+ * a no-op entry at this time, so that the lock expires promptly. */
 uint64_t lock_table_next_lock_deadline(const struct lock_table *table);
 /* Whether an entry with this agreed time would begin or drop a planned pause, or end a freeze or a drain. */
 bool lock_table_is_due_by_wall(const struct lock_table *table, int64_t wall_ms);
 
-/* The latest state time up to `until_ms` by which no more than `most` schedules lose a lock or are forgotten; but what comes
- * first is in it in any case, with all that comes in the same millisecond. */
+/* Splits a mass expiry over several entries. Returns the latest state time up to `until_ms` by which at most `most`
+ * schedules lose a lock or are forgotten. The first millisecond in which anything is due is always included, even if
+ * more than `most` are due in it. */
 uint64_t lock_table_portion_ms(const struct lock_table *table, uint64_t until_ms, size_t most);
 
 struct lock_table_counts {
@@ -61,8 +70,8 @@ struct lock_table_counts {
     uint64_t index;  /* of the last entry applied */
     uint64_t next_token;
     uint64_t next_member_id;
-    uint64_t schedules; /* remembered */
-    uint64_t policies;  /* schedules that have one */
+    uint64_t schedules; /* all that the table stores */
+    uint64_t policies;  /* schedules that have a policy */
     uint64_t held;      /* live grants, those that are being revoked included */
     uint64_t ending;    /* schedules with a lock that has a deadline */
     uint64_t groups;
@@ -78,8 +87,8 @@ struct lock_table_counts {
 };
 void lock_table_count(const struct lock_table *table, struct lock_table_counts *counts);
 
-/* What GET /locks/{id} shows. `holders` and `last_run` point into the table; valid until its next change or the next
- * view. `last_run` is the newest run that has ended. A schedule that nobody ever locked has no holders and no run. */
+/* What GET /locks/{id} shows. `holders` and `last_run` point into the table, and are valid until its next change or the
+ * next view. `last_run` is the newest run that has ended. An unknown schedule has no holders and no run. */
 struct schedule_view {
     const struct grant_view *holders;
     size_t n_holders;
@@ -89,32 +98,33 @@ struct schedule_view {
 };
 void lock_table_view(struct lock_table *table, struct slice schedule_id, struct schedule_view *view);
 
-/* How long a job takes, by the kept runs that have ended and say so: succeeded, failed or expired, but neither abandoned
- * (it didn't start) nor revoked (it was cut short). Percentiles by nearest rank. */
+/* How long a job takes, computed from its kept runs that succeeded, failed or expired. Abandoned runs never started and
+ * revoked ones were cut short, so neither counts. Percentiles use the nearest-rank method. */
 struct schedule_statistics {
-    size_t n_runs; /* that count; durations mean nothing when it is 0 */
+    size_t n_runs; /* runs that count; if 0, the durations are meaningless */
     uint64_t p50_ms;
     uint64_t p95_ms;
     uint64_t p99_ms;
-    uint64_t last_ms;  /* of the newest of them */
-    size_t n_failures; /* that failed or expired since the newest success */
+    uint64_t last_ms;  /* the duration of the newest run that counts */
+    size_t n_failures; /* runs that failed or expired since the newest success */
     bool has_expired;
     int64_t last_expired_wall_ms; /* when a lock last ended by its deadline */
 };
 void lock_table_statistics(struct lock_table *table, struct slice schedule_id, struct schedule_statistics *statistics);
-/* Whether a lock with the TTL that the policy's estimate gives may end before the job does: p99 + margin is more than that. */
+/* Whether a lock may expire before its job ends, because p99 plus the margin exceeds the TTL that the policy's estimate
+ * gives. */
 bool schedule_estimate_is_risky(const struct policy *policy, const struct schedule_statistics *statistics);
 
-/* A page of a list. Cost O(limit + log of what is in the table), whatever matches and whatever doesn't. */
+/* Selects one page of a list. A page costs O(limit + log n) for n items in the table, however few of them match. */
 struct list_query {
     struct slice prefix;   /* of the schedule id, name or scope; absent: all */
     struct slice holder;   /* locks only; absent: any */
-    struct slice after_id; /* the page begins behind this id (absent: at the first) … */
-    uint64_t after_token;  /* … and, unless 0, with that id's own grants whose tokens are larger than this */
+    struct slice after_id; /* the page begins after this id; absent: at the first */
+    uint64_t after_token;  /* not 0: it begins with after_id's own grants above this fencing token */
     size_t limit;          /* 1 … LIMIT_LIST */
 };
-/* Groups and freezes: one (false: there is none), or a page in the order of names or scopes that begin with `prefix`, behind
- * `after_id`. Views are valid until the table's next change. */
+/* Look up one group or freeze (false: there is none), or list a page of them in the order of names or scopes. The list
+ * functions return the number of views, which are valid until the table's next change. */
 bool lock_table_group(struct lock_table *table, struct slice name, struct group_view *view);
 size_t lock_table_list_groups(struct lock_table *table, const struct list_query *query, struct group_view *views,
                               bool *more);
@@ -122,29 +132,32 @@ bool lock_table_freeze_of(struct lock_table *table, struct slice scope, struct f
 size_t lock_table_list_freezes(struct lock_table *table, const struct list_query *query, struct freeze_view *views,
                                bool *more);
 bool lock_table_is_frozen(struct lock_table *table, struct slice schedule_id);
-/* False: the schedule is no notifier's. `state` is absent if none was stored. */
+/* Reads the state that a notifier has stored; `state` is absent if there is none. False: the schedule is not a
+ * notifier's lock. */
 bool lock_table_notifier(struct lock_table *table, struct slice schedule_id, struct slice *state);
-/* Roughly the work of a command on this schedule, in bytes that are unpacked and packed again. It invalidates no view. */
+/* Estimates the work of a command on this schedule, in bytes that are unpacked and packed again. Views stay valid. */
 uint64_t lock_table_schedule_cost(const struct lock_table *table, struct slice id);
 
-/* The change of the members that is wanted and not over yet; every new leader carries it on. Valid until the table's next
- * change. */
+/* The pending change of the Raft membership. It is replicated, so that a new leader can complete it. Valid until the
+ * table's next change. */
 const struct member_change *lock_table_member_change(const struct lock_table *table);
 
-/* What an acquire would be answered now, at state time, were it applied with nothing before it: changes nothing. For whoever
- * waits: a hint, the answer itself comes from apply, which may have no room where this says DONE. */
+/* A preview of the outcome that an acquire would have at the current state time. The leader's wait queue uses it to
+ * decide which waiter to propose, and it changes nothing. It is only a hint: apply decides, and may still refuse where
+ * the probe says DONE. */
 struct probe {
-    enum outcome_code code; /* DONE: granted, or the repeat of a key */
+    enum outcome_code code; /* DONE: a new grant, or a repeat of an idempotency key */
     uint64_t remaining_ms;  /* with outcome_is_delay */
-    uint64_t free_slots;    /* DONE: so many grants could follow one another now, by slots and group */
-    bool is_repeat;         /* DONE: of a key whose grant lives; it takes no slot */
-    bool is_full;           /* LOCK_HELD: every slot is taken, so that nobody else would be granted one either */
+    uint64_t free_slots;    /* DONE: how many grants the schedule and its group have room for */
+    bool is_repeat;         /* DONE: the key's grant is still live, so no slot is needed */
+    bool is_full;           /* LOCK_HELD: every slot is taken, so any holder would be refused */
     bool is_own_turn_pause; /* TURN_PAUSE: it holds back only this participant, and not the whole job */
-    /* So many grants could follow one another in the whole job, by `parallel`, group and pauses. UINT64_MAX: it is not rolling. */
+    /* How many grants the whole job has room for, given `parallel`, its group and the turn pauses. UINT64_MAX: the job
+     * is not rolling. */
     uint64_t free_job_slots;
     struct slice group; /* in force; absent: none; valid until the table's next change */
-    /* Applying it would record something even if it is refused: its declaration, the reason of its firing, or a mismatch. The
-     * rest of the probe is about the state without that declaration. */
+    /* Even a refusal would change the state, and so needs a log entry: it stores a declaration, a firing's reason or a
+     * mismatch. The other fields describe the state without that declaration. */
     bool needs_entry;
     /* A participant's round (0: it has none), and its place in it: the lowest rank goes first. */
     uint64_t round;
@@ -153,7 +166,8 @@ struct probe {
 };
 void lock_table_probe(struct lock_table *table, const struct acquire_command *command, struct probe *probe);
 
-/* Where an acquire waits: with the others of its job, and in the group in force (absent: none). Valid until the table's next change. */
+/* The wait queue that an acquire belongs to: that of its job, within the group in force (absent: none). Valid until the
+ * table's next change. */
 struct queue_names {
     struct slice job;
     struct slice group;
@@ -170,17 +184,18 @@ struct parent_query {
 /* False: the acquire has no parents. */
 bool lock_table_parents(struct lock_table *table, const struct acquire_command *command, struct parent_query *query);
 
-/* Whether an entry with this context's time and only this acquire would refuse it and change nothing but the table's time. If
- * so, `outcome` (unless NULL) is what apply would give, valid until the next change or view. False promises nothing: the command
- * has to be applied. Changes nothing, and ignores the context's index and `no_growth`, on which such a refusal never depends. */
+/* Lets the leader refuse an acquire without a log entry. Returns true if an entry with this context's time and only
+ * this acquire would refuse it and change nothing but the table's time. `outcome` (may be NULL) is then what apply
+ * would return, valid until the next change or view. False does not mean that the acquire will be granted, only that it
+ * has to go through the log. The function changes nothing, and ignores the context's `index` and `no_growth`. */
 bool lock_table_refuses(struct lock_table *table, const struct apply_context *context,
                         const struct acquire_command *command, struct outcome *outcome);
 
 /* The policy; false when the schedule has none. `view` points into the table, valid until its next change. */
 bool lock_table_policy(struct lock_table *table, struct slice schedule_id, struct policy_view *view);
 
-/* The newest `max` kept runs, newest first; the rest as above. `runs` has room for LIMIT_RUNS_PER_SCHEDULE + LIMIT_SLOTS.
- * Returns how many. */
+/* Fills `runs` with the newest `max` kept runs, newest first, and returns their number. `runs` must have room for
+ * LIMIT_RUNS_PER_SCHEDULE + LIMIT_SLOTS views, which are valid until the table's next change. */
 size_t lock_table_runs(struct lock_table *table, struct slice schedule_id, size_t max, struct run_view *runs);
 
 /* What follows the last item of a page. */
@@ -202,38 +217,40 @@ size_t lock_table_list_policies(struct lock_table *table, const struct list_quer
 
 bool lock_table_timetable(struct lock_table *table, struct slice schedule_id,
                           struct timetable_view *view); /* false: none */
-/* The first timetable with query->prefix behind query->after_id, in the order of schedule ids; with `only_triggered` among those
- * with an open or running trigger. False: there is none. O(log n). */
+/* Finds the first timetable after query->after_id whose schedule id begins with query->prefix. With `only_triggered`,
+ * it must have an open or running trigger. False: there is none. O(log n). */
 bool lock_table_next_timetable(struct lock_table *table, const struct list_query *query, bool only_triggered,
                                struct timetable_view *view);
 /* The newest `max` records of the ledger, newest first. Returns how many: FIRINGS_MAX at most. */
 size_t lock_table_firings(struct lock_table *table, struct slice schedule_id, size_t max, struct firing_view *views);
 
-/* For the leader. None of the three unpacks a schedule, and each costs O(log of the timetables). False: there is none. */
+/* The leader uses the next three functions to plan ticks. They unpack no schedule and cost O(log n) for n timetables.
+ * False: there is no such plan. */
 bool lock_table_plan(const struct lock_table *table, struct slice schedule_id, struct timetable_plan *plan);
 /* In the order of schedule ids, for a sweep; `after_id` absent: the first. */
 bool lock_table_plan_after(const struct lock_table *table, struct slice after_id, struct timetable_plan *plan);
-/* In the order of due_s. `*position` is 0 for the first, and is moved behind the plan that is returned. It stays valid when the
- * table changes, and means nothing to another table. */
+/* Iterates in the order of due_s. Set `*position` to 0 for the first plan; each call moves it past the plan that it
+ * returns. A position survives changes of the table, but is meaningless in another table. */
 bool lock_table_next_due(const struct lock_table *table, uint64_t *position, struct timetable_plan *plan);
 
-/* True when applying the command at this wall clock would be DONE and change nothing. `outcome` is then its answer. The command's
- * facts are not looked at. */
+/* True if applying the command at this wall-clock time would be DONE and change nothing, so that it needs no log entry.
+ * `outcome` is then its result. The command's facts are ignored. */
 bool lock_table_put_is_unchanged(struct lock_table *table, const struct put_timetable_command *command, int64_t wall_ms,
                                  struct outcome *outcome);
 
-/* True when the acquire's declaration, which is within its ranges, would be installed if there is room for it. */
+/* True if the acquire's declaration would be installed, provided that there is room. The declaration must be within its
+ * ranges. */
 bool lock_table_acquire_declares(struct lock_table *table, const struct acquire_command *command);
 
-/* ---- what happens ---- */
+/* ---- events ---- */
 
-/* Calls `event` for everything that happens in advance and apply, in order; slices are valid until it returns. It may look
- * at nothing of the table. NULL: nobody listens. */
+/* Sets the one listener (NULL: none). lock_table_advance and lock_table_apply call `event` for each change, in order.
+ * The event's slices are valid until the callback returns, and the callback must not use the table. */
 void lock_table_observe(struct lock_table *table, void (*event)(void *arg, const struct event *event), void *arg);
 
-/* XXH3-128 over the whole logical state in the order of schedule ids: equal on two nodes exactly when they hold the same
- * state, however their builds lay it out in memory: the bytes that are hashed are fixed for each rules_version, the
- * state's own (digest.c), so that builds of different versions agree. O(state); for tests and --state-hash-every. */
+/* The state hash: XXH3-128 over the whole logical state, in the order of schedule ids. The hashed bytes are fixed for
+ * each feature version (digest.c), so nodes with the same state have the same hash even if their builds differ.
+ * O(state); for tests and --state-hash-every. */
 struct digest128 lock_table_digest(struct lock_table *table);
 
 /* Aborts when an invariant of the table is broken. O(state); for tests and the simulator. */
@@ -255,17 +272,20 @@ uint64_t lock_table_snapshot_freezes(const struct lock_table_snapshot *snapshot)
 /* The next group, or freeze, in order; false at the end. Slices are valid until the snapshot is released. */
 bool lock_table_snapshot_next_group(struct lock_table_snapshot *snapshot, struct group_image *image);
 bool lock_table_snapshot_next_freeze(struct lock_table_snapshot *snapshot, struct freeze_image *image);
-/* The same for drains, job lists and agents. */
+/* Like the above, for fleet items such as drains, job lists and agents (struct fleet_item). */
 uint64_t lock_table_snapshot_fleet_items(const struct lock_table_snapshot *snapshot);
 bool lock_table_snapshot_next_fleet_item(struct lock_table_snapshot *snapshot, struct fleet_item *item);
 /* The next schedule, in no particular order; false at the end. */
 bool lock_table_snapshot_next(struct lock_table_snapshot *snapshot, struct schedule_image *image);
 
-/* Filling an empty table from a snapshot: first the numbers, then every group, freeze and fleet item once, then every schedule once, and
- * then the end, which makes the indexes: before it nothing else may be done with a table that has schedules, but to close it.
- * Input is hostile until checked: ERROR_CORRUPT for what apply could never have made (unknown outcome, token not below
- * next_token, lengths over the limits, a grant without its run, …; at the end, for an id that came twice), ERROR_VERSION for
- * rules that are newer than this build; the table may then only be closed. Usable off the loop's thread. */
+/* ---- loading a snapshot ----
+ * These functions fill an empty table, and may run on a worker thread. Load the table's numbers first, then every
+ * group, freeze and fleet item, then every schedule. lock_table_load_end builds the indexes; until then, a table with
+ * schedules may only be loaded further or closed.
+ *
+ * The input is untrusted. ERROR_CORRUPT: apply could never have produced it, as with a fencing token that is not below
+ * next_token, a grant without its run, or a duplicate id. ERROR_VERSION: its feature version is newer than this build.
+ * After an error, the table may only be closed. */
 enum error lock_table_load_table(struct lock_table *table, const struct table_image *image) MUST_CHECK;
 enum error lock_table_load_group(struct lock_table *table, const struct group_image *image) MUST_CHECK;
 enum error lock_table_load_freeze(struct lock_table *table, const struct freeze_image *image) MUST_CHECK;
@@ -273,15 +293,18 @@ enum error lock_table_load_fleet_item(struct lock_table *table, const struct fle
 enum error lock_table_load_schedule(struct lock_table *table, const struct schedule_image *image) MUST_CHECK;
 enum error lock_table_load_end(struct lock_table *table) MUST_CHECK;
 
-/* ---- another cluster ----
- * Makes of a state that was saved, or that a lost majority left behind, the first one of a new cluster, whose only member has
- * the id that `next_member_id` was before. The newest rules are in force, and no lock is granted for LIMIT_TTL_MS, which is
- * as long as one that is missing here may live. Where another freeze of everything lasts longer, so does this one; when there
- * are LIMIT_FREEZES, it takes the place of the one that would end first. Locks are kept, with the time that they had left. */
-#define REVIVAL_ACTOR "batond" /* a freeze of this actor is only ever put for longer, until it is deleted */
+/* ---- restore and recovery ----
+ * lock_table_revive turns a backup, or the state left after the loss of a majority, into the first state of a new
+ * cluster. The tools in server/tools call it offline. The new cluster has the newest feature version and one member,
+ * whose id is the previous `next_member_id`. Known locks keep their remaining time.
+ *
+ * The old cluster may have granted locks that this state lacks. So a freeze of "*" blocks all grants for LIMIT_TTL_MS,
+ * the longest that such a lock can live, or until an existing freeze of "*" ends if that is later. If there are already
+ * LIMIT_FREEZES, it replaces the freeze that would end first. */
+#define REVIVAL_ACTOR "batond" /* a put can extend a freeze of this actor, but not shorten it */
 struct revival {
-    uint64_t next_token; /* at least; 0: by the clock */
-    int64_t wall_ms;     /* tokens go on above all that were granted until then, as far as it is right */
+    uint64_t next_token; /* a lower bound for fencing tokens; 0: only `wall_ms` decides */
+    int64_t wall_ms;     /* the current time, from which a fencing token above all earlier ones is derived */
     struct slice reason; /* of the freeze */
 };
 void lock_table_revive(struct lock_table *table, const struct revival *revival);

@@ -1,8 +1,12 @@
-/* acquire: the happy path is a new run, a new grant, and its occurrence with one attempt more. Whether it comes to that is
- * decided by the checks (acquire_checks.c), and what else they come to is shown here.
+/* Applies an acquire. Every node runs apply_acquire when the command's log entry has committed:
  *
- * A refusal leaves no key, no occurrence and no schedule. Only the request's declaration, and what the ledger notes of the
- * refusal, are kept. */
+ *   1. acquire_state stores the constraints and the timetable that the request declares, if any.
+ *   2. acquire_decide (acquire_checks.c) decides between a grant, a repeat and a refusal.
+ *   3. acquire_grant takes the next fencing token, adds a run and a grant whose deadline is the state time plus the
+ *      TTL, counts an attempt at the occurrence, and stores the schedule. Otherwise acquire_show fills the outcome.
+ *
+ * A refusal stores neither the idempotency key nor the occurrence, so a retry is decided afresh. Only step 1, a stage
+ * report and the ledger's note of the refusal are kept. */
 #include "core/commands/acquire.h"
 
 #include "core/commands/apply.h"
@@ -134,7 +138,7 @@ static void tell_unplanned(const struct acquisition *acquisition)
     event_tell_mismatch(acquisition->table, &mismatch);
 }
 
-/* Before anything changes: a grant that is about to be made is one attempt more. */
+/* Call this before the grant is stored: it counts the coming grant as one more attempt. */
 struct acquire_notes acquire_notes_of(const struct acquisition *acquisition)
 {
     const struct table_image *numbers = &acquisition->table->numbers;
@@ -244,7 +248,7 @@ static void acquire_grant(struct acquisition *acquisition, struct outcome *outco
     event_tell_grant(table, EVENT_GRANTED, &outcome->grant, granted->group);
 }
 
-/* ---- the other answers ---- */
+/* ---- refusals and repeats ---- */
 
 static void show_ttl(const struct acquisition *acquisition, struct outcome *outcome)
 {

@@ -1,4 +1,8 @@
-/* acquire: one acquire on its way through the checks. Private to core. */
+/* acquire: the working state of one acquire, shared by the files acquire*.c. Private to core.
+ *
+ * acquire_decide (acquire_checks.c) runs the checks and records the decision in a struct acquisition. apply_acquire
+ * (acquire.c) then stores the grant and fills the outcome. The leader's previews (acquire_preview.c) run the same
+ * checks and store nothing. */
 #ifndef BATON_CORE_COMMANDS_ACQUIRE_H
 #define BATON_CORE_COMMANDS_ACQUIRE_H
 
@@ -6,7 +10,7 @@
 #include "core/ledger/stages.h"
 #include "core/store/table.h"
 
-/* Of the trigger that an occurrence names. All zero: it names none. */
+/* The trigger that the acquire's occurrence names. All zero: it names none. */
 struct asked_trigger {
     int64_t planned_s; /* its rerun_of_s, or else its instant */
     int64_t triggered_s;
@@ -16,18 +20,20 @@ struct asked_trigger {
     bool is_solo;
 };
 
-/* The first three are given, the others found. What the checks didn't get to is 0. */
+/* The caller sets the first three fields, and acquire_decide fills the rest. Fields of checks that were not reached
+ * stay zero. */
 struct acquisition {
     struct lock_table *table;
     const struct acquire_command *command;
     /* Decides as if the command's constraints had been stored. The draft must not be kept then. */
     bool is_preview;
 
-    /* What was decided: DONE means that it is granted, unless it is a repeat. */
+    /* The decision. DONE is a new grant, unless `repeated` is set. */
     enum outcome_code code;
     bool repeated;
-    const char *field;           /* INVALID_FIELD */
-    const struct run_image *run; /* what the answer shows: the key's, the occurrence's newest; NULL: none is kept */
+    const char *field; /* INVALID_FIELD */
+    /* The run that the outcome shows: that of the idempotency key, or the occurrence's newest. NULL: none is kept. */
+    const struct run_image *run;
     const struct table_freeze *freeze; /* FROZEN */
     const struct planned_pause *pause; /* FROZEN without a freeze */
     const struct table_drain *drain;   /* DRAINED */
@@ -65,14 +71,15 @@ struct acquisition {
     struct occurrence_history history; /* points into the draft */
 };
 
-/* Whether the command has all that the table stores within its bounds. */
+/* Whether all fields that the table stores are within their limits and fit together. */
 bool acquire_is_well_formed(const struct acquire_command *command);
 
-/* Unpacks the schedule into the table's draft, and changes nothing else. */
+/* Runs the checks and sets `code`. It unpacks the schedule into the table's draft, and changes no stored state. */
 void acquire_decide(struct acquisition *acquisition, bool no_growth);
 /* How many grants the schedule may have, for this request. Overlap needs the consent of every live grant, and yields to a policy. */
 uint32_t acquire_count_own_slots(const struct acquisition *acquisition);
-/* Only its first step: the draft, the policy and the constraints in force. The command needs no more than a schedule id. */
+/* The first step of acquire_decide: opens the draft, and finds the policy and the constraints in force. The command
+ * needs only a schedule id. */
 void acquire_open(struct acquisition *acquisition);
 
 /* ---- acquire.c: shared with previews ---- */
@@ -83,7 +90,8 @@ bool acquire_declares_as_admin(const struct acquire_command *command); /* it has
 struct acquire_notes acquire_notes_of(const struct acquisition *acquisition);
 void acquire_show(struct acquisition *acquisition, struct outcome *outcome); /* a refusal or a repeat */
 
-/* What a new request leaves in the draft, granted or not. */
+/* What a request has recorded in the draft, whether or not it is granted. If any field is set, the draft must be
+ * stored. */
 struct traces {
     bool is_mismatch;
     bool is_refusal;

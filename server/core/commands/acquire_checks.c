@@ -1,6 +1,9 @@
-/* What becomes of an acquire: in the order of openapi/baton.yaml ("Order of checks"), each function below either lets the
- * request through or gives its refusal (or, for a repeat, the first answer). Nothing is changed and nothing shown here:
- * whoever waits asks the same way (lock_table_probe). */
+/* Decides an acquire. acquire_decide, at the end of this file, runs the checks in the order that openapi/baton.yaml
+ * documents ("Order of checks"), and stops at the first that returns true. That check has set a refusal, or has
+ * recognized a repeat of an earlier request. If no check returns true, the acquire is to be granted.
+ *
+ * The checks change no stored state and fill no outcome, so that apply_acquire and the leader's previews
+ * (acquire_preview.c) can share them. */
 #include <string.h>
 
 #include "core/commands/acquire.h"
@@ -17,14 +20,14 @@
 #include "core/store/job.h"
 #include "core/store/planned_pauses.h"
 
-/* For the end of a check: always true. */
+/* Sets the refusal and returns true, so that a check can end with `return refuse(...)`. */
 static bool refuse(struct acquisition *acquisition, enum outcome_code code)
 {
     acquisition->code = code;
     return true;
 }
 
-/* The whole of a check's end, when it comes down to one question. */
+/* Sets the refusal if `is_refused`, and returns `is_refused`. */
 static bool refuse_if(bool is_refused, struct acquisition *acquisition, enum outcome_code code)
 {
     if (is_refused) {
@@ -40,8 +43,7 @@ static bool is_within(struct slice slice, size_t limit)
     return slice.len >= 1 && slice.len <= limit;
 }
 
-/* What api refuses before it gets here; but a command may come from a peer, and the table never stores more than its
- * bounds. */
+/* api has already refused such values. The table checks again because a command may come from a peer. */
 static const char *field_out_of_bounds(const struct acquire_command *command)
 {
     if (!is_within(command->schedule_id, LIMIT_NAME_BYTES)) {
@@ -173,8 +175,8 @@ static bool is_same_request(const struct acquire_command *command, const struct 
     return digest128_equal(&run->fingerprint, &fingerprint);
 }
 
-/* True when a kept run has the key, and so the request is answered. A decline is never a repeat, since it must not be
- * granted. */
+/* True if a kept run has the idempotency key, which decides the request. A decline is never a repeat, since it must not
+ * be granted. */
 static bool acquire_is_repeat(struct acquisition *acquisition)
 {
     const struct acquire_command *command = acquisition->command;
@@ -233,9 +235,9 @@ static bool acquire_refuses_drain(struct acquisition *acquisition)
 
 /* ---- the repeat without a key ---- */
 
-/* Of a lock without an end the holder is the key: whoever has it is given it again. But a freeze goes first, for nobody can tell
- * whether it asks once more or anew: after a restore the state may give a lock to who has released it since, while another one
- * has it. */
+/* For a lock without a deadline, the holder serves as the idempotency key: a holder that has the lock gets the same
+ * grant again. A freeze takes precedence, because a restored state may show a lock that its holder has since released
+ * and another holder has taken. */
 static bool acquire_is_held_already(struct acquisition *acquisition)
 {
     struct schedule_draft *draft = acquisition->draft;

@@ -1,4 +1,6 @@
-/* apply: one function for each kind of command. */
+/* apply: one function for each kind of command, called by lock_table_apply. Each applies its command to the table and
+ * fills the outcome, whose code is DONE on entry. With `no_growth`, a command that would enlarge the state is refused
+ * as CAPACITY. Private to core. */
 #ifndef BATON_CORE_COMMANDS_APPLY_H
 #define BATON_CORE_COMMANDS_APPLY_H
 
@@ -6,7 +8,7 @@
 
 void apply_acquire(struct lock_table *table, bool no_growth, const struct acquire_command *command,
                    struct outcome *outcome);
-/* lock_table_refuses, for a context whose time ends nothing. */
+/* Implements lock_table_refuses, for a context at whose time nothing expires. */
 bool acquire_changes_nothing(struct lock_table *table, const struct apply_context *context,
                              const struct acquire_command *command, struct outcome *outcome);
 void apply_renew(struct lock_table *table, const struct renew_command *command, struct outcome *outcome);

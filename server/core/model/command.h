@@ -1,7 +1,12 @@
-/* command: what can be asked of the lock table; a log entry carries commands.
+/* command: the requests that the lock table can apply. A log entry is a batch of commands.
  *
- * A command is a plain value: every string is a slice into memory that somebody else owns, such as the decoded entry. It
- * knows nothing of JSON, HTTP or Raft. */
+ * api and service build a command from an HTTP request, the leader adds the facts that need a clock or a time zone,
+ * codec encodes it into an entry, and every node passes it to lock_table_apply. The leader also proposes commands of
+ * its own, such as ticks.
+ *
+ * A command is a plain value that owns no memory: each string is a slice into the request or the decoded entry. Fields
+ * named `token` are fencing tokens. Names in capitals, such as NOT_FOUND, are codes of outcome.h. "Since rules N" means
+ * from feature version N on (feature_version.h). */
 #ifndef BATON_CORE_MODEL_COMMAND_H
 #define BATON_CORE_MODEL_COMMAND_H
 
@@ -22,17 +27,18 @@ enum run_outcome {
     RUN_ABANDONED,
     RUN_EXPIRED,
     RUN_REVOKED,
-    RUN_ENDED, /* it ran, result unknown: closes its occurrence, but is no success. Since rules 4 */
+    /* It ran, with an unknown result. That closes its occurrence, but is not a success. Since rules 4. */
+    RUN_ENDED,
 };
 #define RUN_OUTCOME_NONE (-1) /* in `late_outcome`: nothing was reported after the end */
 
 enum command_kind {
-    COMMAND_NOOP = 1, /* a tick, a barrier: only moves the state's clock */
+    COMMAND_NOOP = 1, /* only advances the state time; also serves as a barrier */
     COMMAND_LEADER,   /* the first entry of a leader's term, before anything else is proposed */
     COMMAND_ACQUIRE,
     COMMAND_RENEW,
     COMMAND_RELEASE,
-    COMMAND_RULES, /* raises the state's rules_version, once every member can apply it */
+    COMMAND_RULES, /* raises the feature version, once every member supports it */
     COMMAND_PUT_SCHEDULE,
     COMMAND_DELETE_SCHEDULE, /* its policy only */
     COMMAND_REVOKE,
@@ -44,7 +50,7 @@ enum command_kind {
     COMMAND_DELETE_FREEZE,
     COMMAND_ADD_MEMBER,
     COMMAND_REMOVE_MEMBER,
-    COMMAND_END_CHANGE, /* the wanted change of the members is made: only a leader proposes it */
+    COMMAND_END_CHANGE, /* the leader reports that the pending membership change is complete */
     COMMAND_TRANSFER,   /* leadership is to go to another member; changes nothing in the table */
     /* Since rules 4. */
     COMMAND_PUT_TIMETABLE,
@@ -69,62 +75,71 @@ enum command_kind {
 };
 
 struct rules_command {
-    uint32_t
-        version; /* not above the newest that this build knows (codec refuses the entry); a lower one changes nothing */
+    /* The codec rejects a version above this build's newest. A version below the one in force changes nothing. */
+    uint32_t version;
 };
 
 struct leader_command {
-    uint64_t member_id_floor; /* highest id of the configuration + 1; the state's counter never falls below */
+    uint64_t member_id_floor; /* the highest id in the Raft configuration + 1; raises next_member_id */
 };
 
-/* What the leader knows about the wait of a participant's acquire. See ledger/stages.h. */
+/* How long a participant's acquire has been in the leader's wait queue. See ledger/stages.h. */
 enum wait_age { WAIT_NONE, WAIT_BRIEF, WAIT_LONG };
 
 struct acquire_command {
     struct slice schedule_id;
     struct slice holder;
     struct slice occurrence;      /* absent: none */
-    struct slice idempotency_key; /* always present: the node makes one when the client sent none */
+    struct slice idempotency_key; /* always present: the node generates one if the client sent none */
     struct slice metadata;        /* compact JSON with sorted keys, absent when the client sent none */
     bool has_ttl;
     uint64_t ttl_ms; /* 1 … LIMIT_NUMBER_MAX */
     bool has_estimate;
     uint64_t estimate_ms; /* 0 … LIMIT_NUMBER_MAX */
-    /* The grant has no end: it stays until it is released or revoked. Then there is no TTL, estimate or occurrence, and a
-     * holder that has such a grant already is given it again, whatever the key. Since rules 3. */
+    /* The grant has no deadline, and lasts until it is released or revoked. The command then has no TTL, estimate or
+     * occurrence. A holder that already has such a grant gets the same one again, whatever the idempotency key. Since
+     * rules 3. */
     bool is_endless;
     bool needs_policy; /* FORBIDDEN for a schedule without one; since rules 3 */
-    /* Not 0: the node expanded @minute, @hour or @day, of this many seconds, to `occurrence`. A run with the same key is
-     * then the same request in whichever period it was granted. Since rules 4. */
+    /* Not 0: the node expanded @minute, @hour or @day to `occurrence`, and this is the period in seconds. A retry with
+     * the same idempotency key then counts as the same request even if it arrives in a later period. Since rules 4. */
     uint32_t occurrence_period_s;
-    /* The quota of the client's API token: CAPACITY for a new schedule when max_schedules exist under the prefixes already. These
-     * don't overlap and each ends with '*', as in "db.*web.*"; absent: no quota. Since rules 4. */
+    /* The quota of the client's API token: a new schedule is refused as CAPACITY if max_schedules already exist under
+     * the prefixes. The prefixes don't overlap and each ends with '*', as in "db.*web.*"; absent: no quota. Since rules
+     * 4. */
     struct slice quota_prefixes;
     uint64_t max_schedules;
 
-    /* The rest is since rules 4, and only wants_firing is part of the idempotency fingerprint. None of it goes with is_endless. */
+    /* The fields below need rules 4 or later. Of the first five, only wants_firing is part of the fingerprint, the hash
+     * that detects an idempotency key that is reused for a different request. None of them may be combined with
+     * is_endless. */
 
-    /* "@firing"; `occurrence` is absent. The service names the firing, as it does under an enforced timetable for any acquire with
-     * an end and without an occurrence. That is checked after the TTL: NO_TIMETABLE; NOT_READY unless the facts have the
-     * timetable's hash; OUTSIDE_WINDOW when the wall has reached the window's end, or the instant lies more than FIRING_CHANGE_MS
-     * before a change. Instead of OUTSIDE_WINDOW, OCCURRENCE_DONE or ATTEMPTS_EXHAUSTED it asks for the oldest open, unclaimed
-     * trigger whose window isn't over, if there is one.
+    /* The client sent "@firing": `occurrence` is absent, and the table chooses the current firing. Under an enforced
+     * timetable it does so for every acquire that has a deadline and no occurrence. This step follows the TTL check,
+     * and can refuse with:
      *
-     * Since rules 5 an enforced timetable also refuses, at the same point, an `occurrence` that lies more than LIMIT_AHEAD_MS after
-     * the wall: OUTSIDE_WINDOW, or NOT_READY if the wall is not agreed. */
+     *   NO_TIMETABLE     the schedule has none
+     *   NOT_READY        the facts were not computed from the timetable in force
+     *   OUTSIDE_WINDOW   the window has ended, or the instant is more than FIRING_CHANGE_MS before a timetable change
+     *
+     * Where the result would be OUTSIDE_WINDOW, OCCURRENCE_DONE or ATTEMPTS_EXHAUSTED, the table tries the oldest open,
+     * unclaimed trigger whose window has not ended, if there is one.
+     *
+     * Since rules 5, an enforced timetable also refuses an `occurrence` that is more than LIMIT_AHEAD_MS in the future:
+     * with OUTSIDE_WINDOW, or with NOT_READY if the wall clock is not agreed. */
     bool wants_firing;
-    /* The grant ends as abandoned after LIMIT_PROVISIONAL_MS, or its TTL if that is shorter, unless a renewal confirms it. The key
-     * of a run that ended unconfirmed makes no repeat of such a request. */
+    /* Unless a renewal confirms it, the grant ends as abandoned after LIMIT_PROVISIONAL_MS, or after its TTL if that is
+     * shorter. A provisional acquire with the idempotency key of such a lapsed grant counts as a new request. */
     bool is_provisional;
-    bool is_standby;                       /* for the leader's waiting room; the table ignores it */
-    const struct declaration *declaration; /* by `holder`; NULL: none */
+    bool is_standby;                       /* for the leader's wait queue; the table ignores it */
+    const struct declaration *declaration; /* the timetable that `holder` declares; NULL: none */
     struct firing_facts facts;
 
     /* Since rules 5, and no part of the fingerprint. */
     bool has_constraints; /* false: the stored ones stay */
     bool knows_reruns;
-    bool may_overlap;             /* with other grants that may, also of its own holder; see acquire_count_own_slots */
-    enum firing_reason decline;   /* NONE, or a decline: the holder does not want the lock */
+    bool may_overlap; /* may run beside other such grants, even the holder's own; see acquire_count_own_slots */
+    enum firing_reason decline;   /* not NONE: the holder declines the firing, and gets no lock */
     struct slice decline_message; /* 1 … LIMIT_REASON_BYTES of UTF-8; absent: none */
     struct constraints constraints;
     struct parent_facts parents;
@@ -136,7 +151,7 @@ struct acquire_command {
 
     /* Since rules 7, and no part of the fingerprint. */
     bool has_stage_failed; /* with FIRING_REASON_DECLINED: the stage command is the cause */
-    /* The firing may start from FIRING_EARLY_MS before its instant until so long after it. 0: at any time. */
+    /* The firing may start from FIRING_EARLY_MS before its instant until this long after it. 0: at any time. */
     uint64_t start_within_ms;
 
     /* Since rules 8, and part of the fingerprint: the holder will not release the lock ("release": false). The expiry then ends
@@ -146,19 +161,20 @@ struct acquire_command {
     bool skips_overlap;
 };
 
-/* What the holder of a grant does after its command has succeeded. Since rules 6; the last one, which no renewal can state, since 7. */
+/* What the holder of a grant is doing after its job's command has succeeded. Since rules 6. Only the table sets
+ * PHASE_WAITING_TO_REBOOT, since rules 7. */
 enum grant_phase { PHASE_NONE, PHASE_VERIFYING, PHASE_REBOOTING, PHASE_WAITING_TO_REBOOT };
 const char *grant_phase_name(enum grant_phase phase); /* "verifying", …; NULL for NONE */
 
-/* `bound_holder`, here and below: whoever asks may do so for runs of this holder only, another's is FORBIDDEN; absent: for
- * any. Since rules 2. */
+/* In this and the following commands, `bound_holder` is the holder to which the client's API token is bound. A command
+ * on another holder's run is FORBIDDEN. Absent: any holder is allowed. Since rules 2. */
 struct renew_command {
     struct slice schedule_id;
     uint64_t token;
     bool has_ttl;
     uint64_t ttl_ms;
     struct slice bound_holder; /* absent in a batch, which has its own */
-    enum grant_phase phase;    /* NONE: it stays; always so in a batch. See commands/phase.c */
+    enum grant_phase phase;    /* NONE: unchanged, as always in a batch. See commands/phase.c */
     struct reboot_request reboot;
 };
 
@@ -168,25 +184,27 @@ struct release_command {
     bool has_outcome;
     enum run_outcome outcome; /* succeeded, failed or abandoned; since rules 4 also ended */
     struct slice bound_holder;
-    /* Not by the token, which is 0, but whatever `bound_holder` has without an end; maybe nothing. Since rules 3. */
+    /* Releases the grant without a deadline that `bound_holder` has, if any. `token` is 0. Since rules 3. */
     bool is_endless;
-    /* Since rules 4. Kept with the run; the message only if there is room, and for LIMIT_RUNS_PER_SCHEDULE runs at most.
+    /* Since rules 4. The report is stored with the run. Its message is kept only if there is room, and for at most
+     * LIMIT_RUNS_PER_SCHEDULE runs.
      *
-     * Since then, too, any outcome is kept as the late one of a run that expired, was revoked or ended unconfirmed; of the last
-     * only succeeded and ended. A late outcome is replaced only by one of these two, and that is final. The attempt is given back
-     * or counted again as the run then counts (run_counts). A late succeeded or ended closes the occurrence even if it was granted
-     * again, and ends an unconfirmed grant of it as abandoned. The answer is LOCK_LOST all the same. */
+     * A release can arrive after its run has expired, been revoked or lapsed unconfirmed. It is refused as LOCK_LOST,
+     * but its outcome is stored as the run's *late outcome*; a lapsed run accepts only succeeded and ended. Only these
+     * two can replace a late outcome, and they are final. The occurrence's attempts are then recounted (run_counts). A
+     * late succeeded or ended closes the occurrence even if it has been granted again, and abandons an unconfirmed
+     * grant of it. */
     struct run_report report;
 };
 
-/* Renewals of one entry, each decided by itself: what refuses one leaves the others alone. */
+/* Several renewals in one command. Each is decided separately, so a refusal of one does not affect the others. */
 struct renew_batch_command {
     const struct renew_command *renewals;
-    size_t n_renewals; /* 1 … LIMIT_RENEWALS, no schedule and token twice */
+    size_t n_renewals; /* 1 … LIMIT_RENEWALS, no pair of schedule and token twice */
     struct slice bound_holder;
 };
 
-/* What new grants of a schedule are held to. A grant keeps the terms that it was granted under. */
+/* The rules for new grants of a schedule. An existing grant keeps the terms under which it was granted. */
 struct policy {
     uint64_t estimate_ms;     /* 0 … max_ttl_ms − margin_ms */
     uint64_t margin_ms;       /* 0 … max_ttl_ms */
@@ -196,17 +214,18 @@ struct policy {
     uint32_t max_attempts;    /* 1 … LIMIT_ATTEMPTS */
     struct slice description; /* absent: none; UTF-8 */
     /* Since rules 2. */
-    struct slice group;         /* whose slots its grants take as well; absent: none */
+    struct slice group;         /* each grant also takes a slot of this group; absent: none */
     uint64_t expected_every_ms; /* 0: never overdue; else 1 … LIMIT_NUMBER_MAX */
 };
 
 struct put_schedule_command {
     struct slice schedule_id;
-    struct policy policy; /* whole: what the client left out has its default already */
+    struct policy policy; /* complete: defaults have replaced the fields that the client omitted */
 };
 
-/* Also of CLEAR_OCCURRENCES, which forgets the floor and every occurrence without a live grant, and of PURGE_SCHEDULE, which
- * deletes everything (LOCK_HELD with a live grant). Both are NOT_FOUND for a schedule that isn't remembered. */
+/* Also the body of CLEAR_OCCURRENCES, which forgets the floor and every occurrence without a live grant, and of
+ * PURGE_SCHEDULE, which deletes everything (LOCK_HELD if a grant is live). Both are NOT_FOUND for an unknown
+ * schedule. */
 struct delete_schedule_command {
     struct slice schedule_id;
 };
@@ -232,7 +251,7 @@ struct delete_group_command {
 
 /* No lock in scope is granted until the freeze ends. A second one with the same scope replaces the first. */
 struct put_freeze_command {
-    struct slice scope; /* "*", a schedule id, or the beginning of one followed by '*' */
+    struct slice scope; /* "*", a schedule id, or a prefix followed by '*' */
     struct slice actor;
     struct slice reason;
     uint64_t ttl_ms; /* 1 … LIMIT_FREEZE_MS */
@@ -244,21 +263,21 @@ struct delete_freeze_command {
     int64_t start_s; /* not 0: cancels a planned pause that has not begun. Since rules 7 */
 };
 
-/* What speaks against a change of the members, or against another leader. */
+/* Why the leader objects to a membership change or a leadership transfer. */
 enum member_objection {
     OBJECTION_NONE,
-    OBJECTION_UNKNOWN,     /* nobody has this name */
-    OBJECTION_NAME_IN_USE, /* by a member that can be reached */
+    OBJECTION_UNKNOWN,     /* no member has this name */
+    OBJECTION_NAME_IN_USE, /* a reachable member has this name */
     OBJECTION_FULL,        /* there are LIMIT_MEMBERS */
     OBJECTION_LAST_VOTER,
-    OBJECTION_QUORUM, /* the voters left, or those of them that can be reached, would be too few */
+    OBJECTION_QUORUM, /* too few voters, or too few reachable ones, would remain */
 };
 
-/* The table doesn't know who the members are. The leader does, and fills this in before it proposes the command; what a
- * client or another member sent counts for nothing. */
+/* The table does not know the Raft configuration, so the leader fills in these facts before it proposes the command. It
+ * overwrites any values that a client or another member sent. */
 struct member_facts {
-    uint64_t id;  /* who has the name; 0: nobody */
-    bool is_same; /* … and the incarnation, too */
+    uint64_t id;  /* of the member with this name; 0: none */
+    bool is_same; /* that member also has the command's incarnation */
     enum member_objection objection;
 };
 
@@ -276,17 +295,19 @@ struct remove_member_command {
 };
 
 struct transfer_command {
-    struct slice to; /* absent: whoever is fit */
+    struct slice to; /* absent: any suitable member */
     struct member_facts facts;
 };
 
 struct end_change_command {
-    uint64_t id;  /* whom the change was about … */
-    bool removes; /* … and whether it was its removal: who joins may be given up meanwhile, under the same id */
+    uint64_t id; /* the member that was added or removed */
+    /* Whether the change was a removal. A join can be cancelled meanwhile, by a removal with the same id. */
+    bool removes;
 };
 
-/* See ledger/declare.h. INVALID is answered INVALID_FIELD, CAPACITY as such, and ENFORCED as FORBIDDEN. So is `is_enforced` from
- * anybody but an admin, unless the timetable in force says the same. */
+/* See ledger/declare.h. Its statuses INVALID, CAPACITY and ENFORCED become the outcomes INVALID_FIELD, CAPACITY and
+ * FORBIDDEN. Only an admin may set `is_enforced`: for other clients it is FORBIDDEN, unless the timetable in force is
+ * the same. */
 struct put_timetable_command {
     struct slice schedule_id;
     struct slice holder; /* the declarer; absent: anonymous */
@@ -303,13 +324,14 @@ struct put_timetable_command {
 struct delete_timetable_command {
     struct slice schedule_id;
     struct slice holder; /* withdraws this declarer; absent: deletes the timetable */
-    bool is_admin;       /* or deleting an enforced one is FORBIDDEN */
+    bool is_admin;       /* only an admin may delete an enforced timetable */
     struct slice agent;  /* the holder's agent that withdraws; absent: the whole host does. Since rules 5 */
 };
 
-/* See commands/tick.c. The gap comes before the instants, these ascend, and next_s lies behind them all; a tick that breaks this, or has
- * an instant before expected_next_s, does nothing. A window without window_ms ends at the next instant of the tick, or at next_s.
- * With neither gap nor instants it only closes records and moves the cursor. Always DONE; `repeated` when it did nothing. */
+/* Opens and closes the firings of one schedule; see commands/tick.c. The gap, the instants and next_s must be in
+ * ascending order, and no instant may precede expected_next_s; otherwise the tick does nothing. A window without
+ * window_ms ends at the tick's next instant, or at next_s. A tick with neither a gap nor instants only closes records
+ * and moves the cursor. The outcome is always DONE, with `repeated` if nothing changed. */
 struct tick_command {
     struct slice schedule_id;
     uint64_t hash;           /* timetable_plan.hash */
@@ -325,8 +347,9 @@ struct tick_command {
     int64_t outage_to_ms;
 };
 
-/* NO_TIMETABLE; a repeat while a record has the key; NOT_READY without an agreed wall clock; CAPACITY (with `field` "triggers" when
- * LIMIT_TRIGGERS are open or running). */
+/* Opens a firing outside the timetable. It is a repeat while a record of the ledger has the idempotency key. Refusals:
+ * NO_TIMETABLE; NOT_READY without an agreed wall clock; CAPACITY, with `field` "triggers" if LIMIT_TRIGGERS are open or
+ * running. */
 struct trigger_command {
     struct slice schedule_id;
     struct slice idempotency_key; /* always present */
@@ -342,10 +365,12 @@ struct resume_command {
     struct slice host; /* only its halt, also one that a live grant would cause; absent: all halts. Since rules 6 */
 };
 
-/* Without a token it makes the schedule a notifier's lock, which no freeze or drain blocks (schedule_is_notifier), and whose
- * default margin is 0: NAME_IN_USE if it has a timetable, runs or a ledger, and since rules 6 a policy or a rolling job;
- * `repeated` if it is one already. With a token it stores the state: LOCK_LOST unless the
- * schedule is a notifier's and has that live grant; FORBIDDEN if that is not `bound_holder`'s. */
+/* With `token` 0, registers the schedule as a notifier's lock, which no freeze or drain blocks (schedule_is_notifier)
+ * and whose default margin is 0. The outcome is `repeated` if it is registered already, and NAME_IN_USE if it has a
+ * timetable, runs or a ledger, or since rules 6 a policy or a rolling job.
+ *
+ * With a fencing token, stores the notifier's state. The outcome is LOCK_LOST unless the schedule is a notifier's and
+ * that grant is live, and FORBIDDEN if the grant is not `bound_holder`'s. */
 struct put_notifier_command {
     struct slice schedule_id;
     uint64_t token;
@@ -405,14 +430,14 @@ static inline int64_t command_pause_start_s(const struct command *command)
     return command->kind == COMMAND_DELETE_FREEZE ? command->delete_freeze.start_s : 0;
 }
 
-/* What is true of all commands of one entry. */
+/* The values that all commands of one entry share. Except for the index, the leader wrote them into the entry. */
 struct apply_context {
     uint64_t index;  /* of the entry */
-    uint64_t now_ms; /* cluster time at the proposer; the state's time is the larger of this and its own */
-    int64_t wall_ms; /* the proposer's wall clock: it ends no lock, and before rules 4 decides nothing */
-    bool no_growth;  /* the leader has no disk reserve: what would grow the state is refused as capacity */
-    /* Since rules 4: a majority of voters agrees on wall_ms, and now_ms was read at the same moment. So it is false for an entry
-     * whose now_ms is held back (lock_table_portion_ms). */
+    uint64_t now_ms; /* the leader's cluster time; the state time moves up to it, never back */
+    int64_t wall_ms; /* the leader's wall clock; it expires no lock */
+    bool no_growth;  /* the leader lacks its disk reserve, so growth is refused as CAPACITY */
+    /* A majority of voters agrees on wall_ms, and now_ms was read at the same moment. So it is false for an entry whose
+     * now_ms is held back (lock_table_portion_ms). Since rules 4. */
     bool wall_is_agreed;
 };
 
@@ -422,7 +447,7 @@ uint32_t occurrence_period_s(struct slice occurrence);
 /* Finds the first renewal that repeats the schedule and token of an earlier one. */
 bool renew_batch_find_repeat(const struct renew_batch_command *batch, size_t *first, size_t *second);
 
-/* The first field, by its name in the contract, that is out of its range; NULL: none is. */
+/* The API name of the first field that is out of range; NULL: all are valid. */
 const char *policy_field_out_of_range(const struct policy *policy);
 
 #endif

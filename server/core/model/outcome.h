@@ -1,11 +1,16 @@
-/* outcome: what the lock table answers to a command. Like a command, it is a plain value that owns no memory. */
+/* outcome: the result of one command, whether a success or a refusal.
+ *
+ * lock_table_apply fills an outcome on every node. The leader hands its outcome to the waiting request, through a frame
+ * if a follower forwarded the command, and api renders it as an HTTP response. An outcome is a plain value that owns no
+ * memory and is never written to the log. Its parts are *views*, read-only descriptions of the state that reads and
+ * events use too. "Since rules N" means from feature version N on (feature_version.h). */
 #ifndef BATON_CORE_MODEL_OUTCOME_H
 #define BATON_CORE_MODEL_OUTCOME_H
 
 #include "core/model/command.h"
 
-/* Names of refusals in the order in which they are checked (openapi/baton.yaml, "Order of checks");
- * api gives each its status. */
+/* The outcome codes and their names in the API, where server/api gives each an HTTP status. For the order in which
+ * refusals are checked, see "Order of checks" in openapi/baton.yaml. */
 #define OUTCOME_TABLE(X)                                                                                               \
     X(DONE, "done")                                                                                                    \
     X(INVALID_FIELD, "invalid_field")                                                                                  \
@@ -63,42 +68,42 @@ enum outcome_code {
 #undef X
 };
 
-/* A live grant as answers show it. Instants are wall clock (Unix ms), for people. */
+/* A live grant as responses show it. The wall-clock times (Unix ms) are for display only. */
 struct grant_view {
     struct slice schedule_id;
     struct slice holder;
     struct slice occurrence; /* absent: none */
     struct slice metadata;   /* compact JSON; absent: none */
     uint64_t token;
-    uint64_t ttl_ms;       /* of the grant or of the renewal that set its deadline; 0: it has no end */
-    uint64_t remaining_ms; /* rounded down; > 0 while it lives; without an end GRANT_ENDLESS_MS, or a little less */
+    uint64_t ttl_ms; /* of the grant or of the renewal that set its deadline; 0: it has no end */
+    /* Rounded down, and > 0 while the grant is live. Without a deadline it is GRANT_ENDLESS_MS, or a little less. */
+    uint64_t remaining_ms;
     int64_t acquired_wall_ms;
     int64_t expires_wall_ms; /* wall clock of the entry + remaining_ms; without an end 0 */
     uint32_t attempt;        /* 1 …; 0 when the grant has no occurrence */
     bool is_revoking;        /* revoked, but its slot stays taken until its holder releases or its deadline passes */
-    bool is_provisional;     /* not confirmed yet: ttl_ms is what it will have, remaining_ms what it has */
+    bool is_provisional;     /* unconfirmed: ttl_ms applies after confirmation, remaining_ms now */
     bool lets_expire;        /* its holder will not release it; since rules 8 */
     bool awaits_locks;       /* only in the outcome of a renewal to PHASE_REBOOTING: the host must not reboot yet */
     enum grant_phase phase;
     int64_t phase_wall_ms;                  /* since when; 0 with PHASE_NONE */
     struct reboot_obstacle reboot_obstacle; /* why, with awaits_locks; since rules 7 */
 };
-#define GRANT_ENDLESS_MS (UINT64_MAX / 2) /* longer than any time, and no sum of it and an instant overflows */
+#define GRANT_ENDLESS_MS (UINT64_MAX / 2) /* longer than any TTL, and safe to add to a time */
 
 static inline bool grant_is_endless(const struct grant_view *grant)
 {
     return grant->ttl_ms == 0;
 }
 
-/* The policy of one schedule, and what is remembered beside it. */
+/* The policy of one schedule, with the schedule's last success. */
 struct policy_view {
     struct slice schedule_id;
     struct policy policy;
-    bool has_success;             /* some run of the schedule succeeded, be it late */
+    bool has_success;             /* a run has succeeded, even if it was reported late */
     int64_t last_success_wall_ms; /* the newest one's end */
-    /* State time at which it is, or will be, overdue: expected_every_ms after its newest success, or after the policy's
-     * creation when that is later or nothing succeeded yet; UINT64_MAX: never. Less the downtime since. Not sent between
-     * members. */
+    /* The state time at which the schedule becomes overdue: expected_every_ms after its newest success or the policy's
+     * creation, whichever is later, less the downtime since. UINT64_MAX: never. It is not sent between members. */
     uint64_t overdue_ms;
 };
 
@@ -107,7 +112,7 @@ struct run_view {
     struct slice schedule_id;
     struct slice holder;
     struct slice occurrence;
-    struct slice actor;  /* who revoked; absent otherwise, and when the counted state had no room left for it */
+    struct slice actor;  /* who revoked it; absent if nobody did, or the state had no room for the text */
     struct slice reason; /* why; absent with the actor */
     uint64_t token;
     uint64_t duration_ms; /* cluster time from grant to end */
@@ -116,20 +121,20 @@ struct run_view {
     enum run_outcome outcome;
     int late_outcome; /* enum run_outcome or RUN_OUTCOME_NONE */
     uint32_t attempt;
-    /* In the answer of a revoke, what this very command did; false everywhere else, and in the answer of a repeat. A run
-     * that was revoked softly is first one, then, by force, the other. */
+    /* In the outcome of a revoke, the next two fields say what this command did. They are false everywhere else, and in
+     * a repeat. A plain revoke sets the first, and a later forced one the second. */
     bool is_newly_revoked;    /* it ended the run */
     bool is_newly_freed;      /* it freed its slot */
     bool has_lapsed;          /* in the event of a provisional grant that has reached its deadline; else false */
     bool is_unreported;       /* see run_is_unreported; since rules 8 */
-    struct run_report report; /* of its release, be it late */
+    struct run_report report; /* from its release, even a late one */
 };
 
 struct group_view {
     struct slice name;
     uint32_t slots;
     uint64_t held;      /* live grants that take its slots; may be above `slots` after these were lowered */
-    uint64_t schedules; /* whose policies or constraints name it */
+    uint64_t schedules; /* schedules whose policies or constraints name the group */
 };
 
 struct freeze_view {
@@ -162,7 +167,7 @@ struct ack_view {
     int64_t expires_wall_ms;
 };
 
-/* What becomes of a member, as events tell it. */
+/* The steps of a membership change, as events report them. */
 enum member_step {
     MEMBER_JOINING,
     MEMBER_JOINED,
@@ -175,16 +180,17 @@ struct member_view {
     enum member_step step;
 };
 
-/* What the answer to an acquire says about its firing. All zero before rules 4. */
+/* What the response to an acquire says about its firing. All zero before rules 4. */
 struct acquire_notes {
-    /* DONE, LOCK_HELD and a delay, with an occurrence: the allowed attempts less the counted ones, a running one included. */
+    /* Set for DONE, LOCK_HELD and a delay, if there is an occurrence: the allowed attempts minus those used, including
+     * a running one. */
     bool has_attempts_left;
     uint32_t attempts_left;
-    bool is_same_occurrence; /* LOCK_HELD: the one that was asked for is running */
+    bool is_same_occurrence; /* LOCK_HELD: the requested occurrence itself is running */
     bool is_retry_delay;     /* COOLING_DOWN: by retry_delay_ms, which lasts at least as long as min_hold_ms */
     bool is_below_floor;     /* OCCURRENCE_DONE: by the floor alone */
     bool is_ahead;           /* the occurrence lies more than LIMIT_AHEAD_MS after table_estimated_wall_ms */
-    bool is_unplanned;       /* it is an instant, and no firing of the timetable */
+    bool is_unplanned;       /* the occurrence is an instant that the timetable does not plan */
     bool is_surplus_standby; /* set by the leader, never by the table: it was not allowed to wait */
     int64_t next_s;          /* OUTSIDE_WINDOW: the next firing; 0 or FIRING_NEVER_S: none */
     enum declaration_status declaration; /* also of PUT_TIMETABLE */
@@ -198,12 +204,13 @@ struct acquire_notes {
     uint64_t start_left_ms;  /* DONE: what is left of start_within_ms; 0: unknown */
 };
 
-/* What apply answers. Slices and `holders` point into the table and are valid until its next change; an outcome that was
- * decoded from a frame points into its arena. */
+/* The code decides which other fields are set; the comment of each field names those codes. Slices and arrays point
+ * into the table, and are valid until its next change. In an outcome that was decoded from a frame, they point into the
+ * frame's arena. */
 struct outcome {
     enum outcome_code code;
     const char *field; /* a literal. INVALID_FIELD: the field's name; CAPACITY: the quota's, or NULL */
-    bool repeated;     /* DONE: this answers a repeat (same key, same release), nothing changed */
+    bool repeated;     /* DONE: the command repeats an earlier one, and nothing changed */
 
     bool has_policy; /* DONE of put and delete (the one that was deleted) */
     struct policy_view policy;
@@ -211,8 +218,9 @@ struct outcome {
     bool has_grant; /* DONE of acquire and renew */
     struct grant_view grant;
 
-    bool
-        has_run; /* DONE of release, but for one without a token that found nothing; GRANT_ENDED, LOCK_LOST, OCCURRENCE_DONE, ATTEMPTS_EXHAUSTED when kept */
+    /* Set for DONE of a release, unless it had no fencing token and found no grant. Also set for GRANT_ENDED,
+     * LOCK_LOST, OCCURRENCE_DONE and ATTEMPTS_EXHAUSTED if the run is still kept. */
+    bool has_run;
     struct run_view run;
 
     /* DONE of revoke: the runs of the grants that are revoked now, in the order of their tokens; maybe none. Of a
@@ -220,9 +228,8 @@ struct outcome {
     const struct run_view *runs;
     size_t n_runs;
 
-    /* LOCK_HELD: all live grants, the one that ends first at [0], without their metadata (with many slots that would be
-     * most of the answer). LOCK_LOST: who has it now, if anybody: the one that ends first, alone. Outcomes may share one
-     * array. */
+    /* LOCK_HELD: all live grants, with the one that ends first at [0]. Their metadata is omitted, to keep the response
+     * small. LOCK_LOST: only the live grant that ends first, if there is one. Outcomes may share one array. */
     const struct grant_view *holders;
     size_t n_holders;
 
@@ -241,8 +248,8 @@ struct outcome {
     bool has_ack; /* DONE of PUT_ACK */
     struct ack_view ack;
 
-    /* DONE of adding and of removing a member, and of a transfer (of which the id is 0 when nobody was named); and, when
-     * another change is in progress, whom that is about. */
+    /* DONE of adding or removing a member, and of a transfer (with id 0 if it named no target). CHANGE_IN_PROGRESS: the
+     * member that the pending change is about. */
     bool has_member;
     struct member_view member;
 
@@ -272,15 +279,15 @@ struct outcome {
 bool outcome_is_halt(enum outcome_code code);
 bool outcome_is_of_parent(enum outcome_code code);
 bool outcome_has_blocker(enum outcome_code code);
-bool outcome_is_delay(enum outcome_code code);          /* it ends at a known time */
+bool outcome_is_delay(enum outcome_code code);          /* the refusal ends at a known time */
 bool outcome_awaits_turn(enum outcome_code code);       /* other participants of the rolling job go first */
-bool outcome_may_be_waited_out(enum outcome_code code); /* by an acquire with a wait */
+bool outcome_may_be_waited_out(enum outcome_code code); /* an acquire with a wait is queued instead of refused */
 const char *outcome_code_name(enum outcome_code code);  /* "lock_held", "halted", … */
 const char *run_outcome_name(enum run_outcome outcome); /* "running", "succeeded", … */
 const char *member_step_name(enum member_step step);    /* "joining", … */
 bool run_outcome_parse(struct slice name, enum run_outcome *outcome);
-/* Does this outcome hold what an answer to this command is made of? Always so for what apply made; what another node sent
- * is looked at with this before anybody relies on it. */
+/* Whether the outcome has the parts that a response to this command needs. That always holds for an outcome of the
+ * local apply. A follower checks it before it uses an outcome that the leader sent. */
 bool outcome_answers(const struct outcome *outcome, const struct command *command);
 
 #endif

@@ -1,8 +1,8 @@
 /* released_outcome: how an outcome appears in the API, in metrics and between members.
  *
- * Released programs decide by the code whether to skip, wait or fail. So a refusal of OUTCOME_CORE_TABLE leaves the node
- * under the older code that asks for the same reaction, and `blocked_by` tells it apart. The API and the codec share this
- * mapping. The state machine must not use it. */
+ * Released clients decide by the code whether to skip, wait or fail, and know only the codes of OUTCOME_TABLE. So a
+ * refusal of OUTCOME_CORE_TABLE is sent under the known code that calls for the same reaction, and `blocked_by` gives
+ * the exact cause. api and codec share this mapping. The state machine must not use it. */
 #ifndef BATON_CORE_MODEL_RELEASED_OUTCOME_H
 #define BATON_CORE_MODEL_RELEASED_OUTCOME_H
 

@@ -1,4 +1,5 @@
-/* The unpacked form: finding, adding, forgetting, counting. */
+/* Operations on an unpacked schedule: finds and adds runs, grants and occurrences, drops old ones, and counts its
+ * bytes. */
 #include "core/model/schedule.h"
 
 #include <string.h>

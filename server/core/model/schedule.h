@@ -1,10 +1,10 @@
-/* schedule: all that the table remembers of one schedule, in two forms. Private to core.
+/* schedule: everything that the table stores under one lock name, in two forms. Private to core.
  *
- * Packed (`struct schedule`) is how it is stored: one block of memory, never changed after it was made, so that a snapshot
- * can read it on another thread. Unpacked (`struct schedule_draft`) is how it is worked on: the structs of image.h
- * in arrays with room for what one command adds. A change is unpack, edit, pack, and swap the pointer. With a full
- * memory (16 runs, 64 occurrences) that is a few microseconds, with all slots taken some tens; it buys that nothing in the
- * table needs a lock, a reference count or a partial copy, and that a held lock costs little memory. */
+ * The packed form (`struct schedule`) is the stored one: a single immutable block, which a snapshot can read on another
+ * thread. The unpacked form (`struct schedule_draft`) is the one that commands edit: the structs of image.h, in arrays
+ * with room for what one command adds. A change unpacks, edits, packs and swaps the pointer. That takes a few
+ * microseconds with a full history (16 runs, 64 occurrences), and some tens with all slots taken. In return the table
+ * needs no mutex or reference count, and a held lock takes little memory. */
 #ifndef BATON_CORE_MODEL_SCHEDULE_H
 #define BATON_CORE_MODEL_SCHEDULE_H
 

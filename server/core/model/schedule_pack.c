@@ -1,10 +1,9 @@
-/* The packed form: the image field by field, numbers in base 128 (least significant first, the high bit says that more
- * follows), signed ones folded so that small magnitudes stay short, strings behind their length + 1 (0: absent).
+/* Packs and unpacks a schedule. The packed form has the image's fields in order: numbers as base-128 varints, signed
+ * ones in zigzag encoding, and each string after its length + 1 (0: absent).
  *
- * Most numbers of a schedule are small (durations, attempts) or near another one: a run's token is that of the grant, a
- * deadline the time of the grant and the TTL, a longest TTL the default. So it is mostly differences that are written, and
- * all takes a quarter of the structs. These bytes never leave memory: what is read here was written here, by this process,
- * and a mismatch is a bug. */
+ * Most numbers are small or close to another one, as a deadline is to the grant's time plus its TTL. So mostly
+ * differences are stored, and the block takes a quarter of the structs' size. These bytes never leave the process, so a
+ * malformed block is a bug. */
 #include "core/model/schedule.h"
 
 #include <stdlib.h>

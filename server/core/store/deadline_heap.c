@@ -1,11 +1,11 @@
-/* The binary heap of what is due: of the schedules with a live grant that has an end, the one that ends first is at 0. The dues stand in
- * the heap itself, since at a million schedules each look at a handle would miss the cache. Each handle knows its position, so
- * that a renewal moves it in place. It lies in blocks that never move: one array would be copied when it grows, which with a
- * million schedules held up the loop for 8 to 28 ms.
+/* A binary min-heap with one entry for each schedule that has an expiring grant. Deadlines are stored in the heap
+ * itself, because following a pointer for each comparison would miss the cache. Each schedule's handle records its
+ * position, so that a renewal can move the entry in place. The heap is split into blocks that never move: growing a
+ * single array stalled the loop for 8 to 28 ms at a million schedules.
  *
- * An entry is two words: of the deadline as many low bits as fit above the slot, and the token. Which of two ends first
- * they tell as on the face of a clock, for all lie within LIMIT_TTL_MS behind `heap_base_ms`: the time moves on only when
- * everything that is due by then has ended. */
+ * An entry is two words: the low 40 bits of the deadline above the slot, and the fencing token, which breaks ties.
+ * Deadlines are compared with wrap-around arithmetic. That is safe because all of them lie within LIMIT_TTL_MS after
+ * `heap_base_ms`, which advances only after everything due has expired. */
 #include "core/store/deadline_heap.h"
 
 #include <assert.h>

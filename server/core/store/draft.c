@@ -1,3 +1,4 @@
+/* Opens a schedule's draft, records the end of a run in it, and checks whether the table has room for a change. */
 #include "core/store/draft.h"
 
 #include <string.h>

@@ -1,10 +1,13 @@
-/* draft: the steps that commands share when they change a schedule, and the capacity checks. */
+/* draft: the steps that commands share when they change a schedule, and the capacity checks. Private to core.
+ *
+ * Stored schedules are immutable. A command unpacks one into the table's *draft* with table_open_draft, edits the
+ * draft, and stores it with table_keep (retention.h). A draft that is not stored has no effect. */
 #ifndef BATON_CORE_STORE_DRAFT_H
 #define BATON_CORE_STORE_DRAFT_H
 
 #include "core/store/table.h"
 
-/* Fills the draft with the schedule; NULL when it isn't remembered, and then the draft is empty. */
+/* Unpacks the schedule into the table's draft. Returns NULL, with an empty draft, if the schedule is unknown. */
 struct table_handle *table_open_draft(struct lock_table *table, struct slice schedule_id);
 /* Fills it anew with a schedule that was kept, so that its slices outlive the changes of other schedules. */
 void table_reopen_draft(struct lock_table *table, const struct table_handle *handle);
@@ -12,8 +15,8 @@ void table_reopen_draft(struct lock_table *table, const struct table_handle *han
 /* Its lock is a notifier's: no freeze or drain blocks it, and it is no job. */
 bool schedule_is_notifier(const struct lock_table *table, const struct schedule_image *image);
 
-/* The two doors through which a grant goes: its run ends, and its slot becomes free. Mostly they are one; between a
- * revocation and the release or the deadline the first has closed and the second hasn't. */
+/* A grant ends in two steps: its run ends, and its slot is freed. They usually happen together. A revocation ends the
+ * run at once, but the slot stays taken until the release or the deadline. */
 void table_end_run(struct lock_table *table, struct schedule_draft *draft, struct run_image *run,
                    enum run_outcome ended);
 void table_free_slot(struct lock_table *table, struct schedule_draft *draft, struct grant_image *grant);

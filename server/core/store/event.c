@@ -1,5 +1,5 @@
-/* Telling what happens. Each event goes out where the thing is done, so that they come in the order of the state's own
- * changes, which is equal on every node: those of an entry's time first, then those of its commands, one after another. */
+/* Emits events. Each is emitted where its change is made, so the order is the same on every node: first the events that
+ * an entry's time causes, then those of its commands. */
 #include "core/store/event.h"
 
 #include "core/store/job_halt.h"

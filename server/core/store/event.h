@@ -1,4 +1,5 @@
-/* event: reports changes to the listener. Slices are those of the view, so each is called while these are valid. */
+/* event: reports changes of the table to the listener of lock_table_observe. An event borrows the slices of its view,
+ * so call these functions while the view is valid. Private to core. */
 #ifndef BATON_CORE_STORE_EVENT_H
 #define BATON_CORE_STORE_EVENT_H
 

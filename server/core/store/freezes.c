@@ -1,8 +1,8 @@
-/* Freezes, by their scope: while one lasts, no lock in its scope is granted.
+/* Stores the freezes. While a freeze lasts, no lock in its scope is granted.
  *
- * A scope is a schedule id, or the beginning of one followed by '*', which may be nothing: "*" is every schedule. Which
- * freezes lie over an id is found from the id: it is looked up whole, and so is each of its beginnings that is as long as
- * some scope's; however many freezes there are, that is a few look-ups. */
+ * A scope is a schedule id, or a prefix followed by '*'; "*" covers every schedule. To find the freezes that cover an
+ * id, the whole id is looked up, and then each of its prefixes whose length some scope has. So the number of look-ups
+ * does not grow with the number of freezes. */
 #include "core/store/freezes.h"
 
 #include <assert.h>

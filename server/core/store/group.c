@@ -1,9 +1,8 @@
-/* Groups: slots that several schedules share. What a group has is its name and its slots; who takes them, and which
- * policies name it, follows from the schedules and is kept up with the other indexes (index.c), so that every way on
- * which a grant or a policy comes or goes is counted.
+/* Stores the groups, whose slots several schedules share. Only a group's name and number of slots are stored. Its
+ * grants and the policies that name it are derived from the schedules, and index.c updates them with the other indexes.
  *
- * A grant keeps the group that it was granted under. So a group can be deleted only when neither a policy names it nor a
- * grant takes its slots: what a policy or a grant names is always there. */
+ * A grant stays in the group under which it was granted. A group can be deleted only when no policy names it and no
+ * grant takes one of its slots, so a reference to a group never dangles. */
 #include "core/store/group.h"
 
 #include <assert.h>

@@ -1,6 +1,7 @@
-/* The indexes over the schedules: which there are, which have a live grant, which have a policy or a timetable, and who holds what; and
- * what groups count of them. All but the first are kept up by comparing what a schedule was with what it becomes. Mostly nothing changes but which
- * grants live, and what was is read from the head of the packed block. */
+/* The indexes over the schedules: by id, with a live grant, with a policy or a timetable, and by holder. This file also
+ * maintains the groups' counters. When a schedule is stored, it compares the old version with the new one, and updates
+ * the indexes that differ. Usually only the live grants differ, and the old ones are read from the head of the packed
+ * block. */
 #include "core/store/index.h"
 
 #include <assert.h>

@@ -1,9 +1,10 @@
-/* Which schedules are to be forgotten, and when: those without a lock, a policy and a timetable. They stand apart from the heap, so
- * that the end of the next lock is seen at once, however many wait here.
+/* A schedule without a lock, a policy or a timetable is forgotten after LIMIT_FORGET_MS. Such schedules have their own
+ * ordered set, apart from the deadline heap, so that the next expiry of a lock is found at once. Every change of a
+ * schedule passes through table_keep, which maintains that set.
  *
- * What the set has for each is one number: the instant above, the slot below. Of the instant that keeps 40 bits, which is
- * enough to tell which of two goes first, as on the face of a clock: all that wait lie within LIMIT_FORGET_MS of one
- * another, for whose time has come goes (advance) before any other is added. */
+ * An element is one number: the low 40 bits of the time above the slot. Times are compared with wrap-around arithmetic.
+ * That is safe because all lie within LIMIT_FORGET_MS of each other: lock_table_advance removes those that are due
+ * before a command adds another. */
 #include "core/store/retention.h"
 
 #include <assert.h>

@@ -1,4 +1,5 @@
-/* Slots, and copy-on-write. See the picture in table.h. */
+/* Allocates slots, replaces the packed blocks of schedules, and delays freeing any block that a snapshot may still
+ * read. table.h describes the layout. */
 #include "core/store/slab.h"
 
 #include <stdlib.h>

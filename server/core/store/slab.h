@@ -1,4 +1,5 @@
-/* slab: the slots of schedules, and copy-on-write of their blocks. */
+/* slab: stores each schedule as a packed, immutable block in a numbered slot, with copy-on-write for snapshots.
+ * Commands reach it through table_keep (retention.h). Private to core. */
 #ifndef BATON_CORE_STORE_SLAB_H
 #define BATON_CORE_STORE_SLAB_H
 
@@ -20,8 +21,9 @@ static inline struct schedule *table_schedule(const struct lock_table *table, co
     return table_schedule_at(table, handle->slot);
 }
 
-/* Makes `draft`'s content the state of its schedule, which `handle` is (NULL: a new one). Its slices point into the table
- * afterwards, until the next change. It must have changed nothing but what the caller counts itself (`held`). */
+/* Packs `draft` and stores it as the schedule `handle` (NULL: a new schedule), and updates the indexes and the deadline
+ * heap. This is a change in memory, unrelated to a Raft commit. Afterwards the draft's slices point into the table,
+ * until its next change. The caller maintains table->held. */
 struct table_handle *table_commit(struct lock_table *table, struct table_handle *handle, struct schedule_draft *draft);
 struct table_handle *table_add(struct lock_table *table, struct schedule_draft *draft); /* a new one */
 /* The same, but no index has it yet: index_load is to follow. */

@@ -1,4 +1,4 @@
-/* table: how the lock table lies in memory. Private to core.
+/* table: the lock table's layout in memory. Private to core.
  *
  *   index: slots, by schedule id (all; held; with a policy) and by holder
  *                 │ chunks[slot / 64]->schedules[slot % 64]
@@ -6,27 +6,25 @@
  *               schedule (packed, immutable)
  *                 ▲
  *                 │ the same
- *   heap: (due, slot), the first to be due at [0]; forgetting: (instant, slot), in order
+ *   heap: (deadline, slot), the earliest at [0]; forgetting: (time, slot), in order
  *                 ▲
- *                 │ handles[slot / 64][slot % 64]: where in the heap a slot is
+ *                 │ handles[slot / 64][slot % 64]: a slot's position in the heap
  *
- *   groups: (name, slots) by name, their grants by token;   freezes: by scope, and by deadline
+ *   groups: (name, slots) by name, their grants by fencing token;   freezes: by scope, and by deadline
  *
- * Every schedule has a slot, a small number. By slot one finds its handle, which only the loop's thread ever sees, and its
- * packed block, which a snapshot sees as well; a handle has no pointer to that, for eight bytes are much at a million. Ordered sets of slots are there for look-up and for lists. There is no
- * hash table: it would stall the loop when it grows at a million schedules, would need a keyed hash against names chosen
- * to collide, and would still need the sets beside it; some twenty comparisons cost less than parsing the request did.
+ * Every schedule has a slot, a small integer that is unrelated to the `slots` of a policy. The slot locates the
+ * schedule's handle, which only the event loop uses, and its packed block, which a snapshot reads too. Look-ups and
+ * lists use ordered sets of slots. There is no hash table: it would stall the loop when it grows at a million
+ * schedules, would need a keyed hash against chosen collisions, and lists would still need the sets.
  *
- * Groups and freezes are few. Each is a block of its own that is never changed either, and what is counted of a group
- * stands elsewhere (struct group_use).
+ * Each group and each freeze is an immutable block too. A group's counters are kept apart, in struct group_use.
  *
- * Snapshots. `chunks` and the blocks in them are all that a snapshot reads, so to take one is to copy the list of chunks
- * (125 KiB for a million schedules) and to count `epoch` up. From then on a chunk or block with an older epoch may be
- * under the reader's eyes: before the first change of a slot its chunk is copied, and what is replaced goes to the
- * `doomed` lists rather than to free(). Releasing the snapshot hands them to the `dead` lists, and each later entry frees a bounded
- * number of them, so that neither end of a snapshot stalls the loop. Of groups and freezes the snapshot has a list of the
- * blocks, made when it is taken: 11,000 addresses. Taking it allocates nothing, and chunks are small,
- * because a large request makes glibc's allocator tidy up all the small blocks that were freed before: 80 ms were seen. */
+ * Snapshots are copy-on-write. Taking one copies the list of chunks (125 KiB for a million schedules) and the addresses
+ * of the other blocks, and increments `epoch`. Another thread may then be reading any chunk or block with an older
+ * epoch. So a chunk is copied before its first change, and replaced memory goes to the `doomed` lists instead of
+ * free(). Releasing the snapshot moves it to the `dead` lists, of which each later entry frees a bounded part, so that
+ * neither step stalls the loop. Taking a snapshot allocates nothing, and chunks are small, because a large allocation
+ * makes glibc consolidate all its free small blocks, which has taken 80 ms. */
 #ifndef BATON_CORE_STORE_TABLE_H
 #define BATON_CORE_STORE_TABLE_H
 
@@ -45,7 +43,7 @@
  * has doomed as many, however few and large the entries are. */
 #define TABLE_SWEEP_PER_DOOMED 4u
 
-/* Later instants are taken for this one, so that no sum of the state's time and a duration can overflow. */
+/* Times are clamped to these values, so that adding a duration cannot overflow. */
 #define TABLE_TIME_MAX_MS (UINT64_MAX / 2)
 #define TABLE_WALL_MAX_MS (INT64_MAX / 4)
 
@@ -128,7 +126,7 @@ struct table_pools {
     struct ordered marks;
 };
 
-/* Whoever listens, and the number of the entry's next event. */
+/* The event listener, and the number of the current entry's next event. */
 struct table_listener {
     void (*event)(void *arg, const struct event *event);
     void *arg;

@@ -1,5 +1,5 @@
-/* What answers and reads show of a schedule. A view is made from the draft; its slices point into the packed block that
- * the draft was unpacked from, so that it outlives the draft, but not the table's next change. */
+/* Builds the views that outcomes, events and reads show of a schedule. A view is made from the draft, but its slices
+ * point into the packed block. So a view outlives the draft, and is valid until the table's next change. */
 #include "core/store/view.h"
 
 #include <stdlib.h>
