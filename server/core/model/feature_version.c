@@ -1,26 +1,5 @@
-/* Rules 1 to 8. What a version once said it says for ever: logs that were written under it are replayed.
- *
- * Rules 2 add groups, freezes, batches of renewals, changes of the members, when a schedule is overdue, and renewals and releases that are bound to a
- * holder. Of what was there before they change one thing: a success that is reported when its run is kept no longer closes its
- * occurrence, too.
- *
- * Rules 3 add grants without an end.
- *
- * Rules 4 correct one result: a renewal never moves a deadline earlier. They add quotas of schedules, and
- * read every ISO 8601 instant with an offset as that instant, where earlier rules read only RFC 3339. They add timetables, the
- * ledger of firings, provisional grants, downtime, and late outcomes other than success.
- *
- * Rules 5 add the DST marker in expressions. They keep the reason of a miss when a grant is abandoned or a refusal comes after the
- * window. They refuse an instant that is far ahead under an enforced timetable, and give no trigger a name that has been used. They
- * identify a firing by its local time across different rules of a time zone, and ignore the letter case of a zone's name. They add
- * agents, drains and notifiers, and declarers follow presence. They add rolling jobs, dependencies, declines and overlapping grants.
- *
- * Rules 6 let a holder return a grant without a reason. They add stages, the order of turns, percentages, tolerated failures, phases
- * and reboots, and correct the rules for absent participants and for parents. They record admin actions, and add acknowledgements.
- *
- * Rules 7 store the causes of refusals and rejections as fields. feature_version.h lists their other changes.
- *
- * Rules 8 add locks whose expiry is planned. They are not released yet, so they may still change. */
+/* Computes the feature version that a command needs. Each function tests the features that the command may use, from
+ * the highest version to the lowest, and returns at the first match. feature_version.h says what each version means. */
 #include "core/model/feature_version.h"
 
 #include <stddef.h>

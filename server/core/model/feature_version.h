@@ -1,8 +1,11 @@
-/* feature_version: what of the state machine depends on the replicated rules_version (law 1).
+/* feature_version: names each behaviour of the state machine that depends on the feature version (`rules_version`).
  *
- * The state's own version selects what is in force, never the build's: builds of different versions in one cluster apply
- * the same rules until a COMMAND_RULES entry raises them, which the leader proposes once every member can. All that
- * differs between versions is asked for here, so that tests/rules can link a build with other rules. */
+ * The feature version is part of the replicated state. Apply compares it with the names below, and never uses the
+ * build's newest version, so that different builds in one cluster stay identical (law 1). The leader raises it with a
+ * COMMAND_RULES entry once the members support a higher one.
+ *
+ * Each comment says what holds at that version and above. The meaning of a released version never changes, because logs
+ * that were written under it are replayed. tests/rules replaces this module's functions to test an upgrade. */
 #ifndef BATON_CORE_MODEL_FEATURE_VERSION_H
 #define BATON_CORE_MODEL_FEATURE_VERSION_H
 
@@ -10,35 +13,40 @@
 
 #include "core/model/command.h"
 
-/* What is in force where a log begins, on every build: a log is replayed by newer ones than it was begun by. */
+/* Locks with a TTL, occurrences, policies and revocation. Every log starts at this version, whichever build wrote
+ * it. */
 #define RULES_VERSION_FIRST              1u
-/* … and since when there are groups, freezes and batches of renewals. */
+/* Groups, freezes, batches of renewals, membership changes, overdue schedules, and commands that are bound to a holder.
+ * A late success closes its occurrence even if its run is no longer kept. */
 #define RULES_VERSION_GROUPS             2u
-/* … and since when grants may have no end. */
+/* A grant may have no deadline, and an acquire may require a policy. */
 #define RULES_VERSION_ENDLESS            3u
-/* … and since when no renewal moves a deadline earlier. */
+/* A renewal never moves a deadline earlier. */
 #define RULES_VERSION_MONOTONIC_DEADLINE 4u
-/* … and since when an acquire may carry a quota of schedules. */
+/* An acquire may carry a quota of schedules. */
 #define RULES_VERSION_QUOTAS             4u
-/* … and since when every ISO 8601 instant is one, and an occurrence may name its period. */
+/* Every ISO 8601 time with an offset counts as an instant, not only RFC 3339. An occurrence may name its period. */
 #define RULES_VERSION_ISO_8601           4u
-/* … and since when there are timetables, ledgers and provisional grants, and downtime counts. */
+/* Timetables, ledgers of firings, provisional grants, the agreed wall clock, downtime, and late outcomes other than
+ * success. */
 #define RULES_VERSION_FIRINGS            4u
-/* … and since when an expression may have the DST marker. */
+/* A cron expression may have the DST marker (TIMETABLE_DST_MARKER). */
 #define RULES_VERSION_DST_MARKER         5u
-/* … and since when an abandoned grant or a late refusal keeps the reason why a firing was missed. */
+/* The reason why a firing was missed survives an abandoned grant or a late refusal. */
 #define RULES_VERSION_KEPT_REASONS       5u
-/* … and since when no host can use up a firing of an enforced timetable, or a trigger, in advance. */
+/* An enforced timetable refuses an instant that is far in the future, and a trigger never gets a name that a client has
+ * used. */
 #define RULES_VERSION_GUARDED_FUTURE     5u
-/* … and since when records have local times, and the letter case of a zone's name doesn't matter. */
+/* A firing is identified by its local time, even across different rules of its zone. A zone's name is
+ * case-insensitive. */
 #define RULES_VERSION_LOCAL_TIMES        5u
-/* … and since when there are agents, drains and notifiers, and declarers follow presence. */
+/* Agents, drains and notifiers. A timetable's declarers follow the presence of their agents. */
 #define RULES_VERSION_FLEET              5u
-/* … and since when there are constraints, declines, stops, reruns, and timetables that don't repeat. */
+/* Rolling jobs and their constraints, parents, declines, stops, reruns, and timetables that don't repeat. */
 #define RULES_VERSION_ROLLING            5u
-/* … and since when grants may overlap. */
+/* Grants that all allow it may overlap. */
 #define RULES_VERSION_OVERLAP            5u
-/* … and since when future instants are judged by the last agreed time. */
+/* Without an agreed wall clock, the last agreed time is used to judge whether an instant is in the future. */
 #define RULES_VERSION_ESTIMATED_WALL     5u
 /* A range of misses that began under an earlier timetable keeps its ends when one of its firings runs. */
 #define RULES_VERSION_KEPT_RANGES        5u
@@ -107,14 +115,14 @@
 /* A reboot does not excuse a miss that a failed or absent host explains. */
 #define RULES_VERSION_FAULTS_FIRST       8u
 
-/* The newest rules that this build can apply. */
+/* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);
 
-/* The lowest version that `command` may be applied under: below it the leader doesn't propose it. Of a COMMAND_RULES, what
- * it raises the rules to. */
+/* The lowest feature version under which `command` may be applied. The leader does not propose the command below that
+ * version. For COMMAND_RULES, it is the version that the command sets. */
 uint32_t rules_version_needed(const struct command *command);
 
-/* What a schedule without a policy is granted under. */
+/* The policy that applies to a schedule that has none of its own. */
 const struct policy *rules_default_policy(uint32_t rules_version);
 
 #endif
