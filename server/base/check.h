@@ -1,9 +1,9 @@
-/* check: what a bug does.
+/* check: assertions that stay on in release builds.
  *
- * Three kinds of error are kept apart everywhere in this program. A *bug* breaks a CHECK and aborts, in release builds
- * too, because a process that runs on after its own assumptions broke can grant a lock twice. The *world* (disk,
- * network, memory) returns an `enum error` (error.h) that must be looked at. The *domain* (held, too short, lost) is an
- * outcome, decided in core. */
+ * The server distinguishes three kinds of failure. A bug fails a CHECK and aborts, because a process that continues
+ * with broken assumptions could grant a lock twice. A failure of the environment, such as the disk or the network,
+ * returns an `enum error` (error.h) that the caller must check. A refused request, such as one for a held lock, is an
+ * outcome that core decides. */
 #ifndef BATON_BASE_CHECK_H
 #define BATON_BASE_CHECK_H
 

@@ -1,4 +1,5 @@
-/* checksum: XXH3 from libxxhash, under one name. It notices accidents; it does not stop a forger (peers use HMAC). */
+/* checksum: wrappers for XXH3 from libxxhash. These checksums detect accidental damage, not forgery; peers use an HMAC
+ * for that. */
 #ifndef BATON_BASE_CHECKSUM_H
 #define BATON_BASE_CHECKSUM_H
 
@@ -12,9 +13,9 @@ struct digest128 {
 };
 
 uint64_t checksum_64(const void *bytes, size_t len);
-/* The same over two pieces, as if the second stood right behind the first. */
+/* The checksum of two pieces, as if they were concatenated. */
 uint64_t checksum_64_joined(const void *first, size_t first_len, const void *second, size_t second_len);
-/* For hashes of what strangers choose: they don't know the seed. */
+/* For hash tables whose keys clients choose: without the seed, a client cannot construct collisions. */
 uint64_t checksum_64_seeded(const void *bytes, size_t len, uint64_t seed);
 struct digest128 checksum_128(const void *bytes, size_t len);
 bool digest128_equal(const struct digest128 *a, const struct digest128 *b);

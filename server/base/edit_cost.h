@@ -1,4 +1,4 @@
-/* edit_cost: how far a typed name is from a known one. */
+/* edit_cost: the edit distance between a typed name and a known one, used to suggest corrections. */
 #ifndef BATON_BASE_EDIT_COST_H
 #define BATON_BASE_EDIT_COST_H
 

@@ -1,8 +1,8 @@
-/* error: codes for what the world does to us, and the sentence that goes with one.
+/* error: error codes for failures of the environment and for bad input, and the message that goes with one.
  *
- * Functions return `enum error`; 0 is success. One table gives every code its name and its meaning; a function's header
- * comment says which it returns. The sentence in `struct error_text` is for people and is written once, where the error
- * is found, with path, offset and errno; callers propagate it and don't overwrite it. */
+ * Functions return `enum error`, in which 0 is success, and their comments say which codes to expect. The function that
+ * detects an error writes the message into `struct error_text`, with details such as path, offset and errno. Its
+ * callers pass the message on, and don't overwrite it. */
 #ifndef BATON_BASE_ERROR_H
 #define BATON_BASE_ERROR_H
 
@@ -32,15 +32,15 @@ enum error {
 #undef X
 };
 
-/* A sentence of at most 511 bytes, always terminated. */
+/* A message of at most 511 bytes, always NUL-terminated. */
 struct error_text {
     char text[512];
 };
 
-/* The table's sentence for `error`; never NULL. */
+/* The text of `error` in ERROR_TABLE; never NULL. */
 const char *error_describe(enum error error);
 
-/* Writes the sentence into `text` (which may be NULL: then nothing happens) and returns `error`. */
+/* Formats the message into `text`, unless that is NULL, and returns `error`. */
 enum error error_set(struct error_text *text, enum error error, const char *format, ...) PRINTF_LIKE(3, 4);
 
 #endif

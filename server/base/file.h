@@ -8,7 +8,7 @@
 #include "base/slice.h"
 
 /* Appends the content of a regular file of at most `limit` bytes to `text`. `mode` (may be NULL) gets its permissions.
- * ERROR_INVALID: the sentence names the file. */
+ * ERROR_INVALID: the message names the file. */
 enum error file_read(const char *path, size_t limit, struct buffer *text, unsigned *mode, struct error_text *error)
     MUST_CHECK;
 

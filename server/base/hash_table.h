@@ -1,6 +1,6 @@
-/* hash_table: a hash of things that carry their own links, by hashes that their owner makes (of what strangers choose: seeded
- * ones). The buckets are made once and are enough for all that the owner lets in, so that nothing is ever moved and no
- * turn of the loop pays for all of them. Zero is an empty one. */
+/* hash_table: an intrusive hash table with chaining. Each item embeds a struct hashed_link, and the caller owns the
+ * items and computes their hashes, with a seed if clients choose the keys. The number of buckets is fixed, so no resize
+ * ever stalls the event loop. A zeroed struct is an empty table. */
 #ifndef BATON_BASE_HASH_TABLE_H
 #define BATON_BASE_HASH_TABLE_H
 
@@ -13,14 +13,14 @@ struct hashed_link {
 };
 
 struct hashed {
-    struct hashed_link **buckets; /* NULL: nothing was ever put in */
+    struct hashed_link **buckets; /* NULL until the first put */
     size_t n;
 };
 
-void hashed_close(struct hashed *hashed); /* what is in it isn't looked at */
+void hashed_close(struct hashed *hashed); /* frees the buckets, but not the items */
 void hashed_put(struct hashed *hashed, struct hashed_link *link, uint64_t hash);
-void hashed_remove(struct hashed *hashed, struct hashed_link *link); /* which is in it */
-/* The things with this hash, one after the other, newest first: compare what they stand for. NULL: no more. */
+void hashed_remove(struct hashed *hashed, struct hashed_link *link); /* `link` must be in the table */
+/* Iterate over the items with this hash, newest first. The caller compares their keys. NULL: there are no more. */
 struct hashed_link *hashed_first(const struct hashed *hashed, uint64_t hash);
 struct hashed_link *hashed_next(const struct hashed_link *link);
 

@@ -1,4 +1,4 @@
-/* histogram: how long things took, in fixed classes, for a monitoring system. Plain numbers: no lock, no allocation. */
+/* histogram: counts durations in fixed buckets ("classes"), for the metrics. It does not lock or allocate. */
 #ifndef BATON_BASE_HISTOGRAM_H
 #define BATON_BASE_HISTOGRAM_H
 

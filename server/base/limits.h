@@ -1,6 +1,6 @@
-/* limits: every bound of the server under one name (law 10). A room includes this file instead of writing a number of its
- * own. Above each stands what it bounds, and after "Past it:" what happens then; tests/checks/limits.py checks these comments,
- * and that tests/limits.txt names a test that reaches each bound. */
+/* limits: every bound of the server, each under one name (law 10). Modules use these names instead of numbers of their
+ * own. Each comment says what is bounded and, after "Past it:", what happens beyond the bound. tests/checks/limits.py
+ * checks these comments, and that tests/limits.txt names a test that reaches each bound. */
 #ifndef BATON_BASE_LIMITS_H
 #define BATON_BASE_LIMITS_H
 
@@ -14,7 +14,8 @@
 #define LIMIT_REASON_BYTES      1024u
 /* Bytes of a lock's metadata, as compact JSON. Past it: 400 `invalid_field`. */
 #define LIMIT_METADATA_BYTES    1024u
-/* Numbers, 2^53 - 1: what every JSON parser keeps exactly. Past it: 400 `invalid_field`; tokens: 507 `capacity`. */
+/* Numbers, 2^53 - 1: what every JSON parser keeps exactly. Past it: 400 `invalid_field`; fencing tokens: 507
+ * `capacity`. */
 #define LIMIT_NUMBER_MAX        9007199254740991ull
 /* Arrays and objects inside each other in a lock's metadata. Past it: 400 `invalid_field`. */
 #define LIMIT_JSON_DEPTH        32u
@@ -39,8 +40,8 @@
 /* Bytes of memory for one connection's request line, headers and query parameters, each of which takes some more than its
  * text. Past it: 414 or 431, for too many query parameters no answer, and the connection closes. */
 #define LIMIT_HTTP_HEADER_BYTES    (32u * 1024u)
-/* Bytes of an answer's status line and headers, for which there must be room in the same memory. Past it: a request that
- * leaves less is 431 before anything is done for it, and the connection closes. */
+/* Bytes of a response's status line and headers, which must fit into the same memory. Past it: a request that leaves
+ * less room gets 431 before it is executed, and the connection closes. */
 #define LIMIT_HTTP_ANSWER_BYTES    2048u
 /* Connections of clients; fewer when the process may open fewer files. Past it: new ones wait in the kernel's queue until
  * another one closes, or stalls and is evicted. */
@@ -57,12 +58,13 @@
 #define LIMIT_HTTP_DRAINS          64u
 /* Connections accepted in one turn of the loop. Past it: the rest is accepted in the next turn. */
 #define LIMIT_HTTP_ACCEPTS         64u
-/* The same, when a TLS handshake begins with each. Past it: the same. */
+/* Connections accepted in one turn of the loop if each begins a TLS handshake. Past it: the rest is accepted in the
+ * next turn. */
 #define LIMIT_HTTP_GREETINGS       2u
 /* Suspended TLS handshakes that are continued in one turn of the loop. Past it: the rest is continued in the next turns. */
 #define LIMIT_HTTP_HANDSHAKES      16u
-/* In libmicrohttpd compatibility mode, clients of HTTPS that haven't asked for anything yet. Past it: the next one is accepted when
- * one of these asks, or closes; one that has had a second gives way. */
+/* HTTPS clients that have not sent a request yet, in libmicrohttpd compatibility mode. Past it: the next client is
+ * accepted when one of them sends a request or closes, or replaces one that has been silent for a second. */
 #define LIMIT_HTTP_SILENT          256u
 /* Rounds of work that the HTTP library gets in one turn of the loop. Past it: the rest is done in the next turn. */
 #define LIMIT_HTTP_ROUNDS          4u
@@ -72,8 +74,8 @@
 /* Requests that wait for their answers without being suspended in the HTTP library. Past it: they are suspended, which costs four
  * system calls each. */
 #define LIMIT_HTTP_HELD            512u
-/* Hang-ups and silent connections that are looked at, idle ones that leave the HTTP library, and calls about hang-ups and streams, each
- * in one turn of the loop. Past it: the rest comes in the next turn. */
+/* Checks of disconnected or silent connections, idle connections that leave the HTTP library, and callbacks for
+ * disconnects and streams, each in one turn of the loop. Past it: the rest follows in the next turn. */
 #define LIMIT_HTTP_CALLS           64u
 /* Waiting requests that leave the HTTP library in one turn of the loop; and as many that are answered and come back. Past
  * it: the rest follows in the next turns. */
@@ -103,7 +105,7 @@
 #define LIMIT_ATTEMPTS                 1000000u
 /* Schedules that are remembered. Past it: 507 `capacity` for a new one. */
 #define LIMIT_SCHEDULES                1000000u
-/* Schedules beyond those, for such as have a policy. Past it: 507 `capacity` for a new one. */
+/* Further schedules, reserved for those with a policy. Past it: 507 `capacity` for a new one. */
 #define LIMIT_SCHEDULES_RESERVE        10000u
 /* Bytes of state, counted the same on every node. Past it: 507 `capacity` for what would grow; renew, release, revoke and
  * delete always work, but a revocation's actor and reason aren't kept. */
@@ -272,7 +274,8 @@
 
 /* ---- Events ---- */
 
-/* Events that a node keeps for readers who come back. Past it: the oldest is dropped, and who asks for it gets `reset`. */
+/* Events that a node keeps for readers that reconnect. Past it: the oldest is dropped, and a reader that asks for it
+ * gets `reset`. */
 #define LIMIT_EVENTS              65536u
 /* Bytes of these. Past it: the oldest are dropped earlier. */
 #define LIMIT_EVENT_BYTES         (64u * 1024u * 1024u)
@@ -281,11 +284,12 @@
 /* Bytes of events that a reader gets at once, and one event more. Past it: the rest comes in the next turns of the loop, but
  * refusals, which aren't kept, are left out when they alone are half of it. */
 #define LIMIT_EVENT_PORTION_BYTES (64u * 1024u)
-/* Readers that are told in one turn of the loop of what is new. Past it: the others are told in the next turns. */
+/* Readers that are notified of new events in one turn of the loop. Past it: the others are notified in the next
+ * turns. */
 #define LIMIT_EVENT_TURN_READERS  64u
-/* Bytes of an answer without an end that its reader hasn't taken. Past it: the connection is closed. */
+/* Unsent bytes of a streaming response. Past it: the connection is closed. */
 #define LIMIT_STREAM_BYTES        (256u * 1024u)
-/* Schedules that are told of by name in the metrics, those with a policy. Past it: they are left out and counted. */
+/* Schedules with a policy that the metrics list by name. Past it: they are left out and counted. */
 #define LIMIT_METRIC_SCHEDULES    10000u
 
 /* ---- Replication ---- */
@@ -294,18 +298,18 @@
 #define LIMIT_ENTRY_BYTES         (512u * 1024u)
 /* Entries that are proposed and not applied. Past it: operations wait in their queue. */
 #define LIMIT_ENTRIES_IN_FLIGHT   2u
-/* Schedules whose locks end, or that are forgotten, with one entry; and the rest of the millisecond. Past it: entries that
- * only move the time go first, each with its portion, and operations wait in their queue. */
+/* Schedules whose locks expire, or that are forgotten, in one entry, rounded up to a whole millisecond. Past it: no-op
+ * entries advance the time in portions first, and operations wait in their queue. */
 #define LIMIT_ENTRY_ENDS          500u
-/* Operations on one node that aren't decided, on the leader also those of others, but for those that may wait for a lock; and
+/* Undecided operations on one node, including forwarded ones on the leader, but not those that may wait for a lock; and
  * as many reads, and items of unanswered batches of acquires. Past it: 503 `overloaded`. */
 #define LIMIT_OPERATIONS_QUEUED   16384u
-/* Questions about reads that the leader hasn't answered; one stands for all reads that wait at a member. Past it: they wait
- * at the members, which ask again. */
+/* Read-index requests that the leader hasn't answered; each covers all reads that wait at one member. Past it: the
+ * reads wait at the members, which ask again. */
 #define LIMIT_READ_REQUESTS       1024u
-/* Schedules in one question about reads whose waiting requests are to be counted. Past it: the rest goes into the next one. */
+/* Schedules whose waiters one read-index request counts. Past it: the rest goes into the next request. */
 #define LIMIT_READ_COUNTS         1024u
-/* Waiting operations that one frame takes back. Past it: the sender begins another one. */
+/* Waiting operations that one frame cancels. Past it: the sender begins another frame. */
 #define LIMIT_CANCELS             4096u
 /* Time zones in use whose rules the members compare; tzdata has about 600. Past it: the others are not compared. */
 #define LIMIT_COMPARED_ZONES      1024u
@@ -313,10 +317,11 @@
 #define LIMIT_APPEND_ENTRIES      32u
 /* Members of a cluster. Past it: exit 64 at the start. */
 #define LIMIT_MEMBERS             31u
-/* Bytes of HOST:PORT, room for the longest host. Past it: exit 64 at the start; a member that says so isn't let in. */
+/* Bytes of HOST:PORT, enough for the longest host. Past it: exit 64 at the start; a member that announces more is
+ * rejected. */
 #define LIMIT_ADDRESS_BYTES       272u
-/* Bytes of a SPEC, room for the longest names and hosts of all members. Past it: exit 64 at the start, by what is too long
- * or too many; a member that says so isn't let in. */
+/* Bytes of a SPEC, enough for the longest names and hosts of all members. Past it: exit 64 at the start; a member that
+ * announces more is rejected. */
 #define LIMIT_SPEC_BYTES          (17u * 1024u)
 /* Bytes of the members as libraft encodes them. Past it: a snapshot that has more is refused as damaged, and a message
  * closes its connection. */
@@ -358,10 +363,10 @@
 #define LIMIT_FRAME_OPERATIONS_BYTES      (LIMIT_ENTRY_BYTES + 65536u)
 /* Bytes of a frame of outcomes. Past it: the sender begins another one; a connection that announces more is closed. */
 #define LIMIT_FRAME_OUTCOMES_BYTES        (4u * 1024u * 1024u)
-/* Bytes of a question about reads, or of its answer: LIMIT_READ_COUNTS of the longest ids. Past it: the connection is closed
+/* Bytes of a read-index request or its result: LIMIT_READ_COUNTS of the longest ids. Past it: the connection is closed
  * before anything is allocated. */
 #define LIMIT_FRAME_READ_INDEX_BYTES      (LIMIT_FRAME_SMALL_BYTES + LIMIT_READ_COUNTS * (LIMIT_NAME_BYTES + 4u))
-/* Bytes of a frame that takes waiting operations back. Past it: the connection is closed before anything is allocated. */
+/* Bytes of a frame that cancels waiting operations. Past it: the connection is closed before anything is allocated. */
 #define LIMIT_FRAME_CANCEL_BYTES          (LIMIT_FRAME_SMALL_BYTES + LIMIT_CANCELS * 8u)
 /* Bytes of a frame with the digests of time zones. Past it: the connection is closed before anything is allocated. */
 #define LIMIT_FRAME_ZONES_BYTES           (LIMIT_FRAME_SMALL_BYTES + LIMIT_COMPARED_ZONES * 16u)
@@ -393,7 +398,7 @@
 #define LIMIT_PEER_SEND_AHEAD_BYTES       (256u * 1024u)
 /* Milliseconds for which entries wait for a follower that the quorum doesn't need. Past it: they are sent. */
 #define LIMIT_PEER_DEFER_MS               4u
-/* Connections of strangers, and of members that haven't proved it yet. Past it: the oldest is closed. */
+/* Peer connections that have not completed the handshake. Past it: the oldest is closed. */
 #define LIMIT_PEER_HALF_OPEN              64u
 /* Milliseconds for a handshake. Past it: the connection is closed. */
 #define LIMIT_PEER_HANDSHAKE_MS           5000u
@@ -415,7 +420,8 @@
 #define LIMIT_LOG_WRITES       2u
 /* Files of the log that wait to be used again. Past it: they are removed. */
 #define LIMIT_SPARE_SEGMENTS   8u
-/* Milliseconds of quiet after which the last record gets its witness. Past it: a marker is written. */
+/* Idle milliseconds after the last record of the log. Past it: a marker record is written, which shows that the last
+ * record was complete. */
 #define LIMIT_MARKER_MS        1000u
 /* Free bytes that the disk should have. Past it: `/health` is degraded by `disk_low`. */
 #define LIMIT_DISK_LOW_BYTES   (64u * 1024u * 1024u)
@@ -424,9 +430,9 @@
 /* Bytes of the identity file. Past it: it is refused as damaged, exit 65. */
 #define LIMIT_IDENTITY_BYTES   (1024u * 1024u)
 
-/* ---- The log of events ---- */
+/* ---- Logging ---- */
 
-/* Bytes of lines that their reader doesn't take yet. Past it: lines are dropped, and their number is told later. */
+/* Bytes of log lines that wait to be written. Past it: lines are dropped, and their number is logged later. */
 #define LIMIT_JOURNAL_BYTES (256u * 1024u)
 
 #endif

@@ -1,5 +1,6 @@
-/* list: a doubly linked list of things that carry their own links. A link knows its chain, so that whoever has the thing
- * can take it out. Zero is an empty chain, and a link in none. */
+/* list: an intrusive doubly linked list, called a chain. Each item embeds a struct chain_link, and the caller owns the
+ * items. A link points to its chain, so an item can be removed without knowing the chain. A zeroed chain is empty, and
+ * a zeroed link is in no chain. */
 #ifndef BATON_BASE_LIST_H
 #define BATON_BASE_LIST_H
 
@@ -18,14 +19,14 @@ struct chain {
     size_t n;
 };
 
-/* The thing whose field `link` points to; `link` isn't NULL. */
+/* The struct of `type` in which `link` is embedded. `link` must not be NULL. */
 #define OWNER_OF(link, type, field) ((type *)(void *)((char *)(link)-offsetof(type, field)))
 
-void chain_append(struct chain *chain, struct chain_link *link); /* in none before */
-/* The same, but before the links at the end of the chain that it `precedes`: equal ones keep their order of arrival. */
+void chain_append(struct chain *chain, struct chain_link *link); /* `link` must be in no chain */
+/* Inserts `link` into a sorted chain, searching from the end. Equal links keep their order of arrival. */
 void chain_insert_sorted(struct chain *chain, struct chain_link *link,
                          bool (*precedes)(struct chain_link *link, struct chain_link *other));
-void chain_move_all(struct chain *from, struct chain *to); /* to its end, in order */
-void chain_remove(struct chain_link *link);                /* from the one it is in, if any */
+void chain_move_all(struct chain *from, struct chain *to); /* appends them to `to`, in order */
+void chain_remove(struct chain_link *link);                /* does nothing if it is in no chain */
 
 #endif

@@ -1,8 +1,9 @@
-/* log: one event a line, `key=value`, with the level decided at start.
+/* log: structured logging, with one event per line. This is the daemon's diagnostic output, not the Raft log.
  *
- * Only node, replica, http and main log; core, codec, storage, peer and api return facts. The caller gives a message
- * that never varies and fields that do, except for the sentence about a skipped schedule, whose wording is fixed by the
- * contract. Rendering is a function given at start (text here, JSON in api, so that no JSON is written by hand). */
+ * batond creates one struct log at startup, with its level, its output and its renderer (text here, JSON in api). core,
+ * codec, storage, peer and api don't log: they return facts to their callers. A log call has a constant message, and
+ * puts what varies into fields. The exception is the message about a skipped schedule, whose wording the contract
+ * fixes. */
 #ifndef BATON_BASE_LOG_H
 #define BATON_BASE_LOG_H
 

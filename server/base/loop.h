@@ -1,10 +1,10 @@
-/* loop: time, timers, chance, and "later", as every room sees them.
+/* loop: the event loop as an interface: clocks, timers, randomness, deferred calls and worker threads.
  *
- * This is one of the seams between the program and its world (the others are disk.h, network.h). Production has one
- * implementation over libuv (sys/loop_uv.c); the simulator has another, driven by a seed. A room that takes its time
- * and its randomness from here and from nowhere else repeats to the byte.
+ * Together with storage/disk.h and peer/network.h, it separates the replicated code from the operating system. batond
+ * implements it with libuv (sys/loop_uv.c), and the simulator from a seed. A module that gets time and randomness only
+ * from here can be replayed exactly.
  *
- * Everything but `struct work.run` happens on one thread. No function here calls back before it returns. */
+ * Everything except `struct work.run` happens on one thread. No function here invokes a callback before it returns. */
 #ifndef BATON_BASE_LOOP_H
 #define BATON_BASE_LOOP_H
 
@@ -15,9 +15,10 @@
 
 struct timer; /* owned by the implementation */
 
-/* Something to run once at the end of this loop turn, after all its I/O events were handled ("this turn's operations go
- * into one log entry"). Memory belongs to the caller and must stay until `run` was called or loop_post_cancel. Posting
- * what is posted already does nothing; `run` may post again (for the next turn). Zero-initialise, then set run and data. */
+/* A callback that runs once at the end of the current loop iteration, after its I/O events. replica uses one to batch
+ * an iteration's commands into one log entry. The caller owns the struct, which must stay valid until `run` is called
+ * or the post is cancelled. Posting it twice has no further effect; `run` may post it again, for the next iteration.
+ * Zero-initialize it, then set `run` and `data`. */
 struct post {
     void (*run)(struct post *post);
     void *data;
@@ -25,8 +26,9 @@ struct post {
     int queued;        /* private */
 };
 
-/* Work that would block the loop: `run` is called on a thread of the pool with everything it reads frozen before, then
- * `done` on the loop. Memory belongs to the caller until `done` was called; there is no cancelling. */
+/* Work that would block the loop. `run` is called on a worker thread, and its input must not change meanwhile. `done`
+ * is then called on the loop. The caller owns the struct, which must stay valid until `done`. Work cannot be
+ * cancelled. */
 struct work {
     void (*run)(struct work *work);
     void (*done)(struct work *work);
@@ -36,13 +38,13 @@ struct work {
 
 struct loop {
     void *impl;
-    uint64_t (*mono_ns)(void *impl); /* monotonic nanoseconds; the origin means nothing */
+    uint64_t (*mono_ns)(void *impl); /* monotonic nanoseconds, from an arbitrary origin */
     int64_t (*wall_ms)(void *impl);  /* Unix milliseconds; no lock expires by it */
     void (*random)(void *impl, void *bytes, size_t len);
     struct timer *(*timer_open)(void *impl, void (*fired)(void *arg), void *arg); /* never NULL */
-    void (*timer_start)(struct timer *timer, uint64_t delay_ms);                  /* once; starting again replaces */
-    void (*timer_stop)(struct timer *timer);                                      /* idle timers may be stopped */
-    void (*timer_close)(struct timer *timer); /* frees; it doesn't fire any more; NULL is allowed */
+    void (*timer_start)(struct timer *timer, uint64_t delay_ms); /* one-shot; a restart replaces the delay */
+    void (*timer_stop)(struct timer *timer);                     /* idle timers may be stopped */
+    void (*timer_close)(struct timer *timer);                    /* frees; it doesn't fire any more; NULL is allowed */
     void (*post)(void *impl, struct post *post);
     void (*post_cancel)(void *impl, struct post *post);
     void (*work)(void *impl, struct work *work);

@@ -1,5 +1,6 @@
-/* min_heap: a binary heap of things that carry their own links: the one with the smallest key is at hand. Zero is an empty
- * heap, and a link in none. Things with equal keys come in an order that the calls decide, never an address. */
+/* min_heap: an intrusive binary min-heap. Each item embeds a struct min_heap_link, and the caller owns the items. A
+ * zeroed heap is empty, and a zeroed link is in no heap. The order of equal keys depends only on the sequence of calls,
+ * never on addresses, so it is deterministic. */
 #ifndef BATON_BASE_MIN_HEAP_H
 #define BATON_BASE_MIN_HEAP_H
 
@@ -16,8 +17,8 @@ struct min_heap {
     size_t n, capacity;
 };
 
-void min_heap_close(struct min_heap *heap); /* what is in it isn't looked at */
-/* Puts it in, or moves it to where the key belongs. */
+void min_heap_close(struct min_heap *heap); /* frees the heap's array, but not the items */
+/* Inserts the item, or moves it if it is in the heap already. */
 void min_heap_put(struct min_heap *heap, struct min_heap_link *link, uint64_t key);
 void min_heap_remove(struct min_heap *heap, struct min_heap_link *link); /* if it is in it */
 struct min_heap_link *min_heap_first(const struct min_heap *heap);       /* NULL: empty */

@@ -1,4 +1,5 @@
-/* slice, buffer, arena: bytes that somebody else owns, bytes that grow, and bytes that go together. */
+/* slice: the server's three types for memory. A slice borrows bytes, a buffer owns a growing array of bytes, and an
+ * arena owns many small allocations that are freed together. */
 #ifndef BATON_BASE_SLICE_H
 #define BATON_BASE_SLICE_H
 
@@ -17,7 +18,7 @@ struct slice {
     size_t len;
 };
 
-/* What is inline here runs hundreds of times for a request, mostly with lengths that the compiler knows. */
+/* The inline functions here run hundreds of times per request, mostly with lengths that the compiler knows. */
 
 static inline struct slice slice_of(const char *text) /* NULL gives the absent slice */
 {
@@ -43,8 +44,8 @@ int slice_compare(struct slice a, struct slice b); /* by unsigned bytes, then by
 /* For printf: printf("%.*s", SLICE_PRINT(s)). */
 #define SLICE_PRINT(slice) (int)(slice).len, (const char *)(slice).base
 
-/* Bytes that grow, owned by whoever initialised it. Growth aborts when memory is out: every caller has checked its
- * bound before it appends. */
+/* A growing array of bytes, owned by the code that initialized it. Growth aborts if memory runs out, so a caller checks
+ * its own limit before it appends. */
 struct buffer {
     uint8_t *base;
     size_t len;
@@ -54,7 +55,7 @@ struct buffer {
 void buffer_init(struct buffer *buffer);
 void buffer_close(struct buffer *buffer);                /* frees, and leaves it initialised */
 void buffer_clear(struct buffer *buffer);                /* keeps the memory */
-void buffer_reserve(struct buffer *buffer, size_t more); /* so many bytes can be appended without another growth */
+void buffer_reserve(struct buffer *buffer, size_t more); /* makes room to append `more` bytes */
 /* Appends `len` bytes, their content undefined, and returns where they begin (never NULL; valid until the next growth). */
 static inline uint8_t *buffer_extend(struct buffer *buffer, size_t len)
 {
@@ -78,8 +79,9 @@ static inline void buffer_append_slice(struct buffer *buffer, struct slice slice
 void buffer_printf(struct buffer *buffer, const char *format, ...) PRINTF_LIKE(2, 3);
 struct slice buffer_slice(const struct buffer *buffer);
 
-/* Memory for many small things that are freed together. `limit` bounds the sum of what was asked for: past it arena_alloc
- * returns NULL, so that a hostile input can't make its decoder grow (0: no bound, and it aborts when memory is out). */
+/* Memory for many small objects that are freed together. `limit` bounds the total of the requested sizes: beyond it
+ * arena_alloc returns NULL, so that untrusted input cannot exhaust memory. With 0 there is no limit, and running out of
+ * memory aborts. */
 struct arena_block;
 struct arena {
     struct arena_block *blocks; /* newest first */
@@ -89,13 +91,13 @@ struct arena {
 
 void arena_init(struct arena *arena, size_t limit);
 void arena_close(struct arena *arena); /* frees all, and leaves it initialised with the same limit */
-void arena_clear(struct arena *arena); /* forgets all; keeps one block, of 4 KiB at most, for the next use */
+void arena_clear(struct arena *arena); /* discards all allocations, and keeps one block of at most 4 KiB */
 void *arena_alloc(struct arena *arena, size_t size) MUST_CHECK; /* aligned for any type, not zeroed */
-/* A copy of `slice`, terminated by a zero byte that isn't counted; the absent slice stays absent. When the bound is
- * passed the result is absent though the argument was present. */
+/* Returns a copy of `slice`, followed by a NUL byte that `len` doesn't count. The result is absent if `slice` is
+ * absent, or if the arena's limit is reached. */
 struct slice arena_copy(struct arena *arena, struct slice slice);
 
-/* Little-endian numbers in bytes: what every file and frame of ours is made of. */
+/* Read and write little-endian integers, as baton's files and frames store them. */
 static inline void bytes_put_u16(uint8_t *p, uint16_t v)
 {
     v = htole16(v);

@@ -1,4 +1,4 @@
-/* text: what editors and shells add to text: byte order marks, line endings and blanks. */
+/* text: handles what editors and shells add to a file or value: byte order marks, line endings and blanks. */
 #ifndef BATON_BASE_TEXT_H
 #define BATON_BASE_TEXT_H
 

@@ -1,6 +1,8 @@
-/* backup: a whole state as a file that leaves the cluster: the chunks of a snapshot between a head and an end, each with a
- * checksum that holds those before it, too. So what was cut off, altered, or put together from two files is noticed, and where.
- * client/shared/backup/framing.h has the layout. Knows no files: bytes go out and come in through whoever has them. */
+/* backup: encodes and reads a backup file, which holds the chunks of a snapshot between a header and an end marker.
+ * service encodes one for a download, and the tools of batond read it.
+ *
+ * Each checksum also covers the preceding ones, so the reader detects and locates truncation, damage, and parts of
+ * different files. client/shared/backup/framing.h has the layout. The caller does all I/O. */
 #ifndef BATON_CODEC_BACKUP_H
 #define BATON_CODEC_BACKUP_H
 
@@ -18,7 +20,8 @@ struct backup_head {
 
 struct backup_encoder;
 struct backup_encoder *backup_encoder_open(struct lock_table_snapshot *snapshot, const struct backup_head *head);
-/* Replaces `bytes` with what follows, at most a chunk; false when nothing does. On the pool. */
+/* Replaces `bytes` with the next part of the file, at most one chunk. False: the file is complete. Runs on a worker
+ * thread. */
 bool backup_encoder_next(struct backup_encoder *encoder, struct buffer *bytes);
 void backup_encoder_close(struct backup_encoder *encoder); /* NULL is allowed */
 
@@ -36,8 +39,9 @@ struct backup_info {
     uint64_t bytes; /* of the file */
 };
 
-/* Reads all of it into `table`, which is empty. ERROR_CORRUPT, with the offset; ERROR_VERSION: a newer build wrote it; or
- * what the source says. After an error the table may only be closed; `info` has what was read before. */
+/* Loads the whole backup into the empty `table`. Returns ERROR_CORRUPT with the offset in `text`, ERROR_VERSION if a
+ * newer build wrote it, or the source's error. After an error, the table may only be closed, and `info` has what was
+ * read until then. */
 enum error backup_read(const struct backup_source *source, struct lock_table *table, struct backup_info *info,
                        struct error_text *text) MUST_CHECK;
 

@@ -1,5 +1,6 @@
-/* copy: deep copies of commands and outcomes that must outlive the memory that they point into. A copy owns what would be encoded:
- * a part that is absent, such as the grant without `has_grant`, is not followed. */
+/* copy: deep copies of commands and outcomes. Both only borrow their strings, so replica copies those that must outlive
+ * a received frame or the table's next change. Only the parts that would be encoded are copied: the grant, for example,
+ * only with `has_grant`. */
 #ifndef BATON_CODEC_COPY_H
 #define BATON_CODEC_COPY_H
 
@@ -8,7 +9,8 @@
 
 /* False: the arena's limit was reached. */
 bool copy_command(struct arena *arena, const struct command *from, struct command *to) MUST_CHECK;
-/* `arena` has no limit. `shared`: an outcome that shows the same holders and lends them to the copy; NULL: none. */
+/* `arena` must have no limit. `shared` (may be NULL) is an outcome with the same holders, whose array the copy then
+ * borrows. */
 void copy_outcome(struct arena *arena, const struct outcome *from, const struct outcome *shared, struct outcome *to);
 bool outcomes_show_same_holders(const struct outcome *a, const struct outcome *b);
 

@@ -1,8 +1,10 @@
-/* frame: everything that crosses between two members, as plain structs, and its bytes through protobuf-c.
+/* frame: the messages between members as plain structs, and their encoding with protobuf-c. replica builds and handles
+ * most frames; peer calls frame_encode before it sends one, and frame_decode when it has received one.
  *
- * On the wire a frame is: u32 length of the body, u8 kind, u24 check of both, 8 bytes XXH3-64 of header and body (or 16
- * bytes of a tag, peer's business), body. This room does the body only. Structs mirror what libraft needs without naming
- * libraft, which only replica knows. Input is hostile: every decoder is bounded by its kind's limit and by its arena's. */
+ * On the wire, a frame is a u32 body length, a u8 kind, a u24 check of both, an 8-byte XXH3-64 of header and body (or a
+ * 16-byte authentication tag), and the body. This module handles only the body, and peer the rest. The Raft structs
+ * mirror libraft's messages, so that only replica depends on libraft. Input is untrusted: each decoder is bounded by
+ * its kind's size limit and by its arena. */
 #ifndef BATON_CODEC_FRAME_H
 #define BATON_CODEC_FRAME_H
 
@@ -14,8 +16,8 @@
 #include "core/model/permit.h"
 
 #define PROTOCOL_VERSION_OLDEST 1u
-/* 2: waits, permits, counts of those that wait, cancels. A receiver that speaks 1 only would close the connection at any of
- * them, so none is sent unless rules 2 are in force, which every member can then. */
+/* Protocol 2 has waits, permits, counts of waiters and cancellations. A receiver that speaks only protocol 1 would
+ * close the connection on any of them, so they are sent only under feature version 2 or later. */
 #define PROTOCOL_VERSION_NEWEST 2u
 
 enum frame_kind {
@@ -58,22 +60,22 @@ struct frame_hello {
     uint32_t rules_newest;
     uint32_t state_oldest; /* formats of the snapshots that the sender can read */
     uint32_t state_newest;
-    bool founding;          /* asks or answers who founded the cluster; cluster id and incarnation aren't compared */
+    bool founding;          /* the connection is only for bootstrap; cluster id and incarnation aren't compared */
     uint8_t cluster_id[16]; /* zero while unknown */
     uint8_t incarnation[16];
     uint8_t run_id[16];
     uint8_t nonce[32];
     uint64_t connection_number; /* grows within one run id; the newest connection of a peer wins */
     struct slice name;          /* of the sender */
-    struct slice to;            /* the name that the sender thinks it talks to */
+    struct slice to;            /* the name of the member that the sender expects to reach */
     struct slice http_address;  /* advertised HOST:PORT */
     bool keyed;                 /* the sender has a cluster key */
-    /* What 0.1.0 doesn't say: 0, absent, false. */
+    /* A sender of release 0.1.0 omits the following fields, which then decode as zero. */
     uint64_t node_id;          /* libraft's, of the sender; 0 before it has one */
     struct slice raft_address; /* HOST:PORT at which members reach the sender */
     struct slice version;      /* of its build */
-    bool removed;              /* in an answer: whom it answers was removed from the cluster */
-    /* In an answer, and only to builds that know rules 4. */
+    bool removed;              /* in a reply: the receiver has been removed from the cluster */
+    /* Only in a reply, and only to builds that support feature version 4. */
     const struct frame_hint *hints;
     size_t n_hints; /* at most LIMIT_MEMBERS */
 };
@@ -144,7 +146,7 @@ struct frame_append_entries_result {
     uint32_t capacity;
 };
 
-/* Says which snapshot the chunks that follow make up. The receiver hands it to libraft when all of them are there. */
+/* Announces the snapshot whose chunks follow. The receiver passes it to libraft once all chunks have arrived. */
 struct frame_install_snapshot {
     uint64_t term;
     uint64_t last_index;
@@ -171,8 +173,8 @@ struct frame_position {
 struct frame_watermark {
     struct frame_position start; /* the stored term and the end of the log when the sender's process started */
     struct frame_position own;   /* the sender's watermark */
-    struct frame_position yours; /* the receiver's, as far as the sender knows it … */
-    uint8_t your_run_id[16];     /* … and the newest of the receiver's processes that it covers; zero: none */
+    struct frame_position yours; /* the receiver's watermark, as far as the sender knows it */
+    uint8_t your_run_id[16];     /* the receiver's newest process that `yours` covers; zero: none */
 };
 
 /* A request for the receiver's wall clock, the response to one, or both. */
@@ -225,16 +227,17 @@ struct frame_confirm {
     bool is_response;
 };
 
+/* A command that a follower forwards to the leader. */
 struct frame_operation {
-    uint64_t number; /* the sender's; the outcome comes back by it */
+    uint64_t number; /* chosen by the sender, and repeated in the result */
     struct command command;
-    uint64_t wait_ms;            /* what is left of it, an acquire's; 0: it doesn't wait */
-    const struct permit *permit; /* of the client's token; NULL: the sender asks for none */
+    uint64_t wait_ms;            /* the remaining wait of an acquire; 0: it doesn't wait */
+    const struct permit *permit; /* of the client's API token; NULL: the sender requires none */
 };
 
-struct frame_operations { /* one loop turn of a follower */
+struct frame_operations { /* the operations of one loop iteration of a follower */
     uint8_t run_id[16];
-    uint64_t sequence; /* strictly grows within a run id; the leader takes none twice */
+    uint64_t sequence; /* increases within a run id, so that the leader can drop duplicates */
     const struct frame_operation *operations;
     size_t n_operations;
 };
@@ -246,26 +249,28 @@ enum operation_status {
     OPERATION_OVERLOADED,  /* not proposed */
     OPERATION_UNKNOWN,     /* it may or may not take effect */
     OPERATION_CANCELLED,   /* it waited, and left the queue because its client had gone: nothing was changed */
-    OPERATION_FORBIDDEN, /* not proposed: its permit doesn't allow it, or it has none and the leader asks for tokens */
+    /* Not proposed: its permit doesn't allow it, or it has none and the leader requires API tokens. */
+    OPERATION_FORBIDDEN,
 };
 
-/* Refusals of one full schedule show the same holders, and those of hundreds of slots are most of them. So results of one
- * frame may share the array, which then crosses once; at the other end it is shared again. */
+/* Refusals for one full schedule list the same holders, which can be hundreds. So the results in one frame may share
+ * that array. It is then sent once, and shared again after decoding. */
 struct frame_operation_result {
     uint64_t number;
     enum operation_status status;
-    uint32_t holders_of;    /* the earlier result whose array the outcome has, counted from 1; 0: its own, or none */
+    /* The earlier result whose holders this outcome shares, counted from 1. 0: it has its own, or none. */
+    uint32_t holders_of;
     struct outcome outcome; /* OPERATION_APPLIED */
 };
 
 struct frame_outcomes {
     uint8_t run_id[16]; /* of the process that asked */
-    uint64_t index;     /* that the leader has applied when it sends this */
+    uint64_t index;     /* the leader's last applied index when it sends the frame */
     const struct frame_operation_result *results;
     size_t n_results;
 };
 
-/* Operations that were passed on with a wait, and whose clients have gone since. */
+/* Cancels forwarded operations that are waiting for a lock, because their clients have disconnected. */
 struct frame_cancel {
     uint8_t run_id[16];
     const uint64_t *numbers;
@@ -283,8 +288,8 @@ struct frame_read_index_result {
     uint8_t run_id[16]; /* of the process that asked */
     uint64_t number;
     enum operation_status status;
-    uint64_t index;          /* OPERATION_APPLIED: read when this much is applied */
-    const uint64_t *waiting; /* … and so many wait, in the order of `waiting_of` */
+    uint64_t index;          /* OPERATION_APPLIED: read once this index has been applied */
+    const uint64_t *waiting; /* the number of waiters for each schedule of `waiting_of` */
     size_t n_waiting;
 };
 
@@ -331,28 +336,29 @@ struct frame {
     };
 };
 
-/* Fills in what this build speaks, applies and reads: the ranges at the top of a hello. */
+/* Fills in the protocol versions, feature versions and snapshot formats that this build supports. */
 void frame_hello_set_versions(struct frame_hello *hello);
 
 /* The longest body of `kind`; 0 for a kind that doesn't exist. */
 size_t frame_limit(unsigned kind);
 const char *frame_kind_name(enum frame_kind kind);
 
-/* Decoding a body of `kind` takes up to so many times its length in memory: what an arena's limit is made of. */
+/* Decoding a body of `kind` takes at most this many times its length in memory. Use it to set the arena's limit. */
 size_t frame_memory_factor(enum frame_kind kind);
 
-/* Upper bounds, for filling a frame up to its limit: a frame of one item or more is never longer than their sum. A batch's
- * outcome counts more than its bytes when these are few, for the sake of the memory that it takes decoded. */
+/* Upper bounds for the size of one item, used to fill a frame up to its limit: a non-empty frame is never longer than
+ * their sum. A small outcome of a batch counts for more than its bytes, to bound its memory after decoding. */
 size_t frame_operation_size(const struct frame_operation *operation);
 size_t frame_operation_result_size(const struct frame_operation_result *result);
 
-/* Appends the body. The caller keeps to the limits and to the contract's rules for names and values (CHECKed). */
+/* Appends the body. A frame that breaks a limit, or a rule for names and values, fails a CHECK. */
 void frame_encode(const struct frame *frame, struct buffer *body);
 
-/* Everything decoded lives in `arena` (set its limit, by frame_memory_factor) or points into `body`.
- * ERROR_INVALID for anything that isn't exactly one well-formed body of this kind: lengths of names, ids, digests, counts
- * and enumerations are checked here, so that nobody behind has to. An unknown field is refused, except in a hello. Log
- * entries' and chunks' bytes aren't copied: they point into `body`, at any alignment. */
+/* The decoded frame points into `arena`, whose limit the caller sets (frame_memory_factor), and into `body`. Log
+ * entries and chunks are not copied, and may have any alignment.
+ *
+ * ERROR_INVALID: the bytes are not exactly one well-formed body of this kind. Lengths, counts and enumerations are all
+ * checked here, so the caller need not check them. An unknown field is an error, except in a hello. */
 enum error frame_decode(enum frame_kind kind, struct slice body, struct arena *arena, struct frame *frame,
                         struct error_text *text) MUST_CHECK;
 

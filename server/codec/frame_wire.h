@@ -1,6 +1,6 @@
-/* frame_wire: the kinds of frames, shared out over four files. An encoder appends the body; a decoder fills the frame's
- * union, whose `kind` is set. Decoders return false for anything that isn't exactly one well-formed body. Private to
- * codec. */
+/* frame_wire: the encoder and decoder of each kind of frame, which frame.c dispatches to. An encoder appends the body.
+ * A decoder fills the frame's union, whose `kind` is already set, and returns false unless the bytes are exactly one
+ * well-formed body. Private to codec. */
 #ifndef BATON_CODEC_FRAME_WIRE_H
 #define BATON_CODEC_FRAME_WIRE_H
 

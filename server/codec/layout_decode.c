@@ -1,5 +1,6 @@
-/* Fills a struct from its protobuf-c message, and validates it. The message may come from anybody, so the length of a list is checked
- * before its items are stored. Decoding goes on after an invalid value, to find any unknown field. */
+/* Fills a struct from its protobuf-c message by walking its layout, and validates it. The message is untrusted, so the
+ * length of a list is checked before its items are stored. Decoding continues after an invalid value, because an
+ * unknown field (ERROR_VERSION) takes precedence. */
 #include "codec/layout.h"
 
 static void decode_message(struct wire_reader *reader, const struct layout *layout, const void *message, void *record);

@@ -1,8 +1,9 @@
-/* snapshot: the lock table as a stream of chunks, and back. Chunk 0 holds the table's numbers; those behind it hold whole
- * groups, then freezes, fleet items and schedules, never of two kinds: as many as stay within
- * LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES, or one schedule that is longer. No chunk is over LIMIT_SNAPSHOT_CHUNK_BYTES: what the
- * longest schedule takes (LIMIT_SLOTS grants with metadata, as many runs with reasons and LIMIT_RUNS_PER_SCHEDULE more, and
- * their occurrences) is within it. Both directions run on the pool. */
+/* snapshot: encodes a snapshot of the lock table as a stream of chunks, and loads a table from such a stream. replica
+ * calls it on a worker thread when it saves, loads or installs a snapshot. The caller does all I/O.
+ *
+ * Chunk 0 holds the table's numbers. The following chunks hold groups, then freezes, fleet items and schedules, with
+ * one kind per chunk. A chunk takes as many whole items as fit into LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES, or a single
+ * larger schedule. Even the largest schedule fits into LIMIT_SNAPSHOT_CHUNK_BYTES. */
 #ifndef BATON_CODEC_SNAPSHOT_H
 #define BATON_CODEC_SNAPSHOT_H
 
@@ -10,8 +11,8 @@
 #include "base/slice.h"
 #include "core/lock_table.h"
 
-/* What a decoder reads. Which one is written depends on the rules that are in force: under rules 1 there is nothing that
- * format 1 can't hold, and a member that can't read format 2 may have to load it. */
+/* The formats that this build reads. The encoder writes format 1 under feature version 1, because a member that cannot
+ * read format 2 may have to load it. */
 #define SNAPSHOT_FORMAT_OLDEST 1u
 #define SNAPSHOT_FORMAT_NEWEST 2u
 
@@ -21,13 +22,13 @@ struct snapshot_encoder *snapshot_encoder_open(struct lock_table_snapshot *snaps
 bool snapshot_encoder_next(struct snapshot_encoder *encoder, struct buffer *chunk);
 void snapshot_encoder_close(struct snapshot_encoder *encoder);
 
-/* Loads one chunk into `table` (empty before chunk 0). Chunks come in order. ERROR_CORRUPT: not a chunk, not the next one,
- * or nothing that a table could hold; ERROR_VERSION: newer than this build. After an error only close may be called. */
+/* Loads chunks, in order, into an empty `table`. ERROR_CORRUPT: the chunk is malformed, out of order, or holds an
+ * impossible state. ERROR_VERSION: it is newer than this build. After an error, the decoder may only be closed. */
 struct snapshot_decoder;
 struct snapshot_decoder *snapshot_decoder_open(struct lock_table *table);
 enum error snapshot_decoder_chunk(struct snapshot_decoder *decoder, struct slice chunk, struct error_text *text)
     MUST_CHECK;
-/* After the last chunk: everything that was announced is there, else ERROR_CORRUPT. */
+/* Call it after the last chunk. ERROR_CORRUPT: items that chunk 0 announced are missing. */
 enum error snapshot_decoder_finish(struct snapshot_decoder *decoder, struct error_text *text) MUST_CHECK;
 void snapshot_decoder_close(struct snapshot_decoder *decoder);
 

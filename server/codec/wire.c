@@ -1,5 +1,5 @@
-/* Everything here is used by all decoders, so it is written for hostile input: no length is believed that protobuf-c
- * hasn't compared with the bytes that are there, and no memory comes from anywhere but the caller's arena. */
+/* Helpers that all encoders and decoders share. They are written for untrusted input: they use only lengths that
+ * protobuf-c has checked against the input, and decoding allocates only from the caller's arena. */
 #include "codec/wire.h"
 
 #include <string.h>

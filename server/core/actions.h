@@ -1,4 +1,5 @@
-/* actions: reads the record of admin actions. The images are valid until the table's next change. */
+/* actions: read-only access to the table's audit log of admin actions, which api/status renders. The images point into
+ * the table, and are valid until its next change. */
 #ifndef BATON_CORE_ACTIONS_H
 #define BATON_CORE_ACTIONS_H
 
@@ -8,11 +9,12 @@
 struct action_query {
     /* Actions on hosts and on members of the cluster are shown only to a permit that covers everything. */
     const struct permit *permit;
-    struct slice job; /* only those on it, on its hosts' schedules, and on scopes that cover it; absent: all */
-    uint64_t after;   /* the number of the last one that was read; 0: none */
+    /* Selects the actions on this job, on its hosts' schedules, and on scopes that cover it. Absent: all actions. */
+    struct slice job;
+    uint64_t after; /* the number of the last action that was read; 0: none */
 };
 
-/* The oldest action behind `after` that the query selects, which moves `after` there. NULL: there is none. */
+/* Returns the oldest selected action after query->after, and advances query->after to it. NULL: there is none. */
 const struct action_image *lock_table_next_action(const struct lock_table *table, struct action_query *query);
 
 #endif

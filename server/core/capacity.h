@@ -1,4 +1,5 @@
-/* capacity: how much of the cluster's limits on names, timetables and state the table uses. It only reads, and apply never calls it. */
+/* capacity: reports how close the table is to the cluster's limits on names, timetables and bytes of state. problems
+ * uses it to warn, and service to explain a CAPACITY refusal. It only reads, and apply never calls it. */
 #ifndef BATON_CORE_CAPACITY_H
 #define BATON_CORE_CAPACITY_H
 
@@ -11,7 +12,7 @@ enum capacity { CAPACITY_NAMES, CAPACITY_TIMETABLES, CAPACITY_STATE };
  * which refuses a request that doesn't fit, would never be full. */
 #define CAPACITY_FULL_PERMILLE 999u
 
-/* Of the limit for jobs without a policy, so it exceeds 1000 while the reserve is in use. */
+/* The usage in thousandths of the limit for jobs without a policy. It exceeds 1000 while the reserve is in use. */
 uint64_t capacity_used_permille(const struct lock_table *table, enum capacity capacity);
 
 /* The limit that explains why `command` has just found no room, as the `field` of a CAPACITY outcome: "names", "timetables", "state",

@@ -1,4 +1,5 @@
-/* report: one row for each host of each rolling job, in the order of the ids JOB@HOST. The table may change between two steps. */
+/* report: reads one row for each host of each rolling job, in the order of the ids JOB@HOST. service calls
+ * report_reader_step until `is_done`. The caller owns the reader, and the table may change between two steps. */
 #ifndef BATON_CORE_REPORT_H
 #define BATON_CORE_REPORT_H
 
@@ -25,7 +26,7 @@ struct report_reader {
     const struct permit *permit;
     struct slice job;         /* only this one; absent: all */
     struct name_copy last;    /* the rows up to this id have been read */
-    size_t room;              /* in rows */
+    size_t room;              /* how many more rows are wanted */
     struct name_copy visited; /* unlike `last`, it may be an id that the permit does not cover */
     bool is_done;
     bool has_more;

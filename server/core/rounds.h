@@ -1,7 +1,8 @@
-/* rounds: one firing of a rolling job on all of its hosts, read from their ledgers. docs/reference/status.md has the rules.
+/* rounds: reads the rounds of a rolling job from its hosts' ledgers, for the status routes of service. A round is one
+ * firing on all hosts of the job, and a turn is one host's part in it. docs/reference/status.md has the rules.
  *
- * A job may have thousands of hosts, so it is read in steps. The table may change between them, and nothing that lasts from one
- * step to the next points into it. */
+ * A job may have thousands of hosts, so it is read in steps, and the table may change between them. The caller owns the
+ * reader, which copies what it needs and never points into the table. */
 #ifndef BATON_CORE_ROUNDS_H
 #define BATON_CORE_ROUNDS_H
 
@@ -29,7 +30,7 @@ static inline struct slice name_copy_get(const struct name_copy *copy) /* absent
     return (struct slice){.base = copy->len > 0 ? copy->bytes : NULL, .len = copy->len};
 }
 
-/* A position among the schedules JOB@HOST, which plain JOB follows. Set `job`, and zero the rest. */
+/* A position in a walk over a job's schedules: each JOB@HOST, and then plain JOB. Set `job`, and zero the rest. */
 struct participant_walk {
     struct name_copy job;
     struct name_copy last;
@@ -42,16 +43,16 @@ struct round_key {
     uint64_t trigger;
 };
 
-/* Among the rounds that are no retries. */
+/* The candidates for the round to show. Retries are excluded. */
 struct round_choice {
     struct round_key newest;
-    struct round_key running; /* the newest such */
+    struct round_key running; /* the newest round that is running */
 };
 
 enum round_result { ROUND_SUCCEEDED, ROUND_SKIPPED, ROUND_WAITING, ROUND_RUNNING, ROUND_MISSED, ROUND_FAILED };
 #define ROUND_RESULTS (ROUND_FAILED + 1)
 
-/* What a host that runs or waits is doing, or why it has failed, where its record does not say it. */
+/* Detail that a host's ledger record lacks: what a running or waiting host is doing, or why it failed. */
 enum turn_step {
     TURN_PLAIN,
     TURN_VERIFYING,

@@ -1,6 +1,9 @@
-/* status: the state of each job, derived from the lock table. docs/reference/status.md has the rules.
+/* status: derives the state of each job (ok, failing, stuck, …) and its cause from the lock table.
+ * docs/reference/status.md has the rules, and core/status the implementation.
  *
- * Nothing here changes replicated state, and time is an argument. Slices are valid until the table's next change. */
+ * service calls it for the status routes, and metrics for each scrape. Long reads are split into steps, so that they
+ * don't stall the event loop; the caller owns the struct that holds their progress. Nothing here changes replicated
+ * state, and the current time is an argument. Slices are valid until the table's next change. */
 #ifndef BATON_CORE_STATUS_H
 #define BATON_CORE_STATUS_H
 
@@ -52,7 +55,7 @@ struct ancestors {
     struct ancestor {
         struct slice id;
         bool is_rolling;
-        bool has_round;   /* of its last planned instant, which a later edit of the timetable can prevent */
+        bool has_round;   /* it has a round for its last planned instant; an edit of the timetable can prevent that */
         bool is_scripted; /* as in struct job_status */
         bool is_pending;  /* it is running or may be waiting to run, so it gets no trigger */
         bool lacks_host;  /* a host that has a stage is absent */
@@ -60,14 +63,14 @@ struct ancestors {
     size_t count;
 };
 
-/* What decides which firings of its parents a firing waits for. */
+/* A firing of a child job. These fields decide which firings of its parents it waits for. */
 struct waiting_firing {
     int64_t at_s;     /* its instant, or the one that it repeats; 0: a trigger that is opened now */
     uint64_t trigger; /* 0: it is planned */
     bool is_rerun;
 };
 
-/* The runs that a schedule has without a further trigger. */
+/* Whether a schedule is running, or will run without another trigger. */
 struct pending_run {
     bool is_running;              /* and no newer firing has ended */
     bool is_waiting;              /* a host is expected to ask for an open firing */
@@ -75,7 +78,7 @@ struct pending_run {
     bool may_be_waiting;          /* a retry is late for no visible reason, so the hosts may have dropped it */
 };
 
-/* What has become of a new run since the problem. */
+/* The state of the retry that followed a problem. */
 enum retry_state { RETRY_NONE, RETRY_WAITING, RETRY_RUNNING, RETRY_SKIPPED };
 
 /* What decides whether to advise a trigger. A job that is not rolling has only the fields up to `job`. */
@@ -103,20 +106,22 @@ struct job_cause {
     uint64_t expected_ms; /* OVERRUN: the estimate or the longest success. OVERDUE: expected_every_ms */
     bool is_estimate;
     size_t n_others;               /* OVERDUE: hosts beside `holder` */
-    int64_t certificate_expired_s; /* the service adds it, if that may have kept the hosts away */
+    int64_t certificate_expired_s; /* added by service, if an expired certificate may explain the absence */
     uint64_t token;                /* HOST_DOWN, OVERRUN: of the lock */
-    bool is_revoked;               /* that lock, which stays until it is released or expires */
-    int64_t absent_wall_ms;        /* HOST_DOWN, PARTICIPANT_DOWN: since when `holder` is; else 0 */
+    bool is_revoked;               /* that lock is revoked, but stays until its release or expiry */
+    int64_t absent_wall_ms;        /* HOST_DOWN, PARTICIPANT_DOWN: since when `holder` is absent; else 0 */
     /* Only status_of_job fills these. */
     enum agent_state agent; /* of `holder` in a rolling job; AGENT_UP also if it has none */
     struct retry_facts retry;
     bool is_unlisted;     /* that host has agents, and none lists the job */
     struct slice message; /* CANNOT_START: what that host reports */
-    /* The service adds these after a miss as `dependency`, and with `retry.awaits_parent`. There may be none by now. */
+    /* service adds these after a miss with the reason `dependency`, and with `retry.awaits_parent`. The list may be
+     * empty. */
     struct ancestors ancestors;
 };
 
-/* Of a firing that is a problem although it has attempts left. NONE also if no host will ask for another. */
+/* The next attempt at a firing that is a problem although it has attempts left. NONE also if no host will request
+ * one. */
 enum next_attempt { NEXT_ATTEMPT_NONE, NEXT_ATTEMPT_LATE, NEXT_ATTEMPT_RUNNING };
 
 /* A firing, or a run that is shown as one. */
@@ -176,11 +181,11 @@ struct job_host {
 };
 
 struct overdue {
-    int64_t since_wall_ms; /* 0: it is not */
+    int64_t since_wall_ms; /* 0: it is not overdue */
     uint64_t expected_ms;  /* 0: a pause has cost an `@at` job its firing */
 };
 
-/* The overdue hosts of a rolling job, with the one that has been so longest. */
+/* The overdue hosts of a rolling job. `longest`, `id` and `host` describe the host that has been overdue longest. */
 struct overdue_hosts {
     size_t n;
     struct overdue longest;
@@ -200,9 +205,10 @@ struct job_notes {
     size_t n_differing;                   /* hosts with a conflict, or whose definition is not that of the majority */
     struct slice differing[STATUS_NAMED]; /* the first of them; the rest are absent */
     struct slice reference;               /* a host whose definition they differ from; may be absent */
-    const struct overdue_hosts *skipping; /* while others succeed, in the summary; NULL: none */
-    struct slow_run slow_run;             /* the newest success; of a rolling job the slowest of these */
-    int64_t closed_s;                     /* the first coming firing that is already closed; 0: none */
+    /* Overdue hosts that skip the job while others succeed. It points into the summary; NULL: none. */
+    const struct overdue_hosts *skipping;
+    struct slow_run slow_run; /* the newest success; of a rolling job the slowest of these */
+    int64_t closed_s;         /* the first coming firing that is already closed; 0: none */
 };
 
 /* What an acknowledgement covers: a hash of each cause with its host. A rolling job has one for each host with a problem. */
@@ -210,11 +216,12 @@ struct job_causes {
     uint8_t hashes[LIMIT_ACK_CAUSES][ACK_CAUSE_BYTES];
     size_t n;
     bool is_for_new_ack;  /* with the earlier attempts of a failed firing */
-    bool has_more;        /* than fit */
-    bool has_new_failure; /* since the stored acknowledgement, which does not cover it */
+    bool has_more;        /* there are more causes than fit */
+    bool has_new_failure; /* a failure has occurred that the stored acknowledgement does not cover */
     uint64_t success_ms;  /* cluster time of the newest success where there is a problem now; 0: none */
 };
 
+/* The status of one job, as status_of_job fills it. */
 struct job_status {
     struct slice id;
     enum job_state state;
@@ -223,7 +230,7 @@ struct job_status {
     struct job_history history;
     int64_t success_wall_ms;  /* 0: never */
     bool is_unreported;       /* that success is only presumed, after a planned expiry */
-    int64_t hostless_wall_ms; /* since when it is without a host, by the rule of that state; 0: it is not */
+    int64_t hostless_wall_ms; /* since when it has had no host, as no_host defines it; 0: it has one */
     bool is_policy_overdue;   /* even if another cause is shown */
     bool has_timetable;
     struct timetable_definition definition;
@@ -242,7 +249,7 @@ struct job_status {
     struct freeze_view freeze;   /* while it is paused, or overdue in a pause; else its scope is absent */
     bool is_participant;         /* its id is JOB@HOST */
     bool is_caused_by_plain;     /* it is rolling, but has its state from a host that uses plain JOB */
-    bool has_agent;              /* which would run a trigger */
+    bool has_agent;              /* an agent would run a trigger */
     bool is_scripted;            /* it has no agent, and a trigger waits until somebody runs its script */
     struct job_host absent_host; /* for NO_HOST: one that is down, or else a drained one that is up */
     size_t n_planned_pauses;
@@ -250,7 +257,7 @@ struct job_status {
     struct job_notes notes;
     struct overdue overdue;
     uint64_t success_ms;            /* cluster time of the last success; 0: never */
-    const struct action_image *ack; /* that covers all of its problems; NULL: none does */
+    const struct action_image *ack; /* the acknowledgement that covers all its problems; NULL: none */
     size_t n_failed_hosts; /* that failed for the shown reason since the last success; none for a rolling job */
     struct slice failed_hosts[STATUS_DETAILS];
     size_t n_holders;
@@ -267,7 +274,7 @@ struct part_tally {
     enum job_state state;       /* the worst of that precedence */
 };
 
-/* How far a problem is the host's own, and not the result of another's. The host that needs repair is shown first. */
+/* How far a host caused its own problem. A higher value is shown first, because that host needs repair. */
 enum blame {
     BLAME_OTHERS,  /* a halt, an earlier stage or an admin kept it from starting */
     BLAME_NO_TURN, /* the window closed before its turn */
@@ -296,10 +303,12 @@ struct part_problem {
     uint8_t occurrence[LIMIT_OCCURRENCE_BYTES];
 };
 
-/* Reads one job, in steps if it is rolling. Its fields are private, and its slices point into itself. */
+/* Accumulates the data of one job. Call job_summary_begin, then job_summary_step until it returns true, and pass the
+ * summary to status_of_job. Only a rolling job needs several steps. The fields are private, and the slices point into
+ * the struct itself. */
 struct job_summary {
     struct participant_walk walk;
-    const struct permit *permit; /* a halt by a job outside of it shows no names */
+    const struct permit *permit; /* a halt by a job that it doesn't cover is shown without names */
     bool is_rolling;
     bool wants_causes; /* the job has an acknowledgement, or gets one */
     bool is_counting;  /* in the second walk */
@@ -312,7 +321,7 @@ struct job_summary {
     struct job_cause cause;
     uint8_t cause_holder[LIMIT_NAME_BYTES];
     int64_t since_wall_ms;
-    /* Its problem is shown, or else the newest. */
+    /* The newest problem of any part. */
     struct part_problem newest_problem;
     struct job_history history;
     struct round problem_round;
@@ -354,7 +363,7 @@ bool job_summary_step(struct job_summary *summary, struct lock_table *table,
                       struct status_time now); /* true: it is complete */
 
 bool status_of_job(struct lock_table *table, const struct job_summary *summary, struct status_time now,
-                   struct job_status *status); /* false: it is no job */
+                   struct job_status *status); /* false: the id is not a job */
 
 struct ancestor_query {
     const struct permit *permit;
@@ -370,20 +379,22 @@ struct ancestors status_find_ancestors(struct lock_table *table, const struct an
 
 /* Makes the summary collect the causes for a new acknowledgement. Call it before the first step. */
 void job_summary_prepare_ack(struct job_summary *summary);
-/* The causes of a job that has a problem, shown or not. The job must have an acknowledgement, or the summary prepare one. */
+/* Collects the causes of a job's problems, including those that are not shown. The job must have an acknowledgement, or
+ * job_summary_prepare_ack must have been called. */
 void status_job_causes(struct lock_table *table, const struct job_summary *summary, struct status_time now,
                        const struct job_status *status, struct job_causes *causes);
 bool causes_cover_absence(struct slice hashes, struct slice host); /* of an acknowledgement */
 
-/* The first job behind `after` that has an acknowledgement which has not expired; absent: none. */
+/* The first job after `after` that has an unexpired acknowledgement; absent: none. */
 struct slice status_next_acknowledged(const struct lock_table *table, struct slice after, struct status_time now);
 
-/* Newest first; the runs if there are no firings. Returns how many. */
+/* Fills `firings` with the job's recent firings, or with its runs if it has none, newest first. Returns their
+ * number. */
 size_t status_recent_firings(struct lock_table *table, const struct job_summary *summary,
                              struct job_firing firings[STATUS_RECENT]);
 
-/* Of two agents of a host, the one that gives it its state: the one that has been up longest, or else the one that left last.
- * `a` may be NULL. */
+/* Returns whichever of a host's two agents determines the host's state: the one that has been up longest, or else the
+ * one that left last. `a` may be NULL. */
 const struct agent_image *agent_deciding(const struct agent_image *a, const struct agent_image *b);
 
 /* The first hosts by name that list the job; of a rolling job preferably those with a problem. Returns how many. */
@@ -397,7 +408,7 @@ bool status_is_restored(const struct lock_table *table); /* the freeze after a r
 #define STATUS_REMOVAL_MS (7 * 86400000LL)
 
 bool status_has_removals(const struct lock_table *table); /* the feature version records them */
-/* Those of the last STATUS_REMOVAL_MS, oldest first. */
+/* Visits the removals of the last STATUS_REMOVAL_MS, oldest first. */
 void status_visit_removals(const struct lock_table *table, int64_t wall_ms,
                            void (*visit)(void *arg, const struct removal_image *removal), void *arg);
 
@@ -416,7 +427,8 @@ struct notifier_fault {
     struct slice error; /* of the receiver */
 };
 
-/* Calls `visit` for each such notifier whose id begins with `prefix`. False: it has stopped after LIMIT_LIST notifiers. */
+/* Calls `visit` for each faulty notifier whose id begins with `prefix`. False: the walk stopped after LIMIT_LIST
+ * notifiers. */
 bool status_visit_notifiers(struct lock_table *table, struct slice prefix, struct status_time now,
                             void (*visit)(void *arg, const struct notifier_fault *fault), void *arg);
 
@@ -428,13 +440,14 @@ struct status_filter {
     struct slice after_id;   /* absent: any */
     int64_t problem_wall_ms; /* the last problem came later; 0: any */
     bool only_declared;      /* rolling, or with a policy or a timetable */
-    /* Also the jobs behind `after_id` that the rest does not select, but that have a problem, or may have a note. */
+    /* Also return jobs after `after_id` that the fields above don't select, if they have a problem or may have a
+     * note. */
     bool wants_problems;
     bool wants_notes;
 };
 
-/* A walk in the order of ids. The table may change between its steps, or be another one. Set the first five fields, and zero
- * the rest. */
+/* A scan of all jobs in the order of their ids. The table may change or be replaced between steps. Set the first five
+ * fields, and zero the rest. */
 struct status_scan {
     const struct permit *permit; /* these four choose the jobs that are counted */
     struct slice prefix;
@@ -464,11 +477,12 @@ struct status_match {
     bool has_problem;
     bool may_have_notes;
 };
-/* Counts up to about a hundred schedules. True: it has stopped early, at a job that the filter selects. */
+/* Counts up to about a hundred schedules; repeat it until scan->is_done. True: the step stopped at a job that the
+ * filter selects, and filled `match`. */
 bool status_scan_step(struct lock_table *table, struct status_scan *scan, struct status_time now,
                       struct status_match *match);
-/* The same in the order of memory, and without `prefix` and `only_timetabled`. It takes nanoseconds for an unchanged job, so that many locks don't make
- * a scrape of the metrics slow. */
+/* Like status_scan_step, but in memory order, and ignoring `prefix` and `only_timetabled`. An unchanged job takes
+ * nanoseconds, so that a scrape of the metrics stays fast with many locks. */
 bool status_count_step(struct lock_table *table, struct status_scan *scan, struct status_time now,
                        struct status_match *match);
 

@@ -1,5 +1,6 @@
-/* cache: parsed cron expressions and time zones, in bounded memory. Zone files are read again from time to time, so that an
- * update of tzdata takes effect without a restart. For one thread. */
+/* cache: a bounded cache of parsed cron expressions and time zones. service and replica/timetables each own one, and
+ * pass it to the functions of definition.h. Zone files are reread every minute, so that an update of tzdata takes
+ * effect without a restart. A cache is not thread-safe. */
 #ifndef BATON_CRON_CACHE_H
 #define BATON_CRON_CACHE_H
 
@@ -16,20 +17,22 @@ struct zone; /* shared/time/zone.h */
 struct cron_cache *cron_cache_open(void);        /* never NULL */
 void cron_cache_close(struct cron_cache *cache); /* NULL is allowed */
 
-/* An expression without a zone prefix, and no "@every" without "from". NULL: `why` says what is wrong. Valid until the next call
- * of this function. */
+/* Returns the parsed expression, valid until the next call of this function. `text` must not have a zone prefix, or be
+ * "@every" without "from". NULL: `why` says what is wrong. */
 const struct cron *cron_cache_expression(struct cron_cache *cache, struct slice text, char *why, size_t why_size);
 
-/* NULL: `why` says what is wrong. Valid until the next call of this function or of cron_cache_refresh. */
+/* Returns the zone, valid until the next call of this function or of cron_cache_refresh. NULL: `why` says what is
+ * wrong. */
 const struct zone *cron_cache_zone(struct cron_cache *cache, struct slice name, int64_t now_s, char *why,
                                    size_t why_size);
 
-/* Reads at most one zone again, if one is due. Call it often to notice changes in zones that nobody asks for. */
+/* Rereads at most one zone, if one is due. Call it regularly, to notice changes in zones that are not being looked
+ * up. */
 void cron_cache_refresh(struct cron_cache *cache, int64_t now_s);
 
 struct cron_cache_counts {
     uint64_t zone_reads;   /* each takes some system calls */
-    uint64_t zone_changes; /* reads that found other rules than the one before, or found a zone that was missing */
+    uint64_t zone_changes; /* reads that found changed rules, or a zone that had been missing */
 };
 struct cron_cache_counts cron_cache_count(const struct cron_cache *cache);
 

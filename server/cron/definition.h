@@ -1,5 +1,10 @@
-/* definition: when a timetable fires, as clients write it and as the lock table stores it. The grammar is that of client/shared/time,
- * so servers and clients come to the same instants. Nothing here may run inside apply: zone files differ between nodes. */
+/* definition: validates, normalizes and evaluates the definition of a timetable (a cron expression or a period, and a
+ * time zone). This is the entry header of server/cron.
+ *
+ * service normalizes a client's definition before it becomes a command. The leader loads a stored definition to compute
+ * its firings (replica/timetables), and puts the results into commands. Apply must never call this module, because zone
+ * files differ between nodes. The parser is that of client/shared/time, so servers and clients compute the same
+ * instants. */
 #ifndef BATON_CRON_DEFINITION_H
 #define BATON_CRON_DEFINITION_H
 
@@ -44,8 +49,8 @@ struct cron_problem {
 bool cron_definition_normalize(struct cron_cache *cache, const struct cron_definition *given, int64_t now_ms,
                                struct cron_normal *normal, struct cron_problem *problem) MUST_CHECK;
 
-/* Makes a normalized definition usable with shared/time/timetable.h, until the next call with this cache. False, with `problem`:
- * this node lacks the zone, or this build doesn't know the syntax. */
+/* Loads a normalized definition into `timetable` (shared/time/timetable.h), which is valid until the next call with
+ * this cache. False, with `problem`: this node lacks the zone, or this build doesn't know the syntax. */
 bool cron_definition_load(struct cron_cache *cache, const struct cron_definition *definition, int64_t now_ms,
                           struct timetable *timetable, struct cron_problem *problem) MUST_CHECK;
 

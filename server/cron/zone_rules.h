@@ -1,4 +1,5 @@
-/* zone_rules: what is needed to recognize different rules for one time zone, and one firing under them. Pure. */
+/* zone_rules: pure functions that let nodes with different tzdata versions work together. replica/timetables uses them
+ * to detect that members disagree about a zone, and to recognize the same firing under both sets of rules. */
 #ifndef BATON_CRON_ZONE_RULES_H
 #define BATON_CRON_ZONE_RULES_H
 
@@ -7,11 +8,12 @@
 struct timetable; /* shared/time/timetable.h */
 struct zone;      /* shared/time/zone.h */
 
-/* Of the offsets in the 367 days from `from_s`. 0 only for NULL, a zone that this node lacks. */
+/* A hash of the zone's UTC offsets in the 367 days from `from_s`. It is 0 only for NULL, a zone that this node
+ * lacks. */
 uint64_t zone_rules_digest(const struct zone *zone, int64_t from_s);
 
-/* The local time that the expression matched for a firing, counted like Unix time. 0: no rules can move the timetable's firings,
- * because it follows the clock or is in UTC. */
+/* The local time that the expression matched for a firing, counted like Unix time. 0: the zone's rules cannot move this
+ * timetable's firings, because it follows the clock or is in UTC. */
 int64_t zone_rules_local_s(const struct timetable *timetable, int64_t instant_s);
 
 #endif
