@@ -1,4 +1,6 @@
-/* accept: new connections are accepted here and not by MHD, which spins on the listening socket when descriptors run out. */
+/* accept: accepts new connections, a limited number in each iteration of the event loop, and passes them to
+ * libmicrohttpd (MHD). MHD doesn't accept them itself, because it spins on the listening socket when file descriptors
+ * run out. */
 #include <errno.h>
 #include <poll.h>
 #include <string.h>

@@ -1,9 +1,9 @@
-/* callbacks: the calls to owners that nobody of theirs asked for at that moment: a client has gone, a stream has room, a stream
- * is over.
+/* callbacks: delivers the owner's asynchronous callbacks: a client has disconnected, a stream has room, a stream is
+ * closed.
  *
- * What happens is only recorded where it happens, which is inside MHD or inside a function that the owner calls. The calls
- * are made at the end of the server's turn, outside of both, so an owner may do in them whatever it may do on the loop,
- * http_close included. A call that has lost its sense until then (the exchange was answered) isn't made. */
+ * These events arise inside libmicrohttpd or inside a function that the owner has called, so they are only queued
+ * there. server_turn delivers them at its end, where the owner may call any function, including http_close. A callback
+ * that has become obsolete, because the owner has responded meanwhile, is dropped. */
 #include "http/server.h"
 
 void exchange_tell_later(struct exchange *exchange, enum exchange_call call)

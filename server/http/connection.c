@@ -1,4 +1,5 @@
-/* The queues of connections, and what happens at their deadlines. See connection.h. */
+/* connection: moves connections between their states, and enforces each state's deadline. connection.h lists the
+ * states. */
 #include <stdlib.h>
 #include <sys/socket.h>
 

@@ -1,34 +1,33 @@
-/* connection: a client's socket, its place and its deadline.
+/* connection: a client's socket, its state and its deadline.
  *
- * A connection is a client's socket, which MHD has but while a request waits long, or while one of a crowd is silent (detached.c);
- * it carries one exchange at a time. Time limits hang on connections, because a client that is slow before its request line is complete
- * has no exchange yet. A connection is in exactly one place:
+ * A connection carries one exchange at a time. libmicrohttpd (MHD) normally has the socket, except while the connection
+ * is detached from it (detached.c). Timeouts belong to connections, because a client that is slow to send its request
+ * line has no exchange yet. A connection is always in one state, called its `place`. These are the usual ones:
  *
- *      accept ──> reading ──(whole request)──> busy ──(answer sent)──> waiting ──(request line or first bytes)──┐
- *                    ^                         │ ^ └─(more bytes were here already)─┐                           │
- *                    │                         │ └──(answered soon, or left MHD)──┐ │                           │
- *                    │                         ├─(owner expects a wait)─> patient ┘ │                           │
- *                    │                         ├─(answered, away from MHD)─> returning ─(sent)─> as from busy   │
- *                    │                         └─(stream ended, or full)─> ending ─(sent)─> as from busy        │
- *                    └──────────────────────────────────────────────────────────────┴───────────────────────────┘
+ *      accept ──> reading ──> busy ──> sending ──> resting ──> waiting
+ *                    ^                                │           │
+ *                    └────(the next request begins)───┴───────────┘
  *
- * Like `patient` there is `held`, where the owner expects to answer soon (inline_wait.c). Whether more bytes were here is asked after a
- * moment of `resting` behind the answer: a client that keeps asking has its next request here before, and saves a system call.
- * When many are `waiting` already it is `idle` in place of that, away from MHD, until its first bytes.
+ *      greeting    replaces `reading` on a new TLS connection, until the first request line
+ *      reading     the request is arriving
+ *      deferred    the request is complete, but postponed during a burst (deferred.c)
+ *      busy        the owner has the request
+ *      held        like `busy`, and the owner expects to respond soon (inline_wait.c)
+ *      patient     like `busy`, and the owner expects a long wait; it is detached after 20 ms if possible
+ *      sending     MHD is writing the response
+ *      returning   the response of a detached connection is ready to be written
+ *      ending      the client has yet to read the rest of a stream or of a detached connection's response
+ *      resting     a short time after a response; a busy client's next request arrives in it, which saves a system call
+ *      waiting     kept alive between requests
+ *      idle        like `waiting`, but detached from MHD because many connections are waiting
  *
- * In a burst, a whole request can be `deferred` to a later turn before it is `busy` (deferred.c).
+ * Every place but `busy` is a FIFO queue. All connections get the same time in a place, so each queue is sorted by
+ * deadline. In `greeting`, `reading`, `ending` and `idle`, the server shuts the socket down at the deadline.
  *
- * With TLS there is `greeting` in front of `reading`, until the first request line: a handshake costs more than most requests,
- * and all of a turn's are computed in it, so that few are begun in one (accept_uv.c), and few are continued (hangup_uv.c).
- *
- * All but `busy` are queues in the order of their deadlines, since every connection that enters one gets the same time
- * from now on. Who is late in `reading` with its request, or in `ending` with taking the rest of a stream, the next bytes
- * of one that goes on, or an answer that MHD doesn't send, has its socket shut down, and whoever has it closes it. MHD tells
- * nobody about the first bytes of a request line, so bytes are counted: when the socket has received more than the requests
- * so far took, a next one has begun, be it with bytes that came in one piece with the last one. A connection in `waiting` is
- * looked at a few times during each request timeout. After a request whose length isn't known (a chunked one), nothing can be
- * told from bytes any more, and the connection goes from `resting` to `reading` always: what is idle then lives no longer than
- * what is slow. */
+ * MHD doesn't report a partial request line, so the server counts bytes: a new request has begun if the socket has
+ * received more than the earlier requests contained. The server checks this at the end of `resting`, and periodically
+ * in `waiting`. A chunked request makes the count useless. Such a connection always goes from `resting` to `reading`,
+ * so it may be idle only for the request timeout. */
 #ifndef BATON_HTTP_CONNECTION_H
 #define BATON_HTTP_CONNECTION_H
 

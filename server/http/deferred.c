@@ -1,13 +1,15 @@
-/* deferred: spreads a burst of requests over several turns of the loop.
+/* deferred: spreads a burst of requests over several iterations of the event loop.
  *
- * MHD serves all ready connections in one run. Thousands of kept TLS connections can send at the same moment, and executing and
- * answering all of them could outlast the election timeout. So a complete request beyond LIMIT_HTTP_REQUESTS is queued before its
- * owner sees it. Reading the requests is not bounded: MHD has no call for that.
+ * libmicrohttpd (MHD) serves all ready connections in one run. Thousands of open TLS connections can send at the same
+ * moment, and executing all of their requests could outlast the election timeout. So once an iteration has seen
+ * LIMIT_HTTP_REQUESTS complete requests, further ones are queued before the owner sees them. Reading the requests is
+ * not limited: MHD has no call for that.
  *
- * As with a held request (inline_wait.c), the handler returns without a response and is called again in each run. Suspending
- * would lose requests: MHD reads first after a resume, and closes the connection if the client has closed its sending half.
+ * As with a held request (inline_wait.c), the handler returns without a response, and MHD calls it again in each run.
+ * Suspending would lose requests: MHD reads first after a resume, and closes the connection if the client has
+ * half-closed it.
  *
- * New requests and deferred ones each have their own share of a turn, so neither kind starves the other. */
+ * New and deferred requests each have their own quota in an iteration, so neither kind starves the other. */
 #include "base/limits.h"
 #include "http/server.h"
 

@@ -1,20 +1,19 @@
-/* detached: connections without MHD: those whose requests wait long, and those of a crowd while they are silent.
+/* detached: takes connections away from libmicrohttpd (MHD) while they wait for a lock, or are among many idle ones.
  *
- * MHD keeps what is suspended in one list, and walks all of it whenever anything is resumed, which is with nearly every
- * answer; and each of these keeps the memory that its request was read into. So a request whose owner expects a wait, and
- * which isn't answered after PATIENCE_MS, leaves MHD: the socket gets another number, MHD's number is made to mean a socket
- * whose other side has closed, and MHD, once resumed, finds its client gone and forgets it. What is left is an exchange and
- * a connection of ours, some hundred bytes, and the watch for hang-ups.
+ * MHD keeps a large buffer for each connection, and walks its list of suspended connections whenever one is resumed.
+ * Thousands of waiters would therefore slow down every response. So a request that was marked by exchange_expect_wait,
+ * and has no response after PATIENCE_MS, is detached: the socket gets a new file descriptor, and MHD's descriptor is
+ * redirected to a socket whose peer has closed. When resumed, MHD sees a disconnect and frees its state. This module
+ * later writes the response itself.
  *
- *      parked ──(MHD is resumed)──> away ──(answer)──> sending ──> the connection is closed, or given to MHD as a new one
+ *      parked ──(detach)──> away ──(response)──> sending ──> closed, or given to MHD as a new connection
  *
- * It may leave only when MHD has read nothing beyond this request, for that would be lost: what the socket received, less
- * what waits in it unread, is what the connection's requests took. Who sent more already stays suspended, as does who sent
- * chunks or has a TLS session, and as all do while there is no descriptor left. What comes later stays in the socket until MHD
- * has it again.
+ * A connection can be detached only if MHD has read nothing beyond the current request, because those bytes would be
+ * lost. It stays suspended in MHD if the client has pipelined a request, has sent a chunked body or uses TLS, if no
+ * descriptor is free, and in compatibility mode.
  *
- * Both ways take some system calls, so a turn of the loop makes LIMIT_HTTP_MOVES of each, and what is answered soon makes
- * none. */
+ * Detaching and returning cost several system calls, so an iteration of the event loop normally does at most
+ * LIMIT_HTTP_MOVES of each. */
 #include <errno.h>
 #include <fcntl.h>
 #include <string.h>

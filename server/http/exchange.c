@@ -1,20 +1,22 @@
-/* exchange: one request and its answer, from MHD's first callback to its last.
+/* exchange: takes one request through libmicrohttpd's (MHD's) callbacks, passes it to the owner, and queues the
+ * response.
  *
- * MHD calls the handler once when the headers are complete, then for each piece of the body, then once more when the
- * request is whole; after a suspended connection was resumed, it repeats the last of these calls. So the happy path is
+ * MHD calls exchange_handle once when the headers are complete, once for each piece of the body, and once when the
+ * request is complete. The last of these calls runs the owner's `request` callback (exchange_ask). If the owner doesn't
+ * respond at once, MHD repeats the call later, and the response is queued then. The usual states are:
  *
- *      head ──> body ──> asked ──(owner answers later)──> parked ──> answered ──> sending
- *                          └────────(owner answers at once)──────────────┘
+ *      head ──> body ──> asked ──(owner responds later)──> held or parked ──> answered ──> sending
+ *                          └────────────(owner responds at once)─────────────────┘
  *
- * An answer without an end goes other ways behind `answered`; they are in stream.c. While an exchange is parked its owner
- * may have its client watched (hangup_uv.c), which ends with the answer. One that is parked for long leaves MHD (detached.c);
- * one whose answer comes soon isn't parked at all (inline_wait.c).
+ * An ordinary write is `held` (inline_wait.c). A `parked` exchange has its connection suspended in MHD, and may be
+ * detached from MHD if it waits for a lock (detached.c). Streams have further states (stream.c).
  *
- * A body over its bound is answered at the first call when Content-Length says so. Else it is thrown away until it ends,
- * and answered then; MHD queues no response in the middle of a body, so one that exceeds LIMIT_BODY_DISCARD_BYTES is
- * closed without. After a refusal the socket is read out for a while (drain).
- * A request whose length can be read in two ways is closed without an answer; one whose headers leave too
- * little memory for those of an answer is refused. */
+ * Bad requests:
+ * - A body over the limit is rejected at once if Content-Length shows it. Otherwise the body is discarded and rejected
+ *   at its end, because MHD can't respond in the middle of one. Beyond LIMIT_BODY_DISCARD_BYTES, the connection is
+ *   closed without a response.
+ * - A request whose length is ambiguous is closed without a response.
+ * - A request whose headers leave too little memory for the response's headers gets 431. */
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>

@@ -1,4 +1,5 @@
-/* exchange: one request and its response, and the files of this module that work on it. */
+/* exchange: the state of one request and its response, and the functions that work on it. The server owns every
+ * exchange; exchange.c describes its life cycle. */
 #ifndef BATON_HTTP_EXCHANGE_H
 #define BATON_HTTP_EXCHANGE_H
 

@@ -1,17 +1,17 @@
-/* watch: who hangs up while MHD doesn't look at its socket, because the exchange is parked or away, or its stream is quiet.
+/* hangup: detects client disconnects while libmicrohttpd (MHD) isn't watching the socket: the exchange is suspended or
+ * detached, or its stream has nothing to send. This is how a waiter that hangs up leaves the wait queue.
  *
- * The sockets stand in an epoll set of our own, beside MHD's, and its descriptor is one more handle of the loop: ten
- * thousand of them cost nothing until one hangs up. Asked for is the end of what the client sends (EPOLLRDHUP, which is
- * seen behind bytes that nobody has read) and what epoll reports always, resets and errors; not readability, so a client
- * that sends its next request early wakes nobody. Events are level-triggered: a hang-up before the watch began shows up
- * in it at once, and what one turn doesn't collect the next one does.
+ * The sockets are in a separate epoll set, whose descriptor the event loop polls, so they cost nothing until an event
+ * occurs. The set asks for EPOLLRDHUP, and epoll always adds resets and errors. It doesn't ask for readability, so a
+ * pipelined request causes no wake-up. Events are level-triggered: a disconnect that preceded the watch is reported
+ * too, and events that one iteration leaves are collected by the next.
  *
- * The rest of an answer that MHD doesn't send (detached.c) waits here for room in its socket, and for nothing else; a
- * connection of a crowd waits for the first bytes of a request, and a suspended TLS handshake for its client.
+ * The same set waits for three other things: room in the socket for the rest of a detached response (detached.c), the
+ * first bytes on a connection that MHD doesn't have, and the client of a suspended TLS handshake.
  *
- * A set knows a socket by its open file, not by its number, and a drain may keep that open after MHD closed its number:
- * so each socket is taken out before its exchange ends or gets another number, always. An event carries its connection,
- * which is alive as long as its socket is in the set, and nobody's code runs while a batch of events is looked at. */
+ * epoll identifies a socket by its open file description, which a duplicate descriptor (drain_uv.c) can keep alive. So
+ * a socket must be removed from the set before its exchange ends or its descriptor changes. Each event points to its
+ * connection, which stays valid because no owner callback runs while a batch of events is processed. */
 #include <errno.h>
 #include <string.h>
 #include <sys/epoll.h>

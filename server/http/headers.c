@@ -1,4 +1,5 @@
-/* headers: what a request's line, headers and parameters say, and how much of the connection's memory they take. */
+/* headers: reads and validates the request line, headers and query parameters, and checks that they leave enough of the
+ * connection's memory in libmicrohttpd (MHD) for the headers of the response. */
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>

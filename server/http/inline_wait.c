@@ -1,17 +1,20 @@
-/* inline_wait: requests whose answers come in a moment, and which MHD isn't asked to suspend.
+/* inline_wait: lets a request wait a few milliseconds for its response without suspending the connection. Ordinary
+ * writes wait for their Raft commit in this way.
  *
- * To suspend and resume costs four system calls (out of the epoll set, a wake-up, a read that finds nothing, into the set), where
- * the request itself takes two. A handler may as well return without an answer, and is then asked again in each run. That has
- * three prices:
+ * Suspending and resuming a connection in libmicrohttpd (MHD) costs four system calls, while the request itself needs
+ * two. So the handler returns without a response, and MHD calls it again in each run. Such an exchange is *held*. This
+ * has three costs:
  *
- * - Each run passes by all of them. So at most LIMIT_HTTP_HELD are held, and who has been for long is suspended after all.
- * - MHD says that it wants to run at once as long as one is held, so that it can't be asked whether it has anything else to do.
- *   What it has without its descriptor saying so is in the middle of a request or of an answer, and these we know of.
- * - MHD closes a connection that is reset, though the owner still has the exchange. That lives on without a client.
+ * - Each run visits all held exchanges. So at most LIMIT_HTTP_HELD are held, and one that waits too long is suspended
+ *   (parked) after all.
+ * - While an exchange is held, MHD always asks to run at once. To avoid spinning, the server works out for itself
+ *   whether MHD has other work (server_may_have_work).
+ * - MHD closes a connection that the client resets, although the owner still has the exchange. The exchange is then
+ *   *orphaned*: it exists without a connection until the owner responds.
  *
- *      asked ──> held ──(answer)──> answered
+ *      asked ──> held ──(response)──> answered
  *                 ├──(takes long)──> parked
- *                 └──(reset)──> orphaned ──(answer)──> freed */
+ *                 └──(reset)──> orphaned ──(response)──> freed */
 #include "base/limits.h"
 #include "http/server.h"
 

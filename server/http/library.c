@@ -1,7 +1,9 @@
-/* library: starts libmicrohttpd, decides how far it is trusted, and hands connections to it.
+/* library: starts and runs libmicrohttpd (MHD), registers this module's callbacks with it, and passes it the accepted
+ * sockets.
  *
- * Some optimizations rely on behaviour that its manual doesn't promise (docs/internals/libmicrohttpd.md). They are on only for the
- * versions that tests/unit/server/http has passed with. */
+ * Some optimizations rely on behaviour that MHD's manual doesn't promise (docs/internals/libmicrohttpd.md). They are
+ * enabled only for the versions with which tests/unit/server/http has passed. Other versions run in compatibility
+ * mode. */
 #include <netinet/in.h>
 #include <stdio.h>
 #include <string.h>

@@ -1,4 +1,5 @@
-/* raw_response: the bytes of an answer that MHD doesn't write, because it has forgotten the request. They are those that it would write. */
+/* raw_response: serializes the response for a connection that is detached from libmicrohttpd (detached.c). The bytes
+ * are the same as the library would have written. */
 #include <time.h>
 
 #include "http/server.h"

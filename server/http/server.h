@@ -1,4 +1,4 @@
-/* server: the state of an HTTP server, shared by the files of this module. */
+/* server: the state of an HTTP server, and the functions that this module's files call in each other. */
 #ifndef BATON_HTTP_SERVER_H
 #define BATON_HTTP_SERVER_H
 

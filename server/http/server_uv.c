@@ -1,9 +1,9 @@
-/* server: MHD on the loop.
+/* server: runs libmicrohttpd (MHD) on the libuv event loop, and opens and closes the server.
  *
- * Everything that may need MHD (its epoll descriptor, the timer, a new connection, an answer to a parked exchange, bytes
- * for a quiet stream) only sets `wanted` and keeps the loop from sleeping; server_turn, just before the loop sleeps, is
- * the one place that runs MHD. So MHD's callbacks, and with them `request`, always come from there, and never from inside
- * one another; owners are told of everything else behind them, when MHD has run. */
+ * An event that needs MHD (a readable socket, a timer, a response from the owner) only sets `wanted`, which keeps the
+ * loop awake. server_turn, a libuv prepare callback, then accepts connections and runs MHD. Apart from a last run in
+ * http_close, MHD runs nowhere else, so its callbacks, including `request`, never nest. The owner's other callbacks are
+ * called after MHD has returned (callbacks.c). */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>

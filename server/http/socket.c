@@ -1,5 +1,5 @@
-/* socket: sockets before and beside MHD. Opens the listening one with an error that a person can act on, and asks a
- * connected one what MHD doesn't tell: whether its client has gone, and how much it has ever received. */
+/* socket: opens the listening socket, and queries client sockets for what libmicrohttpd doesn't report, such as whether
+ * the client has disconnected and how many bytes have arrived. */
 #include <errno.h>
 #include <limits.h>
 #include <linux/tcp.h> /* struct tcp_info with its newer fields, which netinet/tcp.h lacks */

@@ -1,4 +1,4 @@
-/* socket: the few things that this room does with sockets itself. Knows neither MHD nor the loop. */
+/* socket: the socket calls that this module makes itself. They depend on neither libmicrohttpd nor the event loop. */
 #ifndef BATON_HTTP_SOCKET_H
 #define BATON_HTTP_SOCKET_H
 
