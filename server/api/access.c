@@ -1,4 +1,5 @@
-/* access: who may use which route, when tokens are on. A route that isn't in here doesn't compile. */
+/* access: the role that each route requires of an API token, and the routes that need a newer feature version. The
+ * first switch has no default case, so the compiler reports a route that is missing from it. */
 #include "api/api.h"
 
 enum api_access api_route_access(enum api_route route)

@@ -1,6 +1,12 @@
-/* api: the HTTP contract as code. Turns method, path, query, headers and JSON into a `struct api_request`, and outcomes
- * into JSON. JSON begins and ends in this room; Raft, sockets and disks are unknown here. The one table of routes and the
- * one table of codes and statuses live here, and a test holds them against openapi/baton.yaml. */
+/* api: translates between HTTP messages and the state machine's types, as openapi/baton.yaml specifies.
+ *
+ * The service calls api_parse for each request. It matches the route, validates the path, query, headers and body (JSON
+ * or a form), and fills a struct api_request, which for a write contains the command. Once the result is known, the
+ * service calls an api_render_* function, which fills a struct api_answer with the status and the body.
+ *
+ * The module keeps no state between calls and does no I/O: the caller owns the input, the arena and the response. It
+ * defines the tables of routes, body fields and error codes, which a test compares with the OpenAPI file. In this
+ * header, a "problem" is an error response in the format of RFC 9457. */
 #ifndef BATON_API_API_H
 #define BATON_API_API_H
 
@@ -20,7 +26,7 @@ struct api_pair {
     struct slice value;
 };
 
-/* What http collected. Slices are the caller's. */
+/* The parts of an HTTP request. The slices point into the caller's memory. */
 struct api_input {
     struct slice method;
     struct slice path;            /* percent-encoded */
@@ -34,11 +40,11 @@ struct api_input {
     struct slice last_event_id;   /* header; absent: none */
     struct slice actor;           /* the headers Baton-Actor and Baton-Reason, percent-encoded; absent: none */
     struct slice reason;
-    bool has_fleetlock;               /* this node takes part in the FleetLock protocol */
+    bool has_fleetlock;               /* whether this node serves the FleetLock protocol */
     struct slice fleet_lock_protocol; /* header; absent: none */
 };
 
-/* How the schedules begin that machines ask for before they reboot (fleetlock.c). */
+/* The prefix of the schedule ids that FleetLock clients lock before they reboot (fleetlock.c). */
 #define API_REBOOT_PREFIX "reboot."
 
 enum api_route {
@@ -107,28 +113,29 @@ enum api_route {
     API_ROUTES, /* one past the last */
 };
 
-/* What a route does, for whoever dispatches it. */
+/* Tells the service how to dispatch a route. */
 enum api_kind {
-    API_KIND_LOCAL,  /* this node answers from what it knows of itself */
-    API_KIND_READ,   /* a linearizable read of the table, or a stale one */
-    API_KIND_WRITE,  /* `command` is to be proposed */
-    API_KIND_STREAM, /* an answer without an end */
-    API_KIND_FILE,   /* a part of the program that is handed out: a page, or the contract */
+    API_KIND_LOCAL,  /* served from this node's own state, such as its health */
+    API_KIND_READ,   /* reads the lock table: linearizable, unless the client asks for a stale read */
+    API_KIND_WRITE,  /* submits `command` to the replica */
+    API_KIND_STREAM, /* an open-ended stream of events */
+    API_KIND_FILE,   /* a file that is embedded in the program: the dashboard, /docs or the OpenAPI file */
 };
 enum api_kind api_route_kind(enum api_route route); /* API_ROUTE_NONE: local */
 
-/* What a client's token must allow, when tokens are on; each includes those before it. */
+/* The role that a route requires if API tokens are enabled. Each role includes those before it. */
 enum api_access {
-    API_ACCESS_OPEN, /* no token is needed */
+    API_ACCESS_OPEN, /* no API token is needed */
     API_ACCESS_READ,
     API_ACCESS_LOCK,
     API_ACCESS_ADMIN,
 };
 enum api_access api_route_access(enum api_route route);
-/* Whether the route exists only since RULES_VERSION_FLEET. */
+/* Whether the route requires the feature version RULES_VERSION_FLEET. */
 bool api_route_is_of_fleet(enum api_route route);
 
-/* The types by which events are filtered: the values of enum event_kind, and these, which are not in the log. */
+/* Event types, for filtering: the values of enum event_kind, and the following, which are local to a node and come from
+ * no log entry. */
 enum api_event_type {
     API_EVENT_REFUSED = 28,
     API_EVENT_ADMIN,
@@ -139,70 +146,74 @@ enum api_event_type {
 const char *api_event_type_name(unsigned type); /* NULL: there is no such type */
 const char *api_mismatch_name(enum mismatch_kind kind);
 
-/* Which events a reader wants. */
+/* An event's id, GENERATION-INDEX-N: a number derived from the cluster id, the log index, and the event's position
+ * among those of that log entry. */
 struct api_event_id {
     uint64_t generation;
     uint64_t index;
     uint32_t number;
 };
+/* The events that a client of GET /events asks for. */
 struct api_events {
-    struct slice schedule; /* this one's only; absent: any */
-    struct slice prefix;   /* those of schedules (and groups, and scopes) that begin so; absent: any */
+    struct slice schedule; /* only this schedule's events; absent: any */
+    struct slice prefix;   /* only events whose schedule, group or freeze scope has this prefix; absent: any */
     bool renewals;
     uint32_t types;           /* a set of API_EVENT_BIT; 0: any */
-    bool is_background;       /* the reader can do without events, and leaves most slots to others */
-    uint64_t recent;          /* without a last id: begin with so many that happened before */
-    bool has_last_id;         /* the header Last-Event-ID was sent … */
-    bool last_id_is_readable; /* … and is GENERATION-INDEX-N; else, too, the reader gets `reset` */
+    bool is_background;       /* the client can poll instead, so it is refused first when streams are scarce */
+    uint64_t recent;          /* without a last id: the number of past events to send first */
+    bool has_last_id;         /* the header Last-Event-ID was sent */
+    bool last_id_is_readable; /* it has the form GENERATION-INDEX-N; if not, the client gets `reset` */
     struct api_event_id last_id;
 };
 
-/* The timetable in the body of an acquire. It is as the client wrote it, and not yet part of the command. A PUT uses `replace`. */
+/* The timetable in the body of an acquire, as the client wrote it. The service validates it before adding it to the
+ * command. A PUT of a timetable uses only `has_replace` and `replace`. */
 struct api_inline_timetable {
     bool is_given;
     bool has_replace;
     bool replace;
-    bool calendar;      /* the request must not be granted by a cluster that is too old for its expression */
-    bool must_be_valid; /* it comes from a form, whose response could not report `problem` beside a grant */
+    bool calendar;      /* refuse the request, rather than drop the timetable, if the cluster is too old for it */
+    bool must_be_valid; /* refuse the request if the timetable is invalid; a form's response can't report `problem` */
     struct declaration declaration;
-    struct slice problem; /* why this node left it out of the command; absent: it didn't */
+    struct slice problem; /* why the service left the timetable out of the command; absent: it didn't */
 };
 
-/* Which items of a list are wanted, besides its prefix. */
+/* The filters of a list request, other than its prefix. */
 struct api_filter {
     uint32_t states; /* a bit for each of the route's states; 0: any */
     bool has_changed_since;
     int64_t changed_since_wall_ms;
-    struct slice search; /* these three of jobs only */
+    struct slice search; /* this field and the next two: only for jobs */
     bool wants_detail;
     bool only_timetabled;
-    struct slice occurrence; /* these three of rounds only */
+    struct slice occurrence; /* this field and the next two: only for rounds */
     struct slice before;
     bool wants_retries;
 };
 
+/* A parsed request. The route determines which fields are set. */
 struct api_request {
     enum api_route route;
     bool stale;               /* ?consistency=stale */
     struct slice schedule_id; /* absent on routes without one */
-    struct slice name;        /* of a group, a member or a file, or the scope of a freeze; else absent */
+    struct slice name;        /* the group, node, file or freeze scope in the path; otherwise absent */
     struct slice host;        /* in the path; else absent */
     struct command command;   /* API_KIND_WRITE; an acquire's key is absent when the client sent none */
-    uint64_t wait_ms;         /* of an acquire */
-    struct origin origin;     /* of an admin's request; the service completes it, and copies it into the command */
-    struct list_query list;   /* the lists; `limit` alone counts for the runs */
+    uint64_t wait_ms;         /* how long an acquire may wait for the lock; 0: not at all */
+    struct origin origin;     /* who sent an admin request, and why; see api_complete_origin */
+    struct list_query list;   /* the page of a list; the list of runs uses only `limit` */
     struct api_filter filter;
-    uint64_t n_ignored_jobs;      /* of a heartbeat: outside its token's prefixes */
+    uint64_t n_ignored_jobs;      /* the jobs of a heartbeat that its API token doesn't cover */
     struct slice rejected_prefix; /* of a heartbeat; the service turns it into the report's prefixes */
-    bool only_overdue;            /* of the schedules */
-    bool only_triggered;          /* of the timetables */
-    bool only_planned;            /* of the freezes */
+    bool only_overdue;            /* API_SCHEDULE_LIST */
+    bool only_triggered;          /* API_TIMETABLE_LIST */
+    bool only_planned;            /* API_FREEZE_LIST */
     bool purges;                  /* API_SCHEDULE_DELETE */
     bool has_enforced;            /* API_TIMETABLE_PUT: the body names the field */
     bool wants_text;              /* the body is a form, and the client doesn't ask for JSON */
-    bool has_release;             /* an acquire: the body names the field, with this value */
+    bool has_release;             /* the body of an acquire has the field `release` */
     bool release;
-    bool wants_notes; /* the acquire has a field that came with timetables, so its response may have such fields */
+    bool wants_notes; /* the acquire uses a field about firings, so the response may describe its firing */
     struct api_inline_timetable timetable;
     struct api_events events;                   /* API_EVENTS */
     const struct api_acquisition *acquisitions; /* API_ACQUIRE_BATCH, which has no command of its own */
@@ -215,13 +226,14 @@ struct api_acquisition {
     struct slice problem;       /* the result of an invalid item, as JSON; absent: it is valid */
 };
 
-/* Where the request's Idempotency-Key belongs; NULL: its route takes none. */
+/* Returns the command's field for the Idempotency-Key, or NULL if the route takes no key. */
 struct slice *api_request_key(struct api_request *request);
 
-/* Completes the origin of an admin's request from its body, its headers and its token, in that order. `token_name` may be absent. */
+/* Fills in the actor and the reason of an admin request. The body takes precedence over the headers, and the actor
+ * defaults to `token_name`, which may be absent. */
 void api_complete_origin(struct api_request *request, struct slice token_name);
 
-/* Codes that aren't outcomes of core. */
+/* Error codes that arise outside the state machine. Its own refusals are in enum outcome_code. */
 enum api_code {
     API_MALFORMED_JSON,
     API_INVALID_FIELD,
@@ -237,45 +249,49 @@ enum api_code {
     API_NOT_READY,
     API_OVERLOADED,
     API_OUTCOME_UNKNOWN,
-    API_INTERNAL, /* never wanted: a bug shows as 500 */
+    API_INTERNAL, /* 500: indicates a bug */
 };
 
-/* An answer, ready to be sent. */
+/* A rendered response, which owns `body`. The last six fields are inputs that are set before rendering. */
 #define API_ALLOW_BYTES 32u
 struct api_answer {
     unsigned status;
     const char *content_type;
-    char allow[API_ALLOW_BYTES];  /* METHOD_NOT_ALLOWED: the header, terminated; else empty */
+    char allow[API_ALLOW_BYTES];  /* the Allow header of a 405; otherwise "" */
     unsigned retry_after_s;       /* 0: no header */
     struct slice idempotency_key; /* header; absent: none */
     struct buffer body;
-    /* Set before a list is rendered for whoever sees only a part of it: how many there are in all. */
+    /* For a client whose API token covers only part of a list: the number of items in the whole list. */
     bool has_total;
     uint64_t total;
-    uint64_t now_ms;    /* set before a timetable is rendered: cluster time */
-    bool has_fleetlock; /* likewise: the node serves the FleetLock protocol */
-    bool is_fleetlock;  /* written as that protocol wants it */
-    bool is_text;       /* one line of plain text instead of JSON */
+    uint64_t now_ms;    /* cluster time, for rendering a timetable */
+    bool has_fleetlock; /* whether this node serves the FleetLock protocol, for rendering a timetable */
+    bool is_fleetlock;  /* render in the format of the FleetLock protocol */
+    bool is_text;       /* render one line of plain text instead of JSON */
 };
 void api_answer_init(struct api_answer *answer);
-/* The same, for a request that was sent to this path (encoded). */
+/* Like api_answer_init, but selects FleetLock's format if the percent-encoded `path` belongs to that protocol. */
 void api_answer_init_for(struct api_answer *answer, struct slice path);
 void api_answer_close(struct api_answer *answer);
 
-/* True and `request` (its slices in `arena` or in `input`), or false and a problem in `answer`; then of `request` only the
- * route counts (API_ROUTE_NONE when there is none). */
+/* Parses and validates a request. On success, returns true and fills `request`, whose slices point into `arena` or into
+ * the input's memory. On failure, returns false and renders the problem into `answer`; only `request->route` is then
+ * meaningful, and it is API_ROUTE_NONE if no route matched. */
 bool api_parse(const struct api_input *input, struct arena *arena, struct api_request *request,
                struct api_answer *answer) MUST_CHECK;
 
-/* For an acquire that came without a holder. False and a problem in `answer`: the holder is absent, or doesn't fit the
- * request's constraints. */
+/* Sets the holder of an acquire that named none. Returns false and renders a problem into `answer` if `holder` is
+ * absent or conflicts with the request's constraints. */
 bool api_set_holder(struct api_request *request, struct slice holder, struct api_answer *answer) MUST_CHECK;
 
+/* The maximum body size in bytes. Routes that take batches or reports allow more than the others. */
 size_t api_body_limit(struct slice method, struct slice path);
 
-/* The answer to a command that was applied. `request` is what api_parse made (with its key filled in). */
+/* Renders the outcome of a command, whether it succeeded or was refused. `request` comes from api_parse, and has its
+ * idempotency key filled in. */
 void api_render_outcome(const struct api_request *request, const struct outcome *outcome, struct api_answer *answer);
-/* Both are bodies of POST /renew, or `results` is empty. Moves the results of `more` to the end of `results`, and closes `more`. */
+/* Joins two response bodies of POST /renew: appends the results in `more` to `results`, which may be empty, and frees
+ * `more`. */
 void api_join_results(struct buffer *results, struct buffer *more);
 /* POST /acquisitions. Each result is the body of a response of the single route. */
 void api_render_acquisitions(const struct slice *results, size_t n, struct api_answer *answer);
@@ -295,17 +311,17 @@ void api_render_groups(const struct group_view *groups, size_t n, bool more, str
 void api_render_freeze(const struct freeze_view *freeze, struct api_answer *answer);
 void api_render_freezes(const struct freeze_view *freezes, size_t n, bool more, struct api_answer *answer);
 void api_render_planned_pauses(const struct freeze_view *pauses, size_t n, bool more, struct api_answer *answer);
-/* GET or DELETE of a policy, a timetable, a group or a freeze that isn't there. */
+/* 404 for a GET or DELETE of a policy, timetable, group or freeze that doesn't exist. */
 void api_render_missing(const struct api_request *request, struct api_answer *answer);
 
-/* One event as text/event-stream has it, appended to `text`. The id is GENERATION-INDEX-N in decimal. */
+/* Appends one event to `text` in the text/event-stream format. Its id is GENERATION-INDEX-N in decimal. */
 void api_render_event(uint64_t generation, const struct event *event, struct buffer *text);
-/* Events that aren't in the log, and have no id: a refused acquire, another leader (NULL: none is known), and what a reader
- * gets whose last id is gone: events of the log up to `index` won't be told. */
+/* The following events are local to this node and have no id. These two report a refused acquire and a change of
+ * leader; `leader` is NULL if none is known. */
 void api_render_event_refused(const struct api_request *request, const struct outcome *outcome, int64_t wall_ms,
                               struct buffer *text);
 void api_render_event_leader(const char *leader, uint64_t term, int64_t wall_ms, struct buffer *text);
-/* An admin's call that was answered here; it has no id either. */
+/* A request to an admin route that this node has served. */
 struct api_admin_call {
     struct slice token_name;
     struct slice method;
@@ -313,29 +329,31 @@ struct api_admin_call {
     unsigned status;
 };
 void api_render_event_admin(const struct api_admin_call *call, int64_t wall_ms, struct buffer *text);
+/* Tells a client that it has missed events up to the log index `index`, and must read the current state again. */
 void api_render_event_reset(uint64_t generation, uint64_t index, struct buffer *text);
 struct api_schedules {
     const struct policy_view *policies;
     size_t n_policies;
-    const struct timetable_view *timetables; /* of some of these schedules, in the same order */
+    const struct timetable_view *timetables; /* for those schedules that have one, in the same order */
     size_t n_timetables;
-    struct slice next; /* the last id that was looked at; absent: there are no more */
+    struct slice next; /* the cursor for the next page; absent: this is the last page */
 };
 void api_render_schedules(const struct api_schedules *page, struct api_answer *answer);
 void api_render_runs(const struct run_view *runs, size_t n, struct api_answer *answer);
 
-/* `field` (may be NULL) names the place, `detail` says what to do; both end up in the body. */
+/* Renders an error response. `field` (may be NULL) names the offending input, and `detail` says what to do. */
 void api_render_problem(enum api_code code, const char *field, const char *detail, struct api_answer *answer);
 /* 503 for a request that needs the cluster feature version `needed`. `awaited` says which member lacks it. */
 void api_render_too_new(uint32_t needed, const char *awaited, struct api_answer *answer);
-/* 504, with the key that makes a repeat safe (absent: none), or with what to do without one. */
+/* Renders 504 for a command whose outcome is unknown. The response has the key that makes a retry safe or, if
+ * `idempotency_key` is absent, other advice. */
 void api_render_unknown(const struct api_request *request, struct slice idempotency_key, struct api_answer *answer);
 
-/* Why a node can't serve, or isn't as it should be. */
+/* A reason why a node is unavailable or degraded, or a note, in GET /health. */
 struct api_reason {
     const char *code;  /* "no_leader", "catching_up", … */
-    struct slice text; /* a sentence for people, with what to do where there is something to do */
-    struct slice node; /* that it is about; absent: the whole cluster */
+    struct slice text; /* a sentence for the operator, with advice if there is any */
+    struct slice node; /* the node concerned; absent: the whole cluster */
 };
 
 struct api_health {
@@ -360,7 +378,7 @@ struct api_health {
 void api_render_health(const struct api_health *health, struct api_answer *answer);
 void api_render_live(struct api_answer *answer);
 
-/* The cluster, as the node that answers sees it. */
+/* A cluster member, as the responding node sees it. */
 struct api_node {
     const char *name;
     const char *role; /* "voter", "standby" or "spare" */
@@ -378,17 +396,17 @@ struct api_cluster {
     const char *leader; /* NULL: null */
     uint64_t term;
     uint64_t commit_index;
-    uint8_t id[16]; /* for who joins */
+    uint8_t id[16]; /* the cluster id, which only a joining node is sent */
     const struct api_node *nodes;
     size_t n_nodes;
-    const struct member_view *change; /* the one in progress; NULL: null */
+    const struct member_view *change; /* the membership change in progress; NULL: none */
 };
 void api_render_cluster(const struct api_cluster *cluster, struct api_answer *answer);
-/* 202: the change is wanted from now on, and made by whoever leads. */
+/* Renders 202 for a request to join: the membership change is recorded, and the leader will carry it out. */
 void api_render_joining(const struct outcome *outcome, const struct api_cluster *cluster, struct api_answer *answer);
 
-/* Of a node that asks to join (`batond --join`): its body, and what it makes of an answer: its id and the cluster's, or
- * why not, in a sentence. */
+/* The client side of `batond --join`. api_render_join writes the request body. api_parse_joined reads the new node's id
+ * and the cluster id from the response, or returns false with the reason in `why`. */
 struct api_join {
     const char *name;
     const uint8_t *incarnation; /* 16 bytes */
@@ -402,13 +420,15 @@ struct api_joined {
 void api_render_join(const struct api_join *join, struct buffer *body);
 bool api_parse_joined(unsigned status, struct slice body, struct api_joined *joined, struct error_text *why) MUST_CHECK;
 
-/* The DEBUG sentence for a refused acquire: "schedule ID skipped — lock held by peer HOLDER", or its reason. */
+/* Appends the sentence that explains a refused acquire, for the debug log and for plain-text responses. An example is
+ * "schedule ID skipped — lock held by peer HOLDER". */
 void api_render_skipped(struct slice schedule_id, const struct outcome *outcome, struct buffer *sentence);
 
-/* `render` for struct log: one JSON object a line. */
+/* The `render` function of struct log for JSON logs: one object for each line. */
 void api_render_log_json(const struct log_record *record, struct buffer *line);
 
-/* The tables, for tests that hold the contract against the code. */
+/* The tables of error codes, routes and fields. Tests compare them with the OpenAPI file, and the metrics take their
+ * labels from the first two. */
 struct api_code_row {
     const char *code;
     unsigned status;
@@ -420,23 +440,24 @@ struct api_route_row {
     const char *path;   /* with {placeholders} */
     enum api_route route;
     enum api_kind kind;
-    const char *parameters; /* of the query, by name, with spaces between */
+    const char *parameters; /* the names of the allowed query parameters, separated by spaces */
 };
 const struct api_route_row *api_route_rows(size_t *n);
 /* A field of a route's body. */
 struct api_field {
     const char *name;
-    const char *type; /* of JSON: "string", "integer", "boolean", "object" or "array"; or two, with a space between */
+    const char *type; /* "string", "integer", "boolean", "object" or "array"; or two of them, separated by a space */
     bool required;
     bool nullable;
     uint64_t min; /* bytes of a string, value of an integer, items of an array */
     uint64_t max;
-    uint64_t otherwise; /* value of an integer that isn't given */
+    uint64_t otherwise; /* the default of an integer */
 };
 bool api_field(enum api_route route, size_t i, struct api_field *field); /* the i-th; false past the last */
-/* … and of its nested object, or of the items of its array, where it has one. */
+/* Like api_field, for the route's nested object or for the items of its array. */
 bool api_item_field(enum api_route route, size_t i, struct api_field *field);
-/* The row's path that `path` (as sent) has the form of, whatever the method; NULL when there is none. */
+/* Returns the route pattern, such as "/locks/{schedule_id}", that the percent-encoded `path` matches with any method;
+ * NULL if none does. */
 const char *api_route_path(struct slice path);
 
 #endif

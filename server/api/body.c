@@ -1,4 +1,8 @@
-/* body: a JSON object becomes the command of a request, field by field; the table says how (fields.c). */
+/* body: turns a request's body into its command.
+ *
+ * body_parse passes a form to form.c. It parses any other body as JSON (load.c), and stores each field as the route's
+ * table in fields.c prescribes. For both formats, complete_command then checks the rules that involve several
+ * fields. */
 #include <stdlib.h>
 #include <string.h>
 

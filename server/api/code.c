@@ -1,4 +1,5 @@
-/* code: the one table of codes, statuses and titles, and the problem that is made of a row. */
+/* code: the table of error codes with their HTTP statuses and titles, and the functions that start a response or an RFC
+ * 9457 error body. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>

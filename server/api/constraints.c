@@ -1,4 +1,5 @@
-/* constraints: the `constraints` object of requests and responses. */
+/* constraints: parses, validates and renders the `constraints` object, which holds the settings of a rolling job, a
+ * job's group, and the jobs that it runs after. */
 #include <stdio.h>
 
 #include "api/field.h"

@@ -1,5 +1,5 @@
-/* field: what the files share that take a body apart. A body is a table of fields; each row says what its value may be, and
- * where in the request it goes. */
+/* field: the tables that describe request bodies, and the functions that parse a body by them. Each row gives a field's
+ * name, type and bounds, and the offset in struct api_request at which its value is stored. */
 #ifndef BATON_API_FIELD_H
 #define BATON_API_FIELD_H
 

@@ -1,4 +1,5 @@
-/* fields: the tables. What isn't in the table of its body, has another type or is out of its bounds is refused by name. */
+/* fields: for each route, the table of its body's fields, with their types, bounds and defaults. A field that is not in
+ * the table, has the wrong type or is out of bounds is rejected with an error that names it. */
 #include "api/field.h"
 #include "base/limits.h"
 

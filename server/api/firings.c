@@ -1,4 +1,4 @@
-/* firings: timetables and the records of the ledger as JSON, and what an acquire is told about them. */
+/* firings: writes timetables and firings as JSON, including the fields about a firing in the response to an acquire. */
 #include "api/fleetlock.h"
 #include "api/render.h"
 

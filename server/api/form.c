@@ -1,7 +1,8 @@
-/* form: parses the body of an acquire or a renewal that is an application/x-www-form-urlencoded form, as `curl -d` sends it.
+/* form: parses the body of an acquire or a renewal that is an application/x-www-form-urlencoded form, as `curl -d`
+ * sends it.
  *
- * A form field is another spelling of a JSON field: ttl=1h is "ttl_ms": 3600000. Each value is converted to its JSON value
- * and then taken by the JSON field's own row (fields.c), so both kinds of body have the same limits and give the same
+ * A form field is another spelling of a JSON field: ttl=1h means "ttl_ms": 3600000. Each value is converted to JSON and
+ * then validated by that JSON field's row in fields.c, so both formats have the same limits and produce the same
  * command. */
 #include <stdio.h>
 #include <string.h>

@@ -7,7 +7,8 @@
 
 /* ---- heartbeat.c ---- */
 
-/* Leaves the jobs that `permit` doesn't cover out of a heartbeat's report, and counts them. False: the arena is full. */
+/* Removes the jobs that `permit` doesn't cover from a heartbeat's report, and counts them in `request`. Returns false
+ * if the arena is full. */
 bool api_heartbeat_narrow(struct api_request *request, const struct permit *permit, struct arena *arena) MUST_CHECK;
 
 /* The id with which a line of a report begins. */
@@ -46,7 +47,7 @@ struct api_agent {
     const struct agent_image *image;
     int64_t seen_wall_ms;
     size_t n_jobs;
-    struct slice rejection; /* as far as the client may see it */
+    struct slice rejection; /* why the agent rejected its file, as far as the client may see it */
 };
 
 struct api_cannot_start {
@@ -59,12 +60,12 @@ struct api_host {
     struct slice name;
     const struct agent_image *decisive; /* the agent whose state is the host's; NULL: it has none */
     const struct freeze_view *drain;    /* NULL: none */
-    enum grant_phase phase;             /* of its reboot */
+    enum grant_phase phase;             /* the phase of the host's reboot */
     int64_t phase_wall_ms;
     struct api_agent agents[LIMIT_HOST_AGENTS];
     size_t n_agents;
     size_t job_count;
-    const struct slice *jobs; /* the first of them */
+    const struct slice *jobs; /* the first `n_jobs` of the host's `job_count` jobs */
     size_t n_jobs;
     const struct grant_view *running;
     size_t n_running;

@@ -1,4 +1,4 @@
-/* json: see json.h. */
+/* json: the JSON writer of json.h. It escapes strings, replaces invalid UTF-8, and formats numbers and timestamps. */
 #include "api/json.h"
 
 #include <string.h>

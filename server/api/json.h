@@ -1,5 +1,6 @@
-/* json: writes JSON, and the answers and problems that are made of it. Reading it is jansson's (load.c); writing is done
- * here, straight into the answer, because a page of a thousand locks must not hold the loop up. */
+/* json: a small JSON writer, and helpers that start a response. The writer appends directly to the response body,
+ * because building a jansson tree for a page of a thousand locks would stall the event loop. Requests are parsed with
+ * jansson (load.c). */
 #ifndef BATON_API_JSON_H
 #define BATON_API_JSON_H
 

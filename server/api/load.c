@@ -1,4 +1,5 @@
-/* load: the bytes of a body become a JSON object, or a problem that names the field in which they don't. */
+/* load: parses a request body into a JSON tree with jansson. It limits the number of values beforehand, to bound
+ * memory. If parsing fails, the error response names the field or the position. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,5 @@
-/* metadata: what a holder gives with its lock, any JSON object, and the form in which it is kept. */
+/* metadata: validates the JSON object that a client may attach to its lock, and serializes it for storage: compact,
+ * with sorted keys. */
 #include <float.h>
 #include <stdio.h>
 #include <stdlib.h>

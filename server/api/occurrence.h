@@ -8,8 +8,9 @@
 
 #define API_OCCURRENCE_TEXT_BYTES 25u
 
-/* Replaces one of the three by the instant at which that period began in UTC, written to `text` as `baton run` writes
- * it, and returns the period in seconds. Returns 0 for any other occurrence, which stays as it is. */
+/* If `*occurrence` is one of these words, replaces it with the start of the current minute, hour or day in UTC, and
+ * returns that period in seconds. The new value is stored in `text`, in the format that `baton run` uses. For any other
+ * occurrence, changes nothing and returns 0. */
 uint32_t api_expand_occurrence(struct slice *occurrence, int64_t wall_ms, char text[API_OCCURRENCE_TEXT_BYTES]);
 
 #endif

@@ -1,4 +1,5 @@
-/* origin: who sent an admin's request, and why. Headers carry that, because older nodes ignore them. */
+/* origin: parses who sent an admin request and why, from the headers Baton-Actor and Baton-Reason. They are headers
+ * because older nodes ignore unknown headers, but reject unknown body fields. */
 #include "api/json.h"
 #include "api/request.h"
 

@@ -1,5 +1,5 @@
-/* query: the one table of query parameters. Which of them a route takes stands in the table of routes; each means the
- * same wherever it is taken. */
+/* query: parses and validates query parameters. The table in route.c lists the parameters that each route accepts, and
+ * the table here defines how each is parsed. */
 #include <string.h>
 
 #include "api/hosts.h"

@@ -1,4 +1,5 @@
-/* refusal: what core refuses, as a problem for the client and as a few words for the log. */
+/* refusal: turns a refusal by the state machine, such as lock_held, into an error response with advice for the client,
+ * and into a short reason for the log. */
 #include <string.h>
 
 #include "api/render.h"

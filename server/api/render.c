@@ -1,4 +1,7 @@
-/* render: outcomes, states, lists and health out. */
+/* render: builds the responses for command outcomes, reads of the lock table, and health checks.
+ *
+ * api_render_outcome handles writes. A granted acquire becomes 201 with the lock as JSON (objects.c) or, for a form,
+ * with the fencing token as plain text (plain_text.c). Refusals go to refusal.c. */
 #include "api/render.h"
 
 #include <stdio.h>

@@ -1,5 +1,5 @@
-/* render: the objects of the contract that several answers are made of. Every object has all of its fields, in the order
- * of the contract; what there is not is null. */
+/* render: the functions that write the JSON objects that several responses share, such as a lock or a run. They write
+ * fields in the order of the OpenAPI file. */
 #ifndef BATON_API_RENDER_H
 #define BATON_API_RENDER_H
 

@@ -1,4 +1,5 @@
-/* request: what the files share that make a request of an input. */
+/* request: the steps of api_parse, which are spread over several files. A step that rejects the request renders the
+ * error response into `answer`. */
 #ifndef BATON_API_REQUEST_H
 #define BATON_API_REQUEST_H
 

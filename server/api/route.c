@@ -1,5 +1,7 @@
-/* route: the one table of routes; method, path, query and headers become a request. Paths are compared as they were sent,
- * only what stands for a name is percent-decoded. */
+/* route: the table of routes, and api_parse, where the parsing of every request begins.
+ *
+ * api_parse finds the route by method and path, and then parses the name in the path, the query, the headers and the
+ * body. Paths are matched as they were sent; only the segment that fills a placeholder is percent-decoded. */
 #include <stdio.h>
 #include <string.h>
 

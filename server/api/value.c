@@ -1,4 +1,5 @@
-/* value: one value of a body, by its kind. */
+/* value: validates one JSON value against its row in fields.c, and stores it in the request. Strings are copied into
+ * the request's arena, so they outlive the JSON tree. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <string.h>

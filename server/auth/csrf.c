@@ -1,9 +1,10 @@
-/* Two attacks are meant. A foreign page posts across sites: its Origin isn't where the request went, or Sec-Fetch-Site
- * says so. Or the page's own name is made to resolve to this node (DNS rebinding): then Origin and Host agree, and only
- * the name itself tells; while there are no tokens, a browser may use no name that isn't ours.
+/* csrf: defends against two attacks. In a cross-site request, Origin differs from Host, or Sec-Fetch-Site says
+ * "cross-site". In DNS rebinding, the attacker's host name resolves to this node, so Origin and Host agree. While API
+ * tokens are disabled, a browser may therefore use only host names that this node knows.
  *
- * Browsers send Sec-Fetch-Site, -Mode and -Dest together to secure origins, and none of them over plain HTTP. There they are
- * recognised by Origin (every write) or User-Agent. Sec-Fetch-Mode alone is therefore never the sign of a browser. */
+ * Browsers send Sec-Fetch-Site, -Mode and -Dest together to secure origins, and none of them over plain HTTP. There a
+ * browser is recognized by Origin, which it sends with every write, or by User-Agent. Sec-Fetch-Mode alone therefore
+ * never indicates a browser. */
 #include "auth/csrf.h"
 
 #include <string.h>

@@ -1,5 +1,6 @@
-/* csrf: which requests a web page may send. A page of another site must not reach a lock service through the browser
- * of somebody who can (docs/internals/http.md, "Browser requests"). Pure: headers in, a reason to refuse out. */
+/* csrf: keeps a foreign web site from using a visitor's browser to reach this node (docs/internals/http.md, "Browser
+ * requests"). The service calls csrf_refuse for every parsed request, before it checks the API token. The function is
+ * pure, and passes all requests that don't come from a browser. */
 #ifndef BATON_AUTH_CSRF_H
 #define BATON_AUTH_CSRF_H
 
@@ -8,7 +9,7 @@
 
 #include "base/slice.h"
 
-/* The headers of one request; absent when it had none. */
+/* The relevant headers of one request. A missing header is an absent slice. */
 struct csrf_headers {
     struct slice host;
     struct slice origin;
@@ -18,15 +19,16 @@ struct csrf_headers {
     struct slice sec_fetch_site;
     struct slice user_agent;
     bool has_sec_fetch; /* any Sec-Fetch-* other than Sec-Fetch-Mode, which Node's fetch sends too */
-    bool ambiguous;     /* Host, Origin or Sec-Fetch-Site stood there more than once */
-    /* Somebody opens one of our pages, perhaps by a link in a page of another site: that page sees nothing of the answer,
-     * and nothing is done. */
+    bool ambiguous;     /* Host, Origin or Sec-Fetch-Site was sent more than once */
+    /* The browser navigates to one of this node's pages, perhaps by a link on another site. That is harmless: the
+     * request changes nothing, and the other site can't read the response. */
     bool opens_page;
     bool loads_asset; /* a public script, style sheet or image: its Origin need not match Host */
 };
 
-/* NULL when the request may pass, else a sentence that says what to do. `hosts` are the names, besides IP addresses and
- * localhost, by which browsers may reach this node (NULL: by any, for tokens are on). Its port doesn't count. */
+/* Returns NULL if the request is allowed, and otherwise the error message. `hosts` lists the names, besides IP
+ * addresses and localhost, that a browser may send as Host; the port is ignored. NULL allows any name, which is safe if
+ * API tokens are enabled. */
 const char *csrf_refuse(const struct csrf_headers *headers, const struct slice *hosts, size_t n_hosts);
 
 #endif

@@ -1,8 +1,9 @@
-/* rate_limit: how many unknown tokens came from an address lately.
+/* rate_limit: counts failed authentications for each client address, in a table of fixed size. The service owns the
+ * table, and responds with 429 instead of 401 once an address has sent too many unknown API tokens.
  *
- * It bounds what is said about somebody with a wrong token, in a fixed piece of memory. Known tokens aren't counted and aren't
- * held up, so that it doesn't slow guessing, which secrets of 256 bits needn't fear: behind one address there may be many hosts,
- * and one job with an old token must not keep the others from renewing their locks. */
+ * Requests with a valid API token are never counted or delayed: many hosts may share an address, and one job with an
+ * outdated token must not keep the others from renewing their locks. The limit therefore doesn't slow down guessing,
+ * against which 256-bit secrets are the protection. */
 #ifndef BATON_AUTH_RATE_LIMIT_H
 #define BATON_AUTH_RATE_LIMIT_H
 
@@ -18,12 +19,12 @@ struct rate_limit {
     struct failing_address {
         uint8_t address[RATE_LIMIT_ADDRESS_BYTES];
         uint32_t count;
-        uint64_t until_ms; /* the end of its window; 0: nothing is here */
+        uint64_t until_ms; /* the end of the address's window; 0: the entry is unused */
     } list[LIMIT_TOKEN_ADDRESSES];
 };
 
-/* One more from there. Returns 0, or, when these are too many, the milliseconds until more are listened to. Hosts of one
- * IPv6 network (64 bits) count as one. */
+/* Counts one failure. Returns 0 while the address is within its limit, and otherwise the milliseconds until its window
+ * ends. All addresses of one IPv6 /64 network count as one. */
 uint64_t rate_limit_count_failure(struct rate_limit *rate_limit, const uint8_t address[RATE_LIMIT_ADDRESS_BYTES],
                                   uint64_t now_ms);
 

@@ -1,5 +1,4 @@
-/* The happy path: tokens_read takes the file's bytes, each line becomes a token, and tokens_find compares the digest of what
- * a client sent with all of them. */
+/* tokens: parses the tokens file line by line, and finds a client's API token by the SHA-256 hash of its secret. */
 #include "auth/tokens.h"
 
 #include <stdlib.h>

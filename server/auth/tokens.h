@@ -1,12 +1,17 @@
-/* tokens: who may use this node, from the file of --tokens.
+/* tokens: the API tokens that this node accepts, from the file that --tokens names. They are unrelated to fencing
+ * tokens.
  *
- * One token a line, with blanks between: NAME ROLE PREFIXES [HOLDER] SHA-256 [QUOTA...] [expires=RFC3339].
- * ROLE is read, lock or admin, PREFIXES
- * are beginnings of schedule ids with a '*' behind each and commas between ("*" is all), SHA-256 is that of the secret in
- * hexadecimal, and a QUOTA is max_NAME=N, for a field of struct token. Empty lines and those that begin with '#' are comments. The
- * secrets themselves are only with the clients, and no error message repeats a line: it may be a secret.
+ * Each line of the file defines one API token. Empty lines and lines that begin with '#' are ignored.
  *
- * A token outlives its file: whoever was let in by it keeps it until it is let go of, and is told whether it still counts. */
+ *      NAME ROLE PREFIXES [HOLDER] SHA-256 [QUOTA...] [expires=RFC3339]
+ *
+ * ROLE is read, lock or admin. PREFIXES is a comma-separated list of schedule id prefixes, each followed by '*'.
+ * SHA-256 is the hexadecimal hash of the secret, which only the client has. A QUOTA is one of the max_* fields below,
+ * as in max_waiters=10. Error messages never quote a line, because it might contain a secret by mistake.
+ *
+ * batond owns the set, and replaces it when the file changes. The service calls tokens_find for each request that needs
+ * an API token. Tokens are reference counted, so a request or a stream can keep one across a reload; `is_current` tells
+ * whether it is still valid. */
 #ifndef BATON_AUTH_TOKENS_H
 #define BATON_AUTH_TOKENS_H
 
@@ -24,21 +29,21 @@
 #define TOKEN_NO_EXPIRY    INT64_MAX
 
 struct token {
-    struct permit permit; /* its slices are in `text` */
+    struct permit permit; /* name, role, prefixes and bound holder; the slices point into `text` */
     struct slice prefixes[LIMIT_TOKEN_PREFIXES];
     uint8_t digest[TOKEN_DIGEST_BYTES];
     int64_t expires_ms;       /* Unix time, or TOKEN_NO_EXPIRY */
-    uint64_t max_schedules;   /* under its prefixes, in the cluster; TOKEN_NO_QUOTA: any number */
-    uint64_t max_agents;      /* likewise */
-    uint64_t max_host_agents; /* of those, on one host; not 0 */
-    uint64_t max_listed_jobs; /* in job lists, under its prefixes; not 0 */
-    uint64_t max_waiters;     /* on one node; likewise */
-    uint64_t max_streams;     /* event streams on one node; likewise */
-    uint64_t n_streams;       /* counted by events */
-    uint64_t n_waiters;       /* counted by the service */
-    size_t uses;              /* the set's own, and one of each token_use */
-    bool is_current;          /* it is in the newest file, and has not expired */
-    char text[];              /* its line */
+    uint64_t max_schedules;   /* cluster-wide, under the prefixes; each quota may be TOKEN_NO_QUOTA */
+    uint64_t max_agents;      /* cluster-wide, under the prefixes */
+    uint64_t max_host_agents; /* agents on one host; never 0 */
+    uint64_t max_listed_jobs; /* entries in agents' job lists, under the prefixes; never 0 */
+    uint64_t max_waiters;     /* waiting acquires on one node */
+    uint64_t max_streams;     /* event streams on one node */
+    uint64_t n_streams;       /* open on this node; maintained by events/subscribers.c */
+    uint64_t n_waiters;       /* waiting on this node; maintained by service/waiters.c */
+    size_t uses;              /* the reference count: one for the set, and one for each token_use */
+    bool is_current;          /* the token's line is in the current file, and has not expired */
+    char text[];              /* the token's line in the file */
 };
 
 struct tokens {
@@ -46,27 +51,29 @@ struct tokens {
     size_t n;
 };
 
-/* Refused whole, with line and reason, is what has one line that is wrong, a name or a secret twice, or no token at all. */
+/* Both create a set, which the caller frees with tokens_close. They reject the whole file if a line is invalid, a name
+ * or a secret appears twice, or there is no token. The error gives the line number and the reason. */
 enum error tokens_parse(struct slice text, struct tokens **tokens, struct error_text *error) MUST_CHECK;
 enum error tokens_read(const char *path, struct tokens **tokens, struct error_text *error) MUST_CHECK;
-/* The two halves of tokens_read. The first appends the file to `text`, and may be called on any thread. */
+/* The two steps of tokens_read. tokens_load appends the file's content to `text`, and may be called on any thread. */
 enum error tokens_load(const char *path, struct buffer *text, struct error_text *error) MUST_CHECK;
 enum error tokens_parse_file(const char *path, struct slice text, struct tokens **tokens, struct error_text *error)
     MUST_CHECK;
 void tokens_close(struct tokens *tokens); /* NULL is allowed */
-/* Takes the place of `*tokens` with what `newer` has. A token whose line is the same stays the same. */
+/* Replaces `*tokens` with `newer`, and frees the old set. A token whose line is unchanged keeps its object, and so its
+ * counters. */
 void tokens_replace(struct tokens **tokens, struct tokens *newer);
-/* Sets `is_current` by the time. True: a token has expired since the last call. */
+/* Updates each token's `is_current` for the time `wall_ms`. Returns true if a token has expired since the last call. */
 bool tokens_expire(struct tokens *tokens, int64_t wall_ms);
 
-/* The token with this secret; NULL: none. Takes as long for every secret of this length. */
+/* Returns the token with this secret, even if it has expired, or NULL. Compares all hashes in constant time. */
 struct token *tokens_find(const struct tokens *tokens, struct slice secret);
-/* The token with the same secret as one of an earlier file; NULL: it was removed. */
+/* Returns the token that has the same secret as `older`, a token from before a reload. NULL if it was removed. */
 struct token *tokens_find_successor(const struct tokens *tokens, const struct token *older);
 
-struct token *token_use(struct token *token);                              /* NULL stays NULL */
-void token_let_go(struct token *token);                                    /* of it; NULL is allowed */
-static inline const struct permit *token_permit(const struct token *token) /* NULL stays NULL */
+struct token *token_use(struct token *token);                              /* takes a reference; NULL is allowed */
+void token_let_go(struct token *token);                                    /* drops a reference; NULL is allowed */
+static inline const struct permit *token_permit(const struct token *token) /* NULL for NULL */
 {
     return token == NULL ? NULL : &token->permit;
 }
@@ -74,7 +81,7 @@ static inline const struct permit *token_permit(const struct token *token) /* NU
 /* ---- tokens_tls.c ---- */
 
 void token_digest(struct slice secret, uint8_t digest[TOKEN_DIGEST_BYTES]);
-/* In the same time, wherever they differ. */
+/* Compares in constant time. */
 bool token_digests_equal(const uint8_t a[TOKEN_DIGEST_BYTES], const uint8_t b[TOKEN_DIGEST_BYTES]);
 
 #endif

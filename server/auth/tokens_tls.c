@@ -1,4 +1,4 @@
-/* Neither call can fail for a reason that the world gives (see peer_auth_tls.c). */
+/* tokens_tls: SHA-256 and constant-time comparison, with GnuTLS. Neither can fail because of its input. */
 #include <gnutls/crypto.h>
 #include <gnutls/gnutls.h>
 

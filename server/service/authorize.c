@@ -1,5 +1,7 @@
-/* Who asks, and whether they may: looked at when a request is parsed and before anything is done for it. What the client's
- * token doesn't cover is refused, or left out of what is shown and only counted. */
+/* authorize: authenticates a parsed request by its bearer token, and checks the token's role, prefixes and bound holder
+ * before the request is dispatched. Limits that depend on replicated state, such as quotas, are copied into the
+ * command, and the state machine enforces them. This file also names the holder of an acquire that has none, and
+ * filters outcomes before they are rendered. */
 #include <arpa/inet.h>
 #include <stdlib.h>
 #include <string.h>

@@ -1,4 +1,4 @@
-/* authorize: checks the token of a request, and hides from the response what the token does not cover. */
+/* authorize: checks the API token of a request, and removes from the response what that token may not see. */
 #ifndef BATON_SERVICE_AUTHORIZE_H
 #define BATON_SERVICE_AUTHORIZE_H
 
@@ -12,8 +12,10 @@ bool request_authorize(struct request *request) MUST_CHECK;
 bool request_default_holder(struct request *request) MUST_CHECK;
 /* Checks that request->token, if there is one, allows the request. */
 bool request_check_permit(struct request *request) MUST_CHECK;
-/* What is proposed for it is held to, here and by the leader; NULL: tokens are off. */
+/* Returns the permissions that accompany the request's command, so that the leader can check a forwarded command again.
+ * NULL if API tokens are disabled. */
 const struct permit *request_permit(const struct request *request);
+/* Renders the outcome, without the details of other jobs that the request's API token doesn't cover. */
 void request_render_outcome(struct request *request, const struct outcome *outcome, struct api_answer *answer);
 
 #endif

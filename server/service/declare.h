@@ -1,4 +1,5 @@
-/* declare: prepares the commands that carry a timetable, or other fields of cluster feature versions 4 and 5. */
+/* declare: the last changes to a command before it is submitted: validates its timetable, and adapts it to the
+ * cluster's feature version. */
 #ifndef BATON_SERVICE_DECLARE_H
 #define BATON_SERVICE_DECLARE_H
 

@@ -1,7 +1,8 @@
-/* GET /events: who may listen, from where on, and what is heard of this node.
+/* events: handles GET /events, and passes the replica's events to the subscribers, the metrics and the log.
  *
- * A reader may come with the id of an event that isn't applied here yet: another node told of it. Behind a barrier
- * everything that was ever told is applied here, so that an id which is still to come then was never given. */
+ * A client that reconnects may name an event that it got from another node and that this node has not applied yet. The
+ * handler then waits for a read barrier, after which this node has applied every event that any node has sent. An id
+ * that is still unknown then is invalid, and the client gets a `reset` event. */
 #include <inttypes.h>
 #include <stdio.h>
 

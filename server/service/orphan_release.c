@@ -1,6 +1,8 @@
-/* When the client is gone and nobody could claim its grant, the object gives it back: it becomes a release, which is
- * repeated until it was applied or the grant is over by itself. When it isn't known whether there is a grant, the object
- * first repeats the acquire with its own key, which gives the same grant or a new one. */
+/* orphan_release: reuses the request object of an orphaned acquire to release its grant.
+ *
+ * The object submits a release, and retries until the release is applied or the grant would have expired. If the
+ * acquire's outcome is unknown, the object first repeats the acquire with the same generated idempotency key. That
+ * returns the original grant, a new one or a refusal, and any grant is then released. */
 #include <string.h>
 
 #include "base/check.h"

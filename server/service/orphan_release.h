@@ -1,4 +1,6 @@
-/* orphan_release: releases grants whose client disconnected and cannot claim them. */
+/* orphan_release: releases a grant that no client can claim, because the client sent no Idempotency-Key and
+ * disconnected, or lost its API token, before the response. Otherwise the lock would stay held until its TTL
+ * expires. */
 #ifndef BATON_SERVICE_ORPHAN_RELEASE_H
 #define BATON_SERVICE_ORPHAN_RELEASE_H
 

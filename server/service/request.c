@@ -1,3 +1,5 @@
+/* request: the pool of request objects. They are allocated on demand, up to the configured limit, and reused through a
+ * free list. */
 #include "service/request.h"
 
 #include <stdlib.h>

@@ -1,7 +1,8 @@
 /* request: the state of one HTTP request, and the bounded pool that it comes from.
  *
- * A request is taken when its exchange is complete and released once it is answered. One that releases an orphaned
- * grant outlives its exchange until the grant is gone. */
+ * service_request takes a request object when an HTTP request is complete, and the object returns to the pool with the
+ * response. It contains the parsed command, an arena for its strings, and the operation that is submitted to the
+ * replica. An object that releases an orphaned grant (orphan_release.c) stays in use after its response. */
 #ifndef BATON_SERVICE_REQUEST_H
 #define BATON_SERVICE_REQUEST_H
 

@@ -1,4 +1,5 @@
-/* The one way out: headers that every answer carries, refusals that several files need, and counting. */
+/* response: adds the common headers to a rendered response, counts it, and passes it to the HTTP server.
+ * request_refuse_status chooses the error response for an operation that ended without an outcome. */
 #include <stdio.h>
 #include <string.h>
 

@@ -1,4 +1,5 @@
-/* response: sends and counts every response. */
+/* response: sends responses and counts them in the metrics. An item of POST /acquisitions uses the same functions, but
+ * its body is stored in the batch instead of being sent. */
 #ifndef BATON_SERVICE_RESPONSE_H
 #define BATON_SERVICE_RESPONSE_H
 

@@ -1,4 +1,5 @@
-/* routes: the request handlers, and the lifecycle calls of those that keep state. */
+/* routes: the handlers that request_dispatch calls, and the life cycle functions of those that keep state. A handler
+ * takes over the request: it responds, at once or later, and returns the request object to the pool. */
 #ifndef BATON_SERVICE_ROUTES_H
 #define BATON_SERVICE_ROUTES_H
 

@@ -1,8 +1,8 @@
-/* The happy path: service_request parses the exchange into a request object, hands its command to the replica, and the
- * outcome is rendered when it is known (write.c); object and arena go back to the pool.
+/* service: the entry point of every request, and the service's life cycle.
  *
- * Else: a request that is wrong, foreign, or one too many is answered inside service_request. What the replica couldn't
- * decide is answered 503 (nothing was changed) or 504 (unknown, with the key that makes a repeat safe). */
+ * service_request takes a request object from the pool, parses the request into it, rejects cross-site browser
+ * requests, and checks the API token. request_dispatch then calls the route's handler (routes.h); for an acquire, that
+ * is request_propose in write.c. If a step fails, the error response is sent before service_request returns. */
 #include "service/service.h"
 
 #include <ctype.h>

@@ -1,4 +1,4 @@
-/* service_private: the state that the files of this module share. */
+/* service_private: struct service, the state that this module's files share. Other modules use service.h. */
 #ifndef BATON_SERVICE_SERVICE_PRIVATE_H
 #define BATON_SERVICE_SERVICE_PRIVATE_H
 

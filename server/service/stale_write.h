@@ -1,9 +1,9 @@
-/* stale_write: recognizes a write that was delayed in this node and abandoned by its client.
+/* stale_write: detects a write that was delayed on this node and that its client has given up.
  *
- * A request can wait in the socket buffer of a stalled node, behind a burst, or in the queue of a node that has no leader, while its
- * client retries elsewhere and goes on to later requests. Started afterwards, it would undo them: restore an old policy, lift a
- * newer freeze, or free the slot of a later holder. Renewals, releases and revocations that name a fencing token are
- * harmless in any order, and are never stale. */
+ * A request can wait in the socket buffer of a stalled node, behind a burst, or in the queue of a node that has no
+ * leader. Meanwhile its client retries on another node and sends further requests. If the old request ran afterwards,
+ * it would undo those: it could restore an old policy, lift a newer freeze, or free the slot of a later holder.
+ * Renewals, releases and revocations that name a fencing token are harmless in any order, and are never stale. */
 #ifndef BATON_SERVICE_STALE_WRITE_H
 #define BATON_SERVICE_STALE_WRITE_H
 

@@ -1,3 +1,5 @@
+/* waiters: tracks this node's waiters, counts them for each API token, and cancels those whose API token no longer
+ * allows them. */
 #include "service/waiters.h"
 
 #include <inttypes.h>

@@ -1,4 +1,13 @@
-/* Commands that are proposed, and what became of them: counted, told to the log where people will ask later, answered. */
+/* write: submits a request's command to the replica, and responds when its outcome is known.
+ *
+ * request_propose drops a stale request, adapts the command to the cluster's feature version (declare.h), and decides
+ * whether an acquire may wait (waiters.h). request_submit gives an acquire an idempotency key if the client sent none,
+ * and calls replica_submit. The HTTP request then stays open.
+ *
+ * The replica later calls operation_done, exactly once for each submission. If there is an outcome, operation_done
+ * counts it, logs it and renders it as the response. Otherwise the client normally gets 503 if the command has
+ * certainly changed nothing, or 504 if it may still take effect. A 504 for an acquire includes the idempotency key,
+ * which makes a retry safe. */
 #include <string.h>
 
 #include "base/check.h"

@@ -25,11 +25,11 @@ struct api_jobs_summary {
     const uint64_t *counts; /* by enum job_state */
     struct slice next;      /* absent: there are no more */
     int64_t wall_ms;
-    int64_t jobs_quiet_wall_ms; /* since when none has had a new problem; 0: ever */
+    int64_t jobs_quiet_wall_ms; /* no job has had a new problem since this time; 0: none ever had */
     int64_t hosts_quiet_wall_ms;
     bool lists_removals;
     bool is_restored;
-    bool is_first; /* only that page has the hosts and the cluster */
+    bool is_first; /* the first page; only that page has the problems of hosts and of the cluster */
     struct problem_list *problems;
 };
 void api_render_jobs_end(const struct api_jobs_summary *summary, struct api_answer *answer);

@@ -1,3 +1,4 @@
+/* names: the character rules for ids, host names and freeze scopes, and the decoding of numbers and percent escapes. */
 #include "api/text/names.h"
 
 #include <string.h>

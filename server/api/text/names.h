@@ -1,4 +1,4 @@
-/* names: which bytes a name may have, and how it is read from a path or a query. */
+/* names: validates ids and other names in requests, and percent-decodes them. */
 #ifndef BATON_API_TEXT_NAMES_H
 #define BATON_API_TEXT_NAMES_H
 

@@ -1,3 +1,5 @@
+/* urlencoded: splits a form into pairs and decodes them, and matches media types. form.c gives the pairs their
+ * meaning. */
 #include "api/text/urlencoded.h"
 
 #include <string.h>
