@@ -1,14 +1,14 @@
-/* One life of a node, but for the way in, which is startup.c.
+/* daemon: runs a node, passes the replica's callbacks on to the service, and shuts the node down. startup.c starts it.
  *
- * The way out, asked by a signal or after a failed start: HTTP takes no more connections, the replica hands leadership
- * over and answers what is in flight, the answers leave, and then each room closes and calls node_close_next, which
- * closes the one below. A timer ends the process when that takes longer than the contract's five seconds.
+ * A shutdown follows a signal or a failed start. The HTTP server stops accepting connections, the replica transfers
+ * leadership and completes its pending operations, and the last responses are sent. node_close_next then closes the
+ * remaining modules one by one. A timer ends the process if this would exceed the documented five seconds.
  *
- * A signal that comes during the way in, where the log is read without turning the loop, ends the process at once (see
- * main.c): nothing was answered yet, and what is on the disk survives that.
+ * During startup, the log is read without running the event loop, and a signal ends the process at once (main.c). That
+ * is safe: no request has been acknowledged yet, and the data on disk survives a crash.
  *
- * What can't be survived (a failed write, an entry that isn't understood) ends the process on the spot: nothing may be
- * answered after it. */
+ * A fatal error, such as a failed disk write or an entry that can't be decoded, ends the process immediately, so that
+ * nothing is acknowledged after it. */
 #include <fcntl.h>
 #include <inttypes.h>
 #include <signal.h>

@@ -1,4 +1,5 @@
-/* daemon: what daemon.c (the way out, and what may happen in between) and startup.c (the way in) share. */
+/* daemon: struct node, which holds all modules of a running batond, and the functions that this folder's files
+ * share. */
 #ifndef BATON_BATOND_DAEMON_H
 #define BATON_BATOND_DAEMON_H
 
@@ -23,10 +24,10 @@ enum { ALLOWED_HOSTS = LIMIT_MEMBERS + 64 };
 
 struct node {
     struct options *options;
-    struct spec spec; /* the one that counts */
+    struct spec spec; /* the member list in effect */
     bool spec_is_default;
     struct endpoints endpoints;
-    struct tokens *tokens; /* NULL: they are off */
+    struct tokens *tokens; /* NULL: API tokens are disabled */
     struct slice hosts[ALLOWED_HOSTS];
     size_t n_hosts;
     struct log_writer log_writer;
@@ -37,35 +38,36 @@ struct node {
     bool has_disk;
     struct storage *storage;
     struct network network;
-    struct network guarded;          /* the same behind TLS */
+    struct network guarded;          /* `network`, wrapped in TLS */
     struct network_tls *network_tls; /* NULL: it isn't used */
     bool has_network;
     struct service *service;
     struct http_server *http;
     struct replica *replica;
     struct reload *reload;
-    struct post look;         /* something about the replica may have changed */
-    struct timer *stop_timer; /* the bound on stopping */
-    struct timer *poll_timer; /* looks whether all answers have left */
+    struct post look;         /* posted when the replica's status may have changed */
+    struct timer *stop_timer; /* ends the process if the shutdown takes too long */
+    struct timer *poll_timer; /* during the shutdown, polls for unsent responses and an unfinished reload */
     struct timer *log_writer_timer;
     uint64_t answers_until_ms;
     uint64_t stall_said_ms;
-    size_t connections; /* of clients, at once */
+    size_t connections; /* the maximum number of client connections */
     bool was_ready;
-    bool served; /* the replica was open */
+    bool served; /* the replica was opened successfully */
     bool stopping;
     bool closing;
     int exit_code;
 };
 
-/* EXIT_ASKED: it runs. Else the code to leave with, which the log has said why; what was opened until then stays open. */
+/* Opens all modules, and returns EXIT_ASKED on success. Otherwise logs the reason and returns the exit code; the caller
+ * closes the modules that are already open. */
 int node_start(struct node *node) MUST_CHECK;
 
-/* Makes this node, whose data directory is fresh, a member of the cluster that --join names; asks until it is answered.
- * EXIT_ASKED, or the code to leave with. */
+/* Joins the cluster that --join names, for a node with an empty data directory. Retries until the cluster responds.
+ * Returns EXIT_ASKED on success, and otherwise the exit code. */
 int node_join(struct node *node) MUST_CHECK;
 
-/* What the rooms call; `arg` is the node. */
+/* The callbacks of storage and of the replica; `arg` is the node. */
 void node_storage_failed(void *arg, const char *path, uint64_t offset, const char *what, int os_error);
 void node_storage_noted(void *arg, const char *sentence);
 void node_replica_failed(void *arg, enum replica_exit code, const char *sentence);

@@ -1,4 +1,4 @@
-/* batond: reads what it was asked, and runs one node, or one of the tools. */
+/* batond: runs a subcommand (tools.h) if the first argument names one. Otherwise parses the options and runs a node. */
 #include <malloc.h>
 #include <signal.h>
 #include <stdio.h>

@@ -1,12 +1,16 @@
-/* node: one batond, put together. Opens the rooms in the order in which they need each other, runs the loop, and closes
- * them in the reverse order when it is asked to stop. */
+/* node: assembles the server's modules into one running node, and owns them all.
+ *
+ * main() calls node_run once. It opens the event loop, storage, the service, the HTTP server, the peer network and the
+ * replica, and connects their callbacks (startup.c). It then runs the event loop until the node is asked to stop, and
+ * shuts the modules down (daemon.c). */
 #ifndef BATON_BATOND_NODE_H
 #define BATON_BATOND_NODE_H
 
 #include "config/options.h"
 
-/* Runs until SIGTERM or SIGINT, or until it can't go on; returns the exit code. `options->node` becomes the data
- * directory's name when none was given. Some failures end the process from inside (a failed write: storage.h). */
+/* Runs the node until SIGTERM or SIGINT, or until startup fails, and returns the exit code. If no node name was given,
+ * `options->node` is set to the name stored in the data directory. A fatal error, such as a failed disk write, ends the
+ * process without returning. */
 int node_run(struct options *options);
 
 #endif

@@ -1,6 +1,6 @@
-/* The way in: disk and storage (who is this node?), then addresses, then HTTP, whose port is open before the cluster is
- * founded so that GET /health can say what is waited for, then the replica. Each step leaves what it opened to the way
- * out, also when a later one fails. */
+/* startup: opens a node's modules in order: storage, which holds the node's identity; the service and the HTTP server;
+ * the peer network; and the replica. The HTTP port opens before the cluster is bootstrapped, so that GET /health can
+ * say what the node is waiting for. If a step fails, the shutdown in daemon.c closes what is already open. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

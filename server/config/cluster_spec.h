@@ -32,7 +32,7 @@ struct spec {
     struct arena arena;
 };
 
-/* HOST:PORT, [IPV6]:PORT or :PORT (all addresses). ERROR_INVALID with a sentence that names the place. */
+/* Parses HOST:PORT, [IPV6]:PORT or :PORT (all addresses). On ERROR_INVALID, `error` names the invalid part. */
 enum error spec_address_parse(const char *text, struct address *address, struct error_text *error) MUST_CHECK;
 void spec_address_print(const char *host, uint16_t port, struct address_text *text);
 /* True for localhost, names below it, 127.0.0.0/8 and ::1; false for "", which listens everywhere. */
@@ -40,8 +40,8 @@ bool host_is_loopback(const char *host);
 /* True for "", 0.0.0.0 and ::, which listen on all addresses. */
 bool host_is_any(const char *host);
 
-/* Initialises `spec`; to be closed in any case. ERROR_INVALID with a sentence that names the place: bad names or hosts,
- * ports out of 1 … 65535, a name or an address that stands twice, more than LIMIT_MEMBERS members. */
+/* Parses a SPEC into `spec`, which the caller must close whatever the result. Returns ERROR_INVALID for an invalid
+ * name, host or port, a duplicate name or address, or more than LIMIT_MEMBERS members. */
 enum error spec_parse(struct slice text, struct spec *spec, struct error_text *error) MUST_CHECK;
 /* A cluster of one. The caller has checked the name. */
 void spec_single(const char *name, const char *host, uint16_t http_port, uint16_t raft_port, struct spec *spec);

@@ -1,7 +1,8 @@
-/* Who is told what, and when: rounds for those that are live, and portions for those that catch up.
+/* fanout: writes events to the subscribers, with a limited amount of work in each iteration of the event loop.
  *
- * When a round isn't all that there is to tell, whoever has half of LIMIT_STREAM_BYTES unread falls back to catching up: a
- * burst cuts nobody who reads. */
+ * Live subscribers are served in rounds: a round renders a batch of new events once, and writes the matching ones to
+ * each subscriber. The others catch up individually from the ring. During a burst, a live subscriber with more than
+ * half of LIMIT_STREAM_BYTES unsent switches to catching up, so that the burst doesn't overflow its stream. */
 #include "base/check.h"
 #include "events/subscribers_private.h"
 

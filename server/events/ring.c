@@ -1,8 +1,8 @@
-/* Records lie one behind the other in blocks, the oldest block first, and never move: so their slices can point into them.
- * A record is what a struct event has in front of its slices, its numbers, as much as its kind has, the lengths of its strings,
- * and these; so a renewal, of which there are most, takes some 140 bytes. `records` is a ring by place.
+/* ring: stores events as variable-length records in a list of blocks, oldest first. Records never move, so the slices
+ * of a returned event can point into them. A record has the fixed fields of struct event, the numbers that its kind
+ * needs, and its strings with their lengths; a renewal takes about 140 bytes. `records` indexes them by place.
  *
- * A block is given back when its last record is dropped; one is kept, so that a full ring asks for no memory. */
+ * A block is freed when its last record is dropped. One spare block is kept, so a full ring allocates no memory. */
 #include "events/ring.h"
 
 #include <stdlib.h>

@@ -1,8 +1,8 @@
-/* ring: the last events of this node's table, in memory, for readers who come back.
+/* ring: a ring buffer of this node's most recent events, from which subscribers catch up or resume after a reconnect.
  *
- * A record is made inside apply, so it is a copy and nothing else: text is made of it only when somebody reads. An event has
- * a place, counted from 0 since the ring was opened, and its id, index and number, which is equal on every node; both only
- * grow. What was before the first record is unknown here: this process's table may have begun with a snapshot. */
+ * Events are recorded during apply, so they are only copied then, and rendered when a subscriber reads them. Each event
+ * has a *place*, its sequence number in this ring, and an id (log index and number), which is the same on every node.
+ * Both only increase. The ring has no events from before the snapshot that this process last loaded. */
 #ifndef BATON_EVENTS_RING_H
 #define BATON_EVENTS_RING_H
 

@@ -1,5 +1,6 @@
-/* The happy path: subscribers_record puts the event into the ring and posts; at the end of the turn fanout.c renders
- * what is new, once, and every live reader gets of that what it wants. */
+/* subscribers: adds and removes subscribers, and accepts new events. An event is only stored here, in the ring or in
+ * the batch of local events. A posted callback in fanout.c then renders it and writes it to the subscribers that want
+ * it. */
 #include "events/subscribers.h"
 
 #include <stdlib.h>

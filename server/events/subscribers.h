@@ -1,12 +1,16 @@
-/* subscribers: who listens to GET /events at this node, and what they get.
+/* subscribers: delivers events to the clients of GET /events on this node.
  *
- * Owns the ring of what happened. A reader has a place in it. Those that have caught up are live: what a turn of the loop
- * brings is rendered once for all of them. The others catch up, a portion at a time, as fast as they take it. A live reader
- * that leaves LIMIT_STREAM_BYTES unread is cut by http; one that is still catching up, and whose next event is dropped from the
- * ring, is closed: it comes back with its last id, and is told to begin anew.
+ * The service owns one instance. It adds a subscriber for each stream, and records each event while the replica applies
+ * the log. This module owns the subscribers and a ring buffer of recent events, in which each subscriber has a
+ * position.
  *
- * Every event of the log has its id, and a reader gets each at most once. A refused acquire and another leader have none,
- * and are told to live readers only. */
+ * A subscriber that is up to date is *live*: new events are rendered once and written to all live subscribers. The
+ * others catch up from the ring as fast as they read. A stream is closed if it has more than LIMIT_STREAM_BYTES unsent,
+ * or if the ring has dropped its next event. A client that reconnects with an id that the ring no longer has gets a
+ * `reset` event.
+ *
+ * Events from the log have ids, and a subscriber gets each at most once. Local events (a refused acquire, an admin
+ * request, a change of leader) have no id, and reach only live subscribers. */
 #ifndef BATON_EVENTS_SUBSCRIBERS_H
 #define BATON_EVENTS_SUBSCRIBERS_H
 
@@ -20,58 +24,59 @@
 #include "core/lock_table.h"
 #include "http/http.h"
 
-#define EVENT_COMMENT_MS 15000u /* how often a reader hears that the stream is alive */
+#define EVENT_COMMENT_MS 15000u /* the interval of keep-alive comments */
 #define EVENT_KINDS      (EVENT_HALT + 1)
 
 struct subscribers;
 
 struct subscribers_options {
     const struct loop *loop;
-    uint64_t (*applied_index)(void *arg); /* of the table */
+    uint64_t (*applied_index)(void *arg); /* returns the log index that the lock table has applied */
     void *arg;
 };
 
 struct subscribers *subscribers_open(const struct subscribers_options *options); /* never NULL */
 void subscribers_close(struct subscribers *subscribers);                         /* all streams must be closed */
 
-/* ---- what happened ---- */
+/* ---- publishing ---- */
 
-/* Inside apply: only keeps a copy. */
+/* Copies the event into the ring. It is called during apply, so rendering and sending happen later. */
 void subscribers_record(struct subscribers *subscribers, const struct event *event);
-/* The table is another one, and what lies between isn't known: every reader is told so. */
+/* Call this when a snapshot has replaced the lock table, so that events were missed. Empties the ring, and sends
+ * `reset` to every subscriber. */
 void subscribers_skip(struct subscribers *subscribers);
-/* An acquire was refused here. Past the bound of a turn it is left out. */
+/* Publishes an acquire that this node has refused. The event is dropped if too many local events are queued. */
 void subscribers_refused(struct subscribers *subscribers, const struct api_request *request,
                          const struct outcome *outcome);
-/* An admin's call was answered here; left out likewise. */
+/* Publishes an admin request that this node has served. The event is dropped if too many local events are queued. */
 void subscribers_admin(struct subscribers *subscribers, const struct api_request *request,
                        const struct api_admin_call *call);
-/* Who leads; told when it isn't who led before. `leader` NULL: nobody is known. */
+/* Publishes the leader if it or its term has changed. `leader` is NULL if none is known. */
 void subscribers_leader(struct subscribers *subscribers, const char *leader, uint64_t term);
 
-/* ---- who listens ---- */
+/* ---- subscribing ---- */
 
 struct subscriber_begin {
-    struct exchange *exchange; /* is answered with a stream that begins so: */
+    struct exchange *exchange; /* gets a streaming response with the following status and headers */
     unsigned status;
     const struct http_header *headers;
     size_t n_headers;
     const struct api_events *wanted; /* copied */
-    struct token *token; /* is used until the stream is over; it is told only what this covers; may be NULL */
-    uint64_t generation; /* of the ids; the same for all readers */
+    struct token *token; /* limits the events to its prefixes; referenced until the stream closes; may be NULL */
+    uint64_t generation; /* the first part of each event id; the same for all subscribers */
 };
-/* A comment at once; then what was missed since the last id (or `reset`, when that is gone), and then what comes. There
- * must be fewer than LIMIT_EVENT_READERS. */
+/* Starts a stream. The client gets a comment line, then the events after its last id (or `reset` if those are lost),
+ * and then new events. The caller must ensure that there are fewer than LIMIT_EVENT_READERS subscribers. */
 void subscribers_add(struct subscribers *subscribers, const struct subscriber_begin *begin);
-/* Ends every stream: what is unsent is still sent. */
+/* Ends every stream after its unsent data. */
 void subscribers_end(struct subscribers *subscribers);
-/* … of those whose token doesn't count any more, or who have none. */
+/* Ends the streams that have no API token, or one that is no longer current. */
 void subscribers_end_strangers(struct subscribers *subscribers);
 
-/* ---- figures ---- */
+/* ---- statistics ---- */
 
 size_t subscribers_count(const struct subscribers *subscribers);
-/* Of the log's events, those of this kind that happened here since the start. */
+/* The number of events of this kind that were recorded since this process started. */
 uint64_t subscribers_events(const struct subscribers *subscribers, enum event_kind kind);
 
 #endif

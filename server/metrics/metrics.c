@@ -1,4 +1,5 @@
-/* Counting is at the top, one family of series after the other below. */
+/* metrics: the counters and the functions that update them come first; the rest of the file renders each metric
+ * family. */
 #include "metrics/metrics.h"
 
 #include <stdio.h>

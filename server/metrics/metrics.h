@@ -1,9 +1,11 @@
-/* metrics: what GET /metrics says, in Prometheus' text format.
+/* metrics: counts this node's activity, and renders GET /metrics in Prometheus' text format.
  *
- * Counts what this node answered; everything else is handed in when it is asked for. Plain numbers in tables whose size
- * is fixed by the contract: labels come from fixed sets, from the members' names and from the policies, so nothing here
- * grows that a client could make grow without one. Counting costs some nanoseconds. What was answered is counted where it was
- * answered, and what all nodes know alike is told by the leader alone, so that a sum over all nodes is right. */
+ * The service owns one instance, calls the metrics_count_* functions as requests complete, and calls metrics_render for
+ * each scrape. This module owns only counters and histograms, in tables of fixed size that no client can make grow. The
+ * service passes in all other values at the time of the scrape (struct metrics_facts).
+ *
+ * A request is counted by the node that received it, and replicated state is reported only by the leader. Sums over all
+ * nodes are therefore correct. */
 #ifndef BATON_METRICS_METRICS_H
 #define BATON_METRICS_METRICS_H
 
@@ -27,36 +29,38 @@ struct metrics *metrics_open(void); /* never NULL */
 void metrics_close(struct metrics *metrics);
 
 struct metrics_answer {
-    enum api_route route; /* NONE: it is looked for by its path */
+    enum api_route route; /* API_ROUTE_NONE: the route is looked up by `path` */
     struct slice method;
     struct slice path;
     unsigned status;
-    uint64_t took_ns; /* since the request was whole */
+    uint64_t took_ns; /* from the complete request to the response */
 };
 void metrics_count_answer(struct metrics *metrics, const struct metrics_answer *answer);
 
-/* How a command of a client ended; `outcome` only with OPERATION_APPLIED. */
+/* Counts the result of a client's command. `outcome` is read only if `status` is OPERATION_APPLIED. */
 void metrics_count_operation(struct metrics *metrics, const struct command *command, enum operation_status status,
                              const struct outcome *outcome);
-void metrics_count_event(struct metrics *metrics, const struct event *event); /* on one node of the cluster */
-void metrics_count_revoked(struct metrics *metrics);                          /* one run */
-void metrics_count_freed(struct metrics *metrics);                            /* one slot, by force */
-void metrics_count_backup(struct metrics *metrics, int64_t wall_ms);          /* one that was read to its end */
+void metrics_count_event(struct metrics *metrics, const struct event *event); /* call only on the leader */
+void metrics_count_revoked(struct metrics *metrics);                          /* one revoked lock */
+void metrics_count_freed(struct metrics *metrics);                            /* one slot freed by force */
+void metrics_count_backup(struct metrics *metrics, int64_t wall_ms);          /* one complete download */
+/* Records the duration of one iteration of the event loop. */
 void metrics_count_turn(struct metrics *metrics, uint64_t wall_ns);
 
+/* The current values that the service collects for one scrape. */
 struct metrics_facts {
     const struct replica_status *status;    /* NULL: the replica isn't open */
     const struct lock_table_counts *counts; /* NULL: the table isn't loaded */
-    const struct freeze_view *freezes;      /* that the reader may see */
+    const struct freeze_view *freezes;      /* the freezes that the client may see */
     size_t n_freezes;
     const struct storage_figures *storage;
     const struct process_figures *process;
     const struct subscribers *subscribers;
     const struct schedule_metrics *schedules;
-    size_t n_families_rendered; /* of `schedules`: the response's body starts with them */
+    size_t n_families_rendered; /* the metric families of `schedules` that the body already has */
     struct fleetlock_stats fleetlock_stats;
     uint64_t uptime_ms;
-    int64_t certificate_expiry_s; /* 0: there is none */
+    int64_t certificate_expiry_s; /* Unix time; 0: there is no certificate */
     uint64_t connections;
     uint64_t long_requests;
     uint64_t long_requests_limit;

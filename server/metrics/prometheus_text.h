@@ -1,4 +1,4 @@
-/* prometheus_text: Prometheus' text format, version 0.0.4. Knows how a line looks, not what it says. */
+/* prometheus_text: writes Prometheus' text format, version 0.0.4. The callers supply all names and values. */
 #ifndef BATON_METRICS_PROMETHEUS_TEXT_H
 #define BATON_METRICS_PROMETHEUS_TEXT_H
 
@@ -20,7 +20,7 @@ void labels_clear(struct labels *labels);
 void labels_add(struct labels *labels, const char *name, const char *value);
 void labels_add_slice(struct labels *labels, const char *name, struct slice value);
 
-/* The two lines in front of a family's samples. `type` is counter, gauge or histogram. */
+/* Writes the HELP and TYPE lines that precede a family's samples. `type` is counter, gauge or histogram. */
 void exposition_family(struct buffer *text, const char *name, const char *type, const char *help);
 
 /* Samples. `labels` may be NULL. */

@@ -1,8 +1,9 @@
-/* schedule_metrics: what GET /metrics says of each schedule that has a policy or a timetable.
+/* schedule_metrics: the per-schedule series of GET /metrics, for schedules that have a policy or a timetable.
  *
- * There may be thousands, and each costs some microseconds, so they are gathered in portions over several turns of the loop,
- * by their ids: between two portions the table may change, and even be another one. Of policies and of timetables, the first
- * LIMIT_METRIC_SCHEDULES each are told of by name, and the rest is counted, as are those that the reader's token doesn't cover. */
+ * There may be thousands, so service/scrape.c gathers them in portions over several iterations of the event loop. A
+ * portion resumes after the last id, because the lock table may change or be replaced in between. The first
+ * LIMIT_METRIC_SCHEDULES policies, and as many timetables, get their own series. The rest, and those that the client's
+ * API token doesn't cover, are only counted. */
 #ifndef BATON_METRICS_SCHEDULE_METRICS_H
 #define BATON_METRICS_SCHEDULE_METRICS_H
 
@@ -30,7 +31,7 @@ struct schedule_cursor {
 };
 
 struct schedule_metrics {
-    struct buffer samples[SCHEDULE_METRICS_FAMILIES]; /* of each family, which stand together in the text */
+    struct buffer samples[SCHEDULE_METRICS_FAMILIES]; /* one buffer for each family, whose samples must be adjacent */
     struct schedule_cursor policies;
     struct schedule_cursor timetables;
     struct fleet_metrics fleet;
@@ -39,18 +40,19 @@ struct schedule_metrics {
 void schedule_metrics_init(struct schedule_metrics *metrics);
 void schedule_metrics_close(struct schedule_metrics *metrics); /* frees, and leaves it initialised */
 
-/* The next portion of what `permit` covers (NULL: all; the same for each portion). `now_ms` is cluster time, by which a
- * schedule is overdue; `page` has room for a portion. */
+/* Each gathers the next portion of the schedules that `permit` covers (NULL: all); pass the same permit each time.
+ * `now_ms` is cluster time, which decides whether a schedule is overdue. `page` is scratch space for one portion. */
 void schedule_metrics_gather_policies(struct schedule_metrics *metrics, struct lock_table *table,
                                       const struct permit *permit, uint64_t now_ms, struct policy_view *page);
 void schedule_metrics_gather_timetables(struct schedule_metrics *metrics, struct lock_table *table,
                                         const struct permit *permit, struct timetable_view *page);
 
-/* The samples may be megabytes, so they can be appended in portions: `*n_rendered` counts the families that `text` has. Returns
- * false when it has all. */
+/* Appends a portion of the gathered samples, which may total megabytes. `*n_rendered` counts the families already in
+ * `text`. Returns false when all are rendered. */
 bool schedule_metrics_render_portion(const struct schedule_metrics *metrics, size_t *n_rendered, struct buffer *text);
 
-/* Appends the families from `n_rendered` on, and how much of `counts` is left out. */
+/* Appends the remaining families, from `n_rendered` on, and the number of schedules that have no series of their
+ * own. */
 void schedule_metrics_render(const struct schedule_metrics *metrics, size_t n_rendered,
                              const struct lock_table_counts *counts, struct buffer *text);
 

@@ -1,4 +1,5 @@
-/* cluster: the problems and notes that the replicated state has beside those of jobs and hosts. */
+/* cluster: the problems and notes in the replicated state that concern no single job or host, such as a capacity limit,
+ * a restore or a failing notifier. It also has the notes about old pauses and drains. */
 #ifndef BATON_PROBLEMS_CLUSTER_H
 #define BATON_PROBLEMS_CLUSTER_H
 
@@ -8,10 +9,11 @@
 void cluster_add_problems(const struct lock_table *table, struct problem_list *list);
 void cluster_add_notifier_problem(const struct notifier_fault *fault, struct problem_list *list);
 
-/* For a list that lacks some hosts or notifiers. */
+/* Adds the problem that says that the list is incomplete, because there were too many hosts or notifiers. */
 void cluster_add_truncation(struct problem_list *list);
 
-/* A pause or a drain that may have been forgotten. `name` is its scope or its host. */
+/* A pause or a drain is old after a week, and may have been forgotten. `name` is the pause's scope or the drained
+ * host. */
 bool freeze_is_old(const struct freeze_view *freeze, int64_t wall_ms);
 void cluster_note_old_freeze(struct slice name, const struct freeze_view *freeze, struct problem_list *list);
 

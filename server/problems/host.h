@@ -1,4 +1,4 @@
-/* host: the problems of a host and its agents. */
+/* host: derives the problems and notes of a host and its agents from the facts that the service has collected. */
 #ifndef BATON_PROBLEMS_HOST_H
 #define BATON_PROBLEMS_HOST_H
 
@@ -7,11 +7,12 @@
 
 struct agent_facts {
     const struct agent_image *image;
-    struct slice rejection; /* as far as the client may see it */
+    struct slice rejection; /* why the agent rejected its file, as far as the client may see it */
     bool is_over_limit;     /* the rejection is about its list of jobs, and not about its file */
-    /* Only of an agent that is down. */
+    /* These two are set only for an agent that is down. */
     int64_t seen_wall_ms;
-    int64_t certificate_expired_s; /* of the service, if that may have kept the agent away; else 0 */
+    /* When this node's certificate expired, if that may have locked the agent out; else 0. */
+    int64_t certificate_expired_s;
 };
 
 struct host_facts {
@@ -23,7 +24,7 @@ struct host_facts {
     const void *scope;
 };
 
-/* For an undrained host that is not rebooting. */
+/* Call these for a host that is neither drained nor rebooting. */
 void host_add_problems(const struct host_facts *host, struct problem_list *list);
 void host_add_notes(const struct host_facts *host, struct problem_list *list);
 

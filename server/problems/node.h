@@ -1,4 +1,5 @@
-/* node: the problems and notes that only a node itself can know: its health. */
+/* node: checks this node's own health: Raft, disk, clocks, certificates and reloads. The service collects the facts,
+ * and calls node_check_health for GET /health and for the report to the other members. */
 #ifndef BATON_PROBLEMS_NODE_H
 #define BATON_PROBLEMS_NODE_H
 
@@ -8,18 +9,18 @@
 #include "problems/problem.h"
 #include "replica/replica.h"
 
-#define HEALTH_STALL_MS      1000u  /* a turn of the loop longer than this … */
-#define HEALTH_STALL_KEEP_MS 60000u /* … is told of for so long */
+#define HEALTH_STALL_MS      1000u  /* a longer iteration of the event loop is a stall */
+#define HEALTH_STALL_KEEP_MS 60000u /* how long a stall is reported */
 
 #define CERTIFICATE_WARNING_S (14 * 86400LL)
 
-/* In Unix time. All zero: there is none. */
+/* A certificate's validity period, in Unix time. All zero: there is no certificate. */
 struct certificate_period {
     int64_t from_s;
     int64_t until_s;
 };
 
-/* Those that this node depends on. */
+/* The certificates whose expiry affects this node. */
 enum certificate_role { CERTIFICATE_OF_NODE, CERTIFICATE_OF_ISSUER, CERTIFICATE_OF_CA };
 #define CERTIFICATE_ROLES (CERTIFICATE_OF_CA + 1)
 
@@ -28,16 +29,17 @@ struct health_facts {
     uint64_t uptime_ms;
     int64_t certificate_expiry_s; /* 0: there is none */
     struct certificate_period certificates[CERTIFICATE_ROLES];
-    int64_t wall_s; /* of this node */
+    int64_t wall_s; /* this node's wall clock */
     bool stopping;
     const struct replica_status *status; /* NULL: the replica isn't open */
-    uint64_t stall_ms;                   /* how long the loop stood still; 0: it didn't, or that is long ago */
+    uint64_t stall_ms;                   /* the length of the event loop's last stall; 0: none recently */
     uint64_t stall_ago_ms;
     const char *tokens_refusal; /* why the last reload failed; "": it didn't */
     const char *tls_refusal;
 };
 
-/* Into an empty list, at most LIMIT_HEALTH_REASONS. False: one of them keeps the node from serving. */
+/* Adds at most LIMIT_HEALTH_REASONS problems and notes to `list`, which must be empty. Returns false if one of them
+ * keeps the node from serving requests. */
 bool node_check_health(const struct health_facts *facts, struct problem_list *list);
 
 #endif

@@ -1,22 +1,26 @@
-/* problem: the one record of what is wrong. GET /status, GET /health and the metrics render it, and the commands, the dashboard and
- * the notifier show whatever it holds, without knowing its codes. This module knows neither JSON nor HTTP.
+/* problem: the common record for everything that needs an operator's attention. A *problem* is a fault, such as a
+ * failed job or a host that is down. A *note* is information that is not a fault.
  *
- * A new kind of problem or note is one call of problem_list_add or problem_list_add_note, with its text and advice, in the file of
- * its subject: job.c, host.c, node.c or cluster.c. Only a job needs more, because the scan of all jobs skips those that core/status
- * has cached as fine: its problem is a cause there, and its note a case of job_may_have_notes.
- * docs/reference/status.md lists the codes. */
+ * The module keeps no state, and knows neither JSON nor HTTP. For GET /status, GET /health or a metrics scrape, the
+ * service creates a list, has the functions in job.h, host.h, node.h and cluster.h fill it, and renders it. The `baton`
+ * command, the dashboard and the notifier display the entries without knowing their codes, which
+ * docs/reference/status.md lists.
+ *
+ * To add a kind of problem or note, call problem_list_add or problem_list_add_note in the file of its subject, and give
+ * the entry a text and advice. A job needs one more step, because the scan of all jobs skips those that core/status has
+ * cached as healthy: add a cause there for a problem, or a case to job_may_have_notes for a note. */
 #ifndef BATON_PROBLEMS_PROBLEM_H
 #define BATON_PROBLEMS_PROBLEM_H
 
 #include "base/limits.h"
 #include "problems/advice.h"
 
-/* The kind of its subject. Nodes and notifiers belong to the cluster. */
+/* What a problem is about. Problems of nodes and notifiers count as problems of the cluster. */
 enum problem_kind { PROBLEM_OF_JOB, PROBLEM_OF_HOST, PROBLEM_OF_CLUSTER };
 #define PROBLEM_KINDS (PROBLEM_OF_CLUSTER + 1)
 extern const char *const problem_kind_names[PROBLEM_KINDS]; /* "job", … */
 
-/* A problem or a note. It owns its texts, because the table changes while a list is made. */
+/* A problem or a note. It owns copies of its texts, because the lock table may change while a list is being built. */
 struct problem {
     char code[LIMIT_PROBLEM_CODE_BYTES + 1];
     enum problem_kind kind;
@@ -24,35 +28,37 @@ struct problem {
     struct buffer host;    /* where the fault is; empty: on no particular host */
     struct buffer text;    /* the cause, in sentences */
     int64_t since_wall_ms; /* 0: unknown */
-    struct buffer jobs;    /* lines: the jobs and hosts that it affects */
+    struct buffer jobs;    /* the affected jobs, and in `hosts` the affected hosts, one on each line */
     struct buffer hosts;
     struct advice advice;
     uint32_t alert_after_ms; /* a notifier reports it once it has lasted so long */
     bool is_note;
     bool is_acknowledged;
-    bool is_local; /* it lies between this node and another, so the other members are not told */
+    bool is_local; /* it compares this node with another, so it is left out of this node's health reports */
 
     /* For problem_list_merge. */
-    bool is_absence;          /* of a host, or of one of its agents */
-    struct buffer ack_causes; /* the hashes of a job's acknowledgement */
+    bool is_absence;          /* a host, or one of its agents, is down */
+    struct buffer ack_causes; /* hashes of the causes that the job's acknowledgement covers */
     enum problem_kind root_kind;
-    struct buffer root_name; /* the subject that has caused it, or whose problem a note predicts; empty: none */
-    bool is_merged;          /* into the problem of that subject */
+    /* The job or host whose problem causes this one, or which this note predicts; may be empty. */
+    struct buffer root_name;
+    bool is_merged; /* the root's problem now stands for this entry */
 };
 
-struct problem_list { /* zero is an empty one */
+struct problem_list { /* a zeroed struct is an empty list */
     struct buffer entries;
     bool is_truncated;
-    struct buffer listed_members;  /* lines: the nodes whose health it has */
-    struct buffer missing_members; /* lines: the other nodes */
+    struct buffer listed_members;  /* the nodes whose health the list includes, one on each line */
+    struct buffer missing_members; /* the other nodes, one on each line */
 };
 
-/* Both return the new entry, which is valid until the next one is added. Its subject is among those that it affects. */
+/* Both return the new entry, which is valid until the next one is added. A job or host that is its subject is also
+ * listed as affected. */
 struct problem *problem_list_add(struct problem_list *list, enum problem_kind kind, struct slice name,
                                  const char *code);
 struct problem *problem_list_add_note(struct problem_list *list, enum problem_kind kind, struct slice name,
                                       const char *code);
-/* Takes over an entry of another list, which is left empty. */
+/* Moves `problem` from another list into `list`, and leaves a zeroed entry behind. */
 void problem_list_move(struct problem_list *list, struct problem *problem);
 size_t problem_list_size(const struct problem_list *list);
 struct problem *problem_list_at(const struct problem_list *list, size_t position);
@@ -64,7 +70,8 @@ struct slice problem_name(const struct problem *problem); /* absent: the whole c
 void problem_set_host(struct problem *problem, struct slice host);
 void problem_add_affected_host(struct problem *problem, struct slice host);
 
-/* Makes each problem a part of the one that has caused it, so that one cause is shown once. Call it once, on the complete list. */
+/* Merges each problem into the one that caused it, so that a cause is shown once. For example, a host that is down
+ * absorbs the problems of its jobs. Call it once, on the complete list. */
 void problem_list_merge(struct problem_list *list);
 
 #endif

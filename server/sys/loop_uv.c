@@ -1,9 +1,11 @@
-/* One turn of libuv: timers, then prepare, then sleep in poll and handle what woke it, then check. What was posted runs
- * in check, after all I/O events of the turn, and what is posted between there and the next sleep (by timers, by other
- * prepare handles, by the posts themselves) runs in prepare. An idle handle is active exactly while something is queued:
- * libuv doesn't sleep then.
+/* loop_uv: implements posted callbacks, timers, clocks, random numbers and thread pool work with libuv.
  *
- * A post that posts itself again belongs to the next round: each round takes only what carries the older mark. */
+ * A libuv iteration runs timers, then prepare handles, then sleeps in poll and handles I/O, then runs check handles.
+ * Posted callbacks run at two points of an iteration: in check, after all I/O events, and in prepare, before the next
+ * sleep. An idle handle keeps libuv from sleeping while any are queued.
+ *
+ * Each of these rounds runs only the callbacks that were queued before it began, so a callback that posts itself again
+ * can't starve I/O. */
 #include "sys/loop_uv.h"
 
 #include <errno.h>

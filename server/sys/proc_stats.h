@@ -1,4 +1,5 @@
-/* proc_stats: what the kernel knows of this process, for a monitoring system. */
+/* proc_stats: reads this process's CPU time, memory and open files from the kernel. The service calls process_look for
+ * each scrape of GET /metrics. */
 #ifndef BATON_SYS_PROC_STATS_H
 #define BATON_SYS_PROC_STATS_H
 
@@ -7,25 +8,26 @@
 
 struct process_figures {
     uint64_t cpu_ns;
-    uint64_t resident_bytes; /* 0: not known, as every figure below */
+    uint64_t resident_bytes; /* 0 means unknown, here and in the fields below */
     uint64_t virtual_bytes;
     uint64_t open_files;
     uint64_t max_files;
     int64_t started_wall_ms;
 };
 
-/* What is remembered between two looks. */
+/* Values that are cached between calls of process_look. */
 struct process {
     int64_t started_wall_ms;
-    uint64_t files; /* when they were listed last */
+    uint64_t files; /* the number of open files when they were last listed */
     uint64_t files_seen_ms;
 };
 
 void process_init(struct process *process);
-/* `now_ms` is of the loop. Some tens of microseconds; see proc_stats.c for kernels before 6.2. */
+/* Fills `figures`, in some tens of microseconds. `now_ms` is the event loop's monotonic time. Before Linux 6.2,
+ * counting open files is slower, so a large count may be up to a minute old. */
 void process_look(struct process *process, uint64_t now_ms, struct process_figures *figures);
 
-/* How many files are open, by listing them: what the kernel says at once since 6.2. 0: not known. */
+/* Counts the open files by listing /proc/self/fd, the fallback for Linux before 6.2. Returns 0 on failure. */
 uint64_t process_list_files(void);
 
 #endif

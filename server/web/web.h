@@ -1,7 +1,8 @@
-/* web: what batond shows in a browser, and the contract: files that are parts of the program. They are written by hand and
- * served as they stand in server/web; there is nothing to build. Knows no routes and no headers.
+/* web: the static files that are embedded in batond: the dashboard, the /docs page and the OpenAPI file.
  *
- * A new file is one more row of the table in web.c. */
+ * The service looks a file up by its URL path (service/static_files.c), and adds the HTTP headers itself. The bytes are
+ * read-only and valid for the life of the process. The dashboard's files in server/web are embedded as they are,
+ * without a bundler. To add a file, add a row to the table in web.c. */
 #ifndef BATON_WEB_WEB_H
 #define BATON_WEB_WEB_H
 
@@ -10,14 +11,14 @@
 #include "base/slice.h"
 
 struct web_file {
-    const char *path; /* where it is served */
+    const char *path; /* the URL path */
     const char *content_type;
     struct slice bytes;
 };
 
-/* The file of exactly this path; false when there is none. */
+/* Finds the file with exactly this URL path. Returns false if there is none. */
 bool web_find(struct slice path, struct web_file *file) MUST_CHECK;
-/* The i-th of the table; false past the last. */
+/* Gets the file at index `i` of the table. Returns false past the last one. */
 bool web_file(size_t i, struct web_file *file) MUST_CHECK;
 
 #endif
