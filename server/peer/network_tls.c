@@ -1,10 +1,10 @@
-/* A link is a connection below with a TLS session over it. What the connection below brings is given to GnuTLS piece by piece,
- * and what GnuTLS wants to send goes down in one piece for each call. Whoever is above may send at once: until the handshake is
- * done that is held back, so that its own time-outs count for this handshake, too.
+/* network_tls: a "link" is a connection of the underlying network with a GnuTLS session on top. Incoming bytes are fed
+ * to GnuTLS as they arrive, and the output of each GnuTLS call is sent in one piece. The caller may send at once: its
+ * bytes are buffered until the TLS handshake ends, so the caller's own timeout covers that handshake too.
  *
- * What goes wrong: the first thing that GnuTLS doesn't take ends the link as UNTRUSTED, with a reason; the other side gets an
- * alert. An end without TLS's own goodbye is an end like any other: frames have checksums or tags of their own, and a process
- * that is killed says nothing. */
+ * Any TLS error ends the link as CONNECTION_UNTRUSTED, with a reason, and sends the other side an alert. A connection
+ * that ends without close_notify counts as an ordinary end: a killed process sends none, and the peer module detects
+ * truncated frames itself. */
 #include "peer/network_tls.h"
 
 #include <errno.h>

@@ -1,6 +1,9 @@
-/* network_tls: mutual TLS between members, as a network over another one. Both sides show a certificate of the same authority;
- * whose name it carries is asked by the handshake above (struct network's `proves`), which knows who should be there. What
- * isn't TLS, or shows no such certificate, is closed before anybody above has seen a byte of it. */
+/* network_tls: implements network.h with mutual TLS, on top of another network. batond puts it between the peer module
+ * and TCP when peer certificates are configured. It owns the credentials and the TLS sessions.
+ *
+ * Both sides must present a certificate from the configured CA. Otherwise the connection is closed before any data is
+ * delivered. The name in the certificate is checked later, through `proves`, by the peer handshake, which knows which
+ * member to expect. */
 #ifndef BATON_PEER_NETWORK_TLS_H
 #define BATON_PEER_NETWORK_TLS_H
 
@@ -10,7 +13,7 @@
 struct network_tls;
 
 struct network_tls_files {   /* PEM */
-    const char *certificate; /* this node's, and those between it and the authority's */
+    const char *certificate; /* this node's certificate, followed by any intermediates */
     const char *key;
     const char *authority;
     /* Their contents, if the caller has read all three; else absent. */
@@ -22,14 +25,14 @@ struct network_tls_files {   /* PEM */
 /* Fills in `network`; `below` outlives it. ERROR_INVALID: a file can't be used; the sentence names it. */
 enum error network_tls_open(const struct network *below, const struct network_tls_files *files, struct network *network,
                             struct network_tls **tls, struct error_text *text) MUST_CHECK;
-/* New connections use what the files have now; those that are open stay as they are. On an error, also one that
- * network_tls_check would tell, nothing changes. */
+/* Reloads the files for new connections; open ones are unaffected. If loading or network_tls_check would fail, it
+ * returns the error and keeps the old credentials. */
 enum error network_tls_reload(struct network_tls *tls, const struct network_tls_files *files, struct error_text *text)
     MUST_CHECK;
-/* ERROR_INVALID: the others won't take this node's certificate, which has expired or is of another authority. Its names
- * aren't looked at: only the others know by which of them they call this node. */
+/* Returns ERROR_INVALID if other members would reject this node's certificate, for example because it has expired or is
+ * from another CA. Its names aren't checked, because only the other members know which name they expect. */
 enum error network_tls_check(const struct network_tls *tls, struct error_text *text) MUST_CHECK;
-/* Every connection and listener is closed. */
+/* Frees `tls`. The caller must have closed every connection and listener. */
 void network_tls_close(struct network_tls *tls);
 
 #endif

@@ -1,10 +1,11 @@
-/* An open TCP connection. What arrives is read into one shared buffer and handed on at once. What is sent is tried at once;
- * only what the kernel doesn't take is copied and left to libuv, and counts as unsent.
+/* network_uv: sends and receives on an open TCP connection. Incoming bytes are read into one shared buffer and
+ * delivered at once. Outgoing bytes are written at once; what the kernel doesn't accept is copied, left to libuv, and
+ * counted as unsent.
  *
- * The end comes from the reading side, so that every byte that arrived is delivered before it: an end of file, or an
- * error, which is RESET for ECONNRESET, EPIPE and ECONNABORTED, TIMED_OUT for ETIMEDOUT, FAILED for the rest. When a write
- * fails first, the kernel has used up the error and reading ends with an end of file, or not at all: then the end is what
- * the write said. */
+ * The reading side reports the end of a connection, so that all received bytes are delivered first. ECONNRESET, EPIPE
+ * and ECONNABORTED become CONNECTION_RESET, ETIMEDOUT becomes CONNECTION_TIMED_OUT, and other errors CONNECTION_FAILED.
+ * A failed write consumes the socket's error, after which a read sees only an end of file or nothing. In that case, the
+ * write's error is reported. */
 #include "peer/network_uv.h"
 
 #include <netinet/in.h>

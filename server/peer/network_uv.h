@@ -1,4 +1,5 @@
-/* network_uv: TCP through libuv. */
+/* network_uv: implements network.h with TCP sockets on a libuv loop. batond opens it at startup for the replica's peer
+ * connections, and closes it after the replica. */
 #ifndef BATON_PEER_NETWORK_UV_H
 #define BATON_PEER_NETWORK_UV_H
 

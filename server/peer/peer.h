@@ -1,12 +1,16 @@
-/* peer: authenticated streams of frames between the members of a cluster.
+/* peer: the connections between the members of a cluster. They carry frames (codec/frame.h): Raft messages, forwarded
+ * operations and snapshots. The module owns the listener, the connections and their send queues, and reconnects by
+ * itself. It knows members by name and incarnation (the random id of a data directory), and knows nothing of terms,
+ * logs or locks.
  *
- * For each ordered pair of members one connection, dialled by the sender; what A has for B goes over A's connection to B
- * only. A stream begins with a hello of each side and, with a cluster key, with a proof of each side; then every frame
- * carries a checksum or, with a key, a tag over its number, so that nothing reflected, replayed, reordered or altered is
- * delivered. The newest connection of a peer wins: once it is accepted, nothing from an older one is delivered.
+ * The replica opens one peer_set, adds a peer for each other member, and sends with peer_send. It receives frames and
+ * stream events through peer_handlers. Everything runs on the event loop's thread.
  *
- * Knows names, incarnations and frames; nothing of terms, logs or locks. Everything that a stranger can send costs a
- * bounded amount and ends in a closed connection and a note. */
+ * A stream is a one-way connection that the sender dials, so two members have two streams. Both sides first send a
+ * hello and, if there is a cluster key, prove that they know it. Each later frame carries a checksum or, with a key, a
+ * MAC that covers its sequence number, which exposes altered, replayed, reordered and reflected frames. Once a peer's
+ * newer connection is accepted, nothing from its older one is delivered. Invalid input uses bounded resources, closes
+ * the connection, and is reported through `note`. */
 #ifndef BATON_PEER_PEER_H
 #define BATON_PEER_PEER_H
 
@@ -30,39 +34,42 @@ enum peer_end {
     PEER_END_REPLACED, /* a newer connection of the same peer was accepted */
 };
 
-/* Of somebody who says that it belongs to our cluster, and whom peer_add hasn't named, or under another incarnation. */
+/* What to do with a stranger: a node that claims to be in this cluster, but whose name or incarnation wasn't given to
+ * peer_add. */
 enum peer_stranger {
     PEER_STRANGER_REFUSED,
-    PEER_STRANGER_REMOVED, /* it was a member: it is told so, and closed */
-    PEER_STRANGER_WELCOME, /* a member that we haven't heard of yet: once it has proved who it is, `welcome` is called */
+    PEER_STRANGER_REMOVED, /* a former member: tell it that it was removed, and close */
+    PEER_STRANGER_WELCOME, /* a new member: call `welcome` once it has authenticated */
 };
 
 struct peer_handlers {
-    /* One frame, after the handshake, in order. What it points to is valid until the function returns. Kinds below
-     * FRAME_REQUEST_VOTE never arrive here. `peer` may be sent to and removed inside. */
+    /* Delivers one frame, in stream order. The frame is valid until the handler returns. Handshake and bootstrap frames
+     * (the kinds below FRAME_REQUEST_VOTE) never arrive here. The handler may send to `peer`, or remove it. */
     void (*frame)(void *arg, struct peer *peer, const struct frame *frame);
-    /* The peer's stream to us. */
+    /* The stream from the peer to this node has opened or closed. */
     void (*inbound_up)(void *arg, struct peer *peer, const struct frame_hello *hello);
     void (*inbound_down)(void *arg, struct peer *peer, enum peer_end end);
-    /* Ours to the peer. `refused`: its host says that nobody listens there. Also called for a failed dial. Connections
-     * that only ask who founded the cluster call neither of these four. */
+    /* The stream from this node to the peer has opened or closed. outbound_down also reports a failed dial, with
+     * `refused` if nothing listens on the peer's port. Bootstrap connections call none of these four handlers. */
     void (*outbound_up)(void *arg, struct peer *peer, const struct frame_hello *hello);
     void (*outbound_down)(void *arg, struct peer *peer, bool refused);
-    /* Somebody of our SPEC asks who founded the cluster: fill in the answer (its slices stay valid until the next call).
-     * False: no answer yet, the connection is closed. */
+    /* Bootstrap (replica/cluster/bootstrap.h): a peer asks who founded the cluster. The handler fills in `answer`,
+     * whose slices must stay valid until the next call, or returns false to close the connection without an answer. */
     bool (*founding_question)(void *arg, const struct frame_founding_question *question,
                               struct frame_founding_answer *answer);
     void (*founding_answer)(void *arg, struct peer *peer, const struct frame_founding_answer *answer);
-    /* All three may be NULL: strangers are refused. `hello` has a node id and an address. */
+    /* Decides about a stranger, whose `hello` has a node id and an address. If this handler is NULL, strangers are
+     * refused, and `welcome` isn't needed. */
     enum peer_stranger (*stranger)(void *arg, const struct frame_hello *hello);
-    /* Adds it (peer_add, with its incarnation); the peer, or NULL when there is no place. */
+    /* Adds an authenticated stranger with peer_add, and returns the peer, or NULL if there is no room. */
     struct peer *(*welcome)(void *arg, const struct frame_hello *hello);
-    /* This peer says, and with a cluster key has proved who says it, that this node was removed from the cluster. */
+    /* The peer reports that this node was removed from the cluster. With a cluster key, the report is authenticated.
+     * May be NULL. */
     void (*removed)(void *arg, struct peer *peer);
-    /* This node belongs to no cluster yet, and a member of one looks for it by its name. Proved by nothing but, behind TLS, its
-     * certificate. May be NULL. */
+    /* This node has no cluster yet, but a member of an existing cluster has dialled it by name. The hello is not
+     * authenticated, except by its certificate if TLS is on. May be NULL. */
     void (*missed)(void *arg, const struct frame_hello *hello);
-    /* A fact worth a log line, at most a few a second for each cause: "refused a connection from 127.0.0.1:999: …". */
+    /* A message for the log, such as a rejected connection. Each cause is limited to a few messages a second. */
     void (*note)(void *arg, struct slice about, const char *sentence);
 };
 
@@ -73,62 +80,63 @@ struct peer_set_options {
     const char *listen_host;
     uint16_t listen_port;
     const char *http_address; /* advertised, in the hello */
-    const char *raft_address; /* the same, for members; NULL: not said */
-    const char *version;      /* of this build; NULL: not said */
+    const char *raft_address; /* advertised too; may be NULL */
+    const char *version;      /* of this build; may be NULL */
     uint8_t incarnation[16];
     uint8_t run_id[16];
-    struct slice cluster_key; /* absent: frames carry checksums; else at least 32 bytes; copied */
-    struct slice
-        cluster_key_also; /* another one by which members that we dial may prove themselves; absent: none; copied */
-    uint64_t stall_ms;    /* a link with bytes queued and no progress for this long is closed: 2 election time-outs */
+    struct slice cluster_key;      /* absent: frames carry checksums; else at least 32 bytes; copied */
+    struct slice cluster_key_also; /* a second key, accepted from dialled peers; absent: none; copied */
+    uint64_t stall_ms;             /* a stream that can't send its queued bytes for this long is closed */
     const struct peer_handlers *handlers;
     void *arg;
 };
 
-/* Listens at once. ERROR_NETWORK with the address and what to do. */
+/* Starts listening. If that fails, it returns ERROR_NETWORK, and `text` has the address and advice. */
 enum error peer_set_open(const struct peer_set_options *options, struct peer_set **set, struct error_text *text)
     MUST_CHECK;
-/* Closes all connections and frees; calls nobody. */
+/* Closes all connections and frees the set, without calling any handler. */
 void peer_set_close(struct peer_set *set);
 uint16_t peer_set_port(const struct peer_set *set);
 
-/* Until this is called only founding questions and answers pass. From then on connections need this cluster id, and, of
- * each peer, the incarnation given to peer_add. Existing founding connections are closed. */
+/* Ends the bootstrap phase, in which only founding questions and answers are exchanged, and closes its connections.
+ * From now on, a peer must present this cluster id and the incarnation that was given to peer_add. */
 void peer_set_join(struct peer_set *set, const uint8_t cluster_id[16]);
 
-/* Said in every hello from now on. */
+/* Sets the node id that later hellos announce. */
 void peer_set_node_id(struct peer_set *set, uint64_t node_id);
 
-/* Begins to dial, with jittered back-off from 50 ms to 2 s, for ever. Before peer_set_join `incarnation` may be NULL
- * (founding: any). `data` is the caller's. */
+/* Adds a peer. The set dials it and redials indefinitely, with a jittered back-off from 50 ms to 2 s. During bootstrap,
+ * `incarnation` may be NULL, and any is accepted. `data` is for the caller (peer_data). */
 struct peer *peer_add(struct peer_set *set, const char *name, const char *host, uint16_t port,
                       const uint8_t *incarnation, void *data);
-/* Another one than before: streams of the old one are closed, and nobody is called. A member without one is neither
- * dialled nor let in after peer_set_join. */
+/* If the incarnation changes, the peer's streams are closed without calling a handler. After peer_set_join, a peer
+ * without an incarnation is neither dialled nor accepted. */
 void peer_set_incarnation(struct peer *peer, const uint8_t incarnation[16]);
-/* A stream that is up stays up: its process has proved who it is. */
+/* Changes the address for later dials. An open stream stays open, because the peer's identity was already checked. */
 void peer_set_address(struct peer *peer, const char *host, uint16_t port);
 void peer_remove(struct peer *peer);
 const char *peer_name(const struct peer *peer);
 void *peer_data(const struct peer *peer);
 
-/* Asks this peer, over and over until peer_set_join, who founded the cluster; answers come through founding_answer. */
+/* Asks the peer repeatedly, until peer_set_join, who founded the cluster. Responses go to founding_answer. */
 void peer_ask_founding(struct peer *peer, const struct frame_founding_question *question);
 
-/* Queues a frame (copied). False: the stream isn't up, or its queue is full, and nothing was sent. Raft messages keep
- * their order and go ahead of operations, which go ahead of snapshot chunks. */
+/* Copies a frame into the peer's send queue. Returns false if the stream is down or the queue is full. True doesn't
+ * guarantee delivery. Frames of one priority keep their order: Raft messages go first, then operations, then snapshot
+ * chunks.
+ *
+ * AppendEntries with entries goes to the network before this function returns, so that a follower's disk write overlaps
+ * with the leader's. Other frames are sent at the end of the loop iteration. */
 bool peer_send(struct peer *peer, const struct frame *frame) MUST_CHECK;
 /* The same, but the frame waits for the next one that peer_send queues, for LIMIT_PEER_DEFER_MS at most. */
 bool peer_send_deferred(struct peer *peer, const struct frame *frame) MUST_CHECK;
-/* When a frame leaves: AppendEntries with entries are handed to the network inside peer_send, so that they go before the
- * local disk write of the same entries; all else leaves at the end of this loop turn (by loop_post, in the order in which
- * posts were made), in one write for each class. This hands over what waits now. Calls nobody. */
+/* Sends the queued frames of all peers now, instead of at the end of the loop iteration. Calls no handler. */
 void peer_set_flush(struct peer_set *set);
 bool peer_is_up(const struct peer *peer); /* outbound: handshake done */
 bool peer_is_inbound_up(const struct peer *peer);
 size_t peer_queued(const struct peer *peer); /* bytes not yet taken by the kernel */
-/* Dials at once instead of waiting out the back-off (used to see whether a leader is really gone). While a connection
- * still seems to be there it is left alone, and the dial follows at once when it ends. */
+/* Dials now instead of waiting for the back-off, to find out whether a leader is really gone. If a connection still
+ * seems to be open, it is left alone, and the dial follows as soon as it closes. */
 void peer_redial(struct peer *peer);
 
 #endif

@@ -1,3 +1,4 @@
+/* peer_framing: writes and verifies the headers and seals of frames, in the format that peer_framing.h describes. */
 #include "peer/peer_framing.h"
 
 #include <string.h>

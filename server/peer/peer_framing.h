@@ -1,10 +1,10 @@
-/* peer_framing: where a frame begins and ends, and what seals it.
+/* peer_framing: the wire format of a frame. peer_queue.c uses it to send, and peer_stream.c to receive.
  *
  *   u32 length of the body | u8 kind | u24 check | seal | body
  *
- * The check is the low 24 bits of XXH3-64 over length and kind, so that an altered length is noticed at once.
- * The seal is 8 bytes XXH3-64 over the first 8 bytes and the body. After a handshake with a cluster key it is a tag of 16
- * bytes instead, over the frame's number in its direction, the first 8 bytes and the body. */
+ * The check is the low 24 bits of the XXH3-64 of length and kind, so a corrupt length is noticed at once. The seal is
+ * the 8-byte XXH3-64 of the first 8 bytes and the body. After a handshake with a cluster key, it is instead a 16-byte
+ * MAC (the "tag") of the frame's sequence number, the first 8 bytes and the body. */
 #ifndef BATON_PEER_PEER_FRAMING_H
 #define BATON_PEER_PEER_FRAMING_H
 

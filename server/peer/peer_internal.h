@@ -1,15 +1,15 @@
-/* peer_internal: the structs of this room, and who may call what.
+/* peer_internal: the structs and functions that the files of the peer module share.
  *
- *   peer.c            the set and its members: adding, removing, joining, dialling and its back-off
- *   peer_stream.c     one connection from birth to death: received bytes become frames
- *   peer_handshake.c  hello and proof
- *   peer_hint.c       where members were last seen, for when DNS is stale
- *   peer_send.c       from peer_send to the network; stalls
- *   peer_note.c       sentences for the log, at a bounded rate
+ *   peer.c            adds and removes peers, and dials them with back-off
+ *   peer_stream.c     runs one connection, and splits the received bytes into frames
+ *   peer_handshake.c  exchanges the hellos and the proofs of the cluster key
+ *   peer_hint.c       remembers the last IP address of each member, in case DNS is stale
+ *   peer_send.c       sends queued frames, and detects stalled streams
+ *   peer_note.c       rate-limits messages for the log
  *
- * Everything that comes from the loop or the network stands between set_enter and set_leave. Inside, a stream or member
- * that is closed is only marked and unlinked; memory goes when the outermost set_leave is reached. So a handler may remove
- * its member or close the whole set, and the code that called it only has to look whether its stream is dead. */
+ * Every callback from the loop or the network runs between set_enter and set_leave. In between, a closed stream or
+ * removed peer is only marked and unlinked, and the outermost set_leave frees it. So a handler may remove its peer or
+ * close the whole set, and its caller only has to check whether the stream is dead. */
 #ifndef BATON_PEER_PEER_INTERNAL_H
 #define BATON_PEER_PEER_INTERNAL_H
 

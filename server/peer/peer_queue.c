@@ -1,3 +1,5 @@
+/* peer_queue: assigns each kind of frame to a priority class, limits the size of each class, and seals frames as they
+ * leave the queue. */
 #include "peer/peer_queue.h"
 
 #include <string.h>

@@ -1,7 +1,8 @@
-/* peer_queue: what waits for one stream, in three classes. A class is first in, first out; a higher class goes first.
+/* peer_queue: the send queue of one stream. It has three priority classes, each of which is FIFO. peer_send.c fills and
+ * drains it.
  *
- * A frame is encoded straight into its class's bytes, without seal. It is sealed, and so gets its number on the wire,
- * only when it is about to leave; until then a frame of a higher class may still overtake it. */
+ * A frame is encoded directly into the buffer of its class. It gets its seal (peer_framing.h), and with it its sequence
+ * number, only when it is about to be sent. Until then, a frame of a higher class can overtake it. */
 #ifndef BATON_PEER_PEER_QUEUE_H
 #define BATON_PEER_PEER_QUEUE_H
 

@@ -1,13 +1,14 @@
-/* From peer_send to the network.
+/* peer_send: moves frames from a peer's send queue to the network.
  *
- * Frames collect in the member's queue and leave at the end of the loop turn, in one write for each class. AppendEntries
- * with entries, and what waits before them, leave at once: there is one of them in a turn, and the local disk write that
- * is submitted later in the same turn must not come first. The network gets at most LIMIT_PEER_SEND_AHEAD_BYTES more than the kernel has taken; the rest waits
- * here, where a vote can still overtake a snapshot. When the network has sent all it has, it says `drained`, and gets more.
- * Deferred frames wait in the same queue, for a timer or the next frame that isn't deferred.
+ * Frames normally leave at the end of the loop iteration, in one write per priority class. AppendEntries with entries
+ * flushes the queue at once, so that it leaves before the leader starts its own disk write. A deferred frame waits for
+ * a timer, or for the next frame that isn't deferred.
  *
- * A stall: something waits, and the kernel has taken nothing for stall_ms. The kernel's own buffer comes before that; what
- * is in there and isn't acknowledged is TCP_USER_TIMEOUT's business. */
+ * The network gets at most LIMIT_PEER_SEND_AHEAD_BYTES beyond what the kernel has accepted, and more when it reports
+ * `drained`. The rest stays in the queue, where a vote can still overtake a snapshot chunk.
+ *
+ * A stream is closed as stalled if bytes are waiting and the kernel has accepted none for stall_ms. TCP_USER_TIMEOUT
+ * covers the bytes that the kernel has accepted but can't deliver. */
 #include "peer/peer_internal.h"
 
 #define STALL_LOOKS 4u

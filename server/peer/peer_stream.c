@@ -1,12 +1,12 @@
-/* One connection. Bytes come in pieces of any size: whole frames are taken where the network has them, and only what is
- * cut off is copied, each byte once. The header alone decides whether a frame may come at all (its kind in this state of
- * the stream, its length within its kind's limit), so a stranger can make us keep no more than one hello.
+/* peer_stream: runs one connection, and splits the received bytes into frames. stream_received verifies and decodes
+ * each frame, and passes it to the handshake or to the replica's handler. Complete frames are decoded in place; only a
+ * partial frame is buffered. A frame's kind and length are checked as soon as its header arrives, so an unauthenticated
+ * sender can't make this node buffer more than a handshake frame.
  *
- * What goes wrong: bytes that aren't the frame that must come next close the connection, with a note. The end of a stream
- * that was up is END_OF_FILE for the handlers when the other side closed *or reset* it: every whole frame before that was
- * delivered, since frames are taken as they arrive and the network reports the end last. A kernel answers for a killed
- * process with either, depending on what it had left unread; both mean that this process of the other side won't send on
- * this connection any more. A time-out, or bytes that we refused, is BROKEN. */
+ * An invalid or unexpected frame closes the connection with a log message. That and a timeout are reported as
+ * PEER_END_BROKEN. A close or a reset by the other side is reported as PEER_END_OF_FILE, after all complete frames were
+ * delivered. The two are treated alike because a killed process causes either, depending on whether it left data
+ * unread. */
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>

@@ -1,9 +1,8 @@
-/* disk: files as storage sees them. One of the seams to the world: production goes to the kernel (disk_uv.c), the
- * simulator to memory that forgets what wasn't synced. Paths are relative to the data directory, which itself is ".".
+/* disk: the file system interface that storage uses. disk_uv.c implements it with system calls. The simulator
+ * implements it in memory, and can lose whatever wasn't synced. Paths are relative to the data directory, which is ".".
  *
- * "Durable" means: it survives a power cut once the call returned (or `done` was called). Synchronous functions may be
- * called on a thread of the pool; two of them never touch the same file at once. Every failure returns an error and puts
- * errno into `*os_error`. */
+ * Data is "durable" if it survives a power cut. The synchronous functions may be called on the thread pool, but never
+ * two at once for the same file. On failure, a function returns an error and stores errno in `*os_error`. */
 #ifndef BATON_STORAGE_DISK_H
 #define BATON_STORAGE_DISK_H
 
@@ -16,8 +15,8 @@
 
 struct disk_file; /* owned by the implementation */
 
-/* An asynchronous durable write. Caller's memory until `done`; offset, length and base are multiples of
- * LIMIT_BLOCK_BYTES. */
+/* An asynchronous write, which is durable when `done` reports success. The caller keeps the struct and the data alive
+ * until then. `offset`, `len` and the address `base` are multiples of LIMIT_BLOCK_BYTES. */
 struct disk_write {
     struct disk_file *file;
     uint64_t offset;
@@ -44,13 +43,15 @@ struct disk {
     enum error (*read)(struct disk_file *file, uint64_t offset, void *base, size_t len, size_t *got, int *os_error);
     /* Writes; durable only after sync. */
     enum error (*write)(struct disk_file *file, uint64_t offset, const void *base, size_t len, int *os_error);
-    /* What was written is durable on success, and what is read from then on is what is durable: after an earlier sync that
-     * failed, maybe in another process, a cache may show pages that never reached the disk and that count as clean. */
+    /* Makes the file's contents durable, and ensures that later reads return what is on the disk. The latter matters
+     * after a failed sync, even in an earlier process: the page cache may then hold data that never reached the
+     * disk. */
     enum error (*sync)(struct disk_file *file, int *os_error);
-    /* Never calls back before it returns. Two may be in flight; they may be done in any order. */
+    /* Starts a write, and never calls back before it returns. Two writes may be in flight, and may complete in any
+     * order. */
     void (*submit)(void *impl, struct disk_write *write);
 
-    enum error (*make_directory)(void *impl, const char *path, int *os_error); /* ERROR_EXISTS is told */
+    enum error (*make_directory)(void *impl, const char *path, int *os_error); /* may return ERROR_EXISTS */
     enum error (*rename)(void *impl, const char *from, const char *to,
                          int *os_error); /* durable after sync_directory */
     enum error (*unlink)(void *impl, const char *path, int *os_error);
@@ -60,7 +61,8 @@ struct disk {
                        int *os_error);
     enum error (*free_bytes)(void *impl, uint64_t *bytes, int *os_error);
     enum error (*total_bytes)(void *impl, uint64_t *bytes, int *os_error); /* of the file system, used or free */
-    /* Takes the exclusive lock on `path` (created if missing) until the process ends or the disk is closed: ERROR_LOCKED. */
+    /* Locks `path` exclusively, creating it if needed, until the disk is closed or the process ends. Returns
+     * ERROR_LOCKED if another process has the lock. */
     enum error (*lock)(void *impl, const char *path, int *os_error);
     const char *(*log_mode)(void *impl); /* "aio" or "pool": how submit writes, once a DISK_LOG file was opened */
 };

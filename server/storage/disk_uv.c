@@ -1,12 +1,12 @@
-/* The real disk.
+/* disk_uv: the system calls behind disk.h. Paths are resolved against an open descriptor of the data directory. The
+ * synchronous functions are plain system calls on the caller's thread.
  *
- * Everything is relative to one open directory, so the length of its path doesn't matter. Synchronous calls are plain
- * system calls, on whatever thread they are made. A log write goes to the kernel (io_submit on O_DIRECT, durable by
- * RWF_DSYNC) and is done when the eventfd says so; where a file system doesn't take that, which a real write at opening
- * finds out, it is an O_DSYNC write on a thread of the pool.
+ * uv_disk_submit starts a log write with io_submit. The file is open with O_DIRECT and the write has RWF_DSYNC, so it
+ * is durable when it completes, without a separate fsync. An eventfd reports the completion to aio_ready. Segments are
+ * preallocated, so the write allocates no blocks.
  *
- * Kernel AIO writes into space that was written before, so it neither allocates nor blocks. When the kernel doesn't take a
- * write (its queue is full), the pool does it instead: the answer comes the same way. */
+ * A trial write at startup tests whether the file system supports this. If not, log writes use O_DSYNC on the thread
+ * pool, and complete in pool_done. The pool also takes any single write that io_submit rejects. */
 #include "storage/disk_uv.h"
 
 #include <dirent.h>

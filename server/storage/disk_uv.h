@@ -1,5 +1,6 @@
-/* disk_uv: the real disk. O_DIRECT with kernel AIO and RWF_DSYNC where the file system takes it, else a thread of
- * libuv's pool with O_DSYNC. */
+/* disk_uv: implements disk.h on a real directory. batond and its subcommands open it before the storage, and close it
+ * afterwards. Log writes use kernel AIO with O_DIRECT and RWF_DSYNC if the file system supports that, and otherwise
+ * O_DSYNC on libuv's thread pool. */
 #ifndef BATON_STORAGE_DISK_UV_H
 #define BATON_STORAGE_DISK_UV_H
 
@@ -8,7 +9,8 @@
 #include "base/error.h"
 #include "storage/disk.h"
 
-/* DISK_UV_LOOK: for who only reads. Opening writes nothing, and a directory that is missing is an error. */
+/* How the log is written. DISK_UV_LOOK is for read-only use: opening writes nothing, and a missing directory is an
+ * error. */
 enum disk_uv_io { DISK_UV_AUTO, DISK_UV_AIO, DISK_UV_POOL, DISK_UV_LOOK };
 
 /* Opens the data directory, creating it (mode 0700) when it is missing; its parent must exist. `disk` is filled in. */

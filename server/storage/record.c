@@ -1,8 +1,8 @@
-/* One record of the log as bytes: a header of 80 bytes, then entries (a header of 16 bytes and the data each), then zeros
- * up to the next block.
+/* record: a WAL record consists of an 80-byte header, the entries (each a 16-byte header and its data), and zeros up to
+ * the next block boundary.
  *
- * The header's checksum covers the payload's, and is salted with 16 random bytes of this directory: a client can choose
- * what stands in a payload, but not make it pass for a record. */
+ * The header's checksum covers the payload's checksum, and is salted with 16 random bytes of this data directory. A
+ * client can choose bytes of a payload, but can't make them pass for a record. */
 #include <string.h>
 
 #include "storage/storage_private.h"

@@ -1,4 +1,5 @@
-/* record: one record of the log as bytes. */
+/* record: encodes and decodes WAL records. A record is the unit of one disk write, and holds any number of log entries.
+ * wal.c builds records, and replay.c parses them at startup. */
 #ifndef BATON_STORAGE_RECORD_H
 #define BATON_STORAGE_RECORD_H
 

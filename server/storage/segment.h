@@ -1,4 +1,5 @@
-/* segment: creates, recycles and drops the files of the log. */
+/* segment: creates, recycles and drops the fixed-size files that hold the WAL. The next segment is prepared in advance
+ * on the thread pool, so an append normally doesn't wait for a new file. */
 #ifndef BATON_STORAGE_SEGMENT_H
 #define BATON_STORAGE_SEGMENT_H
 

@@ -1,11 +1,16 @@
-/* storage: what a member must not forget. The log, term and vote, the newest snapshot, and who it is.
+/* storage: everything that a node keeps on disk: the Raft log (a write-ahead log, or WAL), the current term and vote,
+ * the newest snapshot, and the node's identity. It owns the files of the data directory, and reaches them through
+ * disk.h. It treats entries and snapshots as opaque bytes, and knows nothing of locks or the network.
  *
- * Knows bytes and indexes; no locks, no rules of Raft, no network. What it promises is listed in
- * docs/internals/storage.md ("Rules"), in short: an acknowledged block is never written again; a torn end is told
- * from damage; a failed write ends the process before anybody hears of it; nothing that is missing goes unnoticed.
+ * batond calls storage_open at startup, which reads and verifies the directory. The replica then takes what was loaded,
+ * and calls storage_append for every new log entry. The subcommands in server/tools use storage without a running node.
  *
- * Two lives: storage_open reads and verifies everything and leaves it to be looked at; bootstrap or the log's functions
- * come after, or, when it was only to be looked at, nothing. All on the loop's thread unless a function says that it runs on the pool. */
+ * docs/internals/storage.md ("Rules") lists the guarantees. In short: an append is acknowledged only when it is
+ * durable, an acknowledged block is never overwritten while it is needed, a write torn by a crash is distinguished from
+ * corruption, missing files are detected, and a failed write ends the process.
+ *
+ * Functions run on the event loop's thread, unless their comment says that they run on the pool (the loop's thread
+ * pool). */
 #ifndef BATON_STORAGE_STORAGE_H
 #define BATON_STORAGE_STORAGE_H
 
@@ -30,15 +35,16 @@ struct storage_entry {
     struct slice data;
 };
 
-/* Who this node is. Stored as soon as it has a name and an incarnation; complete when `initialised`. */
+/* This node's identity. The name and incarnation are stored first, and the rest when the node bootstraps or joins. The
+ * incarnation is a random id of this data directory, by which other members notice that a node has lost its data. */
 struct storage_identity {
     char name[257];
     uint8_t incarnation[16];
     uint8_t cluster_id[16]; /* zero until initialised */
     uint64_t node_id;       /* libraft's id; 0 until initialised */
     bool initialised;
-    bool removed;          /* the cluster went on without this node, which must not take part any more */
-    struct slice spec;     /* canonical SPEC that it first started with */
+    bool removed;          /* this node was removed from the cluster, and must not take part again */
+    struct slice spec;     /* the member list of the node's first start, in canonical form */
     struct slice founders; /* opaque to storage: replica's encoding of names and incarnations; may be empty */
 };
 
@@ -47,45 +53,47 @@ struct storage_options {
     const struct loop *loop;
     uint64_t segment_bytes;          /* LIMIT_SEGMENT_BYTES; tests use less; a multiple of the block */
     uint64_t snapshot_reserve_bytes; /* kept free besides the next segment and a snapshot as large as the newest one */
-    /* A write, sync, rename or unlink failed (docs/internals/storage.md, rule 7). Production logs and exits with 1;
-     * it doesn't return. The simulator marks the node as dead and returns; storage then never calls anybody back again. */
+    /* Called when a write, sync, rename or unlink fails (docs/internals/storage.md, rule 7). batond logs the error and
+     * exits with 1. The simulator returns, and storage then calls no other callback. */
     void (*fatal)(void *arg, const char *path, uint64_t offset, const char *what, int os_error);
-    /* Facts worth a log line, found at start or later ("cut off a torn record at …"). May be NULL. */
+    /* Called with a message for the log, such as the removal of a torn record. May be NULL. */
     void (*note)(void *arg, const char *sentence);
     void *arg;
-    /* Changes nothing and takes no lock, so that another process may be at work in the directory: then what it just does may
-     * look like damage, and isn't there any more at the next look. Only the functions that look may follow, and
-     * storage_crash, which frees it. `fatal` is never called. */
+    /* Opens the directory read-only and without its lock. A node may be running in it, and its writes in progress can
+     * then look like corruption. The caller may use only the functions that read, and frees the storage with
+     * storage_crash. `fatal` is never called. */
     bool only_look;
 };
 
-/* Reads and verifies the whole directory (synchronous; at start only). ERROR_LOCKED, ERROR_CORRUPT, ERROR_FOREIGN,
- * ERROR_VERSION, ERROR_IO, ERROR_NO_SPACE: `text` names file, offset and what to do, and nothing was changed. An empty or
- * missing directory is a fresh one. With `only_look`, `*storage` is there after an error, too, unless it is NULL: what could be
- * read before can be looked at. */
+/* Reads and verifies the whole directory, synchronously. An empty or missing directory is a fresh one. On ERROR_LOCKED,
+ * ERROR_CORRUPT, ERROR_FOREIGN, ERROR_VERSION, ERROR_IO or ERROR_NO_SPACE, nothing was changed, and `text` gives the
+ * file, the offset and advice. With `only_look`, `*storage` may be non-NULL after an error: it then has what was read
+ * up to the error, and the caller must free it. */
 enum error storage_open(const struct storage_options *options, struct storage **storage, struct error_text *text)
     MUST_CHECK;
 
-/* Ends the log with a closed record when `orderly`, waits for what is in flight, frees, then calls `closed`. Requests not
- * yet done get ERROR_CANCELED before. `closed` may be NULL. No snapshot writer or reader may be open. */
+/* Waits for the writes in flight, completes all unacknowledged requests with ERROR_CANCELED, frees the storage, and
+ * calls `closed`, which may be NULL. With `orderly`, it first writes a record that marks a clean shutdown. No snapshot
+ * writer or reader may still be open. */
 void storage_close(struct storage *storage, bool orderly, void (*closed)(void *arg), void *arg);
-/* For the simulator, and for who only looked: forgets everything at once, as a crash does. Frees the storage and every snapshot writer and reader
- * that is still open, calls nobody, touches no disk. Requests (appends, publishes) are not looked at: their owners may
- * have freed them before. */
+/* Frees the storage and its open snapshot writers and readers at once, without calling back or touching the disk. It is
+ * for the simulator's crashes and for `only_look`. Pending appends and publishes aren't accessed, so their owners may
+ * already have freed them. */
 void storage_crash(struct storage *storage);
 
-/* NULL while the directory is fresh. Valid until the next change of it. */
+/* Returns NULL while the directory is fresh. The result is valid until the identity changes. */
 const struct storage_identity *storage_identity(const struct storage *storage);
 
-/* Synchronous, durable on return. Stores name, SPEC and incarnation before anybody is asked who founded the cluster. */
+/* Stores the name, member list and incarnation of a new node, before it contacts any other. Durable on return. */
 enum error storage_identity_begin(struct storage *storage, const struct storage_identity *identity,
                                   struct error_text *text) MUST_CHECK;
 
 /* Marks the identity as removed; synchronous, durable on return. */
 enum error storage_identity_remove(struct storage *storage, struct error_text *text) MUST_CHECK;
 
-/* The first entry of everybody's log (NULL: it begins empty, and the cluster sends it all), the first vote (term 1), and
- * last the identity with its mark *initialised*. Synchronous, durable on return; done again after a crash in the middle. */
+/* Initializes the directory: writes the log with its `first` entry, then term 1, and last the identity, marked
+ * `initialised`. A joining node passes NULL for `first`, and starts with an empty log. Durable on return. After a crash
+ * in between, the call can be repeated. */
 enum error storage_bootstrap(struct storage *storage, const struct storage_identity *identity,
                              const struct storage_entry *first, struct error_text *text) MUST_CHECK;
 
@@ -113,8 +121,8 @@ void storage_loaded(const struct storage *storage, struct storage_loaded *loaded
 /* Frees the entries that were read at start, once libraft has its copy. */
 void storage_loaded_release(struct storage *storage);
 
-/* Where the log is: in segments `first` to `last`; the next ones, up to `highest`, are prepared. Zeros when the log wasn't
- * read. */
+/* The log's segment files, by number. `first` to `last` hold the log, and any after them, up to `highest`, are
+ * preallocated. All are zero if the log wasn't read. */
 struct storage_extent {
     uint64_t first;
     uint64_t last;
@@ -122,29 +130,34 @@ struct storage_extent {
 };
 void storage_extent(const struct storage *storage, struct storage_extent *extent);
 
-/* Where a directory is made that will take the place of the one around it: while it is made, and when it is whole. A start
- * refuses to go on beside either: what is here is about to be replaced, or half of it was. */
+/* Subdirectories in which restore and recover build a replacement for the data directory: the first while it is being
+ * written, the second once it is complete. storage_open refuses a data directory with such an unfinished
+ * replacement. */
 #define STORAGE_NEW_TMP "new.tmp"
 #define STORAGE_NEW     "new"
 
-/* Puts what is in the directory `from`, below this one and finished by a storage of its own, in the place of what is here, which
- * goes to the directory `keep` (NULL: there is nothing here). No storage may be open in either. Durable on return; after a crash
- * in the middle a start refuses what it finds, and the same call goes on. */
+/* Replaces the contents of the data directory with those of its subdirectory `from`, which is a complete data
+ * directory. The old contents move to `keep`, which is NULL if there are none. No storage may be open in either.
+ * Durable on return. After a crash in between, storage_open refuses the directory, and repeating this call finishes the
+ * replacement. */
 enum error storage_replace(const struct disk *disk, const char *from, const char *keep, struct error_text *text)
     MUST_CHECK;
 
-/* ---- term and vote ---- both slots, one after the other, synchronous, durable on return; failures are `fatal` */
-void storage_set_term(struct storage *storage, uint64_t term); /* clears the vote; the stored term changes nothing */
+/* ---- term and vote ---- These calls block until both copies on disk are durable. A failure calls `fatal`. */
+void storage_set_term(struct storage *storage, uint64_t term); /* a new term clears the vote */
 void storage_set_vote(struct storage *storage, uint64_t vote);
-/* Writes early, and at once, what an election is about to write: `vote` in `term`, when that is newer than the stored one.
- * Nobody was given this vote, so another may still get it; and whoever starts again here can't go back to the term before. */
+/* Stores a new term and the vote expected in it together, which saves an election one synchronous write. Does nothing
+ * unless `term` is newer than the stored term. No candidate has been told of this vote, so storage_set_vote may still
+ * replace it. */
 void storage_foresee_vote(struct storage *storage, uint64_t term, uint64_t vote);
 
 /* ---- log ---- */
 
-/* A request to store entries. Caller's memory, like the entries' payloads and array, until `done`. */
+/* A request to store entries. The caller keeps it, the array of entries and their payloads alive until `done`. Requests
+ * complete in the order of submission: with ERROR_NONE once durable, or with ERROR_CANCELED if the storage is
+ * closing. */
 struct storage_append {
-    void (*done)(struct storage_append *append, enum error error); /* NONE or CANCELED; in order of submission */
+    void (*done)(struct storage_append *append, enum error error); /* ERROR_NONE or ERROR_CANCELED */
     void *data;
     /* private */
     uint64_t first_index;
@@ -153,40 +166,47 @@ struct storage_append {
     struct storage_append *next;
 };
 
-/* Appends at `first_index`. An index that exists already truncates the log there first; one beyond the next index is a
- * bug (CHECK), as is an entry over storage_entry_limit. Never fails and never calls back before it returns. Writing starts
- * when storage_flush is called or at the end of the loop turn, so that AppendEntries reach the streams first. */
+/* Queues entries for the log, starting at `first_index`. If that index already exists, the log is truncated there
+ * first. A gap in the indexes, or an entry above storage_entry_limit, fails a CHECK. `done` is never called before this
+ * returns. The write starts at storage_flush or at the end of the loop iteration, so that a leader can send the entries
+ * to its followers first. */
 void storage_append(struct storage *storage, struct storage_append *append, uint64_t first_index,
                     const struct storage_entry *entries, size_t n_entries);
+/* Starts writing the queued entries now, if a write slot is free. It doesn't wait for the disk. */
 void storage_flush(struct storage *storage);
 size_t storage_entry_limit(const struct storage *storage);  /* LIMIT_ENTRY_BYTES, or less with small segments */
-uint64_t storage_next_index(const struct storage *storage); /* of what was submitted */
+uint64_t storage_next_index(const struct storage *storage); /* counts queued entries too */
 
 /* ---- snapshots ----
- * Written in three steps: begin and chunks on the pool, publish from the loop. Read on the pool. One writer at a time
- * takes; another may receive. */
+ *
+ * A snapshot is written to a temporary file on the pool (begin, write, finish), and then published from the loop. Two
+ * writers can be open at once: one for this node's own snapshot, and one for a snapshot `received` from the leader. */
 
 struct storage_snapshot_writer;
-/* Opens a temporary file, truncating what an earlier attempt left. Pool or loop. Failures: `fatal`-like errors are
- * returned with text, and publishing is what makes them matter; the caller decides. ERROR_BUSY while a writer of the same
- * kind is open or being published. */
+/* Opens the temporary file, discarding what an earlier attempt left. Runs on the pool or the loop. Returns ERROR_BUSY
+ * while a writer of the same kind is open or being published. A writer's I/O errors are returned to the caller instead
+ * of calling `fatal`, because nothing depends on the file until it is published. */
 enum error storage_snapshot_begin(struct storage *storage, bool received, struct storage_snapshot_writer **writer,
                                   struct error_text *text) MUST_CHECK;
 enum error storage_snapshot_write(struct storage_snapshot_writer *writer, struct slice chunk, struct error_text *text)
     MUST_CHECK;
 uint64_t storage_snapshot_written(const struct storage_snapshot_writer *writer); /* chunks so far */
-/* Reads back chunk `number` of a file that is being received (verifying it). Pool. */
+/* Reads back and verifies chunk `number` of a snapshot that is being received. Runs on the pool. */
 enum error storage_snapshot_reread(struct storage_snapshot_writer *writer, uint64_t number, struct buffer *chunk,
                                    struct error_text *text) MUST_CHECK;
-/* Closing record, sync. Fills size, chunks and checksum of `info`, whose other fields are the caller's. Pool. */
+/* Writes the closing record and syncs the file. Fills in the size, chunks and checksum of `info`; the caller sets its
+ * other fields. Runs on the pool. */
 enum error storage_snapshot_finish(struct storage_snapshot_writer *writer, struct storage_snapshot_info *info,
                                    struct error_text *text) MUST_CHECK;
 void storage_snapshot_discard(struct storage_snapshot_writer *writer); /* closes and unlinks the temporary file */
 
-/* Renames, syncs the directory, raises the slot, drops segments and the older snapshot. Takes the writer (finished). With
- * `trailing` > 0 the log keeps at least that many entries behind info->index; with 0 this is an install: the log is empty
- * afterwards, and its next index is info->index + 1 at once (appends may follow before `done`). An install needs no free
- * space; the log must not hold the snapshot's last entry (index and term). Failures are `fatal`. */
+/* storage_snapshot_publish durably makes a finished snapshot the newest one, and drops the older snapshot and the
+ * segments that are no longer needed. It takes ownership of the writer. A failure calls `fatal`.
+ *
+ * With `trailing` > 0, the log keeps at least that many of the entries that the snapshot covers. With 0, the snapshot
+ * is one from the leader and replaces the whole log: the next index is info->index + 1 at once, and appends may follow
+ * before `done`. Such an install needs no free space. The log must not contain the snapshot's last entry (same index
+ * and term). */
 struct storage_publish {
     void (*done)(struct storage_publish *publish, enum error error); /* NONE or CANCELED */
     void *data;
@@ -205,7 +225,7 @@ struct storage_trailing {
 /* The `trailing` for a snapshot at `index` that stays within both bounds; at least 1. */
 unsigned storage_snapshot_trailing(const struct storage *storage, uint64_t index, struct storage_trailing most);
 
-/* Whether a snapshot with this size and number of chunks fits on the disk, as of the last look. */
+/* Whether a snapshot with this size and number of chunks fits on the disk, by the last check of free space. */
 bool storage_snapshot_fits(const struct storage *storage, const struct storage_snapshot_info *info);
 /* Deletes the segment files that are kept for recycling, in the background. */
 void storage_release_spares(struct storage *storage);
@@ -214,29 +234,29 @@ void storage_release_spares(struct storage *storage);
 void storage_snapshot_newest(const struct storage *storage, struct storage_snapshot_info *info);
 
 struct storage_snapshot_reader;
-/* The file stays readable while a reader is open, also when a newer one is published. */
+/* Opens the newest snapshot. Its file stays readable while the reader is open, even if a newer one is published. */
 enum error storage_snapshot_open(struct storage *storage, struct storage_snapshot_reader **reader,
                                  struct error_text *text) MUST_CHECK;
 void storage_snapshot_reader_info(const struct storage_snapshot_reader *reader, struct storage_snapshot_info *info);
-/* Replaces `chunk` by chunk `number`'s payload, verified: ERROR_CORRUPT otherwise. Pool. Chunks may be asked for in any
- * order; next to the last one is quickest. */
+/* Replaces the contents of `chunk` with the payload of chunk `number`, or returns ERROR_CORRUPT. Runs on the pool.
+ * Chunks can be read in any order, but sequential reads are fastest. */
 enum error storage_snapshot_read(struct storage_snapshot_reader *reader, uint64_t number, struct buffer *chunk,
                                  struct error_text *text) MUST_CHECK;
 void storage_snapshot_reader_close(struct storage_snapshot_reader *reader);
 
-/* ---- figures ---- */
+/* ---- statistics ---- */
 struct storage_figures {
-    uint64_t log_bytes_since_snapshot;       /* segments' bytes written since the newest snapshot */
-    uint64_t entry_bytes_since_snapshot;     /* payloads of the entries behind it */
-    uint64_t free_bytes;                     /* as of the last look (each second at most) */
+    uint64_t log_bytes_since_snapshot;       /* the size of the WAL records after the newest snapshot */
+    uint64_t entry_bytes_since_snapshot;     /* the size of the entries' payloads in those records */
+    uint64_t free_bytes;                     /* measured at most once a second */
     bool reserve_ok;                         /* the next segment, a snapshot and snapshot_reserve_bytes fit */
-    bool space_low;                          /* the reserve is in danger, or gone: somebody should free some space */
-    bool segment_ready;                      /* the next segment is in place, or is made from a file that is */
-    uint64_t segment_bytes;                  /* of each */
-    uint64_t oldest_last_index;              /* a snapshot that leaves the log nothing up to it frees a segment */
+    bool space_low;                          /* the reserve is at risk or gone: the operator should free space */
+    bool segment_ready;                      /* the next segment exists, or can be made by recycling a file */
+    uint64_t segment_bytes;                  /* the size of a segment */
+    uint64_t oldest_last_index;              /* dropping the log up to this index frees a segment */
     bool appending;                          /* an append is in flight or queued */
     uint64_t writes;                         /* records written since start */
-    const struct histogram *write_durations; /* of these, from submission to durable; storage's, always current */
+    const struct histogram *write_durations; /* of those records, until durable; owned and updated by storage */
     uint64_t slow_write_ms;                  /* how long a write takes while the disk is slow (latency.h); else 0 */
     const char *log_mode;                    /* "aio" or "pool" */
 };

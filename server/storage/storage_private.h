@@ -1,6 +1,5 @@
-/* storage_private: struct storage, made of the parts that the other headers here define. Private to storage.
- *
- * The bytes are described in docs/internals/storage-format.md. */
+/* storage_private: defines struct storage, which all files of this folder share, from the parts in the other headers.
+ * docs/internals/storage-format.md describes the bytes on disk. */
 #ifndef BATON_STORAGE_STORAGE_PRIVATE_H
 #define BATON_STORAGE_STORAGE_PRIVATE_H
 

@@ -1,14 +1,16 @@
-/* The write path of the log.
+/* wal: makes log entries durable, on the leader and on followers alike.
  *
- * An append is queued. At the next flush (or the end of the loop turn) what is queued becomes a record, as much as fits
- * and follows on index by index; the record goes to the disk at once when fewer than two are in flight. What arrives
- * meanwhile waits and shares the next record: group commit. An append that doesn't begin at the queued record's next
- * index truncates, and starts a record of its own. Records are acknowledged in order, whatever order the disk is done in,
- * and a slot is free again only when it is acknowledged: so a record two further on proves that this one was durable.
+ * storage_append queues entries. At storage_flush, or at the end of the loop iteration, storage_log_pump packs
+ * consecutive queued entries into one record, and submits it to the disk as a durable write. At most two records are in
+ * flight. Appends that arrive meanwhile share the next record (group commit). An append that goes back to an earlier
+ * index starts a new record, which truncates the log when it is replayed.
  *
- * What goes wrong: a failed write is `fatal` and nobody hears of anything any more. A segment that isn't ready yet holds
- * the queue up until it is. An install (publish.c) waits until all before it is acknowledged; what comes after is
- * held until it is in place. */
+ * log_written runs when the disk completes a write, and log_deliver then calls `done` for the appends, always in log
+ * order. A write slot is reused only after that, so finding record N + 2 at startup proves that record N was durable.
+ *
+ * A failed write calls `fatal`, and nothing is acknowledged afterwards. If the next segment file isn't ready, the queue
+ * waits for it. The install of a snapshot (publish.c) waits for all earlier appends, and later appends wait for the
+ * install. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,10 +1,13 @@
-/* wal: appends: queue, merge, two writes in flight, acknowledgement in order, installs. */
+/* wal: the write path of the log. wal.c implements storage_append and storage_flush, and owns the queue of appends and
+ * the slots for writes in flight. The other files of storage use the functions below at startup, at shutdown, and when
+ * a segment or a snapshot becomes ready. */
 #ifndef BATON_STORAGE_WAL_H
 #define BATON_STORAGE_WAL_H
 
 #include "storage/record.h"
 
-/* A record on its way. Slots are used in turn; the older one is acknowledged first. */
+/* A slot for one record that is being written. The slots are used round-robin, and the older write is acknowledged
+ * first. */
 struct storage_log_write {
     struct disk_write write; /* first: write_done finds the rest by it */
     uint8_t *base;           /* aligned to a block */
@@ -15,7 +18,7 @@ struct storage_log_write {
     uint64_t segment;
     enum storage_record_kind kind;
     uint64_t started_ns;
-    struct storage_append *first, *last; /* those that end with this record, linked by next */
+    struct storage_append *first, *last; /* the appends that this record completes, linked by `next` */
 };
 
 struct storage_queue {
