@@ -1,4 +1,6 @@
-/* dispatch: the callbacks of the peer streams. Hands each frame and each stream event to the module that it concerns. */
+/* dispatch: implements the callbacks of the peer module. on_frame receives every frame that a member sends after the
+ * handshake, and routes it by kind: Raft messages to raft_io.c, forwarded operations and their outcomes to
+ * requests/forward.c, and so on. The other callbacks tell the replica's modules that a stream has opened or closed. */
 #include "replica/dispatch.h"
 
 #include <stdio.h>

@@ -1,4 +1,4 @@
-/* dispatch: hands frames and stream events to the modules. */
+/* dispatch: connects the replica to the peer module, and routes incoming frames and stream events to its modules. */
 #ifndef BATON_REPLICA_DISPATCH_H
 #define BATON_REPLICA_DISPATCH_H
 

@@ -1,5 +1,6 @@
-/* offline: a data directory without a running member: what is in it, in words, and how the state of a lost cluster becomes the
- * first one of a new cluster. For the commands of the server, which look, restore and recover. */
+/* offline: reads or creates a data directory without running a node. The subcommands in server/tools (inspect, restore
+ * and recover) use it to load the lock table from disk, to describe the log, and to start a new cluster from a table.
+ * The caller owns the storage and the table. */
 #ifndef BATON_REPLICA_OFFLINE_H
 #define BATON_REPLICA_OFFLINE_H
 
@@ -15,10 +16,10 @@
 #include "replica/replica.h"
 #include "storage/storage.h"
 
-/* ---- looking ---- */
+/* ---- reading ---- */
 
-/* Fills `table`, which is empty, with the newest snapshot and all entries behind it. Whether the last ones were ever committed
- * nobody can tell from here: they count. Errors as at a start. */
+/* Loads the newest snapshot into the empty `table`, and applies all later entries. The disk doesn't record which
+ * entries were committed, so uncommitted ones are applied too. */
 enum error offline_load(struct storage *storage, struct lock_table *table, struct error_text *text) MUST_CHECK;
 
 struct offline_member {
@@ -27,17 +28,18 @@ struct offline_member {
     char http[LIMIT_NAME_BYTES + 16];
     const char *role; /* "voter", "standby", "spare" */
 };
-/* Those of the newest configuration; how many there are. 0: it can't be read. */
+/* Fills in the members of the newest Raft configuration, and returns their number, or 0 if it can't be read. */
 size_t offline_members(const struct storage *storage, struct offline_member members[LIMIT_MEMBERS]);
 
-/* Appends what an entry of the log does: "acquire nightly-backup for host-a, renew …". */
+/* Appends a description of a log entry to `text`: "acquire nightly-backup for host-a, renew …". */
 void offline_describe(const struct storage_entry *entry, struct buffer *text);
 
 /* ---- a new cluster ---- */
 
-/* Makes a fresh directory that of the only member of a new cluster, which begins with `table`. Its identity is that of a node
- * that joined: it has no founders, and others come by joining it. lock_table_revive was called before, and `node_id` is the id
- * that it speaks of. `done` is called on the loop, once; the storage, the table and this stay until then. */
+/* offline_found turns an empty data directory into that of a one-node cluster whose state is `table`. The node's
+ * identity lists no founders, and further nodes must join it. The caller has already called lock_table_revive, and
+ * `node_id` is the member id that it reserved. `done` is called once, on the loop. This struct, the storage and the
+ * table must stay alive until then. */
 struct offline_founding {
     struct storage *storage;
     const struct loop *loop;

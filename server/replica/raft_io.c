@@ -1,9 +1,16 @@
-/* raft_io: libraft's disk and network, over storage and peer.
+/* raft_io: libraft's disk and network, implemented with the storage and peer modules.
  *
- * An append becomes a storage_append at the index that libraft truncated to; a message becomes a frame on the stream to
- * its member, or is dropped, for libraft repeats what matters. libraft is never called back from inside one of these
- * functions: completed sends and loaded snapshots wait in `callbacks` for the next turn. The contract that each function
- * keeps is the table in docs/internals/libraft.md ("The raft_io contract"). */
+ * Leader and followers store entries in the same way: libraft calls io_append, which queues them in the write-ahead
+ * log, and append_done tells libraft when they are durable. Only then does a follower acknowledge them, or the leader
+ * count its own copy. libraft commits an entry once a majority of the voters has stored it.
+ *
+ * io_send turns a message into a frame for the member's stream. If the stream is down or full, the message is dropped,
+ * and Raft's retries make up for it. raft_side_receive turns an incoming frame into a message for libraft. Both
+ * directions pass through libraft/workarounds.c.
+ *
+ * These functions never call back into libraft while libraft is calling them: completed sends and snapshot requests
+ * wait in `callbacks` until the next turn. docs/internals/libraft.md ("The raft_io contract") specifies each
+ * function. */
 #include "replica/raft_io.h"
 
 #include <stdlib.h>

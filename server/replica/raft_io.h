@@ -1,4 +1,5 @@
-/* raft_io: struct raft_io, on top of storage and the peer streams. */
+/* raft_io: implements struct raft_io, the interface through which libraft uses the disk, the network and the clock.
+ * libraft calls it to store entries and send messages. dispatch.c passes it the Raft messages that arrive. */
 #ifndef BATON_REPLICA_RAFT_IO_H
 #define BATON_REPLICA_RAFT_IO_H
 

@@ -1,5 +1,9 @@
-/* replica: the life of one member: opening, turns, ticks, what libraft changed, and the two ends (in order, and by a crash).
- * state/state.h says who may call libraft from where. */
+/* replica: opens and closes the replica, and drives its modules from the event loop.
+ *
+ * `turn` runs at the end of a loop iteration in which some module called replica_want_turn. It proposes or forwards the
+ * queued operations and reads. replica_tick runs every REPLICA_TICK_MS, for libraft's timers and all timeouts.
+ * after_step follows calls into libraft, and reacts to a change of term, leader or membership. state/state.h says where
+ * libraft may be called. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,12 +1,20 @@
-/* replica: one member of the replicated lock table.
+/* replica: this node's copy of the lock table, kept identical to the other nodes' copies by Raft.
  *
- * Binds libraft to storage and peer, with the guards that libraft needs; keeps cluster time; packs each loop turn's
- * operations into one log entry, or passes them on to the leader; finds their outcomes again by what was applied; serves
- * barriers; takes, sends and installs snapshots; makes elections fast. It must not know HTTP or JSON, nor what a command
- * means. The first start of a cluster (who founded it) happens here, too.
+ * The replica owns the libraft instance, the lock table, the streams to the other members, and cluster time, by which
+ * locks expire. It borrows the storage. It knows nothing of HTTP or JSON, and leaves the decision on a command to core.
  *
- * Everything is called on the loop's thread; callbacks record facts and may call replica_submit and replica_read, whose
- * effects wait for the end of the turn. */
+ * batond opens one replica at startup. service calls replica_submit for each write, and replica_read before a
+ * linearizable read. A write takes this path:
+ *
+ *   requests/operations.c  queues the command
+ *   requests/forward.c     on a follower, sends the command to the leader and receives the outcome
+ *   requests/batches.c     on the leader, packs the queued commands into one log entry and proposes it
+ *   raft_io.c              writes the entry to storage and sends it to the followers, as libraft directs
+ *   requests/apply.c       on every node, applies the entry once a majority of the voters has it on disk
+ *
+ * All functions and callbacks run on the event loop's thread. A "turn" is the work that the replica does at the end of
+ * a loop iteration. A callback may call replica_submit and replica_read, which only queue work for a turn. "The pool"
+ * is the loop's thread pool, and SPEC is the list of members that the node was started with. */
 #ifndef BATON_REPLICA_REPLICA_H
 #define BATON_REPLICA_REPLICA_H
 
@@ -34,10 +42,10 @@ struct replica_member { /* one entry of SPEC */
     uint16_t raft_port;
 };
 
-/* Why a process must end: EXIT codes of the contract. */
+/* The exit codes for a fatal error. REPLICA_EXIT_DATA means that the node can't use its data. */
 enum replica_exit { REPLICA_EXIT_FAILURE = 1, REPLICA_EXIT_DATA = 65 };
 
-/* What a node that was removed says when it hears of it, and at each start. */
+/* The error that a removed node reports when it learns of its removal, and at every later start. */
 #define REPLICA_REMOVED_SENTENCE                                                                                       \
     "this node was removed from the cluster, so its data directory is obsolete; to join again as a new member, "       \
     "start it with an empty data directory and --join URL"
@@ -54,77 +62,81 @@ struct replica_options {
     size_t n_members;
     const struct replica_member *moved; /* addresses that override SPEC and the configuration; copied */
     size_t n_moved;
-    const char *listen_host; /* for peers */
+    const char *listen_host; /* where the other members connect */
     uint16_t listen_port;
-    const char *advertise_http;    /* HOST:PORT told to others */
-    const char *version;           /* of this build, told to others; NULL: it isn't */
+    const char *advertise_http;    /* the HTTP address that this node announces, as HOST:PORT */
+    const char *version;           /* of this build, announced to the other members; may be NULL */
     const char *boot_id;           /* of the kernel, as an agent on this machine reports it; NULL: unknown */
-    struct slice cluster_key;      /* absent: none */
-    struct slice cluster_key_also; /* another one that is taken while keys are changed; absent: none */
-    unsigned founding_wait_ms;     /* a member that founds alone listens so long whether others know it already */
-    bool wants_permits;            /* what others pass on is forbidden without one */
+    struct slice cluster_key;      /* the shared secret that authenticates members; absent: none */
+    struct slice cluster_key_also; /* a second key that is accepted during a key rotation; absent: none */
+    /* Before a new single node bootstraps a cluster, it waits this long in case an existing cluster contacts it. */
+    unsigned founding_wait_ms;
+    bool wants_permits; /* API tokens are in use: forwarded operations need a permit */
     unsigned election_timeout_ms;
     unsigned heartbeat_ms;
-    unsigned commit_timeout_ms; /* submitted, but undecided after this long: OPERATION_UNKNOWN */
-    /* Smaller figures for tests and the simulator; 0 stands for those of docs/internals/libraft.md ("Settings"):
-     * 16 MiB, 128 MiB, LIMIT_SNAPSHOT_TRAILING. */
-    uint64_t snapshot_entry_bytes; /* one is due when the entries since the last exceed this and half its size */
-    uint64_t snapshot_log_bytes;   /* … or their segments this */
-    unsigned snapshot_trailing;    /* entries kept behind a snapshot */
+    unsigned commit_timeout_ms; /* a proposed or forwarded operation ends as OPERATION_UNKNOWN after this long */
+    /* Snapshot thresholds, which tests and the simulator lower. 0 selects the default: 16 MiB, 128 MiB and
+     * LIMIT_SNAPSHOT_TRAILING (docs/internals/libraft.md, "Settings"). */
+    uint64_t snapshot_entry_bytes; /* a snapshot is due when newer entries exceed this and half the last one's size */
+    uint64_t snapshot_log_bytes;   /* ... or when their WAL records exceed this */
+    unsigned snapshot_trailing;    /* how many entries that a snapshot covers stay in the log */
     uint64_t state_hash_every;     /* log the table's digest at each index that this divides; 0: never */
-    unsigned test_guards_off;      /* bit N − 1 switches guard N off; only tests of the guards set it */
-    /* Reserve gone, data lost, an entry that can't be understood, …: `sentence` says what to do. Production exits; the
-     * simulator marks the node as dead and returns, and the replica then does nothing any more. */
+    unsigned test_guards_off;      /* tests only: bit N − 1 disables libraft workaround N */
+    /* Called when the node can't continue, for example after data loss or at an entry that it can't decode. `sentence`
+     * is the message for the operator. batond exits. The simulator returns, and the replica then does nothing. */
     void (*fatal)(void *arg, enum replica_exit code, const char *sentence);
-    /* Role, leader or readiness changed. May be NULL. */
+    /* Called when the role, term, leader, readiness or disk reserve has changed. May be NULL. */
     void (*changed)(void *arg);
-    /* An entry was applied; for the simulator's checks. May be NULL. Called inside apply: must only look. */
+    /* Called after each applied entry, for the simulator's checks. It must not change the table. May be NULL. */
     void (*applied)(void *arg, uint64_t index, const struct lock_table *table);
-    /* Something happened in the table, here as on every node; valid until it returns, called inside apply: must only look.
-     * What a snapshot that is installed skips is not told: `skipped` is called instead, and the table is another one. Either
-     * may be NULL. */
+    /* `event` is called during apply, on every node, for each event of the table. It must not change the table, and its
+     * argument is valid until it returns. When a snapshot replaces the table, the events in between are lost, and
+     * `skipped` is called instead. Either may be NULL. */
     void (*event)(void *arg, const struct event *event);
     void (*skipped)(void *arg);
     void *arg;
 };
 
-/* Opens the peer port, decides or continues the first start, loads the state. Reading a large snapshot happens on the
- * pool; until it is done, and until the founders are known, replica_status says so and operations wait or are refused. */
+/* Opens the peer port and starts the node: a new node bootstraps (cluster/bootstrap.h), and any other loads its
+ * snapshot on the pool. Both finish after this function returns. Until then, replica_status says what the node is
+ * waiting for, and operations wait or are refused. */
 enum error replica_open(const struct replica_options *options, struct replica **replica, struct error_text *text)
     MUST_CHECK;
 
-/* Takes nothing more, hands leadership over when it leads (bounded by one election time-out), answers what is pending
- * (OPERATION_UNKNOWN for what was proposed and is undecided after `within_ms`), frees, then calls `closed`. The storage is
- * the caller's to close afterwards. */
+/* Shuts the replica down. It refuses new operations, and a leader tries for up to one election timeout to transfer
+ * leadership. Pending operations get `within_ms` to finish; those still proposed or forwarded then end as
+ * OPERATION_UNKNOWN. Finally the replica is freed and `closed` is called. The caller closes the storage afterwards. */
 void replica_close(struct replica *replica, uint64_t within_ms, void (*closed)(void *arg), void *arg);
-/* For the simulator: forgets everything at once, as a crash does; frees memory, calls nobody, touches no disk. The
- * node's loop must forget its posts and works in the same moment: work that is on the pool isn't waited for. Call it
- * before storage_crash. */
+/* Simulates a crash: frees the replica without calling back or touching the disk. Work on the pool isn't awaited, so
+ * the simulator must discard the loop's posts and work at the same time. Call this before storage_crash. */
 void replica_crash(struct replica *replica);
 
 /* ---- joining ---- */
 
-/* Makes a member of a running cluster out of a fresh directory, before replica_open: first, before the cluster is asked, a
- * name and an incarnation, which the storage then has; once it has answered, who the node is from now on. Its log begins
- * empty, and the cluster sends it all. `self` is its own entry in SPEC, under which others reach it. */
+/* batond calls these two before replica_open, to turn an empty data directory into a new member of a running cluster.
+ * replica_join_begin stores the node's name and incarnation (storage.h) before batond asks the cluster to add the node;
+ * `self` is the node's own entry in SPEC. replica_join_end stores the ids from the cluster's response. The log starts
+ * empty, and the leader fills it. */
 enum error replica_join_begin(struct storage *storage, const struct loop *loop, const struct replica_member *self,
                               struct error_text *text) MUST_CHECK;
 enum error replica_join_end(struct storage *storage, const uint8_t cluster_id[16], uint64_t node_id,
                             struct error_text *text) MUST_CHECK;
-/* It had begun to join, and was stopped before the cluster answered. */
+/* True if replica_join_begin was called on this data directory, but replica_join_end was not. */
 bool replica_join_is_open(const struct storage_identity *identity);
 
 /* ---- operations ---- */
 
+/* One command on its way to an outcome. The caller owns the struct, and keeps it alive until `done` is called. */
 struct operation {
     struct command command; /* the slices stay valid until `done` */
-    /* An acquire's: so long it waits out lock_held, group_full and cooling_down, in the order of wait/queue.h, before that is its
-     * outcome; 0: not at all. Needs rules 2. */
+    /* How long an acquire may wait in the leader's queue (wait/queue.h) while a temporary refusal, such as lock_held,
+     * applies. When the wait ends, the refusal is the outcome. 0: don't wait. Needs feature version 2. */
     uint64_t wait_ms;
-    /* Of the client's token, valid until `done`; NULL: this node asks for none. Whoever submits has asked permit_refuse; a
-     * leader that it is passed on to asks again. Needs rules 2. */
+    /* What the client's API token allows; valid until `done`. NULL if this node requires no API tokens. The caller has
+     * already checked it with permit_refuse, and the leader checks a forwarded one again. Needs feature version 2. */
     const struct permit *permit;
-    /* Called once, never from inside replica_submit. `outcome` (OPERATION_APPLIED only) is valid until it returns. */
+    /* Called once, never from inside replica_submit. `outcome` is set only with OPERATION_APPLIED, may be a refusal,
+     * and is valid until the callback returns. */
     void (*done)(struct operation *operation, enum operation_status status, const struct outcome *outcome);
     /* Optional. Polled while the operation is queued for lack of a leader; true ends it with OPERATION_CANCELLED. */
     bool (*is_abandoned)(const struct operation *operation);
@@ -132,28 +144,29 @@ struct operation {
     /* private */
     struct chain_link link;
     uint64_t number;
-    uint64_t to; /* id of the member that it was passed on to */
+    uint64_t to; /* the id of the leader that the operation was forwarded to */
     uint64_t deadline_ns;
     int state;
-    struct waiter *waiter; /* NULL: it doesn't wait */
+    struct waiter *waiter; /* NULL unless this is an acquire with a wait */
 };
 
-/* Proposes on the leader, passes on elsewhere, waits up to two election time-outs when no leader is known. A command that
- * needs newer rules than those in force is OPERATION_NOT_READY; replica_rules_wait_for says why. */
+/* Queues the operation. In the next turn, a leader proposes it and a follower forwards it to the leader. Without a
+ * leader, the operation waits for up to two election timeouts. A command that needs a newer feature version than the
+ * cluster's ends as OPERATION_NOT_READY, and replica_rules_wait_for gives the reason. */
 void replica_submit(struct replica *replica, struct operation *operation);
 
-/* Its client has gone. While it waits and isn't in an entry that may be applied it leaves the queue and is answered
- * OPERATION_CANCELLED, from inside no other call than the loop's own; else it goes on, and its outcome comes as always.
- * Only between replica_submit and `done`; calling it twice changes nothing. */
+/* Tells the replica that the operation's client has gone. An operation that is still queued, here or in the leader's
+ * wait queue, ends as OPERATION_CANCELLED in a later turn. One that may already be in a log entry continues, and can
+ * still take effect. Call this only between replica_submit and `done`. A second call has no effect. */
 void replica_cancel(struct replica *replica, struct operation *operation);
 
-/* How many wait for a lock of this schedule: at the leader all, elsewhere those that this node has passed on. */
+/* Counts the acquires that wait for this schedule: all on the leader, the forwarded ones on a follower. */
 uint64_t replica_waiting(struct replica *replica, struct slice schedule_id);
 
-/* What cluster time should be now, by the newest entry and the time since: for showing, never for deciding. */
+/* Estimates cluster time from the last applied entry and the time since. For display only, never for a decision. */
 uint64_t replica_now_estimate_ms(struct replica *replica);
 
-/* When the leader last had a heartbeat of an agent, as far as this node knows: the image's seen_wall_ms, or later. O(1). */
+/* The Unix time of an agent's last heartbeat, as far as this node knows: agent->seen_wall_ms or later. O(1). */
 int64_t replica_agent_seen_wall_ms(struct replica *replica, const struct agent_image *agent);
 
 /* ---- the time of day ---- */
@@ -171,37 +184,44 @@ struct replica_wall_time replica_wall_time(struct replica *replica);
 
 #define REPLICA_HEALTH_EVERY_MS 1000u
 
-/* Tells the members that are connected now. Call it that often: they forget a report after five such periods. */
+/* Sends this node's health report to the connected members. Call it every REPLICA_HEALTH_EVERY_MS: a report expires
+ * after five such periods. */
 void replica_send_health(struct replica *replica, const struct frame_health *report);
 
 /* ---- linearizable reads ---- */
 
 struct replica_read {
-    /* OPERATION_APPLIED: the local table now shows everything that was acknowledged before the read began; look at it
-     * inside this function. Else: refuse with the status. */
+    /* With OPERATION_APPLIED, the local table contains every write that was acknowledged before the read began, and the
+     * caller reads it inside this callback. Any other status means that the read failed. */
     void (*done)(struct replica_read *read, enum operation_status status);
     void *data;
-    struct slice waiting_of; /* a schedule, valid until `done`: `waiting` is filled in; absent: it isn't asked for */
-    uint64_t waiting;        /* how many wait for it, all over the cluster */
+    struct slice waiting_of; /* optional: the schedule whose waiters to count; valid until `done` */
+    uint64_t waiting;        /* the result of that count, for the whole cluster */
     /* private */
     struct chain_link link;
     uint64_t number;
     uint64_t index;
-    size_t place; /* of `waiting_of` in what was asked */
+    size_t place; /* the position of `waiting_of` in the request to the leader */
     uint64_t deadline_ns;
     int state;
 };
+/* Starts a read, on any node. The caller owns `read`, and keeps it alive until `done` is called. */
 void replica_read(struct replica *replica, struct replica_read *read);
 
-/* The local copy; looks only. NULL until it is loaded. */
+/* This node's table, which the caller must not change. It may be stale, except in the `done` of a read. NULL until
+ * loaded. */
 struct lock_table *replica_table(struct replica *replica);
 
 /* ---- the table as it is now, for a backup ---- */
 
-/* One at a time, and not while a snapshot is being taken: `ready` is called in a later turn, and only once. What it gets may be
- * read on the pool until it is given back, which has to be done before the replica has closed; NULL when it closes before. A
- * snapshot that is due meanwhile waits for LIMIT_BACKUP_HOLD_MS, and not at all when the disk is full and the log needs the
- * room: then `recall` is called, once, and the table is to be given back as soon as the pool leaves it. */
+/* Lends a point-in-time view of the table to a backup. Only one view can exist, so a backup and a Raft snapshot wait
+ * for each other, and only one backup may ask at a time.
+ *
+ * `ready` is called once, in a later turn. The view is NULL if the replica isn't running or is closing. Otherwise the
+ * caller may read the view on the pool, and must return it with replica_image_give_back, or replica_close can't finish.
+ *
+ * `recall` is called once if a snapshot has waited for LIMIT_BACKUP_HOLD_MS, or is waiting while the disk is full. The
+ * caller must then return the view as soon as the pool has stopped reading it. */
 struct replica_image {
     void (*ready)(struct replica_image *image, struct lock_table_snapshot *snapshot);
     void (*recall)(struct replica_image *image);
@@ -210,7 +230,7 @@ struct replica_image {
 void replica_image_take(struct replica *replica, struct replica_image *image);
 void replica_image_give_back(struct replica *replica, struct replica_image *image);
 
-/* ---- looking in ---- */
+/* ---- status ---- */
 
 enum replica_role { REPLICA_STARTING, REPLICA_FOUNDING, REPLICA_FOLLOWER, REPLICA_CANDIDATE, REPLICA_LEADER };
 
@@ -225,18 +245,17 @@ struct replica_member_status {
     const char *http_address; /* advertised */
     const char *raft_address;
     const char *role;     /* "voter", "standby", "spare" */
-    bool reachable;       /* both streams are up, and to the leader it has spoken lately; or it is this node */
+    bool reachable;       /* this node, or both streams are up; a leader also requires recent contact */
     uint64_t match_index; /* on the leader; 0 elsewhere */
     bool rolled_back;     /* it restarted with less than it had stored, as far as this node knows */
     bool is_self;
-    bool has_contact;         /* a frame of it arrived since this process started; always so for this node */
-    uint64_t last_contact_ms; /* since then; 0 for this node */
-    uint32_t rules_newest;    /* that its build can apply, as its newest hello said; 0: not known yet */
-    const char *version;      /* of its build; NULL: not known, or 0.1.0 */
-    int64_t clock_offset_ms;  /* how far its wall clock is ahead of the agreed time; 0: not known */
-    const char
-        *differing_zone; /* a time zone in use for which it has other rules than this node; NULL: none is known */
-    const struct frame_health *health; /* NULL: it has sent none lately, or it is this node */
+    bool has_contact;                  /* a frame from the member has arrived since startup; true for this node */
+    uint64_t last_contact_ms;          /* the time since the last such frame; 0 for this node */
+    uint32_t rules_newest;             /* the newest feature version that its build supports; 0: not known yet */
+    const char *version;               /* of its build; NULL: not known, or 0.1.0 */
+    int64_t clock_offset_ms;           /* how far its wall clock is ahead of the agreed time; 0: not known */
+    const char *differing_zone;        /* a time zone in use whose rules differ from this node's; NULL: none known */
+    const struct frame_health *health; /* its latest report; NULL if that has expired, and for this node */
 };
 
 struct replica_status {
@@ -246,36 +265,37 @@ struct replica_status {
     uint64_t term;
     uint64_t commit_index;
     uint64_t applied_index;
-    bool caught_up;      /* has applied what was committed when it started */
-    bool ready;          /* knows a leader and has applied what was committed when it started */
-    const char *waiting; /* a sentence for people: what a start waits for ("for n2 and n3 to answer who …"), or NULL */
-    bool snapshot_busy;  /* a snapshot was due for a minute and could not be taken */
-    bool reserve_ok;     /* the disk reserve is there */
-    bool space_low;      /* but maybe not for long */
-    bool no_growth;      /* the leader has none, so that nothing that grows is accepted: as its newest entry says */
+    bool caught_up;         /* has applied what was committed when it started */
+    bool ready;             /* knows a leader and has applied what was committed when it started */
+    const char *waiting;    /* what the node is waiting for, such as "for a leader"; or NULL */
+    bool snapshot_busy;     /* a snapshot was due for a minute and could not be taken */
+    bool reserve_ok;        /* the disk has room for the next WAL segment and a snapshot */
+    bool space_low;         /* free space is low, so the reserve is at risk or gone */
+    bool no_growth;         /* the last applied entry says that the leader has no reserve: the table may not grow */
     uint64_t free_bytes;    /* of the disk */
     uint64_t slow_write_ms; /* how long a write takes while the disk counts as slow; otherwise 0 */
     const struct replica_member_status *members;
     size_t n_members;
     uint64_t leader_changes; /* seen by this process */
-    uint64_t leader_age_ms;  /* since the last of them */
+    uint64_t leader_age_ms;  /* the time since the last leader change */
     uint64_t last_snapshot_index;
     uint64_t operations_queued;
-    uint64_t
-        waiters; /* requests that wait for locks: at the leader all, elsewhere those that this node has passed on */
+    uint64_t waiters;          /* waiting acquires: all on the leader, the forwarded ones on a follower */
     uint64_t expirations;      /* locks that ended by their deadline in entries that this process proposed */
-    uint32_t rules_version;    /* in force */
+    uint32_t rules_version;    /* the cluster's feature version */
     uint32_t snapshot_busy_ms; /* how long a snapshot has been due and couldn't be taken; 0: it isn't */
     bool clock_is_agreed;      /* as replica_wall_time says */
-    enum replica_agreement
-        clock_agreement;             /* other than MAJORITY only after some seconds, with a leader, under rules 4 */
-    struct slice unusable_timetable; /* the schedule of one that this leader cannot evaluate; absent: none */
+    /* Stays MAJORITY until a cluster with a leader has had no majority for some seconds, and before feature version
+     * 4. */
+    enum replica_agreement clock_agreement;
+    struct slice unusable_timetable; /* a schedule whose timetable this leader can't evaluate; absent: none */
     const char *unusable_reason;
 };
-/* Valid until the next loop turn. */
+/* Fills in `status`. What it points to is valid until the next loop iteration. */
 void replica_status(struct replica *replica, struct replica_status *status);
-/* Which member keeps the rules from being raised to `version`, as a sentence. Valid until the next call. NULL when none
- * does, and also while this node has no leader or is catching up: it then can't know the cluster's version. */
+/* Returns a message that names the member that keeps the cluster from reaching feature version `version`. It is valid
+ * until the next call. Returns NULL if no member does, and also while this node has no leader or is catching up,
+ * because the node can't know the cluster's version then. */
 const char *replica_rules_wait_for(struct replica *replica, uint32_t version);
 const char *replica_role_name(enum replica_role role); /* "follower", … */
 

@@ -1,9 +1,16 @@
-/* bootstrap: who founded this cluster? The decision of a first start, as a pure function of what peers answered; no I/O.
+/* bootstrap: decides whether a node with an empty data directory may help to found the cluster. It does no I/O:
+ * startup.c asks the other members of SPEC, and each response is passed to founding_take.
  *
- * An empty node asks every member of its SPEC. With equal SPECs, one founders' list that holds its own incarnation is
- * enough; without any list it needs "empty" from all and takes the answers. A list with another incarnation for it, or a
- * "no founder", means that its data was lost. docs/internals/membership.md, "Identity and first start",
- * has the reasons. */
+ * The founders are the cluster's initial members, each with its incarnation (the random id of its data directory).
+ * Among members with the same SPEC, the responses decide as follows:
+ *
+ *   - A member lists this node's incarnation as a founder: this node adopts that list.
+ *   - All members are empty too: they are the founders.
+ *   - A member lists another incarnation for this node, or has no founders because it joined later: the cluster
+ *     already exists, so this node has lost its data and must join as a new member.
+ *
+ * docs/internals/membership.md ("Identity and first start") gives the reasons. The other files of this folder maintain
+ * the member list, change the membership, and speed up elections. */
 #ifndef BATON_REPLICA_CLUSTER_BOOTSTRAP_H
 #define BATON_REPLICA_CLUSTER_BOOTSTRAP_H
 
@@ -16,39 +23,41 @@
 
 struct founding;
 
-/* The members as one text, sorted by name, complete (NAME=HOST:HTTP_PORT:RAFT_PORT,…): equal exactly when two SPECs are
- * equal as sets. Appended to `spec`. */
+/* Appends the canonical form of SPEC to `spec`: NAME=HOST:HTTP_PORT:RAFT_PORT,… sorted by name. Two SPECs have the same
+ * form exactly if they have the same members. */
 void founding_render_spec(const struct replica_member *members, size_t n_members, struct buffer *spec);
 
 /* XXH3-128 of SPEC and founders (sorted by name): all members compute the same. */
 void founding_compute_cluster_id(struct slice spec, const struct frame_member *founders, size_t n_founders,
                                  uint8_t cluster_id[16]);
 
-/* Founders as bytes for storage's identity, and back (pointing into `bytes` and `arena`). Decoding checks everything. */
+/* Encode and decode the founders for the identity file. Decoding validates the bytes, and its result points into
+ * `bytes` and `arena`. */
 void founding_encode_founders(const struct frame_member *founders, size_t n_founders, struct buffer *bytes);
 enum error founding_decode_founders(struct slice bytes, struct arena *arena, const struct frame_member **founders,
                                     size_t *n_founders) MUST_CHECK;
 
 enum founding_verdict {
-    FOUNDING_WAIT,    /* ask on; founding_waiting says for whom */
+    FOUNDING_WAIT,    /* keep asking; founding_waiting says which responses are missing */
     FOUNDING_DECIDED, /* bootstrap with founding_result */
-    FOUNDING_LOST,    /* exit 65 with founding_waiting's sentence: start it with --join URL … */
+    FOUNDING_LOST,    /* this node has lost its data: exit with 65 and the message of founding_waiting */
 };
 
-/* For an empty node. A single member decides at once. Copies what it is given. */
+/* Starts the decision for an empty node, and copies the arguments. A SPEC with one member is decided at once. */
 struct founding *founding_open(const struct replica_member *members, size_t n_members, const char *name,
                                const uint8_t incarnation[16]);
 void founding_close(struct founding *founding);
 enum founding_verdict founding_verdict(const struct founding *founding);
-/* Takes one answer (its name, SPEC, incarnation and state) from the member called `from`; the newest of a member counts. */
+/* Records the response of the member named `from`, in place of any earlier one, and returns the new verdict. */
 enum founding_verdict founding_take(struct founding *founding, const char *from,
                                     const struct frame_founding_answer *answer);
-/* A sentence for people; valid until the next call. */
+/* Explains the current verdict to the operator. The text is valid until the next call. */
 const char *founding_waiting(struct founding *founding);
 /* The founders in order of name; ids are 1 … n in that order. Valid until founding_close. */
 void founding_result(const struct founding *founding, const struct frame_member **founders, size_t *n_founders);
 
-/* What this node answers to a question: by its own state. `founders` NULL: it is empty; n 0: "no founder". */
+/* Fills in this node's response to another node's question. A node that isn't `empty` and has no founders joined
+ * later. */
 void founding_reply(struct slice own_spec, const char *own_name, const uint8_t own_incarnation[16],
                     const struct frame_member *founders, size_t n_founders, bool empty,
                     struct frame_founding_answer *answer);

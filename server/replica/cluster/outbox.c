@@ -1,4 +1,6 @@
-/* outbox: answers to members, on their way. Those of a turn go in one frame. */
+/* outbox: copies each response, because an outcome points into the table, and sends a turn's responses to a member in
+ * one frame if they fit. If the stream is down or full, they are dropped, and the follower reports
+ * OPERATION_UNKNOWN. */
 #include "replica/cluster/outbox.h"
 
 #include <stdlib.h>

@@ -1,12 +1,13 @@
-/* outbox: the answers to forwarded operations, collected into one frame per member and turn. */
+/* outbox: collects the leader's responses to forwarded operations. Each member has an outbox. Responses are added as
+ * operations are decided, and operations_turn sends them with outbox_flush_all. */
 #ifndef BATON_REPLICA_CLUSTER_OUTBOX_H
 #define BATON_REPLICA_CLUSTER_OUTBOX_H
 
 #include "codec/frame.h"
 #include "replica/state/state.h"
 
-/* What waits to be sent back to a member at the end of the turn: one frame of it. Results that show the same holders, as
- * all refusals of one full schedule do, share them; a single one isn't worth looking for. */
+/* The responses for one member's next FRAME_OUTCOMES. Responses that list the same holders, as all refusals of one full
+ * schedule do, share that list if it has more than one holder. */
 #define OUTBOX_LISTS 8u
 struct outbox {
     struct arena arena; /* copies of outcomes */

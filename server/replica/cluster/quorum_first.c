@@ -1,3 +1,4 @@
+/* quorum_first: decides for each AppendEntries that raft_io.c sends whether it may be deferred (quorum_first.h). */
 #include "replica/cluster/quorum_first.h"
 
 void quorum_first_note_result(struct replica *replica, struct member *member)

@@ -1,6 +1,6 @@
-/* The guards of docs/internals/libraft.md ("Workarounds"), under its numbers. A message without any of the defects' conditions passes
- * through unchanged; everything below is about the others. Debian builds libraft with NDEBUG, so what it asserts is not
- * checked there: what a peer could break is checked here first. */
+/* workarounds: the guards, numbered as in docs/internals/libraft.md ("Workarounds"). A message that triggers none of
+ * libraft's defects passes through unchanged. Debian builds libraft with NDEBUG, which removes its assertions, so this
+ * file also validates the fields of incoming messages that libraft only asserts. */
 #include "replica/libraft/workarounds.h"
 
 #include <stdio.h>

@@ -1,11 +1,12 @@
-/* workarounds: what stands between libraft 0.22.1 and the world, so that its defects can't be reached.
+/* workarounds: keeps the known defects of libraft 0.22.1 from being triggered. Each workaround is called a guard.
  *
- * Every message that arrives goes through guards_receive, every one that leaves through guards_send, and the state machine
- * asks before it takes a snapshot or loads a log. docs/internals/libraft.md numbers the guards; each is one
- * function here, named after its number, and can be switched off by tests alone. They read (and 16 for a moment writes)
- * public fields of struct raft, which is why exactly one version of libraft is accepted.
+ * Every incoming Raft message passes through guards_receive, and every outgoing one through guards_send. The replica
+ * also consults the guards before it appends entries, takes a snapshot or loads the log. docs/internals/libraft.md
+ * numbers the guards. Each is a function named after its number, and only tests can disable it. The guards read fields
+ * of struct raft, and guard 16 writes some, so the build accepts only this version of libraft.
  *
- * Knows libraft and nothing of our rooms: what it must know of transfers and streams comes through struct guards_world. */
+ * This file depends on no other part of the replica. It learns about streams and snapshot transfers through struct
+ * guards_world. */
 #ifndef BATON_REPLICA_LIBRAFT_WORKAROUNDS_H
 #define BATON_REPLICA_LIBRAFT_WORKAROUNDS_H
 
@@ -22,9 +23,9 @@ struct guards_world {
     /* A snapshot goes to this peer, or went until less than GUARD_AFTER_TRANSFER_MS ago; id 0: to any peer. */
     bool (*install_recent)(void *arg, raft_id id);
     bool (*answers)(void *arg, raft_id id); /* both streams are up, and it responds */
-    uint64_t (*log_bytes)(void *arg);       /* since the newest snapshot; UINT64_MAX: it has nowhere to go on */
+    uint64_t (*log_bytes)(void *arg);       /* since the newest snapshot; UINT64_MAX: the disk is full */
     uint64_t (*now_ms)(void *arg);
-    /* libraft or a peer broke what must hold: the process ends (production), or the node is dead and this returns. */
+    /* Called when libraft or a peer violates an invariant. batond exits; in the simulator it returns. */
     void (*fatal)(void *arg, const char *sentence);
 };
 
@@ -46,7 +47,7 @@ struct guards {
     unsigned election_timeout_ms;
     unsigned trailing;
     bool dead;
-    bool waits_for_disk;       /* guard 17; set by the owner, while a snapshot that is due lacks nothing else */
+    bool waits_for_disk;       /* guard 17; set while a due snapshot waits only for the disk */
     bool stale_reply;          /* the reply that libraft sends now carries an uninitialised index */
     uint64_t heard_ms;         /* when the last AppendEntries or InstallSnapshot of a current term came */
     bool has_held;             /* guard 6 */
@@ -58,15 +59,16 @@ struct guards {
 };
 
 void guards_init(struct guards *guards, struct raft *raft, const struct guards_world *world, void *arg);
-/* Frees what is held. */
+/* Frees the message that guard 6 is holding, if any. */
 void guards_close(struct guards *guards);
 
-/* ---- receiving ---- takes the message's payload (entries and their batch; configuration and data) in every case. */
+/* ---- receiving ---- Passes a message through the guards to libraft, or drops it. Always takes its payload. */
 void guards_receive(struct guards *guards, struct raft_message *message);
-/* Delivers the InstallSnapshot that guard 6 holds, if libraft can take it now. From the top of the loop. True when it did
- * (delivered or dropped). */
+/* Delivers the InstallSnapshot that guard 6 is holding, if libraft can take it now. Must not be called from inside
+ * libraft. Returns true if the message was delivered or dropped. */
 bool guards_release_held(struct guards *guards);
-/* The stream from `id` ended: what guard 6 holds of it is dropped. True when something was. */
+/* Called when the stream from `id` has ended. Drops a message from `id` that guard 6 is holding, and returns true if
+ * so. */
 bool guards_stream_ended(struct guards *guards, raft_id id);
 
 /* ---- sending ---- may change `message` (a copy of libraft's). False: drop it. */
@@ -77,7 +79,7 @@ void guards_allow_resend(struct guards *guards, raft_id id);
 /* ---- around the state machine ---- */
 /* Guards 11 and 12: NULL when a snapshot may be taken now, else the reason why not. */
 const char *guards_snapshot_busy(const struct guards *guards);
-/* They refuse, and it would help if the own disk caught up with what is applied. */
+/* True if a snapshot has to wait only for this node's disk to store the entries that are already applied. */
 bool guards_snapshot_lacks_disk(const struct guards *guards);
 /* Guard 13: `next_index` is what storage appends at next. False after `fatal`. */
 bool guards_check_append(struct guards *guards, raft_index next_index);

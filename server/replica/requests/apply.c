@@ -1,5 +1,11 @@
-/* apply: the lock table as libraft's state machine. Apply never refuses; an entry that can't be understood ends the
- * process, for a node that skipped it would not hold the same state as the others (law 9). */
+/* apply: executes a committed log entry. This is where an acquire is granted.
+ *
+ * Leader and followers run the same steps: decode the entry, advance the table to the entry's cluster time, which
+ * expires the locks that are due, and apply each command. The process that proposed the entry also passes each outcome
+ * to batches.c, which responds to the requester. The other nodes discard the outcomes.
+ *
+ * Apply never fails: a refusal is an outcome. An entry that can't be decoded ends the process, because a node that
+ * skipped it would diverge from the others (law 9 in ARCHITECTURE.md). */
 #include "replica/requests/apply.h"
 
 #include <string.h>

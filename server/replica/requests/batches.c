@@ -1,10 +1,13 @@
-/* batches: log entries that this process proposes, and whose outcomes they carry.
+/* batches: turns operations into log entries, and routes the outcomes back.
  *
- * On the leader the operations of a loop turn, its own and those passed on by members, become one log entry (a batch).
- * Outcomes are found inside apply by the process's run id, the batch's number and the command's place in it, whoever
- * committed the entry; libraft's own callbacks are not used. What was proposed when leadership ended stays undecided until
- * its entry is applied (a later leader committed it), its place in the log is taken by another entry, or its time is
- * over: in the last two cases the answer is "unknown". */
+ * In each turn, `propose` packs the leader's own operations, the forwarded ones and the selected waiters into one
+ * entry, stamped with cluster time. batch_propose hands the entry to libraft's raft_apply, which despite its name only
+ * appends and replicates it. At most LIMIT_ENTRIES_IN_FLIGHT entries are outstanding; later operations wait and share
+ * the next entry. A new leader proposes nothing else until its first entry is applied (state/cluster_time.c).
+ *
+ * An entry carries the run id (a random id of this process) and a batch number. Apply finds the batch by these, not
+ * through libraft's callbacks, so operations get their outcomes even if a later leader commits the entry. An operation
+ * ends as OPERATION_UNKNOWN if another entry takes its entry's place in the log, or if its commit timeout passes. */
 #include "replica/requests/batches.h"
 
 #include <stdlib.h>

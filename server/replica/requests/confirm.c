@@ -1,3 +1,5 @@
+/* confirm: both sides of a confirmation round (confirm.h). The leader sends a numbered FRAME_CONFIRM to the voters, and
+ * counts their responses. A member responds unless it knows a newer term. */
 #include "replica/requests/confirm.h"
 
 #include "core/model/feature_version.h"

@@ -1,12 +1,14 @@
-/* forward: operations that another member's leader decides.
+/* forward: carries operations from a follower to the leader, and their outcomes back.
  *
- * A follower sends the operations of a turn to the leader in frames, under numbers of its own, and waits for outcomes by
- * these numbers. It sends none twice: what was handed to a stream that then broke is "unknown". What surely wasn't sent,
- * or was answered with "I don't lead", waits for the next leader. The leader takes each frame of a run once, by its
- * sequence number, and passes nothing on.
+ * The follower numbers its queued operations and sends them in a FRAME_OPERATIONS. The leader checks their permits, and
+ * queues them for batches.c. It accepts each frame once, and never forwards an operation further. When an operation is
+ * decided, forward_answer returns its outcome under the same number. The follower passes that outcome to `done` at
+ * once, without waiting to apply the entry itself.
  *
- * A leader that stands still ends no stream and answers nothing. So what it was asked is "unknown", too, soon after there is
- * another one: clients ask that again under their key. */
+ * The follower queues an operation again only if the receiver responds that it isn't the leader. It never resends one
+ * that may have been proposed. If the stream breaks, the operation ends as OPERATION_UNKNOWN, and the client retries
+ * with its idempotency key. The same happens soon after a new leader is known, because a hung leader neither responds
+ * nor closes its stream. */
 #include "replica/requests/forward.h"
 
 #include <stdlib.h>

@@ -1,8 +1,10 @@
-/* operations: what waits to be decided, from replica_submit to its outcome. The leader packs it into entries (batches.c),
- * others pass it on (forward.c); an operation that may wait for a lock has a way of its own (wait_ops.c).
+/* operations: the entry point of every write. replica_submit only queues the operation and asks for a turn. In that
+ * turn, operations_turn has a leader pack the queue into log entries (batches.c), and a follower forward it to the
+ * leader (forward.c). An acquire with a wait goes through the leader's wait queue first (wait_ops.c). Every path ends
+ * in operation_answer, which calls the operation's `done`.
  *
- * What needs newer rules than those in force is refused here, on every node, before it is proposed or passed on, and once
- * more by the leader that it was passed on to. */
+ * A command that needs a newer feature version than the cluster's is refused here, before it is proposed or forwarded.
+ * The leader checks forwarded commands again. */
 #include "replica/requests/operations.h"
 
 #include <stdlib.h>

@@ -1,4 +1,10 @@
-/* operations: commands from replica_submit to their outcome. */
+/* operations: tracks each command from replica_submit until its `done` callback. It owns the lists of queued, forwarded
+ * and refused operations; the callers own the operations themselves. replica.c calls operations_turn in every turn, and
+ * operations_tick for timeouts.
+ *
+ * The other files of this folder are the steps of a request: forward, batches and apply for a write, refusals for an
+ * acquire that needs no entry, wait_* for an acquire with a wait, and read_index for a read. In their names, "own"
+ * means submitted on this node, and "passed" and "foreign" mean forwarded by a follower. */
 #ifndef BATON_REPLICA_REQUESTS_OPERATIONS_H
 #define BATON_REPLICA_REQUESTS_OPERATIONS_H
 
@@ -6,24 +12,24 @@
 
 enum operation_state {
     OPERATION_IDLE,
-    OPERATION_QUEUED,   /* not proposed and not passed on: sure to have changed nothing */
-    OPERATION_WAITING,  /* at this leader, and in none of its batches: its waiter says more */
+    OPERATION_QUEUED,   /* neither proposed nor forwarded, so it has changed nothing */
+    OPERATION_WAITING,  /* in this leader's wait queue; its waiter has the detailed state */
     OPERATION_PROPOSED, /* in one of our batches, or held back as a refusal */
-    OPERATION_PASSED,   /* sent to `to`, which hasn't answered */
-    OPERATION_REFUSED,  /* `number` is the status to answer with */
+    OPERATION_PASSED,   /* forwarded to the leader `to`, which hasn't responded yet */
+    OPERATION_REFUSED,  /* ends in the next turn, with the status that is stored in `number` */
 };
 
 struct operations {
-    struct chain queued, passed, refused; /* each in order of deadline; without those passed on that wait */
-    struct chain foreign;                 /* struct passed: not yet packed whole */
+    struct chain queued, passed, refused; /* the first two by deadline; `passed` omits acquires with a wait */
+    struct chain foreign;                 /* forwarded frames (struct passed) with operations left to pack */
     struct batch *batches;                /* oldest first */
     struct batch *retired;                /* freed in the next turn, when libraft's step is over */
     unsigned in_flight;
-    uint64_t undecided; /* own and passed on to us, without those that wait */
+    uint64_t undecided; /* own and forwarded operations, except acquires with a wait */
     uint64_t next_batch, next_number, next_sequence;
-    uint32_t rules_proposed; /* what this leadership has proposed to raise the rules to; 0: nothing */
-    uint64_t leaderless_ns;  /* since when there is nobody to propose to; 0: there is somebody */
-    uint64_t hold_ns;        /* a member answered that it doesn't lead: don't pass on before this */
+    uint32_t rules_proposed; /* the feature version that this leader has proposed; 0: none */
+    uint64_t leaderless_ns;  /* since when no leader has been available; 0: one is */
+    uint64_t hold_ns;        /* after a "not the leader" response, forwarding resumes at this time */
     uint64_t forwarded_ns;   /* when the last frame of operations went to the leader */
 };
 
@@ -34,9 +40,10 @@ static inline struct operation *operation_of(struct chain_link *link)
 }
 
 void operation_insert_by_deadline(struct chain *list, struct operation *operation);
+/* Ends an operation that is on no list, and calls its `done`. */
 void operation_answer(struct replica *replica, struct operation *operation, enum operation_status status,
                       const struct outcome *outcome);
-/* It is on no list, and answered in the next turn. */
+/* Ends an operation that is on no list with `status`, in the next turn. */
 void operation_refuse(struct replica *replica, struct operation *operation, enum operation_status status);
 void operations_turn(struct replica *replica);
 void operations_tick(struct replica *replica);

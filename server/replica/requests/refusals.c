@@ -1,3 +1,5 @@
+/* refusals: holds back the acquires that the leader's table would refuse, and decides them again once leadership is
+ * confirmed. refusals.h explains why that is safe. */
 #include "replica/requests/refusals.h"
 
 #include <stdlib.h>

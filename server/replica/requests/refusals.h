@@ -1,9 +1,11 @@
-/* refusals: answers acquires that are refused and change nothing without a log entry.
+/* refusals: lets the leader refuse an acquire without a log entry, if the refusal changes nothing. batches.c offers
+ * each command to refusals_take before packing it.
  *
- * The leader holds such an acquire back until a round that started after its arrival is confirmed (confirm.h). Its table then
- * has every write that was acknowledged before the request, so it decides the acquire again, at the current cluster time, and
- * responds. An acquire that is no longer such a refusal by then is proposed after all. Acquires that wait always go through the
- * log. See docs/internals/refusals.md. */
+ * The leader holds such an acquire back until a majority has confirmed its leadership in a round that started after the
+ * acquire arrived (confirm.h). Its table then has every write that was acknowledged before the request, so the leader
+ * decides the acquire again, at the current cluster time, and responds. If the acquire is no longer such a refusal, it
+ * is "overturned" and proposed after all. Acquires with a wait always go through the log. See
+ * docs/internals/refusals.md. */
 #ifndef BATON_REPLICA_REQUESTS_REFUSALS_H
 #define BATON_REPLICA_REQUESTS_REFUSALS_H
 
@@ -36,11 +38,11 @@ struct refusals {
 /* The leader is about to pack `command` for `item`; `resolved` is the same with its facts. True: it is held back instead. */
 bool refusals_take(struct replica *replica, struct stamp stamp, const struct command *command,
                    const struct command *resolved, const struct item *item);
-/* Of every command that goes into the next entry. */
+/* Called for every command that goes into the next entry. */
 void refusals_note_packed(struct replica *replica, const struct command *command);
 
 struct refusal *refusals_first_overturned(const struct replica *replica); /* NULL: none */
-void refusal_free(struct refusal *refusal);                               /* its item is somebody else's by now */
+void refusal_free(struct refusal *refusal);                               /* the caller has taken over its item */
 
 void refusals_answer_confirmed(struct replica *replica);
 void refusals_request_round(struct replica *replica); /* after the last refusals_take of a turn */

@@ -1,10 +1,11 @@
-/* wait_ops: what becomes of operations that may wait for a lock.
+/* wait_ops: the life cycle of an acquire with a wait.
  *
- * At the leader each has a waiter, its own ones and those of other members, and each of its answers comes out of the log: it
- * is proposed when it could be granted, when it can't be waited out, and at the end of its wait. A refusal by what can be
- * waited out parks it meanwhile. Elsewhere it is passed on like any other operation; its number is looked for in a hash, for
- * thousands may be on their way for long.
- * How it ends otherwise, because somebody goes, is in wait_cancel.c. */
+ * The leader queues a waiter for each such acquire, whether submitted here or forwarded. The waiter is proposed like
+ * any other acquire when it could be granted, when waiting can't help it, or when its wait ends. If the outcome is a
+ * temporary refusal and time remains, wait_ops_outcome parks the waiter again. Any other outcome is the response.
+ *
+ * A follower forwards the acquire like any other operation, but finds it again through a hash table, because thousands
+ * may be outstanding. wait_cancel.c handles a client, stream or leader that goes away. */
 #include "replica/requests/wait_ops.h"
 
 #include <string.h>

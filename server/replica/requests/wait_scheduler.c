@@ -1,15 +1,18 @@
-/* wait_scheduler: who of those that wait is proposed.
+/* wait_scheduler: selects the waiters that the leader proposes next.
  *
- * What happens in the table only marks queues, groups and kin (wait_wakeup.c). In the next turn lock_table_probe tells of each that may be
- * concerned whether it would be granted now, or refused by what can't be waited out: then it is called, to be proposed, and
- * its answer comes out of the log like any other. As many are called as there is room for, the oldest first, less those
- * that are called already and not decided; when one of them is refused the next one is looked at. So of ten thousand that
- * wait for one schedule a release looks at one. What needs more looks than a turn may have goes on in the next turn.
+ * Apply only marks the queues, groups and duplicates that a change may affect (wait_wakeup.c). In the next turn, the
+ * scheduler "looks at" their waiters: lock_table_probe predicts the outcome of each acquire without changing the table.
+ * A waiter that would be granted, or refused for a reason that waiting can't resolve, is "called": batches.c proposes
+ * it, and apply decides the real outcome.
  *
- * Some things happen without a mark: a schedule that forgets an old occurrence raises its floor, the window of a running firing
- * ends, a host goes down, another job's reboot or pause ends, it frees one of a job's several groups, or constraints change in a
- * schedule without a timetable. So ticks probe a few waiters in rotation: participants, those with an occurrence, and those that have
- * met such an obstacle. */
+ * Waiters are called in queue order, and only as many as there are free slots, counting those already called. So a
+ * release probes about one waiter even if ten thousand wait. A turn makes at most LIMIT_WAITER_LOOKS probes, and leaves
+ * the rest to the next turn.
+ *
+ * Some changes mark nothing: a schedule evicts an old occurrence and raises its floor, the window of a running firing
+ * ends, a host goes down, another job's reboot or pause ends, one of a job's several groups gets a free slot, or
+ * constraints change in a schedule without a timetable. So each tick also probes a few waiters in rotation:
+ * participants of rolling jobs, waiters with an occurrence, and those that have met such an obstacle. */
 #include "replica/requests/wait_scheduler.h"
 
 #include <string.h>

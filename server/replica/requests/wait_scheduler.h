@@ -1,4 +1,4 @@
-/* wait_scheduler: decides which waiters the leader proposes. */
+/* wait_scheduler: selects the waiters that the leader proposes next. wait_ops.c calls it in every turn and tick. */
 #ifndef BATON_REPLICA_REQUESTS_WAIT_SCHEDULER_H
 #define BATON_REPLICA_REQUESTS_WAIT_SCHEDULER_H
 

@@ -1,5 +1,5 @@
-/* wait_wakeup: what happens in the table, for those that wait. Inside apply nothing is looked at: queues, groups and kin are
- * marked, and looked at in the next turn (wait_scheduler.c). */
+/* wait_wakeup: translates changes of the table into marks on the wait queues. It runs during apply, so it only marks
+ * the queues, groups and duplicates that may be affected. wait_scheduler.c probes their waiters in the next turn. */
 #include "replica/requests/wait_wakeup.h"
 
 #include "replica/state/state.h"

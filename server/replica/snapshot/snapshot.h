@@ -1,11 +1,14 @@
-/* snapshot: takes, loads and restores snapshots. */
+/* snapshot: saves the lock table to disk so that older log entries can be dropped, and loads it again at startup.
+ * replica_tick calls snapshots_check_due. libraft then takes and stores a snapshot through snapshots_fsm_snapshot and
+ * snapshots_put, and restores one through snapshots_fsm_restore. Encoding and decoding run on the thread pool.
+ * install.h transfers snapshots to members that are too far behind, and backup_view.h lends the table to backups. */
 #ifndef BATON_REPLICA_SNAPSHOT_SNAPSHOT_H
 #define BATON_REPLICA_SNAPSHOT_SNAPSHOT_H
 
 #include "replica/snapshot/space.h"
 #include "replica/state/state.h"
 
-/* libraft carries this in place of a snapshot's bytes. */
+/* libraft gets this handle in place of a snapshot's bytes, which stay in storage. */
 struct snapshot_handle {
     uint64_t index;
     uint64_t term;
@@ -26,8 +29,8 @@ struct loading {
 
 struct snapshots {
     struct lock_table_snapshot *table_snapshot; /* from fsm->snapshot until its bytes are written */
-    struct put *put;                            /* the one that runs */
-    uint64_t busy_since_ns;                     /* a snapshot is due and guards say no; 0: not */
+    struct put *put;                            /* the snapshot that is being written; NULL: none */
+    uint64_t busy_since_ns;                     /* since when the guards have refused a due snapshot; 0: they don't */
     bool busy_reported;
     uint64_t full_ns; /* when the last one found no room on the disk; 0: never */
     struct snapshot_space space;
@@ -35,12 +38,13 @@ struct snapshots {
     struct discarded *discarded; /* old tables, being freed on the pool */
 };
 
-/* A table of a million locks takes long to free: it is done on the pool. */
+/* Frees a table on the thread pool, because a large one would block the loop. */
 void snapshots_discard_table(struct replica *replica, struct lock_table *table);
 /* Loads the newest snapshot into `loading` on the pool. Calls `done` unless that fails, never before this returns. */
 void snapshots_load(struct replica *replica, void (*done)(struct replica *replica));
 void snapshots_check_due(struct replica *replica);
-/* Entries that are no commands don't reach the table: its index may be smaller than the snapshot's, never larger. */
+/* Checks that the table's index isn't above the snapshot's. It may be below, because libraft's own entries (barriers
+ * and membership changes) don't reach the table. */
 enum error snapshots_check_index(const struct lock_table *table, const struct storage_snapshot_info *info,
                                  struct error_text *text) MUST_CHECK;
 int snapshots_fsm_snapshot(struct raft_fsm *fsm, struct raft_buffer *bufs[], unsigned *n_bufs);

@@ -1,9 +1,12 @@
-/* cluster_time: cluster time, as docs/internals/replication.md ("Cluster time") has it.
+/* cluster_time: why a lock can expire late, but never early (docs/internals/replication.md, "Cluster time").
  *
- * State time is what entries carried, so it stands still between entries and while there is no leader; nothing reads a
- * wall clock. A new leader first commits an entry of its own term that repeats the state's time. In that entry's apply,
- * and only then, it samples the state's time and its own monotonic clock; from there its cluster clock runs on. Sampled
- * earlier, entries of the leader before could still be behind the sample; sampled again, time would jump. */
+ * A lock's deadline is a cluster time, and the lock expires only in the apply of an entry that carries that time or a
+ * later one. No wall clock and no follower's clock is involved.
+ *
+ * A new leader first commits an entry that repeats the state time. When that entry is applied, all entries of earlier
+ * leaders have been applied too, and clock_applied samples the state time and the monotonic clock. From then on,
+ * cluster time is that state time plus the monotonic time since the sample. The time between the old leader's last
+ * entry and the sample is never counted, so a failover only makes locks last longer. */
 #include "replica/state/cluster_time.h"
 
 #include "core/model/feature_version.h"
@@ -54,7 +57,7 @@ uint64_t clock_mono_ns(const struct replica *replica, uint64_t cluster_ms)
     return clock->base_mono_ns + behind_ms * NS_PER_MS;
 }
 
-/* For people: it runs on without a leader, too. */
+/* Unlike cluster time, the estimate also advances while there is no leader. */
 uint64_t replica_now_estimate_ms(struct replica *replica)
 {
     if (replica->table == NULL) {
@@ -63,9 +66,9 @@ uint64_t replica_now_estimate_ms(struct replica *replica)
     return state_time_ms(replica) + (replica_now_ns(replica) - replica->applied_ns) / NS_PER_MS;
 }
 
-/* Any entry moves the state's time; a tick is proposed only when none was for long enough, or when a lock or a freeze ends.
- * Only locks that end make it a short while: a freeze may last for a year. And whoever forgets after 40 days may be late by a
- * minute. So does a disk reserve that has gone or come back, for the members know of it by entries only. */
+/* Every entry advances the state time, so an empty one is needed only when a deadline has passed or the log has been
+ * idle. The idle limit is a second while a lock can expire, or while the followers haven't been told of a change in the
+ * disk reserve. Otherwise it is a minute, which is precise enough for long pauses and for retention. */
 bool clock_tick_due(const struct replica *replica)
 {
     const struct clock *clock = &replica->clock;

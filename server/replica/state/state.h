@@ -1,8 +1,11 @@
-/* state: struct replica, which all modules of replica/ share, and the queries on it.
+/* state: defines struct replica, which all files under replica/ share, and simple queries on it. This folder also keeps
+ * cluster time, the agreed wall clock, the feature version and what is known of each member.
  *
- * libraft is entered only from the top of the loop: replica_tick, a frame's delivery, a callback of storage, and the turn
- * (the post at the end of each loop turn). Each of these ends with replica_after_step, which notices what libraft changed.
- * What libraft calls (struct raft_io, struct raft_fsm) and what operations call back only record, and ask for a turn. */
+ * To avoid reentering libraft, the replica calls it only from callbacks of the event loop: replica_tick, the arrival of
+ * a frame, a completion from storage, and the turn at the end of a loop iteration. Each of them then calls
+ * replica_after_step, which reacts to what libraft changed. Code that libraft calls (struct raft_io, struct raft_fsm,
+ * and through apply the callbacks of operations) must not drive libraft. It records what is to be done, and calls
+ * replica_want_turn. */
 #ifndef BATON_REPLICA_STATE_STATE_H
 #define BATON_REPLICA_STATE_STATE_H
 
@@ -21,7 +24,7 @@
 #define REPLICA_THRESHOLD_IDLE     (1u << 30) /* of libraft's own snapshots: never */
 #define REPLICA_INSTALL_TIMEOUT_MS 5000u
 #define REPLICA_CATCH_UP_ROUND_MS  5000u
-#define REPLICA_FRAME_HEAD_BYTES   1024u /* what a frame takes besides its operations or results, generously */
+#define REPLICA_FRAME_HEAD_BYTES   1024u /* an upper bound on a frame's size without operations or results */
 #define SNAPSHOT_BUSY_NS           (60000ull * NS_PER_MS)
 
 /* The state of struct raft_io (raft_io.c). */
@@ -30,9 +33,9 @@ struct raft_side {
     raft_io_recv_cb recv;
     raft_io_close_cb close;
     raft_index next_index;
-    struct io_callback *callbacks; /* sends and snapshot_gets that libraft must be told of, in the next turn */
+    struct io_callback *callbacks; /* completed sends and snapshot_gets, reported to libraft in the next turn */
     size_t n_callbacks, capacity;
-    struct io_append *appends; /* on their way to the disk */
+    struct io_append *appends; /* appends that aren't durable yet */
     bool refuse_send;          /* while closing: see snapshot_get */
     bool silent;               /* vote requests are not sent: failover.c */
 };
@@ -62,7 +65,7 @@ struct replica {
     struct post turn;
     struct timer *tick_timer;
     uint8_t run_id[16];
-    unsigned works; /* on the pool */
+    unsigned works; /* the number of tasks on the thread pool */
 
     struct peer_set *peers;
     struct members members;
@@ -109,11 +112,11 @@ struct replica {
     raft_term seen_term;
     uint64_t seen_leader;
     uint64_t leader_since_ns;
-    bool has_left_old_leader; /* nothing waits any more for what an earlier leader was asked */
+    bool has_left_old_leader; /* the requests that were forwarded to an earlier leader have been ended */
     bool seen_ready;
     bool seen_reserve;
     bool seen_space_low;
-    bool no_growth; /* the newest applied entry says so */
+    bool no_growth; /* from the last applied entry: the leader has no disk reserve */
     uint64_t leader_changes;
     uint64_t leader_changed_ns;
     bool has_ready_index;
@@ -145,14 +148,14 @@ static inline uint64_t replica_commit_ns(const struct replica *replica)
 /* Ends the process; in the simulator it returns, and the replica is inert from then on. */
 void replica_fatal(struct replica *replica, enum replica_exit code, const char *format, ...) PRINTF_LIKE(3, 4);
 void replica_want_turn(struct replica *replica);
-void replica_after_step(struct replica *replica);          /* to be called after every entry into libraft */
-bool replica_running(const struct replica *replica);       /* libraft may be called */
-bool replica_leads(const struct replica *replica);         /* and takes proposals */
-struct member *replica_leader(struct replica *replica);    /* another member that leads; NULL: none or this node */
+void replica_after_step(struct replica *replica);          /* call this after every call into libraft */
+bool replica_running(const struct replica *replica);       /* true while libraft may be called */
+bool replica_leads(const struct replica *replica);         /* true while this node leads and isn't handing over */
+struct member *replica_leader(struct replica *replica);    /* NULL if the leader is unknown, or is this node */
 uint64_t replica_leader_id(const struct replica *replica); /* 0: unknown */
-/* The leader is to propose nothing now, so that its own disk catches up and a snapshot that is due can be taken. */
+/* True while the leader must stop proposing, so that its own disk catches up and a due snapshot can be taken. */
 bool replica_holds_proposals(const struct replica *replica);
-/* Work on the pool, counted, so that a close waits for it; `done` begins with replica_work_done. */
+/* Runs `work` on the thread pool, and makes replica_close wait for it. Its `done` must first call replica_work_done. */
 void replica_work(struct replica *replica, struct work *work);
 void replica_work_done(struct replica *replica);
 

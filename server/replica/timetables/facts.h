@@ -1,4 +1,5 @@
-/* facts: what the leader resolves for a declaration or an acquire (struct firing_facts). */
+/* facts: the instants that the leader computes from a timetable and writes into an acquire or a declaration before
+ * proposing it (struct firing_facts), so that every node applies the command with the same values. */
 #ifndef BATON_REPLICA_TIMETABLES_FACTS_H
 #define BATON_REPLICA_TIMETABLES_FACTS_H
 

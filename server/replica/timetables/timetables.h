@@ -1,5 +1,7 @@
-/* timetables: the leader's part in timetables. The lock table never evaluates a cron expression or a zone, so the leader does,
- * and puts the instants into commands: as facts (facts.h) and as ticks (ticks.h). This is what both share. */
+/* timetables: evaluates cron expressions and time zones on the leader. Apply must be deterministic, and nodes may have
+ * different zone data, so the lock table never evaluates them. Instead, batches.c has the leader write the resulting
+ * instants into each entry: as facts inside a command (facts.h), and as tick commands that open and close firings
+ * (ticks.h). This header has the cache and the helpers that both use. */
 #ifndef BATON_REPLICA_TIMETABLES_TIMETABLES_H
 #define BATON_REPLICA_TIMETABLES_TIMETABLES_H
 
@@ -8,7 +10,7 @@
 
 #define TIMETABLES_WRITE_SLOTS 1024u
 
-/* A copy that outlives changes of the table. */
+/* A copy of a schedule id, which stays valid when the table changes. */
 struct schedule_name {
     size_t len; /* 0: none */
     uint8_t bytes[LIMIT_NAME_BYTES];
@@ -34,8 +36,8 @@ void schedule_name_set(struct schedule_name *name, struct slice id);
 struct cron_cache *timetables_cache(struct replica *replica);
 void timetables_close(struct replica *replica);
 
-/* `timetable` is valid until the next call of either. False: this node lacks the zone, or doesn't know the syntax. The second
- * notes that for the status. */
+/* Both parse a definition into `timetable`, which is valid until the next call of either. They return false if this
+ * node lacks the time zone or can't parse the expression. timetables_load_plan also records that for replica_status. */
 bool timetables_load(struct replica *replica, const struct timetable_definition *definition, int64_t now_ms,
                      struct timetable *timetable);
 bool timetables_load_plan(struct replica *replica, const struct timetable_plan *plan, int64_t now_ms,

@@ -1,4 +1,5 @@
-/* Objects and what they hang on; what the marks do is in ready_list.c. */
+/* queue: creates and frees waiters, queues and groups, and maintains their indexes. ready_list.c tracks which of them
+ * the scheduler must examine. */
 #include "replica/wait/queue.h"
 
 #include <stdlib.h>

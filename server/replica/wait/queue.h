@@ -1,23 +1,25 @@
-/* queue: who waits for a lock, and for what. The data only: who is proposed when is for wait_scheduler.c, what becomes of an
- * operation for wait_ops.c.
+/* queue: the data structures for acquires that wait for a lock. They are kept in memory, and aren't replicated.
+ * requests/wait_ops.c creates and ends waiters, and requests/wait_scheduler.c selects those to propose.
  *
- * Each operation that was submitted with a wait has a waiter until it is answered, and at the leader each one that another
- * member passed on has one, with its own copy of the command. What it is at the moment:
+ * An acquire with a wait has a waiter on the node that received it. If that node forwards the acquire, the leader makes
+ * a second waiter, with its own copy of the command. A waiter moves through these states:
  *
- *                submit                          a leader was sent it
- *   (own) ──────────────────────────▶ QUEUED ───────────────────────▶ PASSED
- *     │                                  │ this node leads now
- *     │ this node leads                  ▼                 refused, and may wait
- *     └────────────────────────────▶   NEW ──▶ CALLED ──▶ PROPOSED ────────────▶ PARKED ──▶ CALLED …
- *   (passed on to this leader) ────────▶ └────────────────────────────────────────▲
- *                                          others wait, and it would be refused
+ *                  submit                          forwarded to the leader
+ *     (own) ──────────────────────────▶ QUEUED ───────────────────────▶ PASSED
+ *       │                                  │ this node leads now
+ *       │ this node leads                  ▼                 refused, and may wait
+ *       └────────────────────────────▶   NEW ──▶ CALLED ──▶ PROPOSED ────────────▶ PARKED ──▶ CALLED …
+ *     (forwarded to this leader) ────────▶ └────────────────────────────────────────▲
+ *                                            others wait, and it would be refused
  *
- * NEW, CALLED, PROPOSED and PARKED ones stand in the queue of their job, and keep their places unless their ranks
- * change; when leadership ends, all leave. The queue is FIFO, except that a planned firing goes before later planned firings,
- * and that the participants of one round stand in the order of their ranks.
- * A job is one schedule, or a rolling job with its participants.
- * Queues of one group hang together. So do duplicates: the waiters of one schedule, and those of them with the same
- * occurrence, or the same key. */
+ * NEW, CALLED, PROPOSED and PARKED waiters are in the queue of their job, which is one schedule or a rolling job with
+ * all its participants (hosts). The queue is FIFO, except that a planned firing precedes later ones, and the
+ * participants of one round are ordered by rank. All waiters leave their queues when leadership ends. The queues of one
+ * group are linked, and so are "duplicates": the waiters of one schedule, and those among them with the same occurrence
+ * or idempotency key.
+ *
+ * To "mark" a queue is to ask the scheduler to probe its waiters in order, until one blocks the rest. A "sweep" probes
+ * them all. A "hope" is a called or proposed waiter that is expected to take a free slot. */
 #ifndef BATON_REPLICA_WAIT_QUEUE_H
 #define BATON_REPLICA_WAIT_QUEUE_H
 
@@ -34,50 +36,50 @@
 struct operation;
 
 enum waiter_state {
-    WAITER_QUEUED,   /* among the operations that wait for a leader, or are refused in the next turn */
+    WAITER_QUEUED,   /* waiting for a leader, or to be refused in the next turn */
     WAITER_PASSED,   /* sent to the leader */
-    WAITER_NEW,      /* at this leader, not looked at yet */
+    WAITER_NEW,      /* at this leader, not yet examined by the scheduler */
     WAITER_CALLED,   /* goes into one of the next entries, unless it is dismissed */
     WAITER_PROPOSED, /* in a batch */
-    WAITER_PARKED,   /* waits */
+    WAITER_PARKED,   /* waiting until its acquire could be granted */
 };
 
 enum duplicate_kind { DUPLICATE_SCHEDULE, DUPLICATE_OCCURRENCE, DUPLICATE_KEY, DUPLICATE_KINDS };
 
-struct wait_group { /* queues that take its slots; lives as long as there are any, or hopes */
+struct wait_group { /* the queues that share a group's slots; freed without queues and hopes */
     struct hashed_link by_name;
     struct chain queues;
-    struct min_heap candidates; /* queues that aren't blocked, by the arrival of who is to be looked at next */
-    struct chain_link ready;    /* it wants a look */
+    struct min_heap candidates; /* unblocked queues, by the arrival of their `next` waiter */
+    struct chain_link ready;    /* in ready_groups while the group is marked */
     uint64_t n_parked;
-    uint64_t n_hopes;       /* those that are called or proposed because there seemed to be room */
-    uint64_t lapsed_token;  /* as in a queue, for all of its schedules */
+    uint64_t n_hopes;       /* over all its queues */
+    uint64_t lapsed_token;  /* as in struct wait_queue, for the whole group */
     uint64_t freeing_index; /* likewise */
     bool has_blocked;       /* a pause or a reboot has blocked one of its queues since a slot was last freed */
     size_t name_len;
     char name[];
 };
 
-struct wait_queue { /* of one job; lives as long as anybody is in it */
+struct wait_queue { /* the waiters of one job; freed when the last one leaves */
     struct hashed_link by_id;
     struct chain_link all;
     struct chain waiters; /* by `order`, then by arrival */
     struct wait_group *group;
     struct chain_link of_group;
-    struct chain_link ready;        /* it has no group, and wants a look */
-    struct min_heap_link candidate; /* … and in its group's heap, when it has one */
-    struct waiter *next;            /* whom to look at next; NULL: everybody has been since it was marked */
-    bool is_blocked;                /* nobody in it could be granted now, until something happens */
-    struct min_heap_link cool;      /* when something in its way ends by time, by the monotonic clock */
-    struct chain_link armed;        /* when it comes to an end by time is to be found out */
-    struct chain_link swept;        /* everybody in it is to be looked at … */
-    struct waiter *sweep;           /* … from here on */
-    bool is_moved;                  /* … after its group was asked for again */
-    bool is_rolling;                /* a participant has come to it, so one schedule's locks don't block all */
-    bool has_several_groups;        /* its participants do, so it is in none, and one full group doesn't block all */
+    struct chain_link ready;        /* in ready_queues while marked, if the queue has no group */
+    struct min_heap_link candidate; /* in its group's `candidates` while marked, if it has one */
+    struct waiter *next;            /* the next waiter to probe; NULL: all were probed since the last mark */
+    bool is_blocked;                /* no waiter can be granted until the queue is marked again */
+    struct min_heap_link cool;      /* the monotonic time at which to mark the queue again */
+    struct chain_link armed;        /* in `armed` while that time has to be determined */
+    struct chain_link swept;        /* in `swept` while a sweep is pending */
+    struct waiter *sweep;           /* the next waiter of the sweep */
+    bool is_moved;                  /* look up the queue's group again before the sweep */
+    bool is_rolling;                /* a participant has joined, so one full schedule doesn't block the rest */
+    bool has_several_groups;        /* its participants' groups differ, so the queue is in no group */
     bool has_met_turn_pause;        /* a turn pause has blocked it */
-    struct chain unrecorded;        /* PARKED without a try, although their refusal would record something */
-    struct chain_link recording;    /* it may have such waiters */
+    struct chain unrecorded;        /* parked waiters whose refusal has yet to be recorded in the log */
+    struct chain_link recording;    /* in `recording` while `unrecorded` may have waiters */
     uint64_t freeing_index;         /* of the newest entry proposed that may free one of its slots */
     uint64_t n_parked;
     uint64_t n_hopes;
@@ -86,29 +88,29 @@ struct wait_queue { /* of one job; lives as long as anybody is in it */
     char id[];
 };
 
-struct duplicates { /* waiters of a schedule that one outcome may concern all */
+struct duplicates { /* waiters of one schedule, all of which one outcome may affect */
     struct hashed_link link;
     enum duplicate_kind kind;
     struct chain waiters;
-    struct chain_link dirty; /* everybody is to be looked at … */
-    struct waiter *next;     /* … from here on */
+    struct chain_link dirty; /* in `dirty` while all these waiters are to be probed */
+    struct waiter *next;     /* the next one to probe */
     struct chain standbys;   /* of an occurrence: waiters that stand by, without surplus and dismissed ones */
-    uint64_t n_waiting;      /* of a schedule: have been parked once */
+    uint64_t n_waiting;      /* of a schedule: the waiters that were parked at least once */
     uint64_t n_hopes;        /* of a schedule */
 };
 
-struct wait_order {       /* a waiter takes what it lacks from the one before it */
+struct wait_order {       /* a waiter without one of these values inherits it from the queue's last */
     int64_t planned_s;    /* of its firing */
     uint64_t round, rank; /* as in struct probe */
 };
 
 struct waiter {
     enum waiter_state state;
-    bool is_last;             /* what comes out of it next is its answer */
+    bool is_last;             /* its next outcome is the response, even if that is a refusal */
     bool is_hope;             /* counted in n_hopes */
     bool has_waited;          /* was parked once */
-    bool is_cancelled;        /* its client or its member has gone, or the node stops; a grant is still an answer */
-    bool is_surplus;          /* it wants to stand by, but enough others do: it is tried once */
+    bool is_cancelled;        /* its client or follower has gone, or the node stops; a grant is still sent */
+    bool is_surplus;          /* its occurrence has enough standbys, so this one gets a single try */
     bool has_declared;        /* an earlier try installed its timetable */
     bool has_overtaken;       /* it was put before a later firing */
     bool is_participant;      /* its queue is named after its job, not its schedule */
@@ -116,22 +118,22 @@ struct waiter {
     bool is_rotating;         /* it has joined `rotating` */
     bool was_next;            /* it was its queue's `next` when it was last unparked */
     bool awaits_stage;        /* by its last probe */
-    struct operation *own;    /* NULL: another member's */
+    struct operation *own;    /* NULL if a follower forwarded the acquire */
     struct chain_link origin; /* in `own` or `foreign` */
-    uint64_t member_id;       /* who passed it on, or to whom it was passed on */
-    uint8_t run_id[16];       /* of who passed it on */
-    uint64_t number;          /* the asker's */
+    uint64_t member_id;       /* the follower that forwarded it, or the leader that it went to */
+    uint8_t run_id[16];       /* of that follower's process */
+    uint64_t number;          /* the follower's number for the operation */
     struct hashed_link by_number;
     struct chain_link turn; /* in fresh, called_first, called, dismissed, cancelled or unrecorded */
     struct chain_link rotation;
-    struct min_heap_link end; /* when something becomes of it by itself, by the monotonic clock */
+    struct min_heap_link end; /* its next deadline, on the monotonic clock */
     uint64_t until_ns;        /* the end of its wait */
     struct wait_queue *queue; /* NULL: in none */
-    struct chain_link place;  /* in it */
+    struct chain_link place;  /* in that queue's `waiters` */
     struct wait_order order;
     uint64_t arrival;
     uint64_t arrived_ns;
-    uint64_t next_token;       /* the table's, on arrival */
+    uint64_t next_token;       /* the table's next fencing token when the waiter arrived */
     struct chain_link standby; /* among the standbys of its occurrence */
     struct wait_group *hope_of;
     struct duplicates *duplicates[DUPLICATE_KINDS];
@@ -140,10 +142,10 @@ struct waiter {
     struct acquire_command command;
     struct declaration declaration;  /* that the command points to, if it has one */
     char firing[INSTANT_TEXT_BYTES]; /* the occurrence that the leader named on arrival; empty: none */
-    char bytes[];                    /* another member's: what the command points to */
+    char bytes[];                    /* of a forwarded acquire: the strings that the command points to */
 };
 
-struct wait_tally { /* how many wait for a schedule elsewhere */
+struct wait_tally { /* on a follower: the number of forwarded waiters of one schedule */
     struct hashed_link by_id;
     uint64_t n;
     size_t id_len;
@@ -154,90 +156,90 @@ struct waiters {
     uint64_t seed; /* of the hashes */
     struct chain own, foreign;
     struct chain fresh;        /* NEW */
-    struct chain called_first; /* CALLED: they could be granted, and go before whatever arrived later */
-    struct chain called;       /* CALLED: the others, in turn with everything else */
+    struct chain called_first; /* CALLED: packed first, so that later arrivals can't take their slots */
+    struct chain called;       /* CALLED: packed alternately with other operations */
     struct chain dismissed;    /* CALLED: their clients are to be told to ask again */
     struct chain cancelled;    /* PASSED, and the leader is to be told */
     struct chain rotating;     /* in a queue; their wait may end without an event */
     struct chain queues;
     struct chain ready_queues, ready_groups, armed, swept, dirty, recording;
-    struct chain_link *scan; /* the next queue to be asked whether it is frozen; NULL: none */
+    struct chain_link *scan; /* the next queue to check for a pause; NULL: none */
     struct hashed by_id, by_name, by_duplicate, by_number, tallies;
     struct min_heap ends, cools;
     uint64_t next_arrival;
     uint64_t n_states[WAITER_PARKED + 1];
     uint64_t n_waiting;
     uint64_t n_rolling; /* queues */
-    uint64_t n_looks;   /* ever */
+    uint64_t n_looks;   /* the total number of probes */
 };
 
-void waiters_close(struct waiters *waiters); /* everybody has been freed */
+void waiters_close(struct waiters *waiters); /* all waiters must have been freed */
 
-/* One of an operation of this node, or a copy of what a member passed on. QUEUED. */
+/* Create a QUEUED waiter, for an operation of this node or with a copy of a forwarded acquire. */
 struct waiter *waiter_new_own(struct waiters *waiters, struct operation *operation,
                               const struct acquire_command *command);
 struct waiter *waiter_new_foreign(struct waiters *waiters, const struct acquire_command *command);
-/* Takes it out of wherever it is. */
+/* Removes the waiter from its queue and all indexes, and frees it. */
 void waiter_free(struct waiters *waiters, struct waiter *waiter);
 void waiter_move(struct waiters *waiters, struct waiter *waiter, enum waiter_state state); /* to another state */
 uint64_t waiters_count(const struct waiters *waiters);
 
 struct slice waiter_occurrence(const struct waiter *waiter); /* the client's, or the leader's; absent: none */
 
-uint64_t waiter_hold_end_ns(const struct waiter *waiter); /* until then a participant's wait is brief */
+uint64_t waiter_hold_end_ns(const struct waiter *waiter); /* the end of its WAIT_BRIEF phase */
 enum wait_age waiter_age(const struct waiter *waiter, uint64_t now_ns);
 
-/* Joins the queue of its job as NEW, in the group that the table names. Its facts must be resolved, and arrived_ns set. */
+/* Adds the waiter to its job's queue as NEW. The caller has resolved its facts and set arrived_ns. */
 void waiter_arrive(struct waiters *waiters, struct waiter *waiter, struct lock_table *table);
 void waiter_change_turn(struct waiters *waiters, struct waiter *waiter, const struct probe *probe); /* with a round */
 void waiter_leave(struct waiters *waiters, struct waiter *waiter);         /* its queue, if it is in one */
 void waiter_join_rotation(struct waiters *waiters, struct waiter *waiter); /* until it leaves its queue */
 
-/* It can be found by its number from here on, until it is freed. */
+/* Numbers the waiter, so that waiters_find can find it. */
 void waiter_number(struct waiters *waiters, struct waiter *waiter, uint64_t member_id, uint64_t number);
 struct waiter *waiters_find(const struct waiters *waiters, uint64_t member_id, uint64_t number, bool own);
-/* A PASSED one counts for its schedule from here on, until it is freed. */
+/* Counts a PASSED waiter in its schedule's tally, which waiters_passed reads. */
 void waiter_count_passed(struct waiters *waiters, struct waiter *waiter);
 void waiter_unpass(struct waiters *waiters, struct waiter *waiter); /* back to QUEUED, without number or count */
 uint64_t waiters_passed(const struct waiters *waiters, struct slice schedule_id);
 
-struct wait_queue *waiters_queue(const struct waiters *waiters, struct slice job); /* NULL: nobody is in it */
+struct wait_queue *waiters_queue(const struct waiters *waiters, struct slice job); /* NULL: no waiters */
 struct wait_group *waiters_group(const struct waiters *waiters, struct slice name);
 uint64_t waiters_hash(const struct waiters *waiters, struct slice text);
-/* When it comes to, and leaves, its queue. */
+/* Called when a waiter enters and leaves its queue. */
 void duplicates_join(struct waiters *waiters, struct waiter *waiter, enum duplicate_kind kind);
 void duplicates_leave(struct waiters *waiters, struct waiter *waiter, enum duplicate_kind kind);
 struct duplicates *duplicates_find(const struct waiters *waiters, struct slice schedule_id, enum duplicate_kind kind,
                                    struct slice text);
 struct duplicates *waiters_of_schedule(const struct waiters *waiters, struct slice schedule_id); /* NULL: none */
-void wait_group_drop(struct waiters *waiters, struct wait_group *group); /* if nothing keeps it */
+void wait_group_drop(struct waiters *waiters, struct wait_group *group); /* unless it has queues or hopes */
 void wait_queue_set_group(struct waiters *waiters, struct wait_queue *queue, struct slice name); /* absent: none */
 
-/* ---- what wants a look ---- */
+/* ---- marks: what the scheduler must probe ---- */
 
-/* Something happened that may let somebody in it be granted; from the oldest on. */
+/* Unblocks and marks the queue, after a change that may allow a grant. Probing restarts at its first waiter. */
 void wait_queue_mark(struct waiters *waiters, struct wait_queue *queue);
 void wait_group_mark(struct waiters *waiters, struct wait_group *group);
-/* Its group is asked for again, and then it is marked. */
+/* Has the scheduler look up the queue's group again, and then mark the queue. */
 void wait_queue_recheck(struct waiters *waiters, struct wait_queue *queue);
-/* Everybody in it may have an answer now, or need it. */
+/* Has the scheduler probe every waiter, after a change that may have decided any of them. */
 void wait_queue_sweep(struct waiters *waiters, struct wait_queue *queue);
 void duplicates_mark(struct waiters *waiters, struct duplicates *duplicates);
-/* The next one that is parked, from queue->next on; then the queue stands where it belongs among those that want a look.
- * NULL: there is none, and it wants none. */
+/* Returns the next parked waiter from queue->next on, and updates the queue's place among the marked ones. Returns
+ * NULL, and unmarks the queue, if there is no such waiter or the queue is blocked. */
 struct waiter *wait_queue_next(struct waiters *waiters, struct wait_queue *queue);
 void wait_queue_block(struct waiters *waiters, struct wait_queue *queue); /* until it is marked again */
 
-/* ---- moves at the leader ---- */
+/* ---- state changes on the leader ---- */
 
 void waiter_park(struct waiters *waiters, struct waiter *waiter);
 enum call { CALL_HOPEFUL, CALL_NEW, CALL_LAST, CALL_RECORD };
-/* HOPEFUL: goes first, and counts as one of those that there is room for; NEW: counts, and goes when it is its turn; LAST:
- * it will be refused, or is to hear what is in its way; RECORD: it will be refused, and goes before the entry's releases. */
+/* Selects a waiter for the next entry. HOPEFUL and NEW count as hopes. LAST expects a refusal or a repeated response,
+ * and RECORD a refusal that the log must record. HOPEFUL and RECORD are packed before other operations. */
 void waiter_call(struct waiters *waiters, struct waiter *waiter, enum call call);
-/* A parked one is told to ask again. */
+/* Tells the client of a parked waiter to send its request again. */
 void waiter_dismiss(struct waiters *waiters, struct waiter *waiter);
-/* What it hoped for is decided, or won't be: when it took no slot, the next one may. */
+/* Ends the waiter's hope, if it is one. If it took no slot, its queue and group are marked for the next waiter. */
 void waiter_settle(struct waiters *waiters, struct waiter *waiter, bool took_slot);
 
 #endif
