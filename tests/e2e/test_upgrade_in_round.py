@@ -38,7 +38,7 @@ def upgrade_during_round(version: str, agent_versions: tuple[str, str]) -> str:
 
 
 def test_a_round_goes_on_while_0_7_0_is_upgraded() -> str:
-    return upgrade_during_round("0.7.0", ("0.6.0", "0.7.0"))
+    return upgrade_during_round("0.7.0", ("0.7.0", "0.7.0"))
 
 
 @marks.long
@@ -75,12 +75,11 @@ class PatchedHost:
         self.agent.start()
 
 
-@marks.root
-def test_a_round_goes_on_while_hosts_reboot_during_the_upgrade() -> None:
+def upgrade_during_reboots(version: str) -> None:
     """A new agent reboots with old nodes, an old one with new nodes, and between them the patch itself upgrades an agent."""
-    old, new = released_client("0.6.0"), str(harness.BATON)
+    old, new = released_client(version), str(harness.BATON)
     with Cluster(key=True) as cluster:
-        start_released(cluster, "0.6.0")
+        start_released(cluster, version)
         client = Client(*cluster.nodes)
         first, second, third = hosts = [PatchedHost(cluster, stage, baton) for stage, baton in enumerate((new, old, old), 1)]
         client.done("trigger", "patch")
@@ -105,3 +104,13 @@ def test_a_round_goes_on_while_hosts_reboot_during_the_upgrade() -> None:
         for host in hosts:
             equal(host.agent.lines, ["patch", "reboot", "verify"], "what has run")
             equal(host.agent.stop(), 0, "the agent's exit code")
+
+
+@marks.root
+def test_a_round_goes_on_while_hosts_reboot_during_the_upgrade_from_0_7_0() -> None:
+    upgrade_during_reboots("0.7.0")
+
+
+@marks.root
+def test_a_round_goes_on_while_hosts_reboot_during_the_upgrade_from_0_6_0() -> None:
+    upgrade_during_reboots("0.6.0")
