@@ -98,8 +98,9 @@ struct schedule_view {
 };
 void lock_table_view(struct lock_table *table, struct slice schedule_id, struct schedule_view *view);
 
-/* How long a job takes, computed from its kept runs that succeeded, failed or expired. Abandoned runs never started and
- * revoked ones were cut short, so neither counts. Percentiles use the nearest-rank method. */
+/* How long a job takes, computed from its kept runs that succeeded, failed, expired or were released as `ended`.
+ * Abandoned runs never started, revoked ones were cut short, and a planned expiry says nothing about the job, so these
+ * don't count. Percentiles use the nearest-rank method. */
 struct schedule_statistics {
     size_t n_runs; /* runs that count; if 0, the durations are meaningless */
     uint64_t p50_ms;

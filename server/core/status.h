@@ -55,7 +55,7 @@ struct ancestors {
     struct ancestor {
         struct slice id;
         bool is_rolling;
-        bool has_round;   /* it has a round for its last planned instant; an edit of the timetable can prevent that */
+        bool has_round;   /* it is rolling, and its newest round is that of its last planned instant */
         bool is_scripted; /* as in struct job_status */
         bool is_pending;  /* it is running or may be waiting to run, so it gets no trigger */
         bool lacks_host;  /* a host that has a stage is absent */
@@ -230,7 +230,7 @@ struct job_status {
     struct job_history history;
     int64_t success_wall_ms;  /* 0: never */
     bool is_unreported;       /* that success is only presumed, after a planned expiry */
-    int64_t hostless_wall_ms; /* since when it has had no host, as no_host defines it; 0: it has one */
+    int64_t hostless_wall_ms; /* since when the rule of the state no_host has applied; 0: it does not */
     bool is_policy_overdue;   /* even if another cause is shown */
     bool has_timetable;
     struct timetable_definition definition;
@@ -321,7 +321,7 @@ struct job_summary {
     struct job_cause cause;
     uint8_t cause_holder[LIMIT_NAME_BYTES];
     int64_t since_wall_ms;
-    /* The newest problem of any part. */
+    /* The highest-ranked last problem of any part, whatever its state. It is shown if `worst` has no problem now. */
     struct part_problem newest_problem;
     struct job_history history;
     struct round problem_round;
@@ -388,8 +388,8 @@ bool causes_cover_absence(struct slice hashes, struct slice host); /* of an ackn
 /* The first job after `after` that has an unexpired acknowledgement; absent: none. */
 struct slice status_next_acknowledged(const struct lock_table *table, struct slice after, struct status_time now);
 
-/* Fills `firings` with the job's recent firings, or with its runs if it has none, newest first. Returns their
- * number. */
+/* Fills `firings` with the job's recent firings, or with its runs if it has none, newest first. Returns their number.
+ * For a rolling job, they come only from the hosts that status_job_hosts returns. */
 size_t status_recent_firings(struct lock_table *table, const struct job_summary *summary,
                              struct job_firing firings[STATUS_RECENT]);
 
@@ -478,7 +478,7 @@ struct status_match {
     bool may_have_notes;
 };
 /* Counts up to about a hundred schedules; repeat it until scan->is_done. True: the step stopped at a job that the
- * filter selects, and filled `match`. */
+ * filter selects, or wants for its problem or notes, and filled `match`. */
 bool status_scan_step(struct lock_table *table, struct status_scan *scan, struct status_time now,
                       struct status_match *match);
 /* Like status_scan_step, but in memory order, and ignoring `prefix` and `only_timetabled`. An unchanged job takes

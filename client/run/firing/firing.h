@@ -117,7 +117,7 @@ struct firing_rules {
     bool has_window;      /* an explicit one, for which a blocked firing waits */
     bool stands_by;       /* for another host's attempt, and during an outage */
     bool has_own_key;     /* the caller chose the idempotency key, so there is no other */
-    bool is_agent;        /* rather than `baton run`: its standbys poll at first, and it retries errors */
+    bool is_agent;        /* unlike `baton run`, the agent polls at first as a standby, and retries errors */
     bool is_participant;  /* of a rolling job: no other host runs this schedule */
     bool has_constraints; /* a rolling job, a group or parents: it waits for these even without a window */
     bool has_checks;      /* only_if, skip_if or a stage command */

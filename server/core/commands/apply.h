@@ -1,6 +1,6 @@
 /* apply: one function for each kind of command, called by lock_table_apply. Each applies its command to the table and
- * fills the outcome, whose code is DONE on entry. With `no_growth`, a command that would enlarge the state is refused
- * as CAPACITY. Private to core. */
+ * fills the outcome, whose code is DONE on entry. If a function's `no_growth` is true, it refuses as CAPACITY a command
+ * that would enlarge the state. The functions without that parameter ignore the flag. Private to core. */
 #ifndef BATON_CORE_COMMANDS_APPLY_H
 #define BATON_CORE_COMMANDS_APPLY_H
 

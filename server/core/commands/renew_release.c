@@ -1,7 +1,7 @@
-/* Applies renewals and releases. Both name their grant by its fencing token, which makes them safe to retry without an
- * idempotency key. Neither is ever refused for lack of capacity. A renewal sets the deadline to the state time plus the
- * TTL, unless that would move it earlier (renewal_moves_deadline). Only a holder that reboots can ask for an earlier
- * one (phase.c). */
+/* Applies renewals and releases. Both name their grant by its fencing token (release_endless: by its holder), which
+ * makes them safe to retry without an idempotency key. Neither is ever refused for lack of capacity. A renewal sets the
+ * deadline to the state time plus the TTL, unless that would move it earlier (renewal_moves_deadline). Only a holder
+ * that reboots can ask for an earlier one (phase.c). */
 #include "core/commands/apply.h"
 #include "core/commands/phase.h"
 #include "core/ledger/halt.h"

@@ -15,7 +15,7 @@ struct child_firing {
     const struct parent_facts *facts;
     uint64_t trigger; /* 0: it is planned */
     bool is_rerun;
-    bool is_paused; /* its record has the reason `snapshot` */
+    bool is_paused; /* its record has the reason `frozen` */
 };
 /* DONE: all have succeeded. Otherwise `parent` names the first one that may still succeed (PARENT_PENDING), or else the
  * first that was skipped or frozen. A parent without a timetable, or with only drained participants, may still succeed.

@@ -111,8 +111,8 @@ struct acquire_command {
     uint64_t max_schedules;
 
     /* The fields below need rules 4 or later. Of the first five, only wants_firing is part of the fingerprint, the hash
-     * that detects an idempotency key that is reused for a different request. None of them may be combined with
-     * is_endless. */
+     * that detects an idempotency key that is reused for a different request. The first four cannot be combined
+     * with is_endless. */
 
     /* The client sent "@firing": `occurrence` is absent, and the table chooses the current firing. Under an enforced
      * timetable it does so for every acquire that has a deadline and no occurrence. This step follows the TTL check,

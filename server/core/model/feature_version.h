@@ -44,9 +44,10 @@
 #define RULES_VERSION_FLEET              5u
 /* Rolling jobs and their constraints, parents, declines, stops, reruns, and timetables that don't repeat. */
 #define RULES_VERSION_ROLLING            5u
-/* Grants that all allow it may overlap. */
+/* A schedule without a policy may have several grants at once, if each was acquired with `may_overlap`. */
 #define RULES_VERSION_OVERLAP            5u
-/* Without an agreed wall clock, the last agreed time is used to judge whether an instant is in the future. */
+/* Without an agreed wall clock, an instant is compared with the last agreed time plus the cluster time since, or with
+ * the entry's wall clock if that is later (table_estimated_wall_ms). */
 #define RULES_VERSION_ESTIMATED_WALL     5u
 /* A range of misses that began under an earlier timetable keeps its ends when one of its firings runs. */
 #define RULES_VERSION_KEPT_RANGES        5u

@@ -122,7 +122,8 @@ struct run_view {
     int late_outcome; /* enum run_outcome or RUN_OUTCOME_NONE */
     uint32_t attempt;
     /* In the outcome of a revoke, the next two fields say what this command did. They are false everywhere else, and in
-     * a repeat. A plain revoke sets the first, and a later forced one the second. */
+     * a repeat. A plain revoke sets the first. A forced one sets the second, and the first too unless the grant was
+     * revoked before. For a grant without a deadline, a plain revoke sets both. */
     bool is_newly_revoked;    /* it ended the run */
     bool is_newly_freed;      /* it freed its slot */
     bool has_lapsed;          /* in the event of a provisional grant that has reached its deadline; else false */
@@ -209,7 +210,7 @@ struct acquire_notes {
  * frame's arena. */
 struct outcome {
     enum outcome_code code;
-    const char *field; /* a literal. INVALID_FIELD: the field's name; CAPACITY: the quota's, or NULL */
+    const char *field; /* a literal. INVALID_FIELD: the field's name; CAPACITY: the limit's, or NULL */
     bool repeated;     /* DONE: the command repeats an earlier one, and nothing changed */
 
     bool has_policy; /* DONE of put and delete (the one that was deleted) */

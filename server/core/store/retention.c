@@ -1,6 +1,6 @@
-/* A schedule without a lock, a policy or a timetable is forgotten after LIMIT_FORGET_MS. Such schedules have their own
- * ordered set, apart from the deadline heap, so that the next expiry of a lock is found at once. Every change of a
- * schedule passes through table_keep, which maintains that set.
+/* A schedule without a lock, a policy, a timetable or a halt is forgotten after LIMIT_FORGET_MS. Such schedules have
+ * their own ordered set, apart from the deadline heap, so that the next expiry of a lock is found at once. Every change
+ * of a schedule passes through table_keep, which maintains that set.
  *
  * An element is one number: the low 40 bits of the time above the slot. Times are compared with wrap-around arithmetic.
  * That is safe because all lie within LIMIT_FORGET_MS of each other: lock_table_advance removes those that are due
