@@ -213,7 +213,7 @@ struct api_request {
     bool wants_text;              /* the body is a form, and the client doesn't ask for JSON */
     bool has_release;             /* the body of an acquire has the field `release` */
     bool release;
-    bool wants_notes; /* the acquire uses a field about firings, so the response may describe its firing */
+    bool wants_notes; /* set by `timetable`, `constraints`, `provisional` or `standby`: report more on the firing */
     struct api_inline_timetable timetable;
     struct api_events events;                   /* API_EVENTS */
     const struct api_acquisition *acquisitions; /* API_ACQUIRE_BATCH, which has no command of its own */

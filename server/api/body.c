@@ -1,8 +1,8 @@
 /* body: turns a request's body into its command.
  *
  * body_parse passes a form to form.c. It parses any other body as JSON (load.c), and stores each field as the route's
- * table in fields.c prescribes. For both formats, complete_command then checks the rules that involve several
- * fields. */
+ * table in fields.c prescribes. For both formats, complete_command then checks the rules that involve several fields. A
+ * batch of renewals skips these steps if the faster renewals_scan can parse it. */
 #include <stdlib.h>
 #include <string.h>
 

@@ -1,4 +1,4 @@
-/* objects: writes locks, runs, schedules, groups and freezes as JSON. Many responses contain these objects. */
+/* objects: writes locks, runs, policies, groups, freezes and drains as JSON. Many responses contain these objects. */
 #include "api/render.h"
 
 void render_phase(struct json_writer *json, enum grant_phase phase, int64_t since_wall_ms)

@@ -1,5 +1,5 @@
-/* occurrence: parses the `occurrence` of an acquire, which names the run of the job that the lock is for. It rewrites a
- * timestamp without spaces, and expands @minute, @hour and @day, so that the log entry has a fixed value. */
+/* occurrence: parses the `occurrence` of an acquire, which names the run of the job that the lock is for. It removes
+ * the spaces from a timestamp, and expands @minute, @hour and @day, so that the log entry has a fixed value. */
 #include "api/occurrence.h"
 
 #include <string.h>

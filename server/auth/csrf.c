@@ -2,9 +2,9 @@
  * "cross-site". In DNS rebinding, the attacker's host name resolves to this node, so Origin and Host agree. While API
  * tokens are disabled, a browser may therefore use only host names that this node knows.
  *
- * Browsers send Sec-Fetch-Site, -Mode and -Dest together to secure origins, and none of them over plain HTTP. There a
- * browser is recognized by Origin, which it sends with every write, or by User-Agent. Sec-Fetch-Mode alone therefore
- * never indicates a browser. */
+ * Browsers send Sec-Fetch-Site, -Mode and -Dest together, so Sec-Fetch-Mode alone never indicates a browser. They send
+ * them only to secure origins (HTTPS or loopback). Elsewhere, a browser is recognized by Origin, which it sends with
+ * every write, or by User-Agent. */
 #include "auth/csrf.h"
 
 #include <string.h>

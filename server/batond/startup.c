@@ -1,6 +1,7 @@
 /* startup: opens a node's modules in order: storage, which holds the node's identity; the service and the HTTP server;
  * the peer network; and the replica. The HTTP port opens before the cluster is bootstrapped, so that GET /health can
- * say what the node is waiting for. If a step fails, the shutdown in daemon.c closes what is already open. */
+ * say what the node is waiting for. A new node that joins a cluster does so earlier, before its HTTP port opens. If a
+ * step fails, the shutdown in daemon.c closes what is already open. */
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>

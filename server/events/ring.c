@@ -1,8 +1,9 @@
 /* ring: stores events as variable-length records in a list of blocks, oldest first. Records never move, so the slices
- * of a returned event can point into them. A record has the fixed fields of struct event, the numbers that its kind
- * needs, and its strings with their lengths; a renewal takes about 140 bytes. `records` indexes them by place.
+ * of a returned event can point into them. A record has the numbers that all events share, the numbers that its kind
+ * needs, and its strings with their lengths. The array `records` finds a record by its place (ring.h).
  *
- * A block is freed when its last record is dropped. One spare block is kept, so a full ring allocates no memory. */
+ * A block is freed when its last record is dropped. One spare block is kept, so a full ring allocates no more memory
+ * unless its records get larger. */
 #include "events/ring.h"
 
 #include <stdlib.h>

@@ -18,24 +18,23 @@ struct event_ring;
 struct event_ring *event_ring_open(void); /* never NULL; room for LIMIT_EVENTS in at most LIMIT_EVENT_BYTES */
 void event_ring_close(struct event_ring *ring);
 
-/* Copies the event; where there is no more room the oldest are dropped. Its id is larger than that of any before. */
+/* Copies the event, and drops the oldest ones if the ring is full. The event's id must exceed all earlier ones. */
 void event_ring_record(struct event_ring *ring, const struct event *event);
-/* The table is another one: all are dropped, and what lies between is unknown. Places go on. */
+/* Drops all events. Call this when a snapshot has replaced the lock table. Places keep increasing. */
 void event_ring_clear(struct event_ring *ring);
 
-uint64_t event_ring_first(const struct event_ring *ring); /* place of the oldest that is kept … */
-uint64_t
-event_ring_next(const struct event_ring *ring); /* … and of the one that will be recorded next: equal, none is */
-/* The event at a place that is kept; its slices are valid until it is dropped. */
+uint64_t event_ring_first(const struct event_ring *ring); /* the place of the oldest event */
+uint64_t event_ring_next(const struct event_ring *ring);  /* the next event's place; equal to the first if empty */
+/* Gets the event at `place`, which must be in the ring. Its slices are valid until the event is dropped. */
 void event_ring_get(const struct event_ring *ring, uint64_t place, struct event *event);
 
 struct event_ring_id {
     uint64_t index;
     uint32_t number;
 };
-/* The place of what follows this id; false when some of that is gone, or may be. */
+/* Finds the place of the first event after `id`. Returns false if the ring may lack some events after `id`. */
 bool event_ring_find(const struct event_ring *ring, struct event_ring_id id, uint64_t *place) MUST_CHECK;
 
-size_t event_ring_bytes(const struct event_ring *ring); /* of memory for records, LIMIT_EVENT_BYTES at most */
+size_t event_ring_bytes(const struct event_ring *ring); /* allocated for records, at most LIMIT_EVENT_BYTES */
 
 #endif

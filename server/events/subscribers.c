@@ -1,6 +1,6 @@
-/* subscribers: adds and removes subscribers, and accepts new events. An event is only stored here, in the ring or in
- * the batch of local events. A posted callback in fanout.c then renders it and writes it to the subscribers that want
- * it. */
+/* subscribers: adds and removes subscribers, and accepts new events. An event from the log is copied into the ring, and
+ * rendered later. A local event is rendered at once, into a batch of its own. A posted callback in fanout.c writes both
+ * kinds to the subscribers that want them. */
 #include "events/subscribers.h"
 
 #include <stdlib.h>

@@ -16,7 +16,7 @@
  *      patient     like `busy`, and the owner expects a long wait; it is detached after 20 ms if possible
  *      sending     MHD is writing the response
  *      returning   the response of a detached connection is ready to be written
- *      ending      the client has yet to read the rest of a stream or of a detached connection's response
+ *      ending      the client must read: a stream has ended or is half full, or a detached response is partly sent
  *      resting     a short time after a response; a busy client's next request arrives in it, which saves a system call
  *      waiting     kept alive between requests
  *      idle        like `waiting`, but detached from MHD because many connections are waiting
@@ -52,25 +52,25 @@ enum connection_place {
     CONNECTION_PATIENT,
     CONNECTION_RETURNING,
     CONNECTION_DEFERRED,
-    CONNECTION_SENDING, /* MHD writes a response, under its own time-out */
+    CONNECTION_SENDING, /* MHD is writing a response, and enforces its own timeout */
     CONNECTION_EVICTED, /* shut down to make room (reserve.c), and about to be closed */
     CONNECTION_BUSY,
 };
 #define CONNECTION_DEADLINES CONNECTION_SENDING /* the places before it have deadlines */
-#define CONNECTION_QUEUES    CONNECTION_BUSY    /* all but that */
+#define CONNECTION_QUEUES    CONNECTION_BUSY    /* every place except `busy` has a queue */
 
 enum connection_hands {
     CONNECTION_GIVEN, /* MHD owns the socket, and hasn't announced the connection yet */
     CONNECTION_WITH_MHD,
     CONNECTION_PARTING, /* the socket is ours, and MHD hasn't noticed yet; it does in its next run */
-    CONNECTION_AWAY,    /* MHD knows nothing of it */
+    CONNECTION_AWAY,    /* this module has the socket, and MHD doesn't know the connection */
 };
 
 /* See handshake_tls.c. */
 enum connection_handshake {
-    HANDSHAKE_NONE,      /* there is no TLS, or it is complete, or can't be watched */
+    HANDSHAKE_NONE,      /* no TLS, or the handshake is complete or can't be watched */
     HANDSHAKE_ACTIVE,    /* in the server's `handshakes` */
-    HANDSHAKE_SUSPENDED, /* and watched */
+    HANDSHAKE_SUSPENDED, /* suspended in MHD until its socket is ready (hangup_uv.c) */
 };
 
 struct connection {
@@ -81,15 +81,15 @@ struct connection {
     enum connection_hands hands;
     enum connection_handshake handshake;
     uint64_t deadline_ms; /* of its place, in the loop's time */
-    uint64_t taken;       /* bytes of all whole requests so far … */
-    bool is_uncounted;    /* … but for one whose length isn't known */
-    bool may_be_shut;     /* its last answer was a stream, or failed: MHD may have shut it down, and say so later */
+    uint64_t taken;       /* the total size in bytes of the complete requests so far */
+    bool is_uncounted;    /* a request's size was unknown, so `taken` is unreliable */
+    bool may_be_shut;     /* the last response was a stream or failed, so MHD may have shut the socket down */
     struct http_server *server;
     struct certificate *certificate; /* a reference to the one that its TLS session uses */
     struct MHD_Connection *mhd;      /* while MHD has it */
     struct exchange *exchange;       /* owned; NULL between requests */
-    struct drain *drain;             /* takes over when MHD closes; NULL but after a refused upload */
-    int fd;                          /* closed by who has it in hands */
+    struct drain *drain;             /* starts when MHD closes the socket; NULL unless a request was rejected */
+    int fd;                          /* closed by MHD or by this module, according to `hands` */
 };
 TAILQ_HEAD(connection_queue, connection);
 

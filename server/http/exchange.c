@@ -8,8 +8,8 @@
  *      head ──> body ──> asked ──(owner responds later)──> held or parked ──> answered ──> sending
  *                          └────────────(owner responds at once)─────────────────┘
  *
- * An ordinary write is `held` (inline_wait.c). A `parked` exchange has its connection suspended in MHD, and may be
- * detached from MHD if it waits for a lock (detached.c). Streams have further states (stream.c).
+ * An ordinary write is normally `held` (inline_wait.c). A `parked` exchange has its connection suspended in MHD, and
+ * may be detached from MHD if it waits for a lock (detached.c). Streams have further states (stream.c).
  *
  * Bad requests:
  * - A body over the limit is rejected at once if Content-Length shows it. Otherwise the body is discarded and rejected

@@ -1,10 +1,11 @@
 /* hangup: detects client disconnects while libmicrohttpd (MHD) isn't watching the socket: the exchange is suspended or
- * detached, or its stream has nothing to send. This is how a waiter that hangs up leaves the wait queue.
+ * detached, or its stream has nothing to send. Streams are always watched. For other exchanges the owner calls
+ * exchange_watch, which is how a waiter that hangs up leaves the wait queue.
  *
  * The sockets are in a separate epoll set, whose descriptor the event loop polls, so they cost nothing until an event
- * occurs. The set asks for EPOLLRDHUP, and epoll always adds resets and errors. It doesn't ask for readability, so a
- * pipelined request causes no wake-up. Events are level-triggered: a disconnect that preceded the watch is reported
- * too, and events that one iteration leaves are collected by the next.
+ * occurs. To detect a disconnect, the set asks for EPOLLRDHUP, and epoll always adds resets and errors. Readability
+ * isn't requested for this, so a pipelined request causes no wake-up. Events are level-triggered: a disconnect that
+ * preceded the watch is reported too, and events that one iteration leaves are collected by the next.
  *
  * The same set waits for three other things: room in the socket for the rest of a detached response (detached.c), the
  * first bytes on a connection that MHD doesn't have, and the client of a suspended TLS handshake.

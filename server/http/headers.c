@@ -1,5 +1,6 @@
-/* headers: reads and validates the request line, headers and query parameters, and checks that they leave enough of the
- * connection's memory in libmicrohttpd (MHD) for the headers of the response. */
+/* headers: reads the headers and query parameters of a request. It also checks that the request line is intact, that
+ * the length of the body is unambiguous, and that the request leaves enough of the connection's memory in libmicrohttpd
+ * (MHD) for the headers of the response. */
 #include <stdlib.h>
 #include <string.h>
 #include <strings.h>

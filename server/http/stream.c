@@ -13,8 +13,8 @@
  * LIMIT_STREAM_BYTES, one that has gone is cut when the watch sees it: the socket is shut down, MHD finds it so or is told
  * when it comes for bytes, and closes the connection. Neither the request's nor MHD's idle time limit is for streams; but
  * one that was ended has a request's time to be taken, and an owner that holds back while there is much to take doesn't keep
- * a client that takes nothing: it has the same time for the next bytes (see `ending` in server.h). The kernel would take
- * megabytes for a client that doesn't read, so that its buffer is bounded, too.
+ * a client that takes nothing: it has the same time for the next bytes (see `ending` in connection.h). The kernel would
+ * take megabytes for a client that doesn't read, so that its buffer is bounded, too.
  *
  * A HEAD gets the head, and has ended when it begins. MHD would send the last chunk of an empty body behind it, but doesn't
  * when it must do without chunks, in which case the connection closes. */

@@ -1,7 +1,8 @@
 /* declare: prepares each kind of command for the cluster's feature version, and normalizes timetables.
  *
- * During a rolling upgrade, some nodes can't apply the newest fields. An optional field is then dropped, so that jobs
- * keep running. A command that still needs a newer version, for example because of its constraints, is refused. */
+ * During a rolling upgrade, some nodes can't apply the newest fields. Some fields are then dropped, so that jobs keep
+ * running. Others are rejected as unknown, as an older node would, so that the client can retry without them. A command
+ * that still needs a newer version, for example because of its constraints, is refused. */
 #include "service/declare.h"
 
 #include <stdio.h>

@@ -1,5 +1,5 @@
-/* declare: the last changes to a command before it is submitted: validates its timetable, and adapts it to the
- * cluster's feature version. */
+/* declare: prepares a command before it is submitted: validates its timetable, and adapts it to the cluster's feature
+ * version. */
 #ifndef BATON_SERVICE_DECLARE_H
 #define BATON_SERVICE_DECLARE_H
 

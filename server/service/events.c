@@ -1,4 +1,5 @@
-/* events: handles GET /events, and passes the replica's events to the subscribers, the metrics and the log.
+/* events: handles GET /events, and passes the replica's events to the subscribers. The leader also passes them to the
+ * metrics and the log.
  *
  * A client that reconnects may name an event that it got from another node and that this node has not applied yet. The
  * handler then waits for a read barrier, after which this node has applied every event that any node has sent. An id

@@ -1,6 +1,6 @@
-/* orphan_release: releases a grant that no client can claim, because the client sent no Idempotency-Key and
- * disconnected, or lost its API token, before the response. Otherwise the lock would stay held until its TTL
- * expires. */
+/* orphan_release: releases a grant that no client can claim, because its client has disconnected or lost its API token
+ * before the response. This applies only if the client sent no Idempotency-Key: with a key, a retry can claim the
+ * grant. Without the release, the lock would stay held until its TTL expires. */
 #ifndef BATON_SERVICE_ORPHAN_RELEASE_H
 #define BATON_SERVICE_ORPHAN_RELEASE_H
 

@@ -3,7 +3,9 @@
  * A request can wait in the socket buffer of a stalled node, behind a burst, or in the queue of a node that has no
  * leader. Meanwhile its client retries on another node and sends further requests. If the old request ran afterwards,
  * it would undo those: it could restore an old policy, lift a newer freeze, or free the slot of a later holder.
- * Renewals, releases and revocations that name a fencing token are harmless in any order, and are never stale. */
+ * Renewals, releases and revocations that name a fencing token are harmless in any order, and are never stale. A late
+ * acquire with a TTL undoes nothing either, but is dropped if it has an Idempotency-Key and its client has
+ * disconnected, because nobody would use the lock. */
 #ifndef BATON_SERVICE_STALE_WRITE_H
 #define BATON_SERVICE_STALE_WRITE_H
 
