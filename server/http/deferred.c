@@ -2,8 +2,8 @@
  *
  * libmicrohttpd (MHD) serves all ready connections in one run. Thousands of open TLS connections can send at the same
  * moment, and executing all of their requests could outlast the election timeout. So once an iteration has seen
- * LIMIT_HTTP_REQUESTS complete requests, further ones are queued before the owner sees them. This doesn't apply to chunked
- * requests, or in compatibility mode. Reading the requests is not limited: MHD has no call for that.
+ * LIMIT_HTTP_REQUESTS complete requests, further ones are queued before the owner sees them. This doesn't apply to
+ * chunked requests, or in compatibility mode. Reading the requests is not limited: MHD has no call for that.
  *
  * As with a held request (inline_wait.c), the handler returns without a response, and MHD calls it again in each run.
  * Suspending would lose requests: MHD reads first after a resume, and closes the connection if the client has
