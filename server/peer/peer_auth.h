@@ -1,9 +1,10 @@
-/* peer_auth: what the cluster key is used for. The only part of this room that knows cryptography (GnuTLS: HMAC-SHA-256
- * and HKDF), behind functions over bytes.
+/* peer_auth: the cryptography for the cluster key, the secret that all members share. peer_handshake.c uses it to prove
+ * knowledge of the key, and to derive a key for each direction of a connection. peer_framing.c uses those keys for the
+ * MAC ("tag") of each frame.
  *
- * Both hellos as they crossed the wire are the transcript. They hold both names, nonces, incarnations, run ids, cluster
- * ids, versions and the connection number, so whoever alters one bit of either ends with other proofs and other keys. A
- * side puts its own part into the proof and into the key, so nothing sent one way is ever good the other way. */
+ * Proofs and derived keys depend on the transcript: both hello frames exactly as they were sent, with their names,
+ * nonces and ids. So a handshake with an altered or replayed hello fails. They also depend on the sender's side (dialer
+ * or acceptor), so nothing that one side sends is valid when it is reflected back. */
 #ifndef BATON_PEER_PEER_AUTH_H
 #define BATON_PEER_PEER_AUTH_H
 

@@ -1,5 +1,6 @@
-/* HMAC-SHA-256 and HKDF through GnuTLS. None of these calls can fail for a reason that the world gives (the key is long
- * enough, the algorithm is always there), so a failure is a bug or a machine without memory: CHECK. */
+/* peer_auth_tls: implements peer_auth.h with HMAC-SHA-256 and HKDF from GnuTLS. The TLS protocol itself is in
+ * network_tls.c. No input can make these calls fail, so a failure means a bug or a lack of memory, and fails a
+ * CHECK. */
 #include "peer/peer_auth.h"
 
 #include <gnutls/crypto.h>

@@ -74,7 +74,7 @@ struct replica_options {
     bool wants_permits; /* API tokens are in use: forwarded operations need a permit */
     unsigned election_timeout_ms;
     unsigned heartbeat_ms;
-    unsigned commit_timeout_ms; /* a proposed or forwarded operation ends as OPERATION_UNKNOWN after this long */
+    unsigned commit_timeout_ms; /* an operation times out this long after replica_submit, or after its wait ends */
     /* Snapshot thresholds, which tests and the simulator lower. 0 selects the default: 16 MiB, 128 MiB and
      * LIMIT_SNAPSHOT_TRAILING (docs/internals/libraft.md, "Settings"). */
     uint64_t snapshot_entry_bytes; /* a snapshot is due when newer entries exceed this and half the last one's size */
@@ -249,8 +249,8 @@ struct replica_member_status {
     uint64_t match_index; /* on the leader; 0 elsewhere */
     bool rolled_back;     /* it restarted with less than it had stored, as far as this node knows */
     bool is_self;
-    bool has_contact;                  /* a frame from the member has arrived since startup; true for this node */
-    uint64_t last_contact_ms;          /* the time since the last such frame; 0 for this node */
+    bool has_contact;                  /* the member was heard from since startup; true for this node */
+    uint64_t last_contact_ms;          /* the age of its last frame, ignoring periodic reports; 0 for this node */
     uint32_t rules_newest;             /* the newest feature version that its build supports; 0: not known yet */
     const char *version;               /* of its build; NULL: not known, or 0.1.0 */
     int64_t clock_offset_ms;           /* how far its wall clock is ahead of the agreed time; 0: not known */

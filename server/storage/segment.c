@@ -1,13 +1,12 @@
-/* Segments: made ahead on the pool, used by the log, dropped behind a snapshot, recycled.
+/* segment: prepares the next WAL segment on the thread pool, and drops or recycles the segments that a snapshot covers.
  *
- * A segment's file gets its header, its number as name, the sync of the directory and the raised slot `highest` before
- * its first record, so a segment that should be there and isn't is noticed. The one after the current is kept ready; an
- * append waits for it only when segments fill faster than they are made. A recycled file keeps its old bytes: their
- * records carry another segment number, so they are never taken for new.
+ * Before a segment gets its first record, its header and its name are durable, and so is its number in the file
+ * log/highest. Startup can therefore detect a missing segment. One segment is kept ready, so an append normally doesn't
+ * wait. A recycled file keeps its old records, but they carry another segment number, so they can't pass for new ones.
  *
- * On a full disk no new file is made from what is reserved for a snapshot, because a snapshot is what frees segments.
- * When the log has to stop, it first waits for that: while one is being written, and a while for it to begin. Only then
- * the reserve goes, too, and when it is used up the process ends. */
+ * On a nearly full disk, a new segment doesn't use the space that is reserved for a snapshot, because only a snapshot
+ * frees segments. If the log has no room left, appends wait for a snapshot that is being written, or briefly for one to
+ * start. Only then is the reserve used. When that is gone too, the process exits. */
 #include <errno.h>
 #include <stdlib.h>
 #include <string.h>

@@ -205,8 +205,8 @@ void storage_snapshot_discard(struct storage_snapshot_writer *writer); /* closes
  *
  * With `trailing` > 0, the log keeps at least that many of the entries that the snapshot covers. With 0, the snapshot
  * is one from the leader and replaces the whole log: the next index is info->index + 1 at once, and appends may follow
- * before `done`. Such an install needs no free space. The log must not contain the snapshot's last entry (same index
- * and term). */
+ * before `done`. Such an install needs no free space, and is allowed only if the log doesn't contain the snapshot's
+ * last entry (same index and term). */
 struct storage_publish {
     void (*done)(struct storage_publish *publish, enum error error); /* NONE or CANCELED */
     void *data;

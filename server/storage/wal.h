@@ -9,7 +9,7 @@
 /* A slot for one record that is being written. The slots are used round-robin, and the older write is acknowledged
  * first. */
 struct storage_log_write {
-    struct disk_write write; /* first: write_done finds the rest by it */
+    struct disk_write write; /* must be first: log_written casts it to the slot */
     uint8_t *base;           /* aligned to a block */
     size_t capacity;
     bool busy; /* submitted and not acknowledged */

@@ -1,8 +1,10 @@
-/* quorum_first: under load, only the followers that a quorum needs get each entry at once.
+/* quorum_first: saves disk writes under load, by sending each entry immediately only to the followers that are needed
+ * for a majority. raft_io.c consults it for every AppendEntries.
  *
- * The others get their entries together, at most LIMIT_PEER_DEFER_MS later, and store them with one write. To Raft this is a
- * slower network. The followers that acknowledged the most, and did so first, count as the quorum, so one that stalls is replaced
- * as soon as another one overtakes it. */
+ * The other followers get several entries together, at most LIMIT_PEER_DEFER_MS later, and can store them with one
+ * write. To Raft, this looks like a slower network. Followers are ranked by the highest index that they have
+ * acknowledged, and then by who did so first. A follower that stalls is therefore replaced as soon as another overtakes
+ * it. */
 #ifndef BATON_REPLICA_CLUSTER_QUORUM_FIRST_H
 #define BATON_REPLICA_CLUSTER_QUORUM_FIRST_H
 

@@ -4,8 +4,9 @@
  * expires the locks that are due, and apply each command. The process that proposed the entry also passes each outcome
  * to batches.c, which responds to the requester. The other nodes discard the outcomes.
  *
- * Apply never fails: a refusal is an outcome. An entry that can't be decoded ends the process, because a node that
- * skipped it would diverge from the others (law 9 in ARCHITECTURE.md). */
+ * Apply never fails: a refusal is an outcome. An entry that can't be decoded, or that needs a feature version that
+ * isn't in force, ends the process, because a node that skipped it would diverge from the others (law 9 in
+ * ARCHITECTURE.md). */
 #include "replica/requests/apply.h"
 
 #include <string.h>

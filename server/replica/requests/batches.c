@@ -3,7 +3,8 @@
  * In each turn, `propose` packs the leader's own operations, the forwarded ones and the selected waiters into one
  * entry, stamped with cluster time. batch_propose hands the entry to libraft's raft_apply, which despite its name only
  * appends and replicates it. At most LIMIT_ENTRIES_IN_FLIGHT entries are outstanding; later operations wait and share
- * the next entry. A new leader proposes nothing else until its first entry is applied (state/cluster_time.c).
+ * the next entry. A new leader proposes nothing else until its first entry is applied (state/cluster_time.c). A command
+ * that would change nothing may be answered without an entry (refusals.h, timetables/unchanged.h).
  *
  * An entry carries the run id (a random id of this process) and a batch number. Apply finds the batch by these, not
  * through libraft's callbacks, so operations get their outcomes even if a later leader commits the entry. An operation

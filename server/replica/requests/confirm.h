@@ -1,7 +1,8 @@
-/* confirm: the leader's proof that it still leads, by one round of messages and no disk write (Raft's ReadIndex).
+/* confirm: lets the leader verify that it still leads, with one round of messages and no disk write. refusals.c uses
+ * this before it refuses an acquire without a log entry. Linearizable reads don't use it (read_index.h).
  *
- * A member responds only while its term is not above the leader's. Once a majority of the voters has responded to a round, no
- * newer leader had been elected when that round started. Rounds need feature version 4. */
+ * A member responds only if its term is not above the leader's. So once a majority of the voters has responded to a
+ * round, no newer leader can have been elected before that round started. Rounds need feature version 4. */
 #ifndef BATON_REPLICA_REQUESTS_CONFIRM_H
 #define BATON_REPLICA_REQUESTS_CONFIRM_H
 
@@ -12,7 +13,7 @@ struct confirm {
     uint64_t started_ns;
 };
 
-/* The first round that starts after this moment. */
+/* Returns the number of the next round that will start. */
 uint64_t confirm_next_round(const struct replica *replica);
 /* Starts a round, unless the previous one is unconfirmed and younger than a heartbeat. */
 void confirm_start_round(struct replica *replica);

@@ -4,8 +4,7 @@
  * The leader holds such an acquire back until a majority has confirmed its leadership in a round that started after the
  * acquire arrived (confirm.h). Its table then has every write that was acknowledged before the request, so the leader
  * decides the acquire again, at the current cluster time, and responds. If the acquire is no longer such a refusal, it
- * is "overturned" and proposed after all. Acquires with a wait always go through the log. See
- * docs/internals/refusals.md. */
+ * is "overturned" and proposed after all. Acquires with a wait are never held back. See docs/internals/refusals.md. */
 #ifndef BATON_REPLICA_REQUESTS_REFUSALS_H
 #define BATON_REPLICA_REQUESTS_REFUSALS_H
 

@@ -1,9 +1,14 @@
-/* wait_cancel: clients, leaders, streams and nodes that go, and what becomes of what waits for their sake.
+/* wait_cancel: ends an acquire with a wait when its client, a stream or the leader goes away, or this node shuts down.
  *
- * When this node leads no more, whoever waits here is told that nothing was changed; of what is in an entry that is
- * undecided, nobody knows yet. To another member that is told as OPERATION_CANCELLED: its client goes away with a 503 and
- * isn't put at the end of the next leader's queue. A member whose stream is lost takes the operations that it passed on for
- * lost, so here they are forgotten. */
+ * If the client goes away, replica_cancel ends the waiter here, or asks the leader to end it with a FRAME_CANCEL.
+ *
+ * If this node loses leadership, a waiter that the scheduler hasn't examined yet moves on to the next leader. A
+ * proposed waiter stays until the fate of its entry is known. All others have changed nothing, and their clients get a
+ * 503. A follower is told so with OPERATION_CANCELLED, because on OPERATION_NO_LEADER it would silently put the acquire
+ * at the end of the next leader's queue.
+ *
+ * If a stream closes, the follower ends the waiters that it forwarded as OPERATION_UNKNOWN, and the leader drops its
+ * copies. */
 #include "replica/requests/wait_cancel.h"
 
 #include <string.h>
@@ -15,7 +20,7 @@
 #include "replica/state/state.h"
 #include "replica/wait/queue.h"
 
-/* ---- clients that go ---- */
+/* ---- a client goes away ---- */
 
 void replica_cancel(struct replica *replica, struct operation *operation)
 {
@@ -86,7 +91,7 @@ void wait_cancel_take(struct replica *replica, const struct member *member, cons
     for (size_t i = 0; i < frame->n_numbers; i++) {
         struct waiter *waiter = waiters_find(replica->waiters, member->id, frame->numbers[i], false);
         if (waiter == NULL) {
-            continue; /* both crossed */
+            continue; /* the response was already sent */
         }
         if (waiter->state == WAITER_PROPOSED) {
             waiter->is_cancelled = true;
@@ -96,7 +101,7 @@ void wait_cancel_take(struct replica *replica, const struct member *member, cons
     }
 }
 
-/* ---- leaders, streams and nodes that go ---- */
+/* ---- leadership ends, a stream closes, or a member restarts ---- */
 
 /* An operation of this node that was never looked at waits for the next leader. */
 static void lose_leadership(struct replica *replica, struct waiter *waiter, const void *unused)
@@ -156,8 +161,9 @@ void wait_cancel_member_begins(struct replica *replica, const struct member *mem
     wait_ops_each(replica, &replica->waiters->foreign, member, forget_earlier);
 }
 
-/* ---- who stands still ----
- * A machine that has stopped, or that nobody reaches, ends no stream for a long time. */
+/* ---- silent members ----
+ *
+ * The streams of a frozen or unreachable machine stay open for a long time. */
 
 static void leave_silent(struct replica *replica, struct waiter *waiter, const void *argument)
 {
@@ -172,7 +178,8 @@ static void leave_silent(struct replica *replica, struct waiter *waiter, const v
     }
 }
 
-/* At the leader, which hears of each member with every heartbeat: the slot of a lock isn't for who can't take it. */
+/* Drops the waiters of silent followers, so that no lock is granted to a client that would never learn of it. Only the
+ * leader hears from every member regularly. */
 static void leave_silent_members(struct replica *replica)
 {
     for (size_t i = 0; i < replica->members.n; i++) {
@@ -193,8 +200,8 @@ static void leave_old_leader(struct replica *replica, struct waiter *waiter, con
     }
 }
 
-/* Elsewhere: what was passed to a leader that is none any more waits in no queue. One that is alive says so itself, and has an
- * election time-out for that, but only a heartbeat's time for what doesn't wait. */
+/* Ends the operations that were forwarded to a former leader. If that node is alive, it responds by itself, so it gets
+ * a grace period: an election timeout for waiters, and a heartbeat interval for other operations. */
 void wait_cancel_tick(struct replica *replica)
 {
     uint64_t leader_id = replica->seen_leader;
@@ -214,9 +221,9 @@ void wait_cancel_tick(struct replica *replica)
     }
 }
 
-/* ---- the node's end ---- */
+/* ---- shutdown ---- */
 
-/* Whoever waits elsewhere for this node's sake is taken back; that comes as an answer. */
+/* A waiter that this node forwarded is cancelled at the leader, and ends when the leader's response arrives. */
 static void close_one(struct replica *replica, struct waiter *waiter, const void *unused)
 {
     (void)unused;

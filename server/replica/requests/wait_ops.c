@@ -1,8 +1,9 @@
 /* wait_ops: the life cycle of an acquire with a wait.
  *
- * The leader queues a waiter for each such acquire, whether submitted here or forwarded. The waiter is proposed like
- * any other acquire when it could be granted, when waiting can't help it, or when its wait ends. If the outcome is a
- * temporary refusal and time remains, wait_ops_outcome parks the waiter again. Any other outcome is the response.
+ * The leader queues a waiter for each such acquire, whether submitted here or forwarded. If no others are waiting, the
+ * waiter is proposed at once, like any other acquire. Otherwise it is normally parked. A parked waiter is proposed when
+ * it could be granted, when waiting can't help it, or when its wait ends. If the outcome is a temporary refusal and
+ * time remains, wait_ops_outcome parks the waiter again. Any other outcome is the response.
  *
  * A follower forwards the acquire like any other operation, but finds it again through a hash table, because thousands
  * may be outstanding. wait_cancel.c handles a client, stream or leader that goes away. */

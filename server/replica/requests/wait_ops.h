@@ -10,7 +10,7 @@
 void wait_ops_submit(struct replica *replica, struct operation *operation); /* creates the operation's waiter */
 void wait_ops_turn(struct replica *replica);
 void wait_ops_tick(struct replica *replica);
-void wait_ops_proposed(struct replica *replica, struct waiter *waiter);                   /* it is in a batch */
+void wait_ops_proposed(struct replica *replica, struct waiter *waiter);                   /* now in a batch */
 void wait_ops_passed(struct replica *replica, struct waiter *waiter, uint64_t member_id); /* forwarded */
 /* Called when the receiver of a forwarded waiter isn't the leader. True if the waiter can be queued again. */
 bool wait_ops_comes_back(struct replica *replica, struct waiter *waiter);
@@ -21,7 +21,8 @@ void wait_ops_outcome(struct replica *replica, struct waiter *waiter, const stru
 /* Frees the waiter, and responds to its client or to the follower that forwarded it. */
 void wait_ops_answer(struct replica *replica, struct waiter *waiter, enum operation_status status,
                      const struct outcome *outcome);
-/* The same, but an operation of this node is answered in the next turn. It is in no batch. */
+/* Like wait_ops_answer, but a client of this node gets the response in the next turn. The waiter must be in no
+ * batch. */
 void wait_ops_refuse(struct replica *replica, struct waiter *waiter, enum operation_status status);
 /* Ends a wait that has changed nothing. With `may_ask_again`, a follower may forward the acquire to the next leader. */
 void wait_ops_give_up(struct replica *replica, struct waiter *waiter, bool may_ask_again);

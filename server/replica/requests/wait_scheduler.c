@@ -3,7 +3,7 @@
  * Apply only marks the queues, groups and duplicates that a change may affect (wait_wakeup.c). In the next turn, the
  * scheduler "looks at" their waiters: lock_table_probe predicts the outcome of each acquire without changing the table.
  * A waiter that would be granted, or refused for a reason that waiting can't resolve, is "called": batches.c proposes
- * it, and apply decides the real outcome.
+ * it, and apply decides the real outcome. A new waiter is called without a probe if no others are waiting.
  *
  * Waiters are called in queue order, and only as many as there are free slots, counting those already called. So a
  * release probes about one waiter even if ten thousand wait. A turn makes at most LIMIT_WAITER_LOOKS probes, and leaves

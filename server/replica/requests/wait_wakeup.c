@@ -1,5 +1,6 @@
-/* wait_wakeup: translates changes of the table into marks on the wait queues. It runs during apply, so it only marks
- * the queues, groups and duplicates that may be affected. wait_scheduler.c probes their waiters in the next turn. */
+/* wait_wakeup: translates changes of the table into marks on the wait queues. Except for wait_wakeup_packed, it runs
+ * during apply, so it only marks the queues, groups and duplicates that may be affected. wait_scheduler.c probes their
+ * waiters in the next turn. */
 #include "replica/requests/wait_wakeup.h"
 
 #include "replica/state/state.h"

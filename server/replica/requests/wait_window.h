@@ -1,14 +1,17 @@
-/* wait_window: a participant of a rolling job waits no longer than the window of its firing. The table would grant an occurrence that
- * the client names however late, and a host's turn must not come in the middle of the day. */
+/* wait_window: ends the wait of a participant (a host of a rolling job) when the window of its firing closes. The table
+ * would grant an occurrence that the client names however late it is, so a host could otherwise start its nightly work
+ * at noon. wait_ops.c shortens the wait on arrival, and batches.c checks again before it packs the waiter. */
 #ifndef BATON_REPLICA_REQUESTS_WAIT_WINDOW_H
 #define BATON_REPLICA_REQUESTS_WAIT_WINDOW_H
 
 #include "replica/state/state.h"
 #include "replica/wait/queue.h"
 
-/* UINT64_MAX: it is no participant, its firing has no window, or the clocks disagree. */
+/* Returns the time until the waiter's window ends, or 0 if it has ended. Returns UINT64_MAX if the waiter isn't a
+ * participant, its firing has no window, or there is no agreed wall clock. */
 uint64_t wait_window_left_ms(struct replica *replica, struct replica_wall_time now, const struct waiter *waiter);
-/* True: it has waited beyond its window, and gets `outcome` in place of another try. */
+/* Returns true if the waiter has been parked and its window has ended. The caller then responds with `outcome` instead
+ * of proposing the acquire. A repeat of a granted acquire is never refused. */
 bool wait_window_refuses(struct replica *replica, struct replica_wall_time now, const struct waiter *waiter,
                          struct outcome *outcome);
 

@@ -1,7 +1,8 @@
 /* cluster_time: why a lock can expire late, but never early (docs/internals/replication.md, "Cluster time").
  *
- * A lock's deadline is a cluster time, and the lock expires only in the apply of an entry that carries that time or a
- * later one. No wall clock and no follower's clock is involved.
+ * A lock's deadline is the cluster time of the entry that granted or renewed it, plus the TTL. The leader reads that
+ * time after the request has arrived, so the TTL never starts before the client sent the request. The lock expires only
+ * in the apply of an entry whose time has reached the deadline. No wall clock and no follower's clock is involved.
  *
  * A new leader first commits an entry that repeats the state time. When that entry is applied, all entries of earlier
  * leaders have been applied too, and clock_applied samples the state time and the monotonic clock. From then on,

@@ -12,7 +12,7 @@ struct clock {
     uint64_t leader_batch;     /* the batch that carries COMMAND_LEADER; 0: not proposed yet */
     uint64_t base_state_ms;    /* the state time when that entry was applied */
     uint64_t base_mono_ns;     /* the monotonic clock at that moment */
-    uint64_t first_ms;         /* cluster time in the millisecond after that */
+    uint64_t first_ms;         /* cluster time during the first millisecond after that moment */
     uint64_t proposed_ms;      /* cluster time of the newest entry that this leader proposed */
     uint64_t proposed_mono_ns; /* the monotonic clock at that moment */
     bool told_reserve;         /* that entry says that this node has its disk reserve */

@@ -1,10 +1,11 @@
-/* feature_version: which rules are in force, and when they are raised (law 1).
+/* feature_version: decides when the leader raises the cluster's feature version.
  *
- * The state's rules_version is what every build of the cluster applies. The leader raises it as soon as all members of the
- * newest configuration, spares included, have said in a hello that their builds know a newer one: what one of them could
- * not apply would end its process. A member that is away keeps what its last hello to this process said; one that has
- * said nothing yet is waited for. Both only for some minutes: a member that is gone for good can't be replaced before the
- * rules are those that know how, and one that does come back with an old build is told to bring a newer one. */
+ * Each member announces the newest version that its build supports in its hello, the first frame of a stream. A node
+ * exits on an entry that it can't apply, so the leader proposes only a version that all members support, including
+ * spares. A disconnected member counts with its last hello, and a member that has sent none blocks the raise.
+ *
+ * The leader ignores a member that has been unreachable for ten minutes. Otherwise, a dead member could block the very
+ * version that is needed to replace it. If it returns with an old build, it exits and asks for an upgrade. */
 #include "replica/state/feature_version.h"
 
 #include <stdio.h>

@@ -1,4 +1,6 @@
-/* feature_version: the version of the rules in force, and when the leader raises it. */
+/* feature_version: checks commands against the cluster's feature version, and tells the leader when to raise it. The
+ * version is stored in the lock table, and selects the behaviour of apply, so that different builds compute the same
+ * state. core/model/feature_version.h says what each version means. Names in the code also call it "rules". */
 #ifndef BATON_REPLICA_STATE_FEATURE_VERSION_H
 #define BATON_REPLICA_STATE_FEATURE_VERSION_H
 
@@ -6,15 +8,17 @@
 #include "replica/state/state.h"
 
 uint32_t feature_version_in_force(const struct replica *replica);
-/* May this command be applied by the rules in force, if need be without its origin? The replica has its table. */
+/* True if the version in force supports the command, possibly after its origin is dropped. The table must be loaded. */
 bool feature_version_allows(const struct replica *replica, const struct command *command);
-/* Drops the origin if `version` has none. Only the leader knows the version in force: another node may still be replaying its log. */
+/* Drops the command's origin if `version` doesn't support origins. A follower passes the newest version of the leader's
+ * build, because its own table may be behind. */
 void feature_version_fit_origin(uint32_t version, struct command *command);
-bool feature_version_allows_wait(const struct replica *replica); /* and permits, which came with them */
-/* The version that the leader is to propose now; 0: none. `proposed`: the newest one that it has proposed. */
+bool feature_version_allows_wait(const struct replica *replica); /* also true when permits are supported */
+/* Returns the version that the leader should propose now, or 0. `proposed` is the newest that it has already
+ * proposed. */
 uint32_t feature_version_due(struct replica *replica, uint32_t proposed);
-/* Whether the rules that its commands need are in force when each is applied. A leader proposes nothing else; what a file holds,
- * or a member sends, may be anything. */
+/* True if each command of the entry has the version that it needs in force when it is applied. A correct leader
+ * proposes no other entries, but those from a file or from another member aren't trusted. */
 bool feature_version_fits(const struct lock_table *table, const struct entry *entry);
 
 #endif

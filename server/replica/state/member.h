@@ -1,4 +1,6 @@
-/* member: what this node knows of each member, and look-ups. cluster/members.h changes the list. */
+/* member: defines struct member, which is what this node knows about one Raft node of the cluster, including itself:
+ * its address, its streams, and the state that the replica's modules keep for it. cluster/members.h adds and removes
+ * members. The functions here only look them up and tell whether they are reachable. */
 #ifndef BATON_REPLICA_STATE_MEMBER_H
 #define BATON_REPLICA_STATE_MEMBER_H
 
@@ -10,7 +12,7 @@
 struct outbox;  /* cluster/outbox.h */
 struct sending; /* snapshot/install.c */
 
-/* How a member stands to this node's newest election (cluster/campaign.c). */
+/* A member's vote in this node's latest election (cluster/campaign.c). */
 enum ballot { BALLOT_NONE, BALLOT_EXPECTED, BALLOT_GRANTED, BALLOT_REFUSED };
 
 /* What a member is known to have stored (cluster/rollback.c). */
@@ -65,12 +67,12 @@ struct member {
     struct peer *peer;                      /* NULL: this node, or a newer member has the name */
     char version[32];                       /* of its build, by its newest hello; empty: none yet, or 0.1.0 */
     uint32_t rules_newest;                  /* that its build can apply, by its newest hello; 0: none yet */
-    bool heard;                             /* a frame of it arrived … */
-    uint64_t heard_ns;                      /* … the last one then */
+    bool heard;                             /* the member has been heard from */
+    uint64_t heard_ns;                      /* when it was last heard */
     enum member_fitness fitness;            /* by its newest AppendEntries result */
-    bool is_left;                           /* silent, and what it passed on waits no longer */
+    bool is_left;                           /* it is silent, and its forwarded waiters were dropped */
     uint8_t run_id[16];                     /* of the process at the other end of the inbound stream */
-    uint8_t taken_run_id[16];               /* operations: the run that taken_sequence belongs to */
+    uint8_t taken_run_id[16];               /* the process that taken_sequence belongs to */
     uint64_t taken_sequence;
     uint64_t confirmed_round; /* the newest that it has responded to: requests/confirm.h */
     struct member_watermark watermark;
@@ -94,11 +96,12 @@ struct members {
 
 struct member *member_by_id(struct replica *replica, uint64_t id);
 bool member_reachable(const struct member *member); /* both streams are up */
-/* At the leader: its streams may be up, but no heartbeat was answered for long. */
+/* For the leader: true if the member has been silent for ten election timeouts, even if its streams are up. */
 bool member_is_silent(const struct replica *replica, const struct member *member);
-/* At the leader: it answered a heartbeat just now, so that it can be counted on. Not for spares, which are sent none. */
+/* For the leader: true if the member is connected and was heard within two election timeouts, or this node hasn't led
+ * for that long. Don't use it for spares, which get no heartbeats. */
 bool member_answers(const struct replica *replica, const struct member *member);
-/* At the leader: it lacks so few entries that a commit could wait for it. */
+/* For the leader: true if the member's log is so close to the leader's that commits could depend on it. */
 bool member_has_caught_up(struct replica *replica, const struct member *member);
 /* At the leader: a majority of the voters is connected, and was heard within an election timeout. */
 bool members_have_majority(struct replica *replica);

@@ -1,14 +1,17 @@
-/* Every member asks every other for its wall clock once a second, and when a stream comes up. A response was read between the
- * request and its own arrival, so a sample is an interval as wide as the round trip. It advances with this node's monotonic
- * clock. A response that was delayed, for example by a pause of either process, is dropped. So are all samples when the
- * two local clocks jump apart, as they do when the machine is suspended.
+/* wall_clock: samples the members' wall clocks, and derives the agreed time from them.
  *
- * The agreed time is the median of the voters' clocks if a majority is within the tolerance of it, so a minority cannot move it
- * outside the range of the correct clocks. Of each interval the point nearest to the local clock counts: where the clocks are
- * equal, the agreed time is exactly the local time, without the noise of the network.
+ * Every member asks every other for its time once a second, and when a stream opens. The remote clock was read at some
+ * point during the round trip, so a sample is an interval of that width, which then advances with this node's monotonic
+ * clock. A slow response is dropped. So are all samples if the local wall clock jumps relative to the monotonic clock,
+ * as it does after a suspend.
  *
- * Without a majority the last agreed time advances with the monotonic clock (hold-over). That counts as agreed while at least
- * one voter's clock confirms it, which bounds the drift and detects a monotonic clock that stood still in a suspended machine. */
+ * The agreed time is the median of the voters' clocks, provided that a majority is within REPLICA_CLOCK_TOLERANCE_MS of
+ * it. Each interval contributes its point nearest to the local clock. So if all clocks are right, the agreed time is
+ * exactly the local time, without network jitter.
+ *
+ * Without such a majority, the last agreed time advances with the monotonic clock ("hold-over"). It still counts as
+ * agreed while at least one voter's clock confirms it. That bounds the drift, and detects a monotonic clock that stood
+ * still during a suspend. */
 #include "replica/state/wall_clock.h"
 
 #include <stdlib.h>

@@ -1,4 +1,6 @@
-/* wall_clock: the time of day on which a majority of the voters agree. replica_wall_time reads it. */
+/* wall_clock: computes the time of day on which a majority of the voters agree, so that one wrong clock can't shift
+ * firings or pauses. The leader writes this time into each log entry, but locks expire by cluster time only
+ * (cluster_time.h). replica.c and dispatch.c drive the sampling, and replica_wall_time returns the result. */
 #ifndef BATON_REPLICA_STATE_WALL_CLOCK_H
 #define BATON_REPLICA_STATE_WALL_CLOCK_H
 

@@ -10,7 +10,7 @@
  *       │ this node leads                  ▼                 refused, and may wait
  *       └────────────────────────────▶   NEW ──▶ CALLED ──▶ PROPOSED ────────────▶ PARKED ──▶ CALLED …
  *     (forwarded to this leader) ────────▶ └────────────────────────────────────────▲
- *                                            others wait, and it would be refused
+ *                                            others are already waiting
  *
  * NEW, CALLED, PROPOSED and PARKED waiters are in the queue of their job, which is one schedule or a rolling job with
  * all its participants (hosts). The queue is FIFO, except that a planned firing precedes later ones, and the

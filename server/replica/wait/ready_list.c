@@ -1,5 +1,6 @@
-/* ready_list: which queues want a look, and the moves of those that wait. A mark costs O(log n) and looks at nothing, for it is
- * made inside apply. */
+/* ready_list: tracks which queues and groups the scheduler must examine, and parks and calls waiters (queue.h defines
+ * these terms). Marks are set during apply, so marking only updates lists and heaps, and never probes the lock
+ * table. */
 #include "base/check.h"
 #include "replica/wait/queue.h"
 
@@ -49,7 +50,7 @@ void wait_group_mark(struct waiters *waiters, struct wait_group *group)
     }
 }
 
-/* Whoever in it may be looked at from queue->next on. */
+/* Has the scheduler probe the queue from queue->next on. */
 static void wait_queue_want(struct waiters *waiters, struct wait_queue *queue)
 {
     if (wait_queue_next(waiters, queue) != NULL && queue->group != NULL) {
@@ -95,7 +96,7 @@ void duplicates_mark(struct waiters *waiters, struct duplicates *duplicates)
     }
 }
 
-/* ---- moves ---- */
+/* ---- state changes ---- */
 
 void waiter_settle(struct waiters *waiters, struct waiter *waiter, bool took_slot)
 {
@@ -121,7 +122,7 @@ void waiter_settle(struct waiters *waiters, struct waiter *waiter, bool took_slo
     wait_group_drop(waiters, group);
 }
 
-/* Whoever is refused is looked at again: what was in its way may be over. */
+/* A waiter that was just refused marks its queue, because the obstacle may already be gone. */
 void waiter_park(struct waiters *waiters, struct waiter *waiter)
 {
     struct wait_queue *queue = waiter->queue;
