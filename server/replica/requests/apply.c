@@ -36,7 +36,8 @@ static void note_changes(struct replica *replica, const struct entry *entry, con
     }
 }
 
-/* Entries that are no commands don't come here, on no node: at their indexes no node logs anything. */
+/* libraft doesn't pass its own entries (barriers and configurations) to apply_entry, so no node logs a hash at their
+ * indexes. */
 static void log_state_hash(const struct replica *replica, raft_index index)
 {
     uint64_t every = replica->options.state_hash_every;
@@ -65,7 +66,7 @@ void apply_observe_table(struct replica *replica)
     replica->applied_ns = replica_now_ns(replica);
 }
 
-/* What came out of a command, told before the next one moves what the outcome points into. */
+/* Must run before the next command is applied, because the outcome points into table memory that may then change. */
 static void note_outcome(struct replica *replica, const struct command *command, const struct outcome *outcome,
                          bool is_own)
 {
@@ -114,7 +115,9 @@ int apply_entry(struct raft_fsm *fsm, const struct raft_buffer *buf, void **resu
     struct replica *replica = fsm->data;
     *result = NULL;
     if (replica->dead) {
-        return 0; /* as after a fatal one: libraft would free an error's entries twice */
+        /* The node has failed and is about to exit. Here and after the fatal errors below, the result is still 0,
+         * because libraft would free the entries twice if apply returned an error. */
+        return 0;
     }
     raft_index index = raft_last_applied(&replica->raft) + 1;
     struct slice bytes = {.base = buf->base, .len = buf->len};

@@ -36,7 +36,7 @@
 
 /* ---- the time of an entry ---- */
 
-/* The leader's first entry repeats an old cluster time, which doesn't go with the wall clock. */
+/* The leader's first entry repeats an old cluster time, so its wall-clock time must not count as agreed. */
 struct stamp stamp_now(struct replica *replica)
 {
     struct stamp stamp = {.now_ms = clock_now_ms(replica), .wall = replica_wall_time(replica)};
@@ -81,7 +81,8 @@ static bool pack_ticks_before(struct replica *replica, struct packing *packing, 
     return true;
 }
 
-/* False: it doesn't fit. A refusal that changes nothing is held back instead of packed. */
+/* Completes the command with what only the leader knows, and packs it. Returns false if the entry is full. A refusal
+ * that changes nothing is held back instead of packed (refusals.h). */
 static bool packing_add(struct replica *replica, struct packing *packing, const struct command *asked,
                         const struct item *item)
 {
@@ -154,7 +155,7 @@ static bool pack_waiter(struct replica *replica, struct packing *packing, struct
     return true;
 }
 
-/* False: some are left for the next entry. */
+/* Packs the held-back commands that turned out to need an entry. Returns false if some are left for the next entry. */
 static bool pack_overturned(struct replica *replica, struct packing *packing)
 {
     struct refusal *refusal;
@@ -167,7 +168,8 @@ static bool pack_overturned(struct replica *replica, struct packing *packing)
     return true;
 }
 
-/* The member's own table may have been ahead of this one, or its build may not look. */
+/* Packs the next forwarded operation. Returns false if there is none or the entry is full. The leader checks the
+ * feature version itself: the follower may have checked against a newer table or, in another release, not at all. */
 static bool pack_foreign(struct replica *replica, struct packing *packing)
 {
     struct operations *operations = replica->operations;
@@ -210,7 +212,7 @@ static void batch_free(struct batch *batch)
     free(batch);
 }
 
-/* Every item that has no answer yet gets `status`. */
+/* Responds with `status` to every item that has no response yet. */
 static void batch_answer(struct replica *replica, struct batch *batch, enum operation_status status)
 {
     for (size_t i = 0; i < batch->n_items; i++) {
@@ -252,7 +254,8 @@ static struct raft_buffer encode_entry(struct replica *replica, const struct bat
     return buffer;
 }
 
-/* Takes the batch. libraft drops a quiet peer to one message a heartbeat; with none between heartbeats it sends at once. */
+/* Proposes the entry, and takes ownership of the batch. libraft sends a follower that hasn't responded lately only one
+ * message per heartbeat timeout. That timeout is 0 during raft_apply, so that every follower is sent the entry now. */
 static void batch_propose(struct replica *replica, struct batch *batch, const struct entry_commands *commands,
                           struct stamp stamp)
 {
@@ -264,7 +267,8 @@ static void batch_propose(struct replica *replica, struct batch *batch, const st
     raft_set_heartbeat_timeout(raft, replica->options.heartbeat_ms);
     if (rv != 0) {
         raft_free(buffer.base);
-        /* The state was looked at before: libraft counted an entry that it never stored. */
+        /* The callers have checked that this node may propose, so this is an internal failure. libraft may have counted
+         * an entry that it never stored, and the node can't safely continue. */
         replica_fatal(replica, REPLICA_EXIT_FAILURE, "libraft rejected an entry: %s", raft_strerror(rv));
     }
     batch->in_flight = rv == 0;
@@ -275,10 +279,10 @@ static void batch_propose(struct replica *replica, struct batch *batch, const st
     *link = batch;
     replica->operations->in_flight++;
     clock_proposed(replica, stamp.now_ms);
-    storage_flush(replica->options.storage); /* the messages to the members are with their streams by now */
+    storage_flush(replica->options.storage); /* starts the disk write, after the sends to the followers */
 }
 
-/* A command that nobody waits for. */
+/* Proposes an entry with one command of the leader's own, whose outcome no client waits for. */
 static void batch_propose_one(struct replica *replica, struct batch *batch, const struct command *command,
                               struct stamp stamp)
 {
@@ -308,8 +312,8 @@ static void propose_rules(struct replica *replica, uint32_t version)
     batch_propose_one(replica, batch_new(replica), &command, stamp_now(replica));
 }
 
-/* Everything that waits and fits: first those that have waited longest, then its own and others' in turn, so that none
- * starves the other. */
+/* Packs as many requests as fit. The waiters in `called_first` and the overturned refusals go first. Then local
+ * operations, forwarded operations and the other selected waiters take turns, so that no source starves another. */
 static void pack_requests(struct replica *replica, struct packing *packing)
 {
     struct waiters *waiters = replica->waiters;
@@ -318,7 +322,8 @@ static void pack_requests(struct replica *replica, struct packing *packing)
     if (!pack_overturned(replica, packing)) {
         return;
     }
-    /* What didn't fit isn't encoded again beside each that does: it may be a thousand renewals. */
+    /* A source drops out once its next command doesn't fit. Trying again in each round would encode that command each
+     * time, and it may hold a thousand renewals. */
     for (bool own = true, foreign = true, called = true; own || foreign || called;) {
         own = own && pack_own(replica, packing);
         foreign = foreign && pack_foreign(replica, packing);
@@ -334,21 +339,24 @@ static bool has_requests(const struct replica *replica)
            operations->foreign.first != NULL || refusals_first_overturned(replica) != NULL;
 }
 
-/* Pauses and drains begin and end only in an entry. One that is in flight may do that already. */
+/* A pause or drain that is due by the wall clock begins or ends only when an entry is applied. An entry in flight may
+ * already do that, so a new one is needed only when the whole log is applied. */
 static bool wall_needs_entry(struct replica *replica, int64_t wall_ms)
 {
     return lock_table_is_due_by_wall(replica->table, wall_ms) &&
            replica->raft.last_applied == raft_last_index(&replica->raft);
 }
 
-/* The first entry with an agreed wall clock is the one that credits downtime. */
+/* True if an entry is needed even without a command. That includes this leader's first entry with an agreed wall clock,
+ * from which the table learns how long the cluster was down. */
 static bool needs_entry(struct replica *replica, struct stamp stamp)
 {
     return reads_want_barrier(replica) || clock_tick_due(replica) ||
            (stamp.wall.is_agreed && (!replica->clock.told_agreed || wall_needs_entry(replica, stamp.wall.ms)));
 }
 
-/* False: there was nothing to do. Ticks and time-outs are few, and go first so that they always fit. */
+/* Proposes at most one entry. Returns false if there was nothing to do. Timetable ticks and agent time-outs are few,
+ * and go first so that they always fit. */
 static bool propose(struct replica *replica)
 {
     struct packing packing = {.stamp = stamp_now(replica)};
@@ -387,9 +395,10 @@ static bool propose(struct replica *replica)
     return true;
 }
 
-/* When a million locks end at once, each entry moves the time by as much as a turn of the loop can end of them. Such an
- * entry grants nothing, for a lock's time would begin in the past; and the next one is counted when it was applied. True
- * when nothing else may be proposed yet. */
+/* Splits a mass expiry, so that no single apply stalls the event loop. While more than LIMIT_ENTRY_ENDS schedules are
+ * due, the leader proposes empty entries, one at a time, that each advance the state time only part of the way. They
+ * carry no requests, because a TTL would start at their time, which is in the past. Returns true while nothing else may
+ * be proposed. */
 static bool propose_portion(struct replica *replica)
 {
     uint64_t now_ms = clock_now_ms(replica);
@@ -485,8 +494,9 @@ static void batch_retire(struct replica *replica, struct batch **link)
     replica->operations->retired = batch;
 }
 
-/* The entry at `index` was applied: `batch`, when it was one of ours. Whatever else of ours was to be at or below it will
- * never be committed, or is in a snapshot that doesn't tell what became of it. */
+/* Called after the entry at `index` was applied. `batch` is its batch, or NULL if this process has none for it. Any
+ * other batch at or below `index` was overwritten, or is covered by a snapshot, which holds no outcomes. Its operations
+ * end as OPERATION_UNKNOWN. */
 void batches_applied(struct replica *replica, struct batch *batch, raft_index index)
 {
     struct batch **link = &replica->operations->batches;
@@ -516,9 +526,9 @@ void batches_leadership_lost(struct replica *replica)
     operations->rules_proposed = 0;
 }
 
-/* ---- time ---- */
+/* ---- time-outs ---- */
 
-/* Own ones have a time-out each; those of members end with the batch. */
+/* Each local operation has its own deadline. Forwarded operations time out with their batch, in batches_tick. */
 static void expire_own(struct replica *replica, struct batch *batch, uint64_t now_ns)
 {
     for (size_t i = 0; i < batch->n_items; i++) {
@@ -546,7 +556,7 @@ void batches_tick(struct replica *replica, uint64_t now_ns)
     }
 }
 
-/* ---- the end ---- */
+/* ---- shutdown ---- */
 
 bool batches_pending(const struct replica *replica)
 {
@@ -568,7 +578,7 @@ void batches_answer_all(struct replica *replica)
     }
 }
 
-/* Waiters are freed by themselves. */
+/* Does not free the waiters, which the wait queue owns. */
 static void free_batches(struct batch *batch)
 {
     while (batch != NULL) {

@@ -8,7 +8,10 @@
  * The follower queues an operation again only if the receiver responds that it isn't the leader. It never resends one
  * that may have been proposed. If the stream breaks, the operation ends as OPERATION_UNKNOWN, and the client retries
  * with its idempotency key. The same happens soon after a new leader is known, because a hung leader neither responds
- * nor closes its stream. */
+ * nor closes its stream.
+ *
+ * In identifiers, "passed" and "foreign" both mean forwarded. The follower's `passed` list holds the operations that it
+ * has sent. The leader's `foreign` list holds a `struct passed` for each received frame that it has yet to pack. */
 #include "replica/requests/forward.h"
 
 #include <stdlib.h>
@@ -25,7 +28,7 @@
 #include "replica/state/state.h"
 #include "replica/wait/queue.h"
 
-/* ---- the side that asks ---- */
+/* ---- on the follower ---- */
 
 static size_t fill_frame(const struct replica *replica, const struct member *leader, struct frame_operation **filled)
 {
@@ -56,7 +59,7 @@ static size_t fill_frame(const struct replica *replica, const struct member *lea
     return n;
 }
 
-/* True when a frame went out. */
+/* Returns true if a frame was sent. */
 static bool send_frame(struct replica *replica, struct member *leader)
 {
     struct operations *operations = replica->operations;
@@ -88,8 +91,8 @@ static bool send_frame(struct replica *replica, struct member *leader)
     return sent;
 }
 
-/* Idle agents send many heartbeats, one by one, and none is urgent. A frame for each would wake the leader for each. So they wait
- * until a tick has passed since the last frame, or for any other operation. */
+/* Idle agents send many heartbeats, none of them urgent, and a frame for each would wake the leader each time. So
+ * heartbeats stay queued until REPLICA_TICK_MS after the last frame, or until another operation is queued. */
 static bool may_linger(const struct replica *replica)
 {
     const struct operations *operations = replica->operations;
@@ -112,7 +115,8 @@ void forward_send(struct replica *replica)
     }
 }
 
-/* Takes it off the list; NULL: its time is over, or another member was asked. Those that wait are on none. */
+/* Finds the forwarded operation `number`, and removes it from the `passed` list. Returns NULL if the operation has
+ * ended or was sent to another member. An acquire with a wait is not on that list, and is found through its waiter. */
 static struct operation *take_passed(struct replica *replica, const struct member *member, uint64_t number)
 {
     struct operations *operations = replica->operations;
@@ -121,7 +125,7 @@ static struct operation *take_passed(struct replica *replica, const struct membe
         return waiter->own;
     }
     struct operation *operation =
-        operation_of(operations->passed.first); /* answers come in order: it is near the beginning */
+        operation_of(operations->passed.first); /* outcomes mostly arrive in order, so the search is short */
     while (operation != NULL && operation->number != number) {
         operation = operation_of(operation->link.next);
     }
@@ -132,7 +136,8 @@ static struct operation *take_passed(struct replica *replica, const struct membe
     return operation;
 }
 
-/* The member doesn't lead and has done nothing: the next leader may be asked. */
+/* The receiver wasn't the leader and proposed nothing, so the operation is queued again for the next leader. Returns
+ * false if its time is up or this node is shutting down. */
 static bool asks_again(struct replica *replica, struct operation *operation)
 {
     struct operations *operations = replica->operations;
@@ -173,7 +178,7 @@ static void take_result(struct replica *replica, const struct member *member,
 void forward_take_outcomes(struct replica *replica, const struct member *member, const struct frame_outcomes *frame)
 {
     if (memcmp(frame->run_id, replica->run_id, sizeof frame->run_id) != 0) {
-        return; /* meant for the process before this one */
+        return; /* addressed to this node's process before a restart */
     }
     for (size_t i = 0; i < frame->n_results && !replica->dead; i++) {
         take_result(replica, member, &frame->results[i]);
@@ -181,7 +186,7 @@ void forward_take_outcomes(struct replica *replica, const struct member *member,
     replica_want_turn(replica);
 }
 
-/* What the member was sent, or was about to answer, is lost. */
+/* The stream to `member` broke. The operations forwarded to it may have been proposed, so they end as unknown. */
 void forward_stream_lost(struct replica *replica, const struct member *member)
 {
     struct operation *operation = operation_of(replica->operations->passed.first);
@@ -215,7 +220,7 @@ void forward_leave_old_leader(struct replica *replica)
     }
 }
 
-/* ---- the side that leads ---- */
+/* ---- on the leader ---- */
 
 static void refuse_frame(struct replica *replica, struct member *member, const struct frame_operations *frame,
                          enum operation_status status)
@@ -234,7 +239,7 @@ static bool takes_frame(struct member *member, const struct frame_operations *fr
     }
     bool known = memcmp(frame->run_id, member->taken_run_id, sizeof frame->run_id) == 0;
     if (known && frame->sequence <= member->taken_sequence) {
-        return false; /* taken already */
+        return false; /* a duplicate */
     }
     memcpy(member->taken_run_id, frame->run_id, sizeof member->taken_run_id);
     member->taken_sequence = frame->sequence;
@@ -246,7 +251,7 @@ static bool waits(const struct frame_operation *operation)
     return operation->wait_ms > 0 && operation->command.kind == COMMAND_ACQUIRE;
 }
 
-/* Of those that don't wait, which are `n` and more than none. */
+/* Copies the frame's `n` operations that have no wait (n > 0). Acquires with a wait go to the wait queue instead. */
 static struct passed *passed_new(const struct member *member, const struct frame_operations *frame, size_t n)
 {
     struct passed *passed = calloc(1, sizeof *passed);
@@ -275,7 +280,7 @@ static bool may_be_passed(const struct frame_operations *frame)
         enum command_kind kind = frame->operations[i].command.kind;
         if (kind == COMMAND_LEADER || kind == COMMAND_RULES || kind == COMMAND_END_CHANGE || kind == COMMAND_TICK ||
             kind == COMMAND_AGENT_TIMEOUT || kind == COMMAND_PUT_NODE) {
-            return false; /* only a leader's own entry carries it */
+            return false; /* only the leader itself may propose these */
         }
     }
     return frame->n_operations > 0;
@@ -287,7 +292,8 @@ static bool is_permitted(const struct replica *replica, const struct frame_opera
                                      : permit_refuse(operation->permit, &operation->command) == NULL;
 }
 
-/* Answers what the clients' tokens don't allow, and leaves the others in `kept`, which has room for all. */
+/* Refuses the operations that their clients' API tokens don't allow. Copies the others to `kept`, which has room for
+ * the whole frame, and returns their number. */
 static size_t refuse_forbidden(struct replica *replica, struct member *member, const struct frame_operations *frame,
                                struct frame_operation *kept)
 {
@@ -366,7 +372,7 @@ void forward_forget(struct passed *passed)
     }
 }
 
-/* One of the passed operations is decided. */
+/* Queues the result of one forwarded operation for its follower. The last result frees `passed`. */
 void forward_answer(struct replica *replica, struct passed *passed, uint64_t number, enum operation_status status,
                     const struct outcome *outcome)
 {

@@ -1,8 +1,9 @@
-/* cluster_time: why a lock can expire late, but never early (docs/internals/replication.md, "Cluster time").
+/* cluster_time: why a lock can expire late, but not early (docs/internals/replication.md, "Cluster time").
  *
  * A lock's deadline is the cluster time of the entry that granted or renewed it, plus the TTL. The leader reads that
- * time after the request has arrived, so the TTL never starts before the client sent the request. The lock expires only
- * in the apply of an entry whose time has reached the deadline. No wall clock and no follower's clock is involved.
+ * time after the request has arrived, and rounds it down, so the TTL starts less than 1 ms before the client sent the
+ * request, if at all. The lock expires only in the apply of an entry whose time has reached the deadline. No wall clock
+ * and no follower's clock is involved.
  *
  * A new leader first commits an entry that repeats the state time. When that entry is applied, all entries of earlier
  * leaders have been applied too, and clock_applied samples the state time and the monotonic clock. From then on,
@@ -13,9 +14,8 @@
 #include "core/model/feature_version.h"
 #include "replica/state/state.h"
 
-#define TICK_PENDING_NS                                                                                                \
-    (1000ull * NS_PER_MS)                   /* while the deadline of a lock is pending, or the members are to be told */
-#define TICK_IDLE_NS (60000ull * NS_PER_MS) /* else */
+#define TICK_PENDING_NS (1000ull * NS_PER_MS) /* the two idle limits of clock_tick_due */
+#define TICK_IDLE_NS    (60000ull * NS_PER_MS)
 
 void clock_start(struct replica *replica)
 {
@@ -86,7 +86,7 @@ void clock_proposed(struct replica *replica, uint64_t now_ms)
     replica->clock.proposed_mono_ns = replica_now_ns(replica);
 }
 
-/* Called inside apply, after the entry moved the state's time. */
+/* Called inside apply, after the entry has advanced the state time. */
 void clock_applied(struct replica *replica, uint64_t batch)
 {
     struct clock *clock = &replica->clock;
@@ -97,7 +97,9 @@ void clock_applied(struct replica *replica, uint64_t batch)
     }
     clock->base_state_ms = state_time_ms(replica);
     clock->base_mono_ns = replica_now_ns(replica);
-    /* The table tells by the state time what began before an outage and what after it. An election takes longer than this. */
+    /* From RULES_VERSION_FIRINGS on, the comparison adds 1 ms. The table records an outage at the state time where it
+     * began (core/store/downtime.h), so what this leader grants needs a later time to count as after the outage. The
+     * uncounted election normally takes longer than 1 ms, so older locks lose nothing. */
     clock->first_ms = clock->base_state_ms + (count(replica).rules_version >= RULES_VERSION_FIRINGS);
     clock->ready = true;
     replica_want_turn(replica);

@@ -12,7 +12,7 @@ struct clock {
     uint64_t leader_batch;     /* the batch that carries COMMAND_LEADER; 0: not proposed yet */
     uint64_t base_state_ms;    /* the state time when that entry was applied */
     uint64_t base_mono_ns;     /* the monotonic clock at that moment */
-    uint64_t first_ms;         /* cluster time during the first millisecond after that moment */
+    uint64_t first_ms;         /* cluster time until base_mono_ns + 1 ms; see clock_applied */
     uint64_t proposed_ms;      /* cluster time of the newest entry that this leader proposed */
     uint64_t proposed_mono_ns; /* the monotonic clock at that moment */
     bool told_reserve;         /* that entry says that this node has its disk reserve */
@@ -21,7 +21,7 @@ struct clock {
 
 void clock_start(struct replica *replica);
 void clock_stop(struct replica *replica);
-/* The cluster time for the next entry. Until the clock is ready, this is the state time. */
+/* The cluster time for the next entry, rounded down. Until the clock is ready, this is the state time. */
 uint64_t clock_now_ms(const struct replica *replica);
 /* The monotonic time at which cluster time reaches `cluster_ms`. The clock must be ready. */
 uint64_t clock_mono_ns(const struct replica *replica, uint64_t cluster_ms);
