@@ -166,6 +166,12 @@ class Players:
         if "agent" in dict(request.query) and "holder" not in dict(request.query):
             request.query.append(("holder", "host-a"))
 
+    def mend_listFreezes(self, request):  # noqa: N802
+        """`after` is a previous page's `next`: a scope, and for planned pauses also a start."""
+        start = "!1" if dict(request.query).get("planned") == "true" else ""
+        request.query = [(name, text.split("!")[0][:256] + start if name == "after" and 0 < len(text) <= 273 else text)
+                         for name, text in request.query]  # fmt: skip
+
     def mend_listHosts(self, request):  # noqa: N802
         request.query = [(name, "2026-03-01T02:00:00Z" if name == "changed_since" and len(text) <= 64 else text)
                          for name, text in request.query]  # fmt: skip
