@@ -80,6 +80,7 @@ def test_a_timetable_of_a_reboot_group_gets_a_warning():
         shown = client.done("schedule", "get", "reboot.early")
         check("FleetLock ignores" in shown and "enforced" not in shown, shown)
         equal([row["fleetlock"] for row in node.request("GET", "/timetables").json["timetables"]], [True] * 3, "in the API")
+        equal(node.request("DELETE", "/schedules/reboot.new/timetable").json["fleetlock"], True, "in the response to its removal")
         client.done("schedule", "set", "reboot.used", "--slots", "2")
         for job in ("rebooted", "reboot.no_group"):
             check(ENFORCED in client.done("schedule", "set", job, *window), job)
