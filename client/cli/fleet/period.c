@@ -67,7 +67,10 @@ static bool plan_check_same_day(const struct period *period, int64_t now_s, int6
 /* Sets `ttl_ms` from `until`. False: the error was reported. */
 static bool period_resolve_until(struct period *period, struct timespec now)
 {
-    struct timespec start = period->from != NULL ? (struct timespec){.tv_sec = period->from_s} : now;
+    struct timespec start = now;
+    if (period->from != NULL) {
+        start = (struct timespec){.tv_sec = period->from_s};
+    }
     int64_t until_s;
     if (!datetime_parse_after(period->until, now.tv_sec, start.tv_sec, &until_s)) {
         command_complain("--until: \"%.100s\" is not a time such as " DATETIME_FORMS, period->until);
