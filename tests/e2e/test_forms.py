@@ -44,10 +44,11 @@ def test_a_lock_that_will_not_be_released_is_marked_in_responses_and_events():
 
     equal(node.request("PUT", f"/schedules/{brief}", {"safety_margin_ms": 0}).status, 200, "the policy")
     with Reader(node, f"schedule={brief}") as reader:
-        line(send_form(node, f"/locks/{brief}", "ttl=1s&release=no"), 201)
+        line(send_form(node, f"/locks/{brief}", "ttl=1s&release=no&cron=@yearly"), 201)
         events = {event.kind: event.data for event in reader.wait_kind("granted", "released")}
     equal((events["granted"]["release"], events["released"]["unreported"]), (False, True), "the events")
     equal(node.request("GET", f"/schedules/{brief}/runs").json["runs"][0]["unreported"], True, "the run")
+    equal(node.request("GET", f"/schedules/{brief}/firings").json["firings"][0]["unreported"], True, "the firing")
 
 
 def test_a_form_passes_the_checks_of_the_service():
