@@ -26,7 +26,8 @@
 #include "replica/state/member.h"
 #include "replica/state/state.h"
 
-/* libraft fills in versions from the size of what came over its own wire. */
+/* The versions of received messages. libraft's own transport derives them from the size of a message, and our frames
+ * don't carry them. */
 #define VERSION_REQUEST_VOTE          2
 #define VERSION_REQUEST_VOTE_RESULT   2
 #define VERSION_APPEND_ENTRIES        0
@@ -71,7 +72,7 @@ static int io_init(struct raft_io *io, raft_id id, const char *address)
     return 0;
 }
 
-/* A configuration in libraft's memory; empty when it isn't one. */
+/* Decodes a Raft configuration. Returns false if the bytes are not a valid one. */
 static bool configuration_of(struct slice bytes, struct raft_configuration *configuration)
 {
     raft_configuration_init(configuration);
@@ -133,7 +134,8 @@ static void entries_free(struct raft_entry *entries, size_t n)
     raft_free(entries);
 }
 
-/* Storage has verified the bytes; this is about what libraft asserts of them and doesn't check. */
+/* Checks what libraft assumes of a loaded log but doesn't validate. Storage has already verified the checksums. Returns
+ * a description of the defect, or NULL. */
 static const char *loaded_complaint(const struct storage_loaded *loaded)
 {
     uint64_t term = 1;
@@ -151,7 +153,8 @@ static const char *loaded_complaint(const struct storage_loaded *loaded)
         }
     }
     if (loaded->snapshot.index == 0) {
-        /* Storage tells a log that begins empty, that of a node which has just joined, from one that lost its entries. */
+        /* The log of a node that has just joined is empty. Storage has already refused a log that is empty because it
+         * lost its entries. */
         bool begins = loaded->first_index == 1 && (loaded->n_entries == 0 || loaded->entries[0].type == RAFT_CHANGE);
         return begins ? NULL : "there is no snapshot, and the log doesn't begin with the list of members";
     }
@@ -164,7 +167,8 @@ static const char *loaded_complaint(const struct storage_loaded *loaded)
     return NULL;
 }
 
-/* An entry of a newer build ends the process when it is applied, be it a minute later: better now, and not as a voter. */
+/* Ends the process if the log has an entry that only a newer build can decode. Apply would exit at that entry too, but
+ * later, when this node is already acting as a voter. */
 static bool loaded_is_known(struct replica *replica, const struct storage_loaded *loaded)
 {
     struct error_text text = {{0}};
@@ -233,7 +237,7 @@ static int io_bootstrap(struct raft_io *io, const struct raft_configuration *con
 {
     (void)io;
     (void)configuration;
-    return RAFT_INVALID; /* storage_bootstrap does it, before libraft is started */
+    return RAFT_INVALID; /* storage_bootstrap writes the first entry, before libraft starts */
 }
 
 static int io_recover(struct raft_io *io, const struct raft_configuration *configuration)
@@ -247,14 +251,17 @@ static int io_set_term(struct raft_io *io, raft_term term)
 {
     struct replica *replica = io->impl;
     const struct raft *raft = &replica->raft;
-    campaign_store(replica, term, term == raft->current_term ? raft->voted_for : 0); /* set_vote then finds it stored */
+    /* If libraft has already chosen its vote in this term, storing both together saves io_set_vote a write. */
+    campaign_store(replica, term, term == raft->current_term ? raft->voted_for : 0);
     return 0;
 }
 
 static int io_set_vote(struct raft_io *io, raft_id id)
 {
     struct replica *replica = io->impl;
-    if (id != 0) { /* only a new term clears the vote, and a vote that was foreseen for it may stay */
+    /* Only storing a new term clears the vote. A vote that was stored in advance with that term (storage_foresee_vote)
+     * may stay, so an id of 0 is ignored. */
+    if (id != 0) {
         storage_set_vote(replica->options.storage, id);
     }
     return 0;
@@ -267,7 +274,7 @@ static int io_truncate(struct raft_io *io, raft_index index)
         replica_fatal(replica, REPLICA_EXIT_FAILURE, "libraft left a gap in the log at %llu", index);
         return 0;
     }
-    replica->side.next_index = index; /* the append that follows is the truncation */
+    replica->side.next_index = index; /* nothing is written: the next append, at this index, truncates the log */
     return 0;
 }
 
@@ -280,6 +287,7 @@ static void append_unlink(struct io_append *append)
     *link = append->next;
 }
 
+/* Storage calls this when the entries are durable, or are cancelled at shutdown. A failed write never gets here. */
 static void append_done(struct storage_append *storage, enum error error)
 {
     struct io_append *append = storage->data;
@@ -315,7 +323,7 @@ static int io_append(struct raft_io *io, struct raft_io_append *req, const struc
     raft_index first = side->next_index;
     side->next_index += n;
     if (replica->dead || !guards_check_append(&replica->guards, side->next_index)) {
-        return 0; /* the node is dead, and `entries` may be nothing */
+        return 0; /* the node has failed, and `entries` may be invalid */
     }
     append->entries = calloc(n, sizeof *append->entries);
     CHECK(append->entries != NULL);
@@ -436,7 +444,8 @@ static void send_message(struct replica *replica, const struct raft_message *ori
         break;
     }
     campaign_sent(replica, member, message);
-    /* Only the original shows that a member lags: guard 18 cuts the entries that are in flight. */
+    /* Only the original message shows whether the member lags, because guard 18 removes the entries that are in flight
+     * from the copy. */
     bool is_deferred =
         message->type == RAFT_APPEND_ENTRIES && quorum_first_defers(replica, member, &original->append_entries);
     if (!(is_deferred ? peer_send_deferred(member->peer, &frame) : peer_send(member->peer, &frame))) {
@@ -470,11 +479,12 @@ static void get_answer(struct replica *replica, const struct io_callback *callba
     if (!replica->side.refuse_send) {
         storage_snapshot_newest(replica->options.storage, &info);
         snapshot = snapshot_new(&info);
-        CHECK(snapshot != NULL); /* it was valid when it was published */
+        CHECK(snapshot != NULL); /* its configuration was valid when it was published */
         replica->guards.snapshot_index = info.index;
         replica->guards.snapshot_term = info.term;
     } else {
-        /* libraft's error path frees what it hasn't set: it gets an empty snapshot, and the send that follows fails. */
+        /* The replica is closing, but snapshot_get must not fail, because libraft's error path frees uninitialized
+         * pointers. So libraft gets an empty snapshot, which io_send then refuses to send. */
         snapshot = raft_calloc(1, sizeof *snapshot);
         CHECK(snapshot != NULL);
         snapshot->bufs = raft_calloc(1, sizeof *snapshot->bufs);
@@ -491,7 +501,7 @@ void raft_side_run_callbacks(struct replica *replica)
     struct raft_side *side = &replica->side;
     size_t n = side->n_callbacks;
     struct io_callback *callbacks = side->callbacks;
-    side->callbacks = NULL; /* more may be added meanwhile */
+    side->callbacks = NULL; /* the callbacks may add new ones */
     side->n_callbacks = side->capacity = 0;
     for (size_t i = 0; i < n; i++) {
         if (callbacks[i].send != NULL) {
@@ -553,7 +563,7 @@ static void receive_votes(const struct member *member, const struct frame *frame
         message->request_vote = (struct raft_request_vote){
             .version = VERSION_REQUEST_VOTE,
             .term = frame->request_vote.term,
-            .candidate_id = member->id, /* nobody asks for another */
+            .candidate_id = member->id, /* a member can request votes only for itself */
             .last_log_index = frame->request_vote.last_log_index,
             .last_log_term = frame->request_vote.last_log_term,
             .disrupt_leader = frame->request_vote.disrupt_leader,
@@ -572,7 +582,7 @@ static void receive_votes(const struct member *member, const struct frame *frame
     };
 }
 
-/* A leader, or who wants to be one, is heard whether the log here knows it yet or not: Raft rests on that. */
+/* Raft requires a node to accept these messages even from a leader or candidate that isn't in its configuration yet. */
 static bool may_come_from_guests(const struct frame *frame)
 {
     return frame->kind == FRAME_APPEND_ENTRIES || frame->kind == FRAME_REQUEST_VOTE;
@@ -631,7 +641,7 @@ void raft_side_receive(struct replica *replica, struct member *member, const str
     replica_after_step(replica);
 }
 
-/* ---- life ---- */
+/* ---- lifecycle ---- */
 
 static int io_start(struct raft_io *io, unsigned msecs, raft_io_tick_cb tick, raft_io_recv_cb recv)
 {
@@ -667,7 +677,7 @@ void raft_side_init(struct replica *replica)
 {
     replica->io = (struct raft_io){
         .version = 2,
-        .capacity = 0xffff, /* its own disk-space logic stays off */
+        .capacity = 0xffff, /* keeps libraft's disk-space logic off */
         .impl = replica,
         .init = io_init,
         .close = io_close,

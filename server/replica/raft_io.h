@@ -8,10 +8,10 @@
 void raft_side_init(struct replica *replica);
 void raft_side_run_callbacks(struct replica *replica);
 bool raft_side_idle(const struct replica *replica);
-/* Ends libraft at once; what it waits for is cancelled. */
+/* Closes libraft at once, for replica_crash, and cancels its pending requests. */
 void raft_side_crash(struct replica *replica);
 void raft_side_free(struct replica *replica);
-/* A Raft message arrived; copies what libraft keeps. */
+/* Passes a received Raft message to libraft. It copies what libraft keeps, so `frame` may be freed afterwards. */
 void raft_side_receive(struct replica *replica, struct member *member, const struct frame *frame);
 
 #endif

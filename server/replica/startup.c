@@ -1,4 +1,8 @@
-/* startup: from an open storage to a running member. Who am I, who founded the cluster, what do I hold; then libraft. */
+/* startup: takes a node from an open storage to a running Raft member.
+ *
+ * replica_open first has the node's identity stored or checked. A new node that hasn't joined a cluster then agrees
+ * with its peers on the initial members, the "founders" (cluster/bootstrap.h), and writes the first log entry. Every
+ * node then loads its newest snapshot on the thread pool, and on_loaded starts libraft. */
 #include "replica/startup.h"
 
 #include <stdlib.h>
@@ -42,7 +46,8 @@ static enum error begin_identity(struct replica *replica, const uint8_t *incarna
     return storage_identity_begin(replica->options.storage, &identity, text);
 }
 
-/* Stores who this node is before anybody is asked; a SPEC that was corrected before the cluster was founded counts. */
+/* A new node stores its identity before it contacts any peer. Until the cluster is bootstrapped, a changed member list
+ * (SPEC) replaces the stored one. After that, a change only causes a warning. */
 enum error startup_settle_identity(struct replica *replica, struct error_text *text)
 {
     const struct storage_identity *identity = storage_identity(replica->options.storage);
@@ -84,7 +89,7 @@ static void guards_deliver(void *arg, struct raft_message *message)
         replica->side.recv(&replica->io, message);
         return;
     }
-    deferred_free_begin(&replica->deferred_free); /* a log that the snapshot replaces goes at once */
+    deferred_free_begin(&replica->deferred_free); /* libraft may free the whole log, which would stall the loop */
     replica->side.recv(&replica->io, message);
     deferred_free_end();
 }
@@ -112,7 +117,8 @@ static uint64_t guards_log_bytes(void *arg)
     struct replica *replica = arg;
     struct storage_figures figures;
     storage_figures(replica->options.storage, &figures);
-    /* A log that has no segment to go on with, and no space for one, can't wait for followers. */
+    /* With neither a next segment nor the disk reserve, the log must be compacted soon. UINT64_MAX keeps guard 12 from
+     * delaying the snapshot for lagging followers. */
     return figures.reserve_ok || figures.segment_ready ? figures.log_bytes_since_snapshot : UINT64_MAX;
 }
 
@@ -173,7 +179,7 @@ static void start_raft(struct replica *replica)
     buffer_close(&address);
     CHECK(rv == 0);
     replica->raft_open = true;
-    replica->raft.tracer = NULL; /* its own one has every message formatted, and then drops it */
+    replica->raft.tracer = NULL; /* the default tracer formats every message, only to drop it */
     configure(replica);
     if (!guards_layout_known(&replica->raft)) {
         replica_fatal(replica, REPLICA_EXIT_FAILURE, "libraft 0.22.1 is required, but a different version is loaded");
@@ -185,7 +191,8 @@ static void start_raft(struct replica *replica)
     }
 }
 
-/* The table is what the newest snapshot holds; libraft applies the log behind it. */
+/* Called when the newest snapshot has been loaded into a table, which is empty if there is no snapshot. Starts libraft,
+ * which applies the later entries of the log once it knows that they are committed. */
 static void on_loaded(struct replica *replica)
 {
     if (replica->closing != CLOSING_NOT) {
@@ -219,7 +226,8 @@ static const struct replica_member *spec_by_name(const struct replica *replica, 
     return NULL;
 }
 
-/* Entry 1: equal on all members, for it is made of SPEC and founders alone. */
+/* Encodes the configuration for log entry 1. It depends only on the member list and the founders, so every founder
+ * writes the same entry. */
 static bool first_configuration(const struct replica *replica, const struct frame_member *founders, size_t n,
                                 struct raft_buffer *encoded, uint64_t *own_id)
 {
@@ -353,11 +361,11 @@ bool configuration_on_disk(const struct storage *storage, struct raft_configurat
            raft_configuration_decode(&encoded, configuration) == 0;
 }
 
-/* So that streams are accepted while a snapshot is still being loaded. */
+/* Creates the members of the stored configuration, so that their streams are accepted while the snapshot is loading. */
 static void meet_members(struct replica *replica)
 {
     struct raft_configuration configuration;
-    if (configuration_on_disk(replica->options.storage, &configuration)) { /* else load tells what is wrong */
+    if (configuration_on_disk(replica->options.storage, &configuration)) { /* if not, io_load reports why */
         members_sync(replica, &configuration);
         raft_configuration_close(&configuration);
     }
@@ -365,8 +373,8 @@ static void meet_members(struct replica *replica)
 
 /* ---- entry points ---- */
 
-/* A single member founds its cluster alone, but not before replica_open has returned, and those who might have joined it
- * before its data was lost had time to reach it. */
+/* Bootstraps a cluster of one node, which has no peer to ask. That happens only after replica_open has returned and
+ * founding_wait_ms has passed. If the node has lost its data, the members of its old cluster can reach it meanwhile. */
 void startup_turn(struct replica *replica)
 {
     if (replica->stage == STAGE_FOUNDING && replica->founding != NULL && replica->closing == CLOSING_NOT &&

@@ -16,7 +16,8 @@ static bool is_ahead(const struct member_pace *pace, const struct member_pace *o
                                                      : pace->acknowledged_ns < other->acknowledged_ns;
 }
 
-/* The leader counts unless its own disk is behind the others'. */
+/* True if `voter` counts toward a majority without `member`. A follower counts if it is reachable and ahead of
+ * `member`, and the leader if its own disk has every committed entry. */
 static bool can_stand_in(const struct replica *replica, const struct member *voter, const struct member *member)
 {
     if (voter->is_self) {
@@ -42,7 +43,7 @@ static bool has_quorum_without(struct replica *replica, const struct member *mem
 
 bool quorum_first_defers(struct replica *replica, struct member *member, const struct raft_append_entries *append)
 {
-    /* Heartbeats don't wait, nor do committed entries for a member that catches up. */
+    /* Heartbeats are never deferred. Nor are committed entries, which a lagging member needs to catch up. */
     if (append->n_entries == 0 || append->prev_log_index < replica->raft.commit_index) {
         return false;
     }

@@ -469,7 +469,7 @@ struct batch *batches_find(struct replica *replica, const struct entry *entry)
 void batches_outcome(struct replica *replica, struct batch *batch, size_t i, const struct outcome *outcome)
 {
     if (i >= batch->n_items) {
-        return; /* a no-op */
+        return; /* the command came from batch_propose_one, and has no item */
     }
     struct item item = batch->items[i];
     batch->items[i] = (struct item){0};

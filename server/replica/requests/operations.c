@@ -34,7 +34,6 @@ void operation_insert_by_deadline(struct chain *list, struct operation *operatio
     chain_insert_sorted(list, &operation->link, ends_earlier);
 }
 
-/* The operation is on no list any more. */
 void operation_answer(struct replica *replica, struct operation *operation, enum operation_status status,
                       const struct outcome *outcome)
 {
@@ -99,13 +98,13 @@ static void answer_refused(struct replica *replica)
     }
 }
 
-/* What was made by a newer build than all members have yet. */
+/* Refuses the queued operations whose command, wait or permit needs a newer feature version than the cluster's. */
 static void refuse_newer(struct replica *replica)
 {
     struct operations *operations = replica->operations;
     if (!replica_running(replica) ||
         (feature_version_allows_wait(replica) && feature_version_in_force(replica) == rules_version_newest())) {
-        return; /* nobody on this node can make such */
+        return; /* the replica isn't running, or every feature of this build is in force */
     }
     for (struct operation *operation = operation_of(operations->queued.first), *next; operation != NULL;
          operation = next) {
@@ -124,7 +123,7 @@ void operations_turn(struct replica *replica)
     batches_free_retired(replica);
     answer_refused(replica);
     refusals_answer_confirmed(replica);
-    refuse_newer(replica); /* after the last moment at which something is submitted in this turn */
+    refuse_newer(replica); /* after the responses above, whose callbacks may submit operations */
     wait_ops_turn(replica);
     batches_turn(replica);
     refusals_request_round(replica);
@@ -140,8 +139,9 @@ void operations_leadership_lost(struct replica *replica)
     wait_cancel_leadership_lost(replica);
 }
 
-/* ---- time ---- */
+/* ---- timeouts ---- */
 
+/* Ends queued operations at their commit timeout, or once they have waited two election timeouts for a leader. */
 static void expire_queued(struct replica *replica, uint64_t now_ns)
 {
     struct operations *operations = replica->operations;
@@ -162,7 +162,8 @@ static void expire_queued(struct replica *replica, uint64_t now_ns)
     }
 }
 
-/* The client may have retried at another node and moved on: the next leader must not get the old copy. */
+/* Cancels the queued operations whose clients have gone. Such a client may have retried at another node and moved on,
+ * so the next leader must not get the old copy. */
 static void cancel_abandoned(struct replica *replica)
 {
     struct operations *operations = replica->operations;
@@ -200,7 +201,7 @@ void operations_tick(struct replica *replica)
     }
 }
 
-/* ---- the end ---- */
+/* ---- shutdown ---- */
 
 bool operations_pending(const struct replica *replica)
 {
@@ -232,7 +233,7 @@ void operations_answer_all(struct replica *replica)
     outbox_flush_all(replica);
 }
 
-/* Calls nobody; libraft is closed. */
+/* Frees what is left, without calling any `done`. libraft must be closed. */
 void operations_free(struct replica *replica)
 {
     struct operations *operations = replica->operations;

@@ -34,6 +34,8 @@ void refusals_note_packed(struct replica *replica, const struct command *command
     }
 }
 
+/* True if the table refuses the acquire without any change. The table can tell only if every committed entry is
+ * applied, and no unapplied entry may hold an earlier copy of the acquire. */
 static bool is_refused(struct replica *replica, struct stamp stamp, const struct acquire_command *acquire,
                        struct outcome *outcome)
 {
@@ -44,6 +46,7 @@ static bool is_refused(struct replica *replica, struct stamp stamp, const struct
            lock_table_refuses(replica->table, &context, acquire, outcome);
 }
 
+/* True if an earlier copy of the acquire may still be waiting for its round. A retry must stay behind that copy. */
 static bool has_held_copy(const struct replica *replica, const struct acquire_command *acquire)
 {
     const struct refusal *oldest = refusal_of(replica->refusals->unconfirmed.first);
@@ -101,7 +104,8 @@ static void answer(struct replica *replica, struct refusal *refusal, enum operat
     }
 }
 
-/* Nothing overtakes an overturned acquire, which may be its first copy. */
+/* Decides a held-back acquire again, and either responds or overturns it. While an overturned acquire waits to be
+ * packed, later ones are overturned too, because they may be retries of it. */
 static void decide(struct replica *replica, struct stamp stamp, struct refusal *refusal)
 {
     struct command command = *refusal->command;
@@ -137,7 +141,7 @@ void refusals_request_round(struct replica *replica)
     }
 }
 
-/* ---- without an outcome: none of them was proposed ---- */
+/* ---- ending without an outcome; a held-back acquire was never proposed ---- */
 
 static void expire(struct replica *replica, const struct chain *list, uint64_t now_ns, enum operation_status status)
 {

@@ -16,16 +16,16 @@
 struct refusal {
     struct chain_link link;
     struct item item;
-    const struct command *command; /* the item's, which lives until that is answered */
+    const struct command *command; /* owned by the item's operation, and valid until the response */
     uint64_t round;
     uint64_t deadline_ns;
 };
 
-/* Keeps a retry behind its first copy, which may still be granted. Found by a hash of schedule and idempotency key; keys that
- * share a slot only cost each other a round or an entry. */
+/* Keeps a retry behind its first copy, which may still be granted. A hash of the schedule id and the idempotency key
+ * selects the slot. A collision only costs an extra round or log entry. */
 struct key_slot {
-    raft_index proposed; /* the newest entry of this process with such an acquire */
-    uint64_t round;      /* of the newest one that was held back */
+    raft_index proposed; /* the newest entry in which this process packed an acquire of this slot */
+    uint64_t round;      /* the round of the newest acquire of this slot that was held back */
 };
 
 struct refusals {
@@ -34,7 +34,8 @@ struct refusals {
     struct key_slot keys[REFUSALS_KEY_SLOTS];
 };
 
-/* The leader is about to pack `command` for `item`; `resolved` is the same with its facts. True: it is held back instead. */
+/* Called before the leader packs `command` for `item`. `resolved` is that command with its facts filled in. Returns
+ * true if the command is held back, and must not be packed. */
 bool refusals_take(struct replica *replica, struct stamp stamp, const struct command *command,
                    const struct command *resolved, const struct item *item);
 /* Called for every command that goes into the next entry. */
@@ -46,7 +47,8 @@ void refusal_free(struct refusal *refusal);                               /* the
 void refusals_answer_confirmed(struct replica *replica);
 void refusals_request_round(struct replica *replica); /* after the last refusals_take of a turn */
 void refusals_tick(struct replica *replica, uint64_t now_ns);
-/* Leadership has ended, or the replica closes: own operations return to the queue, and members are told to ask elsewhere. */
+/* Called when leadership ends or the replica closes. Local operations return to the queue, and forwarded ones end as
+ * OPERATION_NO_LEADER. */
 void refusals_give_up(struct replica *replica);
 bool refusals_pending(const struct replica *replica);
 void refusals_free(struct replica *replica);

@@ -40,7 +40,7 @@ static struct slice name_of(const struct wait_group *group)
     return (struct slice){.base = (const uint8_t *)group->name, .len = group->name_len};
 }
 
-/* ---- one look ---- */
+/* ---- probing one waiter ---- */
 
 static bool is_refusal_by_constraints(enum outcome_code code)
 {
@@ -57,7 +57,8 @@ static struct probe probe(struct replica *replica, struct waiter *waiter, unsign
     waiter->command.wait_age = waiter_age(waiter, replica_now_ns(replica));
     lock_table_probe(replica->table, &waiter->command, &probe);
     bool awaits_stage = probe.code == OUTCOME_EARLIER_STAGE;
-    if (waiter->awaits_stage && !awaits_stage) { /* it was passed over, and a stage report has no event */
+    /* The waiter was passed over for its stage, and a stage report causes no event that would mark the queue. */
+    if (waiter->awaits_stage && !awaits_stage) {
         wait_queue_recheck(replica->waiters, waiter->queue);
     }
     waiter->awaits_stage = awaits_stage;
@@ -67,8 +68,8 @@ static struct probe probe(struct replica *replica, struct waiter *waiter, unsign
     return probe;
 }
 
-/* What takes no slot is answered at once, whatever there is room for and whoever waits: a refusal that can't be waited out,
- * and the repeat of a key. True: it was called. */
+/* Calls a waiter that needs no slot, whatever its place in the queue: its refusal can't be waited out, or it repeats an
+ * acquire that was granted. Returns true if the waiter was called. */
 static bool call_if_decided(struct replica *replica, struct waiter *waiter, const struct probe *probe)
 {
     if (!probe->is_repeat && (probe->code == OUTCOME_DONE || outcome_may_be_waited_out(probe->code))) {
@@ -78,7 +79,8 @@ static bool call_if_decided(struct replica *replica, struct waiter *waiter, cons
     return true;
 }
 
-/* `ending`: so many of those that take its slots end with the next entry. */
+/* True if the group has a slot that is neither held nor meant for a waiter that was already called. `ending` of its
+ * grants expire in the next entry, so their slots count as free. */
 static bool group_has_room(const struct replica *replica, const struct wait_group *group, uint64_t ending)
 {
     struct group_view view;
@@ -90,10 +92,10 @@ static bool group_has_room(const struct replica *replica, const struct wait_grou
 
 enum verdict {
     CALLED,
-    MOVED,         /* it or its queue was in the wrong place */
-    PASSED_OVER,   /* what is in its way is its own business */
-    QUEUE_BLOCKED, /* nobody behind it would be granted either */
-    GROUP_BLOCKED, /* … in the whole group */
+    MOVED,         /* the waiter or its queue was in the wrong place */
+    PASSED_OVER,   /* the waiter must wait, but those behind it may be granted */
+    QUEUE_BLOCKED, /* no later waiter of the queue would be granted either */
+    GROUP_BLOCKED, /* nor would any waiter of the group */
 };
 
 static enum verdict schedule_blocked(const struct waiter *waiter)
@@ -120,8 +122,9 @@ static enum verdict call_if_room(struct replica *replica, struct waiter *waiter,
     return CALLED;
 }
 
-/* State time stands still between entries, and that of the next one decides. So what ends by time is over when cluster time
- * is that late: whoever waits for it goes into the entry that ends it, before those that arrive with it. */
+/* A probe sees the state time, which stands still between entries, but the next entry will carry the current cluster
+ * time. So the functions below treat a lock or a delay as over once cluster time has reached its end. The waiter then
+ * goes into the entry that ends it, ahead of new requests. */
 static uint64_t state_time_ms(const struct replica *replica)
 {
     struct lock_table_counts counts;
@@ -129,7 +132,7 @@ static uint64_t state_time_ms(const struct replica *replica)
     return counts.now_ms;
 }
 
-/* Or before; looking once too often does no harm. */
+/* Has the queue marked again at `at_ns`, unless an earlier time is already set. An early probe does no harm. */
 static void look_again_at(struct replica *replica, struct wait_queue *queue, uint64_t at_ns)
 {
     if (queue->cool.place == 0 || queue->cool.key > at_ns) {
@@ -137,7 +140,7 @@ static void look_again_at(struct replica *replica, struct wait_queue *queue, uin
     }
 }
 
-/* Such a cool-down may concern one occurrence only. */
+/* True if the schedule has a retry delay, which holds back only the waiters for one occurrence. */
 static bool may_be_retry_delay(const struct replica *replica, const struct waiter *waiter)
 {
     struct timetable_plan plan;
@@ -163,8 +166,9 @@ static enum verdict wait_until_cool(struct replica *replica, struct waiter *wait
     return may_be_retry_delay(replica, waiter) ? PASSED_OVER : schedule_blocked(waiter);
 }
 
-/* How many locks of the schedule end with the next entry; when none does, the queue is looked at again when the first one
- * does. A lapse is noted here already, because the next waiter goes into the very entry that causes its event. */
+/* Returns how many of the schedule's locks expire in the next entry. If none does, the queue is marked again at the
+ * first deadline. The lapse of a provisional grant is noted here, ahead of its event, because the next waiter goes into
+ * the same entry that causes the lapse. */
 static uint64_t count_ending(struct replica *replica, struct wait_queue *queue, struct slice id)
 {
     struct schedule_view view;
@@ -180,7 +184,7 @@ static uint64_t count_ending(struct replica *replica, struct wait_queue *queue, 
         }
         ending += ends;
     }
-    if (ending == 0 && view.n_holders > 0 && !grant_is_endless(&view.holders[0])) { /* who ends first is at [0] */
+    if (ending == 0 && view.n_holders > 0 && !grant_is_endless(&view.holders[0])) { /* holders[0] expires first */
         look_again_at(replica, queue, clock_mono_ns(replica, state_ms + view.holders[0].remaining_ms));
     }
     return ending;
@@ -200,14 +204,16 @@ static enum verdict wait_for_turn(struct replica *replica, struct waiter *waiter
     if (code == OUTCOME_PARTICIPANT_REBOOTING && waiter->queue->group != NULL) {
         waiter->queue->group->has_blocked = true;
     }
-    /* A stage holds back only a part of the round, and so does the order within one of several groups. */
+    /* An earlier stage holds back only a part of the round. So does the order of the participants, if they are in
+     * several groups. */
     bool is_partial =
         code == OUTCOME_EARLIER_STAGE || (code == OUTCOME_OUT_OF_ORDER && waiter->queue->has_several_groups);
     return is_partial ? PASSED_OVER : QUEUE_BLOCKED;
 }
 
-/* A job's group may change, so a queue follows the waiter whose turn it is. One whose schedule has joined a job, or was
- * purged, is in the wrong queue and has to ask again. Returns whether it did either. */
+/* Moves the queue to the group of the waiter whose turn it is, because a job's group may change. Or dismisses the
+ * waiter if it is in the wrong queue, because its schedule has joined a job or was purged. Returns true if it did
+ * either. */
 static bool correct_place(struct replica *replica, struct waiter *waiter, struct slice group)
 {
     struct wait_queue *queue = waiter->queue;
@@ -239,7 +245,8 @@ static enum verdict look_at(struct replica *replica, struct waiter *waiter, unsi
     if (correct_place(replica, waiter, said.group)) {
         return MOVED;
     }
-    /* Its host has run another firing meanwhile, or it arrived before this node had applied the start of its round. */
+    /* The waiter's place is outdated: its host has run another firing meanwhile, or it arrived before this node had
+     * applied the start of its round. */
     if (said.round != 0 && (!waiter->is_in_round || said.rank != waiter->order.rank)) {
         waiter_change_turn(replica->waiters, waiter, &said);
         return MOVED;
@@ -262,8 +269,8 @@ static enum verdict look_at(struct replica *replica, struct waiter *waiter, unsi
 
 /* ---- queues and groups ---- */
 
-/* Whom to look at after one that was passed over. If that one waits for a stage, so do the rest of its round that did at their last probe,
- * because they stand in the order of their stages. */
+/* Returns the waiter to probe after `passed`, or NULL. A round is ordered by stage. So if `passed` awaits an earlier
+ * stage, the later waiters of its round that did so at their last probe still do, and are skipped. */
 static struct waiter *waiter_behind(const struct waiter *passed)
 {
     for (struct chain_link *link = passed->place.next; link != NULL; link = link->next) {
@@ -275,7 +282,7 @@ static struct waiter *waiter_behind(const struct waiter *passed)
     return NULL;
 }
 
-/* False: its group is full. */
+/* Probes the queue's next waiter, and advances or blocks the queue. Returns false if the waiter's group is full. */
 static bool look_at_next(struct replica *replica, struct wait_queue *queue, struct waiter *next, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;
@@ -301,7 +308,7 @@ static void look_at_queues(struct replica *replica, unsigned *left)
     }
 }
 
-/* The oldest of all its queues; NULL: nobody wants a look. */
+/* Returns the oldest waiter that is next in one of the group's marked queues, or NULL if there is none. */
 static struct waiter *group_next(struct waiters *waiters, struct wait_group *group)
 {
     struct min_heap_link *link;
@@ -328,7 +335,7 @@ static void look_at_groups(struct replica *replica, unsigned *left)
     }
 }
 
-/* ---- whom one outcome concerns ---- */
+/* ---- waiters that a change may have decided ---- */
 
 static void look_at_kin(struct replica *replica, unsigned *left)
 {
@@ -385,7 +392,7 @@ static void look_at_swept(struct replica *replica, unsigned *left)
     }
 }
 
-/* After a freeze was set: it concerns whoever it says it concerns. */
+/* After a freeze was set, goes through all queues, and has those of frozen jobs swept. */
 static void look_for_frozen(struct replica *replica, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;
@@ -399,7 +406,7 @@ static void look_for_frozen(struct replica *replica, unsigned *left)
     }
 }
 
-/* ---- who has arrived ---- */
+/* ---- new waiters ---- */
 
 static bool others_wait(const struct waiter *waiter)
 {
@@ -411,7 +418,8 @@ static bool others_wait(const struct waiter *waiter)
     return queue->n_parked + queue->n_hopes > 0 || (group != NULL && group->n_parked + group->n_hopes > 0);
 }
 
-/* The try that records a participant's refusal would take a slot that is freed just before it. So it is put off until that can't happen. */
+/* Parks a new participant, and postpones the try that records its refusal in the log. Proposed now, that try could take
+ * a slot ahead of older waiters. record_refusals calls the waiter once the queue is settled. */
 static void park_unrecorded(struct waiters *waiters, struct waiter *waiter)
 {
     struct wait_queue *queue = waiter->queue;
@@ -422,7 +430,7 @@ static void park_unrecorded(struct waiters *waiters, struct waiter *waiter)
     }
 }
 
-/* Whoever could have a slot has it, and none is being freed. */
+/* True if every waiter that could get a slot has one, and no release, revocation or expiry is about to free another. */
 static bool is_settled(struct replica *replica, const struct wait_queue *queue)
 {
     const struct wait_group *group = queue->group;
@@ -449,8 +457,8 @@ static void record_refusals(struct replica *replica)
     }
 }
 
-/* Proposed like anything else, unless others are before it: then it waits behind them, unless its answer is no matter of
- * waiting, or its refusal has to be recorded. */
+/* A new waiter is called at once if this is its last try, or no others are waiting. Otherwise it is parked behind them,
+ * unless waiting can't change its outcome, or it isn't a participant and its refusal needs a log entry. */
 static void look_at_new(struct replica *replica, struct waiter *waiter, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;
@@ -485,7 +493,7 @@ static void look_at_fresh(struct replica *replica, unsigned *left)
 
 /* ---- turns ---- */
 
-/* A grant may have begun one, besides taking a slot; when it ends, a look tells. */
+/* With min_hold_ms, a grant also starts a cool-down. Only a probe tells when that ends. */
 static bool may_cool_down(struct replica *replica, const struct wait_queue *queue)
 {
     struct policy_view view;
@@ -529,7 +537,8 @@ static void look(struct replica *replica, unsigned share, unsigned *left)
     }
 }
 
-/* First each kind has its share, so that none keeps the others waiting. */
+/* Each kind of work first gets up to an eighth of the probes, so that none starves the others. A second pass uses the
+ * probes that are left. */
 void wait_scheduler_turn(struct replica *replica)
 {
     const struct waiters *waiters = replica->waiters;
