@@ -7,9 +7,9 @@
 
 enum storage_record_kind {
     STORAGE_RECORD_ENTRIES = 1,
-    STORAGE_RECORD_MARKER = 2,  /* no entries: a witness for the record before it */
-    STORAGE_RECORD_CLOSED = 3,  /* as a marker, at an orderly stop */
-    STORAGE_RECORD_RESTART = 4, /* entries; what the log held before is void (a snapshot covers it) */
+    STORAGE_RECORD_MARKER = 2,  /* no entries; proves that the record before it was durable */
+    STORAGE_RECORD_CLOSED = 3,  /* like a marker, written at an orderly shutdown */
+    STORAGE_RECORD_RESTART = 4, /* has entries, and discards all earlier ones, which a snapshot replaces */
 };
 
 #define STORAGE_RECORD_HEADER_BYTES 80u
@@ -24,21 +24,22 @@ struct storage_record {
     uint64_t first_index;
     uint32_t count;
     uint32_t length;   /* of the payload */
-    uint64_t run;      /* drawn at each start: a record that is written again never equals its torn first self */
-    uint64_t checksum; /* of the header, which holds the payload's */
+    uint64_t run;      /* random for each process, so a rewritten record differs from its torn original */
+    uint64_t checksum; /* of the header, which includes the payload's checksum */
     const uint8_t *payload;
     size_t bytes; /* header, payload and padding */
 };
 size_t storage_record_bytes(size_t payload); /* with header and padding */
-/* `base` holds the payload behind the header already; fills in header and padding, and record->checksum and bytes. */
+/* Writes the header at `base`, and the padding. The payload must already be at base + STORAGE_RECORD_HEADER_BYTES. Sets
+ * record->checksum and record->bytes. */
 void storage_record_seal(struct storage_record *record, uint8_t *base, const struct storage_owner *owner);
 /* True when a whole record of that segment begins at `base`. */
 bool storage_record_parse(struct storage_record *record, const uint8_t *base, size_t available, uint64_t segment,
                           const struct storage_owner *owner);
-/* True when what stands there looks like a record of that segment, whole or not. */
+/* True if the bytes at `base` look like the start of a record of that segment, even a damaged one. */
 bool storage_record_resembles(const uint8_t *base, size_t available, uint64_t segment);
 uint8_t *storage_record_put_entry(uint8_t *p, const struct storage_entry *entry); /* returns the end */
-/* The entry at *offset of the payload; moves *offset. False: malformed. */
+/* Decodes the entry at *offset of the payload, and advances *offset. Returns false if the entry is malformed. */
 bool storage_record_get_entry(const struct storage_record *record, size_t *offset, struct storage_entry *entry);
 uint64_t storage_record_chain(const struct storage_record *record); /* what the next record carries */
 /* The chain of a record that has none before it. */

@@ -5,13 +5,14 @@
 
 #include "storage/file.h"
 
-/* One file of the log. Numbers in storage.segments are contiguous. A segment takes its number, and the slot `highest` is
- * raised to it, before its first record: so a ready one is simply the one after the current. */
+/* One file of the log. The numbers in storage.segments are consecutive. A segment gets its number, and storage.highest
+ * is raised to it, before its first record is written. So a segment that is ready for use is simply the one after the
+ * current. */
 struct storage_segment {
     uint64_t number;
     uint64_t first_sequence; /* of its first record; 0: it has none yet */
     uint64_t first_chain;
-    uint64_t last_index; /* the highest index whose living copy is in it; 0: none */
+    uint64_t last_index; /* of its last entry that hasn't been overwritten; 0: none */
     struct disk_file *file;
     unsigned writes; /* in flight */
 };
@@ -26,10 +27,10 @@ enum error storage_segment_make_first(const struct disk *disk, const struct stor
 struct storage_prepare {
     struct work work;
     bool running;
-    bool no_space;   /* the last attempt found too little; nothing was changed */
-    uint64_t number; /* being made */
+    bool no_space;   /* the last attempt found too little disk space, and changed nothing */
+    uint64_t number; /* of the segment that is being made */
     uint64_t spare;
-    bool urgent;         /* the log can't wait any longer: the snapshot's reserve is taken, too */
+    bool urgent;         /* the log is blocked, so the space reserved for a snapshot may be used */
     uint64_t keep_bytes; /* what a new file must leave free */
     struct disk_file *file;
     struct storage_failure failure;
@@ -37,7 +38,7 @@ struct storage_prepare {
 void storage_segment_add(struct storage *storage, const struct storage_segment *segment);
 /* Starts making the next segment unless one is ready or being made. */
 void storage_segment_prepare(struct storage *storage);
-/* There is a next segment, or a spare to make it from: it takes no space. */
+/* True if the next segment needs no more disk space: it exists, or can be made from a spare. */
 bool storage_segment_ready(const struct storage *storage);
 /* Drops the first `n` segments: they become spares, or are removed when there are enough. */
 void storage_segment_drop(struct storage *storage, size_t n);

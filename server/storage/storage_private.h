@@ -34,7 +34,7 @@ struct storage {
     struct storage_options options;
     const struct disk *disk;
     const struct loop *loop;
-    bool dead;        /* fatal was called: no one is called back any more */
+    bool dead;        /* `fatal` was called, and no further callback runs */
     bool closing;     /* storage_close was called */
     unsigned pending; /* writes and work in flight */
 
@@ -50,25 +50,25 @@ struct storage {
     struct storage_begin begin; /* of the newest snapshot, or of the directory */
     struct storage_segment *segments;
     size_t n_segments, segments_capacity;
-    size_t current;                     /* where the next record goes, if it fits */
-    uint64_t offset;                    /* in it */
+    size_t current;                     /* the segment for the next record, if it fits */
+    uint64_t offset;                    /* of the next record, in that segment */
     uint64_t sequence;                  /* of the next record */
     uint64_t chain;                     /* of the next record */
-    uint64_t acked;                     /* all records up to it are durable */
-    uint64_t written_index;             /* the next index, by what is in records */
-    uint64_t next_index;                /* the next index, by what was asked for */
+    uint64_t acked;                     /* all records up to this sequence are durable */
+    uint64_t written_index;             /* the index after the last entry that is in a record */
+    uint64_t next_index;                /* the index after the last entry, including queued ones */
     bool restart;                       /* the next record with entries voids what the log holds */
     bool blocked;                       /* the next record, or an install, waits for a segment */
-    uint64_t starved_ns;                /* since when it waits for one to recycle, on a full disk; 0: it doesn't */
+    uint64_t starved_ns;                /* since when a full disk has blocked the log; 0: it hasn't */
     enum storage_record_kind last_kind; /* of the last record; CLOSED when there is none */
     struct storage_log_write writes[LIMIT_LOG_WRITES];
     size_t next_write;
-    struct storage_queue queue; /* not yet in a record; the head's first `taken` entries are */
+    struct storage_queue queue; /* appends to write; the head's first `taken` entries are already in a record */
     size_t taken;
-    struct storage_queue held; /* behind an install */
+    struct storage_queue held; /* appends that wait for the install of a snapshot */
     struct post flush;
     struct timer *marker;
-    struct timer *space; /* looks again for space for the next segment */
+    struct timer *space; /* retries making the next segment on a full disk */
     uint64_t spares[LIMIT_SPARE_SEGMENTS];
     size_t n_spares;
     struct storage_prepare prepare;
@@ -78,7 +78,7 @@ struct storage {
     struct latency latency;
 
     /* found at start */
-    bool torn; /* the log's end was cut off, and what was is still there */
+    bool torn; /* the log ends in a torn record, whose bytes are still on disk */
     struct arena loaded_arena;
     struct storage_entry *loaded;
     size_t n_loaded, loaded_capacity;
@@ -101,12 +101,12 @@ struct storage {
 };
 
 /* ---- life ---- storage.c */
-/* Tells `fatal` once, and is dead from then on. */
+/* Calls `fatal`, unless it was already called, and marks the storage as dead. */
 void storage_fail(struct storage *storage, const struct storage_failure *failure);
-/* What a snapshot may need, besides the next segment. */
+/* The disk space to keep free for a snapshot, in addition to the next segment. */
 uint64_t storage_reserve_bytes(const struct storage *storage);
 void storage_note(struct storage *storage, const char *format, ...) PRINTF_LIKE(2, 3);
-/* Something that was in flight is over. Frees the storage when that was what a close waited for: call it last. */
+/* Counts a write or a task as completed. Call it last, because it frees the storage if a close was waiting for that. */
 void storage_settle(struct storage *storage);
 
 /* ---- identity ---- identity.c */

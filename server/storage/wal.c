@@ -49,7 +49,7 @@ bool storage_log_in_flight(const struct storage *storage)
     return false;
 }
 
-/* ---- choosing a place ---- */
+/* ---- finding room for a record ---- */
 
 static void segment_rest(struct storage *storage, struct storage_segment *segment)
 {
@@ -59,14 +59,15 @@ static void segment_rest(struct storage *storage, struct storage_segment *segmen
     }
 }
 
-/* False: it doesn't fit into the current segment, and the next one isn't ready. */
+/* Finds room for a record of `bytes`, and moves on to the next segment if the current one is too full. Returns false if
+ * that segment isn't ready. */
 static bool log_place(struct storage *storage, size_t bytes)
 {
     if (storage->offset + bytes <= storage->options.segment_bytes) {
         return true;
     }
     if (storage->current + 1 == storage->n_segments) {
-        if (storage->starved_ns == 0) { /* else it is looked for from time to time */
+        if (storage->starved_ns == 0) { /* otherwise the disk is full, and the `space` timer retries */
             storage_segment_prepare(storage);
         }
         return false;
@@ -93,7 +94,7 @@ static void slot_reserve(struct storage_log_write *slot, size_t bytes)
     slot->capacity = capacity;
 }
 
-/* ---- sending one record ---- */
+/* ---- writing one record ---- */
 
 static void log_written(struct disk_write *write, enum error error, int os_error);
 
@@ -110,7 +111,8 @@ void storage_log_follow(struct storage *storage, const struct storage_record *re
     storage->last_kind = record->kind;
 }
 
-/* The payload stands in the slot's buffer, and log_place has found room. */
+/* Seals the record and starts its durable write. The payload must be in the slot's buffer, and log_place must have
+ * found room. */
 static void log_submit(struct storage *storage, struct storage_log_write *slot, struct storage_record *record)
 {
     struct storage_segment *segment = &storage->segments[storage->current];
@@ -138,7 +140,6 @@ static void log_submit(struct storage *storage, struct storage_log_write *slot, 
     storage->disk->submit(storage->disk->impl, &slot->write);
 }
 
-/* Which segment holds the living copy of what, and how much lies behind the snapshot. */
 void storage_log_account(struct storage *storage, const struct storage_record *record)
 {
     if (record->count == 0) {
@@ -161,7 +162,8 @@ void storage_log_account(struct storage *storage, const struct storage_record *r
                                            .entry_bytes = record->length - record->count * STORAGE_ENTRY_HEADER_BYTES});
 }
 
-/* A record without entries. False: there is no room, or no free slot. */
+/* Writes a record without entries. At startup, it proves that the record before it was durable, so damage to that
+ * record isn't mistaken for a torn write. Returns false if there is no free slot or no room. */
 static bool log_witness(struct storage *storage, enum storage_record_kind kind)
 {
     struct storage_log_write *slot = &storage->writes[storage->next_write];
@@ -179,7 +181,7 @@ static bool log_witness(struct storage *storage, enum storage_record_kind kind)
 
 /* ---- entries ---- */
 
-/* As many of the queued entries as one record takes. */
+/* Plans the next record: as many queued entries as fit and have consecutive indexes. */
 static struct plan log_plan(const struct storage *storage)
 {
     const struct storage_append *append = storage->queue.first;
@@ -199,7 +201,8 @@ static struct plan log_plan(const struct storage *storage)
     return plan;
 }
 
-/* Moves the planned entries from the queue into the slot. Appends that end here are acknowledged with it. */
+/* Copies the planned entries from the queue into the slot. An append moves to the slot that holds its last entry, and
+ * is acknowledged when that slot is. */
 static void log_fill(struct storage *storage, struct storage_log_write *slot, const struct plan *plan)
 {
     uint8_t *p = slot->base + STORAGE_RECORD_HEADER_BYTES;
@@ -230,7 +233,7 @@ static void log_fill(struct storage *storage, struct storage_log_write *slot, co
     }
 }
 
-/* False: no segment. */
+/* Submits one record of queued entries. Returns false if it needs a segment that isn't ready. */
 static bool log_take(struct storage *storage)
 {
     struct storage_log_write *slot = &storage->writes[storage->next_write];
@@ -257,15 +260,16 @@ void storage_log_pump(struct storage *storage)
            !storage->writes[storage->next_write].busy) {
         storage->blocked = false;
         if (!log_take(storage)) {
-            storage->blocked = true; /* storage_segment_prepare goes on from here */
+            storage->blocked = true; /* segment.c calls this function again when the segment is ready */
             return;
         }
     }
 }
 
-/* ---- being done ---- */
+/* ---- completed writes ---- */
 
-/* Acknowledges in order what the disk has done. */
+/* Calls `done` for the appends of completed writes, in sequence order. A write that completes before an earlier one
+ * waits for it. */
 static void log_deliver(struct storage *storage)
 {
     for (size_t i = 0; i < LIMIT_LOG_WRITES;) {
@@ -314,7 +318,7 @@ static void log_written(struct disk_write *write, enum error error, int os_error
         storage_publish_install_try(storage);
         storage_log_quiet(storage);
         if (entries_queued(storage)) {
-            loop_post(storage->loop, &storage->flush); /* what the callbacks append goes with it */
+            loop_post(storage->loop, &storage->flush); /* not at once, so that more appends can share the record */
         }
     }
     storage_settle(storage);
@@ -333,7 +337,7 @@ static void marker_fired(void *arg)
     struct storage *storage = arg;
     if (storage->dead || storage->closing || storage->publishing.install || storage_log_in_flight(storage) ||
         entries_queued(storage)) {
-        return; /* whatever is under way ends with the timer's next start */
+        return; /* log_written restarts the timer when a write leaves the log idle */
     }
     if (storage->last_kind == STORAGE_RECORD_MARKER || storage->last_kind == STORAGE_RECORD_CLOSED) {
         return;
@@ -367,7 +371,7 @@ void storage_log_start(struct storage *storage)
     storage_log_quiet(storage);
 }
 
-/* ---- what others call ---- */
+/* ---- entry points ---- */
 
 void storage_append(struct storage *storage, struct storage_append *append, uint64_t first_index,
                     const struct storage_entry *entries, size_t n_entries)
@@ -443,7 +447,7 @@ static void log_begin_chain(struct storage *storage, const struct storage_begin 
     segment->first_chain = begin->chain;
     storage->offset = LIMIT_BLOCK_BYTES;
     storage->chain = begin->chain;
-    storage->last_kind = STORAGE_RECORD_CLOSED; /* nothing to witness yet */
+    storage->last_kind = STORAGE_RECORD_CLOSED; /* the new chain has no record that needs a marker */
     storage->restart = false;
 }
 

@@ -13,7 +13,7 @@ struct storage_log_write {
     uint8_t *base;           /* aligned to a block */
     size_t capacity;
     bool busy; /* submitted and not acknowledged */
-    bool done; /* by the disk */
+    bool done; /* the disk has completed the write */
     uint64_t sequence;
     uint64_t segment;
     enum storage_record_kind kind;
@@ -26,22 +26,26 @@ struct storage_queue {
 };
 
 void storage_log_init(struct storage *storage);
-/* After everything was loaded: a ready segment, and a witness for the last record. */
+/* Called once the log is loaded or created. Prepares the next segment, and schedules a marker if one is needed. */
 void storage_log_start(struct storage *storage);
-/* The log goes on behind `record`, which is sealed and stands at the current place. */
+/* Moves the write position, the sequence and the checksum chain past `record`, which must be sealed and placed at the
+ * current position. */
 void storage_log_follow(struct storage *storage, const struct storage_record *record);
-/* Notes which segment holds the living copy of what, and how much lies behind the snapshot, when `record` goes into the
- * current segment. */
+/* Accounts for a record in the current segment. Updates each segment's last valid index, since the record may replace
+ * earlier entries, and the size of the log since the newest snapshot. */
 void storage_log_account(struct storage *storage, const struct storage_record *record);
-/* Submits what can be submitted. */
+/* Writes queued entries for as long as a slot is free and a segment has room. */
 void storage_log_pump(struct storage *storage);
-void storage_log_cancel(struct storage *storage); /* everything queued */
+void storage_log_cancel(struct storage *storage); /* ends all queued and held appends with ERROR_CANCELED */
 bool storage_log_in_flight(const struct storage *storage);
 void storage_log_write_closed(struct storage *storage);
-/* The log is empty, and its files begin at `begin`; what was held goes on. */
+/* Called when an installed snapshot is durable. Continues with an empty log after the snapshot's index, and queues the
+ * appends that were held back. The log's files now start at `begin`. */
 void storage_log_install(struct storage *storage, const struct storage_begin *begin);
-/* A snapshot covers whatever the segments hold: the next record with entries says so. */
+/* Discards all entries in the segments, because a snapshot replaces them. The next record with entries is a
+ * STORAGE_RECORD_RESTART, which tells replay so. */
 void storage_log_void(struct storage *storage);
-void storage_log_quiet(struct storage *storage); /* starts the marker's timer when there is something to witness */
+/* Starts the marker's timer if the log is idle and its last record has entries. */
+void storage_log_quiet(struct storage *storage);
 
 #endif
