@@ -35,7 +35,7 @@ struct lock_table *lock_table_open(void)
     table->numbers.rules_version = RULES_VERSION_FIRST;
     table->free_slot = TABLE_NO_SLOT;
     table->epoch = 1;
-    table->batch = malloc(sizeof *table->batch); /* now, since so large a request is none for the middle of an entry */
+    table->batch = malloc(sizeof *table->batch); /* now, because so large an allocation could stall an apply */
     CHECK(table->batch != NULL);
     index_open(table);
     groups_open(table);
@@ -92,13 +92,15 @@ static struct schedule_due second_due(const struct lock_table *table)
     return second;
 }
 
+/* Ends a grant whose deadline has been reached, and frees its slot. An unconfirmed provisional grant "lapses". */
 static void end_grant(struct lock_table *table, struct schedule_draft *draft, uint64_t token)
 {
     struct grant_image *grant = draft_find_grant(draft, token);
     struct run_image *run = draft_find_run(draft, token);
     CHECK(grant != NULL && run != NULL);
     bool lapses = !grant->is_revoking && run->is_unconfirmed;
-    /* The job may have become a rolling one since the grant, and there a silent host may be a dead one. */
+    /* A grant with "release": false is meant to expire. That no longer holds if its job has since become a rolling job,
+     * where an expiry may mean that the host is dead. */
     bool is_planned = !grant->is_revoking && run->lets_expire && !job_draft_is_rolling(table);
     if (lapses) {
         table_end_run(table, draft, run, RUN_ABANDONED);
@@ -204,7 +206,7 @@ bool lock_table_is_due_by_wall(const struct lock_table *table, int64_t wall_ms)
            drains_have_ended_by(table, wall_ms);
 }
 
-/* Whether the start of such an entry would do more than move the time. */
+/* True if lock_table_advance with this context might do more than move the time forward. */
 static bool advance_has_effect(const struct lock_table *table, const struct apply_context *context)
 {
     return context->now_ms < table->numbers.now_ms || context->now_ms > TABLE_TIME_MAX_MS ||

@@ -58,7 +58,7 @@ static enum firing_reason reason_of_refusal(const struct acquisition *acquisitio
     case OUTCOME_JOB_FULL:
     case OUTCOME_PARTICIPANT_REBOOTING:
     case OUTCOME_OUT_OF_ORDER:
-    case OUTCOME_INVALID_FIELD: /* after the occurrence was checked: two groups */
+    case OUTCOME_INVALID_FIELD: /* the policy and the job name different groups */
     case OUTCOME_GROUP_FULL:
         return FIRING_REASON_GROUP_FULL;
     case OUTCOME_COOLING_DOWN:
@@ -73,7 +73,8 @@ static enum firing_reason reason_of_refusal(const struct acquisition *acquisitio
     }
 }
 
-/* That job may be another team's, so the ledger names neither it nor its host. */
+/* True if the refusal is a halt of another job in the group. That job may be another team's, so the ledger names
+ * neither the job nor its host. */
 static bool is_halted_by_other_job(const struct acquisition *acquisition)
 {
     return outcome_is_halt(acquisition->code) &&
@@ -173,6 +174,8 @@ struct acquire_notes acquire_notes_of(const struct acquisition *acquisition)
 
 /* ---- the grant ---- */
 
+/* The state time, which this entry has set, plus the TTL. A provisional grant gets at most LIMIT_PROVISIONAL_MS until a
+ * renewal confirms it. */
 static uint64_t first_deadline_ms(const struct acquisition *acquisition)
 {
     bool is_cut = acquisition->command->is_provisional && acquisition->ttl_ms > LIMIT_PROVISIONAL_MS;
@@ -342,7 +345,8 @@ static enum declaration_status acquire_declare(struct lock_table *table, bool no
     return timetable_declare(table, no_growth, &put).status;
 }
 
-/* The constraints, then the declaration. If the former cannot be stored, `outcome` is the refusal. */
+/* Stores the request's constraints, and then its timetable. If the constraints can't be stored, `outcome` is the
+ * refusal. */
 static enum declaration_status acquire_state(struct lock_table *table, bool no_growth,
                                              const struct acquire_command *command, struct outcome *outcome)
 {
@@ -359,7 +363,8 @@ static enum declaration_status acquire_state(struct lock_table *table, bool no_g
     return declared;
 }
 
-/* Only with a grant, so that hosts with different descriptions don't turn each refusal into a write. */
+/* True if the request may update the job's description. Only a new grant does, so that hosts with different
+ * descriptions don't turn each refusal into a write. */
 static bool may_inform(const struct acquisition *acquisition, enum declaration_status declared)
 {
     return acquisition->code == OUTCOME_DONE && !acquisition->repeated && declared != DECLARATION_NONE &&

@@ -51,23 +51,23 @@ struct acquisition {
     int64_t refused_wall_ms; /* both as in struct acquire_notes */
     uint64_t start_left_ms;
 
-    const struct policy *policy; /* `stored_policy`, or the one by default */
+    const struct policy *policy; /* points to `stored_policy`, or to a default */
     struct policy stored_policy;
     struct constraints in_force; /* with the policy's group, if that has one */
     bool has_two_groups;
     struct asked_trigger trigger;
     struct turn turn;
-    bool is_retry;       /* of a failed host, in a halted job or by a trigger of its own */
-    bool has_new_report; /* it is in the draft */
+    bool is_retry;       /* a failed host tries again, in a halted job or by a trigger of its own */
+    bool has_new_report; /* the draft holds a new stage report from this request */
     struct stage_hold hold;
     const struct table_group *group; /* in force; NULL: none */
-    struct table_handle *handle;     /* NULL: the schedule isn't remembered */
+    struct table_handle *handle;     /* NULL: the table doesn't have this schedule */
     struct schedule_draft *draft;
     struct digest128 fingerprint;
     uint64_t estimate_ms;
     uint64_t ttl_ms;
     struct occurrence_key key;    /* as the client or the service named it; its name is absent without an occurrence */
-    char name[FIRING_NAME_BYTES]; /* that the service gave it */
+    char name[FIRING_NAME_BYTES]; /* holds the key's name if the client didn't send that name */
     struct occurrence_history history; /* points into the draft */
 };
 
@@ -76,7 +76,8 @@ bool acquire_is_well_formed(const struct acquire_command *command);
 
 /* Runs the checks and sets `code`. It unpacks the schedule into the table's draft, and changes no stored state. */
 void acquire_decide(struct acquisition *acquisition, bool no_growth);
-/* How many grants the schedule may have, for this request. Overlap needs the consent of every live grant, and yields to a policy. */
+/* Returns how many grants the schedule may have, for this request. Runs may overlap only if there is no stored policy,
+ * and this request and every live grant have may_overlap. */
 uint32_t acquire_count_own_slots(const struct acquisition *acquisition);
 /* The first step of acquire_decide: opens the draft, and finds the policy and the constraints in force. The command
  * needs only a schedule id. */
@@ -84,11 +85,11 @@ void acquire_open(struct acquisition *acquisition);
 
 /* ---- acquire.c: shared with previews ---- */
 
-struct put_timetable_command
-acquire_as_put(const struct acquire_command *command);                 /* its declaration and constraints */
-bool acquire_declares_as_admin(const struct acquire_command *command); /* it has a declaration */
+/* Returns the acquire's declaration and constraints as a PUT of a timetable. */
+struct put_timetable_command acquire_as_put(const struct acquire_command *command);
+bool acquire_declares_as_admin(const struct acquire_command *command); /* the command must have a declaration */
 struct acquire_notes acquire_notes_of(const struct acquisition *acquisition);
-void acquire_show(struct acquisition *acquisition, struct outcome *outcome); /* a refusal or a repeat */
+void acquire_show(struct acquisition *acquisition, struct outcome *outcome); /* for a refusal or a repeat */
 
 /* What a request has recorded in the draft, whether or not it is granted. If any field is set, the draft must be
  * stored. */
@@ -101,7 +102,7 @@ struct traces acquire_leave_traces(const struct acquisition *acquisition);
 
 /* ---- acquire_constraints.c: each check returns true if it has refused ---- */
 
-/* For a refusal whose blocker is the holder itself. */
+/* Refuses with `code` if `applies`, and names the request's own job and holder as the blocker. */
 bool acquire_refuses_request(struct acquisition *acquisition, bool applies, enum outcome_code code);
 bool acquire_refuses_halt(struct acquisition *acquisition);
 bool acquire_refuses_parents(struct acquisition *acquisition);
@@ -125,8 +126,10 @@ uint64_t acquire_rank(const struct acquisition *acquisition); /* as in struct pr
 /* ---- acquire_constraints.c: the rest ---- */
 
 bool acquire_find_parents(const struct acquisition *acquisition, struct parent_query *query); /* false: it has none */
-uint64_t acquire_count_shared_slots(const struct acquisition *acquisition); /* free ones; UINT64_MAX: no job or group */
-uint64_t acquire_count_job_slots(const struct acquisition *acquisition);    /* its two parts */
+/* Count the free slots of the rolling job, of a group, or the smaller of both ("shared"). UINT64_MAX: the acquire has
+ * no job or group that limits it. */
+uint64_t acquire_count_shared_slots(const struct acquisition *acquisition);
+uint64_t acquire_count_job_slots(const struct acquisition *acquisition);
 uint64_t acquire_count_group_slots(const struct lock_table *table, struct slice group);
 struct blocker_view acquire_blocker_view(const struct acquisition *acquisition); /* with outcome_has_blocker */
 void acquire_show_full_job(const struct acquisition *acquisition, struct outcome *outcome);

@@ -106,7 +106,8 @@ static void find_trigger(struct acquisition *acquisition, struct slice occurrenc
     }
 }
 
-/* A client that doesn't know `rerun_of` would do today's work in its name. */
+/* Refuses a rerun to a client that doesn't know `rerun_of`, because that client would do today's work instead of the
+ * earlier firing's. This also finds the trigger and the turn, which later checks use. */
 static bool acquire_refuses_rerun(struct acquisition *acquisition)
 {
     find_trigger(acquisition, acquisition->key.name);
@@ -115,7 +116,7 @@ static bool acquire_refuses_rerun(struct acquisition *acquisition)
                                    OUTCOME_RERUN_UNSUPPORTED);
 }
 
-/* ---- the repeat of a key ---- */
+/* ---- a repeated idempotency key ---- */
 
 struct fingerprint_bytes {
     uint8_t bytes[64 + LIMIT_NAME_BYTES + LIMIT_OCCURRENCE_BYTES + LIMIT_METADATA_BYTES];
@@ -129,7 +130,7 @@ static void fingerprint_number(struct fingerprint_bytes *fingerprint, uint64_t v
     fingerprint->len += sizeof value;
 }
 
-/* Its length (with the bit above set when it is present) goes first, so that no two requests give the same bytes. */
+/* Appends the slice after its length, in which bit 32 means "present", so that no two requests give the same bytes. */
 static void fingerprint_slice(struct fingerprint_bytes *fingerprint, struct slice slice)
 {
     fingerprint_number(fingerprint, slice_is_present(slice) ? 1ull << 32 | slice.len : 0);
@@ -140,7 +141,7 @@ static void fingerprint_slice(struct fingerprint_bytes *fingerprint, struct slic
     }
 }
 
-/* Of the body as it was sent, before defaults. */
+/* Hashes the request as it was sent, to detect an idempotency key that is reused for a different request. */
 static struct digest128 fingerprint_of(const struct acquire_command *command, struct slice occurrence)
 {
     struct fingerprint_bytes fingerprint;
@@ -211,7 +212,8 @@ static bool acquire_refuses_planned_pause(struct acquisition *acquisition)
     return refuse_if(acquisition->pause != NULL, acquisition, OUTCOME_FROZEN);
 }
 
-/* A freeze over the schedule or its job refuses. A forced trigger passes all but the freeze of a restore. */
+/* Refuses if a freeze or a planned pause covers the schedule or its job. A forced trigger is blocked only by the freeze
+ * that a restore sets. */
 static bool acquire_refuses_freeze(struct acquisition *acquisition)
 {
     if (schedule_is_notifier(acquisition->table, &acquisition->draft->image)) {
@@ -289,7 +291,8 @@ static bool acquire_refuses_ttl(struct acquisition *acquisition)
 
 /* ---- occurrence_done, running now, attempts_exhausted ---- */
 
-/* The record of a success knows the newest run, which is another one when the success came late. */
+/* Returns the run that completed the occurrence, if it is still kept. The occurrence's record names its newest run,
+ * which is a different one if an earlier run reported its success late. */
 static const struct run_image *run_of_success(struct acquisition *acquisition)
 {
     const struct run_image *run = draft_find_run(acquisition->draft, acquisition->history.success->run_token);
@@ -347,7 +350,8 @@ static bool is_named_by_service(const struct acquire_command *command, const str
            (is_enforced(image) && !command->is_endless && !slice_is_present(command->occurrence));
 }
 
-/* Under other rules of the zone the firing may have been granted as another instant, which then stands for it. */
+/* Under different time zone rules, the same firing may already have been granted as another instant. The acquire then
+ * asks for that instant instead. */
 static bool acquire_refuses_instant(struct acquisition *acquisition, const struct occurrence_key *key)
 {
     const struct acquire_command *command = acquisition->command;
@@ -404,7 +408,8 @@ static bool acquire_refuses_naming(struct acquisition *acquisition)
 
 /* ---- the client names the firing ---- */
 
-/* A leader's own clock may be behind, and the firing would then be skipped for good. So without an agreed one the client retries. */
+/* Under an enforced timetable, refuses an instant that is far in the future. Without an agreed wall clock, the leader's
+ * own may be behind, and that refusal would skip the firing for good. The client is then told to retry. */
 static bool acquire_refuses_future(struct acquisition *acquisition, const struct occurrence_key *key)
 {
     const struct schedule_image *image = &acquisition->draft->image;
@@ -468,8 +473,8 @@ static bool acquire_refuses_slot(struct acquisition *acquisition)
     return refuse(acquisition, OUTCOME_LOCK_HELD);
 }
 
-/* A firing that is skipped for an earlier run has no need of its parents or conditions, so this check precedes theirs. A trigger and a
- * further attempt are owed a run, and are never skipped. */
+/* With skips_overlap, a firing is skipped if other runs hold the lock. Its parents and conditions then don't matter, so
+ * this check precedes theirs. Triggers and further attempts are never skipped. */
 static bool acquire_refuses_overlap(struct acquisition *acquisition)
 {
     bool may_skip =
@@ -480,7 +485,8 @@ static bool acquire_refuses_overlap(struct acquisition *acquisition)
 
 /* ---- cooling_down ---- */
 
-/* The newest run is always kept. One that never started was granted after the cool-down of those before it. */
+/* Returns the end of the cool-down after the newest kept run that counts, or 0. Dropped runs don't matter: the newest
+ * run is always kept, and even if it never started, it was granted after the cool-downs of all earlier runs. */
 static uint64_t min_hold_end_ms(const struct acquisition *acquisition)
 {
     const struct schedule_image *image = &acquisition->draft->image;
@@ -555,7 +561,7 @@ static bool acquire_refuses_growth(struct acquisition *acquisition, bool no_grow
     return refuse_if(!has_room, acquisition, OUTCOME_CAPACITY);
 }
 
-/* ---- all of them ---- */
+/* ---- the remaining checks, and the order of all checks ---- */
 
 static bool acquire_refuses_form(struct acquisition *acquisition)
 {
@@ -569,7 +575,7 @@ static bool acquire_refuses_unknown(struct acquisition *acquisition)
                      acquisition, OUTCOME_FORBIDDEN);
 }
 
-/* Its run would pass for that of the participant's host. */
+/* Only a participant's own host may acquire JOB@HOST, because the run of another holder would count as that host's. */
 static bool acquire_refuses_other_host(struct acquisition *acquisition)
 {
     const struct schedule_image *image = &acquisition->draft->image;
@@ -581,7 +587,8 @@ static bool acquire_refuses_other_host(struct acquisition *acquisition)
     return refuse(acquisition, OUTCOME_INVALID_FIELD);
 }
 
-/* Further attempts and the other hosts of a rolling job depend on a real result. */
+/* Refuses "release": false if the job allows several attempts or is rolling. An expiry would then count as a success,
+ * but retries and the other hosts depend on the run's real result. */
 static bool acquire_refuses_planned_expiry(struct acquisition *acquisition)
 {
     const struct lock_table *table = acquisition->table;
@@ -592,7 +599,8 @@ static bool acquire_refuses_planned_expiry(struct acquisition *acquisition)
     return refuse(acquisition, OUTCOME_INVALID_FIELD);
 }
 
-/* A notifier has no job to stop before its lock ends, so it needs no margin, and another one takes over sooner. */
+/* Returns the stored policy, or else the default. A notifier has no job to stop before its lock ends, so its default
+ * has no margin, which lets another notifier take over sooner. */
 static const struct policy *policy_of(struct acquisition *acquisition)
 {
     static const struct policy of_notifier = {.max_ttl_ms = LIMIT_TTL_MS, .slots = 1, .max_attempts = 1};
@@ -604,8 +612,10 @@ static const struct policy *policy_of(struct acquisition *acquisition)
     return schedule_is_notifier(table, image) ? &of_notifier : rules_default_policy(table->numbers.rules_version);
 }
 
-/* The schedule's own constraints for this acquire. Those that are not stored add to the stored ones. A stored stage stays, because the
- * other participants go by it. */
+/* Returns the schedule's own constraints for this acquire. Normally those are the stored ones, which a preview first
+ * updates in the draft. If the request's constraints aren't stored (statement_is_private), they apply to this acquire
+ * only, and the stored ones supply a missing `group` or `after`. A stored stage always wins, because the other
+ * participants rely on it. */
 static struct constraints own_constraints(struct acquisition *acquisition)
 {
     struct constraints *stored = &acquisition->draft->image.rolling.constraints;
@@ -646,7 +656,8 @@ void acquire_open(struct acquisition *acquisition)
     }
 }
 
-/* A skip is on purpose, so nothing that would have blocked the firing matters. For another decline that is the better reason. */
+/* A decline that skips the firing is deliberate, so it precedes the obstacles that are checked here. Any other decline
+ * comes last, because an obstacle is the better reason to record. */
 static bool acquire_refuses_conditions(struct acquisition *acquisition)
 {
     enum firing_reason decline = acquisition->command->decline;
@@ -674,5 +685,5 @@ void acquire_decide(struct acquisition *acquisition, bool no_growth)
                       acquire_refuses_shared_slots(acquisition) || acquire_refuses_order(acquisition) ||
                       acquire_refuses_rollout(acquisition) || acquire_refuses_quota(acquisition) ||
                       acquire_refuses_growth(acquisition, no_growth);
-    (void)is_decided; /* `code` says it: DONE as long as none has refused */
+    (void)is_decided; /* the result is in `code`, which stays DONE unless a check has refused */
 }
