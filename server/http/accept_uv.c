@@ -10,22 +10,22 @@
 #include "base/limits.h"
 #include "http/server.h"
 
-/* Out of descriptors: how long until accepting is tried again, and until the log is told again. */
+/* When file descriptors run out: the delay before the next accept, and the minimum interval between warnings. */
 #define ACCEPT_BACKOFF_MS 100u
 #define ACCEPT_SAY_MS     1000u
-/* In compatibility mode: how long clients of HTTPS may take until their first request when others wait to be accepted. */
+/* In compatibility mode: the time that an HTTPS client gets for its first request while others await accept. */
 #define GREETING_MS       1000u
-/* How often a server without room looks for a connection to evict. */
+/* How often a full server looks for a connection to evict. */
 #define EVICT_LOOK_MS     5u
-/* A storm begins when so many clients wait to be accepted at once, and lasts until that hasn't happened for STORM_MS. Meanwhile the
- * server accepts every GATHER_MS. */
+/* A storm begins when one iteration accepts STORM_ARRIVALS clients, and ends when none has for STORM_MS. During a
+ * storm, the server waits GATHER_MS each time it has emptied the accept queue. */
 #define STORM_ARRIVALS    16u
 #define STORM_MS          500u
 #define GATHER_MS         4u
 
 static void listening_ready(uv_poll_t *poll, int status, int events)
 {
-    (void)status; /* accept says it better */
+    (void)status; /* accept4 reports any error */
     (void)events;
     struct http_server *server = poll->data;
     server->acceptable = true;
@@ -62,12 +62,12 @@ static void server_suspend_accepting(struct http_server *server, int failure)
     }
 }
 
-/* Evicts for up to `most` of the clients in the accept queue. False: no connection has stalled for long enough. */
+/* Evicts connections for up to `most` queued clients. Returns false if no connection has stalled for long enough. */
 static bool server_make_room(struct http_server *server, size_t most)
 {
     size_t queued = socket_accept_queue_length(server->listen_fd);
     server->acceptable = queued > 0;
-    if (queued == 0 || server->n_queued[CONNECTION_EVICTED] > 0) { /* these close within a turn or two */
+    if (queued == 0 || server->n_queued[CONNECTION_EVICTED] > 0) { /* evicted ones will close shortly */
         return true;
     }
     return reserve_evict(server, queued < most ? queued : most) > 0;
@@ -75,16 +75,16 @@ static bool server_make_room(struct http_server *server, size_t most)
 
 _Static_assert(LIMIT_HTTP_GREETINGS <= LIMIT_HTTP_ACCEPTS, "struct arrivals holds either");
 
-/* The connections of one turn, which are handed on together. */
+/* The connections that one iteration has accepted. */
 struct arrivals {
     struct connection *list[LIMIT_HTTP_ACCEPTS];
     size_t n;
 };
 
-/* MHD serves all ready connections in one run, however many: ten thousand clients that connect first and then send at once would
- * stall the loop for a tenth of a second. So in a crowd it gets only those that have sent something, and these in portions. Most
- * have when they are accepted, which one poll finds out for all; the others are watched (watch_collect). With TLS the kernel
- * defers silent clients. */
+/* Passes new connections to MHD. MHD serves all ready connections in one run, so ten thousand clients that connect
+ * first and then send at once would stall the loop for 100 ms. With many connections, MHD therefore gets only those
+ * that have sent data, which one poll finds out. watch_collect passes on the others when their data arrives, a limited
+ * number at a time. With TLS, the kernel holds silent clients back instead. */
 static void server_welcome(const struct http_server *server, const struct arrivals *arrivals)
 {
     bool is_crowd = server->certificate == NULL && server->n_connections > LIMIT_HTTP_ACCEPTS;
@@ -92,7 +92,7 @@ static void server_welcome(const struct http_server *server, const struct arriva
     for (size_t i = 0; i < arrivals->n; i++) {
         polled[i] = (struct pollfd){.fd = arrivals->list[i]->fd, .events = POLLIN};
     }
-    /* While watched ones wait for their portion, new ones queue behind them. */
+    /* While watched connections have events pending, new connections queue behind them. */
     bool is_known = is_crowd && arrivals->n > 0 && !server->hung_up && poll(polled, arrivals->n, 0) > 0;
     for (size_t i = 0; i < arrivals->n; i++) {
         if (!is_crowd || (is_known && polled[i].revents != 0) || !watch_silent(arrivals->list[i])) {
@@ -101,7 +101,7 @@ static void server_welcome(const struct http_server *server, const struct arriva
     }
 }
 
-/* False when accepting has to stop for now; `acceptable` says whether there may be more. */
+/* Returns false if accepting must stop for now; `acceptable` says whether more clients may be queued. */
 static bool server_accept_one(struct http_server *server, struct arrivals *arrivals)
 {
     int fd = accept4(server->listen_fd, NULL, NULL, SOCK_NONBLOCK | SOCK_CLOEXEC);
@@ -123,7 +123,7 @@ static bool server_accept_one(struct http_server *server, struct arrivals *arriv
         }
         return false;
     default:
-        return true; /* what happened to one connection before it was taken; it is gone */
+        return true; /* the error concerns one queued connection, which is gone */
     }
 }
 
@@ -142,7 +142,8 @@ static void server_accept_again_in(struct http_server *server, uint64_t delay_ms
     server->accept_resume_ms = server_now_ms(server) + delay_ms;
 }
 
-/* A server that keeps up with a storm would wake for every few clients, and so would the members that decide their requests. */
+/* Accepts in batches during a storm. Otherwise this node would wake for every few clients, and so would the other
+ * nodes, which replicate their requests. */
 static void server_gather_in_storm(struct http_server *server, size_t n_arrivals)
 {
     uint64_t now_ms = server_now_ms(server);
@@ -183,7 +184,7 @@ void server_accept(struct http_server *server)
 
 void server_stop_listening(struct http_server *server)
 {
-    /* Those who were connected by the kernel already are taken: closing the socket would reset them. */
+    /* Accept the clients that are already in the accept queue: closing the socket would reset them. */
     server->acceptable = true;
     server->accept_suspended = false;
     while (server->acceptable && !server->accept_suspended && !server_is_full(server)) {

@@ -6,12 +6,12 @@
 #include "base/limits.h"
 #include "http/server.h"
 
-/* How many times in a request timeout a waiting connection is looked at. */
+/* How often in each request timeout a `waiting` connection is checked for the start of a request. */
 #define LOOKS_PER_TIMEOUT   4u
-/* What costs system calls is put off for a moment, 20 ms as a rule, after which there is mostly no need any more: suspending
- * a request that is held, and looking at a connection behind its answer. */
+/* The request timeout divided by this, 20 ms by default, is the time in `held` and in `resting`. The step that follows
+ * each costs system calls, and the delay usually makes it unnecessary. */
 #define MOMENTS_PER_TIMEOUT 500u
-/* How long MHD keeps a request whose owner expects a wait. Most are answered within that, and cost nothing more. */
+/* How long a `patient` request waits before it is detached. Most get their response sooner, and avoid that cost. */
 #define PATIENCE_MS         20u
 
 static void connection_leave(struct connection *connection)
@@ -66,7 +66,7 @@ uint64_t connection_time_in_place_ms(const struct connection *connection)
     return server_now_ms(server) + place_time_ms(server, connection->place) - connection->deadline_ms;
 }
 
-/* Bytes of a next request are here, or the end of all, which the kernel counts as one. */
+/* Whether bytes of the next request have arrived, or may have. The kernel counts the client's FIN as one byte. */
 static bool connection_has_begun(const struct connection *connection)
 {
     return connection->is_uncounted || socket_received_bytes(connection->fd) > connection->taken;
@@ -90,22 +90,22 @@ void connection_free(struct connection *connection)
     connection_leave(connection);
     free(connection);
     server->n_connections--;
-    server_wake(server); /* there is room for one more */
+    server_wake(server); /* another connection can be accepted */
 }
 
-/* Shuts down the sockets of those whose time to begin or finish a request, or to take the rest of an answer, is over; who has them
- * sees it and closes them. */
+/* Shuts down the sockets in `place` whose deadline has passed. MHD, or this module if MHD doesn't have the socket, then
+ * sees the EOF and closes the connection. */
 static void server_expire_late(struct http_server *server, enum connection_place place, uint64_t now_ms)
 {
     struct connection *connection;
     while ((connection = TAILQ_FIRST(&server->queues[place])) != NULL && connection->deadline_ms <= now_ms) {
         (void)shutdown(connection->fd, SHUT_RDWR);
-        connection_move(connection, place); /* until it is closed */
+        connection_move(connection, place); /* stays queued, with a new deadline, until it is closed */
     }
 }
 
-/* As many may leave in a turn as may come back in one. Each has two descriptors until MHD has run, and all but one take the second
- * from the share of connections. */
+/* Limits the idle connections that one iteration detaches to the number that watch_collect can bring back in one. Each
+ * has a second descriptor until MHD has run, which for all but the first counts against the connection limit. */
 static bool server_lets_more_leave(const struct http_server *server, unsigned n_left)
 {
     return n_left < LIMIT_HTTP_CALLS && (n_left == 0 || server->n_connections + n_left < server->options.connections);
@@ -119,7 +119,7 @@ static void server_look_at(struct http_server *server, enum connection_place pla
            connection->deadline_ms <= now_ms) {
         bool is_crowd = place == CONNECTION_RESTING && server->n_queued[CONNECTION_WAITING] >= LIMIT_HTTP_KEPT;
         if (connection_has_begun(connection)) {
-            /* MHD misses the end of a stream that came together with a request; this has epoll tell it once more. */
+            /* MHD misses an EOF that arrives together with request bytes. This makes epoll report the EOF again. */
             if (socket_is_gone(connection->fd)) {
                 (void)shutdown(connection->fd, SHUT_RD);
             }

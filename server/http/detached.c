@@ -34,7 +34,7 @@ enum error away_open(struct http_server *server, struct error_text *text)
     return ERROR_NONE;
 }
 
-/* ---- leaving ---- */
+/* ---- detaching ---- */
 
 static bool connection_may_leave(const struct connection *connection)
 {
@@ -43,8 +43,8 @@ static bool connection_may_leave(const struct connection *connection)
            !connection->is_uncounted && socket_read_bytes(connection->fd) == connection->taken;
 }
 
-/* Moves the socket to a number of ours; false when there is none. It must be suspended and not watched, so that no epoll set has
- * the old number. */
+/* Moves the socket to a new descriptor, and makes MHD's descriptor refer to `ended_fd`. Returns false on failure. The
+ * connection must be suspended and not watched, so that no epoll set contains the old descriptor. */
 static bool connection_take_socket(struct connection *connection)
 {
     int fd = fcntl(connection->fd, F_DUPFD_CLOEXEC, 0);
@@ -78,8 +78,9 @@ static void exchange_leave(struct exchange *exchange)
     }
 }
 
-/* MHD's manual allows suspending from its callbacks only, where no other thread has the connection. Here there is no other thread,
- * and MHD isn't running; the tested versions do no more than move it between lists. */
+/* MHD's manual allows suspending only from its callbacks, where no other thread uses the connection. It is safe here
+ * because there is no other thread, MHD isn't running, and the tested versions only move the connection between
+ * lists. */
 bool connection_leave_idle(struct connection *connection)
 {
     CHECK(connection->exchange == NULL && !connection->server->running);
@@ -94,7 +95,7 @@ bool connection_leave_idle(struct connection *connection)
     }
     if (watch_silent(connection)) {
         connection_move(connection, CONNECTION_IDLE);
-    } else { /* it ends, as one between requests always may; it is freed when MHD reports it closed */
+    } else { /* an idle connection may always be closed; it is freed when MHD reports the close */
         (void)close(connection->fd);
         connection->hands = CONNECTION_WITH_MHD;
         connection_move(connection, CONNECTION_BUSY);
@@ -102,8 +103,9 @@ bool connection_leave_idle(struct connection *connection)
     return true;
 }
 
-/* Waiters can arrive faster than LIMIT_HTTP_MOVES a turn. Thousands would then have MHD's buffers at once, and the heap would keep
- * that size, pinned by the small objects between them; so those beyond LIMIT_HTTP_KEPT leave at once. */
+/* Waiters beyond LIMIT_HTTP_KEPT are detached at once, because they can arrive faster than LIMIT_HTTP_MOVES in each
+ * iteration. Thousands would otherwise have MHD's buffers at the same time, and fragmentation would keep the heap at
+ * that size. */
 void server_leave(struct http_server *server, uint64_t now_ms)
 {
     struct connection *connection;
@@ -117,7 +119,7 @@ void server_leave(struct http_server *server, uint64_t now_ms)
     }
 }
 
-/* ---- the answer ---- */
+/* ---- the response ---- */
 
 void away_answer(struct exchange *exchange, unsigned status, const struct http_header *headers, size_t n_headers,
                  struct slice body)
@@ -135,11 +137,11 @@ void away_answer(struct exchange *exchange, unsigned status, const struct http_h
     server_wake(exchange->server);
 }
 
-/* ---- coming back ---- */
+/* ---- sending, and returning to MHD ---- */
 
 static void connection_end(struct connection *connection)
 {
-    socket_discard(connection->fd); /* unread bytes would make a reset of it, and the answer could be lost */
+    socket_discard(connection->fd); /* closing with unread bytes sends a reset, which can destroy the response */
     (void)close(connection->fd);
     connection_free(connection);
 }
@@ -152,14 +154,14 @@ static void away_finish(struct exchange *exchange, bool is_sent)
     if (!goes_on) {
         connection_end(connection);
     } else if (connection->server->n_connections > LIMIT_HTTP_KEPT && watch_silent(connection)) {
-        connection_move(connection, CONNECTION_IDLE); /* of a crowd, it needs no buffer before its next request */
+        connection_move(connection, CONNECTION_IDLE); /* stays detached, so it needs no buffer in MHD */
     } else {
         connection_move(connection, CONNECTION_RESTING);
         connection_give(connection);
     }
 }
 
-/* Sends what the socket takes. The rest waits until there is room, or until no byte was taken for too long. */
+/* Sends as much as the socket accepts. The rest waits for room, for up to the request timeout. */
 static void away_send(struct exchange *exchange)
 {
     struct slice left = buffer_slice(&exchange->body);

@@ -75,7 +75,7 @@ void exchange_move(struct exchange *exchange, enum exchange_state to)
 
 /* ---- the request ---- */
 
-/* The path as sent. A target may be absolute (http://HOST/PATH), which every server has to take. */
+/* Returns the path as sent. HTTP/1.1 requires servers to accept an absolute target (http://HOST/PATH) too. */
 static struct slice target_path(const char *target)
 {
     const char *path = target;
@@ -103,7 +103,7 @@ void *exchange_open(void *cls, const char *target, struct MHD_Connection *mhd)
     connection->exchange = exchange;
     if (connection->place == CONNECTION_RESTING || connection->place == CONNECTION_WAITING ||
         connection->place == CONNECTION_GREETING) {
-        connection_move(connection, CONNECTION_READING); /* one that reads keeps the deadline it has */
+        connection_move(connection, CONNECTION_READING); /* one that is already `reading` keeps its deadline */
     }
     return exchange;
 }
@@ -159,7 +159,7 @@ void exchange_completed(void *cls, struct MHD_Connection *mhd, void **context, e
     (void)mhd;
     struct exchange *exchange = *context;
     *context = NULL;
-    if (exchange != NULL && exchange->mhd != NULL) { /* else it has left */
+    if (exchange != NULL && exchange->mhd != NULL) { /* else the exchange was detached from MHD */
         struct connection *connection = exchange->connection;
         connection->may_be_shut = exchange->stream != NULL || code != MHD_REQUEST_TERMINATED_COMPLETED_OK;
         if (exchange->stream != NULL) {
@@ -171,7 +171,7 @@ void exchange_completed(void *cls, struct MHD_Connection *mhd, void **context, e
     }
 }
 
-/* ---- the answer ---- */
+/* ---- the response ---- */
 
 static enum MHD_Result exchange_queue(struct exchange *exchange)
 {
@@ -187,13 +187,13 @@ static enum MHD_Result exchange_queue(struct exchange *exchange)
     return MHD_queue_response(exchange->mhd, exchange->status, exchange->response);
 }
 
-/* Remembers how much of what the connection received this request was. */
+/* Counts this request's bytes in `taken`, so that the start of the next request can be detected (connection.h). */
 static void exchange_count(const struct exchange *exchange)
 {
     struct connection *connection = exchange->connection;
     const union MHD_ConnectionInfo *head =
         MHD_get_connection_info(exchange->mhd, MHD_CONNECTION_INFO_REQUEST_HEADER_SIZE);
-    if (exchange->server->certificate != NULL) { /* MHD knows the bytes within TLS, and the socket those around them */
+    if (exchange->server->certificate != NULL) { /* MHD counts plaintext, but the socket counts encrypted bytes */
         connection->taken = socket_received_bytes(connection->fd);
         return;
     }
@@ -204,7 +204,7 @@ static void exchange_count(const struct exchange *exchange)
     connection->taken += head->header_size + exchange->body.len;
 }
 
-/* Queues an answer behind which the connection closes, though its client may still be sending. */
+/* Queues a response that closes the connection. The client may still be sending, so its input is drained. */
 static enum MHD_Result exchange_queue_last(struct exchange *exchange)
 {
     CHECK(MHD_add_response_header(exchange->response, MHD_HTTP_HEADER_CONNECTION, "close") == MHD_YES);
@@ -213,7 +213,7 @@ static enum MHD_Result exchange_queue_last(struct exchange *exchange)
     return exchange_queue(exchange);
 }
 
-/* The owner's answer might not fit behind these headers; this one, with hardly any of its own, does. */
+/* Responds with 431. The request leaves too little memory for the owner's headers, but enough for the few here. */
 static enum MHD_Result exchange_refuse_headers(struct exchange *exchange)
 {
     static const struct http_header type = {MHD_HTTP_HEADER_CONTENT_TYPE, "text/plain; charset=utf-8"};
@@ -225,18 +225,18 @@ static enum MHD_Result exchange_refuse_headers(struct exchange *exchange)
     return exchange_queue_last(exchange);
 }
 
-/* The whole request is here. */
+/* Passes a complete request to the owner. If the owner doesn't respond at once, the exchange is held or parked. */
 static enum MHD_Result exchange_ask(struct exchange *exchange)
 {
     struct http_server *server = exchange->server;
     if (exchange_defer_if_over_limit(exchange)) {
         return MHD_YES;
     }
-    if (!exchange_leaves_room(exchange)) { /* now that its trailers are here, too */
+    if (!exchange_leaves_room(exchange)) { /* checked again, because trailers use memory too */
         return exchange_refuse_headers(exchange);
     }
     if (server->closed != NULL || exchange->connection->place == CONNECTION_EVICTED) {
-        return MHD_NO; /* it couldn't be answered, so it isn't carried out */
+        return MHD_NO; /* no response could be sent, so the request is not executed */
     }
     exchange_count(exchange);
     exchange_move(exchange, EXCHANGE_ASKED);
@@ -249,7 +249,7 @@ static enum MHD_Result exchange_ask(struct exchange *exchange)
     return exchange_queue(exchange);
 }
 
-/* The body is over its bound, and MHD can take an answer now. */
+/* Has the owner reject a body that is too large. MHD accepts a response only before or after the body. */
 static enum MHD_Result exchange_refuse(struct exchange *exchange)
 {
     struct http_server *server = exchange->server;
@@ -260,7 +260,7 @@ static enum MHD_Result exchange_refuse(struct exchange *exchange)
     return exchange_queue_last(exchange);
 }
 
-/* There is an answer: nobody is to be told any more that the client has gone. */
+/* Cancels exchange_watch and any queued `gone` callback, because the owner has responded. */
 static void exchange_forget_client(struct exchange *exchange)
 {
     watch_end(exchange);
@@ -351,7 +351,7 @@ static enum MHD_Result exchange_begin(struct exchange *exchange, const char *url
 static enum MHD_Result exchange_collect(struct exchange *exchange, const char *upload, size_t *upload_len)
 {
     size_t len = *upload_len;
-    *upload_len = 0; /* all of it is taken, always: MHD would call again at once for what isn't */
+    *upload_len = 0; /* always consume everything, or MHD would call again at once with the rest */
     if (exchange->state == EXCHANGE_BODY) {
         if (len <= exchange->body_limit - exchange->body.len) {
             buffer_append(&exchange->body, upload, len);
@@ -372,7 +372,7 @@ enum MHD_Result exchange_handle(void *cls, struct MHD_Connection *mhd, const cha
     (void)mhd;
     struct exchange *exchange = *context;
     if (exchange->mhd == NULL) {
-        return MHD_NO; /* it has left */
+        return MHD_NO; /* the exchange was detached from MHD */
     }
     switch (exchange->state) {
     case EXCHANGE_HEAD:
@@ -384,7 +384,7 @@ enum MHD_Result exchange_handle(void *cls, struct MHD_Connection *mhd, const cha
     case EXCHANGE_HELD:
         exchange_hold_or_park(exchange);
         return MHD_YES;
-    case EXCHANGE_ANSWERED: /* held until now, or resumed */
+    case EXCHANGE_ANSWERED: /* the owner has responded to a held or parked exchange */
         return exchange_queue(exchange);
     case EXCHANGE_ASKED:
     case EXCHANGE_ORPHANED:
@@ -399,7 +399,7 @@ enum MHD_Result exchange_handle(void *cls, struct MHD_Connection *mhd, const cha
     check_failed("a call that MHD makes in this state", __FILE__, __LINE__);
 }
 
-/* ---- what the owner asks ---- */
+/* ---- calls from the owner ---- */
 
 void exchange_expect_wait(struct exchange *exchange)
 {

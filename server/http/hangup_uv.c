@@ -21,8 +21,8 @@
 #include "base/limits.h"
 #include "http/server.h"
 
-/* While so many TLS handshakes are pending, and those that continue are so old, the watch is looked at only every GATHER_MS. Their age
- * keeps silent clients from slowing down the others. */
+/* While at least STORM_HANDSHAKES TLS handshakes are pending, and a resumed one is at least STORM_AGE_MS old, the epoll
+ * set is polled only every GATHER_MS. The condition on age keeps silent clients from slowing down the others. */
 #define STORM_HANDSHAKES 16u
 #define STORM_AGE_MS     40u
 #define GATHER_MS        20u
@@ -70,7 +70,7 @@ static bool watch_add(struct connection *connection, uint32_t events)
     if (epoll_ctl(server->watch_fd, EPOLL_CTL_ADD, connection->fd, &event) == 0) {
         return true;
     }
-    CHECK(errno == ENOMEM || errno == ENOSPC); /* the kernel's memory or its bound */
+    CHECK(errno == ENOMEM || errno == ENOSPC); /* out of memory, or over max_user_watches */
     log_warning(server->options.log, "a connection is not watched", LOG_TEXT("reason", strerror(errno)));
     return false;
 }
@@ -80,11 +80,11 @@ static void watch_remove(struct connection *connection)
     CHECK(epoll_ctl(connection->server->watch_fd, EPOLL_CTL_DEL, connection->fd, NULL) == 0);
 }
 
-/* When that fails the answer goes to nobody, as it does when nobody watches. */
+/* If the watch can't be added, `is_watched` stays false, and a disconnect is not reported. */
 void watch_begin(struct exchange *exchange)
 {
     CHECK(!exchange->is_watched);
-    bool is_sending = exchange->state == EXCHANGE_SENDING; /* without MHD, which else waits for room by itself */
+    bool is_sending = exchange->state == EXCHANGE_SENDING; /* a detached response, which waits for room */
     exchange->is_watched = watch_add(exchange->connection, is_sending ? EPOLLOUT : EPOLLRDHUP);
 }
 
@@ -129,7 +129,7 @@ void watch_resume_handshakes(struct http_server *server)
 static void watch_end_silence(struct connection *connection)
 {
     if (connection->hands == CONNECTION_PARTING) {
-        return; /* it is reported again */
+        return; /* MHD still has the connection; epoll will report the event again */
     }
     watch_remove(connection);
     if (connection->place == CONNECTION_IDLE) {
@@ -144,8 +144,8 @@ static bool handshake_is_of_storm(const struct connection *connection)
            connection_time_in_place_ms(connection) >= STORM_AGE_MS;
 }
 
-/* A handshake's last message comes with the request. A server that keeps up with a storm would wake for each of them, and so would
- * the members that decide the requests. */
+/* Pauses polling, to handle a storm in batches. A request arrives with the last message of its handshake, so otherwise
+ * this node would wake for each client, and so would the other nodes, which replicate the requests. */
 static void watch_gather(struct http_server *server)
 {
     server->watch_resume_ms = server_now_ms(server) + GATHER_MS;
@@ -161,7 +161,7 @@ void watch_collect(struct http_server *server)
     if (!server->hung_up) {
         return;
     }
-    server->hung_up = false; /* the loop says it again while there are more */
+    server->hung_up = false; /* watch_ready sets it again if events remain */
     struct epoll_event events[LIMIT_HTTP_CALLS];
     int n = epoll_wait(server->watch_fd, events, LIMIT_HTTP_CALLS, 0);
     unsigned n_handshakes = 0;

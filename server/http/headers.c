@@ -8,17 +8,17 @@
 #include "base/limits.h"
 #include "http/server.h"
 
-/* How MHD divides a connection's memory: half of it is for what arrives first, and more is made free when less than a KiB
- * is left; each header, cookie, trailer or parameter takes a node beside its text. */
+/* How MHD uses a connection's memory: half is the initial read buffer, which grows when less than 1 KiB is free. Each
+ * header, cookie, trailer or query parameter also takes a list node of VALUE_BYTES. */
 #define FIRST_READ_BYTES  ((size_t)LIMIT_HTTP_HEADER_BYTES / 2)
 #define READ_AHEAD_BYTES  ((size_t)3 * 1024)
 #define VALUE_BYTES       ((size_t)64)
-#define VALUE_EXTRA_BYTES ((size_t)8) /* what separates it, and rounding up */
+#define VALUE_EXTRA_BYTES ((size_t)8) /* a value's separators and alignment */
 
 /* ---- headers ---- */
 
 struct header_search {
-    const char *name; /* a whole one, or what it begins with */
+    const char *name; /* a whole name, or a prefix for search_header_prefix */
     struct slice first;
     size_t count;
 };
@@ -63,7 +63,7 @@ void exchange_read_headers(struct exchange *exchange)
 
 struct slice exchange_raw_header(const struct exchange *exchange, const char *name, size_t *count)
 {
-    struct header_search search = {.name = name}; /* nothing is found in a stream that is over */
+    struct header_search search = {.name = name}; /* nothing is found once `mhd` is NULL */
     if ((exchange->absent_lengths & length_bit(strlen(name))) == 0) {
         (void)MHD_get_connection_values_n(exchange->mhd, MHD_HEADER_KIND, search_header, &search);
     }
@@ -96,7 +96,7 @@ struct token_search {
     bool is_found;
 };
 
-/* A header `Connection` is a list of tokens, and there may be several. */
+/* A request may have several Connection headers, and each is a list of options such as "close". */
 static enum MHD_Result search_connection_token(void *cls, enum MHD_ValueKind kind, const char *key, size_t key_size,
                                                const char *value, size_t value_size)
 {
@@ -183,8 +183,8 @@ void exchange_read_query(struct exchange *exchange)
     }
 }
 
-/* MHD before 1.0 takes a zero byte for the end of the target; there the target and the version stand in one piece of memory, one byte
- * apart, so a longer distance shows it. */
+/* MHD before 1.0 ends the target at a zero byte. Those versions keep the target and the HTTP version in one buffer, one
+ * byte apart, so a larger distance between the two reveals the cut. */
 bool exchange_line_is_whole(const struct exchange *exchange, const char *url, const char *version)
 {
     uintptr_t from = (uintptr_t)url;
@@ -211,22 +211,23 @@ bool exchange_read_length(const struct exchange *exchange, uint64_t *length)
     if (n_encodings == 1) {
         return encoding.len == 7 && strncasecmp((const char *)encoding.base, "chunked", 7) == 0;
     }
-    for (size_t i = 0; i < stated.len; i++) { /* MHD has refused what isn't digits or doesn't fit */
+    for (size_t i = 0; i < stated.len; i++) { /* MHD has already rejected non-digits and overflow */
         *length = *length * 10 + (uint64_t)(stated.base[i] - '0');
     }
     return true;
 }
 
-/* ---- room for the answer ----
- * MHD writes an answer's headers into the memory that its request is in, and closes the connection when they don't fit.
- * Then a request would be carried out and not answered. */
+/* ---- room for the response ----
+ * MHD writes a response's headers into the same memory as the request, and closes the connection if they don't fit. The
+ * request would then be executed but get no response. */
 
 struct memory_use {
-    size_t read;   /* text, where it arrived */
-    size_t beside; /* nodes and copies */
+    size_t read;   /* bytes in the read buffer */
+    size_t beside; /* list nodes, and copies of cookies */
 };
 
-/* Of the text, a header's is in the head's size, a cookie's is a copy, and a trailer stands behind the body. */
+/* Adds one value's memory. The text of headers and query parameters is already in the size of the request's head. A
+ * cookie's text is a copy, and a trailer's follows the body in the read buffer. */
 static enum MHD_Result add_value(void *cls, enum MHD_ValueKind kind, const char *key, size_t key_size,
                                  const char *value, size_t value_size)
 {
@@ -246,7 +247,7 @@ bool exchange_leaves_room(const struct exchange *exchange)
         MHD_get_connection_info(exchange->mhd, MHD_CONNECTION_INFO_REQUEST_HEADER_SIZE);
     struct memory_use use = {.read = head == NULL ? LIMIT_HTTP_HEADER_BYTES : head->header_size};
     (void)MHD_get_connection_values_n(exchange->mhd, kinds, add_value, &use);
-    /* Who sends its next request at once may have filled what is read at a time. */
+    /* A client that pipelines its next request may have filled the read buffer. */
     size_t read = use.read + READ_AHEAD_BYTES > FIRST_READ_BYTES ? use.read + READ_AHEAD_BYTES : FIRST_READ_BYTES;
     return read + use.beside + LIMIT_HTTP_ANSWER_BYTES <= LIMIT_HTTP_HEADER_BYTES;
 }

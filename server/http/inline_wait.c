@@ -22,7 +22,8 @@ void exchange_expect_soon(struct exchange *exchange)
 {
     const struct http_server *server = exchange->server;
     CHECK(exchange->state == EXCHANGE_ASKED && exchange->gone == NULL);
-    /* MHD 0.9.75 asks again only whom it has just read from, and may come to the end of chunks later than that. */
+    /* A plain connection that has sent a chunked body (`is_uncounted`) is not held: MHD 0.9.75 may not call the handler
+     * again after such a body. */
     if (!server->is_compat && server->n_queued[CONNECTION_HELD] < LIMIT_HTTP_HELD &&
         !exchange->connection->is_uncounted) {
         connection_move(exchange->connection, CONNECTION_HELD);
@@ -43,7 +44,7 @@ void server_end_holds(struct http_server *server, uint64_t now_ms)
 {
     struct connection *connection;
     while ((connection = TAILQ_FIRST(&server->queues[CONNECTION_HELD])) != NULL && connection->deadline_ms <= now_ms) {
-        connection_move(connection, CONNECTION_BUSY); /* only its handler may suspend it */
+        connection_move(connection, CONNECTION_BUSY); /* MHD's next call of the handler suspends it */
     }
 }
 
@@ -52,7 +53,8 @@ void exchange_orphan(struct exchange *exchange)
     exchange_part(exchange, EXCHANGE_ORPHANED);
     exchange->connection->exchange = NULL;
     exchange->connection = NULL;
-    exchange->server->n_connections++; /* its place stays taken: the bound on connections is that on requests, too */
+    /* The orphan still counts as a connection, so that the connection limit also bounds the pending requests. */
+    exchange->server->n_connections++;
 }
 
 void orphan_answer(struct exchange *exchange)
@@ -62,7 +64,7 @@ void orphan_answer(struct exchange *exchange)
     exchange_free(exchange);
     server->n_pending--;
     server->n_connections--;
-    server_wake(server); /* there is room for one more */
+    server_wake(server); /* another connection can be accepted */
 }
 
 bool server_is_transferring(const struct http_server *server)
@@ -71,7 +73,8 @@ bool server_is_transferring(const struct http_server *server)
            !TAILQ_EMPTY(&server->queues[CONNECTION_READING]);
 }
 
-/* Behind an answer MHD may have yet to read what came meanwhile; and of what TLS has read, we see nothing. */
+/* After a response, MHD may still have to read input that arrived meanwhile. With TLS, input may also be buffered
+ * inside the TLS library, where the server can't see it. */
 bool server_may_have_work(const struct http_server *server)
 {
     return server->n_queued[CONNECTION_HELD] == 0 || server->has_completed || server_is_transferring(server) ||

@@ -36,7 +36,7 @@ static struct connection *connection_start(struct http_server *server, struct MH
 {
     int fd = MHD_get_connection_info(mhd, MHD_CONNECTION_INFO_CONNECTION_FD)->connect_fd;
     struct connection *connection = server_take_given(server, fd);
-    if (connection == NULL) { /* library_run took it for dropped */
+    if (connection == NULL) { /* library_run assumed that MHD had dropped it, and freed it */
         connection = connection_new(server, fd);
     }
     connection->hands = CONNECTION_WITH_MHD;
@@ -57,7 +57,7 @@ static void connection_close(void **context)
         connection->hands = CONNECTION_AWAY;
         return;
     }
-    if (connection->exchange != NULL) { /* MHD gave the connection up without telling the end of its request */
+    if (connection->exchange != NULL) { /* MHD closed the connection without calling exchange_completed */
         exchange_finish(connection->exchange);
     }
     if (connection->drain != NULL) {
@@ -77,7 +77,8 @@ static void server_notify_connection(void *cls, struct MHD_Connection *mhd, void
     }
 }
 
-/* For MHD it is a new connection; for us the same one may go on. MHD only keeps the address for who asks, and nobody does. */
+/* MHD treats the socket as a new connection, even if it was only detached. The address is a dummy: this module gets the
+ * client's address from the socket, never from MHD. */
 void connection_give(struct connection *connection)
 {
     struct http_server *server = connection->server;
@@ -107,7 +108,7 @@ void library_run(struct http_server *server)
 
 /* ---- start ---- */
 
-/* Of the library that is loaded, which may differ from the header that this was built with. */
+/* Compares the loaded library's version, which may differ from that of the header at build time, with `version`. */
 static int version_compare(const char *version)
 {
     return strverscmp(MHD_get_version(), version);

@@ -34,9 +34,9 @@ void server_wake(struct http_server *server)
     server_want_turn(server);
 }
 
-/* ---- the one place ---- */
+/* ---- running MHD ---- */
 
-/* Milliseconds until something has to be done though nothing happens; UINT64_MAX: never. */
+/* Milliseconds until the server must run even without an event; UINT64_MAX: never. */
 static uint64_t server_time_left_ms(const struct http_server *server)
 {
     uint64_t earliest = drain_next_deadline(server);
@@ -56,7 +56,7 @@ static uint64_t server_time_left_ms(const struct http_server *server)
     if (!server_may_have_work(server) || MHD_get_timeout(server->daemon, &mhd_ms) != MHD_YES) {
         return left_ms;
     }
-    /* It may have none: to believe it would be to spin until the answers are there. */
+    /* While an exchange is held, MHD reports a timeout of 0 even if it has no work, which would spin the loop. */
     if (server->n_queued[CONNECTION_HELD] > 0) {
         mhd_ms = 1;
     } else if (mhd_ms == 0 && !server->has_completed) {
@@ -77,7 +77,7 @@ static void server_schedule(struct http_server *server)
         server_wake(server);
         return;
     }
-    CHECK(uv_idle_stop(&server->idle) == 0); /* what woke it during the run was done in the run */
+    CHECK(uv_idle_stop(&server->idle) == 0); /* this run has handled all wake-ups, so the loop may sleep */
     if (left_ms == UINT64_MAX) {
         CHECK(uv_timer_stop(&server->timer) == 0);
     } else {
@@ -85,8 +85,8 @@ static void server_schedule(struct http_server *server)
     }
 }
 
-/* Until a TLS handshake that waits for its client is suspended, MHD asks to run at once, and each run retries it. It then gets
- * its next run in the next turn, after the members' messages, unless the server closes. The same holds for deferred requests. */
+/* MHD asks to run at once while a TLS handshake is pending and not yet suspended, or a request is deferred. Its next
+ * run is then left to the next iteration, so that Raft messages are handled first, unless the server is closing. */
 static bool server_wants_another_round(const struct http_server *server)
 {
     MHD_UNSIGNED_LONG_LONG left_ms;
@@ -130,7 +130,7 @@ static void server_turn(uv_prepare_t *prepare)
     server_watch_listening(server);
     watch_collect(server);
     server_tell(server, LIMIT_HTTP_CALLS);
-    if (server->closed == NULL) { /* else one of those that were told has closed it */
+    if (server->closed == NULL) { /* else a callback in server_tell has called http_close */
         server_schedule(server);
     }
 }
@@ -150,7 +150,7 @@ unsigned server_idle_s(const struct http_server *server)
     return request_s > LIMIT_HTTP_IDLE_S ? request_s : LIMIT_HTTP_IDLE_S;
 }
 
-/* All that can fail is done; nothing here can. */
+/* The last step of http_open, after everything that can fail. */
 static void server_open_handles(struct http_server *server, int epoll_fd)
 {
     uv_loop_t *loop = server->options.loop;
@@ -192,7 +192,7 @@ enum error http_open(const struct http_options *options, struct http_server **se
     if (error != ERROR_NONE) {
         goto free_server;
     }
-    if (opened->certificate != NULL) { /* so each one that is accepted has its handshake's beginning with it */
+    if (opened->certificate != NULL) { /* accept a TLS client only once its handshake has begun */
         socket_defer_silent(opened->listen_fd, (int)(options->request_timeout_ms / 1000) + 1);
     }
     error = watch_open(opened, text);
@@ -306,7 +306,7 @@ void http_close(struct http_server *server, void (*closed)(void *arg), void *arg
     server->closed_arg = arg;
     http_quiesce(server);
     watch_resume_handshakes(server);
-    server_run(server); /* what was answered last gets on its way */
+    server_run(server); /* sends the last responses */
     server_close_handle((uv_handle_t *)&server->epoll);
     MHD_stop_daemon(server->daemon);
     away_close(server);

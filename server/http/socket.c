@@ -15,7 +15,7 @@
 #include "base/socket_port.h"
 #include "http/socket.h"
 
-/* One address. An IPv6 wildcard takes IPv4 as well. Returns the descriptor, or −1 with errno. */
+/* Listens on one address; the IPv6 wildcard also accepts IPv4. Returns the descriptor, or −1 with errno. */
 static int listen_on(const struct addrinfo *address)
 {
     int fd = socket(address->ai_family, SOCK_STREAM | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
@@ -46,7 +46,7 @@ static int listen_on(const struct addrinfo *address)
     return fd;
 }
 
-/* The first of `addresses` that has `family` and can be listened on; −1 and errno of the last one tried (0: none had). */
+/* Listens on the first usable address of `family`, or returns −1. A failed attempt stores its errno in `*failure`. */
 static int listen_on_family(const struct addrinfo *addresses, int family, int *failure)
 {
     for (const struct addrinfo *at = addresses; at != NULL; at = at->ai_next) {
@@ -90,8 +90,8 @@ enum error listen_open(const char *host, uint16_t port, int *fd, uint16_t *bound
         return error_set(text, ERROR_NETWORK, "cannot listen for HTTP on %s, port %u: %s", host, port,
                          rv == EAI_SYSTEM ? strerror(errno) : gai_strerror(rv));
     }
-    /* Everywhere means both families at once, which the IPv6 wildcard does. A name such as localhost means one address:
-     * the IPv4 one, because who writes 127.0.0.1 must reach it, and who writes localhost tries both. */
+    /* The IPv6 wildcard covers both families. For a name such as localhost, IPv4 is preferred: a client that uses
+     * 127.0.0.1 must reach the server, and a client that uses the name tries both families. */
     int failure = 0;
     *fd = listen_on_family(addresses, everywhere ? AF_INET6 : AF_INET, &failure);
     if (*fd < 0 && failure != EADDRINUSE) {
@@ -128,7 +128,7 @@ void socket_peer_address(int fd, uint8_t address[16])
 
 bool socket_is_gone(int fd)
 {
-    /* POLLRDHUP sees the end of the stream behind bytes that nobody has read (a next request), where a peek doesn't. */
+    /* Unlike a peek, POLLRDHUP detects an EOF that follows unread bytes, such as a pipelined request. */
     struct pollfd poll_fd = {.fd = fd, .events = POLLRDHUP};
     return poll(&poll_fd, 1, 0) == 1 && (poll_fd.revents & (POLLRDHUP | POLLHUP | POLLERR | POLLNVAL)) != 0;
 }
@@ -139,7 +139,7 @@ bool socket_is_readable(int fd)
     return poll(&poll_fd, 1, 0) == 1;
 }
 
-/* Zeros when the kernel doesn't say. */
+/* Returns zeros on failure. */
 static struct tcp_info socket_info(int fd)
 {
     struct tcp_info info = {0};
@@ -164,7 +164,7 @@ uint64_t socket_ms_since_send(int fd)
 
 size_t socket_accept_queue_length(int fd)
 {
-    size_t length = socket_info(fd).tcpi_unacked; /* its meaning on a listening socket */
+    size_t length = socket_info(fd).tcpi_unacked; /* on a listening socket, the length of the accept queue */
     return length > 0 ? length : socket_is_readable(fd);
 }
 
@@ -174,19 +174,20 @@ uint64_t socket_read_bytes(int fd)
     if (ioctl(fd, FIONREAD, &unread) != 0) {
         return UINT64_MAX;
     }
-    /* Asked in this order, bytes that come between count as read. */
+    /* Bytes that arrive between the two calls count as read, so the result can be too high but not too low. */
     return socket_received_bytes(fd) - (uint64_t)unread;
 }
 
 void socket_defer_silent(int fd, int seconds)
 {
-    /* without it they are accepted at once, and cost a place */
+    /* If this fails, silent clients are accepted at once, and each occupies a connection. */
     (void)setsockopt(fd, IPPROTO_TCP, TCP_DEFER_ACCEPT, &seconds, sizeof seconds);
 }
 
 void socket_bound_unsent(int fd, int bytes)
 {
-    (void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &bytes, sizeof bytes); /* without it a slow client is noticed later */
+    /* If this fails, a slow client is only noticed later. */
+    (void)setsockopt(fd, SOL_SOCKET, SO_SNDBUF, &bytes, sizeof bytes);
 }
 
 ssize_t socket_send(int fd, struct slice bytes)
@@ -197,5 +198,5 @@ ssize_t socket_send(int fd, struct slice bytes)
 
 void socket_discard(int fd)
 {
-    (void)!recv(fd, NULL, INT_MAX, MSG_DONTWAIT | MSG_TRUNC); /* of TCP, that copies nothing */
+    (void)!recv(fd, NULL, INT_MAX, MSG_DONTWAIT | MSG_TRUNC); /* on TCP, MSG_TRUNC discards without copying */
 }
