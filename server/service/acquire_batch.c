@@ -14,7 +14,8 @@ struct acquire_batch {
     struct request *whole;
     size_t n_started;
     size_t n_open; /* started items without a result, plus one while items are being started */
-    /* Not OPERATION_APPLIED: an item could not be decided, or the client has gone. The later portions get this untried. */
+    /* OPERATION_APPLIED until an item ends without an outcome or the client disconnects. Items that start later are
+     * then refused with this status. */
     enum operation_status failure;
     bool is_age_checked;
     bool is_stale;
@@ -79,7 +80,8 @@ static void batch_start_item(struct acquire_batch *batch, size_t i, struct porti
     request_propose(item);
 }
 
-/* No item is open. Starts the next portion; after the last one it responds, frees the batch and returns false. */
+/* Call this when no item is pending. Starts the next portion and returns true. If no item is left to wait for,
+ * responds, frees the batch and returns false. */
 static bool batch_advance(struct acquire_batch *batch)
 {
     size_t n = batch->whole->parsed.n_acquisitions;
@@ -126,7 +128,7 @@ void acquire_batch_end_item(struct request *item)
         return;
     }
     if (batch->n_started < batch->whole->parsed.n_acquisitions && stale_write_is_abandoned(item->exchange)) {
-        batch->failure = OPERATION_CANCELLED; /* further grants would be held by nobody */
+        batch->failure = OPERATION_CANCELLED; /* no client would use further grants */
     }
     (void)batch_advance(batch);
 }

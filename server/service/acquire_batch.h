@@ -12,8 +12,8 @@ void request_acquire_batch(struct request *request);
 
 /* These take an item: a request whose `batch` is set. */
 void acquire_batch_keep_result(struct request *item, struct slice body);
-void acquire_batch_note_failure(const struct request *item, enum operation_status status); /* it wasn't applied */
-void acquire_batch_end_item(struct request *item);                                         /* may free it */
+void acquire_batch_note_failure(const struct request *item, enum operation_status status); /* it has no outcome */
+void acquire_batch_end_item(struct request *item);                                         /* may free the batch */
 /* request_is_stale, asked only for the first item: after a stall it costs system calls. */
 bool acquire_batch_is_stale(const struct request *item);
 /* True once the results so far exceed LIMIT_BATCH_RESPONSE_BYTES. */

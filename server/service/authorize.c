@@ -18,7 +18,7 @@
 
 static const char scheme[] = "Bearer ";
 
-/* The secret behind "Bearer"; absent: none was sent, or not in this way. */
+/* Returns the bearer token's secret; absent unless the request has exactly one Authorization header, of that scheme. */
 static struct slice request_secret(const struct request *request)
 {
     size_t n;
@@ -61,7 +61,7 @@ static void refuse_unknown(struct request *request)
 
 enum { MAPPED_IPV4_OFFSET = 12, IPV4_LOOPBACK_NETWORK = 127 };
 
-/* Absent if the connection is gone, and with it the address. */
+/* Returns this node's name for a loopback client, and otherwise the client's IP address; absent if that is unknown. */
 static struct slice client_name(struct request *request)
 {
     struct in6_addr address;
@@ -98,9 +98,10 @@ bool request_default_holder(struct request *request)
     return true;
 }
 
-/* ---- what it may ---- */
+/* ---- permissions ---- */
 
-/* Renewals and releases are for runs of one holder then, which the state compares. It is also the default declarer. */
+/* Copies the API token's bound holder, if any, into the command. The state machine then renews or releases only that
+ * holder's locks. For a timetable, the bound holder is the default declarer. */
 static void command_bind(struct command *command, struct slice holder)
 {
     if (command->kind == COMMAND_RENEW) {
@@ -118,8 +119,9 @@ static void command_bind(struct command *command, struct slice holder)
     }
 }
 
-/* For an admin token, and for everybody where tokens are off. A request that names a holder comes from a host that runs the
- * job, and such a host must not override an enforced timetable by accident. */
+/* Gives a timetable command admin rights. Called for an admin token, and for all requests if API tokens are disabled. A
+ * request that names a holder comes from a host that runs the job, which must not override an enforced timetable by
+ * accident. So it gets the rights only if it sends the field `enforced`. */
 static void request_act_as_admin(struct api_request *parsed)
 {
     struct command *command = &parsed->command;
@@ -131,8 +133,8 @@ static void request_act_as_admin(struct api_request *parsed)
     }
 }
 
-/* What refuses one renewal of a batch leaves the others alone, this as well: those that aren't covered are taken out, and put
- * back when the batch is answered. False: there is no other. */
+/* Removes the renewals that the API token doesn't cover, so that they don't fail the others. results_widen later adds
+ * their refusals to the response. Returns false if no renewal is covered, or the arena is full. */
 static bool batch_narrow(struct request *request, const struct permit *permit)
 {
     struct renew_batch_command *batch = &request->parsed.command.renew_batch;
@@ -168,7 +170,7 @@ static const char *refuse_read(const struct permit *permit, const struct api_req
     return is_covered ? NULL : not_covered;
 }
 
-/* The token's prefixes as a command has them. False: the arena is full. */
+/* Joins the API token's prefixes in the format that commands use. Returns false if the arena is full. */
 static bool bind_prefixes(struct request *request, struct slice *prefixes)
 {
     const struct token *token = request->token;
@@ -233,7 +235,8 @@ static bool host_is_foreign(const struct lock_table *table, const struct permit 
     return host.n_agents > 0;
 }
 
-/* A reboot holds back all jobs of its host. Both parts of JOB@HOST may contain an @, and this node may not have the lock yet.
+/* Whether a renewal asks to reboot a host on which the API token covers no job; a reboot holds back all jobs of its
+ * host. Every split of JOB@HOST is tried, because both parts may contain an @ and this node may not have the lock yet.
  * A bound API token can renew only its holder's locks, so it reaches no other host. */
 static bool request_reboots_foreign_host(const struct request *request, const struct permit *permit)
 {
@@ -303,7 +306,8 @@ bool request_authorize(struct request *request)
         return request_default_holder(request);
     }
     if (api_route_access(request->parsed.route) == API_ACCESS_OPEN) {
-        /* Whoever has no token must not fill the state: a lock without an end is never forgotten, and each name is one more. */
+        /* FleetLock clients are unauthenticated and their locks never expire, so they could fill the state with new
+         * names. They may therefore lock only schedules that have a policy. */
         if (request->parsed.route == API_FLEETLOCK_LOCK) {
             request->parsed.command.acquire.needs_policy = true;
         }
@@ -322,8 +326,7 @@ bool request_authorize(struct request *request)
     return token_expiry_check(request) && request_default_holder(request) && request_check_permit(request);
 }
 
-/* Whoever speaks the FleetLock protocol has no token. The leader asks for one all the same, and reboots are all that this one
- * is good for. */
+/* FleetLock clients have no API token, but the leader requires a permit. This one covers only the reboot locks. */
 static const struct slice reboots = {.base = (const uint8_t *)API_REBOOT_PREFIX, .len = sizeof API_REBOOT_PREFIX - 1};
 static const struct permit fleetlock_permit = {.name = {.base = (const uint8_t *)"fleetlock", .len = 9},
                                                .role = PERMIT_LOCK,
@@ -336,9 +339,9 @@ const struct permit *request_permit(const struct request *request)
     return is_fleetlock && request->service->tokens != NULL ? &fleetlock_permit : token_permit(request->token);
 }
 
-/* ---- what it is shown ---- */
+/* ---- filtering outcomes ---- */
 
-/* Of a full group: who has its slots under names that the token doesn't cover stays unnamed; `held` counts all. */
+/* Removes from a refusal the holders of schedules that the API token doesn't cover. `held` still counts them. */
 static void holders_narrow(struct request *request, struct outcome *outcome)
 {
     const struct permit *permit = token_permit(request->token);
@@ -353,7 +356,7 @@ static void holders_narrow(struct request *request, struct outcome *outcome)
     outcome->n_holders = n;
 }
 
-/* A halt can come from another team's job in the same group. */
+/* Hides the details of a halt that the API token doesn't cover, such as that of another team's job in the group. */
 static void halt_narrow(const struct request *request, struct outcome *outcome)
 {
     if (outcome_is_halt(outcome->code) && !permit_covers(token_permit(request->token), outcome->blocker.job)) {
@@ -363,7 +366,8 @@ static void halt_narrow(const struct request *request, struct outcome *outcome)
     }
 }
 
-/* A portion of the batch as it was asked for, with a refusal for each renewal that wasn't proposed. */
+/* Reverses batch_narrow for one portion: inserts a refusal for each renewal that was removed, in the client's order.
+ * The caller frees the returned array. */
 static struct outcome *results_widen(struct request *request, struct outcome *outcome)
 {
     struct renew_batch_command *asked = &request->asked_renewals;
@@ -384,8 +388,8 @@ static struct outcome *results_widen(struct request *request, struct outcome *ou
     return results;
 }
 
-/* Apply names only the limits that one command can reach. This node's own table shows which of the others left no room, also if the
- * leader is of an older release. */
+/* Names the limit behind a capacity refusal if the state machine has not. The limit is found in this node's own table
+ * and status, so this also works with a leader of an older release. */
 static void capacity_name_limit(const struct request *request, struct outcome *outcome)
 {
     bool lacks_room = outcome->code == OUTCOME_CAPACITY || outcome->notes.declaration == DECLARATION_CAPACITY;

@@ -4,11 +4,11 @@
 
 #include "service/request.h"
 
-/* Finds the API token of a parsed request, and then takes the two steps below. For all three functions, false means that the
- * request was refused, answered and freed. */
+/* Authenticates a parsed request, and calls the next two functions as needed. If any of the three returns false, it has
+ * sent the error response and freed the request. */
 bool request_authorize(struct request *request) MUST_CHECK;
-/* Names the holder of an acquire that has none: the holder that the API token is bound to, else this node's name for a client
- * on loopback, else the client's IP address. */
+/* Names the holder of an acquire that has none: the holder that the API token is bound to, else this node's name for a
+ * client on loopback, else the client's IP address. */
 bool request_default_holder(struct request *request) MUST_CHECK;
 /* Checks that request->token, if there is one, allows the request. */
 bool request_check_permit(struct request *request) MUST_CHECK;

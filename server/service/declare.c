@@ -48,7 +48,8 @@ static bool definition_normalize(struct request *request, struct timetable_defin
     definition->every_ms = normal.definition.every_ms;
     definition->timezone = request_copy(request, normal.definition.timezone);
     definition->window_ms = definition->window_ms != 0 ? definition->window_ms : normal.default_window_ms;
-    /* An older member couldn't parse the marker as the leader. Without it, the job still has a ledger and its attempts. */
+    /* An older member, as the leader, couldn't parse the DST marker. Without the marker, the job still gets its ledger
+     * and its attempts. */
     if (timetable_has_marker(definition) &&
         replica_rules_wait_for(service->replica, RULES_VERSION_DST_MARKER) != NULL) {
         *definition = timetable_without_marker(definition);
@@ -88,7 +89,8 @@ static void prepare_constraints(const struct request *request, const struct cons
     }
 }
 
-/* Refused by the replica instead, the command would fail the rest of its batch too. */
+/* Refuses a command that needs a feature version, from RULES_VERSION_ROLLING on, that the cluster lacks. If the replica
+ * refused it instead, the rest of its batch of acquires would fail too. */
 static bool check_feature_version(struct request *request)
 {
     uint32_t needed = rules_version_needed(&request->parsed.command);
@@ -101,7 +103,7 @@ static bool check_feature_version(struct request *request)
     struct api_answer answer;
     request_init_answer(request, &answer);
     if (needed < RULES_VERSION_ROUNDS && command->kind == COMMAND_ACQUIRE && command->acquire.may_overlap) {
-        /* As from an older node, so that the client asks again without the field. */
+        /* Respond as an older node would, so that the client retries without the field. */
         api_render_problem(API_UNKNOWN_FIELD, "overlap", "Upgrade all nodes to use overlap, or leave it out.", &answer);
     } else if (command->kind == COMMAND_ACQUIRE && command->acquire.skips_overlap) {
         api_render_problem(API_UNKNOWN_FIELD, "skip_overlap", "Upgrade all nodes to use skip_overlap, or leave it out.",
@@ -114,7 +116,7 @@ static bool check_feature_version(struct request *request)
     return false;
 }
 
-/* The agent's name lies in the query, which http forgets while the request waits. */
+/* Copies the agent's name, because it points into the query, which is invalid while the request waits. */
 static void prepare_withdrawal(struct request *request)
 {
     struct slice *agent = &request->parsed.command.delete_timetable.agent;
@@ -140,7 +142,7 @@ static bool prepare_put(struct request *request)
            refuse_definition(request, &problem);
 }
 
-/* In JSON a bad timetable never stops the job: the host may know a time zone that this node lacks. */
+/* In JSON, an invalid timetable is only left out of the acquire: the host may know a time zone that this node lacks. */
 static bool prepare_inline(struct request *request)
 {
     struct api_inline_timetable *timetable = &request->parsed.timetable;
@@ -211,7 +213,7 @@ static void prepare_release(struct request *request)
     }
 }
 
-/* As from an older node, so that the agent sends its request again without the field. */
+/* Responds as an older node would, so that the client retries without the field. */
 static bool refuse_as_unknown(struct request *request, const char *field, const char *detail)
 {
     struct api_answer answer;
@@ -221,8 +223,9 @@ static bool refuse_as_unknown(struct request *request, const char *field, const 
     return false;
 }
 
-/* Readers find an agent by its jobs, but a file that was never valid has added none. Its problem is therefore shown under the prefix
- * that the agent names, within those of its API token. An agent without any job gets all of the token's. False: the arena is full. */
+/* Chooses the prefixes under which an agent's rejected file is shown. Clients normally see an agent through its jobs,
+ * but a file that was never valid has added none. So the prefix that the agent names is used, within those of its API
+ * token. An agent that names none and has no jobs gets all of the token's. Returns false if the arena is full. */
 static bool bind_rejection_prefixes(struct request *request)
 {
     struct agent_report *report = &request->parsed.command.heartbeat.report;
@@ -309,7 +312,7 @@ bool request_prepare_declaration(struct request *request)
         return prepare_renewal(request) && check_feature_version(request);
     case COMMAND_TRIGGER:
         return check_feature_version(request);
-    case COMMAND_RESUME: /* the host lies in the query too */
+    case COMMAND_RESUME: /* the host also points into the query */
         request->parsed.command.resume.host = request_copy(request, request->parsed.command.resume.host);
         return !slice_is_present(request->parsed.command.resume.host) || check_feature_version(request);
     case COMMAND_PUT_FREEZE:

@@ -5,11 +5,12 @@
 
 #include "service/request.h"
 
-/* Validates and normalizes the request's timetable, if it has one. While a member is too old for them, it drops the DST marker and
- * the optional fields of a declaration, a withdrawal, an acquire or a release, so that jobs keep running. It never drops a
- * restriction, but refuses the request. False: the request was answered and freed. */
+/* Validates and normalizes the request's timetable, if it has one. While a member is too old for them, drops the DST
+ * marker and the optional fields, so that jobs keep running. A restriction is never dropped: the request is refused
+ * instead. Returns false if the error response was sent and the request freed. */
 bool request_prepare_declaration(struct request *request);
-/* Puts an admin's origin into the command; the replica drops it in an older cluster. False: the request needs it, and was refused. */
+/* Adds the actor and the reason to an admin's command; in an older cluster, the replica drops them. Returns false if it
+ * has refused an acknowledgement because the cluster is too old for it. */
 bool request_prepare_origin(struct request *request) MUST_CHECK;
 
 #endif

@@ -13,7 +13,7 @@
 
 enum {
     GIVE_BACK_DELAY_MS = 500,
-    GIVE_BACK_UNKNOWN_MS = 600000, /* how long it is asked whether there is a grant, at most, and at most its TTL */
+    GIVE_BACK_UNKNOWN_MS = 600000, /* how long an acquire is repeated to learn its outcome, unless its TTL is shorter */
 };
 
 static void orphan_release_done(struct operation *operation, enum operation_status status,
@@ -81,14 +81,14 @@ static void orphan_release_grant(struct request *request, uint64_t token, uint64
     orphan_release_submit(request);
 }
 
-/* Of the release, or of the acquire that was repeated to learn what there is to release. */
+/* Called when the release ends, or the acquire that was repeated to learn whether there is a grant. */
 static void orphan_release_done(struct operation *operation, enum operation_status status,
                                 const struct outcome *outcome)
 {
     struct request *request = operation->data;
     struct service *service = request->service;
     bool is_acquire = operation->command.kind == COMMAND_ACQUIRE;
-    if (!is_acquire) { /* how the acquire ended was counted when its client was answered */
+    if (!is_acquire) { /* operation_done has already counted the acquire */
         metrics_count_operation(service->metrics, &operation->command, status, outcome);
     }
     if (is_acquire && status == OPERATION_APPLIED && outcome->code == OUTCOME_DONE && outcome->has_grant &&
@@ -98,7 +98,7 @@ static void orphan_release_done(struct operation *operation, enum operation_stat
     }
     bool is_over = loop_mono_ns(service->options.loop) >= request->give_back_until_ns;
     if (status == OPERATION_APPLIED || is_over || service->stopping) {
-        request_release(request); /* refused means that there is no grant, or not any more */
+        request_release(request); /* a refusal means that there is no grant to release */
         return;
     }
     if (service->give_backs == NULL) {
@@ -108,7 +108,8 @@ static void orphan_release_done(struct operation *operation, enum operation_stat
     service->give_backs = request;
 }
 
-/* The client has closed its connection or lost its API token, and has no key to come again with. */
+/* Whether this is an acquire whose client has disconnected or lost its API token, and has no key to retry with. False
+ * while the service is stopping, or LIMIT_GIVE_BACKS releases are pending. */
 static bool request_is_forsaken(const struct request *request)
 {
     const struct service *service = request->service;
@@ -117,7 +118,7 @@ static bool request_is_forsaken(const struct request *request)
            (waiter_is_revoked(request) || exchange_is_gone(request->exchange));
 }
 
-/* Parts with the exchange; from here on the object gives back. */
+/* Sends the response, and keeps the request object for the release. */
 static void orphan_release_begin(struct request *request)
 {
     struct service *service = request->service;
@@ -125,8 +126,9 @@ static void orphan_release_begin(struct request *request)
     service->n_give_backs++;
     CHECK(request->parsed.schedule_id.len <= sizeof request->give_back_id);
     memcpy(request->give_back_id, request->parsed.schedule_id.base, request->parsed.schedule_id.len);
-    /* Who has closed only its sending half still reads this. It must not be a 201, and its key must be a new one: a repeat
-     * with the old one could still get the grant that is about to be released, and run its job without a lock. */
+    /* A client that has only half-closed its connection still reads this response. So it must not be a 201, and it must
+     * have a new key: a retry with the old key could get the grant that is about to be released, and run its job
+     * without a lock. */
     char key[MADE_KEY_TEXT_BYTES];
     key_draw(service, key);
     if (waiter_is_revoked(request)) {
@@ -139,7 +141,7 @@ static void orphan_release_begin(struct request *request)
 
 bool orphan_release_granted(struct request *request, const struct outcome *outcome)
 {
-    /* Repeated: somebody else's grant, by an accident of keys. */
+    /* A repeated outcome is the grant of another request with the same key, and must not be released. */
     if (outcome->code != OUTCOME_DONE || !outcome->has_grant || outcome->repeated || !request_is_forsaken(request)) {
         return false;
     }
@@ -148,7 +150,7 @@ bool orphan_release_granted(struct request *request, const struct outcome *outco
     return true;
 }
 
-/* Copies what lies in the exchange's memory. False when it doesn't fit. */
+/* Copies the acquire's strings into the arena, so that they outlive the exchange. Returns false if they don't fit. */
 static bool acquire_keep(struct acquire_command *acquire, struct arena *arena)
 {
     struct slice *const parts[] = {&acquire->schedule_id, &acquire->holder, &acquire->occurrence, &acquire->metadata};
@@ -163,7 +165,8 @@ static bool acquire_keep(struct acquire_command *acquire, struct arena *arena)
     return true;
 }
 
-/* With its key, which its client never learns, there is at most one grant: asks for it until it is known. */
+/* Repeats the acquire until its outcome is known. The generated key, which the client never learns, ensures that there
+ * is at most one grant. */
 bool orphan_release_unknown(struct request *request)
 {
     if (!request_is_forsaken(request)) {

@@ -8,14 +8,14 @@
 
 #include "service/service.h"
 
-/* Zero-initialised it is empty. */
+/* A zero-initialized portion is empty. */
 struct portion {
     uint64_t cost;
 };
 
 bool portion_is_full(const struct portion *portion);
 void portion_add(struct portion *portion, const struct service *service, struct slice schedule_id);
-/* For an acquire that declares a timetable, in addition. */
+/* Adds the extra cost of an acquire that has a timetable or constraints. */
 void portion_add_declaration(struct portion *portion);
 
 #endif

@@ -25,43 +25,42 @@ struct acquire_batch;
 
 struct request {
     struct service *service;
-    struct acquire_batch
-        *batch; /* of which this is an item, and then not from the pool; NULL: it is a request of its own */
-    struct exchange *exchange; /* NULL: it was answered, and this object gives a grant back */
-    uint64_t began_ns;         /* when the exchange was whole */
+    struct acquire_batch *batch; /* set for an item of a batch, which is not from the pool */
+    struct exchange *exchange;   /* NULL after the response, while this object releases an orphaned grant */
+    uint64_t began_ns;           /* when the service received the request */
     struct api_request parsed;
-    struct token *token; /* in use; NULL: none was needed */
-    /* What was asked for and has no result yet, when the token doesn't cover all of it; else empty. */
+    struct token *token; /* a counted reference to the API token; NULL: none was needed */
+    /* If the API token covers only part of a batch of renewals: the client's renewals that have no result yet. */
     struct renew_batch_command asked_renewals;
-    size_t n_later_renewals;       /* after the command's, in the same array */
-    struct buffer renewal_results; /* of earlier portions */
-    uint32_t n_forgotten;          /* agents, in earlier portions of a host */
-    bool has_portion_done;         /* of renewals or of a host */
+    size_t n_later_renewals;       /* the renewals of later portions, which follow the command's in its array */
+    struct buffer renewal_results; /* the rendered results of earlier portions */
+    uint32_t n_forgotten;          /* the agents that earlier portions of a host's removal have forgotten */
+    bool has_portion_done;         /* a portion of the renewals or of the host's removal has been applied */
     struct arena arena;
     struct operation operation;
     struct replica_read read;
     struct wait wait;
-    bool key_is_made; /* the client sent none */
+    bool key_is_made; /* the client sent no Idempotency-Key, so `made_key` is used */
     bool gives_back;
     char made_key[MADE_KEY_TEXT_BYTES];
     char expanded_occurrence[API_OCCURRENCE_TEXT_BYTES];
-    uint64_t member_id;                     /* that whoever joins was given */
-    uint8_t give_back_id[LIMIT_NAME_BYTES]; /* the schedule's, which outlives the exchange */
+    uint64_t member_id;                     /* the id that a joining node was given */
+    uint8_t give_back_id[LIMIT_NAME_BYTES]; /* a copy of the schedule id, which outlives the exchange */
     uint64_t give_back_until_ns;
     struct request *next; /* in `free`, in `give_backs`, or in a request_queue */
 };
 
-/* NULL: the pool is exhausted. */
+/* Returns NULL if the pool is exhausted. */
 struct request *request_take(struct service *service);
 void request_release(struct request *request);
 void request_pool_close(struct service *service);
 
-/* Requests in the order in which they came. */
+/* A FIFO queue of requests. */
 struct request_queue {
     struct request *first;
     struct request *last;
 };
 void request_queue_add(struct request_queue *queue, struct request *request);
-struct request *request_queue_take(struct request_queue *queue); /* it is not empty */
+struct request *request_queue_take(struct request_queue *queue); /* the queue must not be empty */
 
 #endif

@@ -10,8 +10,8 @@
 #include "service/service_private.h"
 
 enum {
-    LEADER_KEEP_MS = 1000,    /* how long the cached address of the leader counts, at most */
-    ANSWER_HEADER_BYTES = 64, /* of the name of each, and of a short value */
+    LEADER_KEEP_MS = 1000,    /* the maximum age of the cached address of the leader */
+    ANSWER_HEADER_BYTES = 64, /* allowed for each header's name and a short value */
     UNAUTHENTICATED_STATUS = 401,
 };
 _Static_assert(LIMIT_NAME_BYTES + LEADER_TEXT_BYTES + LIMIT_OCCURRENCE_BYTES + ANSWER_HEADERS * ANSWER_HEADER_BYTES <=
@@ -203,17 +203,18 @@ static bool is_dismissed_standby(const struct request *request)
     return status.ready;
 }
 
-/* What keeps the command from being proposed when it needs newer rules; else what is true of any node that can't serve. */
+/* Returns the detail of a 503 not_ready: the member that holds back a feature version that the command needs, the
+ * dismissal of a standby, or else general advice. */
 static const char *not_ready_detail(const struct request *request)
 {
     struct service *service = request->service;
     const char *rules = NULL;
     if (api_route_kind(request->parsed.route) == API_KIND_WRITE && !service->stopping) {
         struct command command = request->parsed.command;
-        command.origin = (struct origin){0}; /* an older cluster does without it */
+        command.origin = (struct origin){0}; /* the replica drops it if the cluster is too old */
         uint32_t needed = rules_version_needed(&command);
         bool is_newer = request->parsed.wait_ms > 0 || request->token != NULL;
-        if (is_newer && needed < RULES_VERSION_GROUPS) { /* waiting and tokens came with them */
+        if (is_newer && needed < RULES_VERSION_GROUPS) { /* wait_ms and API tokens need this version too */
             needed = RULES_VERSION_GROUPS;
         }
         rules = replica_rules_wait_for(service->replica, needed);
@@ -256,7 +257,7 @@ void request_refuse_status(struct request *request, enum operation_status status
             request, API_OVERLOADED,
             "Too many requests are pending on this node, so nothing was changed. Send the request again later.");
         return;
-    case OPERATION_CANCELLED: /* read only by who closed no more than its sending half */
+    case OPERATION_CANCELLED: /* only a client that has half-closed its connection reads this */
         request_refuse(request, API_NOT_READY,
                        "The connection was closed while the request waited, so it was cancelled and nothing was "
                        "changed. Send the request again, and keep the connection open.");

@@ -12,27 +12,28 @@ struct answer_headers {
     char key[LIMIT_OCCURRENCE_BYTES + 1];
     char retry_after[16];
 };
-/* What every answer carries, and what this one says; they point into `answer`, the service, and `headers` itself. */
+/* Fills in the common headers and those that `answer` asks for. The values point into `answer`, the service, and
+ * `headers` itself. */
 void answer_headers_fill(struct answer_headers *headers, struct service *service, const struct api_answer *answer);
 void answer_headers_add(struct answer_headers *headers, const char *name, const char *value);
 void request_count_answer(const struct request *request, unsigned status);
 
-/* Prepares an answer in the format that the request's client reads: JSON, FleetLock's JSON, or plain text. */
+/* Prepares a response in the format that the request's client reads: JSON, FleetLock's JSON, or plain text. */
 void request_init_answer(const struct request *request, struct api_answer *answer);
 
-/* Each of these answers the exchange, and frees the request. */
+/* Each of these sends the response and frees the request. */
 void request_answer(struct request *request, struct api_answer *answer); /* closes `answer` */
 void request_refuse(struct request *request, enum api_code code, const char *detail);
-void request_refuse_status(struct request *request, enum operation_status status); /* but for OPERATION_APPLIED */
+void request_refuse_status(struct request *request, enum operation_status status); /* any but OPERATION_APPLIED */
 
-/* These answer, and leave the request alone. */
+/* These send the response, but don't free the request. */
 void request_send_problem(struct request *request, enum api_code code, const char *detail);
 void request_send_unknown(struct request *request, struct slice idempotency_key);
-/* Answers an exchange that never got a request. */
+/* Sends an error response for an exchange that has no request object. */
 void service_refuse(struct service *service, struct exchange *exchange, enum api_code code, const char *detail);
 
 /* Logs a call of an admin route with an admin token, and publishes it as an event. */
 void request_note_admin(const struct request *request, unsigned status);
-bool is_admin_call(const struct api_request *request); /* once it is authorized */
+bool is_admin_call(const struct api_request *request); /* valid only after request_authorize */
 
 #endif

@@ -23,22 +23,22 @@ void request_count_unproposed(const struct request *request, enum operation_stat
 /* ---- cluster.c ---- */
 
 void request_show_cluster(struct request *request);
-/* A new member is wanted: answers when this node knows all that were there before. */
+/* Responds to an applied request to join. A linearizable read comes first, so that the list of members is current. */
 void request_welcome(struct request *request, const struct outcome *outcome);
 
 /* ---- scrape.c ---- */
 
 void scrapes_open(struct service *service);
-void scrapes_end(struct service *service); /* answers all that are under way, with what is gathered */
+void scrapes_end(struct service *service); /* responds to all pending scrapes with the data gathered so far */
 void scrapes_close(struct service *service);
 
 /* ---- status.c ---- */
 
-#define STATUS_PORTION_NS 2000000u /* of a scan of all jobs, in one iteration of the loop */
+#define STATUS_PORTION_NS 2000000u /* the time that a scan of all jobs gets in one iteration of the loop */
 struct status_time service_status_time(struct service *service);
-void request_show_status(struct request *request); /* of jobs, one job or its rounds; answers in a later iteration */
+void request_show_status(struct request *request); /* reads the state of jobs; responds in a later iteration */
 void status_queue_open(struct service *service);
-void status_queue_end(struct service *service); /* refuses all that wait */
+void status_queue_end(struct service *service); /* responds to all queued requests with 503 */
 
 /* ---- events.c ---- */
 
@@ -47,7 +47,7 @@ void service_look_who_leads(struct service *service);
 
 /* ---- backup.c ---- */
 
-void backup_stop(struct service *service);        /* cuts it */
-void backup_check_token(struct service *service); /* cuts it if its token was removed or changed */
+void backup_stop(struct service *service);        /* aborts the backup in progress */
+void backup_check_token(struct service *service); /* aborts it if its API token is no longer current */
 
 #endif

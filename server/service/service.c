@@ -20,7 +20,7 @@
 #include "service/routes.h"
 #include "service/service_private.h"
 
-/* ---- one exchange ---- */
+/* ---- handling a request ---- */
 
 static bool request_parse(struct request *request, struct api_answer *problem)
 {
@@ -56,7 +56,7 @@ static bool request_parse(struct request *request, struct api_answer *problem)
     return api_parse(&input, &request->arena, &request->parsed, problem);
 }
 
-/* NULL when it may pass. */
+/* Applies the CSRF checks. Returns the reason for a refusal, or NULL if the request may pass. */
 static const char *request_refuse_browser(const struct request *request)
 {
     const struct exchange *exchange = request->exchange;
@@ -82,7 +82,7 @@ static const char *request_refuse_browser(const struct request *request)
     if (refused == NULL || known == NULL || service->replica == NULL) {
         return refused;
     }
-    struct slice members[LIMIT_MEMBERS]; /* some may have joined since the start */
+    struct slice members[LIMIT_MEMBERS]; /* the options lack the names of nodes that joined after startup */
     struct replica_status status;
     replica_status(service->replica, &status);
     size_t n = status.n_members < LIMIT_MEMBERS ? status.n_members : LIMIT_MEMBERS;
@@ -92,7 +92,7 @@ static const char *request_refuse_browser(const struct request *request)
     return csrf_refuse(&headers, members, n);
 }
 
-/* Names the Host that arrived: behind a proxy it is not the one that the user typed. */
+/* Responds with 403 and quotes the Host header, which behind a proxy may differ from what the user typed. */
 static void request_forbid(struct request *request, const char *reason)
 {
     enum { SHOWN_HOST_BYTES = 128 };
@@ -110,7 +110,7 @@ static void request_forbid(struct request *request, const char *reason)
     request_refuse(request, API_FORBIDDEN, reason);
 }
 
-/* Nothing can be proposed or looked up now. */
+/* Responds with 503 while the node is starting or stopping, and so can't use the replica. */
 static void request_refuse_closed(struct request *request)
 {
     const struct service *service = request->service;
@@ -123,7 +123,7 @@ static void request_refuse_closed(struct request *request)
     request_refuse(request, API_NOT_READY, detail);
 }
 
-/* Why the cluster doesn't have this route yet; NULL: it has, or this node can't tell before it has caught up. */
+/* Returns why the cluster's feature version is too old for the route; NULL if it isn't, or if that is not known yet. */
 static const char *request_awaited_upgrade(const struct request *request)
 {
     if (!api_route_is_of_fleet(request->parsed.route)) {
@@ -165,9 +165,9 @@ static void request_dispatch(struct request *request)
     }
 }
 
-/* So the refusal below is for smaller pools only. It comes before anybody has looked what the request is: were it ever
- * reached, acquires would be refused that baton_lock_acquire_total doesn't count, and nobody could ask for health or
- * metrics. */
+/* A pool of LIMIT_REQUESTS can't run out, so only smaller pools reach the refusal in service_request. That matters
+ * because the refusal precedes parsing: it also hits health checks and metrics, and baton_lock_acquire_total doesn't
+ * count the refused acquires. */
 _Static_assert(LIMIT_CONNECTIONS + LIMIT_GIVE_BACKS <= LIMIT_REQUESTS,
                "each connection has at most one request under way, beside the grants that are being given back");
 
@@ -213,7 +213,7 @@ size_t service_body_limit(void *arg, struct slice method, struct slice path)
     return api_body_limit(method, path);
 }
 
-/* ---- life ---- */
+/* ---- life cycle ---- */
 
 struct service *service_open(const struct service_options *options)
 {

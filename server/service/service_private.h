@@ -23,7 +23,7 @@
 
 enum { LEADER_TEXT_BYTES = LIMIT_NAME_BYTES + 16 };
 
-/* Views of one answer. It is filled and rendered in one go, so one is enough for all requests. */
+/* Scratch space for the views of one response. It is filled and rendered in one call, so all requests share it. */
 union page {
     struct grant_view locks[LIMIT_LIST];
     struct policy_view policies[LIMIT_LIST];
@@ -41,55 +41,57 @@ struct service {
     struct service_options options;
     struct replica *replica;
     struct http_server *http;
-    const struct tokens *tokens;      /* NULL: they are off */
+    const struct tokens *tokens;      /* NULL: API tokens are disabled */
     struct error_text tokens_refusal; /* see service_note_reload */
     struct error_text tls_refusal;
     struct certificate_period certificates[CERTIFICATE_ROLES];
-    struct certificate_period lapse; /* from the last expiry of one of them to its renewal */
+    struct certificate_period lapse; /* from the last expiry of a certificate to its renewal */
     struct rate_limit rate_limit;
     struct token_expiry_log token_expiry_log;
     bool stopping;
     uint64_t opened_ms;
     struct request *free;
-    struct request *give_backs; /* waiting for their next attempt */
+    struct request *give_backs; /* orphan releases that await their next attempt */
     struct timer *orphan_release_timer;
-    size_t n_give_backs; /* those under way, too */
+    size_t n_give_backs; /* all orphan releases, including submitted ones */
     size_t in_use;
-    size_t n_batch_items;                /* of the batches of acquires that are not answered yet */
-    struct chain waiters;                /* admitted, and not decided yet */
-    struct chain single_tries;           /* acquires that may not wait */
+    size_t n_batch_items;                /* the items of all pending batches of acquires */
+    struct chain waiters;                /* acquires that were admitted to wait, and are still pending */
+    struct chain single_tries;           /* acquires that were not admitted to wait, and are tried once */
     char leader_http[LEADER_TEXT_BYTES]; /* "" when it isn't known */
     uint64_t leader_seen_ms;
     bool leader_is_stale;
-    uint64_t stall_ns; /* the last turn of the loop that was long enough for health to tell of; 0: none */
+    uint64_t stall_ns; /* the duration of the last loop iteration that exceeded HEALTH_STALL_MS; 0: none */
     uint64_t stall_seen_ms;
     struct timer *health_timer;
-    size_t n_announced_problems; /* that this node had at its last report */
+    size_t n_announced_problems; /* this node's problems in its last health report */
     struct loop_stalls stalls;
     struct metrics *metrics;
     struct subscribers *subscribers;
-    struct backup *backup; /* the one that is being read; NULL: none */
+    struct backup *backup; /* the backup in progress; NULL: none */
     struct scrapes *scrapes;
     struct status_queue *status_queue;
     struct process process;
     struct cron_cache *cron_cache;
-    /* Every node applies every entry, and again after a restart. So only a leader that has caught up counts and logs what
-     * became of firings. */
+    /* Every node applies every entry, and does so again after a restart. To avoid duplicates, only a leader that has
+     * caught up counts and logs the results of firings. */
     bool reports_firings;
     struct firing_log firing_log;
     struct agent_log agent_log;
     union page page;
     struct timetable_view timetables[LIMIT_LIST_TIMETABLES]; /* like `page`; a page of policies needs both */
-    struct slice host_jobs[LIMIT_AGENT_JOBS];                /* likewise, of one host */
+    struct slice host_jobs[LIMIT_AGENT_JOBS];                /* like `page`; the jobs of one host */
     struct api_cannot_start host_problems[LIMIT_HOST_AGENTS * LIMIT_CANNOT_START];
 };
 
 /* The result points into `status`, which this fills. */
 struct health_facts service_health_facts(const struct service *service, struct replica_status *status);
-/* Tells the other members in the next iteration of the loop, and then regularly. Call it when the health may have changed. */
+/* Sends a health report to the other members in the next iteration of the loop, and then periodically. Call this when
+ * the node's health may have changed. */
 void service_announce_health(struct service *service);
 void service_health_timer_fired(void *arg); /* `arg` is the service */
-/* When a certificate of this node had expired, if one was expired at `wall_ms`; else 0. A restart forgets renewed ones. */
+/* If one of this node's certificates was expired at `wall_ms`, returns its expiry in Unix time; otherwise 0. The last
+ * lapse of a renewed certificate is remembered until a restart. */
 int64_t service_certificate_lapse_s(const struct service *service, int64_t wall_ms);
 
 #endif

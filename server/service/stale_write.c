@@ -3,9 +3,9 @@
 #include "service/stale_write.h"
 
 enum {
-    /* Below this age a closed connection means nothing: some clients close their sending half right after the request. */
+    /* A younger request is not judged by its closed connection: some clients half-close right after sending. */
     WAITED_MS = 100,
-    OVERDUE_MS = 5000, /* the client is assumed gone: a close can be lost on the way */
+    OVERDUE_MS = 5000, /* the client is assumed to have given up, because its close may have been lost */
     BACKLOG_MS = 5000, /* time allowed for reading what piled up during a stall */
 };
 
@@ -55,8 +55,8 @@ bool stale_write_is_abandoned(const struct exchange *exchange)
 bool stale_write_on_arrival(const struct loop_stalls *stalls, uint64_t now_ms, const struct command *command,
                             const struct exchange *exchange)
 {
-    /* A late acquire undoes nothing, but would hold its lock for nobody until the TTL expires. One without a client's key
-     * is covered by orphan_release.c. */
+    /* A late acquire undoes nothing, but would hold an unused lock until the TTL expires. If the client sent no key,
+     * orphan_release.c handles that case. */
     bool is_keyed_acquire = command->kind == COMMAND_ACQUIRE && slice_is_present(command->acquire.idempotency_key);
     bool can_undo = stale_write_can_undo(command);
     uint64_t since_ms = since_stall_ms(stalls, now_ms);
@@ -64,8 +64,8 @@ bool stale_write_on_arrival(const struct loop_stalls *stalls, uint64_t now_ms, c
     if ((since_ms >= BACKLOG_MS && !was_deferred) || !(can_undo || is_keyed_acquire)) {
         return false;
     }
-    /* The kernel's age counts from the last bytes, and TLS sends some when it closes. So right after a stall the age is not
-     * trusted to be small. */
+    /* The kernel measures the age from the last bytes received, and a TLS client sends some when it closes. So right
+     * after a stall, a small age is not trusted. */
     uint64_t age_ms = exchange_age_ms(exchange);
     bool has_waited = age_ms >= WAITED_MS || since_ms < WAITED_MS || was_deferred;
     return (has_waited && exchange_is_gone(exchange)) || (can_undo && age_ms >= OVERDUE_MS);

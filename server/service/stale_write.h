@@ -15,7 +15,7 @@
 #include "core/model/command.h"
 #include "http/http.h"
 
-/* When the event loop was last absent for long enough that a request may have waited in the kernel. */
+/* Records the event loop's last stall, during which requests may have waited in socket buffers. */
 struct loop_stalls {
     uint64_t turn_ms;    /* end of the last iteration; 0: none yet */
     uint64_t resumed_ms; /* end of the last stall; 0: none yet */

@@ -15,7 +15,7 @@
 
 enum { LOG_INTERVAL_MS = 3600000, PROBES = 16 };
 
-/* False: the use was logged recently, or too many others were. */
+/* Records a use. Returns false if it must not be logged: it was logged recently, or there is no free slot for it. */
 static bool log_admit(struct token_expiry_log *log, struct logged_use use, uint64_t now_ms)
 {
     struct logged_use *vacant = NULL;

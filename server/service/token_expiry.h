@@ -14,7 +14,7 @@ struct token_expiry_log {
     } uses[LIMIT_TOKEN_ADDRESSES];
 };
 
-/* False: request->token has expired, and the request is answered. */
+/* Returns false if request->token has expired. The error response is then sent and the request freed. */
 bool token_expiry_check(struct request *request) MUST_CHECK;
 
 #endif

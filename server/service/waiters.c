@@ -40,7 +40,7 @@ enum wait_admission waiter_admit(struct request *request)
         wait_count_for(wait, request->token);
         return WAIT_ADMITTED;
     }
-    /* Without a leader a try takes seconds, so tries must not fill the reserve either. */
+    /* Single tries are limited too: without a leader each takes seconds, so they could fill the reserve. */
     if (service->single_tries.n > service->options.reserve / 4) {
         return WAIT_REFUSED;
     }

@@ -18,30 +18,30 @@ struct token;
 enum wait_denial {
     WAIT_NOT_DENIED,
     WAIT_NO_CONNECTION, /* only the reserve is left */
-    WAIT_OVER_QUOTA,    /* of its token */
-    WAIT_TOKEN_REMOVED, /* while it waited */
+    WAIT_OVER_QUOTA,    /* its API token has reached max_waiters */
+    WAIT_TOKEN_REMOVED, /* this and the next two arise during the wait */
     WAIT_TOKEN_EXPIRED,
-    WAIT_TOKEN_NARROWED, /* while it waited: the token's new line doesn't allow the request */
+    WAIT_TOKEN_NARROWED, /* the API token's new permissions don't allow the request */
 };
 
 struct wait {
     struct chain_link link; /* in the service's `waiters` or `single_tries` */
-    struct token *token;    /* the newest line of the request's token, which counts it; NULL: none */
+    struct token *token;    /* the newest version of the API token, whose n_waiters counts this waiter; may be NULL */
     enum wait_denial denial;
 };
 
 enum wait_admission { WAIT_ADMITTED, WAIT_TRY_ONCE, WAIT_REFUSED };
 enum wait_admission waiter_admit(struct request *request); /* for an acquire with wait_ms */
-void waiter_end(struct request *request);                  /* does nothing for other requests */
+void waiter_end(struct request *request);                  /* stops counting the request; safe for any request */
 
-/* Its token no longer allows it, so it must not get a grant. */
+/* Whether the waiter was cancelled because its API token no longer allows the request. */
 bool waiter_is_revoked(const struct request *request);
-/* It was tried once and would have had to wait. */
+/* Whether the acquire was not admitted to wait, and its single try got a refusal that waiting could have overcome. */
 bool waiter_needed_to_wait(const struct request *request, const struct outcome *outcome);
-/* Answers with the reason of its denial, and leaves the request alone. */
+/* Sends the error response for request->wait.denial, but doesn't free the request. */
 void waiter_send_denial(struct request *request);
 
-/* The service has other tokens now: cancels the waiters that these don't allow. */
+/* Call this when the API tokens have changed. Cancels the waiters that they no longer allow. */
 void waiters_check_tokens(struct service *service);
 
 #endif

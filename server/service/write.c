@@ -75,8 +75,9 @@ static void log_freeze(const struct request *request, const struct freeze_view *
              LOG_ORIGIN(request), LOG_U64("ttl_ms", view->ttl_ms));
 }
 
-/* Who took which lock from whom, and why. What was revoked before is told again when force frees its slot, but is no
- * revocation more. Actor and reason are the command's: the state may have had no room for them. */
+/* Counts and logs the locks that a revoke has ended or freed. Forcing a lock that was already revoked is logged again,
+ * but doesn't count as another revocation. The actor and the reason come from the command, because the state may have
+ * had no room for them. */
 static void count_and_log_revoked(const struct service *service, const struct revoke_command *revoke,
                                   const struct outcome *outcome)
 {
@@ -121,7 +122,7 @@ static void log_trigger(const struct service *service, const struct trigger_comm
              LOG_SLICE("reason", or_empty(trigger->reason)));
 }
 
-/* Of a command that is done, and no repeat. */
+/* Call this only for a command that succeeded and was not a repeat. */
 static void log_firings_change(const struct request *request, const struct outcome *outcome)
 {
     const struct service *service = request->service;
@@ -144,7 +145,7 @@ static void log_firings_change(const struct request *request, const struct outco
     }
 }
 
-/* Of a command that is done. */
+/* Call this only for a command that succeeded. */
 static void log_host_change(const struct request *request, const struct outcome *outcome)
 {
     const struct log *log = request->service->options.log;
@@ -212,7 +213,7 @@ static void log_outcome(const struct request *request, const struct outcome *out
             count_and_log_revoked(service, &command->revoke, outcome);
         }
         break;
-    default: /* but not renewals and releases, which would be one line each for every run of every job */
+    default: /* renewals and releases are not logged: that would add lines for every run of every job */
         if (is_done && !outcome->repeated) {
             log_firings_change(request, outcome);
         }
@@ -247,8 +248,9 @@ static void request_refuse_wait(struct request *request)
     request_release(request);
 }
 
-/* Its cancellation may have lost the race against a grant. One under the client's own key must stay: a retry on another node may
- * have been given the same grant, and releasing it would let a second holder in. */
+/* Responds to a waiter that was cancelled because its API token no longer allows it. A grant may have beaten the
+ * cancellation. If the client sent its own idempotency key, that grant must stay: a retry on another node may have
+ * received it, and releasing it would let a second holder in. */
 static void revoked_waiter_done(struct request *request, enum operation_status status, const struct outcome *outcome)
 {
     bool is_applied = status == OPERATION_APPLIED;
@@ -270,7 +272,7 @@ static void request_fail(struct request *request, enum operation_status status)
     if (request->batch != NULL) {
         acquire_batch_note_failure(request, status);
     }
-    /* After a portion it is no longer true that nothing was changed. */
+    /* A 503 promises that nothing was changed, which is untrue once an earlier portion has been applied. */
     request_refuse_status(request, request->has_portion_done ? OPERATION_UNKNOWN : status);
 }
 
@@ -281,7 +283,8 @@ static void request_submit_next_portion(struct request *request)
     replica_submit(request->service->replica, &request->operation);
 }
 
-/* Turns the outcome of a portion into that of the whole removal. False: the next portion is submitted. */
+/* A host is removed in portions. After the last, turns `outcome` into that of the whole removal. Otherwise submits the
+ * next portion and returns false. */
 static bool host_removal_complete(struct request *request, struct outcome *outcome)
 {
     request->n_forgotten += outcome->fleet.n_forgotten;
@@ -289,7 +292,7 @@ static bool host_removal_complete(struct request *request, struct outcome *outco
         request_submit_next_portion(request);
         return false;
     }
-    if (request->has_portion_done) { /* the rest may have come up, or been removed by another request */
+    if (request->has_portion_done) { /* a success, even if the other agents have since come up or been removed */
         *outcome = (struct outcome){.code = OUTCOME_DONE, .fleet.n_forgotten = request->n_forgotten};
     }
     return true;
@@ -331,7 +334,8 @@ static void operation_done(struct operation *operation, enum operation_status st
             request_refuse_wait(request);
             return;
         }
-        surplus = *outcome; /* to a standby, a full node is the same as a full firing */
+        /* Instead of a 503, a standby gets the refusal, marked as if its firing had enough standbys. */
+        surplus = *outcome;
         surplus.notes.is_surplus_standby = true;
         outcome = &surplus;
     }
@@ -369,8 +373,9 @@ static void request_make_key(struct request *request, struct slice *key)
     *key = slice_of(request->made_key);
 }
 
-/* Expands @minute, @hour and @day. The period lets apply recognize a retry that arrives in a later one. It is left out while
- * a member can't decode it, and such a retry is then an idempotency_conflict. */
+/* Expands @minute, @hour and @day. The command also carries the period, so that apply recognizes a retry that arrives
+ * in a later minute, hour or day. While a member can't decode the period, it is left out, and such a retry gets
+ * idempotency_conflict. */
 static void request_expand_occurrence(struct request *request)
 {
     struct service *service = request->service;
@@ -383,8 +388,8 @@ static void request_expand_occurrence(struct request *request)
     }
 }
 
-/* Whoever hung up is not to keep others waiting. What became of the operation decides, as ever, whether there is something
- * to give back. */
+/* Cancels the acquire of a waiter that has disconnected, so that it doesn't delay other waiters. The acquire may still
+ * be granted; operation_done then decides whether to release the grant. */
 static void waiting_client_gone(void *arg)
 {
     struct request *request = arg;
@@ -393,7 +398,7 @@ static void waiting_client_gone(void *arg)
     }
 }
 
-/* The part of the command that lies in a header or in the query; NULL: none does. */
+/* Returns the command's field that still points into a header or the query, or NULL if there is none. */
 static struct slice *request_borrowed_text(struct request *request)
 {
     switch (request->parsed.route) {
@@ -406,7 +411,8 @@ static struct slice *request_borrowed_text(struct request *request)
     }
 }
 
-/* http forgets the headers and the query of what waits. False when there is no room for a copy. */
+/* Copies that field into the arena, because exchange_expect_soon and exchange_expect_wait invalidate the headers and
+ * the query. Returns false if the arena is full. */
 static bool request_keep_text(struct request *request)
 {
     struct slice *text = request_borrowed_text(request);
@@ -448,7 +454,8 @@ static void request_submit(struct request *request, uint64_t wait_ms)
     } else if (request->parsed.command.kind == COMMAND_RENEW_BATCH) {
         renew_batch_begin(request);
     }
-    /* A batch looks after its own exchange, and that of an acknowledgement has been deferred for its read. */
+    /* Tell http how long the response may take. A batch does that once for all of its items. For an acknowledgement it
+     * is too late: its command is submitted after a read, when service_request has already returned. */
     bool is_kept = request->batch == NULL && request->parsed.route != API_ACK_PUT && request_keep_text(request);
     if (is_kept && wait_ms > 0) {
         exchange_expect_wait(request->exchange);
@@ -483,7 +490,7 @@ void request_propose(struct request *request)
         return;
     }
     if (request->parsed.route == API_HEARTBEAT && request->token != NULL && request->token->max_agents == 0) {
-        /* In a command, 0 stands for no quota. */
+        /* A quota of 0 is enforced here, because in a command 0 means no quota. */
         request_answer_outcome(request, &(struct outcome){.code = OUTCOME_CAPACITY, .field = "max_agents"});
         return;
     }
