@@ -12,7 +12,7 @@ enum api_access api_route_access(enum api_route route)
     case API_DOCS:
     case API_ASSET:
     case API_OPENAPI:
-    case API_FLEETLOCK_LOCK: /* the protocol has no tokens */
+    case API_FLEETLOCK_LOCK: /* the protocol has no API tokens */
     case API_FLEETLOCK_UNLOCK:
         return API_ACCESS_OPEN;
     case API_LOCK_STATUS:
@@ -43,7 +43,7 @@ enum api_access api_route_access(enum api_route route)
     case API_RENEW:
     case API_RELEASE:
     case API_RENEW_BATCH:
-    case API_TIMETABLE_PUT: /* only admins touch an enforced timetable, which the state checks */
+    case API_TIMETABLE_PUT: /* the state machine lets only admins change an enforced timetable */
     case API_TIMETABLE_DELETE:
     case API_HEARTBEAT:
     case API_NOTIFIER_PUT:

@@ -18,7 +18,7 @@ static bool parse_item(const struct given *given, json_t *object, struct api_req
     return complete_command(request, problem);
 }
 
-/* False: the arena is full. */
+/* An invalid item keeps its problem as its result. Returns false only if the arena is full. */
 static bool take_item(const struct given *given, json_t *object, struct api_acquisition *item)
 {
     *item = (struct api_acquisition){.request = {.route = API_ACQUIRE, .command.kind = COMMAND_ACQUIRE}};
@@ -34,7 +34,7 @@ static bool take_item(const struct given *given, json_t *object, struct api_acqu
 
 bool take_acquisitions(const struct given *given)
 {
-    size_t n = json_array_size(given->value); /* 0 for what is no array */
+    size_t n = json_array_size(given->value); /* 0 unless the value is an array */
     if (n < given->row->min || n > given->row->max) {
         return refuse_value(given, "be an array of %llu to %llu acquires", (unsigned long long)given->row->min,
                             (unsigned long long)given->row->max);

@@ -40,7 +40,7 @@ static bool is_given(const struct field_row *row, const json_t *value)
     return value != NULL && (row->required || !json_is_null(value));
 }
 
-/* What isn't given has its default, or is missed. */
+/* Gives each omitted field its default, or rejects the request if the field is required. */
 static bool fill_gaps(const struct field_list *fields, const json_t *object, const struct given *given)
 {
     for (size_t i = 0; i < fields->n; i++) {
@@ -77,7 +77,7 @@ bool take_object_fields(const struct field_list *fields, json_t *object, struct 
     return fill_gaps(fields, object, &given);
 }
 
-/* A schedule's fields, each of which is within its own bounds, must leave room for a TTL. */
+/* Each field of the policy is already within its own bounds. Together they must also allow some TTL. */
 static bool check_policy(const struct policy *policy, struct api_answer *answer)
 {
     uint64_t least_ms = policy->estimate_ms + policy->margin_ms;
@@ -107,7 +107,8 @@ bool api_set_holder(struct api_request *request, struct slice holder, struct api
     return check_constraints(&acquire->constraints, acquire->schedule_id, holder, answer);
 }
 
-/* The table checks what depends on its state: the attempts in force, and whether the job is rolling. */
+/* Rejects release=no together with options that need the holder to release its lock. The state machine checks the cases
+ * that depend on stored state: the attempts in force, and whether the job is rolling. */
 static bool check_planned_expiry(const struct api_request *request, struct api_answer *answer)
 {
     const struct acquire_command *acquire = &request->command.acquire;
@@ -191,7 +192,7 @@ bool complete_command(struct api_request *request, struct api_answer *answer)
     }
 }
 
-/* The field of a body that has fields of its own, or whose items have; NULL: none does. */
+/* Returns the name of the body's array of objects or of its timetable, for body_load; NULL if it has neither. */
 static const char *nested_field(const struct field_list *fields)
 {
     for (size_t i = 0; i < fields->n; i++) {

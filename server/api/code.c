@@ -8,10 +8,10 @@
 #include "api/json.h"
 #include "core/model/feature_version.h"
 
-#define FIELD_SHOWN_BYTES 64u   /* of a name that the client made up */
+#define FIELD_SHOWN_BYTES 64u   /* the most that a problem echoes of a field's name */
 #define DETAIL_BYTES      1024u /* room for the longest name, twice */
 
-/* First those of enum api_code, in its order; then the refusals of core. */
+/* The codes of enum api_code come first, in its order, followed by the refusals of the state machine. */
 static const struct api_code_row rows[] = {
     [API_MALFORMED_JSON] = {"malformed_json", 400, "The body is not valid JSON"},
     [API_INVALID_FIELD] = {"invalid_field", 400, "A field has an invalid value"},

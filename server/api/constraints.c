@@ -5,7 +5,7 @@
 #include "api/field.h"
 #include "api/render.h"
 
-/* The fields of a `constraints` object are parsed into an acquire of their own. */
+/* The fields of a `constraints` object are parsed into a temporary acquire command. */
 static struct constraints *constraints_of(const struct given *given)
 {
     return &given->request->command.acquire.constraints;

@@ -12,7 +12,7 @@ enum field_kind {
     FIELD_TEXT,       /* string of UTF-8; when it may be empty, "" means none */
     FIELD_KEPT_TEXT,  /* the same, but "" differs from none */
     FIELD_NUMBER,
-    FIELD_COUNT, /* a number that is an uint32_t in its command */
+    FIELD_COUNT, /* a number, stored as uint32_t */
     FIELD_FLAG,
     FIELD_OBJECT,
     FIELD_ADDRESS,      /* string: HOST:PORT, an IPv6 address in brackets */
@@ -38,12 +38,12 @@ enum field_kind {
 struct field_row {
     const char *name;
     enum field_kind kind;
-    bool required; /* if not, null is the same as left out */
+    bool required; /* if false, null counts as omitted */
     uint64_t min;  /* bytes of a string, value of a number, items of an array */
     uint64_t max;
-    uint64_t otherwise; /* value of a number that isn't given */
-    size_t at;          /* of the value in the request */
-    size_t given_at;    /* of the bool that says it was given */
+    uint64_t otherwise; /* the default of a number */
+    size_t at;          /* the offset of the value in struct api_request; 0: not stored */
+    size_t given_at;    /* the offset of a bool that is set if the field is present; 0: none */
 };
 
 struct field_list {
@@ -51,27 +51,27 @@ struct field_list {
     size_t n;
 };
 
-/* What a route's command is made of. */
+/* Describes how a route's command is built. */
 struct body_row {
     enum api_route route;
     enum command_kind kind;
-    size_t subject_at;        /* of the name that stands in the path, in the request; 0: there is none */
+    size_t subject_at;        /* the offset in struct api_request that receives the name in the path; 0: none */
     struct field_list fields; /* no rows: there must be no body */
 };
 
-/* Where an object with fields stands in the body: it is the body, a field of it, or an item of an array in it. */
+/* The position of an object in the body, for error messages: the body itself, a field, or an item of an array. */
 struct field_place {
     const char *field; /* NULL: the body itself */
-    size_t item;       /* FIELD_NO_ITEM: the field is no array */
+    size_t item;       /* FIELD_NO_ITEM: the field is not an array */
 };
 #define FIELD_NO_ITEM SIZE_MAX
 
-/* One value on its way into the request. */
+/* A JSON value that is being parsed, with its row and its destination. */
 struct given {
     const struct field_row *row;
     struct field_place place;
-    json_t *value;      /* only read; jansson iterates over no const object */
-    const char *advice; /* sentences that end each refusal of the value; NULL: none */
+    json_t *value;      /* read-only, but jansson can't iterate over a const object */
+    const char *advice; /* appended to each error message about the value; NULL: none */
     struct arena *arena;
     struct api_request *request;
     struct api_answer *answer;
@@ -80,7 +80,7 @@ struct given {
 /* ---- fields.c ---- */
 
 const struct body_row *body_row(enum api_route route); /* NULL: a route without a command */
-/* Of the items of an array of renewals; they go into command.renew. */
+/* The fields of one item in a batch of renewals, which are stored in command.renew. */
 const struct field_list *renewal_fields(void);
 const struct field_list *acquisition_fields(void);
 const struct field_list *inline_timetable_fields(void);
@@ -90,12 +90,13 @@ const struct field_list *cannot_start_fields(void); /* the id goes into schedule
 /* ---- body.c ---- */
 
 const struct field_row *field_find(const struct field_list *fields, const char *name); /* NULL: there is none */
-/* Takes every key of `object` as the field that it is; `given` is all but its row and value. */
+/* Validates and stores each field of `object`, and fills in the defaults. The caller sets all of `given` except `row`
+ * and `value`. */
 bool take_object_fields(const struct field_list *fields, json_t *object, struct given given) MUST_CHECK;
-/* Takes item `i` of an array of objects into `one`. `field_names` names the fields, for the refusal of an item that is no object. */
+/* Parses item `i` of an array into `one`. If the item is not an object, the error message lists `field_names`. */
 bool take_item_fields(const struct given *given, size_t i, const struct field_list *fields, const char *field_names,
                       struct api_request *one);
-/* Derives and checks what depends on several fields. */
+/* Derives the values and checks the rules that depend on several fields. */
 bool complete_command(struct api_request *request, struct api_answer *answer) MUST_CHECK;
 
 /* ---- constraints.c ---- */
@@ -106,19 +107,19 @@ bool parse_max_failures(const struct given *given) MUST_CHECK;
 bool parse_stage(const struct given *given) MUST_CHECK;
 bool parse_on_error(const struct given *given) MUST_CHECK;
 bool parse_parents(const struct given *given) MUST_CHECK;
-/* Checks them against the rest of the request. */
+/* Checks the constraints against the schedule id and the holder. */
 bool check_constraints(const struct constraints *constraints, struct slice schedule_id, struct slice holder,
                        struct api_answer *answer) MUST_CHECK;
 
 /* ---- value.c, metadata.c, occurrence.c, renewals.c, acquisitions.c, heartbeat.c ---- */
 
-struct slice string_of(const json_t *value); /* absent for what is no string */
+struct slice string_of(const json_t *value); /* absent unless the value is a string */
 
-/* Copies `value` to `at` in the request; 0 is nowhere. */
+/* Copies `value` to the offset `at` in the request. Does nothing if `at` is 0. */
 void request_set(struct api_request *request, size_t at, const void *value, size_t size);
 void request_set_number(struct api_request *request, const struct field_row *row, uint64_t number);
 
-/* Takes one value, or refuses it and names the place. */
+/* Each of these validates and stores one value, or renders a problem that names the field and returns false. */
 bool take_value(const struct given *given) MUST_CHECK;
 bool take_metadata(const struct given *given) MUST_CHECK;
 bool take_occurrence(const struct given *given, struct slice text) MUST_CHECK;
@@ -129,11 +130,12 @@ bool take_cannot_start(const struct given *given) MUST_CHECK;
 bool take_revision(const struct given *given) MUST_CHECK;
 /* Checks that the fields are of one form, and gives a full report its defaults. */
 bool complete_heartbeat(struct heartbeat_command *heartbeat, struct api_answer *answer) MUST_CHECK;
-bool take_copy(const struct given *given, struct slice text) MUST_CHECK; /* of a text that was found right */
+bool take_copy(const struct given *given, struct slice text) MUST_CHECK; /* copies and stores a validated string */
 
-/* Refused, and false: "The field PLACE must be …", with `must` as the rest. */
+/* Renders the problem "The field NAME must …", which `must` completes, and returns false. */
 bool refuse_value(const struct given *given, const char *must, ...) PRINTF_LIKE(2, 3);
-/* … with a whole sentence, and another code. `name` is of a field of the object at `place`; NULL: the object itself. */
+/* Like refuse_value, but with any code and a whole sentence. `name` is a field of the object at given->place; NULL
+ * means that object itself, which must then be an item of an array. */
 bool refuse_named_field(const struct given *given, enum api_code code, const char *name, const char *detail, ...)
     PRINTF_LIKE(4, 5);
 

@@ -3,7 +3,7 @@
 #include "api/field.h"
 #include "base/limits.h"
 
-/* Offset 0 of a request is its route, which no field sets: it means nowhere. */
+/* The offset of a field in the request. Offset 0 is the route, which no body field sets, so 0 means "not stored". */
 #define AT(field) offsetof(struct api_request, field)
 
 /* The fields of a struct declaration that lies at `base` in the request. */

@@ -50,7 +50,7 @@ void render_firing_fields(struct json_writer *json, const struct firing_view *fi
     json_put_flag_if_set(json, "unplanned", record->is_unplanned);
 }
 
-/* A NULL firing is null. */
+/* Writes null if `firing` is NULL. */
 static void put_firing(struct json_writer *json, const char *key, const struct firing_view *firing)
 {
     if (firing == NULL) {

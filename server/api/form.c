@@ -18,7 +18,7 @@
 
 enum { ADVICE_BYTES = 160, WHY_BYTES = 300 };
 
-/* Converts `text` and takes it as `given`, whose value it sets. False: refused. */
+/* Converts `text` to the JSON value of `given`, and then validates and stores it. Returns false if it was rejected. */
 typedef bool take_function(struct given given, const char *text);
 
 struct form_field {
@@ -56,7 +56,8 @@ static bool take_integer(struct given given, const char *text)
 {
     uint64_t number = 0;
     bool is_number = number_parse(slice_of(text), LIMIT_NUMBER_MAX, &number);
-    return take_json(given, is_number ? json_integer((json_int_t)number) : json_null()); /* refused with the range */
+    /* A non-number is passed as null, so that the error message states the allowed range. */
+    return take_json(given, is_number ? json_integer((json_int_t)number) : json_null());
 }
 
 static bool take_duration(struct given given, const char *text)
@@ -83,7 +84,7 @@ static bool take_yes_or_no(struct given given, const char *text)
     return take_json(given, json_boolean(is_yes));
 }
 
-/* JSON takes a misspelt word such as @daily for a fixed name, under which the job runs only once. */
+/* Rejects an unknown word such as @daily. JSON treats it as a fixed name, under which the job runs only once. */
 static bool take_occurrence_word(struct given given, const char *text)
 {
     if (text[0] == '@' && strcmp(text, "@firing") != 0 && occurrence_period_s(slice_of(text)) == 0) {
@@ -144,7 +145,7 @@ static const struct form_route acquire_form = {acquire_fields, FIELDS_MAX, "ttl=
 static const struct form_route renew_form = {renew_fields, sizeof renew_fields / sizeof renew_fields[0],
                                              "token=7&ttl=1h"};
 
-/* One form while it is parsed. */
+/* The state of parsing one form. */
 struct form {
     const struct form_route *route;
     bool is_given[FIELDS_MAX]; /* in the order of route->fields */
@@ -153,7 +154,7 @@ struct form {
     struct api_answer *answer;
 };
 
-/* route->n_fields if there is no such field. */
+/* Returns the field's index, or route->n_fields if there is no such field. */
 static size_t find_field(const struct form_route *route, struct slice name)
 {
     size_t i = 0;

@@ -21,7 +21,7 @@ static size_t sequence_length(struct slice text, size_t i)
     if (!is_between(c[0], 0xc2, 0xf4) || text.len - i < length) {
         return 0;
     }
-    /* No long form of a short one, no surrogates, nothing past U+10FFFF. */
+    /* Reject overlong encodings, surrogates, and code points above U+10FFFF. */
     uint8_t low = c[0] == 0xe0 ? 0xa0 : c[0] == 0xf0 ? 0x90 : 0x80;
     uint8_t high = c[0] == 0xed ? 0x9f : c[0] == 0xf4 ? 0x8f : 0xbf;
     bool valid = is_between(c[1], low, high);
@@ -56,8 +56,9 @@ static void append_escape(struct buffer *text, uint8_t c)
     }
 }
 
-/* Passes over bytes that need no look, eight at a time: ASCII without controls, quotes and backslashes. Almost all texts are
- * such, and an answer may have thousands. A borrow may say no too often, never yes. */
+/* Skips bytes that need no escaping, eight at a time: ASCII without controls, quotes and backslashes. Almost all
+ * strings are like that, and a response may have thousands. The test may stop too early, but never skips another kind
+ * of byte. */
 static size_t skip_plain(struct slice string, size_t i)
 {
     const uint64_t ones = 0x0101010101010101;
@@ -100,7 +101,7 @@ static void append_string(struct buffer *text, struct slice string)
 
 /* ---- values ---- */
 
-/* What stands before a value. */
+/* Writes the comma and the key that precede a value, if it needs them. */
 static void begin_value(struct json_writer *json, const char *key)
 {
     if (json->follows) {
@@ -157,7 +158,7 @@ void json_put_word(struct json_writer *json, const char *key, const char *word)
 
 void json_put_number(struct json_writer *json, const char *key, uint64_t number)
 {
-    char digits[20]; /* of 2^64 − 1 */
+    char digits[20]; /* enough for 2^64 − 1 */
     size_t at = sizeof digits;
     do {
         digits[--at] = (char)('0' + number % 10);
@@ -215,9 +216,9 @@ void json_put_null(struct json_writer *json, const char *key)
     json_put_raw(json, key, slice_of("null"));
 }
 
-/* ---- answers ---- */
+/* ---- responses ---- */
 
-#define USUAL_ANSWER_BYTES 512u /* a lock or a run, without growing on the way */
+#define USUAL_ANSWER_BYTES 512u /* enough for a typical lock or run, to avoid reallocations */
 
 struct json_writer answer_begin(struct api_answer *answer, unsigned status)
 {

@@ -6,16 +6,16 @@
 
 #include "api/api.h"
 
-/* Compact JSON at the end of `text`. Every function writes one field of an object, or with the key NULL one item of an
- * array or the outermost value; commas come by themselves. Keys are literals that need no escape. */
+/* Appends compact JSON to `text`. Each function writes one field of an object or, if the key is NULL, one item of an
+ * array or the outermost value. Commas are added automatically. Keys must need no escaping. */
 struct json_writer {
     struct buffer *text;
-    bool follows; /* a value stands before the next one */
+    bool follows; /* the next value needs a comma before it */
 };
 
 void json_begin(struct json_writer *json, const char *key, char bracket); /* '{' or '[' */
 void json_end(struct json_writer *json, char bracket);                    /* '}' or ']' */
-/* Any bytes: each that isn't UTF-8 is shown as U+FFFD. */
+/* Accepts any bytes, and replaces invalid UTF-8 with U+FFFD. */
 void json_put_text(struct json_writer *json, const char *key, struct slice text);
 void json_put_text_or_null(struct json_writer *json, const char *key,
                            struct slice text); /* null for the absent slice */
@@ -28,26 +28,26 @@ void json_put_instant(struct json_writer *json, const char *key, int64_t wall_ms
 void json_put_flag(struct json_writer *json, const char *key, bool flag);
 void json_put_flag_if_set(struct json_writer *json, const char *key, bool flag); /* nothing for false */
 void json_put_null(struct json_writer *json, const char *key);
-/* What is JSON already. */
+/* Writes `value`, which must already be JSON, unchanged. */
 void json_put_raw(struct json_writer *json, const char *key, struct slice value);
 
-/* True for UTF-8 without NUL, which is what a string of a body may hold. */
+/* Whether `text` is UTF-8 without NUL, as the strings in a request's body must be. */
 bool json_text_is_valid(struct slice text);
 
-/* ---- answers ---- */
+/* ---- responses ---- */
 
-/* Begins an answer: status, type, and the object that is its body, which answer_end closes. */
+/* Sets the status and the content type, and opens the body's JSON object, which answer_end closes. */
 struct json_writer answer_begin(struct api_answer *answer, unsigned status);
 void answer_end(struct json_writer *json);
-/* A whole answer of one line of plain text; the newline is added. */
+/* Renders a whole response of one line of plain text, and adds the newline. */
 void answer_line(struct api_answer *answer, unsigned status, const char *format, ...) PRINTF_LIKE(3, 4);
-/* Begins a problem (RFC 9457), with the fields that all problems have. `row` is of the table. */
+/* Begins a problem (RFC 9457), with the fields that all problems have. `row` is from the table in code.c. */
 struct json_writer problem_begin(struct api_answer *answer, const struct api_code_row *row, const char *detail);
-/* These fields alone, for a problem inside of an answer. */
+/* Writes only those fields, for a problem that is nested in another response. */
 void problem_put_fields(struct json_writer *json, const struct api_code_row *row, const char *detail);
 
-/* Refused: fills `answer` and returns false, so that a parser can `return refuse(…)`. `field` names the place; it may
- * come from the client and be any bytes. The detail is a sentence. */
+/* Renders a problem into `answer` and returns false, so that a parser can `return refuse(…)`. `field` names the
+ * offending input, and may be any bytes that the client sent. `detail` is a whole sentence. */
 bool refuse(struct api_answer *answer, enum api_code code, struct slice field, const char *detail, ...)
     PRINTF_LIKE(4, 5);
 

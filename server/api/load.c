@@ -12,7 +12,7 @@
 
 #define PLACE_BYTES 128u
 
-/* Behind the string whose first byte is at `i`, or at `end`. */
+/* Returns the index of the quote that closes the string whose content begins at `i`, or `end` if there is none. */
 static size_t string_end(struct slice body, size_t i, size_t end)
 {
     while (i < end && body.base[i] != '"') {
@@ -21,8 +21,8 @@ static size_t string_end(struct slice body, size_t i, size_t end)
     return i < end ? i : end;
 }
 
-/* How far a body has been read: in which field, and, where that is an array of objects with fields of their own, in which
- * of theirs. Names are shown as they are written. */
+/* The state of a simple scan of the body, which counts values and tracks the current field for error messages. In an
+ * array of objects, it also tracks the item and the item's field. Names are not unescaped. */
 struct reading {
     const char *array;  /* the field that is such an array; NULL: none is */
     struct slice field; /* absent: none has begun */
@@ -31,10 +31,10 @@ struct reading {
     size_t n_values;
     size_t max_values;
     size_t item;
-    bool is_object;      /* the outermost value */
-    bool is_array;       /* this field's value is `array` */
-    bool item_is_object; /* the item of it */
-    bool is_key;         /* the next string */
+    bool is_object;      /* the outermost value is an object */
+    bool is_array;       /* the current field is `array` */
+    bool item_is_object; /* the current item of `array` is an object */
+    bool is_key;         /* the next string is a key */
 };
 
 static void read_open(struct reading *reading, uint8_t c)
@@ -104,7 +104,7 @@ static void read_until(struct reading *reading, struct slice body, size_t end)
     }
 }
 
-/* The place in which the reading is: a field, an item of the array ("locks[3]"), or one of its fields. */
+/* Names the scan's position: a field, an item of the array ("locks[3]"), or a field of that item. */
 static struct slice reading_place(const struct reading *reading, char text[PLACE_BYTES])
 {
     if (!slice_is_present(reading->field)) {
@@ -127,7 +127,7 @@ static bool refuse_too_deep(struct slice field, struct api_answer *answer)
                   "The body is nested too deeply: use at most %u levels of arrays and objects.", LIMIT_JSON_DEPTH);
 }
 
-/* An upper bound that is quicker to find than their number: each value but the first follows one of three bytes. */
+/* A cheap upper bound on the number of nested values: each follows a comma or an opening bracket. */
 static size_t count_values_at_most(struct slice body)
 {
     static const bool precedes_value[UINT8_MAX + 1] = {[','] = true, ['['] = true, ['{'] = true};
@@ -138,7 +138,7 @@ static size_t count_values_at_most(struct slice body)
     return n;
 }
 
-/* What jansson makes of a value takes many times its bytes, so their number is bounded before it sees them. */
+/* A value takes many times its size in jansson's tree, so the values are counted before jansson parses them. */
 static bool check_values(struct slice body, const char *array, unsigned max_values, struct api_answer *answer)
 {
     struct reading reading = {.array = array, .max_values = max_values};
@@ -156,8 +156,8 @@ static bool check_values(struct slice body, const char *array, unsigned max_valu
                   "The body holds more than %u values, which is more than any request needs: send fewer.", max_values);
 }
 
-/* jansson says where a body is wrong, not in which field; up to there it has read it without an error. The first ones are
- * JSON by its grammar, and yet nothing that a field can hold. */
+/* jansson reports the position of an error but not the field, so the body is scanned up to that position. The named
+ * cases are valid JSON that no field accepts; everything else is malformed JSON. */
 static bool refuse_unparsed(struct slice body, const char *array, const json_error_t *error, struct api_answer *answer)
 {
     char place[PLACE_BYTES];
@@ -182,8 +182,8 @@ static bool refuse_unparsed(struct slice body, const char *array, const json_err
     }
 }
 
-/* jansson asks for memory three or four times for each field, and has one allocator for the whole process: that is replaced for
- * the length of one call. */
+/* jansson allocates three or four times for each field, so an arena is cheaper than malloc. Its allocator is global,
+ * and tree_load replaces it for the duration of one call. */
 static struct arena *growing;
 
 static void *tree_alloc(size_t size)
@@ -217,7 +217,7 @@ json_t *body_load(struct slice body, const char *array, unsigned max_values, str
         (void)refuse(answer, API_MALFORMED_JSON, slice_of("body"), "Send the body as UTF-8: it is UTF-16.");
         return NULL;
     }
-    if (body.len == 0 || memchr(body.base, 0, body.len) != NULL) { /* jansson skips a zero byte behind a number */
+    if (body.len == 0 || memchr(body.base, 0, body.len) != NULL) { /* jansson ignores a zero byte after a number */
         (void)refuse(answer, API_MALFORMED_JSON, slice_of("body"), "Send a JSON object: the body %s.",
                      body.len == 0 ? "is empty" : "contains a NUL byte");
         return NULL;

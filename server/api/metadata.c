@@ -35,7 +35,7 @@ static bool is_shallow(const json_t *value, int depth)
            (depth > 0 && holds_for_children(value, is_shallow, depth - 1));
 }
 
-/* True when every float in `value` is read back unchanged from so many significant digits. */
+/* Whether every float in `value` survives a round trip through `digits` significant digits. */
 static bool fits_precision(const json_t *value, int digits)
 {
     char text[32];
@@ -52,8 +52,8 @@ static int append_piece(const char *piece, size_t len, void *text)
     return 0;
 }
 
-/* Compact, keys sorted, and floats with as few digits (the same for all of them) as give the same floats again. What jansson
- * can't allocate aborts, as everywhere. */
+/* Serializes compactly with sorted keys. All floats get the same precision: the lowest, from DBL_DIG up, that preserves
+ * their values. An allocation failure in jansson aborts. */
 static void render_metadata(const json_t *value, struct buffer *text)
 {
     int digits = DBL_DIG;

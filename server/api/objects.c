@@ -72,7 +72,7 @@ void render_lock_fields(struct json_writer *json, const struct grant_view *grant
     if (form == LOCK_WITHOUT_METADATA) {
         return;
     }
-    if (slice_is_present(grant->metadata)) { /* it was taken as compact JSON when the lock was granted */
+    if (slice_is_present(grant->metadata)) { /* stored as compact JSON (metadata.c) */
         json_put_raw(json, "metadata", grant->metadata);
     } else {
         json_put_null(json, "metadata");

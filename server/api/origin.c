@@ -3,7 +3,7 @@
 #include "api/json.h"
 #include "api/request.h"
 
-/* Makes a copy, because http forgets the headers of a request that waits. */
+/* Makes a copy, because the headers are invalid while the request waits for its outcome. */
 static bool header_decode(struct slice value, struct arena *arena, struct slice *decoded)
 {
     const struct slice copy = arena_copy(arena, value);
@@ -25,7 +25,7 @@ bool parse_origin(const struct api_input *input, struct arena *arena, struct ori
                   "The reason must be at most %u bytes of UTF-8 without NUL, percent-encoded.", LIMIT_REASON_BYTES);
 }
 
-/* The actor and the reason that some commands had before origins; NULL: this one has none. */
+/* Some commands have their own actor and reason, apart from the origin. Both pointers are NULL for other commands. */
 struct own_fields {
     struct slice *actor;
     struct slice *reason;
@@ -63,7 +63,7 @@ void api_complete_origin(struct api_request *request, struct slice token_name)
         origin->reason = *own.reason = either(*own.reason, origin->reason);
     }
     origin->actor = either(origin->actor, slice_of("anonymous"));
-    if (own.actor != NULL && request->route != API_TRIGGER) { /* the others need both */
+    if (own.actor != NULL && request->route != API_TRIGGER) { /* only a trigger may omit them */
         *own.actor = origin->actor;
         *own.reason = either(origin->reason, slice_of("no reason given"));
     }

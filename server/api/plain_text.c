@@ -13,7 +13,7 @@ enum { STATUS_CONFLICT = 409 };
 /* Rounded up to whole seconds, so that the value is never too short. */
 #define SECONDS_TEXT(ms) DURATION_TEXT(((ms) + 999) / 1000 * 1000)
 
-/* Why this host skips the job, and for how long that holds. */
+/* Writes why the acquire was refused and, if that is known, when it can succeed. */
 static void write_skip(const struct api_request *request, const struct outcome *outcome, struct buffer *line)
 {
     int64_t next_s = outcome->notes.next_s;

@@ -12,7 +12,7 @@
 
 struct parameter {
     const char *name;
-    bool required; /* by whichever route takes it */
+    bool required; /* on every route that accepts the parameter */
     bool (*parse)(const struct api_pair *pair, struct api_request *request, struct api_answer *answer);
 };
 
@@ -389,7 +389,7 @@ static const struct parameter parameters[] = {
 };
 #define N_PARAMETERS (sizeof parameters / sizeof parameters[0])
 
-/* Is `name` one of the names in `list`, which stand there with a space between two? */
+/* Whether `name` is in `list`, whose names are separated by spaces. */
 static bool takes(const char *list, struct slice name)
 {
     while (*list != 0) {
@@ -402,7 +402,7 @@ static bool takes(const char *list, struct slice name)
     return false;
 }
 
-/* N_PARAMETERS when the route doesn't take it. */
+/* Returns the parameter's index, or N_PARAMETERS if the route doesn't accept it. */
 static size_t find_parameter(const struct api_route_row *row, struct slice name)
 {
     size_t i = takes(row->parameters, name) ? 0 : N_PARAMETERS;

@@ -6,7 +6,7 @@
 #include "base/limits.h"
 #include "core/model/released_outcome.h"
 
-/* The reason is for the log, the detail for the client: a sentence with what to do. */
+/* `reason` is a short phrase for the log. `detail` tells the client what to do. */
 struct refusal_row {
     enum outcome_code code;
     const char *reason;
@@ -164,7 +164,7 @@ void api_render_skipped(struct slice schedule_id, const struct outcome *outcome,
     }
 }
 
-/* The longest TTL that is allowed is shorter than the shortest one: another ttl_ms doesn't help. */
+/* Whether the minimum TTL exceeds the maximum, so that no other ttl_ms would help. */
 static bool no_ttl_will_do(const struct outcome *outcome)
 {
     return (outcome->code == OUTCOME_TTL_TOO_SHORT || outcome->code == OUTCOME_TTL_TOO_LONG) &&
@@ -176,7 +176,8 @@ static bool field_is(const char *field, const char *name)
     return field != NULL && strcmp(field, name) == 0;
 }
 
-/* What can be wrong with a field is told when it is parsed, but for these, which depend on the state. */
+/* Returns the detail for an invalid_field that the state machine reports. The parser has already caught the errors that
+ * don't depend on the state. */
 static const char *field_detail(enum api_route route, const char *field)
 {
     if (field_is(field, "ttl_ms") && route == API_FLEETLOCK_LOCK) {
@@ -231,7 +232,7 @@ static void write_no_ttl_will_do(const struct outcome *outcome, struct buffer *d
         (unsigned long long)outcome->minimum_ms, (unsigned long long)outcome->maximum_ms, LIMIT_TTL_MS);
 }
 
-/* Names the group, and what keeps it. */
+/* Names the group, and the policies and locks that prevent its deletion. */
 static void write_group_in_use(const struct group_view *group, struct buffer *detail)
 {
     buffer_printf(detail, "Group %.*s is in use: ", SLICE_PRINT(group->name));
@@ -245,7 +246,7 @@ static void write_group_in_use(const struct group_view *group, struct buffer *de
     }
 }
 
-/* False: no limit of agents is the cause. */
+/* Returns false if `field` names no limit on agents or their job lists. */
 static bool write_agent_capacity(const struct heartbeat_command *heartbeat, const char *field, struct buffer *detail)
 {
     static const char advice[] =
@@ -369,7 +370,7 @@ static void write_capacity(const struct api_request *request, const char *field,
     }
 }
 
-/* Where a code has another cause than its row gives. NULL: it doesn't. */
+/* Returns a specific detail if the refusal has another cause than its row in `refusals` describes; otherwise NULL. */
 static const char *firing_detail(const struct api_request *request, const struct outcome *outcome)
 {
     bool is_timetable = request->route == API_TIMETABLE_PUT || request->route == API_TIMETABLE_DELETE;
@@ -400,7 +401,7 @@ static const char *firing_detail(const struct api_request *request, const struct
                : NULL;
 }
 
-/* The same for the routes of hosts, notifiers and nodes. */
+/* Like firing_detail, for the routes of hosts, notifiers and nodes. */
 static const char *fleet_detail(const struct api_request *request, enum outcome_code code)
 {
     if (request->route == API_HEARTBEAT && code == OUTCOME_FORBIDDEN) {
@@ -453,7 +454,7 @@ void refusal_write_detail(const struct api_request *request, const struct outcom
             detail,
             "Host %.*s was drained by %.*s, and is granted no lock. To end the drain, run `baton undrain %.*s`.",
             SLICE_PRINT(host), SLICE_PRINT(outcome->freeze.actor), SLICE_PRINT(host));
-    } else if (outcome->code == OUTCOME_LOCK_HELD) { /* the contract fixes it */
+    } else if (outcome->code == OUTCOME_LOCK_HELD) { /* the API specifies this sentence */
         api_render_skipped(request->schedule_id, outcome, detail);
     } else if (outcome->code == OUTCOME_NO_TIMETABLE && slice_is_present(request->timetable.problem)) {
         buffer_printf(detail, "The request's timetable is invalid: %.*s", SLICE_PRINT(request->timetable.problem));
@@ -533,7 +534,7 @@ static void put_freeze(struct json_writer *json, const struct outcome *outcome)
     json_put_flag_if_set(json, "drained", freeze.is_drain);
 }
 
-/* The fields that the contract names for this code. */
+/* Writes the additional fields that the API specifies for this code. */
 static void put_fields(struct json_writer *json, const struct outcome *outcome)
 {
     const struct run_view *run = outcome->has_run ? &outcome->run : NULL;
@@ -551,7 +552,7 @@ static void put_fields(struct json_writer *json, const struct outcome *outcome)
         json_put_text_or_null(json, "holder", outcome->n_holders > 0 ? outcome->holders[0].holder : (struct slice){0});
         break;
     case OUTCOME_TTL_TOO_SHORT:
-        /* The margin may lift it past what a JSON number keeps; no TTL is that long. */
+        /* The margin can push the minimum beyond the largest exact JSON number. No TTL is that long anyway. */
         json_put_number(json, "minimum_ms",
                         outcome->minimum_ms < LIMIT_NUMBER_MAX ? outcome->minimum_ms : LIMIT_NUMBER_MAX);
         json_put_number(json, "estimated_duration_ms", outcome->estimate_ms);
@@ -584,7 +585,7 @@ static void put_fields(struct json_writer *json, const struct outcome *outcome)
 
 static unsigned seconds_rounded_up(uint64_t ms)
 {
-    const uint64_t most_s = LIMIT_FREEZE_MS / 1000; /* nothing that one is told to wait for is longer */
+    const uint64_t most_s = LIMIT_FREEZE_MS / 1000; /* the maximum of Retry-After */
     uint64_t seconds = ms / 1000 + (ms % 1000 != 0);
     return (unsigned)(seconds == 0 ? 1 : seconds < most_s ? seconds : most_s);
 }
@@ -599,7 +600,7 @@ void render_refusal_fields(struct json_writer *json, const struct api_request *r
     put_fields(json, outcome);
 }
 
-/* Of the FleetLock protocol, whose errors have no more than this. */
+/* Renders a refusal in the FleetLock protocol, whose errors have only a code and a message. */
 static void render_refusal_alone(const struct api_request *request, const struct outcome *outcome,
                                  struct api_answer *answer)
 {
@@ -607,7 +608,7 @@ static void render_refusal_alone(const struct api_request *request, const struct
     buffer_init(&detail);
     enum outcome_code code = released_code(outcome->code);
     if (code == OUTCOME_FROZEN || code == OUTCOME_COOLING_DOWN || code == OUTCOME_GROUP_FULL) {
-        api_render_skipped(request->schedule_id, outcome, &detail); /* their details speak of fields */
+        api_render_skipped(request->schedule_id, outcome, &detail); /* the usual details refer to JSON fields */
         buffer_append(&detail, "", 1);
     } else {
         refusal_write_detail(request, outcome, &detail);
@@ -649,13 +650,13 @@ void render_refusal(const struct api_request *request, const struct outcome *out
     if (outcome_is_delay(outcome->code)) {
         answer->retry_after_s = seconds_rounded_up(outcome->remaining_ms);
     } else if (outcome_has_blocker(outcome->code)) {
-        answer->retry_after_s = 1; /* it can end at any time */
+        answer->retry_after_s = 1; /* the obstacle can disappear at any time */
     } else if (outcome->code == OUTCOME_FROZEN || outcome->code == OUTCOME_DRAINED) {
         answer->retry_after_s = seconds_rounded_up(outcome->has_freeze ? outcome->freeze.remaining_ms : 0);
     }
 }
 
-/* ---- what isn't there ---- */
+/* ---- not found ---- */
 
 void api_render_missing(const struct api_request *request, struct api_answer *answer)
 {

@@ -10,7 +10,7 @@
 
 #define USUAL_RESULT_BYTES 256u
 
-/* In order: a lock, without metadata as nothing of it has changed, or a problem. */
+/* Writes a result for each renewal, in order: a problem, or the lock without its metadata, which is unchanged. */
 static void render_results(const struct api_request *request, const struct outcome *outcome, struct json_writer *json)
 {
     buffer_reserve(json->text, outcome->n_results * USUAL_RESULT_BYTES);
@@ -157,7 +157,7 @@ void api_render_outcome(const struct api_request *request, const struct outcome 
         render_refusal(request, outcome, answer);
         return;
     }
-    if (answer->is_fleetlock) { /* the status says it all */
+    if (answer->is_fleetlock) { /* FleetLock clients need only the status */
         struct json_writer nothing = answer_begin(answer, 200);
         answer_end(&nothing);
         return;
@@ -180,7 +180,7 @@ void api_render_outcome(const struct api_request *request, const struct outcome 
     }
 }
 
-/* ---- states ---- */
+/* ---- reads of one object ---- */
 
 void api_render_status(struct slice schedule_id, const struct schedule_view *view, uint64_t waiting,
                        struct api_answer *answer)

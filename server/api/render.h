@@ -10,56 +10,59 @@ enum lock_form { LOCK_WHOLE, LOCK_WITHOUT_METADATA };
 void render_lock(struct json_writer *json, const char *key, const struct grant_view *grant, enum lock_form form);
 void render_locks(struct json_writer *json, const char *key, const struct grant_view *grants, size_t n,
                   enum lock_form form);
-/* A NULL run is null. */
+/* Writes null if `run` is NULL. */
 void render_run(struct json_writer *json, const char *key, const struct run_view *run);
 void render_runs(struct json_writer *json, const char *key, const struct run_view *runs, size_t n);
 
-/* The fields of these objects, for an answer that is such an object. */
+/* These write an object's fields without its braces, so that the object can be the whole response. */
 void render_lock_fields(struct json_writer *json, const struct grant_view *grant, enum lock_form form);
 void render_run_fields(struct json_writer *json, const struct run_view *run);
 void render_schedule_fields(struct json_writer *json, const struct policy_view *view);
 void render_group_fields(struct json_writer *json, const struct group_view *group);
-void render_blocked_by(struct json_writer *json, enum outcome_code code); /* nothing for a code without one */
+/* Writes the field blocked_by, if the code has one. */
+void render_blocked_by(struct json_writer *json, enum outcome_code code);
 void render_freeze_fields(struct json_writer *json, const struct freeze_view *freeze);
 void render_drain_fields(struct json_writer *json, const struct freeze_view *drain);
-void render_drain(struct json_writer *json, const struct freeze_view *drain); /* the field `drain`; NULL is null */
-/* Ends the answer that a list is, after its `next`. */
+void render_drain(struct json_writer *json, const struct freeze_view *drain); /* writes "drain"; null for NULL */
+/* Ends the response of a list, with `total` if it is set. Call this after writing `next`. */
 void render_list_end(struct json_writer *json, const struct api_answer *answer);
 
 /* ---- firings.c ---- */
 
 void render_firing_fields(struct json_writer *json, const struct firing_view *firing);
 void render_definition_fields(struct json_writer *json, const struct timetable_plan *plan);
-/* `now_ms` is cluster time. */
+/* These two read answer->now_ms and answer->has_fleetlock. */
 void render_timetable_fields(struct json_writer *json, const struct timetable_view *view,
                              const struct api_answer *answer);
 void render_timetable(struct json_writer *json, const char *key, const struct timetable_view *view,
                       const struct api_answer *answer);
-const char *declaration_detail(enum declaration_status status); /* why it was not stored; NULL: it was */
+const char *declaration_detail(enum declaration_status status); /* why the timetable was not stored; NULL otherwise */
 void declaration_write_detail(const struct outcome *outcome,
-                              struct buffer *detail); /* with the limit that was reached */
-/* What the response to an acquire says about its firing, granted or not. */
+                              struct buffer *detail); /* also names a limit that was reached */
+/* Writes the fields about the firing into the response to an acquire, whether it was granted or refused. */
 void render_acquire_notes(struct json_writer *json, const struct api_request *request, const struct outcome *outcome);
-void render_phase(struct json_writer *json, enum grant_phase phase, int64_t since_wall_ms); /* nothing without one */
-void describe_reboot_obstacle(struct reboot_obstacle obstacle, struct buffer *text); /* "job backup is running" */
+void render_phase(struct json_writer *json, enum grant_phase phase, int64_t since_wall_ms); /* none for PHASE_NONE */
+void describe_reboot_obstacle(struct reboot_obstacle obstacle, struct buffer *text); /* "job X is still running" */
 void render_reboot_obstacle(struct json_writer *json, struct reboot_obstacle obstacle);
 
 /* ---- constraints.c ---- */
 
-/* 2, "25%" or "all". */
+/* Writes a number of hosts, such as 2, "25%" or "all". */
 void render_host_count(struct json_writer *json, const char *key, uint32_t amount, bool is_percent);
-/* max_failures, stage and reboots, unless they have their defaults. */
+/* Writes max_failures, stage and reboots, unless they have their defaults. */
 void render_round_keys(struct json_writer *json, const struct constraints *constraints);
 void render_constraints(struct json_writer *json, const struct constraints *constraints); /* nothing for empty ones */
 
 /* ---- refusal.c ---- */
 
-/* The problem that a refusal of core is; and its fields alone, for a problem inside of an answer. */
+/* render_refusal renders the error response for a refusal by the state machine. render_refusal_fields writes only the
+ * problem's fields, for one result of a batch. */
 void render_refusal(const struct api_request *request, const struct outcome *outcome, struct api_answer *answer);
 void render_refusal_fields(struct json_writer *json, const struct api_request *request, const struct outcome *outcome);
-/* Appends the sentences that say what to do, and a zero byte. */
+/* Appends the problem's `detail`, which tells the client what to do, and a zero byte. */
 void refusal_write_detail(const struct api_request *request, const struct outcome *outcome, struct buffer *detail);
-/* False: `field` names none of the limits that the service finds for a CAPACITY outcome. */
+/* Appends the detail for the cluster-wide limit that `field` of a CAPACITY outcome names. Returns false if it names no
+ * such limit. */
 bool refusal_write_cluster_limit(const char *field, struct buffer *detail);
 
 /* ---- plain_text.c ---- */

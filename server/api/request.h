@@ -10,13 +10,13 @@
 
 /* ---- event.c ---- */
 
-/* Fills the last id from the header (absent: none). What can't be read is no problem: such a reader gets `reset`. */
+/* Parses the header Last-Event-ID, which may be absent. A malformed id is no error: the client gets a `reset` event. */
 void parse_last_event_id(struct slice header, struct api_events *events);
 extern const char *const event_type_names[API_EVENT_TYPES]; /* NULL: there is no such type */
 
 /* ---- query.c ---- */
 
-/* Fills `request` from the parameters; `row` says which of them its route takes. */
+/* Fills `request` from the query parameters. `row` lists those that the route accepts. */
 bool query_parse(const struct api_input *input, const struct api_route_row *row, struct api_request *request,
                  struct api_answer *answer) MUST_CHECK;
 
@@ -27,20 +27,21 @@ bool parse_origin(const struct api_input *input, struct arena *arena, struct ori
 
 /* ---- load.c ---- */
 
-/* The object that the body is, or NULL and a problem. It lives in `tree`, an arena without a limit, of which it takes some
- * megabytes at most (`max_values`); it is only read, and never given to json_decref. `array` is the field, if any, that is an array of objects with
- * fields of their own, which problems then name (NULL: none is). No other thread may use jansson meanwhile. */
+/* Parses the body as a JSON object, or renders a problem and returns NULL. The result is allocated in `tree`, an arena
+ * without a limit, in which `max_values` bounds it to a few megabytes. It is read-only: never pass it to json_decref.
+ * `array` (may be NULL) names the field that has nested fields; if it is an array, a problem names the item. No other
+ * thread may use jansson meanwhile. */
 json_t *body_load(struct slice body, const char *array, unsigned max_values, struct arena *tree,
                   struct api_answer *answer) MUST_CHECK;
 
 /* ---- renewals.c ---- */
 
-/* Fills `batch` from a valid body in the usual form. False says nothing about the body: parse it with body_load. */
+/* A fast path for a valid body in the usual form. If it returns false, parse the body with body_load. */
 bool renewals_scan(struct slice body, struct arena *arena, struct renew_batch_command *batch) MUST_CHECK;
 
 /* ---- form.c ---- */
 
-/* Whether the body is a form. curl -d calls every body a form, so the Content-Type alone doesn't tell. */
+/* Whether the body is a form. The Content-Type alone doesn't tell, because curl -d also labels JSON as a form. */
 bool form_is_sent(const struct api_input *input, enum api_route route);
 /* Fills request->command from such a body. */
 bool form_parse(struct slice body, struct arena *arena, struct api_request *request, struct api_answer *answer)
@@ -48,11 +49,11 @@ bool form_parse(struct slice body, struct arena *arena, struct api_request *requ
 
 /* ---- body.c ---- */
 
-/* Fills request->command from the body, which routes without fields must not have. */
+/* Fills request->command from the body. Rejects a body on a route that has no fields. */
 bool body_parse(const struct api_input *input, struct arena *arena, struct api_request *request,
                 struct api_answer *answer) MUST_CHECK;
 
-/* An instant after 1970, with an offset and without a fraction of a second, as Unix time. */
+/* Converts an instant to Unix time. It must be after 1970, have a UTC offset, and be a whole second. */
 bool whole_instant_parse(struct slice text, int64_t *at_s);
 
 #endif

@@ -22,7 +22,7 @@
 #define NOTIFIER_PATH   "/notifiers/{schedule_id}"
 #define MEMBERS_PATH    "/cluster/members"
 
-/* `Allow` names the methods of a path in the order of these rows. */
+/* The Allow header of a 405 lists a path's methods in the order of these rows. */
 static const struct api_route_row rows[] = {
     {"POST", LOCK_PATH, API_ACQUIRE, API_KIND_WRITE, ""},
     {"GET", LOCK_PATH, API_LOCK_STATUS, API_KIND_READ, "consistency"},
@@ -107,7 +107,7 @@ enum api_kind api_route_kind(enum api_route route)
 
 /* ---- matching ---- */
 
-/* True when `path` has the form of `pattern`. `*name` is what stands for the placeholder, a whole segment, still encoded. */
+/* Whether `path` matches `pattern`. `*name` receives the segment that fills the placeholder, still percent-encoded. */
 static bool path_matches(struct slice path, const char *pattern, struct slice *name)
 {
     size_t i = 0;
@@ -152,7 +152,7 @@ static bool takes_options(const struct api_route_row *row)
     return row->route == API_HEALTH || row->route == API_HEALTH_LIVE || row->route == API_HEALTH_READY;
 }
 
-/* RFC 9110: HEAD is GET without the body, which http leaves out. */
+/* HEAD is treated as GET (RFC 9110), and the HTTP server leaves out the body. */
 static bool takes_method(const struct api_route_row *row, struct slice method)
 {
     return slice_equal(method, slice_of(row->method)) ||
@@ -160,7 +160,7 @@ static bool takes_method(const struct api_route_row *row, struct slice method)
            (slice_equal(method, slice_of("OPTIONS")) && takes_options(row));
 }
 
-/* The row of method and path; NULL when there is none. */
+/* Returns the row that matches the method and the path, or NULL. */
 static const struct api_route_row *find_row(const struct api_input *input, struct slice *name)
 {
     /* The service redirects "/docs/" to "/docs". */
@@ -200,11 +200,11 @@ static bool refuse_route(struct slice path, struct api_answer *answer)
 
 /* ---- the request ---- */
 
-/* What a placeholder stands for, and how it must be formed. */
+/* A placeholder in a route's path: where its value is stored, and how the value is validated. */
 struct subject {
     const char *placeholder;
     const char *field;
-    size_t at; /* in the request */
+    size_t at; /* the offset in struct api_request */
     bool (*is_valid)(struct slice name);
     const char *form;
 };

@@ -9,7 +9,7 @@
 #include "base/limits.h"
 #include "core/model/instant.h"
 
-#define PLACE_BYTES 128u /* what is shown of a name that the client made up is less (code.c) */
+#define PLACE_BYTES 128u /* more than FIELD_SHOWN_BYTES (code.c), at which a problem cuts the name */
 #define MUST_BYTES  256u
 
 /* ---- refusing ---- */
@@ -92,7 +92,7 @@ struct slice string_of(const json_t *value)
 static bool take_visible(const struct given *given)
 {
     struct slice text = string_of(given->value);
-    if (!text_is_visible(text, given->row->max)) { /* so what is no string isn't, either */
+    if (!text_is_visible(text, given->row->max)) { /* also rejects a value that is not a string */
         return refuse_value(given, "be a string of 1 to %llu bytes of printable ASCII without spaces",
                             (unsigned long long)given->row->max);
     }
@@ -110,7 +110,7 @@ static bool take_name(const struct given *given)
     return take_copy(given, name);
 }
 
-/* jansson has seen to it that a string is UTF-8 and holds no NUL. */
+/* jansson has already checked that a string is UTF-8 and has no NUL. */
 static bool take_text(const struct given *given)
 {
     const struct field_row *row = given->row;
@@ -125,7 +125,7 @@ static bool take_text(const struct given *given)
     return take_copy(given, text);
 }
 
-/* What a node could be reached at: a host, and behind the last colon a port. */
+/* Parses a node's address, HOST:PORT. An IPv6 host must be in brackets. */
 static bool take_address(const struct given *given)
 {
     struct slice text = string_of(given->value);

@@ -9,13 +9,13 @@
 #define NAME_FORM "1 to 256 bytes of A-Z a-z 0-9 . _ : @ ~ -, and begins with a letter or a digit."
 _Static_assert(LIMIT_NAME_BYTES == 256, "as it is said there");
 
-/* As a schedule id: 1 to LIMIT_NAME_BYTES of its alphabet, the first a letter or a digit. */
+/* A schedule id is 1 to LIMIT_NAME_BYTES bytes of A-Z a-z 0-9 . _ : @ ~ -, and begins with a letter or a digit. */
 bool schedule_id_is_valid(struct slice name);
-/* What a freeze may be for: "*", a schedule id, or the beginning of one and then '*'. */
+/* The scope of a freeze is "*", a schedule id, or a prefix of an id followed by '*'. */
 bool scope_is_valid(struct slice scope);
-/* As the beginning of one: 0 to LIMIT_NAME_BYTES of its alphabet. */
+/* A prefix is 0 to LIMIT_NAME_BYTES of the characters that a schedule id allows. */
 bool prefix_is_valid(struct slice prefix);
-/* As a holder. */
+/* A host's name, like a holder, is 1 to LIMIT_NAME_BYTES bytes of printable ASCII without spaces. */
 bool host_is_valid(struct slice name);
 /* Decimal digits without a sign or leading zeros, 1 to `max`. */
 bool number_parse(struct slice text, uint64_t max, uint64_t *number) MUST_CHECK;
