@@ -53,7 +53,7 @@ bool form_parse(struct slice body, struct arena *arena, struct api_request *requ
 bool body_parse(const struct api_input *input, struct arena *arena, struct api_request *request,
                 struct api_answer *answer) MUST_CHECK;
 
-/* Converts an instant to Unix time. It must be after 1970, have a UTC offset, and be a whole second. */
+/* Converts an instant to Unix time. It must be after the epoch, have a UTC offset, and be a whole second. */
 bool whole_instant_parse(struct slice text, int64_t *at_s);
 
 #endif

@@ -8,8 +8,9 @@
 
 /* How often in each request timeout a `waiting` connection is checked for the start of a request. */
 #define LOOKS_PER_TIMEOUT   4u
-/* The request timeout divided by this, 20 ms by default, is the time in `held` and in `resting`. The step that follows
- * each costs system calls, and the delay usually makes it unnecessary. */
+/* The request timeout divided by this, 20 ms by default, is the time in `held` and in `resting`. After it, a held
+ * request is suspended, and a resting connection is checked for its next request. Both steps cost system calls, and the
+ * delay usually makes them unnecessary. */
 #define MOMENTS_PER_TIMEOUT 500u
 /* How long a `patient` request waits before it is detached. Most get their response sooner, and avoid that cost. */
 #define PATIENCE_MS         20u

@@ -161,7 +161,7 @@ static void away_finish(struct exchange *exchange, bool is_sent)
     }
 }
 
-/* Sends as much as the socket accepts. The rest waits for room, for up to the request timeout. */
+/* Sends as much as the socket accepts. The rest waits for room, and the request timeout starts again with each call. */
 static void away_send(struct exchange *exchange)
 {
     struct slice left = buffer_slice(&exchange->body);

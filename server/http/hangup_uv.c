@@ -21,8 +21,9 @@
 #include "base/limits.h"
 #include "http/server.h"
 
-/* While at least STORM_HANDSHAKES TLS handshakes are pending, and a resumed one is at least STORM_AGE_MS old, the epoll
- * set is polled only every GATHER_MS. The condition on age keeps silent clients from slowing down the others. */
+/* While at least STORM_HANDSHAKES TLS handshakes are pending, and one that has just received data is at least
+ * STORM_AGE_MS old, the epoll set is polled only every GATHER_MS. The condition on age keeps silent clients from
+ * slowing down the others. */
 #define STORM_HANDSHAKES 16u
 #define STORM_AGE_MS     40u
 #define GATHER_MS        20u

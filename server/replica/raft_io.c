@@ -444,8 +444,8 @@ static void send_message(struct replica *replica, const struct raft_message *ori
         break;
     }
     campaign_sent(replica, member, message);
-    /* Only the original message shows whether the member lags, because guard 18 removes the entries that are in flight
-     * from the copy. */
+    /* Only the original message shows whether the member lags. In the copy that is sent, guard 18
+     * (docs/internals/libraft.md) has removed the entries that are already in flight. */
     bool is_deferred =
         message->type == RAFT_APPEND_ENTRIES && quorum_first_defers(replica, member, &original->append_entries);
     if (!(is_deferred ? peer_send_deferred(member->peer, &frame) : peer_send(member->peer, &frame))) {

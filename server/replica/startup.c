@@ -117,8 +117,8 @@ static uint64_t guards_log_bytes(void *arg)
     struct replica *replica = arg;
     struct storage_figures figures;
     storage_figures(replica->options.storage, &figures);
-    /* With neither a next segment nor the disk reserve, the log must be compacted soon. UINT64_MAX keeps guard 12 from
-     * delaying the snapshot for lagging followers. */
+    /* With neither a next segment nor the disk reserve, the log must be compacted soon. UINT64_MAX keeps guard 12
+     * (docs/internals/libraft.md) from delaying the snapshot for lagging followers. */
     return figures.reserve_ok || figures.segment_ready ? figures.log_bytes_since_snapshot : UINT64_MAX;
 }
 

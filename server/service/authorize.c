@@ -121,7 +121,7 @@ static void command_bind(struct command *command, struct slice holder)
 
 /* Gives a timetable command admin rights. Called for an admin token, and for all requests if API tokens are disabled. A
  * request that names a holder comes from a host that runs the job, which must not override an enforced timetable by
- * accident. So it gets the rights only if it sends the field `enforced`. */
+ * accident. So such a request gets the rights only if it is a PUT with the field `enforced`. */
 static void request_act_as_admin(struct api_request *parsed)
 {
     struct command *command = &parsed->command;

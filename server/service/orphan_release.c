@@ -81,7 +81,7 @@ static void orphan_release_grant(struct request *request, uint64_t token, uint64
     orphan_release_submit(request);
 }
 
-/* Called when the release ends, or the acquire that was repeated to learn whether there is a grant. */
+/* The callback of both operations: the release, and an acquire that was repeated to learn whether there is a grant. */
 static void orphan_release_done(struct operation *operation, enum operation_status status,
                                 const struct outcome *outcome)
 {

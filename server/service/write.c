@@ -411,8 +411,8 @@ static struct slice *request_borrowed_text(struct request *request)
     }
 }
 
-/* Copies that field into the arena, because exchange_expect_soon and exchange_expect_wait invalidate the headers and
- * the query. Returns false if the arena is full. */
+/* Copies the field that request_borrowed_text finds into the arena. After exchange_expect_soon or exchange_expect_wait,
+ * the headers and the query are valid only until service_request returns. Returns false if the arena is full. */
 static bool request_keep_text(struct request *request)
 {
     struct slice *text = request_borrowed_text(request);

@@ -30,7 +30,7 @@ struct storage_prepare {
     bool no_space;   /* the last attempt found too little disk space, and changed nothing */
     uint64_t number; /* of the segment that is being made */
     uint64_t spare;
-    bool urgent;         /* the log is blocked, so the space reserved for a snapshot may be used */
+    bool urgent;         /* the log is blocked and no segment will be freed: use the snapshot's reserve too */
     uint64_t keep_bytes; /* what a new file must leave free */
     struct disk_file *file;
     struct storage_failure failure;

@@ -58,7 +58,7 @@ static enum firing_reason reason_of_refusal(const struct acquisition *acquisitio
     case OUTCOME_JOB_FULL:
     case OUTCOME_PARTICIPANT_REBOOTING:
     case OUTCOME_OUT_OF_ORDER:
-    case OUTCOME_INVALID_FIELD: /* the policy and the job name different groups */
+    case OUTCOME_INVALID_FIELD: /* two different groups, or a stage without a round */
     case OUTCOME_GROUP_FULL:
         return FIRING_REASON_GROUP_FULL;
     case OUTCOME_COOLING_DOWN:

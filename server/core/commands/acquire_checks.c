@@ -587,8 +587,8 @@ static bool acquire_refuses_other_host(struct acquisition *acquisition)
     return refuse(acquisition, OUTCOME_INVALID_FIELD);
 }
 
-/* Refuses "release": false if the job allows several attempts or is rolling. An expiry would then count as a success,
- * but retries and the other hosts depend on the run's real result. */
+/* Refuses "release": false if the job allows several attempts or is rolling. That field makes an expiry count as a
+ * success, but retries and the other hosts depend on the run's real result. */
 static bool acquire_refuses_planned_expiry(struct acquisition *acquisition)
 {
     const struct lock_table *table = acquisition->table;

@@ -57,7 +57,8 @@ static struct probe probe(struct replica *replica, struct waiter *waiter, unsign
     waiter->command.wait_age = waiter_age(waiter, replica_now_ns(replica));
     lock_table_probe(replica->table, &waiter->command, &probe);
     bool awaits_stage = probe.code == OUTCOME_EARLIER_STAGE;
-    /* The waiter was passed over for its stage, and a stage report causes no event that would mark the queue. */
+    /* A stage report causes no event that would mark the queue. So the queue is checked again when a probe finds that a
+     * waiter no longer awaits an earlier stage. */
     if (waiter->awaits_stage && !awaits_stage) {
         wait_queue_recheck(replica->waiters, waiter->queue);
     }
@@ -132,7 +133,7 @@ static uint64_t state_time_ms(const struct replica *replica)
     return counts.now_ms;
 }
 
-/* Has the queue marked again at `at_ns`, unless an earlier time is already set. An early probe does no harm. */
+/* Sets a timer that marks the queue at `at_ns`, unless an earlier one is already set. An early probe does no harm. */
 static void look_again_at(struct replica *replica, struct wait_queue *queue, uint64_t at_ns)
 {
     if (queue->cool.place == 0 || queue->cool.key > at_ns) {
@@ -392,7 +393,8 @@ static void look_at_swept(struct replica *replica, unsigned *left)
     }
 }
 
-/* After a freeze was set, goes through all queues, and has those of frozen jobs swept. */
+/* After a freeze was set, finds the queues of frozen jobs. Each gets a sweep, which probes all of its parked
+ * waiters. */
 static void look_for_frozen(struct replica *replica, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;
@@ -457,8 +459,9 @@ static void record_refusals(struct replica *replica)
     }
 }
 
-/* A new waiter is called at once if this is its last try, or no others are waiting. Otherwise it is parked behind them,
- * unless waiting can't change its outcome, or it isn't a participant and its refusal needs a log entry. */
+/* A new waiter is called at once if this is its last try, or no others are waiting. Otherwise it is probed, and
+ * normally parked behind them. It is still called if waiting can't change its outcome, or if its refusal needs a log
+ * entry. For a participant of a rolling job, park_unrecorded postpones that entry. */
 static void look_at_new(struct replica *replica, struct waiter *waiter, unsigned *left)
 {
     struct waiters *waiters = replica->waiters;
