@@ -3,6 +3,7 @@
 
 #include <errno.h>
 #include <netinet/in.h>
+#include <poll.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -280,6 +281,14 @@ bool client_ended(struct client *client)
 {
     client_receive(client);
     return client->ended;
+}
+
+void client_wait_for_end(struct client *client)
+{
+    struct pollfd readable = {.fd = client->fd, .events = POLLIN};
+    while (!client_ended(client)) {
+        assert_int_equal(poll(&readable, 1, 30000), 1);
+    }
 }
 
 struct answer {

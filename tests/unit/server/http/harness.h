@@ -72,6 +72,8 @@ void client_reset(struct client *client); /* closes with RST */
 void client_send(struct client *client, const char *text);
 bool client_try_send(struct client *client, const char *bytes, size_t len); /* false: the server has closed */
 bool client_ended(struct client *client);
+/* Reads to the end of a connection that the server has closed, without running the server. The kernel may still be delivering. */
+void client_wait_for_end(struct client *client);
 /* Whole answers that came so far; a HEAD's answer must be the last. */
 size_t client_answers(struct client *client);
 /* The status and the body of answer `i`. */

@@ -473,7 +473,7 @@ static void a_server_that_closes_sends_what_is_taken_at_once(void **state)
     harness_begin_close(&harness);
     WAIT_FOR(&harness, harness.closed);
     for (size_t i = 0; i < 3; i++) {
-        assert_true(client_ended(&clients[i]));
+        client_wait_for_end(&clients[i]);
         assert_int_equal(client_answers(&clients[i]), i == 1);
         assert_int_not_equal(clients[i].received.len, 0);
         client_close(&clients[i]);

@@ -235,7 +235,7 @@ static void out_of_descriptors_it_evicts_too(void **state)
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &(struct rlimit){(rlim_t)lowest_free, limit.rlim_max}), 0);
     WAIT_FOR(&harness, client_answers(last) == 1);
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &limit), 0);
-    assert_true(client_ended(&clients[0]));
+    client_wait_for_end(&clients[0]);
 }
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, setup, teardown)

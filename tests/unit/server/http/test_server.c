@@ -185,7 +185,7 @@ static void it_closes_with_connections_in_every_state(void **state)
     harness_close(&harness);
     assert_int_equal(client_status(&clients[7], 0), 200); /* it was handed over before the end */
     for (size_t i = 0; i < N; i++) {
-        assert_true(client_ended(&clients[i]));
+        client_wait_for_end(&clients[i]);
         client_close(&clients[i]);
     }
 }
@@ -215,7 +215,7 @@ static void what_is_asked_while_it_closes_is_not_taken(void **state)
     harness_close(&harness);
     assert_int_equal(harness.n_parked, 0);
     for (size_t i = 0; i < 2; i++) {
-        assert_true(client_ended(&clients[i]));
+        client_wait_for_end(&clients[i]);
         assert_int_equal(client_answers(&clients[i]), 1 - i);
         client_close(&clients[i]);
     }
