@@ -55,7 +55,9 @@ func (l *lease) renew(ctx context.Context, timeout time.Duration) error {
 		return unavailable("the response is not a renewal of this lock")
 	}
 	const lessDrift = 999 * time.Microsecond // per millisecond
-	l.deadline.Store(int64(shortest(startedAt+time.Duration(l.grant.TTLMs)*lessDrift, r.sentAt+time.Duration(r.RemainingMs)*lessDrift)))
+	const rounding = 2 * time.Millisecond    // the cluster counts whole milliseconds
+	end := shortest(startedAt+time.Duration(l.grant.TTLMs)*lessDrift, r.sentAt+time.Duration(r.RemainingMs)*lessDrift)
+	l.deadline.Store(int64(end - rounding))
 	return nil
 }
 

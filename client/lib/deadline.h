@@ -19,7 +19,7 @@ struct deadline_terms {
     uint64_t grace_ms;      /* what stopping the job takes */
 };
 
-/* The earlier of (first attempt + ttl) and (answered attempt + remaining), both shortened by what two clocks may differ, less
+/* The earlier of (first attempt + ttl) and (answered attempt + remaining), less 0.1 % for clock drift, 2 ms for rounding, and
  * the grace. The service counts from when it handled the request, which is never before it was sent. */
 uint64_t deadline_of(const struct deadline_terms *terms);
 

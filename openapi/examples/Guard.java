@@ -158,9 +158,9 @@ public final class Guard {
             keeper.start();
         }
 
-        /** From before the question, and a thousandth less: two clocks may differ by as much. */
+        /** Counts from before the request, less 0.1 % for clock drift and 2 ms for rounding. */
         void count(Lock lock, long firstSent, long sent) {
-            stopAt = Math.min(firstSent + lock.ttl_ms * 999 / 1000, sent + lock.remaining_ms * 999 / 1000) - GRACE_MS;
+            stopAt = Math.min(firstSent + lock.ttl_ms * 999 / 1000, sent + lock.remaining_ms * 999 / 1000) - 2 - GRACE_MS;
         }
 
         /** Renews a third of the TTL after the last request began, since stopAt counts from there too. */

@@ -62,12 +62,12 @@ text() {
     printf '%s' "$answer" | sed -n 's/.*"'"$1"'": *"\([^"]*\)".*/\1/p'
 }
 
-# From the lock in $answer: when the command has to be stopped, and when to renew. Counted from before the question, and a thousandth
-# less: two clocks may differ by as much.
+# From the lock in $answer: when the command has to be stopped, and when to renew. Counted from before the request, less 0.1 %
+# for clock drift and 2 ms for rounding.
 count() {
     by_first=$((first_sent + $(number ttl_ms) * 999 / 1000))
     by_last=$((sent + $(number remaining_ms) * 999 / 1000))
-    stop_at=$(((by_first < by_last ? by_first : by_last) - grace_ms))
+    stop_at=$(((by_first < by_last ? by_first : by_last) - 2 - grace_ms))
     renew_at=$((first_sent + ttl_ms / 3))
     first_sent=
 }

@@ -8,6 +8,8 @@ const { call } = require("./failover.js");
 const { MAX_MESSAGE_BYTES } = require("./output.js");
 
 const DRIFT = 0.999;
+/** The cluster counts whole milliseconds. */
+const ROUNDING_MS = 2;
 const MAX_CANCELLED_REPORT_MS = 300_000;
 /** A success that is reported late still prevents another attempt. */
 const SUCCESS_OVERTIME_MS = 60_000;
@@ -62,7 +64,7 @@ class Lease {
             if (body.token !== this.token || !Number.isInteger(body.remaining_ms)) {
                 throw new UnavailableError("lock service unavailable: the response is not a renewal of this lock");
             }
-            this.deadline = Math.min(startedAt + this.ttlMs * DRIFT, sentAt + body.remaining_ms * DRIFT);
+            this.deadline = Math.min(startedAt + this.ttlMs * DRIFT, sentAt + body.remaining_ms * DRIFT) - ROUNDING_MS;
         }
         return response;
     }

@@ -12,6 +12,7 @@ from ._exchange import Json, Message, Response, now
 from ._session import Session, log
 
 DRIFT = 0.999
+ROUNDING = 0.002  # seconds; the cluster counts whole milliseconds
 MAX_MESSAGE_BYTES = 1024
 
 
@@ -47,7 +48,7 @@ class Lease:
             remaining_ms = response.body.get("remaining_ms")
             if response.body.get("token") != self.token or not isinstance(remaining_ms, int):
                 raise Unavailable("lock service unavailable: the response is not a renewal of this lock")
-            self.deadline = min(began + self.ttl * DRIFT, response.sent + remaining_ms / 1000 * DRIFT)
+            self.deadline = min(began + self.ttl * DRIFT, response.sent + remaining_ms / 1000 * DRIFT) - ROUNDING
         return response
 
     def look(self, session: Session, timeout: float) -> str | None:

@@ -14,17 +14,17 @@
 static void test_the_earlier_of_both_counts(void **state)
 {
     (void)state;
-    /* answered at once: both are the same, less a thousandth for the clocks */
+    /* answered at once: both are the same, less 0.1 % for drift and 2 ms for rounding */
     struct deadline_terms terms = {
         .first_sent_ns = 5000 * MS, .last_sent_ns = 5000 * MS, .ttl_ms = 60000, .remaining_ms = 60000};
-    assert_int_equal(deadline_of(&terms), (5000 + 59940) * MS);
+    assert_int_equal(deadline_of(&terms), (5000 + 59940 - 2) * MS);
     /* a repeat that found the grant of the first attempt: what remains counts from the repeat */
     terms.last_sent_ns = 9000 * MS;
     terms.remaining_ms = 50000;
-    assert_int_equal(deadline_of(&terms), (9000 + 49950) * MS);
+    assert_int_equal(deadline_of(&terms), (9000 + 49950 - 2) * MS);
     /* what remains can't be longer than the TTL, whatever the service says */
     terms.remaining_ms = 1000000;
-    assert_int_equal(deadline_of(&terms), (5000 + 59940) * MS);
+    assert_int_equal(deadline_of(&terms), (5000 + 59940 - 2) * MS);
 }
 
 static void test_the_grace_comes_off(void **state)
@@ -35,7 +35,7 @@ static void test_the_grace_comes_off(void **state)
                                    .ttl_ms = 10000,
                                    .remaining_ms = 10000,
                                    .grace_ms = 3000};
-    assert_int_equal(deadline_of(&terms), (1000 + 9990 - 3000) * MS);
+    assert_int_equal(deadline_of(&terms), (1000 + 9990 - 2 - 3000) * MS);
     terms.grace_ms = 20000; /* more than there is: over from the beginning */
     assert_int_equal(deadline_of(&terms), 0);
     terms.grace_ms = UINT64_MAX;
@@ -51,17 +51,17 @@ static void test_numbers_from_outside_do_not_overflow(void **state)
                                    .remaining_ms = UINT64_MAX};
     assert_true(deadline_of(&terms) > UINT64_MAX / 2);
     terms.remaining_ms = 0;
-    assert_int_equal(deadline_of(&terms), UINT64_MAX / 2);
+    assert_int_equal(deadline_of(&terms), UINT64_MAX / 2 - 2 * MS);
 }
 
 static void test_a_renewal_in_doubt_only_shortens(void **state)
 {
     (void)state;
     struct deadline_terms terms = {.first_sent_ns = 10000 * MS, .ttl_ms = 5000};
-    assert_int_equal(deadline_in_doubt(60000 * MS, &terms), (10000 + 4995) * MS);
+    assert_int_equal(deadline_in_doubt(60000 * MS, &terms), (10000 + 4995 - 2) * MS);
     assert_int_equal(deadline_in_doubt(12000 * MS, &terms), 12000 * MS);
     terms.grace_ms = 1000;
-    assert_int_equal(deadline_in_doubt(60000 * MS, &terms), (10000 + 3995) * MS);
+    assert_int_equal(deadline_in_doubt(60000 * MS, &terms), (10000 + 3995 - 2) * MS);
 }
 
 static void test_what_is_left_is_rounded_down(void **state)
