@@ -7,6 +7,7 @@ add_library(baton_command STATIC
     adopt/plan.c
     adopt/unit.c
     api/actor.c
+    api/collection.c
     api/health.c
     api/listing.c
     api/request.c

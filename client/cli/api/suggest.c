@@ -10,8 +10,6 @@
 
 enum { PAGE_ROWS = 1000, PAGES_MAX = 30, SUGGESTIONS = 3 };
 
-const struct collection collection_jobs = {"/status", "/status/", "jobs", "id", "job"};
-const struct collection collection_hosts = {"/hosts", "/hosts/", "hosts", "name", "host"};
 static const struct collection timetables = {.path = "/timetables", .key = "timetables", .name_key = "schedule_id"};
 
 /* Adds the names as keys to `names`. */

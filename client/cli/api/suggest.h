@@ -2,20 +2,10 @@
 #ifndef BATON_CLI_API_SUGGEST_H
 #define BATON_CLI_API_SUGGEST_H
 
+#include "cli/api/collection.h"
 #include "lib/call.h"
 
 enum { SUGGESTION_BYTES = 1024 };
-
-struct collection {
-    const char *path;
-    const char *item_path; /* in front of a name */
-    const char *key;       /* of the array in a page */
-    const char *name_key;
-    const char *noun;
-};
-
-extern const struct collection collection_jobs;
-extern const struct collection collection_hosts;
 
 /* Writes ": did you mean A or B?", or "" if no other name is close. Of a job that was removed recently, it says that instead. */
 void suggest_names(struct baton *client, const struct collection *collection, const char *typed,

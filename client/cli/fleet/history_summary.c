@@ -103,7 +103,7 @@ void history_summary(struct request *request, int64_t since_ms)
 {
     json_t *summaries = json_array();
     struct pages pages;
-    (void)lookup_list(&pages, request, &collection_jobs, NULL, NULL);
+    (void)collection_list(&pages, request, &collection_jobs, NULL, NULL);
     for (const json_t *job; request->code == 0 && (job = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
         json_t *rows = json_array();
         history_add_firings(request, result_string(job, "id"), job,

@@ -192,7 +192,7 @@ static void hosts_show(struct request *request, const char *prefix)
 {
     if (request->arguments.count == 0) {
         struct pages pages;
-        if (lookup_list(&pages, request, &collection_hosts, NULL, prefix)) {
+        if (collection_list(&pages, request, &collection_hosts, NULL, prefix)) {
             list_print(&pages, prefix);
         }
         pages_close(&pages);

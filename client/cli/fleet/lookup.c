@@ -7,7 +7,7 @@
 #include "lib/result.h"
 #include "shared/system/errors.h"
 
-enum { PAGE_ROWS = 1000, OUTAGE_MS = 300000 };
+enum { OUTAGE_MS = 300000 };
 
 int64_t field_number(const json_t *object, const char *key)
 {
@@ -30,48 +30,10 @@ json_t *field_instant_new(int64_t at_s)
     return json_string(instant);
 }
 
-static struct pages pages_of(struct request *request, const struct collection *collection)
-{
-    char *path = request_query_number(request_path(collection->path, "", ""), "limit", PAGE_ROWS);
-    return (struct pages){.request = request, .path = path, .key = collection->key, .has_empty_pages = true};
-}
-
-static bool first_page_load(struct pages *pages)
-{
-    struct request *request = pages->request;
-    pages->is_optional = true;
-    (void)pages_peek(pages);
-    pages->is_optional = false;
-    if (pages->page == NULL && request->code == 0) {
-        command_complain("the cluster does not support hosts and job status: upgrade all nodes to 0.5.0 or later "
-                         "(baton cluster shows their versions)");
-        request_fail(request, EXIT_REFUSED);
-    } else if (request->code == 0 && !json_is_object(json_object_get(pages->page, "counts"))) {
-        command_complain("the endpoint isn't baton: check --endpoint");
-        request_fail(request, EXIT_UNAVAILABLE);
-    }
-    return request->code == 0;
-}
-
-bool lookup_list(struct pages *pages, struct request *request, const struct collection *collection, const char *states,
-                 const char *prefix)
-{
-    *pages = pages_of(request, collection);
-    pages->path = request_query(request_query(pages->path, "state", states), "prefix", prefix);
-    return first_page_load(pages);
-}
-
-bool lookup_timetabled_jobs(struct pages *pages, struct request *request)
-{
-    *pages = pages_of(request, &collection_jobs);
-    pages->optional_filter = "timetabled";
-    return first_page_load(pages);
-}
-
 void lookup_suggest(struct request *request, const struct collection *collection, const char *sentence)
 {
     struct pages pages;
-    if (lookup_list(&pages, request, collection, NULL, NULL)) {
+    if (collection_list(&pages, request, collection, NULL, NULL)) {
         char names[SUGGESTION_BYTES];
         suggest_names(request->client, collection, request->arguments.list[0], names);
         command_complain("%s%s", sentence, names);

@@ -7,13 +7,6 @@
 #include "shared/time/timetable.h"
 #include "shared/time/zone_cache.h"
 
-/* Opens the list and loads its first page, or reports why not. `states` and `prefix` may be NULL. Close it in either case. */
-bool lookup_list(struct pages *pages, struct request *request, const struct collection *collection, const char *states,
-                 const char *prefix);
-
-/* The same for the jobs that have a timetable. A node before 0.8.0 lists the other jobs too. */
-bool lookup_timetabled_jobs(struct pages *pages, struct request *request);
-
 /* Sends a request for the item that the command's argument names; `suffix` follows the name in the path. Returns the response, or
  * NULL after reporting the error. */
 json_t *lookup_call(struct request *request, const struct collection *collection, const char *method,

@@ -103,7 +103,7 @@ static void next_show(struct request *request, struct forecast_options options, 
         return;
     }
     struct pages pages;
-    (void)lookup_timetabled_jobs(&pages, request);
+    (void)collection_list_timetabled_jobs(&pages, request);
     if (!datetime_parse(result_string(pages.page, "now"), &options.now_s)) {
         options.now_s = time(NULL);
     }

@@ -35,7 +35,7 @@ struct overview {
 static void hosts_read(struct overview *overview)
 {
     struct pages pages;
-    (void)lookup_list(&pages, overview->request, &collection_hosts, "down,agent_down", overview->prefix);
+    (void)collection_list(&pages, overview->request, &collection_hosts, "down,agent_down", overview->prefix);
     overview->drained_count = field_number(json_object_get(pages.page, "counts"), "drained");
     for (json_t *host; (host = pages_peek(&pages)) != NULL; pages_advance(&pages)) {
         if (!field_flag(host, "drained") && result_string(host, "phase")[0] == 0) {
@@ -53,7 +53,7 @@ static bool is_brief(const struct overview *overview)
 static void jobs_read(struct overview *overview)
 {
     struct pages pages;
-    if (lookup_list(&pages, overview->request, &collection_jobs, "no_host,stuck,failing", overview->prefix)) {
+    if (collection_list(&pages, overview->request, &collection_jobs, "no_host,stuck,failing", overview->prefix)) {
         overview->counts = json_incref(json_object_get(pages.page, "counts"));
         overview->is_restored = field_flag(pages.page, "restored");
         do {
@@ -268,7 +268,7 @@ static void others_print(const struct overview *overview)
     struct table *table = show_table(output, fields);
     for (size_t i = field_number(overview->counts, "paused") > 0 ? 0 : 1; i < 2; i++) {
         struct pages pages;
-        (void)lookup_list(&pages, overview->request, &collection_jobs, states[i], overview->prefix);
+        (void)collection_list(&pages, overview->request, &collection_jobs, states[i], overview->prefix);
         json_t *job;
         for (size_t seen = 0; (shown < most || seen < SEARCHED) && (job = pages_peek(&pages)) != NULL; seen++) {
             if (shown < most || ((cannot_start(job) || waits_to_reboot(job)) && shown - most < SHOWN)) {
@@ -293,7 +293,7 @@ static void document_print(const struct overview *overview)
         (void)json_object_del(json_array_get(overview->list.problems, i), "job");
     }
     struct pages jobs;
-    if (lookup_list(&jobs, overview->request, &collection_jobs, NULL, overview->prefix)) {
+    if (collection_list(&jobs, overview->request, &collection_jobs, NULL, overview->prefix)) {
         json_t *head = json_pack(
             "{s:O?, s:b, s:O?, s:O, s:O, s:O, s:O?, s:n}", "now", json_object_get(jobs.page, "now"), "restored",
             overview->is_restored, "counts", json_object_get(jobs.page, "counts"), "problems", overview->list.problems,

@@ -7,13 +7,11 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "cli/api/listing.h"
+#include "cli/api/collection.h"
 #include "cli/api/rolling.h"
 #include "cli/schedule/schedule.h"
 #include "lib/result.h"
 #include "shared/system/errors.h"
-
-enum { PAGE_ROWS = 1000 };
 
 struct tally {
     json_int_t purged;
@@ -103,17 +101,8 @@ static void stop_signals_handle(void (*handler)(int))
 
 static void purge_pages(struct request *request, const char *prefix, struct tally *tally)
 {
-    struct pages pages = {.request = request,
-                          .path = request_query_number(request_path("/status?prefix=", prefix, ""), "limit", PAGE_ROWS),
-                          .key = "jobs",
-                          .is_optional = true,
-                          .has_empty_pages = true};
-    (void)pages_peek(&pages);
-    pages.is_optional = false;
-    if (pages.page == NULL && request->code == 0) {
-        command_complain("the cluster cannot list its jobs: upgrade all nodes to 0.5.0 or later");
-        request_fail(request, EXIT_REFUSED);
-    }
+    struct pages pages;
+    (void)collection_list(&pages, request, &collection_jobs, NULL, prefix);
     for (const json_t *row; request->code == 0 && caught_signal == 0 && (row = pages_peek(&pages)) != NULL;
          pages_advance(&pages)) {
         purge_if_unused(request, row, tally);
