@@ -213,7 +213,8 @@ static enum MHD_Result exchange_queue_last(struct exchange *exchange)
     return exchange_queue(exchange);
 }
 
-/* Responds with 431. The request leaves too little memory for the owner's headers, but enough for the few here. */
+/* Responds with 431. The request leaves too little memory for the headers of the owner's response, but enough for the
+ * few here. */
 static enum MHD_Result exchange_refuse_headers(struct exchange *exchange)
 {
     static const struct http_header type = {MHD_HTTP_HEADER_CONTENT_TYPE, "text/plain; charset=utf-8"};
@@ -225,7 +226,8 @@ static enum MHD_Result exchange_refuse_headers(struct exchange *exchange)
     return exchange_queue_last(exchange);
 }
 
-/* Passes a complete request to the owner. If the owner doesn't respond at once, the exchange is held or parked. */
+/* Passes a complete request to the owner, unless it is deferred, its headers are too large, or the connection is
+ * closing. If the owner doesn't respond at once, the exchange is held or parked. */
 static enum MHD_Result exchange_ask(struct exchange *exchange)
 {
     struct http_server *server = exchange->server;

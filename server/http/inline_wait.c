@@ -22,8 +22,8 @@ void exchange_expect_soon(struct exchange *exchange)
 {
     const struct http_server *server = exchange->server;
     CHECK(exchange->state == EXCHANGE_ASKED && exchange->gone == NULL);
-    /* A plain connection that has sent a chunked body (`is_uncounted`) is not held: MHD 0.9.75 may not call the handler
-     * again after such a body. */
+    /* Without TLS, a connection that has sent a chunked body (`is_uncounted`) is not held: MHD 0.9.75 may not call the
+     * handler again after such a body. */
     if (!server->is_compat && server->n_queued[CONNECTION_HELD] < LIMIT_HTTP_HELD &&
         !exchange->connection->is_uncounted) {
         connection_move(exchange->connection, CONNECTION_HELD);
