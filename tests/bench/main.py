@@ -44,7 +44,7 @@ def parse():
     parser.add_argument("--rounds", type=int, default=5, help="default: 5")
     parser.add_argument("--seconds", type=float, help="of each load in each round; default: 2, or 0.6 with closed-loop")
     parser.add_argument("--against", metavar="BATOND", type=os.path.abspath, help="another build takes part, as `baton before`")
-    parser.add_argument("--against-baton", metavar="BATON", type=os.path.abspath, help="the same for the client in agent-starts and many-ids")
+    parser.add_argument("--against-baton", metavar="BATON", type=os.path.abspath, help="the same for the client in agent-starts, run-skips and many-ids")
     parser.add_argument("--no-peers", action="store_true", help="without etcd, ZooKeeper and Redis")
     options = parser.parse_args()
     if options.seconds is None:
@@ -91,7 +91,7 @@ def main():
         "many-ids": lambda: many_ids.measure(options.rounds, options.against, options.against_baton),
         "rolling": lambda: rolling.measure(options.rounds, options.against),
         "report": lambda: host_report.measure(options.rounds),
-        "run-skips": lambda: skips.measure(options.rounds),
+        "run-skips": lambda: skips.measure(options.rounds, options.against_baton),
         **{scene: functools.partial(storm.measure, scene, options.rounds, not options.no_peers, options.against) for scene in storm.SCENES},
     }
     results = {"run": describe(options)}

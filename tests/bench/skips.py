@@ -20,7 +20,7 @@ def build_static() -> None:
         subprocess.run([systems.REPOSITORY / "deploy/static.sh"], check=True, stdout=log, stderr=log)
 
 
-def skipped_run(program: os.PathLike[str], node: Node, ca_file: str | None = None) -> list[str]:
+def skipped_run(program: os.PathLike[str] | str, node: Node, ca_file: str | None = None) -> list[str]:
     schedule = unique("held")
     equal(node.acquire(schedule).status, 201, "another host's lock")
     service = ["--endpoint", f"{'https' if ca_file else 'http'}://127.0.0.1:{node.http_port}", *(["--ca-file", ca_file] if ca_file else [])]
@@ -37,7 +37,7 @@ def cost(command: list[str], runs: int) -> dict[str, float]:
     return {"wall_us": (time.perf_counter() - began_s) * 1e6 / runs, "cpu_us": cpu_s * 1e6 / runs}
 
 
-def measure(rounds: int) -> dict[str, dict[str, list[float]]]:
+def measure(rounds: int, against: str | None) -> dict[str, dict[str, list[float]]]:
     build_static()
     authority = Authority()
     STARTED.clear()  # whose logs a failure shows
@@ -52,6 +52,7 @@ def measure(rounds: int) -> dict[str, dict[str, list[float]]]:
             "dynamic": skipped_run(DYNAMIC, leader),
             "static, TLS": skipped_run(STATIC, *tls),
             "dynamic, TLS": skipped_run(DYNAMIC, *tls),
+            **({"baton before, TLS": skipped_run(against, *tls)} if against else {}),
         }
         seen = [{name: cost(command, RUNS) for name, command in commands.items()} for _ in range(rounds)]
     return {name: {figure: [one[name][figure] for one in seen] for figure in ("wall_us", "cpu_us")} for name in commands}
