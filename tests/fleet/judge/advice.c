@@ -164,6 +164,17 @@ static bool finding_has_news(const struct history *history, const struct finding
     return false;
 }
 
+/* Whether a fault or a command has touched the subject between the probe that gave the advice and the entry that follows it. */
+static bool finding_is_stale(const struct history *history, const struct finding *finding,
+                             const struct journal_entry *entry, int64_t probed_ms)
+{
+    const struct journal_entry *before_probe = entry;
+    while (before_probe > history->journal->entries && before_probe->at_ms >= probed_ms) {
+        before_probe--;
+    }
+    return finding_has_news(history, finding, before_probe, entry->at_ms);
+}
+
 /* When the command has had its effect. A run that it has stopped keeps its lock for a while. */
 static int64_t action_find_effect(const struct history *history, const struct journal_entry *entry, const char *advice,
                                   bool *has_run)
@@ -324,7 +335,9 @@ static bool advice_judge_effect(const struct verdict *verdict, const struct jour
         return false;
     }
     const struct finding *left = probe_find_problem(&history->probes[last], finding->name);
-    bool has_moved_on = was_pending && strcmp(finding->next, left->next) != 0;
+    /* The operator may repair a fault after reading the status, and the advice that counts is then the new one. Excuse: not-repaired. */
+    bool has_moved_on =
+        (was_pending || finding_is_stale(history, finding, entry, probed_ms)) && strcmp(finding->next, left->next) != 0;
     if (has_moved_on || (has_run && finding_is_another(history, finding, left)) ||
         (job != NONE && job_is_crowded_out(history, job, (struct span){entry->at_ms, history->probes[last].at_ms}))) {
         return false;

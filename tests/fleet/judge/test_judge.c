@@ -906,6 +906,15 @@ static void run_ends_before_advice_is_followed(struct builder *builder, bool is_
     advise(builder, 101, END, "baton trigger job");
 }
 
+/* The operator reads the advice at minute 96, and repairs a job at 99. Only a repair of this job explains the new advice. */
+static void repair_precedes_old_advice(struct builder *builder, bool is_broken)
+{
+    advise(builder, 90, 97, "baton history job");
+    add_action(builder, 99, VERB_RESUME_HALT, is_broken ? OTHER : JOB, NONE);
+    add_advice(builder, 100, VERB_READ)->line = builder_copy_text(builder, "baton history job");
+    advise(builder, 101, END, "baton trigger job");
+}
+
 static void advice_revokes(struct builder *builder, bool is_broken)
 {
     add_run(builder, JOB, A, 60, 100, COMMAND_SUCCEEDED);
@@ -1178,6 +1187,7 @@ static const struct test_case cases[] = {
     CASE(advice_changes_cause, "5.advice-does-not-clear", "changed"),
     CASE(fault_follows_advice, "5.advice-does-not-clear", "unchanged"),
     CASE(run_ends_before_advice_is_followed, "5.advice-does-not-clear", "changed"),
+    CASE(repair_precedes_old_advice, "5.advice-does-not-clear", "changed"),
     CASE(advice_revokes, "5.advice-kills-run", "next-is-revoke"),
     CASE(advice_triggers_waiting_job, "5.advice-runs-job-twice", "next-is-trigger"),
     CASE(advice_triggers_waiting_retry, "5.advice-runs-job-twice", "next-is-trigger"),
