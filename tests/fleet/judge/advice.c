@@ -325,10 +325,13 @@ static bool advice_judge_effect(const struct verdict *verdict, const struct jour
     if (last == history->probe_count) {
         return false;
     }
+    bool has_changed = false; /* in any probe, since a later firing can bring the first advice back */
     for (size_t i = probes_search(history, entry->at_ms); i <= last; i++) {
-        if (probe_find_problem(&history->probes[i], finding->name) == NULL) {
+        const struct finding *shown = probe_find_problem(&history->probes[i], finding->name);
+        if (shown == NULL) {
             return true;
         }
+        has_changed |= strcmp(finding->next, shown->next) != 0;
     }
     if (finding_has_news(history, finding, entry, history->probes[last].at_ms) ||
         (action->verb == VERB_READ && finding_awaits_host(history, finding, history->probes[last].at_ms))) {
@@ -336,8 +339,7 @@ static bool advice_judge_effect(const struct verdict *verdict, const struct jour
     }
     const struct finding *left = probe_find_problem(&history->probes[last], finding->name);
     /* The operator may repair a fault after reading the status, and the advice that counts is then the new one. Excuse: not-repaired. */
-    bool has_moved_on =
-        (was_pending || finding_is_stale(history, finding, entry, probed_ms)) && strcmp(finding->next, left->next) != 0;
+    bool has_moved_on = has_changed && (was_pending || finding_is_stale(history, finding, entry, probed_ms));
     if (has_moved_on || (has_run && finding_is_another(history, finding, left)) ||
         (job != NONE && job_is_crowded_out(history, job, (struct span){entry->at_ms, history->probes[last].at_ms}))) {
         return false;

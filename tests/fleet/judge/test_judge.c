@@ -906,6 +906,16 @@ static void run_ends_before_advice_is_followed(struct builder *builder, bool is_
     advise(builder, 101, END, "baton trigger job");
 }
 
+/* After the pending run, the advice has to move on, even if a later firing brings it back. */
+static void advice_returns_after_pending_run(struct builder *builder, bool is_broken)
+{
+    add_run(builder, JOB, A, 60, 98, COMMAND_FAILED);
+    advise(builder, 90, 97, "baton history job");
+    add_advice(builder, 100, VERB_READ)->line = builder_copy_text(builder, "baton history job");
+    advise(builder, 101, 102, is_broken ? "baton history job" : "baton trigger job");
+    advise(builder, 102, END, "baton history job");
+}
+
 /* The operator reads the advice at minute 96, and repairs a job at 99. Only a repair of this job explains the new advice. */
 static void repair_precedes_old_advice(struct builder *builder, bool is_broken)
 {
@@ -1187,6 +1197,7 @@ static const struct test_case cases[] = {
     CASE(advice_changes_cause, "5.advice-does-not-clear", "changed"),
     CASE(fault_follows_advice, "5.advice-does-not-clear", "unchanged"),
     CASE(run_ends_before_advice_is_followed, "5.advice-does-not-clear", "changed"),
+    CASE(advice_returns_after_pending_run, "5.advice-does-not-clear", "unchanged"),
     CASE(repair_precedes_old_advice, "5.advice-does-not-clear", "changed"),
     CASE(advice_revokes, "5.advice-kills-run", "next-is-revoke"),
     CASE(advice_triggers_waiting_job, "5.advice-runs-job-twice", "next-is-trigger"),
