@@ -78,6 +78,15 @@ static void host_was_off_during_pause(struct builder *builder, bool is_broken)
     add_run(builder, JOB, A, 200, 201, COMMAND_SUCCEEDED);
 }
 
+static void at_job_outlasts_pause(struct builder *builder, bool is_broken)
+{
+    make_rolling(builder->job);
+    builder->job->window_ms = 0;
+    builder->job->period_ms = is_broken ? DAY_MS : 0;
+    add_action(builder, 50, VERB_PAUSE, JOB, NONE)->until_ms = minute(70);
+    add_run(builder, JOB, A, 70, 71, COMMAND_SUCCEEDED);
+}
+
 static void restart_follows_repair(struct builder *builder, bool is_broken)
 {
     add_condition(builder, 50, A, CONDITION_NO_PROGRAM, true);
@@ -1100,6 +1109,7 @@ static const struct test_case cases[] = {
     CASE(host_is_early, "1.start-outside-window", "early"),
     CASE(trigger_starts_late, "1.start-outside-window", "triggered"),
     CASE(host_was_off_during_pause, "1.skipped-round-starts", "rolling"),
+    CASE(at_job_outlasts_pause, "1.skipped-round-starts", "rolling"),
     CASE(restart_follows_repair, "1.restart-revives-firing", "single"),
     CASE(two_turns, "2.too-many-turns", "parallel"),
     CASE(two_jobs_of_a_group, "2.too-many-turns", "group"),
