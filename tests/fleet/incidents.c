@@ -614,7 +614,7 @@ const struct event_kind event_kinds[] = {
     {"ack", ack_type, unack_type, .is_intended = true, .most_ms = 12 * HOUR_MS},
     {"drain", drain_type, .end = NULL},
     {"one-off run", one_off_type, .end = NULL},
-    {"read", read_type, .end = NULL},
+    {"read", read_type, .is_rare = true},
     /* The fixed seeds draw only the kinds above. */
     {"planned pause", planned_pause_type, resume_type, .is_intended = true, .most_ms = 6 * HOUR_MS},
     {"policy", policy_type, policy_rm_type, .most_ms = 12 * HOUR_MS},

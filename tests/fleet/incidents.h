@@ -15,6 +15,7 @@ struct event_kind {
     bool needs_run;        /* it waits until the host has a `baton run` process */
     bool is_intended;      /* no repair ends it early */
     bool hits_checks;      /* it is also aimed at a turn that verifies or reboots */
+    bool is_rare;          /* the fixed seeds may never draw it, so run.sh has a run with only this kind */
     int64_t most_ms;       /* of its duration */
 };
 

@@ -240,7 +240,7 @@ static bool totals_print(const struct totals *totals, const struct options *opti
     size_t kinds = event_kinds_drawn(options->fleet.seed - 1); /* by the last seed */
     bool draws_events = !options->replays && options->fleet.event == NULL;
     for (size_t kind = 0; seeds >= COVERING_SEEDS && draws_events && kind < kinds; kind++) {
-        if (totals->events[kind] == 0) {
+        if (totals->events[kind] == 0 && !event_kinds[kind].is_rare) {
             printf("FAILED: this event never happened: %s\n", event_kinds[kind].name);
             is_covered = false;
         }

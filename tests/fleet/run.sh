@@ -20,6 +20,8 @@ fi
 "$program" --from 17 --seeds 2 --hours 24 --hosts 2 --jobs 8 --nodes 1 --event 'command hangs' "$@" || exit
 # The first seeds have few reboots of hosts with nodes.
 "$program" --from 4 --patching "$@" || exit
+# They may never draw the commands that only read.
+"$program" --from 2 --hours 4 --hosts 2 --jobs 6 --nodes 1 --event read "$@" || exit
 # They have no planned pauses, and no policies.
 "$program" --from 2 --hours 12 --hosts 3 --jobs 8 --nodes 1 --event policy "$@" || exit
 "$program" --from 2 --seeds 3 --hours 12 --hosts 3 --jobs 8 --nodes 1 --event 'planned pause' "$@" || exit
