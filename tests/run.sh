@@ -36,15 +36,16 @@ steps() {
     step sim unit build 'simulated clusters under faults, briefly' run_ctest release -L '^sim$' -LE '^long$'
     step e2e ordinary build 'the ordinary end-to-end tests of real processes' tests/e2e/run.sh "$batond" --ordinary --unseen "$unseen"
 
-    step unit-long unit build 'the slow unit tests, and the long runs of model and simulator' run_ctest release -L '^(slow|long)$'
+    step unit-long unit build 'the slow unit tests, and the long runs of model and simulator' run_ctest release -L '^(slow|long)$' -LE '^older$'
+    step model-older unit build 'the reference model with the feature versions before the last release' run_ctest release -L '^older$'
     step releases releases build 'builds the released versions that tests run' build_releases
     step e2e-extra compat releases 'the other end-to-end tests, clusters under faults, libbaton, ThemisDB, Python, Node and Go' \
         tests/e2e/run.sh "$batond" --extra --unseen "$unseen"
     step languages languages build 'libbaton, ThemisDB and the Python, Node and Go packages' tests/conformance/run.sh "$batond"
     step cluster e2e build 'real clusters under faults, with checked histories (root)' tests/cluster/run.sh "$batond"
     step web web build 'the dashboard in Chromium' tests/web/run.sh "$batond"
-    step fleet-sim unit build 'a simulated fleet keeps the six promises, from 6 fixed seeds' \
-        env BATON_FLEET_SEEDS=6 tests/fleet/run.sh build/release/tests/fleet/fleet_sim
+    step fleet-sim unit build 'a simulated fleet keeps the six promises, from 4 fixed seeds' \
+        env BATON_FLEET_SEEDS=4 tests/fleet/run.sh build/release/tests/fleet/fleet_sim
     step fleet-sim-all unit build 'the same from all 16 fixed seeds' tests/fleet/run.sh build/release/tests/fleet/fleet_sim
     step format analysis - 'clang-format' tests/checks/format.sh
     step shell analysis - 'shellcheck' tests/checks/shell.sh
@@ -117,7 +118,7 @@ EXTRA_BESIDE='format shell spelling includes modules limits runner other-systems
 EXTRA_BACKGROUND='asan-build cppcheck tidy' # many small jobs, which also fill the CPU that a simulator's last seed leaves idle
 PARTS='languages cluster'
 SLOW='containers kubernetes'
-SLOW_BACKGROUND='fleet-sim-all fuzz install client-only 32-bit'
+SLOW_BACKGROUND='fleet-sim-all model-older fuzz install client-only 32-bit'
 
 # shellcheck disable=SC2086 # lists of words
 list() {
