@@ -4,7 +4,7 @@
 #   tests/run.sh          install packages, build, and test every module and command; needs root only to install
 #   tests/run.sh quick    the fast tests only: needs no root, and installs nothing
 #   tests/run.sh extra    what .ci/run adds: slow tests, root, old releases, other languages, the browser, sanitizers, analysis, packages, docs
-#   tests/run.sh slow     what tests/full.sh adds from here: fuzzing, other builds, containers, Kubernetes
+#   tests/run.sh slow     what tests/full.sh adds from here: more seeds, older models, fuzzing, other builds, containers, Kubernetes
 #   tests/run.sh STEP...  only these steps, after installing and building what they need
 #   tests/run.sh --list   list the steps
 #

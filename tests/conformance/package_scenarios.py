@@ -156,7 +156,6 @@ def test_report_output_sends_the_last_lines_masked(driver: Driver) -> None:
 
 
 def test_the_minimum_ttl_is_a_second(driver: Driver) -> None:
-    """Below that, the deadline's allowance for drift does not cover rounding."""
     rejected(driver.start(url(shared_node()), without_margin(shared_node(), "job"), ttl_ms=999), about="ttl")
     driver.start(closed_url(), "job", ttl_ms=1000, timeout_ms=100).finish("unavailable")
 
