@@ -338,14 +338,19 @@ static bool advice_judge_effect(const struct verdict *verdict, const struct jour
         return false;
     }
     const struct finding *left = probe_find_problem(&history->probes[last], finding->name);
+    int64_t last_ms = history->probes[last].at_ms;
+    bool is_new = strcmp(finding->next, left->next) != 0;
+    bool is_pending_again =
+        was_pending && has_changed && job_find_backlog_end(&history->jobs[action->job], last_ms) > last_ms;
     /* The operator may repair a fault after reading the status, and the advice that counts is then the new one. Excuse: not-repaired. */
-    bool has_moved_on = has_changed && (was_pending || finding_is_stale(history, finding, entry, probed_ms));
+    bool has_moved_on =
+        is_pending_again || (is_new && (was_pending || finding_is_stale(history, finding, entry, probed_ms)));
     if (has_moved_on || (has_run && finding_is_another(history, finding, left)) ||
-        (job != NONE && job_is_crowded_out(history, job, (struct span){entry->at_ms, history->probes[last].at_ms}))) {
+        (job != NONE && job_is_crowded_out(history, job, (struct span){entry->at_ms, last_ms}))) {
         return false;
     }
     struct breach breach = breach_make_for_advice(history, "5.advice-does-not-clear", entry, finding);
-    breach.at_ms = history->probes[last].at_ms;
+    breach.at_ms = last_ms;
     breach_tag(&breach, finding_equals(finding, left) ? "unchanged" : "changed");
     if (action->verb == VERB_TRIGGER) {
         breach_tag(&breach, has_run ? "trigger-succeeded" : "trigger-lost");

@@ -915,13 +915,16 @@ static void run_ends_before_advice_is_followed(struct builder *builder, bool is_
     advise(builder, 101, END, "baton trigger job");
 }
 
-/* After the pending run, the advice has to move on, even if a later firing brings it back. */
+/* After the pending run, the advice moves on. Only another pending run may bring it back. */
 static void advice_returns_after_pending_run(struct builder *builder, bool is_broken)
 {
     add_run(builder, JOB, A, 60, 98, COMMAND_FAILED);
     advise(builder, 90, 97, "baton history job");
     add_advice(builder, 100, VERB_READ)->line = builder_copy_text(builder, "baton history job");
-    advise(builder, 101, 102, is_broken ? "baton history job" : "baton trigger job");
+    advise(builder, 101, 102, "baton trigger job");
+    if (!is_broken) {
+        add_run(builder, JOB, A, 102, 130, COMMAND_FAILED)->firing = (struct firing_id){0};
+    }
     advise(builder, 102, END, "baton history job");
 }
 
