@@ -16,9 +16,15 @@ int64_t spec_find_window(const struct job_spec *spec, struct firing_id id)
     return id.trigger == 0 && spec->period_ms > 0 ? spec->period_ms : HOUR_MS;
 }
 
+bool spec_has_window(const struct job_spec *spec)
+{
+    bool is_at = spec->period_ms == 0 && spec->offset_ms != NEVER; /* its `window` is an hour by default */
+    return spec->window_ms > 0 || is_at;
+}
+
 bool spec_waits_for_window(const struct job_spec *spec)
 {
-    return spec->window_ms > 0 && !spec->skips_if_blocked;
+    return spec_has_window(spec) && !spec->skips_if_blocked;
 }
 
 int64_t spec_find_on_time(const struct job_spec *spec)

@@ -33,7 +33,7 @@ static int64_t grant_find_last_start(const struct job *job, const struct grant *
         if (!spans_touch(version->claimed, time_min(due_ms, run->granted_ms), run->granted_ms)) {
             continue;
         }
-        if (!version->spec->is_rolling && version->spec->window_ms == 0) {
+        if (!version->spec->is_rolling && !spec_has_window(version->spec)) {
             return NEVER;
         }
         slack_ms = time_max(slack_ms, spec_find_slack(version->spec, run->firing));
@@ -73,8 +73,8 @@ static void grant_judge_skipped_round(const struct verdict *verdict, const struc
     const struct history *history = verdict->history;
     const struct firing *firing = grant->firing;
     int64_t until_ms = firing->due_ms + spec_find_on_time(firing->spec) + EDGE_MS;
-    bool has_window = firing->spec->window_ms > 0 || firing->spec->period_ms == 0; /* @at has one by default */
-    if (firing->spec->is_rolling && !has_window && firing->id.trigger == 0 && grant->run->granted_ms > until_ms &&
+    if (firing->spec->is_rolling && !spec_has_window(firing->spec) && firing->id.trigger == 0 &&
+        grant->run->granted_ms > until_ms &&
         spans_cover(history->jobs[firing->job].paused.surely, firing->due_ms, until_ms) &&
         spans_cover(history->service, firing->due_ms, until_ms)) {
         struct breach breach = breach_make_for_grant("1.skipped-round-starts", grant, firing->due_ms);

@@ -144,9 +144,7 @@ static void wait_judge_end(const struct verdict *verdict, const struct grant *gr
         wait_is_disturbed(history, grant, end_ms)) {
         return;
     }
-    bool is_at =
-        grant->spec->period_ms == 0 && grant->spec->offset_ms != NEVER; /* its `window` is an hour by default */
-    bool has_window = grant->spec->window_ms > 0 || is_at;
+    bool has_window = spec_has_window(grant->spec);
     int64_t limit_ms =
         time_max(run->ended_ms + grant->spec->verify_timeout_ms, has_window ? grant->firing->closes_ms : 0);
     struct spans idle =
