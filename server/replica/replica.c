@@ -117,7 +117,7 @@ static void note_members(struct replica *replica)
     members_sync(replica, &raft->configuration);
 }
 
-/* After every entry into libraft, from the top of the loop. */
+/* Runs after a callback of the event loop has called into libraft, and reacts to what that call changed. */
 static void after_step(struct replica *replica)
 {
     if (!replica_running(replica)) {

@@ -176,8 +176,9 @@ static enum error uv_disk_sync(struct disk_file *file, int *os_error)
     if (fdatasync(file->fd) != 0) {
         return failed(os_error);
     }
-    /* After a failed sync the kernel takes the pages for clean, and no later sync writes them: whoever reads them sees what
-     * the disk doesn't have. Nothing is dirty now, so all of it can be dropped; where that fails there is no cache. */
+    /* If an earlier sync of this file failed, for example before a restart, the kernel marked its pages clean without
+     * writing them, and reads would return data that the disk doesn't have. No page is dirty now, so the file's whole
+     * cache can be dropped. The call fails only for a file that has no cache. */
     (void)posix_fadvise(file->fd, 0, 0, POSIX_FADV_DONTNEED);
     return ERROR_NONE;
 }

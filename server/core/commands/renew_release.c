@@ -14,7 +14,8 @@
 #include "core/store/table.h"
 #include "core/store/view.h"
 
-/* What isn't kept was nobody's: it is lost, and that is no secret. */
+/* Whether the API token is bound to a holder other than the run's. A run that is no longer kept (NULL) has no holder to
+ * compare, so the request is refused as lost rather than as forbidden. */
 static bool is_anothers(struct slice bound_holder, const struct run_image *run)
 {
     return slice_is_present(bound_holder) && run != NULL && !slice_equal(run->holder, bound_holder);

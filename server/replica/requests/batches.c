@@ -528,7 +528,8 @@ void batches_leadership_lost(struct replica *replica)
 
 /* ---- time-outs ---- */
 
-/* Each local operation has its own deadline. Forwarded operations time out with their batch, in batches_tick. */
+/* Each local operation has its own deadline. For a forwarded operation, the follower keeps that deadline; this node
+ * times it out only with a batch that is no longer in flight, in batches_tick. */
 static void expire_own(struct replica *replica, struct batch *batch, uint64_t now_ns)
 {
     for (size_t i = 0; i < batch->n_items; i++) {

@@ -8,7 +8,8 @@
  * A new leader first commits an entry that repeats the state time. When that entry is applied, all entries of earlier
  * leaders have been applied too, and clock_applied samples the state time and the monotonic clock. From then on,
  * cluster time is that state time plus the monotonic time since the sample. The time between the old leader's last
- * entry and the sample is never counted, so a failover only makes locks last longer. */
+ * entry and the sample is never counted, so a failover makes locks last longer. It also costs them up to 1 ms: see
+ * first_ms in clock_applied. */
 #include "replica/state/cluster_time.h"
 
 #include "core/model/feature_version.h"
@@ -97,9 +98,9 @@ void clock_applied(struct replica *replica, uint64_t batch)
     }
     clock->base_state_ms = state_time_ms(replica);
     clock->base_mono_ns = replica_now_ns(replica);
-    /* From RULES_VERSION_FIRINGS on, the comparison adds 1 ms. The table records an outage at the state time where it
-     * began (core/store/downtime.h), so what this leader grants needs a later time to count as after the outage. The
-     * uncounted election normally takes longer than 1 ms, so older locks lose nothing. */
+    /* From RULES_VERSION_FIRINGS on, the first reading is 1 ms after the base. The table records an outage at the state
+     * time where it began (core/store/downtime.h), so what this leader grants needs a later time to count as after the
+     * outage. The uncounted election normally takes longer than 1 ms, so older locks lose nothing. */
     clock->first_ms = clock->base_state_ms + (count(replica).rules_version >= RULES_VERSION_FIRINGS);
     clock->ready = true;
     replica_want_turn(replica);

@@ -21,7 +21,8 @@ struct clock {
 
 void clock_start(struct replica *replica);
 void clock_stop(struct replica *replica);
-/* The cluster time for the next entry, rounded down. Until the clock is ready, this is the state time. */
+/* The cluster time for the next entry. It is rounded down, except in a new leader's first millisecond (clock_applied).
+ * Until the clock is ready, this is the state time. */
 uint64_t clock_now_ms(const struct replica *replica);
 /* The monotonic time at which cluster time reaches `cluster_ms`. The clock must be ready. */
 uint64_t clock_mono_ns(const struct replica *replica, uint64_t cluster_ms);
