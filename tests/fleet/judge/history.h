@@ -261,7 +261,7 @@ int64_t grant_find_reboot(const struct history *history, const struct grant *gra
 /* The window of a firing, with the defaults. */
 int64_t spec_find_window(const struct job_spec *spec, struct firing_id id);
 
-/* Whether the job has a `window`, set or by default. */
+/* Whether the job sets `window` or is an `@at` job, which always has one. */
 bool spec_has_window(const struct job_spec *spec);
 
 /* Whether a host waits until the window ends for a firing that is blocked or declined. */

@@ -20,7 +20,8 @@ static int64_t run_find_due(const struct journal *journal, const struct run *run
 /* How late a firing may start. Excuse: default-window. */
 static int64_t spec_find_slack(const struct job_spec *spec, struct firing_id id)
 {
-    return spec->window_ms > 0 ? spec->window_ms - spec->estimate_ms - MARGIN_MS : spec_find_window(spec, id);
+    int64_t window_ms = spec_find_window(spec, id);
+    return spec_has_window(spec) ? window_ms - spec->estimate_ms - MARGIN_MS : window_ms;
 }
 
 /* The last start, by the most generous keys that any host has claimed. NEVER: the promise may not apply.

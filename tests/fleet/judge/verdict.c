@@ -68,7 +68,7 @@ void breach_tag_spec(struct breach *breach, const struct job_spec *spec)
 void breach_tag_firing(struct breach *breach, const struct firing *firing)
 {
     breach_tag_spec(breach, firing->spec);
-    breach_tag(breach, firing->spec->window_ms > 0 ? "window" : "no-window");
+    breach_tag(breach, spec_has_window(firing->spec) ? "window" : "no-window");
     breach_tag_if(breach, firing->spec->skips_if_blocked, "if-blocked-skip");
     breach_tag_if(breach, firing->spec->wait_ms > 0, "wait");
     if (firing->id.trigger != 0) {
