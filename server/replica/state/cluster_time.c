@@ -8,8 +8,8 @@
  * A new leader first commits an entry that repeats the state time. When that entry is applied, all entries of earlier
  * leaders have been applied too, and clock_applied samples the state time and the monotonic clock. From then on,
  * cluster time is that state time plus the monotonic time since the sample. The time between the old leader's last
- * entry and the sample is never counted, so a failover makes locks last longer. It also costs them up to 1 ms: see
- * first_ms in clock_applied. */
+ * entry and the sample is never counted, so a failover makes locks last longer, unless it took less than the 1 ms that
+ * clock_applied adds (first_ms). */
 #include "replica/state/cluster_time.h"
 
 #include "core/model/feature_version.h"
