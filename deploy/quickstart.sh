@@ -35,12 +35,16 @@ url_of() {
 }
 
 # Prints the process of node or host $1 if it is alive and is ours: a process id may have been used again.
+# An agent is started through env. Some versions of env fork, and then the agent is the child of the recorded process.
 process_of() {
     [ -f "$home/$1.pid" ] || return 0
-    read -r process <"$home/$1.pid" || return 0
-    case $(tr '\0' ' ' 2>/dev/null <"/proc/$process/cmdline") in
-    "$batond --node $1 "* | "$baton agent --config $home/jobs.yaml "*) echo "$process" ;;
-    esac
+    read -r recorded <"$home/$1.pid" || return 0
+    # shellcheck disable=SC2013 # a list of process ids
+    for process in "$recorded" $(cat "/proc/$recorded"/task/*/children 2>/dev/null); do
+        case $(tr '\0' ' ' 2>/dev/null <"/proc/$process/cmdline") in
+        "$batond --node $1 "* | "$baton agent --config $home/jobs.yaml "*) echo "$process" && return ;;
+        esac
+    done
 }
 
 # detach NAME COMMAND…: starts it without the caller's terminal and pipes, so that `quickstart.sh | tee` ends.
