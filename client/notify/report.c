@@ -20,9 +20,10 @@ char *report_append(const char *state, const struct report *report)
 struct report report_parse(const char *state)
 {
     struct report report = {0};
-    char *at = state != NULL ? strstr(state, MARK) : NULL;
-    if (at != NULL) {
-        report.feature_version = strtoll(at + strlen(MARK), &at, 10);
+    const char *mark = state != NULL ? strstr(state, MARK) : NULL;
+    if (mark != NULL) {
+        char *at;
+        report.feature_version = strtoll(mark + strlen(MARK), &at, 10);
         report.at_ms = strtoll(at, &at, 10);
         report.undelivered_ms = strtoll(at, &at, 10);
     }
