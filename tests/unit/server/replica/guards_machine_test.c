@@ -1,6 +1,7 @@
 /* The guards around the state machine and the log on the disk: 11, 13, 14 and 15, and the check that the packaged library
  * is the one that all of them are about. */
 #include <setjmp.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -240,7 +241,7 @@ static void guard_15_log_that_ends_before_the_snapshot_is_dropped(void **state)
     assert_int_equal(rig.raft.commit_index, 10);
     assert_int_equal(raft_last_index(&rig.raft), 8); /* entry 11 would be the ninth in its eyes */
     rig_close(&rig);
-    assert_int_not_equal(rig_death_of(short_log_unguarded), 0);
+    assert_int_equal(rig_death_of(short_log_unguarded), SIGSEGV);
 }
 
 static void open_with_other_term(struct rig *rig, unsigned off)

@@ -1,6 +1,7 @@
 /* The guards on receiving that are about the log and the members: 1 to 5. Each test runs one schedule twice: with all
  * guards the right thing happens; with the guard off libraft shows the defect that it stands for. */
 #include <setjmp.h>
+#include <signal.h>
 #include <stdarg.h>
 #include <stddef.h>
 #include <stdint.h>
@@ -139,8 +140,8 @@ static void guard_02_entries_below_the_snapshot_are_cut(void **state)
     assert_int_equal(rig_newest(&rig, RAFT_APPEND_ENTRIES_RESULT)->append_entries_result.last_log_index, 7);
     rig_close(&rig);
 
-    /* libraft takes what it can't compare for new, and truncates an empty log at entry 1. */
-    assert_int_not_equal(rig_death_of(receive_from_the_beginning_unguarded), 0);
+    /* libraft appends all seven entries after the snapshot, and then reads twelve entries from the message. */
+    assert_int_equal(rig_death_of(receive_from_the_beginning_unguarded), SIGSEGV);
 }
 
 static struct raft_append_entries_result reply_to_old_probe(unsigned off, unsigned n_entries)

@@ -181,7 +181,8 @@ const char *rig_members(const struct raft_configuration *configuration);
 /* … of the bytes in a snapshot. */
 const char *rig_snapshot_members(const struct rig_snapshot *snapshot);
 
-/* What ends a child process that runs this: a signal, or −1 when a sanitizer sees it coming; 0 when it lives. */
+/* Calls `run` in a child process, in which an access beyond a block of libraft's memory raises SIGSEGV. `run` must open
+ * its own rig. Returns the signal that ended the child, −1 if the child exited with an error, and otherwise 0. */
 int rig_death_of(void (*run)(void));
 
 /* Blocks of libraft's memory that are in use. */

@@ -5,6 +5,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/resource.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -60,9 +61,52 @@ static void heap_aligned_free(void *data, size_t alignment, void *block)
     heap_free(data, block);
 }
 
+/* ---- libraft's memory, with guard pages ---- */
+
+/* What a read beyond a block of malloc() finds depends on the C library. So in the child of rig_death_of() each block
+ * ends at an inaccessible page. The block's size is stored before the block, and the child never reuses memory. */
+static bool has_guard_pages;
+
+static void *paged_malloc(void *data, size_t size)
+{
+    (void)data;
+    const size_t page = (size_t)sysconf(_SC_PAGESIZE);
+    const size_t padded = (size + sizeof size - 1) / sizeof size * sizeof size;
+    const size_t usable = (padded / page + 1) * page;
+    uint8_t *pages = mmap(NULL, usable + page, PROT_READ | PROT_WRITE, MAP_PRIVATE | MAP_ANONYMOUS, -1, 0);
+    CHECK(pages != MAP_FAILED && mprotect(pages + usable, page, PROT_NONE) == 0);
+    uint8_t *block = pages + usable - padded;
+    memcpy(block - sizeof size, &size, sizeof size);
+    blocks++;
+    return block;
+}
+
+static void paged_free(void *data, void *block)
+{
+    (void)data;
+    blocks -= block != NULL;
+}
+
+static void *paged_calloc(void *data, size_t n, size_t size)
+{
+    return paged_malloc(data, n * size);
+}
+
+static void *paged_realloc(void *data, void *block, size_t size)
+{
+    void *moved = paged_malloc(data, size);
+    if (block != NULL) {
+        size_t old_size;
+        memcpy(&old_size, (uint8_t *)block - sizeof old_size, sizeof old_size);
+        memcpy(moved, block, old_size < size ? old_size : size);
+        paged_free(data, block);
+    }
+    return moved;
+}
+
 void rig_heap_count(void)
 {
-    static struct raft_heap heap = {
+    static struct raft_heap ordinary = {
         .malloc = heap_malloc,
         .free = heap_free,
         .calloc = heap_calloc,
@@ -70,7 +114,15 @@ void rig_heap_count(void)
         .aligned_alloc = heap_aligned_alloc,
         .aligned_free = heap_aligned_free,
     };
-    raft_heap_set(&heap);
+    static struct raft_heap paged = {
+        .malloc = paged_malloc,
+        .free = paged_free,
+        .calloc = paged_calloc,
+        .realloc = paged_realloc,
+        .aligned_alloc = heap_aligned_alloc,
+        .aligned_free = heap_aligned_free,
+    };
+    raft_heap_set(has_guard_pages ? &paged : &ordinary);
 }
 
 long rig_blocks(void)
@@ -89,6 +141,7 @@ int rig_death_of(void (*run)(void))
         for (size_t i = 0; i < sizeof signals / sizeof signals[0]; i++) {
             (void)signal(signals[i], SIG_DFL); /* the test framework's and the sanitizer's would turn it into an exit */
         }
+        has_guard_pages = true;
         run();
         _exit(0);
     }

@@ -353,16 +353,29 @@ static void signals_reach_no_thread_of_the_pool(void **state)
 }
 
 struct turns {
+    struct fixture *f;
+    struct timer *timer;
     unsigned all;
     unsigned slow;
 };
 
+/* Stops the loop once the timer has fired. The timer cannot do that itself: from libuv 1.45 on, timers run last in an
+ * iteration, so the loop would stop before the turn is reported. */
 static void turn_counted(void *arg, const struct loop_uv_turn *turn)
 {
     struct turns *turns = arg;
     assert_true(turn->cpu_ns <= turn->wall_ns + 1000000); /* two clocks */
     turns->all++;
     turns->slow += turn->wall_ns >= 20000000;
+    if (turns->f->n_events > 0) {
+        loop_uv_stop(turns->f->uv);
+    }
+}
+
+static void sleep_begins(struct post *post)
+{
+    struct turns *turns = post->data;
+    loop_timer_start(&turns->f->loop, turns->timer, 60);
 }
 
 static void busy_run(struct post *post)
@@ -379,21 +392,22 @@ static void every_turn_is_told_and_sleeping_is_not_counted(void **state)
     (void)state;
     struct fixture f;
     setup(&f);
-    struct timer_case end = {&f, 'z', NULL};
-    struct timer *timer = loop_timer_open(&f.loop, timer_records, &end);
-    struct turns turns = {0};
+    struct timer_case wake = {&f, 'w', NULL};
+    struct turns turns = {.f = &f, .timer = loop_timer_open(&f.loop, timer_records, &wake)};
     loop_uv_watch_turns(f.uv, turn_counted, &turns);
-    loop_timer_start(&f.loop, timer, 60); /* asleep for most of it */
+    /* The loop starts the timer, so that the timer cannot fire before the first turn, which is not reported. */
+    struct post sleeping = {.run = sleep_begins, .data = &turns};
+    loop_post(&f.loop, &sleeping);
     loop_uv_run(f.uv);
     struct turns asleep = turns;
-    assert_int_equal(f.events[f.n_events - 1], 'z');
+    assert_int_equal(f.events[f.n_events - 1], 'w');
     assert_true(asleep.all > 0);
     struct post busy = {.run = busy_run, .data = &f};
     loop_post(&f.loop, &busy);
-    loop_timer_start(&f.loop, timer, 60);
     loop_uv_run(f.uv);
-    assert_true(turns.all > asleep.all && turns.slow > asleep.slow);
-    loop_timer_close(&f.loop, timer);
+    assert_int_equal(turns.all, asleep.all + 1);
+    assert_int_equal(turns.slow, asleep.slow + 1);
+    loop_timer_close(&f.loop, turns.timer);
     teardown(&f);
 }
 
