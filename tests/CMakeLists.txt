@@ -1,4 +1,7 @@
 pkg_check_modules(CMOCKA REQUIRED IMPORTED_TARGET cmocka>=1.1)
+if(CMOCKA_VERSION VERSION_LESS 2) # cmocka 2 renamed this assertion, and warns about the old name
+    target_compile_definitions(PkgConfig::CMOCKA INTERFACE assert_uint_in_range=assert_in_range)
+endif()
 
 # Tests that need more than about 5 s of CPU. They get the label `slow`, start first, and run in `tests/run.sh extra`.
 set(SLOW_TESTS contract_fixed contract_rules_3 replica_snapshot sim_fixed sim_fixed_short test_time_cron test_base_time test_client_install

@@ -168,7 +168,7 @@ static void what_is_needed_is_left(void **state)
         for (size_t j = 0; j < needed.n; j++) {
             assert_int_equal(steps[j].id, needed.ids[j]);
         }
-        assert_in_range(needed.tries, 0, 200);
+        assert_uint_in_range(needed.tries, 0, 200);
         free(steps);
     }
 }
@@ -185,7 +185,7 @@ static void one_of_several_is_enough(void **state)
     (void)state;
     struct contract_step *steps = make_steps();
     assert_int_equal(contract_shrink(steps, STEPS, has_one_of_the_first_two, NULL), 1);
-    assert_in_range(steps[0].id, 1, 2);
+    assert_uint_in_range(steps[0].id, 1, 2);
     free(steps);
 }
 

@@ -401,7 +401,8 @@ static void test_a_restart_within_jitter_or_wait_loses_nothing(void **state)
     pass(&scene, 3 * HOUR_S, 0);
     expect(&scene, "", 0);
     uint64_t delay_ms = delay_left_ms(&scene);
-    assert_in_range(delay_ms, 2 * FIRING_ON_TIME_MS, 3600000); /* this holder's draw is beyond what is on time anyway */
+    assert_uint_in_range(delay_ms, 2 * FIRING_ON_TIME_MS,
+                         3600000); /* this holder's draw is beyond what is on time anyway */
     scene_end(&scene);
 
     scene_make(&scene);
@@ -666,7 +667,7 @@ static int fast_share(int64_t every_s, uint64_t jitter_ms, bool remembers)
         clock_format_s(pending.firing.planned_ms / 1000, pending.firing.name);
         for (int i = 0; i < HOSTS; i++) {
             uint64_t delay_ms = pending_delay_ms(&pending, &scene.job, holders[i], recent_runs[i]);
-            assert_in_range(delay_ms, 0, jitter_ms != 0 ? jitter_ms : FIRING_SPREAD_MS);
+            assert_uint_in_range(delay_ms, 0, jitter_ms != 0 ? jitter_ms : FIRING_SPREAD_MS);
             assert_true(delay_ms <= (uint64_t)every_s * 1000 * 3 / 4 || delay_ms + 2000 < (uint64_t)every_s * 1000);
             int64_t at_ms = (int64_t)delay_ms - (i == 0 ? 50 : 0);
             first = at_ms < least_ms ? i : first;
@@ -687,9 +688,9 @@ static int fast_share(int64_t every_s, uint64_t jitter_ms, bool remembers)
 static void test_a_fast_clock_does_not_win_most_runs(void **state)
 {
     (void)state;
-    assert_in_range(fast_share(1, 0, true), 20, 32);
-    assert_in_range(fast_share(60, 0, true), 20, 28);
-    assert_in_range(fast_share(DAY_S, 0, false), 20, 34);
+    assert_uint_in_range(fast_share(1, 0, true), 20, 32);
+    assert_uint_in_range(fast_share(60, 0, true), 20, 28);
+    assert_uint_in_range(fast_share(DAY_S, 0, false), 20, 34);
 }
 
 /* A host may run many jobs alone, and share only this one. */
@@ -722,15 +723,15 @@ static void test_a_trigger_keeps_an_edited_line_only_until_its_next_instant(void
     pass(&scene, 3 * HOUR_S - 60, 0);
     assert_int_equal(job_state_retirement_ms(&scene.job_state, &scene.now), 0);
     job_state_trigger(&scene.job_state, "trigger-1", 0, false, &scene.now);
-    assert_in_range(job_state_retirement_ms(&scene.job_state, &scene.now), 59000, 59999);
+    assert_uint_in_range(job_state_retirement_ms(&scene.job_state, &scene.now), 59000, 59999);
     scene_end(&scene);
 }
 
 static void test_jitter_leaves_time_to_start(void **state)
 {
     (void)state;
-    assert_in_range(fast_share(DAY_S, 5000, true), 15, 25);
-    assert_in_range(fast_share(2, 5000, true), 15, 27);
+    assert_uint_in_range(fast_share(DAY_S, 5000, true), 15, 25);
+    assert_uint_in_range(fast_share(2, 5000, true), 15, 27);
 }
 
 /* Two firings within their windows, both blocked. scene->firing is the newer one. */

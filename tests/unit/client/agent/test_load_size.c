@@ -113,7 +113,7 @@ static void test_the_documented_number_of_jobs_loads_in_little_memory(void **sta
         assert_int_equal(config->job_count, CONFIG_JOBS_MAX);
 #ifdef __GLIBC__
         struct mallinfo2 heap = mallinfo2();
-        assert_in_range(heap.uordblks + heap.hblkhd, 0, 20 << 20);
+        assert_uint_in_range(heap.uordblks + heap.hblkhd, 0, 20 << 20);
 #endif
         config_close(config);
     }

@@ -114,7 +114,7 @@ static void test_retry_after_is_waited_out(void **state)
     assert_int_equal(baton_acquire(client, &(struct baton_request){.schedule = "s", .ttl_ms = 60000}, &lock, &result),
                      BATON_UNAVAILABLE);
     assert_string_equal(result.code, "overloaded");
-    assert_in_range(result.remaining_ms, 500000, 600001);
+    assert_uint_in_range(result.remaining_ms, 500000, 600001);
     assert_int_equal(server_count(server), 1);
     baton_close(client);
     server_close(server);
@@ -427,7 +427,7 @@ static void test_streams_that_end_at_once_are_not_begun_for_ever(void **state)
            1500000000u) { /* the pace is what is tested; a slow machine has a slower one */
         (void)poll(NULL, 0, 50);
     }
-    assert_in_range(server_count(server), 2, 16);
+    assert_uint_in_range(server_count(server), 2, 16);
     baton_close(client);
     server_close(server);
 }

@@ -103,8 +103,8 @@ static void test_size_limits(void **state)
         json_t *body = json_loads(message.body, 0, NULL);
         const char *text = result_string(body, "text");
         size_t listed = json_array_size(json_object_get(body, "changes"));
-        assert_in_range(strlen(text), 1, 4000);
-        assert_in_range(strlen(message.body), 1, 250000);
+        assert_uint_in_range(strlen(text), 1, 4000);
+        assert_uint_in_range(strlen(message.body), 1, 250000);
         assert_non_null(strstr(text, "&amp;&amp;"));
         assert_non_null(strstr(text, counts[i] > 4 ? " more: " : counts[i] > 1 ? "db:00003" : "db:00000"));
         assert_int_equal(listed + (size_t)json_integer_value(json_object_get(body, "omitted")), counts[i]);
@@ -115,7 +115,7 @@ static void test_size_limits(void **state)
     struct message mail = failures(1000, output, FORMAT(BODY_MAIL));
     assert_non_null(strstr(mail.body, "db:00999"));
     for (const char *line = mail.body; *line != 0; line += strcspn(line, "\n") + 1) {
-        assert_in_range(strcspn(line, "\n"), 0, 998);
+        assert_uint_in_range(strcspn(line, "\n"), 0, 998);
     }
     message_close(&mail);
 }
@@ -140,15 +140,15 @@ static void test_each_format_has_its_body_and_limit(void **state)
         struct message message = failures(6000, output, FORMAT(rows[i].body));
         json_t *body = json_loads(message.body, 0, NULL);
         assert_memory_equal(message.body, rows[i].begin, strlen(rows[i].begin));
-        assert_in_range(strlen(message.body), 1, rows[i].bytes);
-        assert_in_range(strlen(result_string(body, "content")), 0, 2000);
+        assert_uint_in_range(strlen(message.body), 1, rows[i].bytes);
+        assert_uint_in_range(strlen(result_string(body, "content")), 0, 2000);
         assert_null(json_object_get(body, "changes"));
         assert_non_null(strstr(message.body, " more: see baton status."));
         json_decref(body);
         message_close(&message);
     }
     struct message shortest = failures(1, output, FORMAT(BODY_TEXT, .halvings = 4));
-    assert_in_range(strlen(shortest.body), 1, MESSAGE_SHORTEST_BYTES);
+    assert_uint_in_range(strlen(shortest.body), 1, MESSAGE_SHORTEST_BYTES);
     assert_non_null(strstr(shortest.body, "is failing: db:00000"));
     message_close(&shortest);
 }
@@ -182,7 +182,7 @@ static void test_a_workflow_gets_the_card_and_slacks_members(void **state)
     expect_union(failures(500, "a < b", flow), failures(500, "a < b", FORMAT(BODY_TEAMS)),
                  failures(500, "a < b", FORMAT(BODY_SLACK)));
     struct message retry = failures(500, "a < b", FORMAT(flow.body, .halvings = 1));
-    assert_in_range(strlen(retry.body), 1, 28000);
+    assert_uint_in_range(strlen(retry.body), 1, 28000);
     message_close(&retry);
 }
 

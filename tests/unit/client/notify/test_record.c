@@ -115,7 +115,7 @@ static const char *step(struct world *world, int at_s)
 static void take_over(struct world *world)
 {
     char *text = record_encode(&world->record);
-    assert_in_range(strlen(text), 1, RECORD_BYTES_MAX);
+    assert_uint_in_range(strlen(text), 1, RECORD_BYTES_MAX);
     record_clear(&world->record);
     assert_true(record_decode(&world->record, text));
     free(text);

@@ -273,7 +273,7 @@ static void what_no_request_needs_is_refused_before_it_is_parsed(void **state)
     /* and the longest batch, as a measure */
     char *body = long_batch(LIMIT_RENEWALS, LIMIT_NAME_BYTES, LIMIT_RENEWALS);
     assert_taken(RENEW_BATCH, NULL, body);
-    assert_in_range(tree_bytes(slice_of(body)), 1, 4u * LIMIT_BATCH_BODY_BYTES);
+    assert_uint_in_range(tree_bytes(slice_of(body)), 1, 4u * LIMIT_BATCH_BODY_BYTES);
     free(body);
 }
 

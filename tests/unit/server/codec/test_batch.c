@@ -285,8 +285,8 @@ static void the_longest_outcome_of_a_batch_fits_a_frame(void **state)
     assert_true(fixture_round_trip(f, &frame));
     assert_frame_equal(&frame, &f->frame);
     assert_true(f->body.len <= frame_operation_result_size(&result));
-    assert_in_range(frame_operation_result_size(&result), LIMIT_FRAME_OUTCOMES_BYTES / 2,
-                    LIMIT_FRAME_OUTCOMES_BYTES - 64); /* and its head */
+    assert_uint_in_range(frame_operation_result_size(&result), LIMIT_FRAME_OUTCOMES_BYTES / 2,
+                         LIMIT_FRAME_OUTCOMES_BYTES - 64); /* and its head */
 }
 
 /* The shortest ones take most memory for their bytes. As many batches of them as a sender puts into a frame come back within

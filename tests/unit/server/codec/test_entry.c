@@ -308,7 +308,7 @@ static void the_longest_batch_of_renewals_fits_an_entry(void **state)
     struct fixture *f = *state;
     struct command batch;
     sample_longest_batch(&f->sample_arena, LIMIT_RENEWALS, &batch);
-    assert_in_range(entry_overhead() + command_size(&batch), LIMIT_ENTRY_BYTES / 2, LIMIT_ENTRY_BYTES);
+    assert_uint_in_range(entry_overhead() + command_size(&batch), LIMIT_ENTRY_BYTES / 2, LIMIT_ENTRY_BYTES);
     fill_to_the_limit(f, &batch);
     assert_int_equal(f->entry.n_commands, 1);
     assert_command_equal(&f->entry.commands[0], &batch);
@@ -432,7 +432,7 @@ static void an_entry_says_rules_that_are_enough_for_its_commands(void **state)
     for (size_t i = 0; i < f->sample.n_commands; i++) {
         uint32_t needed = rules_version_needed(&f->sample.commands[i]);
         struct entry entry = {.rules_version = needed, .commands = &f->sample.commands[i], .n_commands = 1};
-        assert_in_range(needed, 1, rules_version_newest());
+        assert_uint_in_range(needed, 1, rules_version_newest());
         buffer_clear(&f->bytes);
         entry_encode(&entry, &f->bytes);
         assert_int_equal(decode(buffer_slice(&f->bytes), &f->arena, &f->entry), ERROR_NONE);

@@ -108,7 +108,7 @@ static void a_frame_has_a_bounded_number_of_zones(void **state)
     struct buffer body;
     buffer_init(&body);
     frame_encode(&frame, &body);
-    assert_in_range(body.len, 16 * LIMIT_COMPARED_ZONES, LIMIT_FRAME_ZONES_BYTES);
+    assert_uint_in_range(body.len, 16 * LIMIT_COMPARED_ZONES, LIMIT_FRAME_ZONES_BYTES);
     assert_true(fixture_decode(f, FRAME_ZONES, buffer_slice(&body)));
     for (size_t i = 0; i < 2; i++) {
         buffer_append(&body, one_more[i], sizeof one_more[i]);

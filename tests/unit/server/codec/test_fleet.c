@@ -176,7 +176,7 @@ static void a_frame_has_a_bounded_number_of_agents(void **state)
     struct fixture *f = *state;
     static const uint64_t keys[LIMIT_AGENTS];
     assert_true(fixture_round_trip(f, &(struct frame){.kind = FRAME_SEEN, .seen = {keys, LIMIT_AGENTS}}));
-    assert_in_range(f->body.len, 8 * LIMIT_AGENTS, LIMIT_FRAME_SEEN_BYTES);
+    assert_uint_in_range(f->body.len, 8 * LIMIT_AGENTS, LIMIT_FRAME_SEEN_BYTES);
     buffer_append(&f->body, (const uint8_t[9]){0x09}, 9);
     assert_false(fixture_decode(f, FRAME_SEEN, buffer_slice(&f->body)));
 }
@@ -204,7 +204,7 @@ static bool health_is_accepted(struct fixture *f, uint32_t count, size_t code_le
     health.reasons = reasons;
     buffer_clear(&f->body);
     wire_append(&health.base, &f->body);
-    assert_in_range(f->body.len, 1, LIMIT_FRAME_HEALTH_BYTES);
+    assert_uint_in_range(f->body.len, 1, LIMIT_FRAME_HEALTH_BYTES);
     return fixture_decode(f, FRAME_HEALTH, buffer_slice(&f->body));
 }
 

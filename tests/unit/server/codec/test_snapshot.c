@@ -75,7 +75,7 @@ static void the_longest_schedule_there_can_be_fits_a_chunk(void **state)
     assert_int_equal(f->n_chunks, 5);
     assert_int_equal(f->chunks[1].len, f->chunks[4].len);
     assert_int_equal(f->chunks[2].len, f->chunks[3].len);
-    assert_in_range(f->chunks[2].len, 3 * LIMIT_SNAPSHOT_CHUNK_BYTES / 4, LIMIT_SNAPSHOT_CHUNK_BYTES);
+    assert_uint_in_range(f->chunks[2].len, 3 * LIMIT_SNAPSHOT_CHUNK_BYTES / 4, LIMIT_SNAPSHOT_CHUNK_BYTES);
 }
 
 static void the_shortest_schedules_fit_the_memory_of_a_chunk(void **state)

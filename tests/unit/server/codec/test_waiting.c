@@ -124,7 +124,7 @@ static void one_frame_takes_back_so_many(void **state)
     assert_true(frame_is_taken(f, &frame));
     frame.cancel.n_numbers = LIMIT_CANCELS;
     assert_true(frame_is_taken(f, &frame));
-    assert_in_range(f->body.len, 8 * LIMIT_CANCELS, frame_limit(FRAME_CANCEL));
+    assert_uint_in_range(f->body.len, 8 * LIMIT_CANCELS, frame_limit(FRAME_CANCEL));
     frame.cancel.n_numbers++;
     assert_false(frame_is_taken(f, &frame));
     frame.cancel.n_numbers = 0;
@@ -177,7 +177,7 @@ static void one_question_asks_after_so_many_schedules(void **state)
     assert_true(frame_is_taken(f, &frame));
     frame.read_index.n_waiting_of = LIMIT_READ_COUNTS;
     assert_true(frame_is_taken(f, &frame));
-    assert_in_range(f->body.len, LIMIT_READ_COUNTS * LIMIT_NAME_BYTES, frame_limit(FRAME_READ_INDEX));
+    assert_uint_in_range(f->body.len, LIMIT_READ_COUNTS * LIMIT_NAME_BYTES, frame_limit(FRAME_READ_INDEX));
     frame.read_index.n_waiting_of++;
     assert_false(frame_is_taken(f, &frame));
     /* One more, by hand. */

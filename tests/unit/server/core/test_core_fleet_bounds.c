@@ -36,7 +36,7 @@ static struct put_notifier_command *notifier(uint64_t token)
     return &command.put_notifier;
 }
 
-static struct revoke_command *stop(void)
+static struct revoke_command *stop_command(void)
 {
     command = (struct command){COMMAND_REVOKE, .revoke = {TEXT("job"), TEXT("ops"), TEXT("why"), .is_stop = true}};
     return &command.revoke;
@@ -105,7 +105,7 @@ static void other_commands_name_their_bad_field(void **state)
     expect_bad_field(&f, "state");
     notifier(1)->state = long_slice(LIMIT_NOTIFIER_BYTES + 1);
     expect_bad_field(&f, "state");
-    stop()->actor = TEXT("");
+    stop_command()->actor = TEXT("");
     expect_bad_field(&f, "actor");
     command = (struct command){COMMAND_TRIGGER, .trigger = {TEXT("job"), TEXT("key"), .rerun_of_s = -1}};
     expect_bad_field(&f, "rerun_of");
@@ -240,7 +240,7 @@ static void a_stop_needs_room_and_a_token_only_for_firings_that_have_not_run(voi
     firings_tick_at(&f, 0);
     member_acquire(&f)->occurrence = TEXT("round");
     expect_code(fixture_apply(&f, &command), OUTCOME_DONE);
-    (void)stop();
+    (void)stop_command();
     assert_int_equal(apply_at_size(&f, LIMIT_STATE_BYTES)->n_runs, 1);
     f.table->numbers.next_token = LIMIT_NUMBER_MAX + 1;
     assert_int_equal(fixture_apply(&f, &command)->n_affected, 0);
@@ -267,7 +267,7 @@ static void the_outcome_of_another_command_is_no_answer(void **state)
 {
     (void)state;
     const struct run_view run = {.schedule_id = TEXT("other@h1"), .outcome = RUN_REVOKED};
-    (void)stop();
+    (void)stop_command();
     assert_false(outcome_answers(&(struct outcome){.runs = &run, .n_runs = 1}, &command));
     command.kind = COMMAND_PUT_DRAIN;
     assert_false(outcome_answers(&(struct outcome){0}, &command));

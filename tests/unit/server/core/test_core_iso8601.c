@@ -227,7 +227,7 @@ static void the_rfc3339_grammar_is_an_exact_subset(void **state)
         accepted += is_expected ? 1 : 0;
     }
     regfree(&rfc3339);
-    assert_in_range(accepted, ROUNDS / 200, ROUNDS / 2);
+    assert_uint_in_range(accepted, ROUNDS / 200, ROUNDS / 2);
 }
 
 int main(void)

@@ -242,7 +242,7 @@ static void a_damaged_ledger_is_refused_or_safe(void **state)
         }
         fixture_close(&other);
     }
-    assert_in_range(n_refused, 100, 400);
+    assert_uint_in_range(n_refused, 100, 400);
     fixture_close(&f);
 }
 

@@ -39,7 +39,7 @@ static void expect_newest(struct fixture *f, const char *id, enum firing_state s
     assert_int_equal(view.record.reason, reason);
 }
 
-static void stop(struct fixture *f)
+static void stop_job(struct fixture *f)
 {
     const struct revoke_command revoke = {slice_of("job"), slice_of("ops"), slice_of("why"), .is_stop = true};
     expect_code(fixture_apply(f, &(struct command){COMMAND_REVOKE, .revoke = revoke}), OUTCOME_DONE);
@@ -81,7 +81,7 @@ static void a_shared_trigger_stays_open_after_a_skip_and_a_stop_keeps_the_reason
     firings_open_with(&f, MINUTELY);
     expect_code(trigger_and_ask(&f, "job", 'a', FIRING_REASON_SKIPPED), OUTCOME_DECLINED);
     expect_newest(&f, "job", FIRING_OPEN, FIRING_REASON_SKIPPED);
-    stop(&f);
+    stop_job(&f);
     expect_newest(&f, "job", FIRING_MISSED, FIRING_REASON_SKIPPED);
     fixture_close(&f);
 }
@@ -94,7 +94,7 @@ static void a_stop_closes_a_drained_members_trigger_as_drained(void **state)
     const struct put_drain_command drain = {slice_of("h1"), slice_of("ops"), slice_of("why"), 0};
     expect_code(fixture_apply(&f, &(struct command){COMMAND_PUT_DRAIN, .put_drain = drain}), OUTCOME_DONE);
     expect_code(firings_trigger(&f, "a"), OUTCOME_DONE);
-    stop(&f);
+    stop_job(&f);
     expect_newest(&f, MEMBER, FIRING_MISSED, FIRING_REASON_DRAINED);
     fixture_close(&f);
 }

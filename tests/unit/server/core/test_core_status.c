@@ -591,7 +591,7 @@ static void a_large_job_is_read_in_steps(void **state)
     struct round_reader reader = {.walk.job = summary.walk.job, .on_host = count_host, .arg = &n_missed};
     for (size_t n_before = 0; !reader.is_done; n_before = reader.n_read) {
         (void)round_reader_step(f.table, &reader);
-        assert_in_range(reader.n_read - n_before, 1, 149);
+        assert_uint_in_range(reader.n_read - n_before, 1, 149);
     }
     assert_int_equal(n_missed, 149);
     fixture_close(&f);

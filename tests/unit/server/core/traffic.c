@@ -285,7 +285,7 @@ static void trigger(struct traffic *t)
     apply(t, (struct command){.kind = COMMAND_TRIGGER, .trigger = command});
 }
 
-static void stop(struct traffic *t)
+static void end_run(struct traffic *t)
 {
     const struct slice id = job_or_member(t);
     apply(t, (struct command){.kind = COMMAND_REVOKE,
@@ -315,7 +315,7 @@ static const struct action {
 } actions[] = {{tick, 8},    {declare, 4},       {withdraw, 1},      {beat, 6},      {acquire, 8},
                {release, 6}, {run, 8},           {fail_to_start, 6}, {pass_time, 2}, {time_out, 3},
                {outage, 1},  {put_timetable, 1}, {put_policy, 1},    {freeze, 1},    {drain, 1},
-               {trigger, 2}, {stop, 1},          {resume, 1},        {forget, 1},    {purge, 1}};
+               {trigger, 2}, {end_run, 1},       {resume, 1},        {forget, 1},    {purge, 1}};
 #define ACTIONS (uint32_t)(sizeof actions / sizeof actions[0])
 
 void traffic_open(struct traffic *t, uint64_t seed)

@@ -420,8 +420,9 @@ static void crowds_leave_and_come_back_in_portions(void **state)
     }
     for (size_t before = 0; before < CROWD; before = count_away()) {
         harness_turn(&harness);
-        assert_in_range(count_away(), before, before + LIMIT_HTTP_ACCEPTS + LIMIT_HTTP_CALLS);
-        assert_in_range(harness.n_parked - count_away(), 0, LIMIT_HTTP_KEPT + LIMIT_HTTP_ACCEPTS + LIMIT_HTTP_CALLS);
+        assert_uint_in_range(count_away(), before, before + LIMIT_HTTP_ACCEPTS + LIMIT_HTTP_CALLS);
+        assert_uint_in_range(harness.n_parked - count_away(), 0,
+                             LIMIT_HTTP_KEPT + LIMIT_HTTP_ACCEPTS + LIMIT_HTTP_CALLS);
     }
     harness_settle(&harness);
     for (size_t i = 0; i < CROWD; i++) {
@@ -429,7 +430,7 @@ static void crowds_leave_and_come_back_in_portions(void **state)
     }
     for (size_t before = 0; before < CROWD; before = count_answered()) {
         harness_turn(&harness);
-        assert_in_range(count_answered(), before, harness_is_compat(&harness) ? CROWD : before + LIMIT_HTTP_MOVES);
+        assert_uint_in_range(count_answered(), before, harness_is_compat(&harness) ? CROWD : before + LIMIT_HTTP_MOVES);
     }
     /* Each connection that the library has costs a buffer. */
     assert_int_equal(MHD_get_daemon_info(harness.server->daemon, MHD_DAEMON_INFO_CURRENT_CONNECTIONS)->num_connections,

@@ -60,7 +60,7 @@ static void a_burst_is_served_in_portions(void **state)
     assert_int_equal(harness.requests, harness_is_compat(&harness) ? BURST : LIMIT_HTTP_REQUESTS);
     for (size_t before = harness.requests; before < BURST; before = harness.requests) {
         WAIT_FOR(&harness, harness.requests > before);
-        assert_in_range(harness.requests - before, 1, LIMIT_HTTP_REQUESTS);
+        assert_uint_in_range(harness.requests - before, 1, LIMIT_HTTP_REQUESTS);
     }
     for (size_t i = 0; i < BURST; i++) {
         WAIT_FOR(&harness, client_answers(&clients[i]) == 1);

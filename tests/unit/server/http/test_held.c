@@ -35,7 +35,7 @@ static void start(unsigned request_timeout_ms)
     harness.take = take;
 }
 
-static void stop(size_t n_clients)
+static void finish(size_t n_clients)
 {
     for (size_t i = 0; i < n_clients; i++) {
         client_close(&clients[i]);
@@ -74,7 +74,7 @@ static void the_loop_sleeps_while_a_request_is_held(void **state)
     answer(exchange, &clients[0], 1);
     harness_settle(&harness);
     assert_int_equal(http_pending(harness.server), 0);
-    stop(1);
+    finish(1);
 }
 
 static void what_takes_many_runs_goes_on_beside_it(void **state)
@@ -93,7 +93,7 @@ static void what_takes_many_runs_goes_on_beside_it(void **state)
     client_send(&clients[1], GET GET GET GET GET GET "GET /large HTTP/1.1\r\nHost: h\r\n\r\n" GET);
     WAIT_FOR(&harness, client_answers(&clients[1]) == 9);
     answer(exchange, &clients[0], 1);
-    stop(2);
+    finish(2);
 }
 
 static void a_request_that_came_meanwhile_is_read_behind_the_answer(void **state)
@@ -107,7 +107,7 @@ static void a_request_that_came_meanwhile_is_read_behind_the_answer(void **state
     harness_settle(&harness);
     answer(exchange, &clients[1], 2);
     answer(other, &clients[0], 1);
-    stop(2);
+    finish(2);
 }
 
 static void an_exchange_outlives_a_connection_that_is_reset(void **state)
@@ -130,7 +130,7 @@ static void an_exchange_outlives_a_connection_that_is_reset(void **state)
     assert_int_equal(http_connections(harness.server), 1); /* or requests could pile up without a bound */
     exchange_answer(exchange, 201, NULL, 0, slice_of("to nobody"));
     WAIT_FOR(&harness, http_pending(harness.server) == 0 && http_connections(harness.server) == 0);
-    stop(0);
+    finish(0);
 }
 
 static void who_is_held_for_long_is_suspended(void **state)
@@ -142,7 +142,7 @@ static void who_is_held_for_long_is_suspended(void **state)
     answer(exchange, &clients[0], 1);
     client_send(&clients[0], GET);
     WAIT_FOR(&harness, client_answers(&clients[0]) == 2);
-    stop(1);
+    finish(1);
 }
 
 static void who_is_one_too_many_is_suspended(void **state)
@@ -156,7 +156,7 @@ static void who_is_one_too_many_is_suspended(void **state)
     for (size_t i = LIMIT_HTTP_HELD + 1; i-- > 0;) {
         answer(harness.parked[i], &clients[i], 1);
     }
-    stop(LIMIT_HTTP_HELD + 1);
+    finish(LIMIT_HTTP_HELD + 1);
 }
 
 static void who_ends_its_half_with_the_request_gets_the_answer_and_the_end(void **state)
@@ -169,7 +169,7 @@ static void who_ends_its_half_with_the_request_gets_the_answer_and_the_end(void 
     WAIT_FOR(&harness, harness.n_parked == 1);
     answer(harness.parked[0], &clients[0], 1);
     WAIT_FOR(&harness, client_ended(&clients[0]));
-    stop(1);
+    finish(1);
 }
 
 int main(void)

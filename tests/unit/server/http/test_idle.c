@@ -84,7 +84,7 @@ static void a_crowd_that_asks_again_is_served_in_portions(void **state)
         ask_all_at_once();
         for (size_t before = harness.requests; before < all; before = harness.requests) {
             WAIT_FOR(&harness, harness.requests > before);
-            assert_in_range(harness.requests - before, 0, kept(LIMIT_HTTP_KEPT + LIMIT_HTTP_CALLS));
+            assert_uint_in_range(harness.requests - before, 0, kept(LIMIT_HTTP_KEPT + LIMIT_HTTP_CALLS));
         }
         for (size_t i = 0; i < CROWD; i++) {
             WAIT_FOR(&harness, client_answers(&clients[i]) == round);
@@ -139,7 +139,7 @@ static void who_stays_idle_is_closed(void **state)
     TAILQ_FOREACH(connection, &harness.server->queues[CONNECTION_IDLE], entry)
     {
         const uint64_t idle_ms = LIMIT_HTTP_IDLE_S * 1000ull;
-        assert_in_range(connection->deadline_ms - uv_now(&harness.loop), idle_ms / 2, idle_ms);
+        assert_uint_in_range(connection->deadline_ms - uv_now(&harness.loop), idle_ms / 2, idle_ms);
         connection->deadline_ms -= idle_ms;
     }
     server_wake(harness.server);

@@ -67,7 +67,7 @@ static void assert_served(void)
     struct client *client = connect_and_send(GET);
     WAIT_FOR(&harness, client_answers(client) == 1);
     assert_int_equal(client_status(client, 0), 200);
-    assert_in_range(http_connections(harness.server), 0, CONNECTIONS);
+    assert_uint_in_range(http_connections(harness.server), 0, CONNECTIONS);
 }
 
 static void fill_with_waiters(void)

@@ -265,7 +265,7 @@ static void crowds_are_shared_out_over_turns(void **state)
     }
     for (size_t before = 0; before < n; before = http_connections(harness.server)) {
         harness_turn(&harness);
-        assert_in_range(http_connections(harness.server), before, before + LIMIT_HTTP_ACCEPTS);
+        assert_uint_in_range(http_connections(harness.server), before, before + LIMIT_HTTP_ACCEPTS);
     }
     WAIT_FOR(&harness, harness.n_parked == n);
     for (size_t i = 0; i < n; i++) {
@@ -277,7 +277,7 @@ static void crowds_are_shared_out_over_turns(void **state)
     }
     for (size_t before = harness.requests; harness.requests < n + 10 * LIMIT_HTTP_ROUNDS; before = harness.requests) {
         harness_turn(&harness);
-        assert_in_range(harness.requests, before, before + LIMIT_HTTP_ROUNDS);
+        assert_uint_in_range(harness.requests, before, before + LIMIT_HTTP_ROUNDS);
     }
     for (size_t i = 0; i < n; i++) {
         client_close(&clients[i]);
@@ -302,7 +302,7 @@ static void who_connect_first_and_then_ask_at_once_are_shared_out_too(void **sta
     }
     for (size_t before = 0; before < n - 2; before = harness.requests) {
         harness_turn(&harness);
-        assert_in_range(harness.requests, before, before + LIMIT_HTTP_ACCEPTS + LIMIT_HTTP_CALLS);
+        assert_uint_in_range(harness.requests, before, before + LIMIT_HTTP_ACCEPTS + LIMIT_HTTP_CALLS);
     }
     WAIT_FOR(&harness, http_connections(harness.server) == n - 1);
     harness_begin_close(&harness);

@@ -269,7 +269,7 @@ static void of_a_thousand_the_half_that_hangs_up_is_told_of_turn_by_turn(void **
     }
     for (size_t before = 0; before < CROWD / 2; before = count_told()) {
         harness_turn(&harness);
-        assert_in_range(count_told(), before, before + LIMIT_HTTP_CALLS);
+        assert_uint_in_range(count_told(), before, before + LIMIT_HTTP_CALLS);
     }
     harness_settle(&harness);
     for (size_t i = 0; i < CROWD; i++) {

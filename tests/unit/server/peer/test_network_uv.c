@@ -447,7 +447,7 @@ static void test_accept_without_descriptors_waits_and_does_not_spin(void **state
     while (uv_hrtime() - began_ns < 250000000u) {
         (void)uv_run(&pair.world.uv, UV_RUN_ONCE);
     }
-    assert_in_range(pair.world.n_turns - turns, 1, 20);
+    assert_uint_in_range(pair.world.n_turns - turns, 1, 20);
     assert_false(pair.accepted.opened);
     assert_int_equal(setrlimit(RLIMIT_NOFILE, &before), 0);
     uv_world_wait(&pair.world, end_is_open, &pair.accepted);

@@ -106,9 +106,9 @@ static void test_network_gets_a_bounded_number_of_bytes_ahead(void **state)
     }
     world_run(&world);
     size_t queued = peer_queued(members[0].peers[2]);
-    assert_in_range(queued, 8 * LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES, 8 * (LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES + 100));
+    assert_uint_in_range(queued, 8 * LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES, 8 * (LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES + 100));
     size_t handed = members[0].world->network.unsent(world_first_dialled(&world, 7002));
-    assert_in_range(handed, 1, LIMIT_PEER_SEND_AHEAD_BYTES);
+    assert_uint_in_range(handed, 1, LIMIT_PEER_SEND_AHEAD_BYTES);
     blocked_let_go(&world);
     assert_int_equal(members[1].terms_seen, 8);
     members_close(members, 2);
@@ -124,18 +124,19 @@ static void test_a_full_class_refuses_and_leaves_the_others_alone(void **state)
     while (send_chunk(&members[0], n_chunks)) {
         n_chunks++;
     }
-    assert_in_range(n_chunks, 10, LIMIT_PEER_CHUNK_QUEUE_BYTES / LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES);
+    assert_uint_in_range(n_chunks, 10, LIMIT_PEER_CHUNK_QUEUE_BYTES / LIMIT_SNAPSHOT_CHUNK_TARGET_BYTES);
     while (send_read_index(&members[0], n_reads)) {
         n_reads++;
     }
-    assert_in_range(n_reads, 10000, LIMIT_PEER_OPERATIONS_QUEUE_BYTES / 16);
+    assert_uint_in_range(n_reads, 10000, LIMIT_PEER_OPERATIONS_QUEUE_BYTES / 16);
     while (send_append(&members[0], n_appends)) {
         n_appends++;
     }
-    assert_in_range(n_appends, 1, 2);
+    assert_uint_in_range(n_appends, 1, 2);
     assert_false(send_chunk(&members[0], 0));
-    assert_in_range(peer_queued(members[0].peers[2]), 1,
-                    LIMIT_PEER_RAFT_QUEUE_BYTES + LIMIT_PEER_OPERATIONS_QUEUE_BYTES + LIMIT_PEER_CHUNK_QUEUE_BYTES);
+    assert_uint_in_range(peer_queued(members[0].peers[2]), 1,
+                         LIMIT_PEER_RAFT_QUEUE_BYTES + LIMIT_PEER_OPERATIONS_QUEUE_BYTES +
+                             LIMIT_PEER_CHUNK_QUEUE_BYTES);
     blocked_let_go(&world); /* what was refused left no trace in between */
     assert_int_equal(members[1].terms_seen, n_chunks + n_reads + n_appends);
     assert_int_equal(peer_queued(members[0].peers[2]), 0);

@@ -310,11 +310,11 @@ static void test_back_off_grows_from_50_ms_to_2_s(void **state)
             world_advance(&world, 1);
         }
         uint64_t delay_ms = world.last_dial_ms - last_ms;
-        assert_in_range(delay_ms, 50, bound_ms + 1);
+        assert_uint_in_range(delay_ms, 50, bound_ms + 1);
         longest_ms = delay_ms > longest_ms ? delay_ms : longest_ms;
         bound_ms = bound_ms * 2 < 2000 ? bound_ms * 2 : 2000;
     }
-    assert_in_range(longest_ms, 1000, 2001);
+    assert_uint_in_range(longest_ms, 1000, 2001);
     expect_note(&member, "[n2] can't connect to n2 at localhost port 7002: connection refused\n");
     members_close(&member, 1);
 }

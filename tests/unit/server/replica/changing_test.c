@@ -196,7 +196,7 @@ static void who_was_away_hears_that_it_was_removed(void **state)
     (void)state;
     struct cluster cluster;
     struct ask ask;
-    static const uint8_t key[32] = "a key that all members have here";
+    static const uint8_t key[32] = "a key that all members have";
     begin_keyed(&cluster, 4, 4, 740, key);
     node_kill(&cluster.nodes[3], SIM_KILLED);
     cluster_run(&cluster, 500);

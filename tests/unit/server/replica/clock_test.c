@@ -158,7 +158,7 @@ static void remembered_schedules_tick_each_minute(void **state)
     assert_true(lock_table_next_deadline(replica_table(leader->replica)) != UINT64_MAX);
     uint64_t applied = leader->applied;
     cluster_run(&cluster, 600000);
-    assert_in_range(leader->applied - applied, 9, 11);
+    assert_uint_in_range(leader->applied - applied, 9, 11);
     cluster_close(&cluster);
 }
 
@@ -259,13 +259,13 @@ static void quiet_cluster_ticks_each_minute_and_a_busy_one_each_second(void **st
     struct node *leader = begin(&cluster, 430);
     uint64_t applied = leader->applied;
     cluster_run(&cluster, 600000);
-    assert_in_range(leader->applied - applied, 9, 11);
+    assert_uint_in_range(leader->applied - applied, 9, 11);
     struct ask ask;
     ask_acquire(leader, &ask, "job", "agent", 600000);
     ask_wait(&cluster, &ask);
     applied = leader->applied;
     cluster_run(&cluster, 60000);
-    assert_in_range(leader->applied - applied, 55, 61);
+    assert_uint_in_range(leader->applied - applied, 55, 61);
     cluster_close(&cluster);
 }
 
@@ -307,7 +307,7 @@ static void every_member_soon_knows_that_the_leaders_disk_is_full(void **state)
     cluster_wait(&cluster, 5000, all_know_that_nothing_grows, &cluster, "all to know of the full disk");
     uint64_t applied = leader->applied;
     cluster_run(&cluster, 50000);
-    assert_in_range(leader->applied - applied, 0, 1); /* once is enough */
+    assert_uint_in_range(leader->applied - applied, 0, 1); /* once is enough */
     sim_disk_set_capacity(disk, sim_disk_used(disk) + (UINT64_C(1) << 30));
     cluster_wait(&cluster, 5000, all_know_that_it_grows, &cluster, "all to know of its space");
     cluster_close(&cluster);

@@ -62,7 +62,7 @@ static void voters_ask_in_turn_when_a_sync_takes_longer_than_their_gap(void **st
     (void)state;
     for (uint64_t sync_ms = 10; sync_ms <= 40; sync_ms += 10) {
         for (uint64_t seed = 1100; seed < 1105; seed++) {
-            assert_in_range(kill_and_measure(seed, sync_ms), 0, 100 + 6 * sync_ms);
+            assert_uint_in_range(kill_and_measure(seed, sync_ms), 0, 100 + 6 * sync_ms);
         }
     }
 }

@@ -225,7 +225,7 @@ static void handovers_that_fail_become_rare(void **state)
     cluster_run(&rig.cluster, NOTICE_MS);
     fill(rig.leader);
     cluster_run(&rig.cluster, 120000);
-    assert_in_range(rig.leader->watched, 1, 9); /* after 0, 1, 3, 7, 15, 31, 63 and 95 s at the earliest */
+    assert_uint_in_range(rig.leader->watched, 1, 9); /* after 0, 1, 3, 7, 15, 31, 63 and 95 s at the earliest */
     renew(&rig, cluster_wait_leader(&rig.cluster), 1);
     cluster_close(&rig.cluster);
 }

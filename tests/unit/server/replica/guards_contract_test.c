@@ -172,8 +172,8 @@ static void contract_start_ticks_every_10_ms(void **state)
     struct node *leader = open_members(&cluster, 3, 411, false);
     unsigned before = watch_of(leader)->ticks;
     cluster_run(&cluster, 2000);
-    assert_in_range(watch_of(leader)->ticks - before, 150,
-                    205); /* the simulator's timers are late, never early twice */
+    assert_uint_in_range(watch_of(leader)->ticks - before, 150,
+                         205); /* the simulator's timers are late, never early twice */
     close_members(&cluster);
 }
 
@@ -456,7 +456,7 @@ static void contract_time_and_random_come_from_the_seam(void **state)
     leader->sim->process_rng = before;
     for (unsigned i = 0; i < 100; i++) {
         assert_int_equal(io->random(io, 0, INT_MAX), drawn[i]);
-        assert_in_range(io->random(io, 5, 7), 5, 7);
+        assert_uint_in_range(io->random(io, 5, 7), 5, 7);
         leader->sim->process_rng = before;
         for (unsigned j = 0; j <= i; j++) {
             (void)io->random(io, 0, INT_MAX);

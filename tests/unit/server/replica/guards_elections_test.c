@@ -241,7 +241,7 @@ static void election_force_gives_up_after_20_attempts_while_unpersisted(void **s
         most = elections->attempts > most ? elections->attempts : most;
     }
     assert_int_equal(most, 20);
-    assert_in_range(last_ns - first_ns, 19 * SIM_MS, 80 * SIM_MS);
+    assert_uint_in_range(last_ns - first_ns, 19 * SIM_MS, 80 * SIM_MS);
     assert_int_equal(elections->stage, ELECTION_QUIET);
     assert_int_equal(raft->state, RAFT_FOLLOWER);
     assert_int_equal(raft->election_timeout, CLUSTER_ELECTION_MS);
@@ -293,7 +293,8 @@ static void leaving_submits_nothing_more(void **state)
     assert_true(look.answered);
     const struct node *next = cluster_wait_leader(&cluster);
     assert_ptr_not_equal(next, leader);
-    assert_in_range(cluster.world.now_ns - begin, 0, CLUSTER_ELECTION_MS * SIM_MS); /* nobody waited for a time-out */
+    assert_uint_in_range(cluster.world.now_ns - begin, 0,
+                         CLUSTER_ELECTION_MS * SIM_MS); /* nobody waited for a time-out */
     close_three(&cluster);
 }
 

@@ -199,9 +199,9 @@ static void setting_threshold_is_asked_for_again_while_busy(void **state)
     }
     unsigned asked = watch_of(slow)->snapshots_asked;
     assert_int_equal(watch_of(slow)->taken, 0);
-    assert_in_range(node_status(slow).snapshot_busy_ms, 1, 120);
+    assert_uint_in_range(node_status(slow).snapshot_busy_ms, 1, 120);
     cluster_run(&cluster, 100);
-    assert_in_range(node_status(slow).snapshot_busy_ms, 100, 220);
+    assert_uint_in_range(node_status(slow).snapshot_busy_ms, 100, 220);
     assert_int_equal(node_status(leader).snapshot_busy_ms, 0);
     assert_true(watch_of(slow)->snapshots_asked >= asked + 8);
     slow->replica->raft.configuration_uncommitted_index = 0;
@@ -268,7 +268,8 @@ static void setting_snapshot_is_not_due_before_half_its_size(void **state)
         cluster_run(&cluster, 50);
     }
     assert_int_equal(watch->taken, before + 1);
-    assert_in_range(figures.entry_bytes_since_snapshot, newest.size / 2 - 400, newest.size / 2); /* one entry before */
+    assert_uint_in_range(figures.entry_bytes_since_snapshot, newest.size / 2 - 400,
+                         newest.size / 2); /* one entry before */
     close_three(&cluster);
 }
 

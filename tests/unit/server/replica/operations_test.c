@@ -239,7 +239,8 @@ static void without_a_leader_nothing_is_proposed_and_nothing_changed(void **stat
     ask_acquire(left, &ask, "job", "agent", 60000);
     ask_wait(&cluster, &ask);
     assert_int_equal(ask.status, OPERATION_NO_LEADER);
-    assert_in_range(cluster_now_ms(&cluster) - begin_ms, 2 * CLUSTER_ELECTION_MS - 5, 2 * CLUSTER_ELECTION_MS + 100);
+    assert_uint_in_range(cluster_now_ms(&cluster) - begin_ms, 2 * CLUSTER_ELECTION_MS - 5,
+                         2 * CLUSTER_ELECTION_MS + 100);
     cluster_close(&cluster);
 }
 
@@ -330,7 +331,7 @@ static void undecided_entry_is_unknown_when_its_time_is_over(void **state)
     ask_wait(&cluster, &ask);
     if (ask.status != OPERATION_APPLIED) { /* it was on its way already */
         assert_int_equal(ask.status, OPERATION_UNKNOWN);
-        assert_in_range(cluster_now_ms(&cluster) - begin_ms, CLUSTER_COMMIT_MS - 5, CLUSTER_COMMIT_MS + 100);
+        assert_uint_in_range(cluster_now_ms(&cluster) - begin_ms, CLUSTER_COMMIT_MS - 5, CLUSTER_COMMIT_MS + 100);
     }
     cluster_close(&cluster);
 }

@@ -50,12 +50,13 @@ static void a_silent_agent_goes_down_and_is_forgotten(void **state)
     cluster_run(&cluster, 2000);
     assert_int_equal(node_status(leader).applied_index, index);
     node_enter(follower);
-    assert_in_range(replica_agent_seen_wall_ms(follower->replica, agent_at(follower)), seen_ms - 500, seen_ms + 1500);
+    assert_uint_in_range(replica_agent_seen_wall_ms(follower->replica, agent_at(follower)), seen_ms - 500,
+                         seen_ms + 1500);
     cluster_run(&cluster, LIMIT_HEARTBEAT_MS - 2500);
     assert_int_equal(agent_at(follower)->state, AGENT_UP);
     cluster_run(&cluster, 2000);
     assert_int_equal(agent_at(follower)->state, AGENT_DOWN);
-    assert_in_range(agent_at(follower)->seen_wall_ms, seen_ms - 500, seen_ms);
+    assert_uint_in_range(agent_at(follower)->seen_wall_ms, seen_ms - 500, seen_ms);
     cluster_run(&cluster, FORGET_MS - 2000);
     assert_non_null(agent_at(follower));
     cluster_run(&cluster, 4000);

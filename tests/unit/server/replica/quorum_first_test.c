@@ -95,8 +95,8 @@ static void only_a_quorum_writes_each_entry_by_itself(void **state)
         struct scene scene;
         const uint64_t quorum = n / 2 + 1;
         scene_open(&scene, n, n);
-        assert_in_range(renew(&scene, RENEWALS, 0), 0, STRAGGLERS);
-        assert_in_range(all_writes(&scene), RENEWALS, quorum * RENEWALS + (n - quorum) * RENEWALS / 2);
+        assert_uint_in_range(renew(&scene, RENEWALS, 0), 0, STRAGGLERS);
+        assert_uint_in_range(all_writes(&scene), RENEWALS, quorum * RENEWALS + (n - quorum) * RENEWALS / 2);
         cluster_run(&scene.cluster, 500);
         for (unsigned i = 0; i < n; i++) {
             assert_int_equal(storage_next_index(scene.cluster.nodes[i].storage),
@@ -130,10 +130,10 @@ static void a_follower_that_stalls_delays_one_write_briefly(void **state)
         uint64_t paused_ms = cluster_now_ms(&scene.cluster);
         (void)renew(&scene, 1, 0);
         n_late += cluster_now_ms(&scene.cluster) - paused_ms > (uint64_t)2 * LIMIT_PEER_DEFER_MS;
-        assert_in_range(renew(&scene, RENEWALS, 0), 0, STRAGGLERS);
+        assert_uint_in_range(renew(&scene, RENEWALS, 0), 0, STRAGGLERS);
         cluster_close(&scene.cluster);
     }
-    assert_in_range(n_late, 0, 2); /* the simulator delays some timers and messages */
+    assert_uint_in_range(n_late, 0, 2); /* the simulator delays some timers and messages */
 }
 
 /* The slow follower still answers within the deferral, so it depends on timing how soon the other one overtakes it. */
@@ -153,8 +153,8 @@ static void the_faster_follower_takes_over(void **state)
         all_slow += n_slow;
         cluster_close(&scene.cluster);
     }
-    assert_in_range(n_prompt, SEEDS / 4, SEEDS);
-    assert_in_range(all_slow, 0, SEEDS * RENEWALS / 4);
+    assert_uint_in_range(n_prompt, SEEDS / 4, SEEDS);
+    assert_uint_in_range(all_slow, 0, SEEDS * RENEWALS / 4);
 }
 
 static void both_followers_stand_in_for_a_slow_leader(void **state)
@@ -164,7 +164,7 @@ static void both_followers_stand_in_for_a_slow_leader(void **state)
     scene_open(&scene, 3, 1);
     (void)renew(&scene, RENEWALS, 0);
     sim_disk_set_write_ns(scene.leader->sim->disk, 40 * SIM_MS);
-    assert_in_range(renew(&scene, RENEWALS, 0), 0, STRAGGLERS);
+    assert_uint_in_range(renew(&scene, RENEWALS, 0), 0, STRAGGLERS);
     cluster_close(&scene.cluster);
 }
 

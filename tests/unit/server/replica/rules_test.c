@@ -260,7 +260,7 @@ static void member_that_said_nothing_yet_is_waited_for(void **state)
         assert_int_equal(status.members[i].rules_newest, 2);
         assert_int_equal(status.members[i].is_self, &cluster.nodes[i] == leader);
         assert_true(status.members[i].has_contact);
-        assert_in_range(status.members[i].last_contact_ms, 0, status.members[i].is_self ? 0 : 200);
+        assert_uint_in_range(status.members[i].last_contact_ms, 0, status.members[i].is_self ? 0 : 200);
     }
     cluster_close(&cluster);
 }
@@ -551,10 +551,10 @@ static void state_hashes_are_logged_at_equal_indexes(void **state)
         }
         seen++;
     }
-    assert_in_range(seen, 4, 7);
+    assert_uint_in_range(seen, 4, 7);
     for (unsigned j = 0; j < 3; j++) {
         assert_int_equal(cluster.nodes[j].watched, cluster.nodes[0].watched);
-        assert_in_range(cluster.nodes[j].watched, seen, leader->applied / 7);
+        assert_uint_in_range(cluster.nodes[j].watched, seen, leader->applied / 7);
     }
     cluster_close(&cluster);
 }

@@ -518,12 +518,12 @@ static void trailing_log_is_bounded_in_bytes(void **state)
     uint64_t snapshot = node_status(node).last_snapshot_index;
     uint64_t in_memory = (snapshot - node->replica->raft.trail.offset) * NAME_BYTES * RENEWALS;
     assert_true(snapshot > 120);
-    assert_in_range(in_memory, LIMIT_SNAPSHOT_TRAILING_BYTES / 2, LIMIT_SNAPSHOT_TRAILING_BYTES);
+    assert_uint_in_range(in_memory, LIMIT_SNAPSHOT_TRAILING_BYTES / 2, LIMIT_SNAPSHOT_TRAILING_BYTES);
     node_kill(node, SIM_KILLED);
     node_start(node);
     (void)cluster_wait_leader(&cluster);
     uint64_t on_disk = (snapshot - node->replica->raft.trail.offset) * NAME_BYTES * RENEWALS;
-    assert_in_range(on_disk, in_memory, LIMIT_SNAPSHOT_TRAILING_BYTES + cluster.segment_bytes);
+    assert_uint_in_range(on_disk, in_memory, LIMIT_SNAPSHOT_TRAILING_BYTES + cluster.segment_bytes);
     cluster_close(&cluster);
 }
 

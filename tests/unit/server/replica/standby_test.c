@@ -40,7 +40,7 @@ static uint64_t take_firing(struct node *node, struct acquire_command acquire)
 
 static void expect_answered_after(const struct request *request, uint64_t since_ms, uint64_t after_ms)
 {
-    assert_in_range(request->ask.answered_ns / SIM_MS - since_ms, after_ms - LATE_MS, after_ms + LATE_MS);
+    assert_uint_in_range(request->ask.answered_ns / SIM_MS - since_ms, after_ms - LATE_MS, after_ms + LATE_MS);
 }
 
 static void facts_come_from_the_leader_alone(void **state)
@@ -302,7 +302,7 @@ static void a_waiter_keeps_its_name_until_the_window_ends(void **state)
     expect_granted(&cluster, &first.ask);
     assert_string_equal(first.granted, NOON);
     expect_refused(&cluster, &second.ask, OUTCOME_OUTSIDE_WINDOW);
-    assert_in_range(firings_now_ms(&cluster), (NOON_S + 25) * 1000, (NOON_S + 27) * 1000 + LATE_MS);
+    assert_uint_in_range(firings_now_ms(&cluster), (NOON_S + 25) * 1000, (NOON_S + 27) * 1000 + LATE_MS);
     /* It was parked behind another waiter, and its refusal was recorded all the same. */
     firings_run_until(&cluster, NOON_S + 28, 0);
     assert_int_equal(ledger_record(leader, "job", 1).planned_s, NOON_S + 10);

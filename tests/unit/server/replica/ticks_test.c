@@ -88,7 +88,7 @@ static void nothing_is_recorded_or_named_without_an_agreed_time(void **state)
     firings_set_time(&cluster, NOON_S + 100);
     firings_run_until(&cluster, NOON_S + 103, LATE_MS);
     assert_int_equal(cursor_s(leader, "job"), NOON_S + 104);
-    assert_in_range(ledger_size(leader, "job"), 2, 3); /* only from when the clocks agreed */
+    assert_uint_in_range(ledger_size(leader, "job"), 2, 3); /* only from when the clocks agreed */
     cluster_close(&cluster);
 }
 

@@ -113,7 +113,7 @@ static void estimate_of_cluster_time_is_near(void **state)
     uint64_t here_ms = clock_now_ms(leader->replica);
     for (unsigned i = 0; i < 3; i++) {
         uint64_t estimate_ms = replica_now_estimate_ms(cluster.nodes[i].replica);
-        assert_in_range(estimate_ms, here_ms - 200, here_ms + 200);
+        assert_uint_in_range(estimate_ms, here_ms - 200, here_ms + 200);
     }
     cluster_close(&cluster);
 }

@@ -103,7 +103,7 @@ static void wait_ends_with_what_was_in_its_way(void **state)
         }
         for (unsigned j = 0; j < 3; j++) {
             expect_refused(&cluster, &asks[j], codes[j]);
-            assert_in_range(asks[j].answered_ns / SIM_MS - begin_ms, 699, 800);
+            assert_uint_in_range(asks[j].answered_ns / SIM_MS - begin_ms, 699, 800);
             expect_waiting(leader, schedules[j], 0);
         }
     }
@@ -129,7 +129,7 @@ static void many_waits_may_end_at_once(void **state)
     expect_waiting(leader, "held", N);
     for (unsigned i = 0; i < N; i++) {
         expect_refused(&cluster, &asks[i], OUTCOME_LOCK_HELD);
-        assert_in_range(asks[i].answered_ns / SIM_MS - begin_ms, 1999, 2500);
+        assert_uint_in_range(asks[i].answered_ns / SIM_MS - begin_ms, 1999, 2500);
     }
     free(asks);
     finish(&cluster);
@@ -414,7 +414,8 @@ static void without_any_leader_the_wait_is_short(void **state)
     replica_cancel(left->replica, &gone.operation);
     expect_status(&cluster, &gone, OPERATION_CANCELLED);
     expect_status(&cluster, &ask, OPERATION_NO_LEADER);
-    assert_in_range(cluster_now_ms(&cluster) - begin_ms, 2 * CLUSTER_ELECTION_MS - 5, 2 * CLUSTER_ELECTION_MS + 100);
+    assert_uint_in_range(cluster_now_ms(&cluster) - begin_ms, 2 * CLUSTER_ELECTION_MS - 5,
+                         2 * CLUSTER_ELECTION_MS + 100);
     finish(&cluster);
 }
 

@@ -68,8 +68,8 @@ static void release_among_ten_thousand_looks_at_one(void **state)
     uint64_t applied = leader->applied;
     struct ask *asks = queue_many(&leader, 1, "job", MANY);
     struct watch watch = watch_until(leader, "job", MANY);
-    assert_in_range(watch.all, MANY - 1, 2 * MANY); /* each was looked at when it came … */
-    assert_true(leader->applied - applied < 4);     /* … and but one never proposed */
+    assert_uint_in_range(watch.all, MANY - 1, 2 * MANY); /* each was looked at when it came … */
+    assert_true(leader->applied - applied < 4);          /* … and but one never proposed */
     for (unsigned i = 0; i < 100; i++) {
         struct ask release;
         ask_release(leader, &release, "job", token);
@@ -226,7 +226,7 @@ static void waits_that_end_at_once_take_their_turns(void **state)
         ask_wanted(leader, &proposals.asks[i], &(struct wanted){.schedule = "job", .holder = "w", .wait_ms = 3000});
     }
     cluster_wait(&cluster, 20000, proposals_are_answered, &proposals, "all answers");
-    assert_in_range(proposals.most_more, 1, LIMIT_WAITER_LOOKS);
+    assert_uint_in_range(proposals.most_more, 1, LIMIT_WAITER_LOOKS);
     for (size_t i = 0; i < MANY; i++) {
         expect_refused(&cluster, &proposals.asks[i], OUTCOME_LOCK_HELD);
     }

@@ -151,9 +151,9 @@ static void a_release_looks_at_few_of_many(void **state)
         uint64_t began_ms = cluster_now_ms(&r->cluster);
         finish(r, i, RUN_SUCCEEDED);
         expect_granted(&r->cluster, &r->hosts[i + parallel]);
-        assert_in_range(cluster_now_ms(&r->cluster) - began_ms, pause_ms, pause_ms + LATE_MS);
+        assert_uint_in_range(cluster_now_ms(&r->cluster) - began_ms, pause_ms, pause_ms + LATE_MS);
         expect_waits(r, i + parallel + 1);
-        assert_in_range(waiters->n_looks - looks, 1, 5);
+        assert_uint_in_range(waiters->n_looks - looks, 1, 5);
     }
 }
 
@@ -295,7 +295,7 @@ static void a_host_that_does_not_ask_holds_the_others_briefly(void **state)
     enqueue(r, 1, 1);
     without_ticks(r);
     expect_granted(&r->cluster, &r->hosts[1]);
-    assert_in_range(cluster_now_ms(&r->cluster) - began_ms, LIMIT_TURN_HOLD_MS, LIMIT_TURN_HOLD_MS + LATE_MS);
+    assert_uint_in_range(cluster_now_ms(&r->cluster) - began_ms, LIMIT_TURN_HOLD_MS, LIMIT_TURN_HOLD_MS + LATE_MS);
     expect_waits(r, 2);
 }
 
@@ -319,7 +319,7 @@ static void a_release_looks_at_few_of_a_later_stage(void **state)
         uint64_t looks = waiters->n_looks;
         finish(r, i, RUN_SUCCEEDED);
         expect_waits(r, 10);
-        assert_in_range(waiters->n_looks - looks, 1, 5);
+        assert_uint_in_range(waiters->n_looks - looks, 1, 5);
     }
     finish(r, 9, RUN_SUCCEEDED);
     expect_all(r, 10, MANY - 1, OUTCOME_DONE);

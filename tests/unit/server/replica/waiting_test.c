@@ -328,7 +328,7 @@ static void check_cool_down(struct ways *ways)
     for (unsigned i = 0; i < 2; i++) {
         expect_granted(&ways->cluster, &asks[i]);
         uint64_t now_ms = cluster_now_ms(&ways->cluster);
-        assert_in_range(now_ms - granted_ms, 2990, 3200);
+        assert_uint_in_range(now_ms - granted_ms, 2990, 3200);
         granted_ms = now_ms;
         ask_released(ways->leader, "job", asks[i].token, RUN_SUCCEEDED);
     }
@@ -353,7 +353,7 @@ static void check_cool_down_beside_holders(struct ways *ways)
     for (unsigned i = 0; i < 2; i++) {
         expect_granted(&ways->cluster, &asks[i]);
         uint64_t now_ms = cluster_now_ms(&ways->cluster);
-        assert_in_range(now_ms - granted_ms, 2990, 3200);
+        assert_uint_in_range(now_ms - granted_ms, 2990, 3200);
         granted_ms = now_ms;
     }
 }
@@ -374,7 +374,7 @@ static void check_expiry(struct ways *ways)
     uint64_t granted_ms = cluster_now_ms(&ways->cluster);
     queue_up(ways, asks, 2, "job");
     expect_granted(&ways->cluster, &asks[0]);
-    assert_in_range(cluster_now_ms(&ways->cluster) - granted_ms, 1990, 2200);
+    assert_uint_in_range(cluster_now_ms(&ways->cluster) - granted_ms, 1990, 2200);
     struct ask revoke;
     struct ask *const others[] = {&asks[1]};
     ask_revoke(ways->leader, &revoke, "job", false);

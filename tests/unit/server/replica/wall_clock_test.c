@@ -89,7 +89,7 @@ static void a_step_of_one_clock_never_shows(void **state)
     set_clock(leader, HOUR_MS);
     for (unsigned ms = 0; ms < 2000; ms++) {
         for (unsigned i = 0; i < cluster.n; i++) {
-            assert_in_range(llabs(error_ms(&cluster.nodes[i])), 0, NOISE_MS);
+            assert_uint_in_range(llabs(error_ms(&cluster.nodes[i])), 0, NOISE_MS);
         }
         cluster_run(&cluster, 1);
     }

@@ -157,7 +157,7 @@ static void a_long_list_takes_several_turns_and_ends_early(void **state)
     assert_int_equal(exchange.answers, 0);
     fake_loop_settle(&rig.world);
     assert_true(exchange_body_has(&exchange, "{\"up\":100,") && exchange_body_has(&exchange, "\"next\":\"h079\""));
-    assert_in_range(exchange.answer_body.len, LIMIT_LIST_HOSTS_BYTES, LIMIT_LIST_HOSTS_BYTES + 32768);
+    assert_uint_in_range(exchange.answer_body.len, LIMIT_LIST_HOSTS_BYTES, LIMIT_LIST_HOSTS_BYTES + 32768);
     exchange_close(&exchange);
     assert_shows("/hosts?after=h079",
                  "{\"up\":100,\"stopped\":0,\"down\":0,\"drained\":0},\"hosts\":[{\"name\":\"h080\"");

@@ -245,7 +245,7 @@ static void a_start_never_believes_a_lying_cache(void **state)
         member_free(member);
         world_close(&world);
     }
-    assert_in_range(found, 1, 39);
+    assert_uint_in_range(found, 1, 39);
     world_image_free(image);
 }
 

@@ -172,7 +172,7 @@ static void tear(struct member *member, const struct disk_write *write, size_t f
 {
     uint8_t blocks[4 * LIMIT_BLOCK_BYTES];
     uint64_t at = write->offset;
-    assert_in_range(write->len, to * LIMIT_BLOCK_BYTES, sizeof blocks);
+    assert_uint_in_range(write->len, to * LIMIT_BLOCK_BYTES, sizeof blocks);
     memcpy(blocks, write->base, write->len);
     member_crash(member, WORLD_LOSE);
     struct world_file *file = world_find(member->world, SEGMENT_1);

@@ -189,8 +189,8 @@ static void test_a_member_queues_at_once_and_retries_without_yielding(void **sta
     assert_true(next.state == FIRING_QUEUED && next.ms == WINDOW_MS);
     assert_int_equal(block(&firing, 0, "lock_held", "").state, FIRING_WAITING); /* by its turn of the last round */
     assert_int_equal(block(&firing, 0, "frozen", "").state, FIRING_WAITING);    /* a pause in mid-round */
-    assert_in_range(block(&firing, 0, "frozen", "halt").ms, 375, 500);
-    assert_in_range(block(&firing, 90000, "frozen", "halt").ms, 3750, 5000);
+    assert_uint_in_range(block(&firing, 0, "frozen", "halt").ms, 375, 500);
+    assert_uint_in_range(block(&firing, 90000, "frozen", "halt").ms, 3750, 5000);
     assert_int_equal(on(&firing, 95000, FIRING_NOTHING).state, FIRING_ASKING); /* no check while it waits */
     assert_true(on(&firing, 95000, FIRING_GRANTED).state == FIRING_STARTING &&
                 firing.fresh_until_ms <= BOOT_MS + 95000);
@@ -573,7 +573,7 @@ static void test_the_fastest_clock_does_not_win_every_firing(void **state)
         wins[first]++;
     }
     for (size_t host = 0; host < HOSTS; host++) {
-        assert_in_range(wins[host], FIRINGS / 10, FIRINGS * 35 / 100);
+        assert_uint_in_range(wins[host], FIRINGS / 10, FIRINGS * 35 / 100);
     }
 }
 

@@ -253,7 +253,7 @@ static void test_damaged_expressions_are_refused_with_a_reason_or_fire_consisten
             assert_true(next_s > BEGIN_S && cron_next(&cron, &utc, next_s - 1, &again_s) && again_s == next_s);
         }
     }
-    assert_in_range(refused, SEEDS / 2, SEEDS - 1);
+    assert_uint_in_range(refused, SEEDS / 2, SEEDS - 1);
 }
 
 static void test_spellings_of_other_schedulers(void **state)
