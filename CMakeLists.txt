@@ -51,7 +51,6 @@ pkg_check_modules(JANSSON REQUIRED IMPORTED_TARGET jansson>=2.14)
 pkg_check_modules(CURL REQUIRED IMPORTED_TARGET libcurl>=7.76) # client/lib/curl_options.h
 
 if(NOT BATON_CLIENT_ONLY)
-    pkg_check_modules(RAFT REQUIRED IMPORTED_TARGET raft)
     pkg_check_modules(UV REQUIRED IMPORTED_TARGET libuv>=1.44)
     pkg_check_modules(PROTOBUF_C REQUIRED IMPORTED_TARGET libprotobuf-c>=1.4)
     pkg_check_modules(XXHASH REQUIRED IMPORTED_TARGET libxxhash>=0.8) # XXH3's output is stable from 0.8.0 on
@@ -62,13 +61,7 @@ if(NOT BATON_CLIENT_ONLY)
     if(PYTHON_FAILED)
         message(FATAL_ERROR "/usr/bin/python3 with PyYAML is required to generate the page at /docs: run deploy/deps.sh")
     endif()
-
-    # The guards in server/replica read public fields of struct raft, and work around defects of exactly this version.
-    file(STRINGS "${RAFT_INCLUDEDIR}/raft.h" RAFT_VERSION_LINES REGEX "#define RAFT_VERSION_(MAJOR|MINOR|RELEASE) ")
-    string(REGEX REPLACE ".*MAJOR ([0-9]+).*MINOR ([0-9]+).*RELEASE ([0-9]+).*" "\\1.\\2.\\3" RAFT_HEADER_VERSION "${RAFT_VERSION_LINES}")
-    if(NOT RAFT_HEADER_VERSION STREQUAL "0.22.1")
-        message(FATAL_ERROR "libraft 0.22.1 is required, found ${RAFT_HEADER_VERSION}: run deploy/deps.sh")
-    endif()
+    include(server/replica/libraft/libraft.cmake) # before the options below, which are meant for baton's own code
 endif()
 
 add_compile_options(-Wall -Wextra $<$<BOOL:${BATON_WERROR}>:-Werror> -Wshadow -Wpointer-arith -Wwrite-strings -Wvla -fno-common

@@ -11,7 +11,7 @@ target_sources(batond_program PRIVATE ${PROJECT_SOURCE_DIR}/client/lib/trust.c)
 target_include_directories(batond_program PRIVATE ${PROJECT_SOURCE_DIR}/client)
 target_link_libraries(batond_program PUBLIC baton_tools baton_service baton_config baton_http baton_replica baton_peer baton_storage
                                             baton_codec baton_api baton_core baton_base PkgConfig::CURL PkgConfig::GNUTLS)
-target_compile_definitions(batond_program PRIVATE BATON_LIBRAFT_VERSION="${RAFT_HEADER_VERSION}")
+target_compile_definitions(batond_program PRIVATE BATON_LIBRAFT_VERSION="${LIBRAFT_VERSION}")
 
 add_executable(batond)
 target_link_libraries(batond PRIVATE batond_program baton_names)

@@ -56,4 +56,4 @@ baton_room(replica
         wait/queue.c
         wait/ready_list.c
         wait/standbys.c
-    LINK baton_storage baton_peer baton_cron baton_codec baton_core baton_base PkgConfig::RAFT)
+    LINK baton_storage baton_peer baton_cron baton_codec baton_core baton_base libraft)
