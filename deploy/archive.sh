@@ -123,7 +123,7 @@ case $#:${1:-} in
 0: | 2:[!-]*) ;;
 *) echo 'usage: deploy/archive.sh [BUILD STATIC]' >&2 && exit 64 ;;
 esac
-"$root/deploy/deps.sh" patchelf >&2
+"$root/deploy/deps.sh" --release patchelf >&2
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git -C "$root" log -1 --format=%ct 2>/dev/null || date +%s)}
 export SOURCE_DATE_EPOCH
 if [ $# -eq 0 ]; then

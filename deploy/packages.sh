@@ -31,9 +31,14 @@ sources)
     ;;
 *) echo "usage: deploy/packages.sh [deb | rpm [FOLDER | --native] | build | sources]" >&2 && exit 64 ;;
 esac
-# Elsewhere than on Debian, install what deploy/deps.sh lists by hand.
-# shellcheck disable=SC2086 # a list of words
-[ ! -f /etc/debian_version ] || deploy/deps.sh scdoc file $tools ${cross:+qemu-user-static}
+# The debs, and the RPMs that contain the archive, need Debian's libraries. A system without apt can make the rest, once the equivalents of
+# the packages in deploy/deps.sh are installed.
+release=--release
+[ "$kind" != build ] && [ "${2:-}" != --native ] || release=
+if [ "$kind" = deb ] || [ -f /etc/debian_version ]; then
+    # shellcheck disable=SC2086 # lists of words
+    deploy/deps.sh $release scdoc file $tools ${cross:+qemu-user-static}
+fi
 SOURCE_DATE_EPOCH=${SOURCE_DATE_EPOCH:-$(git log -1 --format=%ct 2>/dev/null || date +%s)}
 export SOURCE_DATE_EPOCH
 # The man pages are made from the programs' --help, hence the emulator.

@@ -61,6 +61,7 @@ check_tags() {
 }
 
 install_tools() {
+    deploy/deps.sh --release
     apt-get -q update # source packages and the base image come from the mirrors in apt's lists
     tests/deps.sh image node
     tests/deploy/kubernetes/run.sh --install

@@ -185,7 +185,7 @@ download_sources() (
 )
 
 # Debian 13's libcrypto.a needs zlib and zstd.
-"$root/deploy/deps.sh" --client "libssl-dev:$arch" "zlib1g-dev:$arch" "libzstd-dev:$arch" dpkg-dev
+"$root/deploy/deps.sh" --client --release "libssl-dev:$arch" "zlib1g-dev:$arch" "libzstd-dev:$arch" dpkg-dev
 build_libraries
 [ "$*" != --libraries ] || exit 0
 build_program

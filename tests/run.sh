@@ -53,6 +53,7 @@ steps() {
     step lint lint - 'linters for new Python, JavaScript and Go' tests/lint/run.sh
     step lint-self-test lint lint 'each linter rejects a bad file' tests/lint/run.sh --self-test
     step runner - - 'the step runner of this script' tests/checks/runner.sh
+    step deps - - 'which systems deploy/deps.sh supports, and what it installs' tests/checks/deps.sh
     step other-systems - - 'elsewhere than on Debian, the quickstart and this script say what to do' tests/checks/other-systems.sh
     step workflow analysis - 'actionlint on the GitHub workflow' tests/deploy/release/workflow.sh
     step release-scripts languages - "the checks of release.sh, set-address.sh, and the READMEs' install commands" tests/deploy/release/scripts.sh
@@ -62,6 +63,7 @@ steps() {
     step cppcheck analysis - 'cppcheck' tests/checks/cppcheck.sh
     step tidy analysis build "clang-tidy, and clang's warnings" tests/checks/tidy.sh
     step install install - "builds and installs without presets, with a packager's flags" tests/checks/install.sh
+    step libraft unit - 'the build downloads libraft where the system has another version' tests/checks/libraft.sh
     step client-only client-only build 'the client builds alone, with libcurl 7.76 and with musl' tests/checks/client-only.sh "$batond"
     step 32-bit install build 'the programs compile for a 32-bit target' tests/checks/32-bit.py
     step asan-build unit - 'the asan preset: AddressSanitizer and UBSan' build_sanitized
@@ -113,12 +115,12 @@ DEFAULT='build e2e model sim' # the last unit tests mostly wait, which leaves CP
 DEFAULT_BACKGROUND='unit'
 EXTRA_ALONE='cost releases' # a busy CPU would change the counts of cost
 EXTRA='e2e-extra compat asan-unit asan-e2e asan-sim asan-fleet-sim fleet-sim unit-long'
-EXTRA_BESIDE='format shell spelling includes modules limits runner other-systems lint lint-self-test openapi openapi-types licenses alerts chart
-    workflow release-scripts web monitoring packages docs quickstart'
+EXTRA_BESIDE='format shell spelling includes modules limits runner deps other-systems lint lint-self-test openapi openapi-types licenses alerts
+    chart workflow release-scripts web monitoring packages docs quickstart'
 EXTRA_BACKGROUND='asan-build cppcheck tidy' # many small jobs, which also fill the CPU that a simulator's last seed leaves idle
 PARTS='languages cluster'
 SLOW='containers kubernetes'
-SLOW_BACKGROUND='fleet-sim-all model-older fuzz install client-only 32-bit'
+SLOW_BACKGROUND='fleet-sim-all model-older fuzz install libraft client-only 32-bit'
 
 # shellcheck disable=SC2086 # lists of words
 list() {

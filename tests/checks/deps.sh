@@ -1,0 +1,149 @@
+#!/bin/sh
+# Which systems deploy/deps.sh supports, and what it asks of apt. A mount namespace gives each system its /etc, and dpkg and apt are mocks.
+# The steps debian-13 and ubuntu-stand-in of tests/full.sh use the real ones. Ends with a line `N passed, N failed`.
+# shellcheck disable=SC2016 # expanded by other shells
+set -u
+root=$(cd "$(dirname "$0")/../.." && pwd)
+unshare -rm true || { echo 'needs a mount namespace' && exit 77; }
+mine=$(mktemp -d) || exit 1
+trap 'rm -rf "$mine"' EXIT
+. "$root/tests/checks.sh"
+export mine
+backports=$mine/etc/apt/sources.list.d/baton-bookworm-backports.sources
+
+mkdir "$mine/bin" "$mine/checkout" && cp -r "$root/deploy" "$mine/checkout" && cd "$mine/checkout" || exit 1
+for tool in awk cat dirname env grep id rm sed tee touch uname; do
+    ln -s "$(realpath "$(command -v "$tool")")" "$mine/bin/$tool"
+done
+
+# mock NAME: standard input is its script. $mine/installed has a file for each installed package, which holds its version.
+mock() {
+    { echo '#!/bin/sh' && cat; } >"$mine/bin/$1" && chmod +x "$mine/bin/$1"
+}
+echo 'echo amd64' | mock dpkg
+echo 'echo cmake >>"$mine/calls"; exit 1' | mock cmake
+mock dpkg-query <<'END'
+format=$2
+shift 2
+for package; do
+    package=${package%:amd64}
+    [ -e "$mine/installed/$package" ] || continue
+    case $format in
+    *Version*) echo "installed $(cat "$mine/installed/$package")" ;;
+    *) echo "installed $package:amd64" ;;
+    esac
+done
+END
+mock apt-cache <<'END'
+echo "libraft-dev | $(cat "$mine/raft-in-main") | main"
+[ ! -e "$mine/backports-read" ] || echo 'libraft-dev | 0.22.1-1~bpo12+1 | backports'
+END
+mock apt-get <<'END'
+echo "$*" >>"$mine/calls"
+case " $* " in
+*" update "*)
+    [ -e /etc/apt/sources.list.d/baton-bookworm-backports.sources ] || exit 0
+    [ ! -e "$mine/backports-gone" ] || exit 100
+    touch "$mine/backports-read"
+    ;;
+*" install "*)
+    case " $* " in *" --no-remove "*) ;; *) exit 100 ;; esac
+    for word; do
+        case $word in [a-z]*) word=${word%:amd64} && echo "${word#*=}" >"$mine/installed/${word%=*}" ;; esac
+    done
+    ;;
+esac
+END
+
+# system LIBRAFT FIELD=VALUE…: a fresh system with this os-release, whose main suite has this version of libraft.
+system() {
+    rm -rf "${mine:?}/etc" "$mine/installed" "$mine/calls" "$mine"/backports-* && mkdir -p "${backports%/*}" "$mine/installed" &&
+        echo "$1" >"$mine/raft-in-main" && shift && printf '%s\n' "$@" >"$mine/etc/os-release"
+}
+
+debian_12() {
+    system 0.15.0-1 ID=debian VERSION_ID=12 VERSION_CODENAME=bookworm
+}
+
+ubuntu_24() {
+    system 0.22.0-1 ID=ubuntu ID_LIKE=debian VERSION_ID=24.04 VERSION_CODENAME=noble
+}
+
+on_system() {
+    unshare -rm sh -c 'mount --bind "$mine/etc" /etc && PATH=$mine/bin exec "$@"' sh "$@"
+}
+
+has() {
+    [ -e "$mine/installed/$1" ]
+}
+
+# The second call must find nothing to do, or tests/run.sh would need root again.
+supports() {
+    system 0.22.0-1 "$@" && on_system deploy/deps.sh --check && [ ! -e "$mine/calls" ] &&
+        on_system deploy/deps.sh && has libcurl4-gnutls-dev && ! has libraft-dev && [ ! -e "$backports" ] &&
+        rm "$mine/calls" && on_system deploy/deps.sh && [ ! -e "$mine/calls" ]
+}
+
+refuses() {
+    system 0.22.0-1 "$@" && ! on_system deploy/deps.sh --check && ! on_system deploy/deps.sh && [ ! -e "$mine/calls" ]
+}
+
+packaged_raft_is_preferred() {
+    system 0.22.1-1 "$@" && on_system deploy/deps.sh && grep -x 0.22.1-1 "$mine/installed/libraft-dev" && [ ! -e "$backports" ]
+}
+
+debian_12_gets_backports() {
+    debian_12 && on_system deploy/deps.sh && grep '^0.22.1-1~bpo' "$mine/installed/libraft-dev" && [ -e "$backports" ]
+}
+
+lost_backports_are_removed() {
+    debian_12 && touch "$mine/backports-gone" && on_system deploy/deps.sh && ! has libraft-dev && [ ! -e "$backports" ]
+}
+
+libcurl_is_kept() {
+    debian_12 && touch "$mine/installed/libcurl4-openssl-dev" && on_system deploy/deps.sh && ! has libcurl4-gnutls-dev
+}
+
+# stops_before_build TEXT COMMAND…
+stops_before_build() {
+    text=$1
+    shift
+    ! on_system "$@" 2>"$mine/message" && grep -F "$text" "$mine/message" && ! grep -s cmake "$mine/calls"
+}
+
+release_needs_debian() {
+    ubuntu_24 && stops_before_build 'built on Debian 12 or 13' "$@"
+}
+
+release_needs_gnutls() {
+    debian_12 && touch "$mine/installed/libcurl4-openssl-dev" && stops_before_build 'replace your libcurl4-openssl-dev' "$@"
+}
+
+release_needs_packaged_raft() {
+    debian_12 && touch "$mine/backports-gone" && ! on_system deploy/deps.sh --release 2>"$mine/message" &&
+        grep "Debian's libraft-dev" "$mine/message"
+}
+
+check 'Ubuntu 24.04' supports ID=ubuntu ID_LIKE=debian VERSION_ID=24.04 VERSION_CODENAME=noble
+check 'a future Ubuntu' supports ID=ubuntu ID_LIKE=debian VERSION_ID=30.04
+check 'Linux Mint 22' supports ID=linuxmint 'ID_LIKE="ubuntu debian"' VERSION_ID=22 UBUNTU_CODENAME=noble
+check 'elementary OS 8' supports ID=elementary ID_LIKE=ubuntu VERSION_ID=8 UBUNTU_CODENAME=noble
+check 'Raspbian 12, which gets no backports' supports ID=raspbian ID_LIKE=debian VERSION_ID=12 VERSION_CODENAME=bookworm
+check 'not Ubuntu 22.04' refuses ID=ubuntu ID_LIKE=debian VERSION_ID=22.04
+check 'not Linux Mint 21' refuses ID=linuxmint 'ID_LIKE="ubuntu debian"' VERSION_ID=21.3 UBUNTU_CODENAME=jammy
+check 'not LMDE 5' refuses ID=linuxmint ID_LIKE=debian VERSION_ID=5 DEBIAN_CODENAME=bullseye
+check 'not Debian 11' refuses ID=debian VERSION_ID=11
+check 'not Fedora, even with dpkg' refuses ID=fedora VERSION_ID=43
+check "Debian's testing suite gets its packaged libraft" packaged_raft_is_preferred ID=debian VERSION_CODENAME=forky
+check 'so does an Ubuntu that has 0.22.1' packaged_raft_is_preferred ID=ubuntu ID_LIKE=debian VERSION_ID=26.04
+check 'Debian 12 gets it from its backports' debian_12_gets_backports
+check 'backports that apt cannot read are removed again' lost_backports_are_removed
+check 'another libcurl is kept' libcurl_is_kept
+for script in deploy/archive.sh deploy/packages.sh deploy/static.sh; do
+    check "$script needs Debian" release_needs_debian "$script"
+done
+for script in deploy/archive.sh deploy/packages.sh; do
+    check "$script needs GnuTLS's libcurl" release_needs_gnutls "$script"
+done
+check 'the release files need the packaged libraft' release_needs_packaged_raft
+checks_end
