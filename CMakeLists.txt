@@ -31,7 +31,7 @@ if(BATON_STATIC)
     add_compile_definitions(BATON_STATIC)
 endif()
 
-# The presets turn both on.
+# The presets turn the tests on. They also turn BATON_WERROR on, except for `release`, which takes it from the environment.
 option(BATON_TESTS "Build the tests, which need cmocka and a C++ compiler" OFF)
 option(BATON_WERROR "Treat compiler warnings as errors" OFF)
 set(BATON_SANITIZE "" CACHE STRING "Sanitizers, as -fsanitize= takes them (address,undefined or thread; with fuzzer-no-link for tests/fuzz)")

@@ -16,6 +16,7 @@ cd "$(dirname "$0")/.." || exit 1
 script=$PWD/tests/full.sh
 . tests/steps.sh
 
+export BATON_WERROR=ON # for the release preset
 batond=build/release/bin/batond
 
 steps() {

@@ -1,5 +1,5 @@
 #!/bin/sh
-# clang-tidy over every C file of a build, with the checks of .clang-tidy. Under the presets' -Werror it reports clang's warnings too.
+# clang-tidy over every C file of a build, with the checks of .clang-tidy. It reports clang's warnings too.
 #
 #   tests/checks/tidy.sh [--all] [BUILD_DIRECTORY]    default: build/release; built, since codec's headers are generated
 #
@@ -36,7 +36,7 @@ status=0
 
 # tidy FOLDERS CHECKS: without _FORTIFY_SOURCE, whose macros hide the C library's functions from the checks.
 tidy() {
-    run-clang-tidy -quiet -j "$(nproc)" -p "$build" -checks="$2" -extra-arg=-U_FORTIFY_SOURCE -extra-arg=-O0 \
+    run-clang-tidy -quiet -j "$(nproc)" -p "$build" -checks="$2" -extra-arg=-U_FORTIFY_SOURCE -extra-arg=-O0 -extra-arg=-Werror \
         -extra-arg=-Xclang -extra-arg=-analyzer-config -extra-arg=-Xclang -extra-arg="max-nodes=$nodes" \
         "^$PWD/($1)/.*\\.c\$" >>"$output" 2>&1 || status=1
 }

@@ -38,8 +38,10 @@ ip link set lo up
 ip address add 10.0.0.1/24 dev lo # the hosts of the examples
 hostname host-a
 
+# With another BATON_WERROR than the build's, the quickstart would compile everything again.
+werror=$(sed -n 's/^BATON_WERROR:BOOL=//p' "$repository/build/release/CMakeCache.txt")
 # shellcheck disable=SC2016 # the inner shell's
-exec chroot "$machine" /usr/bin/env -i HOME=/root USER=root TERM=dumb LANG=C.UTF-8 \
+exec chroot "$machine" /usr/bin/env -i HOME=/root USER=root TERM=dumb LANG=C.UTF-8 ${werror:+"BATON_WERROR=$werror"} \
     PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin \
     sh -c 'cd "$1" && shift && cmake --install build/release --prefix /usr/local >/dev/null && ldconfig && exec "$@"' \
     sh "$repository" "$@"
