@@ -42,6 +42,10 @@ elseif(BATON_TESTS)
     enable_language(CXX) # client/lib/cpp/baton.hpp
     set(CMAKE_CXX_STANDARD 17)
     set(CMAKE_CXX_STANDARD_REQUIRED ON)
+else()
+    # ctest reads this file. Without it, ctest would find no tests and report success.
+    file(WRITE ${PROJECT_BINARY_DIR}/CTestTestfile.cmake
+         "message(FATAL_ERROR \"This build has no tests. Run tests/run.sh, or configure a full build with -DBATON_TESTS=ON.\")\n")
 endif()
 
 # The minimums are the release series of Debian 12, the oldest that the tests run against, unless a comment names another reason.

@@ -41,6 +41,10 @@ default_is_optimised() {
     cmake -B "$mine/default" && grep -q -- ' -O2 .*-D_FORTIFY_SOURCE=2' "$mine/default/compile_commands.json"
 }
 
+ctest_fails() {
+    ! ctest --test-dir "$mine/b" >"$mine/ctest.log" 2>&1 && grep BATON_TESTS=ON "$mine/ctest.log"
+}
+
 old_library_is_refused() {
     ! PKG_CONFIG_PATH=$mine/old-curl cmake -B "$mine/old" >"$mine/old.log" 2>&1 && grep 'libcurl >= ' "$mine/old.log"
 }
@@ -93,6 +97,7 @@ parent_is_unchanged() {
 check 'a release build with Makefiles and _FORTIFY_SOURCE=3' builds
 check 'it has no warnings' lacks 'warning:' "$mine/build.log"
 check 'it has no -Werror and no tests' lacks ' -Werror | -o tests/|"directory": ".*/b/tests' "$mine/b/compile_commands.json"
+check 'ctest fails there, and says how to get the tests' ctest_fails
 check 'it installs programs that run, and the library' is_installed
 check 'a build without a build type is optimised and hardened' default_is_optimised
 check 'a library that is too old is named' old_library_is_refused
