@@ -75,7 +75,12 @@ if(CMAKE_C_FLAGS MATCHES "--coverage") # headers are not reported, and counting 
     add_compile_options("-fprofile-exclude-files=[.]h$")
 endif()
 if(CMAKE_BUILD_TYPE MATCHES "Rel")
-    if(NOT "${CMAKE_C_FLAGS} ${CMAKE_CXX_FLAGS}" MATCHES "_FORTIFY_SOURCE") # the builder's choice wins
+    # The builder's choice of a level wins, and so does the compiler's default, which is 3 on Ubuntu.
+    include(CheckSymbolExists)
+    set(CMAKE_REQUIRED_FLAGS -O2)
+    check_symbol_exists(_FORTIFY_SOURCE stddef.h COMPILER_FORTIFIES)
+    unset(CMAKE_REQUIRED_FLAGS)
+    if(NOT COMPILER_FORTIFIES AND NOT "${CMAKE_C_FLAGS} ${CMAKE_CXX_FLAGS}" MATCHES "_FORTIFY_SOURCE")
         add_compile_options(-D_FORTIFY_SOURCE=2)
     endif()
     # Position-independent code may else not inline a function that others can call; and all symbols are bound at the start anyway.
