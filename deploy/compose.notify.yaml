@@ -1,6 +1,6 @@
 # Adds `baton notify` to compose.yaml: docs/guides/notifications.md. From the root of a checkout, with the webhook's URL in the file `url`:
 #
-#   sudo install -m 400 -o 7420 url deploy/webhook     # once
+#   sudo install -m 400 url deploy/webhook && sudo chown 7420 deploy/webhook     # once
 #   docker compose -f deploy/compose.yaml -f deploy/compose.notify.yaml up -d --build
 #
 # WEBHOOK_FILE in the environment names another place for it. With tokens, add a secret and BATON_TOKEN_FILE.

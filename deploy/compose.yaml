@@ -1,14 +1,11 @@
-# Three nodes and a Prometheus in containers on one host, for `docker compose` and `podman-compose`: docs/operations/containers.md. From the root
-# of a checkout:
+# Three nodes and a Prometheus in containers on one host: docs/operations/containers.md. From the root of a checkout, either of:
 #
-#   head -c 32 /dev/urandom | sudo install -m 400 -o 7420 /dev/stdin deploy/cluster-key     # once
-#   docker compose -f deploy/compose.yaml up -d --build
-#   curl -s http://127.0.0.1:7420/health
+#   docker compose -f deploy/compose.yaml up -d
+#   podman-compose -f "$PWD/deploy/compose.yaml" up -d
 #
-# The key is what the nodes know each other by. It belongs to user 7420, whom they run as, is open to nobody else, and stays
-# out of the repository and the image; CLUSTER_KEY_FILE in the environment names another place for it. `down` keeps the
-# nodes' data, which are in the volumes n1, n2 and n3; `down -v` deletes them. For three hosts, see that page.
-# compose.notify.yaml adds a service that runs `baton notify`.
+# The first `up` builds the image; add --build after the sources have changed. `down` keeps the nodes' data, which are in the volumes
+# n1, n2 and n3; `down -v` deletes them. compose.secure.yaml adds a cluster key and API tokens, and compose.notify.yaml adds
+# a service that runs `baton notify`.
 
 name: baton
 
@@ -28,16 +25,8 @@ x-node: &node
     BATON_CLUSTER: n1=n1,n2=n2,n3=n3
     # Whose volume is lost comes back as a new member, by asking the others.
     BATON_REJOIN: http://n1:7420,http://n2:7420,http://n3:7420
-    BATON_CLUSTER_KEY_FILE: /run/secrets/cluster-key
-    # Without tokens whoever reaches a node's HTTP port may use it, so the ports are published on loopback only. To serve other
-    # machines say 7420:7420 there, and in place of this line the paths of two more secrets like the key (docs/operations/security.md tells
-    # how to make them, and certificates for HTTPS):
-    #   BATON_TOKENS: the file of all tokens
-    #   BATON_JOIN_TOKEN_FILE: an admin's secret, without which the others let nobody come back whose volume is lost
-    # Prometheus then wants a token of its own: `authorization` in prometheus/prometheus.yaml.
+    # Whoever reaches a node may use it, so the ports are published on loopback only.
     BATON_INSECURE: "1"
-  secrets:
-    - cluster-key
   stop_grace_period: 10s
   healthcheck:
     test: /usr/local/bin/healthcheck.sh
@@ -75,14 +64,10 @@ services:
     image: docker.io/prom/prometheus:v3.5.0
     command: ["--config.file=/etc/prometheus/prometheus.yaml", "--storage.tsdb.path=/prometheus"]
     ports: ["127.0.0.1:9090:9090"]
-    volumes: ["./prometheus:/etc/prometheus:ro", "prometheus:/prometheus"]
+    volumes: ["./prometheus:/etc/prometheus:ro,z", "prometheus:/prometheus"]
 
 volumes:
   n1:
   n2:
   n3:
   prometheus:
-
-secrets:
-  cluster-key:
-    file: ${CLUSTER_KEY_FILE:-./cluster-key}

@@ -1,5 +1,5 @@
 #!/bin/sh
-# The part of run.sh that happens in a network of its own: the image's properties, the README's single node, its static baton, the recipe for three hosts,
+# The part of run.sh that happens in a network of its own: the image's properties, a single node, its static baton, the recipe for three hosts,
 # then the cluster of compose.yaml.
 #
 #   cluster.sh IMAGE FOLDER    FOLDER: for what the test itself writes, on the tmpfs of run.sh
@@ -11,7 +11,6 @@ root=$(cd "$here/../../.." && pwd)
 nodes="n1 n2 n3"
 urls="http://127.0.0.1:7420 http://127.0.0.1:7421 http://127.0.0.1:7422"
 LARGEST_IMAGE_BYTES=120000000
-export CLUSTER_KEY_FILE="$mine/cluster-key"
 
 . "$root/tests/checks.sh"
 passed=1 # the build, which brought us here
@@ -19,10 +18,6 @@ passed=1 # the build, which brought us here
 # Podman takes docker's commands. Unlike that one it adds a tmpfs to --read-only: here is to be nothing to write to but the volume.
 docker() {
     case $1 in
-    compose)
-        shift
-        podman-compose -p baton-test "$@"
-        ;;
     run)
         shift
         podman run --read-only-tmpfs=false "$@"
@@ -31,8 +26,9 @@ docker() {
     esac
 }
 
+# podman-compose 1.3.0 crashes on a relative path.
 compose() {
-    docker compose -f deploy/compose.yaml "$@"
+    podman-compose -p baton-test -f "$PWD/deploy/compose.yaml" "$@"
 }
 
 # As podman-compose names them; asking podman each time would take half of the test.
@@ -140,8 +136,7 @@ forget_unanswered_connections() {
 }
 
 cluster_comes_up() {
-    head -c 32 /dev/urandom | install -m 400 -o 7420 /dev/stdin "${CLUSTER_KEY_FILE:-deploy/cluster-key}" || return 1
-    docker compose -f deploy/compose.yaml up -d || return 1
+    compose up -d || return 1
     forget_unanswered_connections || return 1
     all_are_ok && curl -s http://127.0.0.1:7420/health
 }
@@ -238,8 +233,8 @@ notifier_reports() {
     "$here/webhook.py" 7490 >"$mine/messages" &
     receiver=$!
     export WEBHOOK_FILE="$mine/webhook"
-    echo "http://$gateway:7490/hook" | install -m 400 -o 7420 /dev/stdin "$WEBHOOK_FILE" &&
-        compose -f deploy/compose.notify.yaml up -d notify && poll grep 'Job failed-1 is failing' "$mine/messages"
+    echo "http://$gateway:7490/hook" >"$mine/url" && install -m 400 "$mine/url" "$WEBHOOK_FILE" && chown 7420 "$WEBHOOK_FILE" &&
+        compose -f "$PWD/deploy/compose.notify.yaml" up -d notify && poll grep 'Job failed-1 is failing' "$mine/messages"
     status=$?
     podman logs "$(container notify)"
     kill "$receiver"
@@ -339,7 +334,6 @@ check 'one node runs read-only without capabilities' one_node_runs_read_only
 check 'one node runs as any user in group 0' one_node_runs_as_any_user
 check 'a port that is a flag is healthy' port_may_be_a_flag
 check 'it serves nobody unasked' refuses_to_serve_everybody_unasked
-. "$root/tests/deploy/containers/readme.sh"
 . "$root/tests/deploy/containers/static.sh"
 . "$root/tests/deploy/containers/production.sh"
 check 'compose brings three healthy nodes up' cluster_comes_up
