@@ -5,6 +5,9 @@
 #
 #   deploy/quickstart.sh          run it (again: starts over)
 #   deploy/quickstart.sh --stop   end the agents and the cluster, and remove what they left
+#
+# On a system that deps.sh cannot serve, container.sh runs this script in a container. It then sets QUICKSTART_SHELL to the command
+# that opens a shell there.
 set -eu
 
 root=$(cd "$(dirname "$0")/.." && pwd)
@@ -55,8 +58,11 @@ detach() {
     echo $! >"$files.pid"
 }
 
+# A container's published ports don't lead to its loopback address, so there the node listens on all addresses.
 start_node() {
-    detach "$1" "$batond" --node "$1" --cluster "$spec" --data-dir "$home/$1" --cluster-key-file "$home/cluster-key"
+    address=$(url_of "$1")
+    detach "$1" "$batond" --node "$1" --cluster "$spec" --data-dir "$home/$1" --cluster-key-file "$home/cluster-key" \
+        ${QUICKSTART_SHELL:+--insecure --http ":${address##*:}"}
 }
 
 # The agents and the command get an empty environment: the caller's settings may be those of a real cluster.
@@ -146,17 +152,20 @@ run_job() {
 }
 
 case ${1:-} in
---stop)
-    stop_all
-    say "stopped the cluster and removed $home"
-    exit 0
-    ;;
-'') ;;
+'' | --stop) ;;
 *)
     say "usage: deploy/quickstart.sh [--stop]" >&2
     exit 64
     ;;
 esac
+if "$root/deploy/container.sh" --available && ! "$root/deploy/deps.sh" --check; then
+    exec "$root/deploy/container.sh" quickstart ${1:+"$1"}
+fi
+if [ "${1:-}" = --stop ]; then
+    stop_all
+    say "stopped the cluster and removed $home"
+    exit 0
+fi
 
 say "1. Packages (deploy/deps.sh)"
 "$root/deploy/deps.sh"
@@ -242,8 +251,10 @@ for job in backup check-backup compact expire-sessions; do
     run_job "$job" succeeded
 done
 run_job export-orders failed
+say "8. The cluster and the agents stay up until you run deploy/quickstart.sh --stop. The dashboard is at $n1/."
+[ -z "${QUICKSTART_SHELL:-}" ] ||
+    say "   The program baton and the paths above are in the container. Open a shell there first: $QUICKSTART_SHELL"
 cat <<END
-8. The cluster and the agents stay up until you run deploy/quickstart.sh --stop. The dashboard is at $n1/.
    export-orders fails because its target directory is missing. To see the failure and repair it:
       export PATH="${baton%/*}:\$PATH" BATON_ENDPOINT=$endpoints
       baton status

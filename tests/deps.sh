@@ -1,12 +1,13 @@
 #!/bin/sh
 # Installs what the tests need, and what the build needs. As root or with sudo, unless nothing is missing; see deploy/deps.sh.
 #
-#   tests/deps.sh [GROUP...]    all groups unless given; tests/run.sh and tests/full.sh name the groups of their steps
+#   tests/deps.sh [--check] [GROUP...]    all groups unless given; tests/run.sh and tests/full.sh name the groups of their steps
 #
+# --check changes nothing, and succeeds if the packages are installed or can be.
 # Steps install their npm packages themselves, below build/. Packages for tests that need root are installed only for root.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-ALL='unit ordinary e2e languages compat web node analysis lint fuzz install client-only bench monitoring packages image containers release kubernetes docs'
+ALL='unit ordinary e2e languages compat web node analysis lint fuzz install client-only bench monitoring packages image containers docker release kubernetes docs'
 
 for_root() {
     [ "$(id -u)" -ne 0 ] || echo "$@"
@@ -50,6 +51,7 @@ packages() {
         ;;
     image) for_root buildah podman runc netavark iptables mmdebstrap ca-certificates ;;
     containers) for_root "$(packages image)" catatonit podman-compose aardvark-dns iproute2 procps prometheus "$(packages harness)" ;;
+    docker) for_root runc iptables iproute2 slirp4netns mmdebstrap git procps ;; # the engine: tests/deploy/docker/run.sh
     release) echo git python3-venv qemu-user-static "$(packages packages)" "$(packages image)" "$(packages node)" ;;
     kubernetes) for_root runc iptables iproute2 openssl curl git procps python3 ;; # the rest: tests/deploy/kubernetes/tools.sh
     docs) for_root ansible-core sqlite3 systemd procps "$(packages python)" "$(packages e2e)" ;;
@@ -60,12 +62,16 @@ packages() {
     esac
 }
 
+only_check=false
+[ "${1:-}" != --check ] || { only_check=true && shift; }
 # shellcheck disable=SC2086 # a list of words
 [ $# -gt 0 ] || set -- $ALL
 wanted=
 for group in "$@"; do
     wanted="$wanted $(packages "$group")"
 done
+# shellcheck disable=SC2086 # a list of words
+! "$only_check" || exec "$here/../deploy/deps.sh" --check $wanted
 
 # Debian's packages of Prometheus, etcd, nginx, haproxy, Redis, Exim and cron start a service when they are installed. The tests run their own,
 # so a service that this script brought is disabled.

@@ -9,10 +9,19 @@
 #   tests/run.sh --list   list the steps
 #
 # With --no-install as the first argument, it does not call tests/deps.sh. Tests that need root are skipped without it.
+# On a system that deploy/deps.sh cannot serve, the tests run in a container (deploy/container.sh), except with quick or --no-install.
 # The last line is `N passed, N failed[, N skipped]`, and the exit code is 0 if none failed. Logs: build/tests/STEP.log.
 set -u
 cd "$(dirname "$0")/.." || exit 1
 script=$PWD/tests/run.sh
+case ${1:-} in
+quick | --no-install | --list | -h | --help | --background) ;;
+*)
+    if deploy/container.sh --available && ! tests/deps.sh --check unit ordinary; then
+        exec deploy/container.sh tests "$@"
+    fi
+    ;;
+esac
 . tests/steps.sh
 
 # Fixed seeds, so that no run fails by chance. tests/full.sh uses fresh ones.
@@ -54,7 +63,7 @@ steps() {
     step lint-self-test lint lint 'each linter rejects a bad file' tests/lint/run.sh --self-test
     step runner - - 'the step runner of this script' tests/checks/runner.sh
     step deps - - 'which systems deploy/deps.sh supports, and what it installs' tests/checks/deps.sh
-    step other-systems - - 'elsewhere than on Debian, the quickstart and this script say what to do' tests/checks/other-systems.sh
+    step other-systems - - 'on other systems, the quickstart and this script use a container, or say what to do' tests/checks/other-systems.sh
     step workflow analysis - 'actionlint on the GitHub workflow' tests/deploy/release/workflow.sh
     step release-scripts languages - "the checks of release.sh, set-address.sh, and the READMEs' install commands" tests/deploy/release/scripts.sh
     step openapi node - 'lints openapi/baton.yaml' tests/openapi/lint.sh

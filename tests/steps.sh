@@ -12,7 +12,7 @@
 # shellcheck disable=SC2154 # $script and $results are the caller's
 
 logs=$PWD/build/tests
-jobs=$(nproc)
+jobs=$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN) # macOS has no nproc
 background_steps=
 mkdir -p "$logs" || exit 1
 
@@ -170,7 +170,7 @@ execute() {
         printf 'ok      %s (%s)\n' "$name" "$took"
         grep '^skip' "$log" | sed 's/^/        | /'
     else
-        printf 'FAILED  %s (%s), %s:\n%s\n' "$name" "$took" "$log" "$(excerpt "$log")"
+        printf 'FAILED  %s (%s), %s:\n%s\n' "$name" "$took" "${log#"$PWD"/}" "$(excerpt "$log")"
     fi
     sed -n 's/^note: /        | /p' "$log"
 }
