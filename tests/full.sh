@@ -41,6 +41,7 @@ steps() {
     step frozen-jobs e2e build '500 jobs whose baton run is stopped beyond its lease' \
         repeat BATON_FROZEN_ROUNDS=500 tests/e2e/run.sh "$batond" frozen_processes
     step image containers - 'the container image' tests/deploy/containers/run.sh --build
+    step docker docker - "the README's commands on a real Docker engine, as on a system that deps.sh cannot serve" tests/deploy/docker/run.sh
     step kubernetes-dns kubernetes image 'the Kubernetes scenarios where DNS caches all responses for 30 s' \
         env DNS_CACHE=30 tests/deploy/kubernetes/scenarios.sh install upgrade scale rollback manifests recovery
     step kubernetes-jobs kubernetes image 'the DaemonSet, the sidecar and restarts of the CronJob, with TLS' \

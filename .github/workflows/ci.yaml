@@ -1,4 +1,5 @@
-# Runs .ci/run. For a tag vVERSION, it also runs deploy/release.sh and publishes the files as a GitHub release.
+# Runs .ci/run, and the README's commands on Ubuntu and with Docker.
+# For a tag vVERSION, it also runs deploy/release.sh and publishes the files as a GitHub release.
 # This workflow has never run on GitHub. It is only checked by actionlint: tests/run.sh workflow.
 name: CI
 
@@ -43,6 +44,46 @@ jobs:
           name: logs
           path: build/tests/*.log
 
+  ubuntu:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - name: Check that the commands stay on Ubuntu, although Docker is installed
+        run: deploy/deps.sh --check
+      - run: deploy/quickstart.sh
+      - run: tests/run.sh
+      - if: failure()
+        uses: actions/upload-artifact@v4
+        with:
+          name: ubuntu-logs
+          path: |
+            build/tests/*.log
+            build/quickstart/*.log
+            build/quickstart-build.log
+
+  docker:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    permissions:
+      contents: read
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - run: docker build -f deploy/Dockerfile -t localhost/baton .
+      - run: docker compose -f deploy/compose.yaml up -d --wait
+      - name: The first host gets the lock, and the second is refused
+        run: |
+          test "$(curl -sS -o /dev/null -w '%{http_code}' localhost:7420/locks/report -d '{"holder": "host-a", "ttl_ms": 3600000}')" = 201
+          test "$(curl -sS -o /dev/null -w '%{http_code}' localhost:7421/locks/report -d '{"holder": "host-b", "ttl_ms": 3600000}')" = 409
+      - if: failure()
+        run: docker compose -f deploy/compose.yaml logs
+
   build:
     if: github.ref_type == 'tag'
     runs-on: ubuntu-24.04
@@ -71,7 +112,7 @@ jobs:
 
   # Only this job can write, and it runs no code from the repository.
   publish:
-    needs: [test, build]
+    needs: [test, ubuntu, docker, build]
     runs-on: ubuntu-24.04
     timeout-minutes: 15
     permissions:

@@ -3,7 +3,10 @@
 # host name of its own. baton is installed there as docs/operations/install.md says, and the command runs in the repository.
 #
 #   sandbox.sh COMMAND…
+#
+# BATON_DOCS_SANDBOX=off only runs the command. That is for a container, which is thrown away too and may create no namespaces.
 set -eu
+[ "${BATON_DOCS_SANDBOX:-}" != off ] || exec "$@"
 here=$(cd "$(dirname "$0")" && pwd)
 repository=$(cd "$here/../.." && pwd)
 
