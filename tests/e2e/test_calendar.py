@@ -28,6 +28,7 @@ def check_nothing_starts(node: Node) -> None:
 @marks.takes(8)
 @marks.unsanitized
 @marks.old_release
+@marks.long
 def test_new_expressions_do_not_start_in_a_mixed_cluster() -> None:
     with Cluster(3) as cluster:
         cluster.nodes[0].binary = released("0.6.0")

@@ -78,6 +78,7 @@ def test_a_rejected_file_and_expected_every_are_reported_after_an_upgrade() -> N
 
 @marks.unsanitized
 @marks.old_release
+@marks.long
 def test_causes_reach_a_cluster_of_feature_version_6_through_old_and_new_nodes() -> None:
     with Cluster() as cluster:
         cluster.nodes[0].binary = released("0.6.0")

@@ -91,6 +91,7 @@ def check_handover(old_nodes: set[str], first_is_old: bool) -> None:
 @marks.takes(40)
 @marks.unsanitized
 @marks.old_release
+@marks.long
 def test_a_notifier_of_0_6_0_works_with_new_nodes_and_its_upgrade_repeats_nothing() -> None:
     check_handover(set(), first_is_old=True)
 
@@ -98,6 +99,7 @@ def test_a_notifier_of_0_6_0_works_with_new_nodes_and_its_upgrade_repeats_nothin
 @marks.takes(40)
 @marks.unsanitized
 @marks.old_release
+@marks.long
 def test_a_new_notifier_works_with_nodes_of_0_6_0_and_its_downgrade_repeats_nothing() -> None:
     check_handover({"n1", "n2", "n3"}, first_is_old=False)
 
@@ -105,5 +107,6 @@ def test_a_new_notifier_works_with_nodes_of_0_6_0_and_its_downgrade_repeats_noth
 @marks.takes(40)
 @marks.unsanitized
 @marks.old_release
+@marks.long
 def test_clients_ask_the_old_member_of_a_mixed_cluster() -> None:
     check_handover({"n3"}, first_is_old=False)

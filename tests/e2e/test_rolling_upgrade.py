@@ -11,6 +11,7 @@ import harness
 import marks
 import upgrade_fleet
 import upgrade_reboots
+import upgrade_scripts
 import upgrade_stages
 from disks import big_entries
 from harness import RULES, Cluster, blast, check, check_listed, end_load, equal, post_bytes, run_load, unique, wait_for
@@ -157,6 +158,14 @@ def has_version_8(node):
     return rules_of(node) >= 8
 
 
+def has_version_9(node):
+    """Before it, both programs apply all that version 8 added, and their hashes are compared."""
+    check(has_version_8(node), "version 8 is in force throughout")
+    if rules_of(node) < 9:
+        upgrade_scripts.fill(node, unique("mixed"))
+    return rules_of(node) >= 9
+
+
 def upgrade_from(version, has_what_is_new):
     old = released(version)
     (old_name, was), (_, now) = versions_of(old), versions_of(harness.BATOND)
@@ -207,10 +216,15 @@ def upgrade_from(version, has_what_is_new):
         return f"{len(granted)} grants, {common_hashes(cluster.nodes)} hashes compared"
 
 
+def test_0_8_0_and_this_version_share_planned_expiries_and_overlap_skips():
+    return upgrade_from("0.8.0", has_version_9)
+
+
 def test_0_7_0_and_this_version_share_waiting_reboots_and_planned_pauses():
     return upgrade_from("0.7.0", has_version_8)
 
 
+@marks.long
 def test_0_6_0_and_this_version_share_stages_reboots_and_actions():
     return upgrade_from("0.6.0", has_version_7)
 
@@ -299,8 +313,8 @@ def upgrade_with_jobs(version: str, leader_first: bool) -> str:
             return jobs.audit(began_s, upgraded_s, ledger_from_s=upgraded_s if version == "0.3.0" else began_s)
 
 
-def test_jobs_of_0_7_0_run_once_with_the_leader_last() -> str:
-    return upgrade_with_jobs("0.7.0", leader_first=False)
+def test_jobs_of_0_8_0_run_once_with_the_leader_last() -> str:
+    return upgrade_with_jobs("0.8.0", leader_first=False)
 
 
 def test_jobs_of_0_4_0_run_once_with_the_leader_first() -> str:
@@ -309,6 +323,16 @@ def test_jobs_of_0_4_0_run_once_with_the_leader_first() -> str:
 
 def test_jobs_of_0_3_0_run_once_with_the_leader_last() -> str:
     return upgrade_with_jobs("0.3.0", leader_first=False)
+
+
+@marks.long
+def test_jobs_of_0_8_0_run_once_with_the_leader_first() -> str:
+    return upgrade_with_jobs("0.8.0", leader_first=True)
+
+
+@marks.long
+def test_jobs_of_0_7_0_run_once_with_the_leader_last() -> str:
+    return upgrade_with_jobs("0.7.0", leader_first=False)
 
 
 @marks.long

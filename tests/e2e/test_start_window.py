@@ -31,6 +31,7 @@ def test_a_firing_outside_its_window_is_refused_with_the_time_of_the_cluster() -
 @marks.takes(8)
 @marks.unsanitized
 @marks.old_release
+@marks.long
 def test_an_agent_runs_jobs_with_windows_on_old_and_new_nodes_of_a_mixed_cluster() -> None:
     with Cluster(3) as cluster:
         old, new, _ = cluster.nodes

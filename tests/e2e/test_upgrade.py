@@ -11,6 +11,7 @@ import marks
 import upgrade
 import upgrade_fleet
 import upgrade_reboots
+import upgrade_scripts
 import upgrade_stages
 from fake_clock import fake_clock
 from harness import ROOT, RULES, Node, check, equal, free_port, unique, wait_for
@@ -41,10 +42,10 @@ def covers(new, old, place):
         equal(new, old, place)
 
 
-def clock_after(state):
-    """A wall clock that starts a minute after the fixture was written. Downtime counts toward a cool-down, so the real one would end it."""
+def clock_after(state, seconds=60):
+    """A wall clock that starts `seconds` after the fixture was written. Downtime counts toward a cool-down, so the real one would end it."""
     written_s = max(datetime.datetime.fromisoformat(lock["acquired_at"]).timestamp() for lock in state["locks"])
-    return fake_clock(thread_safe=True, FAKETIME=f"{round(written_s + 60 - time.time()):+d}", NO_FAKE_STAT="1")
+    return fake_clock(thread_safe=True, FAKETIME=f"{round(written_s + seconds - time.time()):+d}", NO_FAKE_STAT="1")
 
 
 def opened(version, clock):
@@ -73,6 +74,9 @@ def check_release(version):
     reboots = expected.get("reboots")  # from 0.7.0 on
     if reboots:
         covers(upgrade_reboots.state_of(node), reboots, f"{version}.reboots")
+    scripts = expected.get("scripts")  # from 0.8.0 on
+    if scripts:
+        covers(upgrade_scripts.state_of(node), scripts, f"{version}.scripts")
     found = upgrade.hashes(node)
     for index, value in expected["hashes"].items():
         equal(found.get(int(index)), {value}, f"hash of the state at index {index}")
@@ -104,6 +108,13 @@ def check_release(version):
             upgrade_stages.check_in_force(node, part)
         if reboots:
             upgrade_reboots.check_in_force(node, part)
+        if scripts:
+            upgrade_scripts.check_in_force(node, part)
+    if scripts:
+        equal(node.stop(), 0, "exit")
+        node.start(env=clock_after(expected["state"], seconds=8 * DAY // 1000)).wait_ready()
+        for part in scripts:
+            upgrade_scripts.check_after_a_week(node, part)
     equal(node.stop(), 0, "exit")
     shutil.rmtree(node.directory)
 

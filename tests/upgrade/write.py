@@ -18,6 +18,7 @@ import harness  # noqa: E402
 import upgrade  # noqa: E402
 import upgrade_fleet  # noqa: E402
 import upgrade_reboots  # noqa: E402
+import upgrade_scripts  # noqa: E402
 import upgrade_stages  # noqa: E402
 from harness import Node, check, equal, free_port, unique, wait_for  # noqa: E402
 
@@ -101,6 +102,7 @@ def main():
     occurrences = {in_snapshot: upgrade_fleet.fill(node, in_snapshot)}
     upgrade_stages.fill(node, in_snapshot)
     upgrade_reboots.fill(node, in_snapshot)
+    upgrade_scripts.fill(node, in_snapshot)
     upgrade_reboots.forget_agent(node, in_snapshot)
     upgrade_fleet.wait_down(node)
     upgrade_fleet.beat(node, "up-in-snapshot", "backup")
@@ -113,6 +115,7 @@ def main():
     occurrences[in_log] = upgrade_fleet.fill(node, in_log)
     upgrade_stages.fill(node, in_log)
     upgrade_reboots.fill(node, in_log)
+    upgrade_scripts.fill(node, in_log)
     upgrade_reboots.forget_agent(node, in_log)
     upgrade_fleet.wait_down(node)  # an agent that is up would go down while a test compares the state
     for i in range(10):  # so that a hash is logged after it
@@ -123,6 +126,7 @@ def main():
     expected["fleet"] = {"occurrences": occurrences, "state": upgrade_fleet.state_of(node)}
     expected["stages"] = upgrade_stages.state_of(node)
     expected["reboots"] = upgrade_reboots.state_of(node)
+    expected["scripts"] = upgrade_scripts.state_of(node)
     equal(node.stop(), 0, "exit")
     equal(sorted(os.listdir(os.path.join(node.directory, "snapshot"))), snapshots, "the snapshots, which must leave the rest in the log")
     expected["hashes"] = {str(index): sorted(values)[0] for index, values in sorted(upgrade.hashes(node).items())[-5:]}
