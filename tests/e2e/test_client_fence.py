@@ -65,7 +65,7 @@ def test_fence_check_reaches_the_disk_or_refuses():
     trace = f"{path}.trace"
 
     def traced(*injections):
-        command = ["strace", "-y", "-o", trace, "-e", "trace=fsync,rename,write", *injections]
+        command = ["strace", "-y", "-o", trace, "-e", "trace=fsync,/^rename,write", *injections]
         command += [harness.BATON, "fence-check", path, "9"]
         environment = {**client.environment, "ASAN_OPTIONS": "detect_leaks=0"}  # which can't be traced
         done = subprocess.run(command, env=environment, capture_output=True, text=True, timeout=60)
@@ -73,13 +73,13 @@ def test_fence_check_reaches_the_disk_or_refuses():
             return done.returncode, file.read()
 
     equal(traced("-e", "inject=fsync:error=EIO:when=1"), (OUTPUT, "5\n"), "a disk that fails")
-    for call in ("write", "fsync", "rename"):
+    for call in ("write", "fsync", "/^rename"):  # arm64 has only renameat
         code, content = traced("-e", f"inject={call}:signal=KILL:when=1")
         equal((code, content), (-signal.SIGKILL, "5\n"), f"killed at {call}")
     equal(traced(), (OK, "9\n"), "a disk that works")
     with open(trace, encoding="utf-8") as file:
         calls = re.findall(r"^(\w+)\((?:\d+<)?([^>,]*)", file.read(), re.MULTILINE)
-    names = [name for name, target in calls if "/tsan." not in target]  # ThreadSanitizer writes a file of its own
+    names = [re.sub("at2?$", "", name) for name, target in calls if "/tsan." not in target]  # ThreadSanitizer writes a file of its own
     equal((names[:3], calls[-1]), (["write", "fsync", "rename"], ("fsync", harness.ROOT)), f"the order of {calls}")
 
 
