@@ -116,18 +116,21 @@ quickstart)
 'quickstart --stop')
     find_engines
     container=$demo
+    result="found no container $demo in$engines. If you started the demo with sudo, stop it with sudo."
     for engine in $engines; do
+        "$engine" container inspect "$demo" >/dev/null 2>&1 || continue
         inside deploy/quickstart.sh --stop >/dev/null 2>&1 || : # deletes the nodes' data from the volume
         remove_container
         [ -z "$("$engine" ps --quiet --filter "name=^$demo\$")" ] || fail "$engine could not remove the container $demo."
+        result="stopped the cluster and removed the container $demo; deploy/container.sh --remove also deletes the build"
     done
-    echo "stopped the cluster and removed the container $demo; deploy/container.sh --remove also deletes the build"
+    echo "$result"
     ;;
 tests | 'tests '*)
     shift
     find_engines
     prepare "baton-tests-$$"
-    start "$image"
+    start "$image" --env BATON_WERROR --env BATON_CLUSTER_SEED --env BATON_FLIPS_SEED
     run_with_logs 'tests/*.log' tests/run.sh "$@"
     ;;
 --remove)

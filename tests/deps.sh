@@ -3,7 +3,7 @@
 #
 #   tests/deps.sh [--check] [GROUP...]    all groups unless given; tests/run.sh and tests/full.sh name the groups of their steps
 #
-# --check changes nothing, and succeeds if the packages are installed or can be.
+# --check changes nothing, and succeeds if deploy/deps.sh supports the system or the packages are installed.
 # Steps install their npm packages themselves, below build/. Packages for tests that need root are installed only for root.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)

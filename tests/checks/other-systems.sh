@@ -96,6 +96,10 @@ stop_asks_both_engines() {
         called '^docker|rm|--force|baton-quickstart' && called '^podman|rm|--force|baton-quickstart' && ! called '|run|'
 }
 
+stop_claims_nothing_without_a_demo() {
+    system fedora 43 podman && when '*container*inspect*' 'exit 125' && exits 0 deploy/quickstart.sh --stop && printed 'stop it with sudo'
+}
+
 stop_admits_a_failure() {
     system fedora 43 docker && when '*rm*force*' 'exit 1' && when '*ps*filter*' 'echo 0123abcd' && exits 1 deploy/quickstart.sh --stop &&
         ! printed 'stopped the cluster'
@@ -124,6 +128,7 @@ check "the tests' arguments, last line, exit code and logs pass through" tests_p
 check 'Podman is used if Docker does not answer' falls_back_to_podman
 check 'if no engine answers, its error is shown' repeats_the_engines_error
 check '--stop asks both engines' stop_asks_both_engines
+check '--stop says so if it finds no container' stop_claims_nothing_without_a_demo
 check '--stop fails if the container remains' stop_admits_a_failure
 check 'SIGINT while the container starts removes it' signal_removes INT 130 '*run*publish*'
 check 'so does SIGTERM during the installation' signal_removes TERM 143 '*deps.sh*'
