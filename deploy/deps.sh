@@ -156,9 +156,12 @@ raft_candidate() {
         awk -F ' *[|] *' -v wanted="$raft_version" 'index($2, wanted "-") == 1 { print $2; exit }'
 }
 
-# Debian has the package even if apt's lists don't show it yet.
+# Debian has the package even if apt's lists don't show it yet. Once the build has libraft's source, only the release files are worth
+# asking for root and the network again.
 raft_is_worth_trying() {
-    raft_is_missing && { [ "$(os_release ID)" = debian ] || [ -n "$(raft_candidate)" ]; }
+    raft_is_missing || return 1
+    "$for_release" || [ ! -e "$here/../build/release/raft_$raft_version.orig.tar.gz" ] || return 1
+    [ "$(os_release ID)" = debian ] || [ -n "$(raft_candidate)" ]
 }
 
 # The library goes with its headers, or apt would take its version from the stable suite.
@@ -170,6 +173,7 @@ install_raft() {
 # Uses the mirror that the system has for bookworm. A suite that apt can't read would break every later update, so it is not left behind.
 install_raft_from_backports() {
     uri=$(apt-get indextargets --format '$(RELEASE) $(REPO_URI)' 2>/dev/null | awk '$1 == "bookworm" { print $2; exit }')
+    trap 'as_root rm -f "$sources"; exit 1' HUP INT TERM
     printf 'Types: deb\nURIs: %s\nSuites: bookworm-backports\nComponents: main\nSigned-By: %s\n' \
         "${uri:-http://deb.debian.org/debian}" /usr/share/keyrings/debian-archive-keyring.gpg |
         as_root tee "$sources" >/dev/null
@@ -179,12 +183,13 @@ install_raft_from_backports() {
         as_root rm -f "$sources"
         say "removed $sources again"
     fi
+    trap - HUP INT TERM
 }
 
 # ---- refusals ----
 
 archive_in_container="Docker or Podman builds the release archive into build/archive:
-  docker run --rm -v '${here%/*}:/baton:z' -w /baton debian:13 deploy/archive.sh"
+  docker run --rm -v '${here%/*}:/baton:z' -v /baton/build/release -w /baton debian:13 deploy/archive.sh"
 
 refuse_system() {
     fail "this script installs packages only on Debian 12 and later, on Ubuntu 24.04 and later, and on systems that derive from them.
@@ -252,7 +257,8 @@ if [ -n "$wanted" ] || raft_is_worth_trying; then
         fail "these packages are missing, and installing them needs root:
   $wanted
 As root, run:
-  ${cross:+DEB_HOST_ARCH=$arch }$here/deps.sh$options $wanted"
+  ${cross:+DEB_HOST_ARCH=$arch }'$here/deps.sh'$options $wanted
+Without root, Docker or Podman can run the README's commands: 'deploy/container.sh quickstart [--stop]' and 'deploy/container.sh tests'."
     fi
     left=$(missing "$@")
     [ -z "$left" ] || fail "still missing after the installation: $left"

@@ -43,6 +43,7 @@ echo "$*" >>"$mine/calls"
 case " $* " in
 *" update "*)
     [ -e /etc/apt/sources.list.d/baton-bookworm-backports.sources ] || exit 0
+    [ ! -e "$mine/backports-hang" ] || kill "$PPID"
     [ ! -e "$mine/backports-gone" ] || exit 100
     touch "$mine/backports-read"
     ;;
@@ -100,6 +101,15 @@ lost_backports_are_removed() {
     debian_12 && touch "$mine/backports-gone" && on_system deploy/deps.sh && ! has libraft-dev && [ ! -e "$backports" ]
 }
 
+backports_are_not_tried_again() {
+    lost_backports_are_removed && rm "$mine/calls" && mkdir -p build/release && touch build/release/raft_0.22.1.orig.tar.gz &&
+        on_system deploy/deps.sh && rm -r build && [ ! -e "$mine/calls" ]
+}
+
+interrupt_removes_backports() {
+    debian_12 && touch "$mine/backports-hang" && ! on_system deploy/deps.sh && [ ! -e "$backports" ]
+}
+
 libcurl_is_kept() {
     debian_12 && touch "$mine/installed/libcurl4-openssl-dev" && on_system deploy/deps.sh && ! has libcurl4-gnutls-dev
 }
@@ -138,6 +148,8 @@ check "Debian's testing suite gets its packaged libraft" packaged_raft_is_prefer
 check 'so does an Ubuntu that has 0.22.1' packaged_raft_is_preferred ID=ubuntu ID_LIKE=debian VERSION_ID=26.04
 check 'Debian 12 gets it from its backports' debian_12_gets_backports
 check 'backports that apt cannot read are removed again' lost_backports_are_removed
+check 'also if the script is interrupted' interrupt_removes_backports
+check 'they are not tried again once the build has downloaded libraft' backports_are_not_tried_again
 check 'another libcurl is kept' libcurl_is_kept
 for script in deploy/archive.sh deploy/packages.sh deploy/static.sh; do
     check "$script needs Debian" release_needs_debian "$script"

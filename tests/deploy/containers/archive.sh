@@ -19,7 +19,7 @@ docker() {
 
 is_built() {
     rm -rf "$clone" && plain_clone "$clone" && cd "$clone" && podman tag "$debian" docker.io/library/debian:13 &&
-        docker run --rm -v "$PWD:/baton:z" -w /baton debian:13 deploy/archive.sh
+        docker run --rm -v "$PWD:/baton:z" -v /baton/build/release -w /baton debian:13 deploy/archive.sh
 }
 
 installs() {
