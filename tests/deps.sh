@@ -7,7 +7,7 @@
 # Steps install their npm packages themselves, below build/. Packages for tests that need root are installed only for root.
 set -eu
 here=$(cd "$(dirname "$0")" && pwd)
-ALL='unit ordinary e2e languages compat web node analysis lint fuzz install client-only bench monitoring packages image containers docker release kubernetes docs'
+ALL='unit ordinary e2e languages compat web node analysis lint fuzz install client-only bench monitoring packages systems image containers docker release kubernetes docs'
 
 for_root() {
     [ "$(id -u)" -ne 0 ] || echo "$@"
@@ -49,6 +49,7 @@ packages() {
         for_root scdoc mandoc lintian dpkg-dev file rpm systemd systemd-container bash-completion procps mmdebstrap iproute2 \
             patchelf openssl "$(packages harness)"
         ;;
+    systems) for_root mmdebstrap slirp4netns procps git ;;
     image) for_root buildah podman runc netavark iptables mmdebstrap ca-certificates ;;
     containers) for_root "$(packages image)" catatonit podman-compose aardvark-dns iproute2 procps prometheus "$(packages harness)" ;;
     docker) for_root runc iptables iproute2 slirp4netns mmdebstrap git procps ;; # the engine: tests/deploy/docker/run.sh

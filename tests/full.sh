@@ -41,6 +41,8 @@ steps() {
         repeat BATON_ROUNDS=1000 env BATON_SEED=fresh tests/e2e/run.sh "$batond" requests_made_by_chance
     step frozen-jobs e2e build '500 jobs whose baton run is stopped beyond its lease' \
         repeat BATON_FROZEN_ROUNDS=500 tests/e2e/run.sh "$batond" frozen_processes
+    step debian-13 systems - "the README's two commands, as a user with sudo on a fresh Debian 13" tests/deploy/systems/run.sh debian-13
+    step ubuntu-stand-in systems - 'the same on a stand-in for Ubuntu, with gcc 15, CMake 4 and cmocka 2' tests/deploy/systems/run.sh ubuntu-stand-in
     step image containers - 'the container image' tests/deploy/containers/run.sh --build
     step docker docker - "the README's commands on a real Docker engine, as on a system that deps.sh cannot serve" tests/deploy/docker/run.sh
     step kubernetes-dns kubernetes image 'the Kubernetes scenarios where DNS caches all responses for 30 s' \
