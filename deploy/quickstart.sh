@@ -71,8 +71,9 @@ start_host() {
         "$baton" agent --config "$home/jobs.yaml"
 }
 
+# timeout signals only its own child, so an env that forks must not stand between it and baton.
 client() {
-    timeout --foreground 60 env -i BATON_CLIENT_CONFIG=/dev/null BATON_ENDPOINT="$endpoints" "$baton" "$@"
+    env -i PATH="$PATH" BATON_CLIENT_CONFIG=/dev/null BATON_ENDPOINT="$endpoints" timeout --foreground 60 "$baton" "$@"
 }
 
 # With its children: an agent's `baton run` would go on trying to report to nodes that are gone.
