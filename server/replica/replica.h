@@ -135,6 +135,10 @@ struct operation {
     /* What the client's API token allows; valid until `done`. NULL if this node requires no API tokens. The caller has
      * already checked it with permit_refuse, and the leader checks a forwarded one again. Needs feature version 2. */
     const struct permit *permit;
+    /* Only for an acquire without a wait, whose idempotency key makes a second copy harmless. If the outcome is unknown,
+     * the replica submits the command again, until the commit timeout of the first attempt. The operation then ends as
+     * OPERATION_APPLIED or OPERATION_UNKNOWN, and a grant from an earlier attempt has `repeated` set. */
+    bool repeats_if_unknown;
     /* Called once, never from inside replica_submit. `outcome` is set only with OPERATION_APPLIED, may be a refusal,
      * and is valid until the callback returns. */
     void (*done)(struct operation *operation, enum operation_status status, const struct outcome *outcome);
@@ -147,6 +151,7 @@ struct operation {
     uint64_t to; /* the id of the leader that the operation was forwarded to */
     uint64_t deadline_ns;
     int state;
+    bool was_unknown;      /* an attempt has ended without an outcome, and may still take effect */
     struct waiter *waiter; /* NULL unless this is an acquire with a wait */
 };
 

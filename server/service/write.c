@@ -6,8 +6,11 @@
  *
  * The replica later calls operation_done, exactly once for each submission. If there is an outcome, operation_done
  * counts it, logs it and renders it as the response. Otherwise the client normally gets 503 if the command has
- * certainly changed nothing, or 504 if it may still take effect. A 504 for an acquire includes the idempotency key,
- * which makes a retry safe. */
+ * certainly changed nothing, or 504 if it may still take effect. A 504 for an acquire includes an idempotency key,
+ * which makes a retry safe.
+ *
+ * A client that sends no key, such as curl in a crontab line, usually doesn't retry. So if the outcome of its acquire
+ * is unknown, the replica retries on its behalf (request_is_repeated_for_client). */
 #include <string.h>
 
 #include "base/check.h"
@@ -328,6 +331,12 @@ static void operation_done(struct operation *operation, enum operation_status st
             return;
         }
     }
+    struct outcome first;
+    if (status == OPERATION_APPLIED && operation->repeats_if_unknown && outcome->repeated) {
+        first = *outcome; /* only this request has the key, so the grant is its own, from an earlier attempt */
+        first.repeated = false;
+        outcome = &first;
+    }
     struct outcome surplus;
     if (status == OPERATION_APPLIED && waiter_needed_to_wait(request, outcome)) {
         if (!request->parsed.command.acquire.is_standby) {
@@ -444,6 +453,13 @@ static bool operation_is_abandoned(const struct operation *operation)
     return stale_write_is_abandoned(request->exchange);
 }
 
+/* A client that has chosen its own key can retry on another node, which is better if this one is cut off. */
+static bool request_is_repeated_for_client(const struct request *request)
+{
+    return request->parsed.route == API_ACQUIRE && request->key_is_made && request->parsed.wait_ms == 0 &&
+           request->batch == NULL;
+}
+
 static void request_submit(struct request *request, uint64_t wait_ms)
 {
     if (request->parsed.command.kind == COMMAND_ACQUIRE) {
@@ -465,6 +481,7 @@ static void request_submit(struct request *request, uint64_t wait_ms)
     request->operation = (struct operation){.command = request->parsed.command,
                                             .wait_ms = wait_ms,
                                             .permit = request_permit(request),
+                                            .repeats_if_unknown = request_is_repeated_for_client(request),
                                             .done = operation_done,
                                             .data = request};
     if (stale_write_can_undo(&request->parsed.command)) {

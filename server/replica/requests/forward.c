@@ -5,10 +5,10 @@
  * decided, forward_answer returns its outcome under the same number. The follower passes that outcome to `done` at
  * once, without waiting to apply the entry itself.
  *
- * The follower queues an operation again only if the receiver responds that it isn't the leader. It never resends one
- * that may have been proposed. If the stream breaks, the operation ends as OPERATION_UNKNOWN, and the client retries
- * with its idempotency key. The same happens soon after a new leader is known, because a hung leader neither responds
- * nor closes its stream.
+ * If the receiver responds that it isn't the leader, it has proposed nothing, and the follower queues the operation
+ * again. If the stream breaks, the operation may have been proposed, so its outcome is OPERATION_UNKNOWN. The same
+ * happens soon after a new leader is known, because a hung leader neither responds nor closes its stream. Such an
+ * operation is resent only if it has `repeats_if_unknown`; otherwise the client retries with its idempotency key.
  *
  * In identifiers, "passed" and "foreign" both mean forwarded. The follower's `passed` list holds the operations that it
  * has sent. The leader's `foreign` list holds a `struct passed` for each received frame that it has yet to pack. */
@@ -136,27 +136,11 @@ static struct operation *take_passed(struct replica *replica, const struct membe
     return operation;
 }
 
-/* The receiver wasn't the leader and proposed nothing, so the operation is queued again for the next leader. Returns
- * false if its time is up or this node is shutting down. */
-static bool asks_again(struct replica *replica, struct operation *operation)
-{
-    struct operations *operations = replica->operations;
-    bool in_time = operation->waiter != NULL ? wait_ops_comes_back(replica, operation->waiter)
-                                             : replica_now_ns(replica) < operation->deadline_ns;
-    if (replica->closing != CLOSING_NOT || !in_time) {
-        return false;
-    }
-    operation->state = OPERATION_QUEUED;
-    operation_insert_by_deadline(&operations->queued, operation);
-    operations->hold_ns = replica_now_ns(replica) + REPLICA_TICK_MS * NS_PER_MS;
-    return true;
-}
-
 static void take_result(struct replica *replica, const struct member *member,
                         const struct frame_operation_result *result)
 {
     struct operation *operation = take_passed(replica, member, result->number);
-    if (operation == NULL || (result->status == OPERATION_NO_LEADER && asks_again(replica, operation))) {
+    if (operation == NULL || (result->status == OPERATION_NO_LEADER && operation_queue_again(replica, operation))) {
         return;
     }
     bool applied = result->status == OPERATION_APPLIED;

@@ -34,10 +34,31 @@ void operation_insert_by_deadline(struct chain *list, struct operation *operatio
     chain_insert_sorted(list, &operation->link, ends_earlier);
 }
 
+bool operation_queue_again(struct replica *replica, struct operation *operation)
+{
+    struct operations *operations = replica->operations;
+    bool in_time = operation->waiter != NULL ? wait_ops_comes_back(replica, operation->waiter)
+                                             : replica_now_ns(replica) < operation->deadline_ns;
+    if (replica->closing != CLOSING_NOT || !in_time) {
+        return false;
+    }
+    operation->state = OPERATION_QUEUED;
+    operation_insert_by_deadline(&operations->queued, operation);
+    operations->hold_ns = replica_now_ns(replica) + REPLICA_TICK_MS * NS_PER_MS;
+    return true;
+}
+
 void operation_answer(struct replica *replica, struct operation *operation, enum operation_status status,
                       const struct outcome *outcome)
 {
     CHECK(operation->state != OPERATION_IDLE);
+    if (status == OPERATION_UNKNOWN && operation->repeats_if_unknown && operation_queue_again(replica, operation)) {
+        operation->was_unknown = true;
+        return;
+    }
+    if (operation->was_unknown && status != OPERATION_APPLIED) {
+        status = OPERATION_UNKNOWN; /* any other status would promise that nothing was changed */
+    }
     operation->state = OPERATION_IDLE;
     if (operation->waiter != NULL) {
         waiter_free(replica->waiters, operation->waiter);
@@ -47,6 +68,15 @@ void operation_answer(struct replica *replica, struct operation *operation, enum
         replica->operations->undecided--;
     }
     operation->done(operation, status, outcome);
+}
+
+static void answer_list(struct replica *replica, struct chain *list, enum operation_status status)
+{
+    while (list->first != NULL) {
+        struct operation *operation = operation_of(list->first);
+        chain_remove(&operation->link);
+        operation_answer(replica, operation, status, NULL);
+    }
 }
 
 void operation_refuse(struct replica *replica, struct operation *operation, enum operation_status status)
@@ -70,6 +100,7 @@ void replica_submit(struct replica *replica, struct operation *operation)
     bool refused = overloaded || replica->closing != CLOSING_NOT;
     operation->link = (struct chain_link){0};
     operation->waiter = NULL;
+    operation->was_unknown = false;
     operation->deadline_ns = replica_now_ns(replica) + replica->options.commit_timeout_ms * NS_PER_MS;
     replica_want_turn(replica);
     if (waits && !refused) {
@@ -141,25 +172,32 @@ void operations_leadership_lost(struct replica *replica)
 
 /* ---- timeouts ---- */
 
-/* Ends queued operations at their commit timeout, or once they have waited two election timeouts for a leader. */
+/* Ends queued operations at their commit timeout, or once they have waited two election timeouts for a leader, so that
+ * their clients can try another node. A repeat gets its whole commit timeout, because its client would only be told
+ * that the outcome is unknown. */
 static void expire_queued(struct replica *replica, uint64_t now_ns)
 {
     struct operations *operations = replica->operations;
     uint64_t commit_ns = replica->options.commit_timeout_ms * NS_PER_MS;
     uint64_t patience_ns = 2ull * replica->options.election_timeout_ms * NS_PER_MS;
-    while (operations->queued.first != NULL) {
-        struct operation *operation = operation_of(operations->queued.first);
+    struct chain expired = {0};
+    for (struct operation *operation = operation_of(operations->queued.first), *next; operation != NULL;
+         operation = next) {
+        next = operation_of(operation->link.next);
         uint64_t since_ns = operation->deadline_ns - commit_ns;
         since_ns = since_ns > operations->leaderless_ns ? since_ns : operations->leaderless_ns;
-        bool leaderless = operations->leaderless_ns != 0 && now_ns - since_ns >= patience_ns;
-        if (!leaderless && now_ns < operation->deadline_ns) {
-            return;
+        bool is_leaderless = operations->leaderless_ns != 0 && now_ns - since_ns >= patience_ns;
+        bool is_overdue = now_ns >= operation->deadline_ns;
+        if (!is_leaderless && !is_overdue) {
+            break; /* the rest of the queue is younger */
         }
-        chain_remove(&operation->link);
-        bool started = replica->stage == STAGE_RUNNING;
-        enum operation_status none = started ? OPERATION_NO_LEADER : OPERATION_NOT_READY;
-        operation_answer(replica, operation, operations->leaderless_ns != 0 ? none : OPERATION_OVERLOADED, NULL);
+        if (is_overdue || !operation->was_unknown) {
+            chain_remove(&operation->link);
+            chain_append(&expired, &operation->link);
+        }
     }
+    enum operation_status none = replica->stage == STAGE_RUNNING ? OPERATION_NO_LEADER : OPERATION_NOT_READY;
+    answer_list(replica, &expired, operations->leaderless_ns != 0 ? none : OPERATION_OVERLOADED);
 }
 
 /* Cancels the queued operations whose clients have gone. Such a client may have retried at another node and moved on,
@@ -209,15 +247,6 @@ bool operations_pending(const struct replica *replica)
     return operations->queued.first != NULL || operations->passed.first != NULL || operations->refused.first != NULL ||
            operations->foreign.first != NULL || replica->waiters->own.n > 0 || batches_pending(replica) ||
            refusals_pending(replica);
-}
-
-static void answer_list(struct replica *replica, struct chain *list, enum operation_status status)
-{
-    while (list->first != NULL) {
-        struct operation *operation = operation_of(list->first);
-        chain_remove(&operation->link);
-        operation_answer(replica, operation, status, NULL);
-    }
 }
 
 void operations_answer_all(struct replica *replica)

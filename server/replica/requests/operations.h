@@ -12,7 +12,7 @@
 
 enum operation_state {
     OPERATION_IDLE,
-    OPERATION_QUEUED,   /* neither proposed nor forwarded, so it has changed nothing */
+    OPERATION_QUEUED,   /* neither proposed nor forwarded, so this attempt has changed nothing */
     OPERATION_WAITING,  /* in this leader's wait queue; its waiter has the detailed state */
     OPERATION_PROPOSED, /* in one of our batches, or held back as a refusal */
     OPERATION_PASSED,   /* forwarded to the leader `to`, which hasn't responded yet */
@@ -29,7 +29,7 @@ struct operations {
     uint64_t next_batch, next_number, next_sequence;
     uint32_t rules_proposed; /* the feature version that this leader has proposed; 0: none */
     uint64_t leaderless_ns;  /* since when no leader has been available; 0: one is */
-    uint64_t hold_ns;        /* after a "not the leader" response, forwarding resumes at this time */
+    uint64_t hold_ns;        /* after an operation was queued again, forwarding resumes at this time */
     uint64_t forwarded_ns;   /* when the last frame of operations went to the leader */
 };
 
@@ -40,7 +40,11 @@ static inline struct operation *operation_of(struct chain_link *link)
 }
 
 void operation_insert_by_deadline(struct chain *list, struct operation *operation);
-/* Ends an operation that is on no list, and calls its `done`. */
+/* Queues an operation that is on no list for another attempt, with its original deadline. Returns false if its time is
+ * up or this node is shutting down. */
+bool operation_queue_again(struct replica *replica, struct operation *operation) MUST_CHECK;
+/* Ends an operation that is on no list, and calls its `done`. If the outcome is unknown and the operation has
+ * `repeats_if_unknown`, it is queued again instead, while there is time. */
 void operation_answer(struct replica *replica, struct operation *operation, enum operation_status status,
                       const struct outcome *outcome);
 /* Ends an operation that is on no list with `status`, in the next turn. */

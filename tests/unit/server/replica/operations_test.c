@@ -359,6 +359,66 @@ static void passed_operation_is_unknown_when_the_leader_dies(void **state)
     cluster_close(&cluster);
 }
 
+static void ask_repeating(struct node *node, struct ask *ask)
+{
+    ask_acquire(node, ask, "job", "agent", 600000);
+    ask->operation.repeats_if_unknown = true; /* in time, because replica_submit only queues the operation */
+}
+
+/* The leader is lost at any moment of the request, before or after it has replicated the entry. */
+static void repeated_acquire_is_granted_once_across_a_change_of_leader(void **state)
+{
+    (void)state;
+    unsigned n_repeated = 0;
+    for (unsigned round = 0; round < 24; round++) {
+        struct cluster cluster;
+        struct node *leader = begin(&cluster, 3, 260 + round);
+        struct node *follower = cluster_other(&cluster, leader);
+        struct ask ask;
+        ask_repeating(follower, &ask);
+        cluster_wait(&cluster, 1000, is_passed, follower, "the operation to be passed on");
+        cluster_run(&cluster, round / 2);
+        if (round % 2 == 0) {
+            node_kill(leader, SIM_KILLED);
+        } else {
+            block(&cluster, leader, true, true);
+        }
+        ask_wait(&cluster, &ask);
+        assert_int_equal(ask.status, OPERATION_APPLIED);
+        assert_int_equal(ask.code, OUTCOME_DONE);
+        assert_int_equal(ask.token, 1);
+        n_repeated += ask.operation.was_unknown;
+        cluster_close(&cluster);
+    }
+    assert_true(n_repeated >= 2);
+}
+
+/* The repeat finds no leader. On its own it would end early, and with a status that says that nothing was changed. */
+static void repeated_acquire_without_a_leader_is_unknown_after_one_commit_timeout(void **state)
+{
+    (void)state;
+    struct cluster cluster;
+    struct node *leader = begin(&cluster, 3, 290);
+    struct node *follower = cluster_other(&cluster, leader);
+    uint64_t begin_ms = cluster_now_ms(&cluster);
+    block(&cluster, leader, true, false);
+    struct ask ask;
+    ask_repeating(follower, &ask);
+    cluster_wait(&cluster, 1000, is_passed, follower, "the operation to be passed on");
+    cluster_run(&cluster, CLUSTER_ELECTION_MS / 2); /* a timeout that the repeat restarted would end this much later */
+    for (unsigned i = 0; i < cluster.n; i++) {
+        if (&cluster.nodes[i] != follower) {
+            node_kill(&cluster.nodes[i], SIM_KILLED);
+        }
+    }
+    sim_network_heal(&cluster.world);
+    ask_wait(&cluster, &ask);
+    assert_true(ask.operation.was_unknown);
+    assert_int_equal(ask.status, OPERATION_UNKNOWN);
+    assert_uint_in_range(cluster_now_ms(&cluster) - begin_ms, CLUSTER_COMMIT_MS - 5, CLUSTER_COMMIT_MS + 100);
+    cluster_close(&cluster);
+}
+
 /* The leader is gone, and the stream to it with it: what waits was surely not sent. */
 static void waiting_operation_goes_to_the_next_leader(void **state)
 {
@@ -445,6 +505,8 @@ int main(void)
         cmocka_unit_test(undecided_entry_is_unknown_when_its_time_is_over),
         cmocka_unit_test(passed_operation_is_unknown_when_the_leader_dies),
         cmocka_unit_test(copies_point_into_nothing_of_the_original),
+        cmocka_unit_test(repeated_acquire_is_granted_once_across_a_change_of_leader),
+        cmocka_unit_test(repeated_acquire_without_a_leader_is_unknown_after_one_commit_timeout),
         cmocka_unit_test(waiting_operation_goes_to_the_next_leader),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);

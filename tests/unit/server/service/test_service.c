@@ -175,6 +175,19 @@ static void hang_up(struct rig *f, struct exchange *exchange, const struct outco
     fake_replica_decide(&f->replica, OPERATION_APPLIED, outcome);
 }
 
+/* Fails unless the node is releasing the grant of outcome_granted, and lets that release succeed. */
+static void expect_given_back(struct rig *f)
+{
+    assert_int_equal(f->replica.n_operations, 1);
+    const struct command *command = &f->replica.operations[0]->command;
+    assert_int_equal(command->kind, COMMAND_RELEASE);
+    assert_true(slice_equal(command->release.schedule_id, slice_of("a")));
+    assert_int_equal(command->release.token, 77);
+    assert_true(command->release.has_outcome && command->release.outcome == RUN_ABANDONED);
+    fake_replica_decide(&f->replica, OPERATION_APPLIED, &(struct outcome){.code = OUTCOME_DONE});
+    assert_int_equal(service_pending(f->service), 0);
+}
+
 static void a_grant_that_nobody_can_claim_is_released_as_abandoned(void **state)
 {
     (void)state;
@@ -190,15 +203,8 @@ static void a_grant_that_nobody_can_claim_is_released_as_abandoned(void **state)
     assert_true(exchange_has_header(&exchange, "Idempotency-Key: 101112"));
     assert_true(exchange_body_has(&exchange, "\"101112"));
     exchange_close(&exchange);
-    assert_int_equal(f.replica.n_operations, 1);
-    const struct command *command = &f.replica.operations[0]->command;
-    assert_int_equal(command->kind, COMMAND_RELEASE);
-    assert_true(slice_equal(command->release.schedule_id, slice_of("a")));
-    assert_int_equal(command->release.token, 77);
-    assert_true(command->release.has_outcome && command->release.outcome == RUN_ABANDONED);
     assert_int_equal(service_pending(f.service), 1);
-    struct outcome released = {.code = OUTCOME_DONE};
-    fake_replica_decide(&f.replica, OPERATION_APPLIED, &released);
+    expect_given_back(&f);
     rig_close(&f);
 }
 
@@ -233,14 +239,54 @@ static void a_grant_that_can_be_claimed_stays(void **state)
     hang_up(&f, &exchange, &outcome, "mine"); /* its owner comes back with the key */
     assert_int_equal(exchange.status, 201);
     exchange_close(&exchange);
-    outcome.repeated = true; /* somebody else's grant, by an accident of keys */
-    hang_up(&f, &exchange, &outcome, NULL);
-    assert_int_equal(exchange.status, 201);
-    exchange_close(&exchange);
     outcome = (struct outcome){.code = OUTCOME_CAPACITY};
     hang_up(&f, &exchange, &outcome, NULL);
     assert_int_equal(exchange.status, 507);
     exchange_close(&exchange);
+    rig_close(&f);
+}
+
+/* ---- the node repeats an acquire for its client ---- */
+
+static void only_an_acquire_without_a_key_or_a_wait_is_repeated(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *path, *body, *key;
+        bool is_repeated;
+    } rows[] = {
+        {"/locks/a", ACQUIRE_BODY, NULL, true},
+        {"/locks/a", ACQUIRE_BODY, "mine", false},
+        {"/locks/a", "{\"holder\": \"h\", \"ttl_ms\": 60000, \"wait_ms\": 1000}", NULL, false},
+        {"/locks/a/renew", "{\"token\": 1}", NULL, false},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct rig f;
+        struct exchange exchange;
+        rig_open(&f, LIMIT_REQUESTS);
+        exchange_open(&exchange, "POST", rows[i].path, rows[i].body);
+        if (rows[i].key != NULL) {
+            exchange_add_header(&exchange, "Idempotency-Key", rows[i].key);
+        }
+        service_request(f.service, &exchange);
+        assert_int_equal(f.replica.operations[0]->repeats_if_unknown, rows[i].is_repeated);
+        fake_replica_decide(&f.replica, OPERATION_NO_LEADER, NULL);
+        exchange_close(&exchange);
+        rig_close(&f);
+    }
+}
+
+static void the_grant_that_a_repeat_finds_is_released_if_the_client_has_left(void **state)
+{
+    (void)state;
+    struct rig f;
+    struct exchange exchange;
+    struct outcome outcome = outcome_granted();
+    outcome.repeated = true;
+    rig_open(&f, LIMIT_REQUESTS);
+    hang_up(&f, &exchange, &outcome, NULL);
+    exchange_close(&exchange);
+    expect_given_back(&f);
     rig_close(&f);
 }
 
@@ -546,6 +592,8 @@ int main(void)
         cmocka_unit_test(a_grant_that_nobody_can_claim_is_released_as_abandoned),
         cmocka_unit_test(giving_back_is_repeated_until_it_is_decided_or_over),
         cmocka_unit_test(a_grant_that_can_be_claimed_stays),
+        cmocka_unit_test(only_an_acquire_without_a_key_or_a_wait_is_repeated),
+        cmocka_unit_test(the_grant_that_a_repeat_finds_is_released_if_the_client_has_left),
         cmocka_unit_test(a_grant_that_may_be_there_is_asked_for_and_released),
         cmocka_unit_test(asking_for_a_grant_ends_when_there_is_none_or_it_would_be_over),
         cmocka_unit_test(what_somebody_can_claim_is_not_asked_for),
