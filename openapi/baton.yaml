@@ -434,6 +434,8 @@ paths:
             - The key of a rejected request is not stored.
             - Without this header, the node generates a key and returns it. If the client then disconnects before it has the
               response, the grant is released.
+            - If the outcome of an acquire without this header and without `wait_ms` is unknown, as after a change of leader, the
+              node repeats the acquire until `--commit-timeout` is over.
           schema: {$ref: "#/components/schemas/IdempotencyKey"}
           example: host-a.nightly-backup.2026-03-01
       requestBody:
@@ -557,7 +559,8 @@ paths:
         "504":
           description: >-
             The outcome is unknown: the lock may have been granted, or may still be. Retry with the `Idempotency-Key` of this
-            response, which returns the grant if there is one.
+            response, which returns the grant if there is one. A form with `release=no` and no key is an exception if the response is
+            plain text: the node releases any grant as `abandoned`, and the response has a new key.
           headers:
             Baton-Node: {$ref: "#/components/headers/Baton-Node"}
             Baton-Leader: {$ref: "#/components/headers/Baton-Leader"}

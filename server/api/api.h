@@ -348,6 +348,9 @@ void api_render_too_new(uint32_t needed, const char *awaited, struct api_answer 
 /* Renders 504 for a command whose outcome is unknown. The response has the key that makes a retry safe or, if
  * `idempotency_key` is absent, other advice. */
 void api_render_unknown(const struct api_request *request, struct slice idempotency_key, struct api_answer *answer);
+/* Renders 504 for an acquire whose grant, if there is one, this node will release. `new_key` is for a retry, and must
+ * not be the key of that acquire. */
+void api_render_given_back(const struct api_request *request, struct slice new_key, struct api_answer *answer);
 
 /* A reason why a node is unavailable or degraded, or a note, in GET /health. */
 struct api_reason {

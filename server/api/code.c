@@ -202,6 +202,19 @@ void api_render_unknown(const struct api_request *request, struct slice idempote
     answer_end(&json);
 }
 
+void api_render_given_back(const struct api_request *request, struct slice new_key, struct api_answer *answer)
+{
+    if (!answer->is_text) {
+        api_render_unknown(request, new_key, answer);
+        return;
+    }
+    answer->idempotency_key = new_key;
+    (void)refuse(answer, API_OUTCOME_UNKNOWN, (struct slice){0},
+                 "The cluster did not confirm the request in time, so don't start the job. If the lock was granted, "
+                 "this node gives it back. To ask again, use the new header Idempotency-Key: %.*s",
+                 SLICE_PRINT(new_key));
+}
+
 void api_answer_init(struct api_answer *answer)
 {
     *answer = (struct api_answer){.content_type = "application/json"};

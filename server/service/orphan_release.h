@@ -1,6 +1,9 @@
 /* orphan_release: releases a grant that no client can claim, because its client has disconnected or lost its API token
  * before the response. This applies only if the client sent no Idempotency-Key: with a key, a retry can claim the
- * grant. Without the release, the lock would stay held until its TTL expires. */
+ * grant. Without the release, the lock would stay held until its TTL expires.
+ *
+ * A script that sends a form with release=no and gets a 504 in plain text is treated in the same way. It skips its job
+ * and doesn't retry, but the expiry of its grant would count as a success. */
 #ifndef BATON_SERVICE_ORPHAN_RELEASE_H
 #define BATON_SERVICE_ORPHAN_RELEASE_H
 

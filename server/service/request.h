@@ -42,6 +42,7 @@ struct request {
     struct wait wait;
     bool key_is_made; /* the client sent no Idempotency-Key, so `made_key` is used */
     bool gives_back;
+    const char *give_back_message; /* the log message that says why the grant is released */
     char made_key[MADE_KEY_TEXT_BYTES];
     char expanded_occurrence[API_OCCURRENCE_TEXT_BYTES];
     uint64_t member_id;                     /* the id that a joining node was given */

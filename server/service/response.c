@@ -181,11 +181,11 @@ void request_refuse(struct request *request, enum api_code code, const char *det
     request_release(request);
 }
 
-void request_send_unknown(struct request *request, struct slice idempotency_key)
+void request_send_given_back(struct request *request, struct slice new_key)
 {
     struct api_answer answer;
     request_init_answer(request, &answer);
-    api_render_unknown(&request->parsed, idempotency_key, &answer);
+    api_render_given_back(&request->parsed, new_key, &answer);
     request_send(request, &answer);
     api_answer_close(&answer);
 }
@@ -273,6 +273,8 @@ void request_refuse_status(struct request *request, enum operation_status status
     }
     CHECK(status == OPERATION_UNKNOWN);
     const struct slice *key = api_request_key(&request->parsed);
-    request_send_unknown(request, key != NULL ? *key : (struct slice){0});
-    request_release(request);
+    struct api_answer answer;
+    request_init_answer(request, &answer);
+    api_render_unknown(&request->parsed, key != NULL ? *key : (struct slice){0}, &answer);
+    request_answer(request, &answer);
 }

@@ -28,7 +28,7 @@ void request_refuse_status(struct request *request, enum operation_status status
 
 /* These send the response, but don't free the request. */
 void request_send_problem(struct request *request, enum api_code code, const char *detail);
-void request_send_unknown(struct request *request, struct slice idempotency_key);
+void request_send_given_back(struct request *request, struct slice new_key); /* see api_render_given_back */
 /* Sends an error response for an exchange that has no request object. */
 void service_refuse(struct service *service, struct exchange *exchange, enum api_code code, const char *detail);
 

@@ -427,6 +427,92 @@ static void past_the_bound_of_give_backs_a_grant_stays(void **state)
     rig_close(&f);
 }
 
+/* ---- a script with release=no gets a 504 ---- */
+
+#define SCRIPT_FORM "ttl=1m&holder=h&release=no"
+
+static void form_gets_504(struct rig *f, struct exchange *exchange, const char *form, struct http_header header)
+{
+    exchange_open(exchange, "POST", "/locks/a", form);
+    exchange_add_header(exchange, "Content-Type", "application/x-www-form-urlencoded");
+    if (header.name != NULL) {
+        exchange_add_header(exchange, header.name, header.value);
+    }
+    service_request(f->service, exchange);
+    fake_replica_decide(&f->replica, OPERATION_UNKNOWN, NULL);
+    assert_int_equal(exchange->status, 504);
+}
+
+static void the_grant_of_a_script_that_got_504_is_released(void **state)
+{
+    (void)state;
+    struct rig f;
+    struct exchange exchange;
+    rig_open(&f, LIMIT_REQUESTS);
+    form_gets_504(&f, &exchange, SCRIPT_FORM, (struct http_header){0});
+    assert_true(exchange_body_has(&exchange, "this node gives it back"));
+    assert_false(exchange_body_has(&exchange, "000102")); /* the key in use */
+    assert_false(exchange_has_header(&exchange, "Idempotency-Key: 000102"));
+    exchange_close(&exchange);
+    struct outcome outcome = outcome_granted();
+    outcome.repeated = true;
+    fake_replica_decide(&f.replica, OPERATION_APPLIED, &outcome);
+    expect_given_back(&f);
+    assert_true(fake_loop_logged(&f.world, "grant released: its client got 504"));
+    rig_close(&f);
+}
+
+/* The outage outlasts the TTL, and the other nodes have counted the expiry as a success. */
+static void a_scripts_grant_is_released_even_after_its_expiry(void **state)
+{
+    (void)state;
+    const uint64_t hour_ms = 3600000;
+    struct rig f;
+    struct exchange exchange;
+    rig_open(&f, LIMIT_REQUESTS);
+    form_gets_504(&f, &exchange, SCRIPT_FORM, (struct http_header){0});
+    exchange_close(&exchange);
+    fake_loop_pass(&f.world, hour_ms);
+    fake_replica_decide(&f.replica, OPERATION_NO_LEADER, NULL);
+    fake_loop_pass(&f.world, 500);
+    const struct outcome ended = {.code = OUTCOME_GRANT_ENDED, .has_run = true, .run.token = 77};
+    fake_replica_decide(&f.replica, OPERATION_APPLIED, &ended);
+    fake_loop_pass(&f.world, hour_ms);
+    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, NULL);
+    fake_loop_pass(&f.world, 500);
+    expect_given_back(&f);
+
+    form_gets_504(&f, &exchange, SCRIPT_FORM, (struct http_header){0});
+    exchange_close(&exchange);
+    fake_loop_pass(&f.world, 24 * hour_ms);
+    fake_replica_decide(&f.replica, OPERATION_NO_LEADER, NULL);
+    assert_int_equal(service_pending(f.service), 0);
+    rig_close(&f);
+}
+
+static void other_forms_can_retry_with_the_key_of_their_504(void **state)
+{
+    (void)state;
+    static const struct {
+        const char *form;
+        struct http_header header;
+    } rows[] = {
+        {SCRIPT_FORM, {"Accept", "application/json"}},
+        {SCRIPT_FORM, {"Idempotency-Key", "000102"}},
+        {"ttl=1m&holder=h", {0}},
+    };
+    for (size_t i = 0; i < sizeof rows / sizeof rows[0]; i++) {
+        struct rig f;
+        struct exchange exchange;
+        rig_open(&f, LIMIT_REQUESTS);
+        form_gets_504(&f, &exchange, rows[i].form, rows[i].header);
+        assert_true(exchange_has_header(&exchange, "Idempotency-Key: 000102"));
+        assert_int_equal(service_pending(f.service), 0);
+        exchange_close(&exchange);
+        rig_close(&f);
+    }
+}
+
 /* ---- what doesn't reach the replica ---- */
 
 static void wrong_and_foreign_requests_are_answered_at_once(void **state)
@@ -598,6 +684,9 @@ int main(void)
         cmocka_unit_test(asking_for_a_grant_ends_when_there_is_none_or_it_would_be_over),
         cmocka_unit_test(what_somebody_can_claim_is_not_asked_for),
         cmocka_unit_test(past_the_bound_of_give_backs_a_grant_stays),
+        cmocka_unit_test(the_grant_of_a_script_that_got_504_is_released),
+        cmocka_unit_test(a_scripts_grant_is_released_even_after_its_expiry),
+        cmocka_unit_test(other_forms_can_retry_with_the_key_of_their_504),
         cmocka_unit_test(wrong_and_foreign_requests_are_answered_at_once),
         cmocka_unit_test(a_request_has_a_bound_of_memory),
         cmocka_unit_test(fetch_metadata_other_than_the_mode_tells_a_browser),
