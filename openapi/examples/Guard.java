@@ -237,7 +237,7 @@ public final class Guard {
             firstSent = nowMs();
             answer = ask("POST", path, UUID.randomUUID().toString(), wanted, PATIENCE_MS);
             if (answer.status != 201 && answer.status != 409) {
-                throw new IOException(answer.body);
+                throw new IOException("status " + answer.status + " " + answer.body);
             }
         } catch (IOException | GeneralSecurityException why) {
             System.err.println("schedule " + schedule + " skipped — lock service unavailable: " + why.getMessage());

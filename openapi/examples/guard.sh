@@ -127,6 +127,7 @@ case $status in
     ;;
 *)
     why=$(text detail)
+    [ "$status" = 000 ] || answer="status $status $answer" # a redirect may have no body
     say "schedule $schedule skipped — lock service unavailable: ${why:-$answer}"
     exit 125
     ;;

@@ -14,6 +14,7 @@ import time
 import harness
 import marks
 from harness import ROOT, check, equal, unique, wait_for
+from impostor import impostor
 from openapi import CONTRACT
 from test_tls import Authority
 from test_tokens import Guarded, TokenFile
@@ -126,6 +127,14 @@ class Scene:
     def is_held_by_a_peer(self, guard):
         equal(self.node.acquire(guard.schedule, holder="peer").status, 201, "the peer's lock")
         equal(guard.start().end(SKIPPED), f"schedule {guard.schedule} skipped — lock held by peer peer\n", guard.language)
+        equal(guard.read("ran"), None, f"what ran with {guard.language}")
+
+    def meets_an_impostor(self, guard):
+        for status in (301, 200):
+            with impostor(status, self.node) as port:
+                guard.environment["BATON_ENDPOINT"] = f"http://127.0.0.1:{port}"
+                said = guard.start().end(UNAVAILABLE)
+            check(f"status {status}" in said, f"{guard.language}: {said!r}")
         equal(guard.read("ran"), None, f"what ran with {guard.language}")
 
     def is_unavailable(self, guard):
@@ -282,7 +291,7 @@ def guard_commands(languages):
         scene = Scene(cluster.start(), secret, authority, languages)
         for step, script in ((scene.is_held_by_a_peer, RUN), (scene.fails, "exit 7"), (scene.is_not_there, RUN)):
             at_once((step, scene.guards(script)))
-        at_once((scene.is_unavailable, scene.guards(RUN)), (scene.trusts_no_stranger, scene.guards(RUN)))
+        at_once((scene.is_unavailable, scene.guards(RUN)), (scene.trusts_no_stranger, scene.guards(RUN)), (scene.meets_an_impostor, scene.guards(RUN)))
         told, revoked, surviving, stopped = (scene.guards(WAIT) for _ in range(4))
         everybody = [*told, *revoked, *surviving, *stopped]
         for guard in everybody:
