@@ -33,7 +33,8 @@ info:
     }
     ```
 
-    Any other host now gets 409 with the code `lock_held`, and skips the job.
+    Any other host now gets 409 with the code `lock_held`, and skips the job. Start a job only on 201, and report any status
+    but these two as an error. Don't decide by curl's exit code, which is 0 after a proxy's redirect, even with `-f`.
 
     The field `token` is the **fencing token**, which identifies this grant of the lock. Send it to [renew the lock](#renewLock)
     after about a third of its TTL, and to [release the lock](#releaseLock) when the job ends:

@@ -15,6 +15,7 @@ import harness
 import marks
 from adopt_host import create_host, inside
 from harness import Cluster, Node, check, equal, shared_cluster, unique, wait_for
+from impostor import impostor
 from ledger import daily
 from runs import environment
 from test_adopt_crons import cron_on, require_cron
@@ -26,6 +27,7 @@ REPOSITORY = pathlib.Path(__file__).resolve().parents[2]
 GUIDE = "docs/guides/curl.md"
 LINE, SCRIPT = "nightly.cron", "/usr/local/bin/nightly"
 SECURED_LINE, SECURED_SCRIPT, WRAPPER = "secured.cron", "nightly-secured", "/usr/local/bin/baton-curl"
+RENEWAL, ACCESS_CHECK, PYTHON = "renewal.sh", "check-access.sh", "export.py"
 
 
 def sample(name, page=GUIDE):
@@ -41,14 +43,14 @@ def executable(text):
 
 
 class Job:
-    """A schedule that one of the samples guards. Its command writes the host's name to a journal."""
+    """A schedule that one of the samples guards. Its command writes the host's name to a journal, and then runs `ending`."""
 
-    def __init__(self, node, sample_name, cron=None, exit_code=0):
-        self.id, self.cron, self.exit_code = unique("nightly"), cron or daily()[0], exit_code
+    def __init__(self, node, sample_name, cron=None, ending="true", expires_soon=True):
+        self.id, self.cron, self.ending = unique("nightly"), cron or daily()[0], ending
         self.text = sample(sample_name)
         self.journal = pathlib.Path(harness.ROOT, f"{self.id}.journal")
         self.journal.touch()
-        if "release=no" in self.text:  # the test waits for the expiry
+        if expires_soon and "release=no" in self.text:
             self.text = self.text.replace("ttl=1h", "ttl=1s")
             equal(node.request("PUT", f"/schedules/{self.id}", {"safety_margin_ms": 0}).status, 200, "a policy that allows the short TTL")
 
@@ -57,10 +59,11 @@ class Job:
         text = self.text
         for old, new in {
             "localhost:7420": f"localhost:{port}",
+            '"localhost", 7420': f'"localhost", {port}',
             "10.0.0.1:7420": f"127.0.0.1:{port}",
             "/locks/nightly": f"/locks/{self.id}",
             "cron='0 3 * * *'": f"cron='{self.cron}'",
-            "/usr/local/bin/backup": executable(f"#!/bin/sh\necho {host_name} >>{self.journal}\nexit {self.exit_code}\n"),
+            "/usr/local/bin/backup": executable(f"#!/bin/sh\necho {host_name} >>{self.journal}\n{self.ending}\n"),
             WRAPPER: executable(sample(WRAPPER)),
         }.items():
             text = text.replace(old, new)
@@ -119,22 +122,43 @@ def test_one_of_two_simultaneous_hosts_runs_the_job():
 
 def test_the_script_reports_a_failed_job():
     node = shared_cluster().nodes[0]
-    job = Job(node, SCRIPT, exit_code=3)
+    job = Job(node, SCRIPT, ending="exit 3")
     equal(run(job.command("first", node.http_port)), (3, ""), "the host that runs the job")
     equal(run(job.command("second", node.http_port)), (0, ""), "the host that skips it")
     equal((job.runs(), job.status(node)["state"]), (["first"], "failing"), "the job")
 
 
-def test_without_a_grant_nothing_runs_and_the_script_says_why():
+def test_without_a_grant_nothing_runs_and_each_sample_says_why():
     node = shared_cluster().nodes[0]
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
         for port, cron, reason in ((closed.getsockname()[1], None, "Failed to connect"), (node.http_port, "0 25 * * *", "cron is invalid")):
-            line, script = Job(node, LINE, cron), Job(node, SCRIPT, cron)
-            check(run(line.command("first", port))[0] != 0, "the crontab line fails")
-            code, output = run(script.command("first", port))
-            check(code == 1 and reason in output, f"the script ended with {code}: {output}")
-            equal(line.runs() + script.runs(), [], "the runs")
+            for name, wanted_code in ((LINE, 0), (SCRIPT, 1)):
+                job = Job(node, name, cron)
+                code, output = run(job.command("first", port))
+                check(code == wanted_code and reason in output, f"{name} ended with {code}: {output}")
+                equal(job.runs(), [], f"the runs of {name}")
+
+
+def test_the_python_sample_takes_no_other_response_for_a_grant():
+    node = shared_cluster().nodes[0]
+    job = Job(node, PYTHON)
+    job.text = f"#!/usr/bin/python3\n{job.text}"
+    for status in (301, 200):
+        with impostor(status, node) as port:
+            code, output = run(job.command("first", port))
+        equal((code, output.split()[0], job.runs()), (1, str(status), []), "the exit code, the printed status and the runs")
+
+
+def test_the_renewal_stops_the_script_once_the_lock_is_lost():
+    node = shared_cluster().nodes[0]
+    job = Job(node, SCRIPT)
+    step = "/usr/local/bin/backup\n"
+    revoke = """curl -fsS -o /dev/null $lock/revoke -d '{"actor": "alice", "reason": "test"}'\n"""
+    job.text = job.text.replace("\ntimeout ", f"\n{sample(RENEWAL)}{step}{revoke}{sample(RENEWAL)}timeout ")
+    code, output = run(job.command("first", node.http_port))
+    check(code == 1 and output.startswith("not renewed: "), f"the script ended with {code}: {output}")
+    equal(job.runs(), ["first"], "the steps that ran")
 
 
 def test_a_firing_that_nobody_asks_for_turns_status_red():
@@ -199,6 +223,8 @@ def test_the_secured_samples_run_once_against_a_cluster_from_baton_init():
         cron_host, second_host = create_host({}), create_host({})
         for host in (cron_host, second_host):
             subprocess.run([harness.BATON, "setup", "--root", host, bundles / "hosts.bundle"], env=environment(), capture_output=True, check=True)
+        code, output = run(Job(n2, ACCESS_CHECK).command("second", n2.http_port), second_host)
+        equal((code, json.loads(output)["held"]), (0, False), "the check of the access")
         winners = {Job(n2, name): "cron" for name in (SECURED_LINE, SECURED_SCRIPT)}
         install_crontab(cron_host, [job.command("cron", n2.http_port) for job in winners])
         with cron_on(cron_host):

@@ -14,7 +14,7 @@ ports_are_on_loopback() {
 }
 
 crontab_line_runs_once() {
-    line=$(sed -n 's|^0 3 \* \* \* \(curl .*\)/usr/local/bin/backup$|\1echo ran|p' README.md)
+    line=$(sed -n 's|^0 3 \* \* \* \(.* localhost:.*\)/usr/local/bin/backup|\1echo ran|p' README.md)
     [ "$(as_user sh -c "$line; $line")" = ran ]
 }
 
