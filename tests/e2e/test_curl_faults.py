@@ -1,0 +1,209 @@
+"""The curl guide's crontab line and script, crossed with what can go wrong at the moment of a firing.
+
+Each event disturbs a cluster of three nodes, lets the hosts ask for both jobs, and repairs the cluster.
+"""
+
+import contextlib
+import functools
+import os
+import pathlib
+import signal
+import subprocess
+from collections.abc import Callable, Iterator, Sequence
+
+import harness
+import marks
+from disks import faulty
+from harness import Cluster, Node, check, equal, served, unique, wait_for
+from impostor import impostor
+from runs import environment
+from test_curl_guide import LINE, SCRIPT, Job
+
+MARKS = (marks.unsanitized,)
+COMMIT_TIMEOUT_MS = 9000  # leaves a busy machine time for an election, and is below the 10 s after which the samples give up
+
+
+class Host:
+    """One run of a sample."""
+
+    def __init__(self, job: Job, port: int) -> None:
+        self.job = job
+        self.mail = pathlib.Path(harness.ROOT, unique("host"))
+        with self.mail.open("wb") as mail:
+            command = ["sh", "-c", job.command(self.mail.name, port)]
+            self.process = subprocess.Popen(command, stdout=mail, stderr=mail, env=environment(), start_new_session=True)
+        harness.PROCESSES.append(self.process)
+
+
+class Firing:
+    """One firing of two jobs: one for each sample. A job that has started runs until `let_jobs_end`."""
+
+    def __init__(self, cluster: Cluster) -> None:
+        self.gate = pathlib.Path(harness.ROOT, unique("gate"))
+        ending = f"until [ -e {self.gate} ]; do sleep 0.1; done"
+        self.line, self.script = (Job(cluster.leader(), name, ending=ending, expires_soon=False) for name in (LINE, SCRIPT))
+        self.hosts: list[Host] = []
+
+    def start(self, ports: Sequence[int]) -> None:
+        """For each port, a host asks there for each job."""
+        self.hosts = [Host(job, port) for job in (self.line, self.script) for port in ports]
+
+    def let_jobs_end(self) -> None:
+        self.gate.touch()
+
+    def finish(self) -> None:
+        self.let_jobs_end()
+        wait_for(lambda: all(host.process.poll() is not None for host in self.hosts), "all hosts are done")
+
+    def run(self, ports: Sequence[int]) -> None:
+        self.start(ports)
+        self.finish()
+
+    def mail(self, job: Job) -> str:
+        """What the hosts have printed for that job."""
+        return "".join(host.mail.read_text() for host in self.hosts if host.job is job)
+
+
+def ports_of(nodes: Sequence[Node]) -> list[int]:
+    return [node.http_port for node in nodes]
+
+
+def delay_file(node: Node) -> str:
+    return f"{node.directory}.delay"
+
+
+def start(node: Node) -> None:
+    node.start(env={**faulty(node), "DISK_FAULTS_DELAY": delay_file(node)})
+
+
+@contextlib.contextmanager
+def hanging_disk(node: Node) -> Iterator[None]:
+    """Before each durable write, the fault library reads its delay from a file. If that is a FIFO, the read lasts until we close it."""
+    os.mkfifo(delay_file(node))
+    with open(delay_file(node), "r+b", buffering=0):
+        try:
+            yield
+        finally:
+            os.unlink(delay_file(node))
+
+
+# ---- events ----
+
+
+def leader_is_killed(cluster: Cluster, firing: Firing) -> None:
+    """The leader is frozen first, so that it dies with requests whose outcome the followers don't know."""
+    leader, followers = cluster.leader(), cluster.followers()
+
+    def has_asked() -> bool:
+        is_queued = any(b"\nbaton_operations_queued 0\n" not in node.request("GET", "/metrics").body for node in followers)
+        return is_queued or any(host.process.poll() is not None for host in firing.hosts)
+
+    leader.signal(signal.SIGSTOP)
+    firing.start(ports_of(followers))
+    wait_for(has_asked, "a host has asked")
+    leader.kill()
+    firing.finish()
+    start(leader)
+
+
+def leader_is_frozen(cluster: Cluster, firing: Firing) -> None:
+    leader, followers = cluster.leader(), cluster.followers()
+    leader.signal(signal.SIGSTOP)
+    firing.run(ports_of(followers))
+    leader.signal(signal.SIGCONT)
+
+
+def leaders_disk_hangs(cluster: Cluster, firing: Firing) -> None:
+    leader, followers = cluster.leader(), cluster.followers()
+    with hanging_disk(leader):
+        firing.run(ports_of(followers))
+
+
+def all_disks_stall(cluster: Cluster, firing: Firing) -> None:
+    with contextlib.ExitStack() as disks:
+        for node in cluster.nodes:
+            disks.enter_context(hanging_disk(node))
+        firing.run(ports_of(cluster.nodes))
+
+
+def only_node_asked_is_down(cluster: Cluster, firing: Firing) -> None:
+    down = cluster.followers()[0]
+    down.kill()
+    firing.run(ports_of([down, down]))
+    start(down)
+
+
+def one_node_asked_is_down(cluster: Cluster, firing: Firing) -> None:
+    down, healthy = cluster.followers()
+    down.kill()
+    firing.run(ports_of([down, healthy]))
+    start(down)
+
+
+def node_restarts_as_the_job_ends(cluster: Cluster, firing: Firing) -> None:
+    node = cluster.followers()[0]
+    firing.start(ports_of([node]))
+    wait_for(lambda: firing.line.runs() and firing.script.runs(), "both jobs run")
+    equal(node.stop(), 0, "the node's exit code")
+    firing.let_jobs_end()
+    wait_for(lambda: "Failed to connect" in firing.mail(firing.script), "the script's release is refused")
+    start(node)
+    firing.finish()
+
+
+def impostor_responds(status: int, cluster: Cluster, firing: Firing) -> None:
+    with impostor(status, cluster.leader()) as port:
+        firing.run([port, port])
+
+
+# Each event, and how often each job runs in it.
+EVENTS: dict[str, tuple[Callable[[Cluster, Firing], None], int]] = {
+    "the leader is killed": (leader_is_killed, 1),
+    "the leader is frozen": (leader_is_frozen, 1),
+    "the leader's disk hangs": (leaders_disk_hangs, 1),
+    "all disks stall for longer than the commit timeout": (all_disks_stall, 0),
+    "the node that all hosts ask is down": (only_node_asked_is_down, 0),
+    "the node that one host asks is down": (one_node_asked_is_down, 1),
+    "the node restarts as the job ends": (node_restarts_as_the_job_ends, 1),
+    "a proxy redirects": (functools.partial(impostor_responds, 301), 0),
+    "another server responds with 200": (functools.partial(impostor_responds, 200), 0),
+}
+
+
+# ---- checks ----
+
+
+def read(node: Node, path: str) -> harness.Answer:
+    response: harness.Answer = wait_for(lambda: served(node.try_request("GET", path)), f"{node.name} responds")
+    return response
+
+
+def has_succeeded(node: Node, job: Job) -> bool:
+    return any(firing["state"] == "succeeded" for firing in read(node, f"/schedules/{job.id}/firings").json["firings"])
+
+
+def check_record(node: Node, event: str, firing: Firing) -> None:
+    """The record has a success only for a job that ran."""
+    if not firing.line.runs():  # with release=no, a grant that stayed would become a success when it expires
+        wait_for(lambda: not read(node, f"/locks/{firing.line.id}").json["held"], f"{event}: the line's lock is free")
+        check(not has_succeeded(node, firing.line), f"{event}: the line's firing has succeeded without a run")
+    equal(has_succeeded(node, firing.script), bool(firing.script.runs()), f"{event}: whether the script's firing has succeeded")
+
+
+@marks.takes(35)
+def test_only_a_grant_starts_the_job_and_no_firing_is_lost_in_silence() -> None:
+    with Cluster(flags=["--disk-io", "pool", "--commit-timeout", str(COMMIT_TIMEOUT_MS)]) as cluster:
+        for node in cluster.nodes:
+            start(node)
+        cluster.wait_ready()
+        cluster.wait_rules()
+        firings = {}
+        for event, (happen, wanted_runs) in EVENTS.items():
+            firing = firings[event] = Firing(cluster)
+            happen(cluster, firing)
+            for name, job in ((LINE, firing.line), (SCRIPT, firing.script)):
+                equal(len(job.runs()), wanted_runs, f"{event}: the runs of {name}, whose hosts printed {firing.mail(job)!r}")
+                check(job.runs() or firing.mail(job).strip(), f"{event}: no host of {name} ran the job or printed an error")
+            cluster.wait_ready()
+        for event, firing in firings.items():  # last, so that a grant that was committed late is seen too
+            check_record(cluster.leader(), event, firing)
