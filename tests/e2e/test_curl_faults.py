@@ -68,6 +68,12 @@ def ports_of(nodes: Sequence[Node]) -> list[int]:
     return [node.http_port for node in nodes]
 
 
+def roles(cluster: Cluster) -> tuple[Node, list[Node]]:
+    """The leader and the other nodes, from one look: a busy machine can cause an election at any time."""
+    leader = cluster.leader()
+    return leader, [node for node in cluster.nodes if node is not leader]
+
+
 def delay_file(node: Node) -> str:
     return f"{node.directory}.delay"
 
@@ -92,7 +98,7 @@ def hanging_disk(node: Node) -> Iterator[None]:
 
 def leader_is_killed(cluster: Cluster, firing: Firing) -> None:
     """The leader is frozen first, so that it dies with requests whose outcome the followers don't know."""
-    leader, followers = cluster.leader(), cluster.followers()
+    leader, followers = roles(cluster)
 
     def has_asked() -> bool:
         is_queued = any(b"\nbaton_operations_queued 0\n" not in node.request("GET", "/metrics").body for node in followers)
@@ -107,14 +113,14 @@ def leader_is_killed(cluster: Cluster, firing: Firing) -> None:
 
 
 def leader_is_frozen(cluster: Cluster, firing: Firing) -> None:
-    leader, followers = cluster.leader(), cluster.followers()
+    leader, followers = roles(cluster)
     leader.signal(signal.SIGSTOP)
     firing.run(ports_of(followers))
     leader.signal(signal.SIGCONT)
 
 
 def leaders_disk_hangs(cluster: Cluster, firing: Firing) -> None:
-    leader, followers = cluster.leader(), cluster.followers()
+    leader, followers = roles(cluster)
     with hanging_disk(leader):
         firing.run(ports_of(followers))
 
@@ -190,7 +196,7 @@ def check_record(node: Node, event: str, firing: Firing) -> None:
     equal(has_succeeded(node, firing.script), bool(firing.script.runs()), f"{event}: whether the script's firing has succeeded")
 
 
-@marks.takes(35)
+@marks.takes(20)
 def test_only_a_grant_starts_the_job_and_no_firing_is_lost_in_silence() -> None:
     with Cluster(flags=["--disk-io", "pool", "--commit-timeout", str(COMMIT_TIMEOUT_MS)]) as cluster:
         for node in cluster.nodes:
