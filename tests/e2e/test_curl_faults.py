@@ -13,14 +13,14 @@ from collections.abc import Callable, Iterator, Sequence
 
 import harness
 import marks
-from disks import faulty
+from disks import MIB, Ext4, faulty
 from harness import Cluster, Node, check, equal, served, unique, wait_for
 from impostor import impostor
 from runs import environment
 from test_curl_guide import LINE, SCRIPT, Job
 
 MARKS = (marks.unsanitized,)
-COMMIT_TIMEOUT_MS = 9000  # leaves a busy machine time for an election, and is below the 10 s after which the samples give up
+COMMIT_TIMEOUT = ["--commit-timeout", "9000"]  # leaves a busy machine time for an election, and is below the 10 s after which the samples give up
 
 
 class Host:
@@ -125,6 +125,16 @@ def leaders_disk_hangs(cluster: Cluster, firing: Firing) -> None:
         firing.run(ports_of(followers))
 
 
+def leaders_file_system_is_frozen(cluster: Cluster, firing: Firing) -> None:
+    leader, followers = roles(cluster)
+    mount = os.path.dirname(leader.directory)
+    subprocess.run(["fsfreeze", "--freeze", mount], check=True)
+    try:
+        firing.run(ports_of(followers))
+    finally:
+        subprocess.run(["fsfreeze", "--unfreeze", mount], check=True)
+
+
 def all_disks_stall(cluster: Cluster, firing: Firing) -> None:
     with contextlib.ExitStack() as disks:
         for node in cluster.nodes:
@@ -162,8 +172,8 @@ def impostor_responds(status: int, cluster: Cluster, firing: Firing) -> None:
         firing.run([port, port])
 
 
-# Each event, and how often each job runs in it.
-EVENTS: dict[str, tuple[Callable[[Cluster, Firing], None], int]] = {
+Events = dict[str, tuple[Callable[[Cluster, Firing], None], int]]  # each event, and how often each job runs in it
+EVENTS: Events = {
     "the leader is killed": (leader_is_killed, 1),
     "the leader is frozen": (leader_is_frozen, 1),
     "the leader's disk hangs": (leaders_disk_hangs, 1),
@@ -196,20 +206,35 @@ def check_record(node: Node, event: str, firing: Firing) -> None:
     equal(has_succeeded(node, firing.script), bool(firing.script.runs()), f"{event}: whether the script's firing has succeeded")
 
 
+def check_events(cluster: Cluster, events: Events) -> None:
+    firings = {}
+    for event, (happen, wanted_runs) in events.items():
+        firing = firings[event] = Firing(cluster)
+        happen(cluster, firing)
+        for name, job in ((LINE, firing.line), (SCRIPT, firing.script)):
+            equal(len(job.runs()), wanted_runs, f"{event}: the runs of {name}, whose hosts printed {firing.mail(job)!r}")
+            check(job.runs() or firing.mail(job).strip(), f"{event}: no host of {name} ran the job or printed an error")
+        cluster.wait_ready()
+    for event, firing in firings.items():  # last, so that a grant that was committed late is seen too
+        check_record(cluster.leader(), event, firing)
+
+
 @marks.takes(20)
 def test_only_a_grant_starts_the_job_and_no_firing_is_lost_in_silence() -> None:
-    with Cluster(flags=["--disk-io", "pool", "--commit-timeout", str(COMMIT_TIMEOUT_MS)]) as cluster:
+    with Cluster(flags=["--disk-io", "pool", *COMMIT_TIMEOUT]) as cluster:
         for node in cluster.nodes:
             start(node)
         cluster.wait_ready()
         cluster.wait_rules()
-        firings = {}
-        for event, (happen, wanted_runs) in EVENTS.items():
-            firing = firings[event] = Firing(cluster)
-            happen(cluster, firing)
-            for name, job in ((LINE, firing.line), (SCRIPT, firing.script)):
-                equal(len(job.runs()), wanted_runs, f"{event}: the runs of {name}, whose hosts printed {firing.mail(job)!r}")
-                check(job.runs() or firing.mail(job).strip(), f"{event}: no host of {name} ran the job or printed an error")
-            cluster.wait_ready()
-        for event, firing in firings.items():  # last, so that a grant that was committed late is seen too
-            check_record(cluster.leader(), event, firing)
+        check_events(cluster, EVENTS)
+
+
+@marks.root
+def test_a_snapshot_of_the_leaders_machine_does_not_cost_the_firing() -> None:
+    """A leader whose writes hang in its thread pool keeps leading. With kernel AIO, a frozen file system causes an election."""
+    with contextlib.ExitStack() as stack:
+        directories = {name: os.path.join(stack.enter_context(Ext4(600 * MIB)).path, "data") for name in ("n1", "n2", "n3")}
+        cluster = stack.enter_context(Cluster(flags=COMMIT_TIMEOUT, directories=directories))
+        for node in cluster.nodes:
+            node.log_path = os.path.join(cluster.home, f"{node.name}.log")  # not on the disk that freezes
+        check_events(cluster.start(), {"the leader's file system is frozen": (leaders_file_system_is_frozen, 1)})
