@@ -5423,9 +5423,9 @@ components:
           maxLength: 128
           examples: ["2026-03-01T02:00:00Z"]
         release:
-          description: '`no` says that the holder will let the lock expire, like `"release": false` in JSON.'
+          description: '`no` says that the holder will let the lock expire, like `"release": false` in JSON. The words are `yes`, `no`, `true` and `false`, in any letter case.'
           type: string
-          enum: ["yes", "no", "true", "false"]
+          pattern: "^([Yy][Ee][Ss]|[Nn][Oo]|[Tt][Rr][Uu][Ee]|[Ff][Aa][Ll][Ss][Ee])$"
           examples: ["no"]
         cron:
           description: >-

@@ -230,6 +230,10 @@ bool body_parse(const struct api_input *input, struct arena *arena, struct api_r
     if (body.len == 0 && body_is_optional(row->route)) {
         return complete_command(request, answer);
     }
+    if (form_is_multipart(input, request->route)) {
+        return refuse(answer, API_MALFORMED_JSON, slice_of("body"),
+                      "Send a URL-encoded form or JSON, not a multipart form: with curl, use -d instead of -F.");
+    }
     if (form_is_sent(input, request->route)) {
         request->wants_text = !media_types_include(input->accept, "application/json");
         answer->is_text = request->wants_text;

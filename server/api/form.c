@@ -6,6 +6,7 @@
  * command. */
 #include <stdio.h>
 #include <string.h>
+#include <strings.h>
 
 #include "api/field.h"
 #include "api/json.h"
@@ -77,8 +78,8 @@ static bool take_duration(struct given given, const char *text)
 
 static bool take_yes_or_no(struct given given, const char *text)
 {
-    bool is_yes = strcmp(text, "yes") == 0 || strcmp(text, "true") == 0;
-    if (!is_yes && strcmp(text, "no") != 0 && strcmp(text, "false") != 0) {
+    bool is_yes = strcasecmp(text, "yes") == 0 || strcasecmp(text, "true") == 0;
+    if (!is_yes && strcasecmp(text, "no") != 0 && strcasecmp(text, "false") != 0) {
         return refuse_value(&given, "be yes or no");
     }
     return take_json(given, json_boolean(is_yes));
@@ -280,9 +281,20 @@ static bool complete_timetable(const struct form *form)
     return true;
 }
 
+static bool route_takes_form(enum api_route route)
+{
+    return route == API_ACQUIRE || route == API_RENEW;
+}
+
+bool form_is_multipart(const struct api_input *input, enum api_route route)
+{
+    return route_takes_form(route) && slice_begins(input->body, slice_of("--")) &&
+           media_types_include(input->content_type, "multipart/form-data");
+}
+
 bool form_is_sent(const struct api_input *input, enum api_route route)
 {
-    return (route == API_ACQUIRE || route == API_RENEW) && urlencoded_begins(text_skip_bom(input->body)) &&
+    return route_takes_form(route) && urlencoded_begins(text_skip_bom(input->body)) &&
            media_types_include(input->content_type, "application/x-www-form-urlencoded");
 }
 

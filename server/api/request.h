@@ -41,6 +41,8 @@ bool renewals_scan(struct slice body, struct arena *arena, struct renew_batch_co
 
 /* ---- form.c ---- */
 
+/* Whether the body is a multipart form, as curl -F sends it. No route accepts one. */
+bool form_is_multipart(const struct api_input *input, enum api_route route);
 /* Whether the body is a form. The Content-Type alone doesn't tell, because curl -d also labels JSON as a form. */
 bool form_is_sent(const struct api_input *input, enum api_route route);
 /* Fills request->command from such a body. */

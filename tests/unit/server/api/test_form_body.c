@@ -55,6 +55,10 @@ static void a_form_gives_the_command_of_its_json_twin(void **state)
          "{\"holder\":\"db+1\",\"ttl_ms\":5400000,\"estimated_duration_ms\":250,\"occurrence\":\"@day\"}"},
         {"release=no", "{\"release\":false}"},
         {"release=yes", "{}"},
+        {"release=False", "{\"release\":false}"},
+        {"release=NO", "{\"release\":false}"},
+        {"release=True", "{}"},
+        {"release=Yes", "{}"},
         {"holder=a=b&wait=1h", "{\"holder\":\"a=b\",\"wait_ms\":3600000}"},
         {"occurrence=2027-03-01+03:00:00+%2B0100", "{\"occurrence\":\"2027-03-01 03:00:00 +0100\"}"},
         {"cron=0 3 * * *", nightly},
@@ -114,6 +118,23 @@ static void every_other_body_is_json(void **state)
         assert_problem(&parsed.answer, 400, "malformed_json", "body");
         parsed_close(&parsed);
     }
+}
+
+static void the_error_for_a_multipart_form_names_the_right_option(void **state)
+{
+    (void)state;
+    static const char multipart[] = "multipart/form-data; boundary=x";
+    static const char body[] = "--x\r\nContent-Disposition: form-data; name=\"ttl\"\r\n\r\n1h\r\n--x--\r\n";
+    static const char advice[] = "use -d instead of -F";
+    struct parsed parsed;
+    parse(&parsed, (struct sent){.content_type = multipart, .body = body});
+    assert_problem(&parsed.answer, 400, "malformed_json", "body");
+    assert_non_null(memmem(parsed.answer.body.base, parsed.answer.body.len, advice, strlen(advice)));
+    parsed_close(&parsed);
+
+    parse(&parsed, (struct sent){.content_type = multipart, .body = "{\"ttl_ms\":60000}"});
+    assert_true(parsed.ok);
+    parsed_close(&parsed);
 }
 
 static void a_client_can_ask_for_json(void **state)
@@ -239,6 +260,7 @@ int main(void)
         cmocka_unit_test(a_form_gives_the_command_of_its_json_twin),
         cmocka_unit_test(a_renewal_is_a_token_and_perhaps_a_ttl),
         cmocka_unit_test(every_other_body_is_json),
+        cmocka_unit_test(the_error_for_a_multipart_form_names_the_right_option),
         cmocka_unit_test(a_client_can_ask_for_json),
         cmocka_unit_test(a_wrong_form_is_shown_the_right_one),
         cmocka_unit_test(an_outcome_is_one_line_with_its_numbers),
