@@ -7142,6 +7142,12 @@ components:
           description: Only if no agent has the job, so that the keys of an agent's file don't apply to it.
           type: boolean
           const: true
+        scripted:
+          description: >-
+            Only if no agent has the job, and its last acquire let the service name the firing, as a form with `cron` does.
+            Such a script gets a trigger when it next runs, but no rerun unless it sends `reruns`.
+          type: boolean
+          const: true
         failed_hosts:
           description: Only if there are any, and not for a rolling job. Up to 20 hosts on which it has failed since its last success, for the reason of `last_problem`.
           type: array

@@ -92,6 +92,7 @@ baton_room(core
         status/rolling_summary.c
         status/rounds.c
         status/scan.c
+        status/script_mistakes.c
         status/state.c
         store/actions.c
         store/agents.c

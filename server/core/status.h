@@ -135,6 +135,7 @@ struct job_firing {
     bool is_unreturned;      /* of a problem: its lock expired during a reboot */
     struct slice occurrence; /* of a run; absent: none */
     enum next_attempt next_attempt;
+    uint64_t blocking_ttl_ms; /* of a problem: the TTL of a lock with release=no that made it a miss; else 0 */
 };
 
 /* The participant has declined because its stage command failed. */
@@ -201,6 +202,12 @@ struct slow_run {
     struct name_copy holder;
 };
 
+/* A lock with release=no that lasts until the next firing. */
+struct long_lock {
+    uint64_t ttl_ms; /* 0: there is none */
+    uint64_t gap_ms; /* the shortest time between two firings that such a lock has covered */
+};
+
 struct job_notes {
     size_t n_differing;                   /* hosts with a conflict, or whose definition is not that of the majority */
     struct slice differing[STATUS_NAMED]; /* the first of them; the rest are absent */
@@ -209,6 +216,8 @@ struct job_notes {
     const struct overdue_hosts *skipping;
     struct slow_run slow_run; /* the newest success; of a rolling job the slowest of these */
     int64_t closed_s;         /* the first coming firing that is already closed; 0: none */
+    struct long_lock long_lock;
+    uint64_t early_lead_ms; /* its script keeps asking this long before a firing is due; 0: it does not */
 };
 
 /* What an acknowledgement covers: a hash of each cause with its host. A rolling job has one for each host with a problem. */

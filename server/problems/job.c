@@ -132,6 +132,29 @@ static void note_skipping_hosts(const struct job_status *job, struct problem_lis
     advice_add(&note->advice, (struct advised_action){ADVISE_HISTORY, .job = job->id});
 }
 
+static void note_long_lock(const struct job_status *job, struct problem_list *list)
+{
+    struct problem *note = problem_list_add_note(list, PROBLEM_OF_JOB, job->id, "ttl_covers_firing");
+    buffer_printf(&note->text, "Its lock has release=no and a TTL of ");
+    append_duration(&note->text, job->notes.long_lock.ttl_ms);
+    buffer_printf(&note->text, ", so it blocks a firing that comes ");
+    append_duration(&note->text, job->notes.long_lock.gap_ms);
+    buffer_printf(&note->text, " later. Send a shorter ttl than that, or release the lock when the job ends.");
+    advice_add(&note->advice, (struct advised_action){ADVISE_FIRINGS, .job = job->id});
+}
+
+static void note_early_script(const struct job_status *job, struct problem_list *list)
+{
+    struct problem *note = problem_list_add_note(list, PROBLEM_OF_JOB, job->id, "asks_early");
+    buffer_printf(&note->text, "Its script asks about ");
+    append_duration(&note->text, (job->notes.early_lead_ms + 30000) / 60000 * 60000);
+    buffer_printf(&note->text,
+                  " before each firing is due, and so gets the firing before it. Check that cron='%.*s' and "
+                  "timezone=%.*s match the crontab and the time zone of its hosts.",
+                  SLICE_PRINT(job->definition.cron), SLICE_PRINT(job->definition.timezone));
+    advice_add(&note->advice, (struct advised_action){ADVISE_HISTORY, .job = job->id});
+}
+
 void job_add_notes(const struct job_status *job, struct problem_list *list)
 {
     if (job->notes.n_differing > 0) {
@@ -145,5 +168,11 @@ void job_add_notes(const struct job_status *job, struct problem_list *list)
     }
     if (job->notes.closed_s != 0) {
         note_closed_firing(job, list);
+    }
+    if (job->notes.long_lock.ttl_ms != 0) {
+        note_long_lock(job, list);
+    }
+    if (job->notes.early_lead_ms != 0) {
+        note_early_script(job, list);
     }
 }

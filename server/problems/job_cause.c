@@ -73,6 +73,36 @@ static void describe_release(const struct job_status *job, struct buffer *text)
     }
 }
 
+/* A host that gives its grant back says why, and is then named. */
+static bool grant_was_given_back(const struct job_status *job)
+{
+    return job->is_scripted && job_missed_for(job, FIRING_REASON_COULD_NOT_START) &&
+           !slice_is_present(job->history.problem.view.record.holder);
+}
+
+/* Appends the cause of a miss that only a script can have. False: the usual words for its reason apply. */
+static bool describe_miss_of_script(const struct job_status *job, struct buffer *text)
+{
+    const struct job_firing *problem = &job->history.problem;
+    const struct firing_image *record = &problem->view.record;
+    if (problem->blocking_ttl_ms != 0) {
+        buffer_printf(text, "The last firing was missed because an earlier lock, with release=no and a TTL of ");
+        append_duration(text, problem->blocking_ttl_ms);
+        buffer_printf(text, ", had not expired.");
+        return true;
+    }
+    if (job->is_scripted && job_missed_for(job, FIRING_REASON_NOBODY_ASKED) && record->rerun_of_s != 0) {
+        buffer_printf(text, "The last firing was missed because it is a rerun, which the job's script did not take.");
+        return true;
+    }
+    if (grant_was_given_back(job)) {
+        buffer_printf(text, "The last firing could not start: its lock was granted and given back unused. "
+                            "A node does that if the host has hung up or got a 504 instead of the grant.");
+        return true;
+    }
+    return false;
+}
+
 static void describe_problem(const struct job_status *job, struct buffer *text)
 {
     const struct job_firing *problem = &job->history.problem;
@@ -81,6 +111,9 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
     const char *lead = job->cause.kind == CAUSE_HALT && job->is_halted ? "The job is halted because " : "";
     if (problem->is_unreturned) {
         buffer_printf(text, "%s%.*s did not return from its reboot in time.", lead, SLICE_PRINT(record->holder));
+        return;
+    }
+    if (describe_miss_of_script(job, text)) {
         return;
     }
     const char *subject = lead[0] != 0                    ? "a run"
@@ -110,6 +143,10 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
     buffer_printf(text, ".");
     if (record->reason == FIRING_REASON_HOLDER_LOST && !job->has_agent) {
         describe_release(job, text);
+    } else if (record->reason == FIRING_REASON_NOBODY_ASKED && !job->has_agent) {
+        buffer_printf(text,
+                      " A rejected request, as for a wrong TTL, time zone or API token, does not count as asking. "
+                      "To check for one, read the response that the host gets, which curl -f hides.");
     }
 }
 
@@ -265,7 +302,7 @@ bool job_awaits_script(const struct job_status *job)
     }
     bool has_failed =
         job->cause.kind == CAUSE_LAST_PROBLEM && firing_reason_is_failure(job->history.problem.view.record.reason);
-    return has_failed || job_missed_for(job, FIRING_REASON_NOBODY_ASKED) ||
+    return has_failed || grant_was_given_back(job) || job_missed_for(job, FIRING_REASON_NOBODY_ASKED) ||
            job_missed_for(job, FIRING_REASON_SERVICE_DOWN) || job->cause.kind == CAUSE_OVERDUE;
 }
 

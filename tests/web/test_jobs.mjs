@@ -50,6 +50,15 @@ export async function problems_come_first_and_end_with_a_success_or_a_purge() {
     await run(at, "backup", "host-b", firings.find(({ trigger }) => trigger).occurrence, { outcome: "succeeded" });
     await pageState(page, "ok");
 
+    const reruns = page.getByRole("button", { name: /^Rerun the firing of/ });
+    await reruns.first().waitFor();
+    await declare(at, "by-curl", { cron });
+    await run(at, "by-curl", "host-c", "@firing", { outcome: "succeeded" });
+    await page.goto(`${at}/#/jobs/by-curl`);
+    await page.locator("#job tbody tr", { hasText: "host-c" }).waitFor();
+    equal(await reruns.count(), 0, "reruns that a script would not take");
+    await purge(at, ["by-curl"]);
+
     await page.goto(`${at}/#/jobs/export`);
     await error.getByText("Any output is on host-b.", { exact: true }).waitFor();
     await purge(at, ["export"]);

@@ -66,6 +66,10 @@ static void obstacles_warn(const struct request *request, const json_t *job, con
     }
     if (trigger->firing == NULL) { /* a rerun depends on its parents' past, not on their state */
         parents_warn(request, job);
+    } else if (field_flag(job, "scripted")) {
+        command_complain("no agent has this job, and a script with curl cannot take a rerun, so it will be missed: "
+                         "run baton trigger %s without --firing, and then the script on one host",
+                         id);
     }
 }
 
@@ -215,7 +219,8 @@ int fleet_trigger(int argc, char **argv)
         .about =
             "Opens an extra firing now, which one of the agents that have the job runs. A rolling job runs on all its\n"
             "hosts, or as JOB@HOST on one. Requires a timetable and the admin role.\n"
-            "If a script takes the job's lock with curl, run that script afterwards: it gets the trigger.\n"
+            "If a script takes the job's lock with curl, run that script afterwards: it gets the trigger, but no "
+            "rerun.\n"
             "To run a job once at a later time, give it the cron expression \"@at 2027-01-08 02:00\".",
         .example =
             "baton trigger nightly --wait\nbaton trigger nightly --firing tuesday --reason \"the disk was replaced\"\n"

@@ -147,11 +147,16 @@ struct pending_run schedule_find_pending_run(struct derivation *derivation,
 
 /* ---- notes.c ---- */
 
-/* Adds the draft's slow run and closed firing to those of other participants. */
+/* Adds the draft's notes to those of other participants. */
 void job_find_notes(struct derivation *derivation, const struct job_history *history, struct job_notes *notes);
 void notes_name_differing(struct job_notes *notes, struct slice host); /* if there is room */
 /* Whether the draft by itself has a note. The participants of a job may also differ from each other. */
 bool job_may_have_notes(struct derivation *derivation, const struct job_history *history);
+
+/* ---- script_mistakes.c ---- */
+
+void job_find_script_mistakes(struct lock_table *table, struct job_notes *notes); /* long_lock and early_lead_ms */
+uint64_t firing_blocking_ttl_ms(struct schedule_draft *draft, const struct firing_image *record); /* see job_firing */
 
 /* ---- participant_walk.c ---- */
 

@@ -54,6 +54,7 @@ void job_find_notes(struct derivation *derivation, const struct job_history *his
 {
     note_slow_run(&derivation->table->draft.image, history, &notes->slow_run);
     note_closed_firing(derivation, &notes->closed_s);
+    job_find_script_mistakes(derivation->table, notes);
 }
 
 bool job_may_have_notes(struct derivation *derivation, const struct job_history *history)
@@ -64,5 +65,6 @@ bool job_may_have_notes(struct derivation *derivation, const struct job_history 
     job_find_notes(derivation, history, &notes);
     job_find_differing(derivation->table, image->id, &notes);
     return notes.n_differing > 0 || notes.slow_run.duration_ms != 0 || notes.closed_s != 0 ||
+           notes.long_lock.ttl_ms != 0 || notes.early_lead_ms != 0 ||
            (image->has_timetable && timetable_conflicts(derivation->table, image, names) > 0);
 }

@@ -172,10 +172,11 @@ export function askTrigger({ id, job, timetable }, done, instant, host) {
     const obstacle = obstacleOf(job, host);
     const target = host ? `${id}@${host}` : id;
     const send = triggerOnce(target);
-    const runner = host ?? (isRolling(job) ? "every host of the job" : "one of the job’s agents");
+    const runner = host ?? (isRolling(job) ? "every host of the job" : job?.scripted ? "the job’s script" : "one of the job’s agents");
     question(`Rerun ${target}`, {
         content: [
             el("p", {}, `Triggers an extra firing now, which ${runner} runs. Past and planned firings stay as they are.`),
+            job?.scripted && el("p", { class: "warning" }, "No agent has this job, so start its script on one host afterwards."),
             instant && el("p", {}, `It repeats the firing of ${moment(instant)}: the job gets that instant as BATON_PLANNED_AT.`),
             obstacle && el("p", { class: "warning" },
                 `${obstacle} The firing is missed unless it can start within ${duration(timetable?.window_ms ?? HOUR_MS)}.`),

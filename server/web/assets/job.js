@@ -261,7 +261,7 @@ export class JobPage {
         this.timeline.hidden = !job; // the axis measures its width
         patch(this.lanes, ...(job ? hostLanes(job, runs, this.axis.move()) : []));
         this.timeline.hidden = this.lanes.childElementCount === 0;
-        patch(this.below, rounds?.shown && this.rounds.list(rounds), ...historyParts(this.known, job && timetable ? this.rerun : null));
+        patch(this.below, rounds?.shown && this.rounds.list(rounds), ...historyParts(this.known, job && timetable && !job.scripted ? this.rerun : null));
     }
 
     /**

@@ -18,6 +18,7 @@ import { listTimetables } from "./timetables.js";
  * @property {string | null} [last_success_at]
  * @property {boolean} [unreported] that success is only presumed
  * @property {boolean} [agentless]
+ * @property {boolean} [scripted] a script takes its lock, and would not get a rerun
  * @property {(Firing & {at: string, round: string | null}) | null} [last_problem]
  * @property {string | null} next_at
  * @property {string | null} cron

@@ -20,7 +20,7 @@
 
 enum {
     EXIT_USAGE = 64,
-    SCENARIOS_MAX = 512,
+    SCENARIOS_MAX = 1024,
     CPU_LIMIT_S = 300,    /* ends a loop that never waits; with sanitizers, the longest scenario needs 60 s */
     LOG_BYTES = 16 << 10, /* that a failure prints */
 };

@@ -1,0 +1,141 @@
+/* Mistakes in the requests of a job's script. The table keeps no refused request, so they are inferred from the kept
+ * runs and the ledger. A finding ends with the first grant that no longer shows the mistake, or when the timetable
+ * changes. */
+#include "base/min_max.h"
+#include "core/model/ledger.h"
+#include "core/status/derive.h"
+#include "core/store/job.h"
+
+#define HOUR_MS        3600000
+#define ZONE_OFFSET_MS (14 * HOUR_MS) /* the largest */
+#define PUNCTUALITY_MS (HOUR_MS / 4)  /* the most by which a cron line's start varies, as with a random sleep */
+#define RECENT_FIRINGS LIMIT_RUNS_PER_SCHEDULE
+
+/* A planned firing that was granted under the present timetable. */
+struct granted_firing {
+    const struct run_image *run;
+    int64_t gap_ms;        /* from its planned time to the next firing */
+    int64_t lead_ms;       /* from its grant to the next firing */
+    bool has_blocked_next; /* the next firing was missed as previous_running */
+};
+
+/* Fills `found`, newest first, and returns the number. */
+static size_t find_granted_firings(struct schedule_draft *draft, struct granted_firing found[RECENT_FIRINGS])
+{
+    const struct schedule_image *image = &draft->image;
+    int64_t next_s = image->timetable.next_s;
+    bool is_next_blocked = false;
+    size_t n = 0;
+    for (size_t i = 0; n < RECENT_FIRINGS && ledger_reach(draft, i); i++) {
+        const struct firing_image *record = &draft->firings[i];
+        if (record->trigger != 0 || record->is_unplanned || record->planned_s >= next_s) {
+            continue;
+        }
+        if (record->token != 0) {
+            const struct run_image *run = schedule_image_find_run(image, record->token);
+            if (run == NULL || run->acquired_wall_ms < image->timetable.changed_wall_ms) {
+                break;
+            }
+            found[n++] = (struct granted_firing){.run = run,
+                                                 .gap_ms = (next_s - record->planned_s) * 1000,
+                                                 .lead_ms = next_s * 1000 - run->acquired_wall_ms,
+                                                 .has_blocked_next = is_next_blocked};
+        }
+        next_s = record->first_s;
+        is_next_blocked = record->state == FIRING_MISSED && record->reason == FIRING_REASON_PREVIOUS_RUNNING;
+    }
+    return n;
+}
+
+/* ---- a lock with release=no that lasts too long ---- */
+
+/* The TTL of a lock that is left to expire; 0: the run has another kind of lock. An ended run has no TTL, so its length
+ * stands for that, without the moment that the expiry took. */
+static uint64_t expiring_ttl_ms(struct schedule_draft *draft, const struct run_image *run)
+{
+    if (run_expired_as_planned(run) && run_counts(run)) {
+        return (run->ended_ms - run->granted_ms) / 1000 * 1000;
+    }
+    const struct grant_image *grant = run->lets_expire ? draft_find_grant(draft, run->token) : NULL;
+    return grant != NULL ? grant->granted_ttl_ms : 0;
+}
+
+/* A long TTL may do no harm if the job has several slots, or if its script releases the lock although it sends
+ * release=no. */
+static bool long_ttl_may_be_harmless(const struct lock_table *table)
+{
+    const struct schedule_image *image = &table->draft.image;
+    const struct run_image *newest = &image->runs[image->n_runs - 1];
+    bool may_release = newest->outcome == RUN_RUNNING && image->n_runs > 1 && newest[-1].outcome == RUN_SUCCEEDED;
+    return may_release || newest->may_overlap || (image->has_policy && image->policy.policy.slots > 1);
+}
+
+/* The gaps of a timetable may differ, so the newest TTL is compared with each recent gap that a lock has covered. */
+static struct long_lock find_long_lock(struct lock_table *table, const struct granted_firing *firings, size_t n)
+{
+    struct schedule_draft *draft = &table->draft;
+    uint64_t ttl_ms = expiring_ttl_ms(draft, firings[0].run);
+    bool needs_miss = long_ttl_may_be_harmless(table);
+    struct long_lock lock = {0};
+    for (const struct granted_firing *firing = firings; firing < firings + n; firing++) {
+        uint64_t gap_ms = (uint64_t)firing->gap_ms;
+        bool covers_gap = ttl_ms >= gap_ms && expiring_ttl_ms(draft, firing->run) >= gap_ms;
+        if (covers_gap && (firing->has_blocked_next || !needs_miss) && (lock.gap_ms == 0 || gap_ms < lock.gap_ms)) {
+            lock = (struct long_lock){.ttl_ms = ttl_ms, .gap_ms = gap_ms};
+        }
+    }
+    return lock;
+}
+
+uint64_t firing_blocking_ttl_ms(struct schedule_draft *draft, const struct firing_image *record)
+{
+    for (size_t i = draft->image.n_runs; record->reason == FIRING_REASON_PREVIOUS_RUNNING && i-- > 0;) {
+        const struct run_image *run = &draft->image.runs[i];
+        bool has_outlasted = run->outcome == RUN_RUNNING || run->ended_wall_ms >= record->planned_s * 1000;
+        if (run->acquired_wall_ms < record->planned_s * 1000 && has_outlasted) {
+            return expiring_ttl_ms(draft, run);
+        }
+    }
+    return 0;
+}
+
+/* ---- a script that asks before its firing is due, and so gets the one before ---- */
+
+/* In a shorter gap than an hour, a script that runs in a loop may ask at any moment. */
+static bool is_granted_just_before_next(const struct granted_firing *firing)
+{
+    return firing->run->takes_triggers && firing->gap_ms >= HOUR_MS && firing->lead_ms > 0 &&
+           firing->lead_ms <= MIN(firing->gap_ms / 4, ZONE_OFFSET_MS);
+}
+
+/* A single late grant may be a run by hand, or follow a pause or an outage. Only cron asks twice with the same lead,
+ * unless the second request has waited for the first lock. Returns that lead; 0: there is none. */
+static uint64_t find_early_lead_ms(const struct granted_firing *newer, const struct granted_firing *older)
+{
+    int64_t tolerance_ms = MIN(newer->gap_ms / 100, PUNCTUALITY_MS);
+    bool is_repeated = is_granted_just_before_next(newer) && is_granted_just_before_next(older) &&
+                       MAX(newer->lead_ms, older->lead_ms) - MIN(newer->lead_ms, older->lead_ms) <= tolerance_ms;
+    bool may_have_waited = newer->run->acquired_wall_ms - older->run->ended_wall_ms <= tolerance_ms;
+    return is_repeated && !may_have_waited ? (uint64_t)newer->lead_ms : 0;
+}
+
+void job_find_script_mistakes(struct lock_table *table, struct job_notes *notes)
+{
+    const struct schedule_image *image = &table->draft.image;
+    if (!image->has_timetable || image->n_runs == 0 || schedule_has_job(image)) {
+        return;
+    }
+    bool is_scripted = job_is_scripted(table, image);
+    if (!is_scripted && !image->runs[image->n_runs - 1].lets_expire) {
+        return;
+    }
+    struct granted_firing firings[RECENT_FIRINGS];
+    size_t n = find_granted_firings(&table->draft, firings);
+    if (n > 0) {
+        notes->long_lock = find_long_lock(table, firings, n);
+    }
+    bool names_times = image->timetable.definition.every_ms == 0; /* every=1d does not say when to ask */
+    if (n > 1 && is_scripted && names_times) {
+        notes->early_lead_ms = find_early_lead_ms(&firings[0], &firings[1]);
+    }
+}
