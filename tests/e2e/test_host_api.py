@@ -229,6 +229,12 @@ def test_prefixes_holders_and_quotas_apply_to_hosts() -> None:
         problem(follower.request("PUT", "/notifiers/db.notify", {"token": token, "state": "s"}, bearer(bound)), 403, "forbidden")
 
 
+def host_problems(node: Node, secret: str) -> list[Any]:
+    """On a busy machine, status also lists problems of the cluster, such as stalled_loop."""
+    problems = done(node.request("GET", "/status", headers=bearer(secret)))["problems"]
+    return [found for found in problems if found["kind"] != "cluster"]
+
+
 def test_a_rejected_file_without_jobs_is_shown_within_the_prefixes_of_its_token() -> None:
     tokens = TokenFile()
     web, db = tokens.add("web", "lock", "web.*"), tokens.add("db", "read", "db.*")
@@ -236,9 +242,9 @@ def test_a_rejected_file_without_jobs_is_shown_within_the_prefixes_of_its_token(
         node = cluster.start().leader()
         done(beat(node, "h1", "main", web, jobs=[], rejected="a.yaml:2: unknown key"))
         done(beat(node, "h2", "main", web, jobs=[], rejected="b.yaml:2: unknown key", rejected_prefix="db."))
-        (shown,) = done(node.request("GET", "/status", headers=bearer(web)))["problems"]
+        (shown,) = host_problems(node, web)
         check(shown["name"] == "h1" and "a.yaml:2" in shown["text"], shown)
-        equal(done(node.request("GET", "/status", headers=bearer(db)))["problems"], [], "the problems of another team")
+        equal(host_problems(node, db), [], "the problems of another team")
 
 
 def test_an_event_stream_names_only_hosts_that_its_token_can_read() -> None:
