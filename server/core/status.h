@@ -124,6 +124,13 @@ struct job_cause {
  * one. */
 enum next_attempt { NEXT_ATTEMPT_NONE, NEXT_ATTEMPT_LATE, NEXT_ATTEMPT_RUNNING };
 
+/* A lock with release=no. The table forgets the TTL when the lock expires. The time for which the lock was held is then
+ * all that is known, and exceeds the TTL after a renewal or if the leader was frozen. */
+struct expiring_lock {
+    uint64_t length_ms; /* the TTL, or once it has expired, the time for which it was held; 0: there is no such lock */
+    bool has_expired;
+};
+
 /* A firing, or a run that is shown as one. */
 struct job_firing {
     struct firing_view view;
@@ -135,7 +142,7 @@ struct job_firing {
     bool is_unreturned;      /* of a problem: its lock expired during a reboot */
     struct slice occurrence; /* of a run; absent: none */
     enum next_attempt next_attempt;
-    uint64_t blocking_ttl_ms; /* of a problem: the TTL of a lock with release=no that made it a miss; else 0 */
+    struct expiring_lock blocking_lock; /* of a problem: the lock that made it a miss */
 };
 
 /* The participant has declined because its stage command failed. */
@@ -204,7 +211,7 @@ struct slow_run {
 
 /* A lock with release=no that lasts until the next firing. */
 struct long_lock {
-    uint64_t ttl_ms; /* 0: there is none */
+    struct expiring_lock newest;
     uint64_t gap_ms; /* the shortest time between two firings that such a lock has covered */
 };
 

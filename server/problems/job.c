@@ -135,8 +135,10 @@ static void note_skipping_hosts(const struct job_status *job, struct problem_lis
 static void note_long_lock(const struct job_status *job, struct problem_list *list)
 {
     struct problem *note = problem_list_add_note(list, PROBLEM_OF_JOB, job->id, "ttl_covers_firing");
-    buffer_printf(&note->text, "Its lock has release=no and a TTL of ");
-    append_duration(&note->text, job->notes.long_lock.ttl_ms);
+    const struct expiring_lock *lock = &job->notes.long_lock.newest;
+    buffer_printf(&note->text, "Its lock has release=no and %s ",
+                  lock->has_expired ? "was held until its TTL ran out, for" : "a TTL of");
+    append_duration(&note->text, lock->length_ms);
     buffer_printf(&note->text, ", so it blocks a firing that comes ");
     append_duration(&note->text, job->notes.long_lock.gap_ms);
     buffer_printf(&note->text, " later. Send a shorter ttl than that, or release the lock when the job ends.");
@@ -169,7 +171,7 @@ void job_add_notes(const struct job_status *job, struct problem_list *list)
     if (job->notes.closed_s != 0) {
         note_closed_firing(job, list);
     }
-    if (job->notes.long_lock.ttl_ms != 0) {
+    if (job->notes.long_lock.newest.length_ms != 0) {
         note_long_lock(job, list);
     }
     if (job->notes.early_lead_ms != 0) {

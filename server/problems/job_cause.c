@@ -85,10 +85,12 @@ static bool describe_miss_of_script(const struct job_status *job, struct buffer 
 {
     const struct job_firing *problem = &job->history.problem;
     const struct firing_image *record = &problem->view.record;
-    if (problem->blocking_ttl_ms != 0) {
-        buffer_printf(text, "The last firing was missed because an earlier lock, with release=no and a TTL of ");
-        append_duration(text, problem->blocking_ttl_ms);
-        buffer_printf(text, ", had not expired.");
+    const struct expiring_lock *lock = &problem->blocking_lock;
+    if (lock->length_ms != 0) {
+        buffer_printf(text, "The last firing was missed because an earlier lock, with release=no%s ",
+                      lock->has_expired ? ", was held until its TTL ran out, for" : " and a TTL of");
+        append_duration(text, lock->length_ms);
+        buffer_printf(text, lock->has_expired ? "." : ", had not expired.");
         return true;
     }
     if (job->is_scripted && job_missed_for(job, FIRING_REASON_NOBODY_ASKED) && record->rerun_of_s != 0) {
@@ -146,7 +148,7 @@ static void describe_problem(const struct job_status *job, struct buffer *text)
     } else if (record->reason == FIRING_REASON_NOBODY_ASKED && !job->has_agent) {
         buffer_printf(text,
                       " A rejected request, as for a wrong TTL, time zone or API token, does not count as asking. "
-                      "To check for one, read the response that the host gets, which curl -f hides.");
+                      "Check cron's mail, or send the host's request by hand at its usual time and read the response.");
     }
 }
 

@@ -35,6 +35,28 @@ static void parents_warn(const struct request *request, const json_t *job)
     }
 }
 
+static bool job_shows_run(const json_t *job)
+{
+    const json_t *recent = json_object_get(job, "recent");
+    for (size_t i = 0; i < json_array_size(recent); i++) {
+        if (field_number(json_array_get(recent, i), "token") != 0) {
+            return true;
+        }
+    }
+    return result_string(job, "last_success_at")[0] != 0;
+}
+
+/* Until a job without an agent has run, nothing tells whether it belongs to a script or to baton run --cron. */
+static void rerun_warn(const json_t *job, const char *id)
+{
+    bool is_scripted = field_flag(job, "scripted");
+    if (is_scripted || (field_flag(job, "agentless") && !job_shows_run(job))) {
+        command_complain("no agent has this job%s this rerun unless it sends \"reruns\": true in JSON: instead, run "
+                         "baton trigger %s without --firing, and then the script on one host",
+                         is_scripted ? ", and its script will miss" : "; if a script takes its lock, it will miss", id);
+    }
+}
+
 static void obstacles_warn(const struct request *request, const json_t *job, const struct trigger *trigger)
 {
     static const char lead[] = "the trigger waits, because the job is";
@@ -66,10 +88,8 @@ static void obstacles_warn(const struct request *request, const json_t *job, con
     }
     if (trigger->firing == NULL) { /* a rerun depends on its parents' past, not on their state */
         parents_warn(request, job);
-    } else if (field_flag(job, "scripted")) {
-        command_complain("no agent has this job, and a script with curl cannot take a rerun, so it will be missed: "
-                         "run baton trigger %s without --firing, and then the script on one host",
-                         id);
+    } else {
+        rerun_warn(job, id);
     }
 }
 
@@ -219,8 +239,8 @@ int fleet_trigger(int argc, char **argv)
         .about =
             "Opens an extra firing now, which one of the agents that have the job runs. A rolling job runs on all its\n"
             "hosts, or as JOB@HOST on one. Requires a timetable and the admin role.\n"
-            "If a script takes the job's lock with curl, run that script afterwards: it gets the trigger, but no "
-            "rerun.\n"
+            "If a script takes the job's lock with curl, run that script afterwards: it gets the trigger.\n"
+            "It gets a rerun only if it sends \"reruns\": true in JSON.\n"
             "To run a job once at a later time, give it the cron expression \"@at 2027-01-08 02:00\".",
         .example =
             "baton trigger nightly --wait\nbaton trigger nightly --firing tuesday --reason \"the disk was replaced\"\n"

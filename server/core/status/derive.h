@@ -156,7 +156,7 @@ bool job_may_have_notes(struct derivation *derivation, const struct job_history 
 /* ---- script_mistakes.c ---- */
 
 void job_find_script_mistakes(struct lock_table *table, struct job_notes *notes); /* long_lock and early_lead_ms */
-uint64_t firing_blocking_ttl_ms(struct schedule_draft *draft, const struct firing_image *record); /* see job_firing */
+struct expiring_lock firing_blocking_lock(struct schedule_draft *draft, const struct firing_image *record);
 
 /* ---- participant_walk.c ---- */
 

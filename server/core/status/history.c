@@ -464,7 +464,7 @@ struct job_history job_derive_history(struct derivation *derivation)
     const struct firing_image *record = &history.problem.view.record;
     const struct run_image *run = schedule_image_find_run(image, record->token);
     history.problem.is_unreturned = record->reason == FIRING_REASON_UNVERIFIED && run != NULL && run_is_unreturned(run);
-    history.problem.blocking_ttl_ms = firing_blocking_ttl_ms(&derivation->table->draft, record);
+    history.problem.blocking_lock = firing_blocking_lock(&derivation->table->draft, record);
     return history;
 }
 

@@ -65,6 +65,6 @@ bool job_may_have_notes(struct derivation *derivation, const struct job_history 
     job_find_notes(derivation, history, &notes);
     job_find_differing(derivation->table, image->id, &notes);
     return notes.n_differing > 0 || notes.slow_run.duration_ms != 0 || notes.closed_s != 0 ||
-           notes.long_lock.ttl_ms != 0 || notes.early_lead_ms != 0 ||
+           notes.long_lock.newest.length_ms != 0 || notes.early_lead_ms != 0 ||
            (image->has_timetable && timetable_conflicts(derivation->table, image, names) > 0);
 }

@@ -16,7 +16,7 @@ struct granted_firing {
     const struct run_image *run;
     int64_t gap_ms;        /* from its planned time to the next firing */
     int64_t lead_ms;       /* from its grant to the next firing */
-    bool has_blocked_next; /* the next firing was missed as previous_running */
+    bool has_blocked_next; /* the next firing was refused as previous_running, and is missed or still open */
 };
 
 /* Fills `found`, newest first, and returns the number. */
@@ -42,22 +42,23 @@ static size_t find_granted_firings(struct schedule_draft *draft, struct granted_
                                                  .has_blocked_next = is_next_blocked};
         }
         next_s = record->first_s;
-        is_next_blocked = record->state == FIRING_MISSED && record->reason == FIRING_REASON_PREVIOUS_RUNNING;
+        is_next_blocked = (record->state == FIRING_MISSED || record->state == FIRING_OPEN) &&
+                          record->reason == FIRING_REASON_PREVIOUS_RUNNING;
     }
     return n;
 }
 
 /* ---- a lock with release=no that lasts too long ---- */
 
-/* The TTL of a lock that is left to expire; 0: the run has another kind of lock. An ended run has no TTL, so its length
- * stands for that, without the moment that the expiry took. */
-static uint64_t expiring_ttl_ms(struct schedule_draft *draft, const struct run_image *run)
+/* The length of an expired lock is rounded down, to leave out the moment that the expiry took. */
+static struct expiring_lock expiring_lock_of(struct schedule_draft *draft, const struct run_image *run)
 {
     if (run_expired_as_planned(run) && run_counts(run)) {
-        return (run->ended_ms - run->granted_ms) / 1000 * 1000;
+        uint64_t held_ms = run->ended_ms - run->granted_ms;
+        return (struct expiring_lock){.length_ms = held_ms / 1000 * 1000, .has_expired = true};
     }
     const struct grant_image *grant = run->lets_expire ? draft_find_grant(draft, run->token) : NULL;
-    return grant != NULL ? grant->granted_ttl_ms : 0;
+    return (struct expiring_lock){.length_ms = grant != NULL ? grant->granted_ttl_ms : 0};
 }
 
 /* A long TTL may do no harm if the job has several slots, or if its script releases the lock although it sends
@@ -70,33 +71,36 @@ static bool long_ttl_may_be_harmless(const struct lock_table *table)
     return may_release || newest->may_overlap || (image->has_policy && image->policy.policy.slots > 1);
 }
 
-/* The gaps of a timetable may differ, so the newest TTL is compared with each recent gap that a lock has covered. */
+/* The gaps of a timetable may differ, so the newest TTL is compared with each recent gap that a lock has covered.
+ * An expired lock may have outlasted its TTL, so it counts only if it has blocked a firing. */
 static struct long_lock find_long_lock(struct lock_table *table, const struct granted_firing *firings, size_t n)
 {
     struct schedule_draft *draft = &table->draft;
-    uint64_t ttl_ms = expiring_ttl_ms(draft, firings[0].run);
-    bool needs_miss = long_ttl_may_be_harmless(table);
+    struct expiring_lock newest = expiring_lock_of(draft, firings[0].run);
+    bool may_be_harmless = long_ttl_may_be_harmless(table);
     struct long_lock lock = {0};
     for (const struct granted_firing *firing = firings; firing < firings + n; firing++) {
         uint64_t gap_ms = (uint64_t)firing->gap_ms;
-        bool covers_gap = ttl_ms >= gap_ms && expiring_ttl_ms(draft, firing->run) >= gap_ms;
-        if (covers_gap && (firing->has_blocked_next || !needs_miss) && (lock.gap_ms == 0 || gap_ms < lock.gap_ms)) {
-            lock = (struct long_lock){.ttl_ms = ttl_ms, .gap_ms = gap_ms};
+        struct expiring_lock own = expiring_lock_of(draft, firing->run);
+        bool covers_gap = newest.length_ms >= gap_ms && own.length_ms >= gap_ms;
+        bool is_harmful = firing->has_blocked_next || (!own.has_expired && !may_be_harmless);
+        if (covers_gap && is_harmful && (lock.gap_ms == 0 || gap_ms < lock.gap_ms)) {
+            lock = (struct long_lock){.newest = newest, .gap_ms = gap_ms};
         }
     }
     return lock;
 }
 
-uint64_t firing_blocking_ttl_ms(struct schedule_draft *draft, const struct firing_image *record)
+struct expiring_lock firing_blocking_lock(struct schedule_draft *draft, const struct firing_image *record)
 {
     for (size_t i = draft->image.n_runs; record->reason == FIRING_REASON_PREVIOUS_RUNNING && i-- > 0;) {
         const struct run_image *run = &draft->image.runs[i];
         bool has_outlasted = run->outcome == RUN_RUNNING || run->ended_wall_ms >= record->planned_s * 1000;
         if (run->acquired_wall_ms < record->planned_s * 1000 && has_outlasted) {
-            return expiring_ttl_ms(draft, run);
+            return expiring_lock_of(draft, run);
         }
     }
-    return 0;
+    return (struct expiring_lock){0};
 }
 
 /* ---- a script that asks before its firing is due, and so gets the one before ---- */

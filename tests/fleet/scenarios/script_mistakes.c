@@ -65,8 +65,36 @@ SCENARIO(a_ttl_that_covers_the_next_firing_is_a_note_until_it_is_shortened)
     expect_contains(cause_of("sync"), "release=no and a TTL of 1h, had not expired");
 
     advance_to("04:10:01");
-    expect_contains(note_of("sync"), "a TTL of 1h,");
+    expect_contains(note_of("sync"), "until its TTL ran out, for 1h,");
     take("sync", 9 * MINUTE_MS, EVERY_10M);
+    expect_text(note_of("sync"), "");
+}
+
+SCENARIO(an_hourly_job_with_a_ttl_of_an_hour_keeps_its_note_between_two_locks)
+{
+    advance_to("03:00:03");
+    take("sync", HOUR_MS, EVERY_HOUR);
+    advance_to("04:00:01");
+    expect_int(ask("sync", HOUR_MS, EVERY_HOUR), 409);
+    expect_contains(note_of("sync"), "a TTL of 1h,");
+    advance_to("04:30");
+    expect_contains(note_of("sync"), "until its TTL ran out, for 1h,");
+    advance_to("05:00:10");
+    expect_contains(note_of("sync"), "until its TTL ran out, for 1h,");
+    expect_contains(cause_of("sync"), "release=no, was held until its TTL ran out, for 1h.");
+    take("sync", HOUR_MS, EVERY_HOUR);
+    expect_contains(note_of("sync"), "a TTL of 1h,");
+}
+
+SCENARIO(a_lock_that_a_frozen_node_expires_late_is_no_note)
+{
+    advance_to("03:00:01");
+    take("sync", 58 * SECOND_MS, EVERY_MINUTE);
+    advance_to("03:00:57");
+    node_pause(0, 6 * SECOND_MS);
+    advance_to("03:01:10");
+    expect_text(note_of("sync"), "");
+    expect_int(ask("sync", 58 * SECOND_MS, EVERY_MINUTE), 201);
     expect_text(note_of("sync"), "");
 }
 
@@ -88,6 +116,8 @@ SCENARIO(the_note_about_the_ttl_lasts_through_the_longer_gaps)
     advance_to("03:00:01");
     take("sync", 2 * HOUR_MS, uneven);
     take("fitted", 30 * MINUTE_MS, uneven);
+    advance_to("04:00:01");
+    expect_int(ask("sync", 2 * HOUR_MS, uneven), 409);
     advance_to("07:00:01");
     take("sync", 2 * HOUR_MS, uneven);
     take("fitted", 2 * HOUR_MS, uneven);
@@ -150,6 +180,19 @@ SCENARIO(a_script_that_keeps_asking_early_is_a_note_until_it_is_corrected)
     expect_text(note_of("rezoned"), "");
 }
 
+SCENARIO(moving_an_early_script_to_its_time_reports_one_firing_as_missed)
+{
+    advance_to("05:00:01");
+    take("moved", HOUR_MS, EVERY_6H);
+    advance_to("11:00:01");
+    take("moved", HOUR_MS, EVERY_6H);
+    advance_to("18:00:10");
+    take("moved", HOUR_MS, EVERY_6H);
+    expect_firing("moved", "12:00", "{'state': 'missed', 'reason': 'nobody_asked'}");
+    advance_to("19:01");
+    expect_json(http("GET /status/moved"), "{'state': 'ok', 'notes': []}");
+}
+
 SCENARIO(late_grants_that_prove_no_mistake_are_no_note)
 {
     advance_to("03:50");
@@ -187,6 +230,7 @@ SCENARIO(only_a_job_without_an_agent_is_told_about_rejected_requests)
     expect_int(ask("backup", MINUTE_MS, EVERY_HOUR), 422);
     advance_to("05:00:10");
     expect_contains(cause_of("backup"), "A rejected request");
+    expect_contains(cause_of("backup"), "cron's mail, or send the host's request by hand");
     expect_contains(cause_of("upload"), "no host asked");
     expect_lacks(cause_of("upload"), "rejected");
 }
@@ -201,12 +245,38 @@ SCENARIO(a_rerun_of_a_script_gets_a_warning_whose_advice_works)
     baton_ok("trigger missed --firing %s", occurrence_of("03:00"));
     const struct process *rerun = baton("trigger advised --firing %s", occurrence_of("03:00"));
     expect_int(rerun->exit_code, 0);
-    expect_contains(errors_of(rerun), "cannot take a rerun");
+    expect_contains(errors_of(rerun), "its script will miss this rerun unless it sends \"reruns\": true");
     expect_text(errors_of(baton("trigger advised")), "");
     take("advised", MINUTE_MS, EVERY_NIGHT);
     advance_to("04:20");
     expect_json(http("GET /status/advised"), "{'state': 'ok'}");
     expect_contains(cause_of("missed"), "it is a rerun");
+}
+
+SCENARIO(a_script_that_sends_reruns_takes_a_rerun)
+{
+    static const char request[] = "{'holder': 'a', 'ttl_ms': 60000, 'release': false, 'occurrence': '@firing', "
+                                  "'reruns': true, 'timetable': {" EVERY_NIGHT "}}";
+    advance_to("03:00:01");
+    http("POST /locks/sync %s", request);
+    advance_to("03:10");
+    expect_int(http_status("POST /locks/sync %s", request), 409);
+    baton_ok("trigger sync --firing %s", occurrence_of("03:00"));
+    expect_int(http_status("POST /locks/sync %s", request), 201);
+}
+
+SCENARIO(a_rerun_of_a_job_that_may_have_a_script_gets_a_conditional_warning)
+{
+    http("PUT /schedules/unknown/timetable {" EVERY_NIGHT "}");
+    http("PUT /schedules/named/timetable {" EVERY_NIGHT "}");
+    http("PUT /schedules/upload/timetable {" EVERY_NIGHT ", 'source': 'jobs.yaml:1'}");
+    advance_to("03:00:01");
+    const char *firing = occurrence_of("03:00");
+    expect_int(release("named", peer_acquire("named", format("'occurrence': '%s'", firing)), "failed"), 200);
+    advance_to("03:00:10+1d");
+    expect_contains(errors_of(baton("trigger unknown --firing %s", firing)), "if a script takes its lock");
+    expect_text(errors_of(baton("trigger named --firing %s", firing)), "");
+    expect_lacks(errors_of(baton("trigger upload --firing %s", firing)), "script");
 }
 
 /* A node gives a grant back as `abandoned` if the host was not told of it. */
