@@ -374,10 +374,12 @@ static void log_writes_are_done_on_the_loop(struct rig *rig, enum disk_uv_io io)
     assert_int_equal(disk->sync(file, &os_error), ERROR_NONE);
     disk->close(file);
     assert_int_equal(disk->open(disk->impl, "file", DISK_LOG, &file, &os_error), ERROR_NONE);
+    /* The third write must fail even on tmpfs, whose files may be as large as off_t allows. */
+    const uint64_t overflowing = (uint64_t)INT64_MAX - 4095;
     for (size_t i = 0; i < 3; i++) {
         memset(blocks + i * 4096, 'a' + (int)i, 4096);
         writes[i] = (struct disk_write){.file = file,
-                                        .offset = i == 2 ? (uint64_t)1 << 62 : i * 4096,
+                                        .offset = i == 2 ? overflowing : i * 4096,
                                         .base = blocks + i * 4096,
                                         .len = 4096,
                                         .done = told_written,
