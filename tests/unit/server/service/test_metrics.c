@@ -73,6 +73,16 @@ static void ask_applied(struct rig *rig, const char *const request[3], const str
     exchange_close(&exchange);
 }
 
+static void ask_with_key(struct rig *rig, const struct outcome *outcome)
+{
+    struct exchange exchange;
+    exchange_open(&exchange, acquire[0], acquire[1], acquire[2]);
+    exchange_add_header(&exchange, "Idempotency-Key", "mine");
+    service_request(rig->service, &exchange);
+    fake_replica_decide(&rig->replica, OPERATION_APPLIED, outcome);
+    exchange_close(&exchange);
+}
+
 static void ask_undecided(struct rig *rig, const char *const request[3], enum operation_status status)
 {
     struct exchange exchange;
@@ -236,9 +246,11 @@ static void acquires_are_counted_by_how_they_ended(void **state)
     assert_series(&rig, "baton_lock_acquire_total{result=\"granted\"}", "0");
     ask_applied(&rig, acquire, &outcome);
     outcome.repeated = true;
-    ask_applied(&rig, acquire, &outcome);
-    ask_applied(&rig, acquire, &outcome);
+    ask_with_key(&rig, &outcome);
+    ask_with_key(&rig, &outcome);
     assert_series(&rig, "baton_lock_acquire_total{result=\"granted\"}", "1");
+    ask_applied(&rig, acquire, &outcome); /* the node's own repeat found the grant, which nobody has counted yet */
+    assert_series(&rig, "baton_lock_acquire_total{result=\"granted\"}", "2");
     assert_series(&rig, "baton_lock_acquire_total{result=\"repeated\"}", "2");
     for (size_t i = 0; i < sizeof refusals / sizeof refusals[0]; i++) {
         (void)snprintf(series, sizeof series, "baton_lock_acquire_total{result=\"%s\"}",
