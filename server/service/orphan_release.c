@@ -7,6 +7,7 @@
 
 #include "base/check.h"
 #include "base/checksum.h"
+#include "codec/copy.h"
 #include "service/orphan_release.h"
 #include "service/response.h"
 #include "service/service_private.h"
@@ -163,30 +164,19 @@ static void orphan_release_begin(struct request *request, const char *message)
 bool orphan_release_granted(struct request *request, const struct outcome *outcome)
 {
     /* A repeated outcome is the grant of another request with the same key, and must not be released. */
-    if (outcome->code != OUTCOME_DONE || !outcome->has_grant || outcome->repeated || !request_can_give_back(request)) {
+    bool is_held = outcome->code == OUTCOME_DONE && outcome->has_grant && !outcome->repeated;
+    bool has_ended = outcome->code == OUTCOME_GRANT_ENDED && outcome->has_run;
+    if (!(is_held || has_ended) || !request_can_give_back(request)) {
         return false;
     }
-    const char *message = lost_client_message(request);
+    const char *message =
+        has_ended ? "grant released: it ended before its client was told" : lost_client_message(request);
     if (message == NULL) {
         return false;
     }
     orphan_release_begin(request, message);
-    orphan_release_grant(request, outcome->grant.token, outcome->grant.remaining_ms);
-    return true;
-}
-
-/* Copies the acquire's strings into the arena, so that they outlive the exchange. Returns false if they don't fit. */
-static bool acquire_keep(struct acquire_command *acquire, struct arena *arena)
-{
-    struct slice *const parts[] = {&acquire->schedule_id, &acquire->holder, &acquire->occurrence, &acquire->metadata};
-    for (size_t i = 0; i < sizeof parts / sizeof parts[0]; i++) {
-        if (slice_is_present(*parts[i])) {
-            *parts[i] = arena_copy(arena, *parts[i]);
-            if (!slice_is_present(*parts[i])) {
-                return false;
-            }
-        }
-    }
+    orphan_release_grant(request, is_held ? outcome->grant.token : outcome->run.token,
+                         is_held ? outcome->grant.remaining_ms : 0);
     return true;
 }
 
@@ -197,18 +187,19 @@ bool orphan_release_unknown(struct request *request)
     if (!request_can_give_back(request)) {
         return false;
     }
-    struct acquire_command acquire = request->parsed.command.acquire;
     const char *message = lost_client_message(request);
-    if (message == NULL && acquire.lets_expire && request->parsed.wants_text) {
+    if (message == NULL && request->parsed.command.acquire.lets_expire && request->parsed.wants_text) {
         message = "grant released: its client got 504";
     }
-    if (message == NULL || !acquire_keep(&acquire, &request->arena)) {
+    struct command kept; /* its strings outlive the exchange */
+    if (message == NULL || !copy_command(&request->arena, &request->parsed.command, &kept)) {
         return false;
     }
-    bool is_short = acquire.has_ttl && acquire.ttl_ms < GIVE_BACK_UNKNOWN_MS;
-    orphan_release_set_time_limit(request, is_short ? acquire.ttl_ms : GIVE_BACK_UNKNOWN_MS);
+    kept.acquire.declaration = NULL; /* a late copy would replace a newer timetable */
+    bool is_short = kept.acquire.has_ttl && kept.acquire.ttl_ms < GIVE_BACK_UNKNOWN_MS;
+    orphan_release_set_time_limit(request, is_short ? kept.acquire.ttl_ms : GIVE_BACK_UNKNOWN_MS);
     orphan_release_begin(request, message);
-    request->operation.command = (struct command){.kind = COMMAND_ACQUIRE, .acquire = acquire};
+    request->operation.command = kept;
     orphan_release_submit(request);
     return true;
 }

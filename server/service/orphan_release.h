@@ -3,7 +3,8 @@
  * grant. Without the release, the lock would stay held until its TTL expires.
  *
  * A script that sends a form with release=no and gets a 504 in plain text is treated in the same way. It skips its job
- * and doesn't retry, but the expiry of its grant would count as a success. */
+ * and doesn't retry, but the expiry of its grant would count as a success. So is any client without a key whose grant
+ * has already ended when the replica's repeat finds it. */
 #ifndef BATON_SERVICE_ORPHAN_RELEASE_H
 #define BATON_SERVICE_ORPHAN_RELEASE_H
 

@@ -431,7 +431,7 @@ static void past_the_bound_of_give_backs_a_grant_stays(void **state)
 
 #define SCRIPT_FORM "ttl=1m&holder=h&release=no"
 
-static void form_gets_504(struct rig *f, struct exchange *exchange, const char *form, struct http_header header)
+static void form_send(struct rig *f, struct exchange *exchange, const char *form, struct http_header header)
 {
     exchange_open(exchange, "POST", "/locks/a", form);
     exchange_add_header(exchange, "Content-Type", "application/x-www-form-urlencoded");
@@ -439,6 +439,11 @@ static void form_gets_504(struct rig *f, struct exchange *exchange, const char *
         exchange_add_header(exchange, header.name, header.value);
     }
     service_request(f->service, exchange);
+}
+
+static void form_gets_504(struct rig *f, struct exchange *exchange, const char *form, struct http_header header)
+{
+    form_send(f, exchange, form, header);
     fake_replica_decide(&f->replica, OPERATION_UNKNOWN, NULL);
     assert_int_equal(exchange->status, 504);
 }
@@ -487,6 +492,41 @@ static void a_scripts_grant_is_released_even_after_its_expiry(void **state)
     fake_loop_pass(&f.world, 24 * hour_ms);
     fake_replica_decide(&f.replica, OPERATION_NO_LEADER, NULL);
     assert_int_equal(service_pending(f.service), 0);
+    rig_close(&f);
+}
+
+/* The first attempt was granted, and its lock ended before the repeat. A 409 would make the script skip its job in
+ * silence, while the expiry counts as a success. */
+static void a_grant_that_ended_before_the_repeat_is_released_and_gets_504(void **state)
+{
+    (void)state;
+    struct rig f;
+    struct exchange exchange;
+    rig_open(&f, LIMIT_REQUESTS);
+    form_send(&f, &exchange, SCRIPT_FORM, (struct http_header){0});
+    const struct outcome ended = {.code = OUTCOME_GRANT_ENDED, .has_run = true, .run.token = 77};
+    fake_replica_decide(&f.replica, OPERATION_APPLIED, &ended);
+    assert_int_equal(exchange.status, 504);
+    exchange_close(&exchange);
+    expect_given_back(&f);
+    rig_close(&f);
+}
+
+/* The node may ask for a day, and the crontab line may be changed meanwhile. */
+static void giving_back_does_not_declare_the_old_timetable_again(void **state)
+{
+    (void)state;
+    struct rig f;
+    struct exchange exchange;
+    rig_open(&f, LIMIT_REQUESTS);
+    form_send(&f, &exchange, SCRIPT_FORM "&cron=0+3+*+*+*&timezone=UTC", (struct http_header){0});
+    assert_non_null(f.replica.operations[0]->command.acquire.declaration);
+    fake_replica_decide(&f.replica, OPERATION_UNKNOWN, NULL);
+    exchange_close(&exchange);
+    assert_null(f.replica.operations[0]->command.acquire.declaration);
+    const struct outcome granted = outcome_granted();
+    fake_replica_decide(&f.replica, OPERATION_APPLIED, &granted);
+    expect_given_back(&f);
     rig_close(&f);
 }
 
@@ -686,6 +726,8 @@ int main(void)
         cmocka_unit_test(past_the_bound_of_give_backs_a_grant_stays),
         cmocka_unit_test(the_grant_of_a_script_that_got_504_is_released),
         cmocka_unit_test(a_scripts_grant_is_released_even_after_its_expiry),
+        cmocka_unit_test(a_grant_that_ended_before_the_repeat_is_released_and_gets_504),
+        cmocka_unit_test(giving_back_does_not_declare_the_old_timetable_again),
         cmocka_unit_test(other_forms_can_retry_with_the_key_of_their_504),
         cmocka_unit_test(wrong_and_foreign_requests_are_answered_at_once),
         cmocka_unit_test(a_request_has_a_bound_of_memory),
