@@ -11,6 +11,7 @@ baton_room(service
         health.c
         hosts.c
         orphan_release.c
+        orphans/give_back.c
         portion.c
         problem_search.c
         read.c

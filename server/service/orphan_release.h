@@ -10,12 +10,12 @@
 
 #include "service/request.h"
 
+void orphan_release_init(struct service *service); /* initializes service->give_backs */
+
 /* operation_done calls the first function with an outcome, and the second if the outcome is unknown. True means that
  * the request is an orphaned acquire: the response has been sent, and this module now owns the request object. */
 bool orphan_release_granted(struct request *request, const struct outcome *outcome) MUST_CHECK;
 bool orphan_release_unknown(struct request *request) MUST_CHECK;
-void orphan_release_timer_fired(void *service);
-void orphan_release_stop(struct service *service); /* drops the releases that await their next attempt */
 
 void key_draw(const struct service *service, char key[MADE_KEY_TEXT_BYTES]);
 

@@ -13,6 +13,7 @@
 #include "api/occurrence.h"
 #include "auth/tokens.h"
 #include "base/limits.h"
+#include "service/orphans/give_back.h"
 #include "service/service.h"
 #include "service/waiters.h"
 
@@ -42,13 +43,12 @@ struct request {
     struct wait wait;
     bool key_is_made; /* the client sent no Idempotency-Key, so `made_key` is used */
     bool gives_back;
+    struct give_back give_back;
     const char *give_back_message; /* the log message that says why the grant is released */
     char made_key[MADE_KEY_TEXT_BYTES];
     char expanded_occurrence[API_OCCURRENCE_TEXT_BYTES];
-    uint64_t member_id;                     /* the id that a joining node was given */
-    uint8_t give_back_id[LIMIT_NAME_BYTES]; /* a copy of the schedule id, which outlives the exchange */
-    uint64_t give_back_until_ns;
-    struct request *next; /* in `free`, in `give_backs`, or in a request_queue */
+    uint64_t member_id;   /* the id that a joining node was given */
+    struct request *next; /* in `free` or in a request_queue */
 };
 
 /* Returns NULL if the pool is exhausted. */

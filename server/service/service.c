@@ -222,7 +222,7 @@ struct service *service_open(const struct service_options *options)
     service->options = *options;
     service->opened_ms = loop_mono_ms(options->loop);
     service->leader_is_stale = true;
-    service->orphan_release_timer = loop_timer_open(options->loop, orphan_release_timer_fired, service);
+    orphan_release_init(service);
     service->health_timer = loop_timer_open(options->loop, service_health_timer_fired, service);
     service->metrics = metrics_open();
     service->cron_cache = cron_cache_open();
@@ -297,7 +297,7 @@ void service_stop(struct service *service)
 {
     service->stopping = true;
     service_announce_health(service);
-    orphan_release_stop(service);
+    give_backs_stop(&service->give_backs);
     subscribers_end(service->subscribers);
     backup_stop(service);
     scrapes_end(service);
@@ -320,7 +320,7 @@ size_t service_pending(const struct service *service)
 void service_close(struct service *service)
 {
     CHECK(service->in_use == 0);
-    loop_timer_close(service->options.loop, service->orphan_release_timer);
+    give_backs_close(&service->give_backs);
     loop_timer_close(service->options.loop, service->health_timer);
     request_pool_close(service);
     subscribers_close(service->subscribers);

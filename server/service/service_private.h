@@ -51,9 +51,8 @@ struct service {
     bool stopping;
     uint64_t opened_ms;
     struct request *free;
-    struct request *give_backs; /* orphan releases that await their next attempt */
-    struct timer *orphan_release_timer;
-    size_t n_give_backs; /* all orphan releases, including submitted ones */
+    struct give_backs give_backs;
+    size_t n_give_backs; /* the requests that have `gives_back` set */
     size_t in_use;
     size_t n_batch_items;                /* the items of all pending batches of acquires */
     struct chain waiters;                /* acquires that were admitted to wait, and are still pending */
