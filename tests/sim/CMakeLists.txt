@@ -10,9 +10,9 @@ target_link_libraries(sim_faults PUBLIC sim_world)
 
 add_executable(sim main.c again.c scenario.c member.c stored.c roster.c comers.c builds.c clocks.c client.c agent.c workload.c request.c
                    tap.c nemesis.c flip.c rebirth.c audit.c audit_state.c audit_answer.c audit_belief.c audit_living.c audit_count.c
-                   audit_firings.c audit_ledger.c audit_hosts.c heartbeats.c rolling.c audit_rolling.c)
+                   audit_firings.c audit_ledger.c audit_hosts.c heartbeats.c rolling.c audit_rolling.c script.c audit_script.c)
 target_include_directories(sim PRIVATE ../contract)
-target_link_libraries(sim PRIVATE sim_faults sim_world contract_driver baton_replica baton_storage baton_peer baton_codec baton_core)
+target_link_libraries(sim PRIVATE sim_faults sim_world contract_driver baton_service baton_replica baton_storage baton_peer baton_codec baton_core)
 target_link_options(sim PRIVATE -Wl,--wrap=lock_table_advance,--wrap=lock_table_apply,--wrap=lock_table_refuses,--wrap=rules_version_newest
                                 -Wl,--wrap=lock_table_heartbeat_is_unchanged)
 

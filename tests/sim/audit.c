@@ -159,6 +159,11 @@ uint64_t audit_asked(struct audit *audit, const struct contract_command *command
     return (uint64_t)(ask - audit->asks);
 }
 
+void audit_allow_repeats(struct audit *audit, uint64_t ask)
+{
+    audit->asks[ask].repeats = true;
+}
+
 void audit_not_proposed(struct audit *audit, uint64_t number, uint64_t asked_ns)
 {
     struct ask *ask = &audit->asks[number];

@@ -37,6 +37,9 @@ void audit_close(struct audit *audit);
 uint64_t audit_asked(struct audit *audit, const struct contract_command *command, bool waits);
 /* … and then: it is known that the attempt that began at `asked_ns` was never proposed. */
 void audit_not_proposed(struct audit *audit, uint64_t ask, uint64_t asked_ns);
+/* The node repeats this command by itself, so it may be applied any number of times, unless audit_not_proposed is
+ * called for its only attempt. */
+void audit_allow_repeats(struct audit *audit, uint64_t ask);
 
 /* ---- what they are answered ---- */
 
@@ -96,6 +99,12 @@ void audit_job_ran(struct audit *audit, uint64_t token, enum contract_result res
 
 /* One of process_names dies, or begins to stop. */
 void audit_agent_ends(struct audit *audit, unsigned process);
+
+/* ---- scripts ---- */
+
+/* A node has finished with a script's acquire, and with giving its grant back. `told_token` is the fencing token that
+ * the script got, or 0. No other grant of that acquire may now be held or count as a success, and none may follow. */
+void audit_script_settled(struct audit *audit, uint64_t ask, uint64_t told_token);
 
 /* ---- rolling jobs ---- */
 

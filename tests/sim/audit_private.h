@@ -109,6 +109,8 @@ struct ask {
     uint64_t applications;
     uint64_t first_ns;
     bool waits;              /* refusals that can be waited out aren't counted as applications */
+    bool repeats;            /* see audit_allow_repeats */
+    bool is_settled;         /* see audit_script_settled */
     size_t last_application; /* its number, 0: none */
     size_t last_refusal;     /* without an entry; likewise */
 };
@@ -255,6 +257,11 @@ void audit_watch_hosts(struct audit *audit, uint64_t healthy_ns);
 void audit_follow_rolling(struct audit *audit, const struct contract_command *command, const struct outcome *outcome);
 bool audit_is_same_job(const char *a, const char *b); /* by the names of two schedules */
 struct contract_parent_facts audit_parent_facts(const struct parent_facts *facts, const struct outcome *outcome);
+
+/* ---- audit_script.c ---- */
+
+/* Call this for each requested command that the first node applies. */
+void audit_check_late_grant(struct audit *audit, const struct ask *ask, const struct outcome *outcome);
 
 /* ---- audit_belief.c ---- */
 

@@ -138,7 +138,7 @@ static void note_application(struct audit *audit, struct ask *ask, const char *c
         .index = audit->hearing.index, .fingerprint = fingerprint, .previous = ask->last_application};
     ask->last_application = number;
     ask->applications += !ask->waits || !audit_may_be_waited_out(code);
-    if (ask->applications > ask->attempts) {
+    if (ask->applications > ask->attempts && !(ask->repeats && ask->attempts > 0)) {
         sim_fail(audit->world,
                  "a command of kind %d was applied %" PRIu64 " times, at last at index %" PRIu64
                  ", and asked for %" PRIu64 " times",
@@ -283,6 +283,7 @@ void audit_came_out(struct audit *audit, const struct command *command, const st
         return;
     }
     const char *code = apply_to_model(audit, ask);
+    audit_check_late_grant(audit, ask, outcome);
     audit_follow_rolling(audit, &ask->command, outcome);
     audit_follow_hosts(audit, &ask->command, outcome);
     compare(audit, "the first to apply", audit_tell(audit, ask));

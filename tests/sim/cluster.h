@@ -13,6 +13,7 @@
 #include "jobs.h"
 #include "replica/replica.h"
 #include "scenario.h"
+#include "service/orphans/give_back.h"
 #include "storage/storage.h"
 #include "world.h"
 
@@ -50,10 +51,12 @@ struct member {
     struct replica *replica;
     struct log log;
     struct request *requests; /* under way on it */
-    bool wiped;               /* its disk was replaced by an empty one */
-    bool refused;             /* … and it has said so and ended */
-    bool joins;               /* … and wants to be a member, again or for the first time */
-    bool is_new;              /* … for the first time */
+    struct give_backs give_backs;
+    struct orphan *orphans; /* the grants of scripts that it is giving back */
+    bool wiped;             /* its disk was replaced by an empty one */
+    bool refused;           /* … and it has said so and ended */
+    bool joins;             /* … and wants to be a member, again or for the first time */
+    bool is_new;            /* … for the first time */
     struct order join;
     uint64_t told_late_ns; /* so slow is its leader's line when it comes, and the nemesis waits for it */
     bool struck_early;     /* … to get its first entries, or else a vote */
@@ -82,6 +85,7 @@ struct sending {
     unsigned users;
     struct contract_command command;
     uint64_t wait_ms; /* an acquire may wait so long */
+    bool is_script;   /* an acquire whose key was made by the node, and is unknown to the client */
 };
 
 /* What a client has under way on one member. Lives until the member has answered or died, even when the client has long
@@ -92,9 +96,10 @@ struct request {
     struct sending *sending; /* NULL: a read */
     uint64_t ask;            /* the audit's number for it */
     bool submitted;
-    bool is_delayed; /* it arrives after its client has abandoned it */
-    bool *probe;     /* becomes true when it was answered; NULL: a client's */
-    uint64_t floor;  /* acknowledged when a read began */
+    bool script_waits; /* a script sent it, and stays for the response */
+    bool is_delayed;   /* it arrives after its client has abandoned it */
+    bool *probe;       /* becomes true when it was answered; NULL: a client's */
+    uint64_t floor;    /* acknowledged when a read began */
     struct audit_times times;
     uint64_t submitted_ns;
     uint64_t answered_ns;
@@ -374,7 +379,16 @@ void requests_check(struct member *member);
 void request_probe(struct member *member, bool writes, bool *done);
 /* Takes over a write that does not wait. No client reads the response, but the audit judges it. */
 void request_abandoned(struct member *member, struct sending *sending);
+/* Takes over the acquire of a script. */
+void request_of_script(struct member *member, struct sending *sending, bool waits);
 void requests_forget_probes(struct cluster *cluster); /* nobody waits for them any more */
+
+/* ---- script.c ---- */
+void scripts_ask(void *cluster); /* an event: each member gets the acquire of a script */
+/* Call this from the `done` of a script's operation. Checks the operation's duration, and may begin a give-back. */
+void script_decided(const struct request *request, enum operation_status status, const struct outcome *outcome);
+void orphans_open(struct member *member); /* its process has started */
+void orphans_drop(struct member *member); /* its process is gone, and so is the timer of its give_backs */
 
 /* ---- tap.c ---- */
 void tap_open(struct cluster *cluster); /* until tap_close all members are this cluster's */
@@ -385,6 +399,8 @@ void nemesis_begin(struct cluster *cluster);
 void nemesis_end(struct cluster *cluster); /* no new faults; heals what can heal */
 /* For so long no majority can meet, or all members stand still. nemesis_end follows. */
 void nemesis_outage(struct cluster *cluster, uint64_t ns);
+/* The member can still send, but receives nothing. nemesis_end follows. */
+void nemesis_block_lines_to(struct cluster *cluster, const struct member *member);
 /* Somebody is about to become a member: much can go wrong then. */
 void nemesis_greet(struct member *comer);
 

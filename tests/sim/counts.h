@@ -88,8 +88,14 @@
     X(waits_unknown, 15000)                                                                                            \
     X(cancels, 20000)                                                                                                  \
     X(cancels_taken, 19000)                                                                                            \
-    X(cancels_crossed, 830) /* an outcome was on its way */                                                            \
-    X(applied_late, 5000)   /* after the client had abandoned the request */                                           \
+    X(cancels_crossed, 830)   /* an outcome was on its way */                                                          \
+    X(applied_late, 5000)     /* after the client had abandoned the request */                                         \
+    X(scripts_repeated, 5800) /* the node's repeat got an outcome */                                                   \
+    X(scripts_regranted, 560) /* … which was the grant of an earlier attempt */                                      \
+    X(scripts_unknown, 650)   /* after a whole commit timeout */                                                       \
+    X(scripts_gone, 2700)     /* they had left when their grant came */                                                \
+    X(given_back, 3000)       /* grants of scripts */                                                                  \
+    X(given_back_late, 520)   /* … that had ended */                                                                 \
     X(unknowns, 22000)                                                                                                 \
     X(not_proposed, 220000)                                                                                            \
     X(refused_lock_held, 230000)                                                                                       \

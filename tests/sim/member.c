@@ -292,6 +292,7 @@ void member_start(struct member *member)
     member->complaint[0] = '\0';
     member->told_removed = false;
     say(member, "starts", "");
+    orphans_open(member);
     builds_enter(member);
     arm_start(member);
     member_storage_options(member, &options);
@@ -376,6 +377,7 @@ void member_kill(struct member *member, enum sim_death death)
     member->state = member->removed ? MEMBER_SPARE : member->refused ? MEMBER_LOST : MEMBER_DOWN;
     comers_forget(member);
     roster_forget(member);
+    orphans_drop(member);
     requests_drop(member);
     if (member->refused && rng_chance(&cluster->rng, 800)) {
         comer_in(member, rng_between(&cluster->rng, 100, 20000) * SIM_MS);
@@ -409,6 +411,7 @@ void member_stop(struct member *member)
     member->replica_closed = false;
     member->storage_closed = false;
     member->cluster->counts.orderly_stops++;
+    give_backs_stop(&member->give_backs);
     builds_enter(member);
     replica_close(member->replica, 1000, replica_is_closed, member);
     builds_leave(member);

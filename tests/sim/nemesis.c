@@ -6,6 +6,7 @@
 #include "cluster.h"
 
 #define DEPOSED_ACQUIRES 6u
+#define SCRIPTS_LEAD_NS  (4 * SIM_MS) /* scripts ask up to this long before a strike */
 
 static void strike(void *arg);
 
@@ -408,8 +409,12 @@ static void strike(void *arg)
 {
     struct cluster *cluster = arg;
     bool wanted = fault_begin_strike(&cluster->faults);
-    cluster->strike = sim_schedule(&cluster->world, NULL, rng_between(&cluster->rng, 20, cluster->strike_ms) * SIM_MS,
-                                   SIM_SCENARIO, strike, cluster);
+    uint64_t pause_ns = rng_between(&cluster->rng, 20, cluster->strike_ms) * SIM_MS;
+    cluster->strike = sim_schedule(&cluster->world, NULL, pause_ns, SIM_SCENARIO, strike, cluster);
+    if (!cluster->options->is_rolling) {
+        uint64_t lead_ns = rng_below(&cluster->rng, SCRIPTS_LEAD_NS);
+        (void)sim_schedule(&cluster->world, NULL, pause_ns - lead_ns, SIM_SCENARIO, scripts_ask, cluster);
+    }
     if (wanted) {
         strike_once(cluster);
     }
@@ -433,6 +438,17 @@ void nemesis_outage(struct cluster *cluster, uint64_t ns)
         }
     }
     cluster->counts.long_outages++;
+}
+
+void nemesis_block_lines_to(struct cluster *cluster, const struct member *member)
+{
+    cluster->calm = false;
+    for (unsigned other = 0; other < MEMBERS; other++) {
+        if (other != member->node->index) {
+            sim_network_block(&cluster->world, other, member->node->index, true);
+        }
+    }
+    say(cluster, "blocks all lines to", member);
 }
 
 void nemesis_begin(struct cluster *cluster)

@@ -94,7 +94,7 @@ static void tell_audit(const struct request *request)
     if (request->status == OPERATION_APPLIED) {
         const struct audit_answer answer = {.ask = request->ask,
                                             .times = request->times,
-                                            .heard = request->client != NULL,
+                                            .heard = request->client != NULL || request->script_waits,
                                             .outcome = &request->outcome,
                                             .fingerprint = request->fingerprint};
         audit_answered(audit, &answer);
@@ -164,6 +164,9 @@ static void operation_done(struct operation *operation, enum operation_status st
     if (status == OPERATION_APPLIED && request->probe != NULL) {
         *request->probe = true;
     }
+    if (request->sending->is_script) {
+        script_decided(request, status, outcome);
+    }
     request_answer(operation->data, status, outcome);
 }
 
@@ -207,6 +210,7 @@ static void request_arrives(void *arg)
     } else {
         request->operation.command = core_command(&request->sending->command, &request->parts);
         request->operation.wait_ms = request->sending->wait_ms;
+        request->operation.repeats_if_unknown = request->sending->is_script;
         request->operation.done = operation_done;
         request->operation.data = request;
         replica_submit(member->replica, &request->operation);
@@ -337,6 +341,16 @@ void request_abandoned(struct member *member, struct sending *sending)
     struct request *request = request_new(member);
     request->times.first_ns = request->times.this_ns;
     request_set_write(request, sending);
+    request_leave(request, 0);
+}
+
+void request_of_script(struct member *member, struct sending *sending, bool waits)
+{
+    struct request *request = request_new(member);
+    request->times.first_ns = request->times.this_ns;
+    request->script_waits = waits;
+    request_set_write(request, sending);
+    audit_allow_repeats(member->cluster->audit, request->ask);
     request_leave(request, 0);
 }
 

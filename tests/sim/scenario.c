@@ -17,6 +17,7 @@
 #define PROBE_NS         (20 * SIM_MS)
 #define ASKED_NS         (5 * SIM_S)  /* by then whoever asks for it has found it */
 #define HEALTHY_NS       (38 * SIM_S) /* by then a silent agent must be down */
+#define GIVE_BACK_NS     (15 * SIM_S) /* an attempt may still time out before the last two succeed */
 #define CHECK_EVERY      512u         /* steps between two looks at old requests */
 
 void cluster_step(struct cluster *cluster)
@@ -171,6 +172,29 @@ static void outlast_agents(struct cluster *cluster, bool is_outage, uint64_t *sl
     cluster->only_agents = false;
 }
 
+/* A follower forwards the acquire of a script, and then hears nothing, often for longer than the commit timeout. */
+static void lose_response(struct cluster *cluster, uint64_t *slowest_ms)
+{
+    const struct member *leader = dispensable_leader(cluster);
+    const struct member *follower = NULL;
+    for (const struct member *member = cluster->members; member < cluster->members + MEMBERS; member++) {
+        if (member != leader && member_is_counted(member)) {
+            follower = member;
+        }
+    }
+    if (leader == NULL || follower == NULL) {
+        return;
+    }
+    cluster->only_agents = true;
+    nemesis_block_lines_to(cluster, follower);
+    audit_watch(cluster->audit, false);
+    scripts_ask(cluster);
+    cluster_run_for(cluster, rng_between(&cluster->rng, 4, 8) * SIM_S);
+    nemesis_end(cluster);
+    wait_for_answers(cluster, NULL, RECOVERY_NS, slowest_ms);
+    cluster->only_agents = false;
+}
+
 /* Whoever has an empty disk asks the founders that it was told of, and waits for them when all have left the cluster. */
 static bool has_founder_to_ask(const struct cluster *cluster, const struct member *asker)
 {
@@ -196,11 +220,26 @@ static void check_refused(struct cluster *cluster)
 
 /* ---- the end: nobody asks for anything, everybody has everything ---- */
 
+static void wait_for_give_backs(struct cluster *cluster)
+{
+    uint64_t until = cluster->world.now_ns + GIVE_BACK_NS;
+    for (unsigned i = 0; i < MEMBERS; i++) {
+        const struct member *member = &cluster->members[i];
+        while (member->orphans != NULL && member_is_counted(member) && !cluster->world.failed) {
+            cluster_step(cluster);
+            if (cluster->world.now_ns > until) {
+                sim_fail(&cluster->world, "%s is still giving back the grant of a script", member->node->name);
+            }
+        }
+    }
+}
+
 static void check_converged(struct cluster *cluster)
 {
     cluster->quiet = true;
     roster_rest(cluster);
     cluster_run_for(cluster, 3 * SIM_S);
+    wait_for_give_backs(cluster);
     uint64_t index = audit_index(cluster->audit);
     uint64_t until = cluster->world.now_ns + 10 * SIM_S;
     bool all = false;
@@ -350,6 +389,9 @@ void scenario_run(const struct scenario_options *options, struct scenario_result
         nemesis_end(&cluster);
         wait_for_answers(&cluster, NULL, RECOVERY_NS, &result->slowest_recovery_ms);
         cluster_run_for(&cluster, rng_between(&cluster.plan, 1, 5) * SIM_S);
+        if (!options->is_rolling && rng_chance(&cluster.plan, 300)) {
+            lose_response(&cluster, &result->slowest_recovery_ms);
+        }
         if (rng_chance(&cluster.plan, 300)) {
             fail_over(&cluster, &result->slowest_failover_ms);
         } else if (rng_chance(&cluster.plan, 200)) {
