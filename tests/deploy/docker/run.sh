@@ -41,8 +41,9 @@ unpack_engine() (
 )
 
 # Control groups belong to no namespace, and can be removed only once their processes have ended.
+# Their name must not begin with baton-, or tests in a container take theirs for that of a job.
 remove_cgroups() {
-    find /sys/fs/cgroup -depth -type d -regex ".*/baton-docker-$$\(/.*\)?" -delete 2>/dev/null
+    find /sys/fs/cgroup -depth -type d -regex ".*/docker-test-$$\(/.*\)?" -delete 2>/dev/null
 }
 
 clean_up() {
@@ -65,7 +66,7 @@ outside() {
     uplink=
     # shellcheck disable=SC2086 # a list of addresses
     unshare --mount --net --pid --fork --kill-child --mount-proc "$work/engine/usr/bin/docker-init" -- \
-        timeout "$DEADLINE_SECONDS" "$here/run.sh" --inside "$1" "baton-docker-$$" $addresses &
+        timeout "$DEADLINE_SECONDS" "$here/run.sh" --inside "$1" "docker-test-$$" $addresses &
     namespaces=$!
     trap clean_up EXIT
     trap 'exit 1' HUP INT TERM
