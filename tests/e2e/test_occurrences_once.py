@@ -44,7 +44,7 @@ class Agent(threading.Thread):
         super().__init__(daemon=True)
         self.name, self.nodes, self.clock, self.plan, self.ran = name, nodes, clock, plan, ran
         self.zone_minutes, self.wait_ms = zone_minutes, wait_ms
-        self.refusals = collections.Counter()
+        self.refusals = []
         self.pending = []
         self.error = None
         self.random = random.Random(name)
@@ -83,7 +83,7 @@ class Agent(threading.Thread):
             time.sleep(0.02)
         if answer.status != 201:
             equal(answer.status, 409, repr(answer))
-            self.refusals[answer.code] += 1
+            self.refusals.append(answer.code)
             return
         self.ran[number].append(self.name)
         time.sleep(self.random.random() * PERIOD_S / 2)  # the job
@@ -108,7 +108,7 @@ def run_agents(agents, meanwhile=lambda: None):
 def check_once(ran, agents):
     wrong = {number: who for number, who in ran.items() if len(who) != 1}
     check(not wrong and len(ran) == COUNT, f"{len(ran)} ran; not exactly once: {wrong}")
-    refusals = sum((agent.refusals for agent in agents), collections.Counter())
+    refusals = collections.Counter(code for agent in agents for code in agent.refusals)
     equal(sum(refusals.values()), COUNT * (len(agents) - 1), "everybody else was refused")
     check(set(refusals) <= {"lock_held", "occurrence_done", "cooling_down"}, f"{refusals}")
     shares = collections.Counter(name for who in ran.values() for name in who)
