@@ -132,7 +132,7 @@ def test_agents_whose_clocks_differ_run_each_occurrence_once():
         run_agents(agents[:2])
         run_agents(agents[2:])  # not before they are done, however slow the machine is
         note = check_once(ran, agents)
-        equal(agents[2].refusals["occurrence_done"], COUNT, "the slow one comes too late for each")
+        equal(agents[2].refusals.count("occurrence_done"), COUNT, "the slow one comes too late for each")
         return note
 
 
