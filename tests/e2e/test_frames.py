@@ -194,7 +194,7 @@ def test_a_valid_handshake_with_an_outcome_that_is_none():
         with socket.create_connection(("127.0.0.1", follower.raft_port), timeout=20) as connection:
             # of the leader's own run: another one would end the stream by which the operation is to be passed on
             say_hello(connection, hello_body(leader.name, follower.name, cluster_id, incarnation, leader_run_id, 2**40))
-            asking = threading.Thread(target=lambda: answers.append(follower.acquire("hostile-outcome")))
+            asking = threading.Thread(target=lambda: answers.append(follower.acquire("hostile-outcome", key="k")))
             asking.start()
             done = field_varint(2, 1) + field_bytes(3, field_varint(1, 1))
             results = b"".join(field_bytes(3, field_fixed64(1, number) + done) for number in range(1, 50))
