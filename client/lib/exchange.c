@@ -380,6 +380,11 @@ void exchange_end(struct baton *client, struct exchange *exchange)
     (void)curl_easy_getinfo(exchange->easy, CURLINFO_RESPONSE_CODE, &status);
     exchange->http_status = status >= 200 ? (int)status : 0; /* an interim response is none */
     exchange->may_have_arrived = was_sent(exchange);
+    if (!exchange->may_have_arrived && (exchange->end == CURLE_SEND_ERROR || exchange->end == CURLE_RECV_ERROR)) {
+        /* The connection broke while TLS was being set up. Newer versions of libcurl with GnuTLS report that as a
+         * plain socket error. */
+        exchange->end = CURLE_SSL_CONNECT_ERROR;
+    }
     exchange->endpoint->was_untrusted =
         exchange->end == CURLE_PEER_FAILED_VERIFICATION || exchange->end == CURLE_SSL_CACERT_BADFILE;
     if (exchange->end != CURLE_OK && exchange->why[0] == 0) {

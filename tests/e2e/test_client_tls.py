@@ -1,10 +1,14 @@
 """A CA file is the only trust, errors name their cause, and running clients follow replaced CA and token files."""
 
+import contextlib
 import os
 import pathlib
 import signal
+import socket
 import ssl
+import struct
 import subprocess
+import threading
 
 import harness
 import marks
@@ -104,6 +108,24 @@ def test_errors_name_their_cause():
 @marks.other_programs
 def test_errors_name_their_cause_with_a_recent_libcurl():
     errors_name_their_cause(**recent_libcurl())
+
+
+def test_a_reset_during_the_handshake_is_a_failed_handshake():
+    with socket.create_server(("127.0.0.1", 0)) as server:
+        client = Client(BATON_ENDPOINT=f"https://127.0.0.1:{server.getsockname()[1]}")
+        threading.Thread(target=reset_connections, args=(server,), daemon=True).start()
+        said = client.refused("health", "--timeout", "2s", code=UNAVAILABLE)
+        server.shutdown(socket.SHUT_RDWR)
+    check("the handshake failed" in said, said)
+
+
+def reset_connections(server):
+    """Resets each connection after its first bytes, until `server` is shut down."""
+    with contextlib.suppress(OSError):
+        while True:
+            with server.accept()[0] as connection:
+                connection.recv(1)
+                connection.setsockopt(socket.SOL_SOCKET, socket.SO_LINGER, struct.pack("ii", 1, 0))
 
 
 def replaced_files_are_followed(**variables):
