@@ -3,7 +3,7 @@
 import re
 import signal
 
-from harness import check, equal, wait_for
+from harness import Cluster, check, equal, wait_for
 from program import OK, REFUSED, USAGE, Client
 from test_client_agent import fresh, nodes
 from test_client_agent_firings import new_path, stop, yearly
@@ -28,38 +28,40 @@ def test_logs_says_where_the_output_is_or_where_it_has_looked() -> None:
     stop(agent)
 
 
-def test_the_history_and_its_summary_are_readable() -> None:
+def test_the_history_is_readable() -> None:
     job, client = fresh(), operator()
     agent, _, _ = keeping_agent(job, "echo one; echo two; exit 3", report_output=True)
     client.run("trigger", job, "--wait")
     shown = client.on_terminal("history", job, columns=200)
     check(re.search(r"\d\.\ds +\d+\.\ds +failed +exit code 3: one \| two$", shown, re.MULTILINE), shown)
     check("one\\ntwo" in client.done("history", job), "a pipe keeps the lines")
-    report = client.on_terminal("history", "--since", "7d", columns=400)  # other tests leave names of up to 256 bytes
-    check("DATA SINCE" in report and re.search(rf"^{job} .*\d  [-\d]+ [:\d]+$|^{job} .*-  [-\d]+ [:\d]+$", report, re.MULTILINE), report)
     check("w, d, h, m or s" in client.refused("history", "--since", "1y", code=USAGE), "years")
     stop(agent)
 
 
 def test_a_terminal_says_that_the_result_of_a_planned_expiry_was_not_reported() -> None:
-    job, client, node = fresh(), operator(), nodes()[0]
-    client.done("schedule", "set", job, "--margin", "0s")
-    fields = {"occurrence": "@firing", "timetable": {"cron": "0 0 1 1 *"}, "release": False}
-    client.done("schedule", "set", job, "--cron", "0 0 1 1 *", "--timezone", "UTC")
-    client.done("trigger", job)
-    grant = node.acquire(job, ttl_ms=200, **fields).json
-    equal(grant.get("release"), False, "the grant")
-    wait_for(lambda: node.request("GET", f"/status/{job}").json.get("unreported"), "the lock expires")
-    for command in ("status", "history", "firings", "show", "runs"):
-        check("result not reported" in client.on_terminal(command, job, columns=200), command)
-        check("reported" not in client.done(command, job), f"{command} in a pipe")
-    summary = client.done("history", "--since", "1d")
-    check(f"{job}\t1\t0\t-\t-" in summary, summary)
+    with Cluster(1).start() as cluster:  # `history --since` reads every job, and the shared cluster has those of all tests
+        job, node = "yearly", cluster.nodes[0]
+        client = Client(node, NO_COLOR="1")
+        client.done("schedule", "set", job, "--margin", "0s")
+        fields = {"occurrence": "@firing", "timetable": {"cron": "0 0 1 1 *"}, "release": False}
+        client.done("schedule", "set", job, "--cron", "0 0 1 1 *", "--timezone", "UTC")
+        client.done("trigger", job)
+        grant = node.acquire(job, ttl_ms=200, **fields).json
+        equal(grant.get("release"), False, "the grant")
+        wait_for(lambda: node.request("GET", f"/status/{job}").json.get("unreported"), "the lock expires")
+        for command in ("status", "history", "firings", "show", "runs"):
+            check("result not reported" in client.on_terminal(command, job, columns=200), command)
+            check("reported" not in client.done(command, job), f"{command} in a pipe")
+        summary = client.done("history", "--since", "1d")
+        check(f"{job}\t1\t0\t-\t-" in summary, summary)
+        summary = client.on_terminal("history", "--since", "7d", columns=200)
+        check("DATA SINCE" in summary and re.search(rf"^{job} .*\d  [-\d]+ [:\d]+$", summary, re.MULTILINE), summary)
 
-    node.request("DELETE", f"/locks/{job}?token={grant['token']}&exit_code=0")
-    for command, duration in (("show", "took"), ("runs", "TOOK"), ("history", "DURATION")):
-        shown = client.on_terminal(command, job, columns=200)
-        check("succeeded" in shown and duration not in shown, f"after a late report, the TTL is no duration:\n{shown}")
+        node.request("DELETE", f"/locks/{job}?token={grant['token']}&exit_code=0")
+        for command, duration in (("show", "took"), ("runs", "TOOK"), ("history", "DURATION")):
+            shown = client.on_terminal(command, job, columns=200)
+            check("succeeded" in shown and duration not in shown, f"after a late report, the TTL is no duration:\n{shown}")
 
 
 def test_a_terminal_gets_everyday_words_and_each_fact_once() -> None:
