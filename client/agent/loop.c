@@ -4,10 +4,10 @@
 #include <sys/param.h>
 #include <sys/signalfd.h>
 #include <sys/timerfd.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "agent/agent.h"
+#include "agent/process.h"
 #include "base/clock.h"
 
 enum {
@@ -47,11 +47,10 @@ static void read_time(struct agent *agent)
     }
 }
 
-/* All children: as the first process of a container, the agent inherits others' orphans. */
 static void reap(struct agent *agent)
 {
     int status;
-    for (pid_t pid; (pid = waitpid(-1, &status, WNOHANG)) > 0;) {
+    for (pid_t pid; (pid = process_reap(&status)) > 0;) {
         if (!dispatch_reap(agent, pid, status)) {
             hooks_reap(agent, pid, status);
         }

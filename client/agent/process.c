@@ -5,6 +5,7 @@
 #include <signal.h>
 #include <string.h>
 #include <sys/resource.h>
+#include <sys/wait.h>
 #include <unistd.h>
 
 #include "base/client_file.h"
@@ -88,4 +89,9 @@ pid_t process_start(const struct process *process)
         (void)setpgid(pid, pid); /* whichever of the two comes first */
     }
     return pid;
+}
+
+pid_t process_reap(int *wait_status)
+{
+    return waitpid(-1, wait_status, WNOHANG | __WNOTHREAD);
 }

@@ -1,4 +1,4 @@
-/* process: what every process of the agent starts with. */
+/* process: starts and reaps the child processes of the agent's loop. */
 #ifndef BATON_AGENT_PROCESS_H
 #define BATON_AGENT_PROCESS_H
 
@@ -32,5 +32,10 @@ void process_raise_file_limit(void);
 /* Starts it in a process group of its own, with default signals and none of the agent's other
  * descriptors. Doesn't wait for the exec, which may hang on a mount. -1: errno says why. */
 pid_t process_start(const struct process *process);
+
+/* Reaps one child that has ended, without waiting, and returns its id; 0 or -1: there is none. Call it on the main
+ * thread, which also inherits the children of threads that have ended, and all orphans if the agent is a container's
+ * first process. The children of a running thread are left alone, because that thread needs their exit status. */
+pid_t process_reap(int *wait_status);
 
 #endif

@@ -12,10 +12,10 @@
 #include <sys/param.h>
 #include <sys/prctl.h>
 #include <sys/signalfd.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 #include "agent/agent.h"
+#include "agent/process.h"
 #include "base/clock.h"
 #include "base/log/log_queue.h"
 #include "base/run_defaults.h"
@@ -127,7 +127,7 @@ static void follow_runs(struct agent *agent)
             }
         }
         int status;
-        for (pid_t pid; (pid = waitpid(-1, &status, WNOHANG)) > 0;) {
+        for (pid_t pid; (pid = process_reap(&status)) > 0;) {
             hooks_reap(agent, pid, status);
         }
         uint64_t stop_ms = agent->stops && has_runs(agent) ? stop_tend(agent) : UINT64_MAX;

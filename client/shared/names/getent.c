@@ -85,7 +85,7 @@ static int output_collect(int from, FILE *output)
     }
 }
 
-/* The status is lost where SIGCHLD is ignored or another thread reaps all children. The output alone decides then. */
+/* The status is lost where SIGCHLD is ignored. The output alone decides then. */
 static bool process_has_failed(pid_t pid)
 {
     int status = 0;

@@ -256,7 +256,7 @@ void os__exit(int code)
 
 pid_t os_waitpid(pid_t pid, int *status, int options)
 {
-    CHECK(pid == -1 && options == WNOHANG);
+    CHECK(pid == -1 && options == (WNOHANG | __WNOTHREAD));
     for (struct os_process *child = os.process->machine->processes; child != NULL; child = child->next) {
         if (child->parent == os.process->pid && child->has_exited) {
             pid = child->pid;

@@ -1,5 +1,6 @@
 baton_test(test_agent_job_state SOURCES test_job_state.c LINK baton_agent PkgConfig::CMOCKA)
 baton_test(test_agent_pace SOURCES test_pace.c LINK baton_agent PkgConfig::CMOCKA)
+baton_test(test_agent_process SOURCES test_process.c LINK baton_agent PkgConfig::CMOCKA)
 baton_test(test_agent_config SOURCES test_config.c LINK baton_agent_config PkgConfig::CMOCKA)
 target_compile_definitions(test_agent_config PRIVATE CONFIG_FILES="${CMAKE_CURRENT_SOURCE_DIR}/config")
 baton_test(test_agent_load_size SOURCES test_load_size.c LINK baton_agent_config PkgConfig::CMOCKA)
