@@ -35,7 +35,7 @@ static bool find_for_user(struct target *target, const struct run_options *optio
     }
     target->directory = found.directory;
     (void)snprintf(target->name, sizeof target->name, "%s", found.name);
-    return !found.has_users_link || found.is_in_writable_directory ||
+    return !found.has_untrusted_link || found.is_in_writable_directory ||
            complain(
                options,
                "a symbolic link that isn't root's leads to a directory where --user may not write: give the real path");

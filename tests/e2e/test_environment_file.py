@@ -107,6 +107,7 @@ def test_check_says_what_the_jobs_user_can_do_to_the_path() -> None:
             sticky / "env": "",
             link(top / "roots", "etc/../etc/env", 0): "",
             link(app / "own", "env", NOBODY): "",
+            link(top / "release", "app", STRANGER) / "env": "",
             app / "env": "can replace it",
             write(app / "below/env", "A=secret\n", mode=0o600): "can replace it",
             link(app / "roots", secret, 0): "can replace it",
@@ -115,6 +116,9 @@ def test_check_says_what_the_jobs_user_can_do_to_the_path() -> None:
             link(app / "directory", "../etc", NOBODY) / "env": "symbolic link in its path",
             link(top / "chain", "app/file", 0): "symbolic link in its path",
             link(sticky / "planted", secret, STRANGER): "symbolic link in its path",
+            link(app / "strangers", secret, STRANGER): "symbolic link in its path",
+            link(top / "current", "etc", STRANGER) / "env": "symbolic link in its path",
+            link(top / "via", "current/env", 0): "symbolic link in its path",
             pathlib.Path(f"/proc/self/root{app}/file"): "symbolic link in its path",
             app / "hard": "hard link",
             link(top / "loop", "loop", 0): "Too many levels",
@@ -159,4 +163,5 @@ def test_the_jobs_user_cannot_redirect_the_status_file() -> None:
         equal(json.loads((app / "status").read_text(encoding="utf-8"))["outcome"], "succeeded", "the status file")
         check("symbolic link" in run(app / "here/env", f"ln -sfn {secret.parent} {app}/here").stderr, "redirected during the run")
         check("symbolic link" in run(app / "here/env", "true").stderr, "redirected before the run")
+        check("symbolic link" in run(link(top / "current", "etc", STRANGER) / "env", "true").stderr, "redirected by a third user")
         equal(secret.read_text(encoding="utf-8"), "A=secret\n", "root's file")

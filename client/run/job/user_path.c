@@ -88,9 +88,7 @@ static bool may_replace(const struct walk *walk, const struct stat *entry)
 
 static bool follow_link(struct walk *walk, int link, uid_t owner)
 {
-    /* This walk is not subject to fs.protected_symlinks, which guards directories such as /tmp. */
-    bool is_planted = (walk->directory.st_mode & S_IWOTH) != 0 && owner != 0;
-    walk->found->has_users_link |= owner == walk->user->uid || is_planted;
+    walk->found->has_untrusted_link |= owner != 0;
     if (++walk->links > LINKS_MAX) {
         return fail(ELOOP);
     }

@@ -2,6 +2,7 @@
  *
  * A user who may write to a directory of the path can redirect the path to any of root's files. So each component is opened
  * without following it, and examined through its descriptor: nothing can be swapped between the check and the use.
+ * Only root's symbolic links are trusted, because a user may control other uids too, as in a rootless container.
  * All calls are async-signal-safe. */
 #ifndef BATON_RUN_JOB_USER_PATH_H
 #define BATON_RUN_JOB_USER_PATH_H
@@ -14,8 +15,8 @@
 struct user_path {
     int directory; /* with `name`, the arguments for openat and its relatives; the caller closes it */
     char name[NAME_MAX + 1];
-    bool has_users_link; /* it passes through a symbolic link of the user, or one that any user could have planted */
-    bool is_replaceable; /* the user could replace one of its components */
+    bool has_untrusted_link;       /* the path passes through a symbolic link that root doesn't own */
+    bool is_replaceable;           /* the user could replace one of its components */
     bool is_in_writable_directory; /* the user may create files in `directory` */
 };
 

@@ -67,12 +67,13 @@ static bool is_only_name(const struct user_path *found, int fd)
            (!S_ISREG(opened.st_mode) || (opened.st_nlink <= 1 && named.st_nlink <= 1));
 }
 
-/* Opens the file as root, unless the user may have linked it to one of root's files. The child's exit closes the descriptors. */
+/* Opens the file as root, unless somebody else may have linked the path to one of root's files.
+ * The child's exit closes the descriptors. */
 static int open_for(const struct user *user, const char *path, enum influence *influence)
 {
     struct user_path found;
     bool is_found = user_path_find_file(&found, path, user);
-    if (found.has_users_link) {
+    if (found.has_untrusted_link) {
         *influence = INFLUENCE_SYMBOLIC_LINK;
         return open_as(user, path);
     }
@@ -113,7 +114,7 @@ static bool await_child(pid_t pid, int done)
     do {
         ready = poll(&(struct pollfd){.fd = done, .events = POLLIN}, 1, ENVIRONMENT_FILE_TIMEOUT_S * 1000);
     } while (ready < 0 && errno == EINTR);
-    if (waitpid(pid, NULL, WNOHANG) == 0) { /* the agent's loop may have reaped it */
+    if (waitpid(pid, NULL, WNOHANG) == 0) { /* fails if SIGCHLD is ignored and the child is gone */
         (void)kill(pid, SIGKILL);
         (void)waitpid(pid, NULL, ready > 0 ? 0 : WNOHANG);
     }

@@ -25,7 +25,8 @@ struct environment_file {
  * timeout. Any thread.
  *
  * `owner` names the user whose own crontab has the job, and the file is read with that user's rights. If `owner` is NULL, it is
- * read with the rights of this process, unless `user`, the job's user or NULL, may have redirected the path with a link. */
+ * read with the rights of this process. `user` is the job's user or NULL, and its rights apply instead if somebody
+ * other than root may have redirected the path with a link. */
 bool environment_file_read(struct environment_file *file, const char *path, const char *owner, const struct user *user);
 
 /* Fills an empty `file` from `text`, which it overwrites. */
