@@ -212,13 +212,14 @@ set_default() {
 }
 
 # The time zone keeps the job's own firing, on Sunday night, out of the test.
+# The recipe's pause is commented out until round 5, because it would only slow the earlier rounds down.
 job_is_added() {
     each "$hosts" on 'install -D -m 644 -t /etc/systemd/system/baton-agent.service.d /usr/local/share/doc/baton/examples/as-root.conf
         systemctl daemon-reload && systemctl restart baton-agent
         echo 2 >/etc/baton/stage' && on db-1 'echo 1 >/etc/baton/stage' || return 1
     case $(date -u +%u%H) in 6* | 70*) set_default 'timezone: Etc/GMT+12' || return 1 ;; esac
     for host in $hosts; do
-        recipe patch.yaml pg_isready shop-ready >>"$scratch/$host/etc/baton/agent.yaml" &&
+        recipe patch.yaml pg_isready shop-ready 'pause: ' '#pause: ' >>"$scratch/$host/etc/baton/agent.yaml" &&
             echo '  - {job: tidy, cron: "* * * * *", hosts: each, shell: "true"}' >>"$scratch/$host/etc/baton/agent.yaml" &&
             on "$host" 'baton agent --config /etc/baton/agent.yaml --check --strict' && within 60 job_says "$host, up" || return 1
     done
@@ -357,9 +358,9 @@ next_finishes_after_repair() {
 
 # ---- round 5: the canary crashes after its turn ----
 
-# The minute between two turns is time enough to notice that the canary is down.
+# The recipe's pause between two turns must be long enough to notice that the canary is down.
 canary_crashes() {
-    each "$hosts" on 'sed -i "/job: patch$/a\    pause: 1m" /etc/baton/agent.yaml; systemctl restart baton-agent' && is_green &&
+    each "$hosts" on 'sed -i "s/#pause: /pause: /" /etc/baton/agent.yaml; systemctl restart baton-agent' && is_green &&
         begin_round 6 && on admin 'baton trigger patch' && within 600 rebooted db-1 && within 300 has_succeeded db-1 6 &&
         kill -KILL "$(cat "$scratch/db-1.leader")" && within 180 job_says 'db-2.*halted'
 }

@@ -395,7 +395,8 @@ is_patched() {
 apt_is_set_up() {
     publish 1 && use_repository n3 /shared/debs &&
         on n3 'apt-get -q install shop linux-image-test; echo edited >/etc/shop.conf; echo 1 >/etc/baton/stage
-            sed -i /Assume-Yes/d /etc/apt/apt.conf.d/*' && add n3 patch patch.yaml pg_isready true 'retry_delay: 30s' 'retry_delay: 3s'
+            sed -i /Assume-Yes/d /etc/apt/apt.conf.d/*' &&
+        add n3 patch patch.yaml pg_isready true 'pause: 1m' 'pause: 1s' 'retry_delay: 30s' 'retry_delay: 3s'
 }
 
 # The upgrade restarts the agent.
@@ -458,7 +459,7 @@ dnf_is_set_up() {
         printf "[test]\nname=test\nbaseurl=file:///shared/rpms\ngpgcheck=0\n" >/etc/yum.repos.d/test.repo; dnf install -y shop
         printf "[main]\nbest=True\n" >/etc/dnf/dnf.conf' &&
         add n4 dnf dnf.yaml 'job: patch' 'job: dnf' 'job: patch' 'job: dnf' pg_isready true 'retry_delay: 30s' 'retry_delay: 1s' \
-            'retry_delay: 30s' 'retry_delay: 1s'
+            'retry_delay: 30s' 'retry_delay: 1s' 'pause: 1m' 'pause: 1s'
 }
 
 # n4 would stay off after a reboot.
