@@ -398,7 +398,9 @@ static bool is_worth_resuming(const struct config_job *job, enum job_state_progr
         return job->spec.is_rolling || timetable_is_at(&job->timetable);
     case JOB_STATE_SKIPPED: /* a parent that was skipped may still succeed */
         return job->spec.constraints.after != NULL;
-    case JOB_STATE_BLOCKED: /* the service closes a turn that a pause has skipped */
+    case JOB_STATE_PAUSED: /* the service closes a turn that a pause has skipped, so an open one is only delayed */
+        return still_waits(job, WAIT_FOR_PAUSE_IN_ROUND, late_ms);
+    case JOB_STATE_BLOCKED:
         return still_waits(job, WAIT_FOR_EARLIER_RUN, late_ms);
     case JOB_STATE_REBOOTING:
         return still_waits(job, WAIT_FOR_REBOOT, late_ms) || timetable_is_at(&job->timetable);
@@ -410,12 +412,25 @@ static bool is_worth_resuming(const struct config_job *job, enum job_state_progr
     }
 }
 
+/* `misfire: run` makes up for the time that the host was off, but must not undo a pause. */
+static void cancel_catch_up(struct job_state *job_state, int64_t planned_s)
+{
+    for (struct pending *pending = job_state->pendings; pending != NULL; pending = pending->next) {
+        if (pending->is_catch_up && pending->planned_at_s == planned_s) {
+            pending_cancel(pending, "it came due during a pause");
+        }
+    }
+}
+
 void job_state_resume(struct job_state *job_state, int64_t planned_s, enum job_state_progress progress,
                       const struct moment *now)
 {
     const struct config_job *job = job_state->job;
     int64_t late_ms = plan_ms(job_state, now) - planned_s * SECOND_MS;
     bool is_wanted = late_ms <= on_time_ms(job) || is_worth_resuming(job, progress, late_ms);
+    if (!is_wanted && progress == JOB_STATE_PAUSED) {
+        cancel_catch_up(job_state, planned_s);
+    }
     if (late_ms < 0 || planned_s <= job_state->switched_s || !is_wanted) {
         return;
     }

@@ -110,7 +110,8 @@ enum job_state_progress {
     JOB_STATE_SERVICE_DOWN,
     JOB_STATE_REBOOTING, /* a planned reboot has kept a host from starting it */
     JOB_STATE_SKIPPED,
-    JOB_STATE_BLOCKED, /* for all hosts, by its own pause, earlier run or cool-down */
+    JOB_STATE_PAUSED,  /* the job itself, not one in its `after` */
+    JOB_STATE_BLOCKED, /* for all hosts, by its earlier run or cool-down */
     JOB_STATE_REFUSED, /* only drained hosts asked, or a condition was not met */
     JOB_STATE_WAITING, /* for a constraint or a limit */
     JOB_STATE_ATTEMPTED

@@ -53,9 +53,10 @@ static enum job_state_progress progress_of(const struct sync_notice *notice)
     if (strcmp(notice->reason, "skipped") == 0) {
         return JOB_STATE_SKIPPED;
     }
-    bool is_own_pause = strcmp(notice->reason, "frozen") == 0 && !notice->has_message; /* which would name a parent */
-    if (is_own_pause || strcmp(notice->reason, "previous_running") == 0 ||
-        strcmp(notice->reason, "cooling_down") == 0) {
+    if (strcmp(notice->reason, "frozen") == 0 && !notice->has_message) { /* a message would name a parent */
+        return JOB_STATE_PAUSED;
+    }
+    if (strcmp(notice->reason, "previous_running") == 0 || strcmp(notice->reason, "cooling_down") == 0) {
         return JOB_STATE_BLOCKED;
     }
     if (strcmp(notice->reason, "drained") == 0 || strcmp(notice->reason, "declined") == 0) {

@@ -604,6 +604,9 @@ static void record_refusal(struct contract_model *model, const struct terms *ter
                       !firing->is_claimed && (model->rules < 5 || !model_ledger_is_over(model, schedule, firing));
     bool gives_up = is_awaited && command->decline != NULL && model_is_skip_in_stage(schedule, command->decline) &&
                     model_text_equal(answer->code, "frozen") && answer->notes.blocked_by == NULL;
+    if (is_awaited && model->rules >= 9) {
+        schedule->timetable.idle_since_s = 0;
+    }
     if (is_awaited && firing->is_given_up != gives_up) {
         firing->is_given_up = gives_up;
         schedule->timetable.idle_since_s = 0;

@@ -124,21 +124,39 @@ static bool is_in_order(const struct contract_tick *tick)
     return tick->next_s >= least_s || (tick->gap_count == 0 && tick->n_instants == 0);
 }
 
+static bool has_no_reason_yet(const struct contract_firing *firing)
+{
+    return firing->reason != NULL && model_text_equal(firing->reason, "nobody_asked") &&
+           !model_firing_is(firing, "missed") && !firing->was_missed;
+}
+
 static void blame_outage(const struct contract_tick *tick, struct contract_firing *firing)
 {
     int64_t planned_ms = firing->planned_s * 1000;
     int64_t needed_ms = planned_ms + 1000 < firing->window_end_ms ? planned_ms + 1000 : firing->window_end_ms;
-    if (tick->outage_from_ms <= planned_ms && tick->outage_to_ms >= needed_ms && firing->reason != NULL &&
-        model_text_equal(firing->reason, "nobody_asked") && !model_firing_is(firing, "missed") && !firing->was_missed) {
+    if (tick->outage_from_ms <= planned_ms && tick->outage_to_ms >= needed_ms && has_no_reason_yet(firing)) {
         firing->reason = "service_down";
     }
 }
 
+/* Since feature version 9. For a range, the pause must have begun before its first instant. */
+static void blame_pause(struct contract_model *model, const struct contract_schedule *schedule,
+                        struct contract_firing *firing)
+{
+    const struct contract_freeze *freeze = model_freeze_of(model, schedule->id);
+    if (model->rules >= 9 && freeze != NULL && freeze->created_wall_ms < firing->first_s * 1000 &&
+        !model_is_idle_job(model, schedule->id) && has_no_reason_yet(firing)) {
+        firing->reason = "frozen";
+    }
+}
+
 /* A request has made the record before the tick. */
-static void adopt(const struct contract_model *model, const struct contract_tick *tick, struct contract_firing *firing)
+static void adopt(struct contract_model *model, const struct contract_schedule *schedule,
+                  const struct contract_tick *tick, struct contract_firing *firing)
 {
     firing->is_unplanned = false;
     firing->is_ahead = firing->is_ahead && model_firing_is_closed(firing);
+    blame_pause(model, schedule, firing);
     if (model->rules >= 5) {
         blame_outage(tick, firing);
     }
@@ -150,7 +168,7 @@ static void open_instant(struct contract_model *model, struct contract_schedule 
     struct contract_firing *known = model_ledger_at(schedule, facts.instant_s);
     if (known != NULL) {
         known->local_s = known->local_s == 0 ? facts.local_s : known->local_s;
-        adopt(model, tick, known);
+        adopt(model, schedule, tick, known);
         return;
     }
     struct contract_firing firing = model_ledger_planned(schedule, facts.instant_s, facts.next_s);
@@ -164,7 +182,10 @@ static void open_instant(struct contract_model *model, struct contract_schedule 
         model->counts.ticks_superseded++;
         return;
     }
-    model_pause_during_reboot(model, schedule, &firing);
+    if (model->rules < 9) {
+        model_pause_during_reboot(model, schedule, &firing);
+    }
+    blame_pause(model, schedule, &firing);
     blame_outage(tick, &firing);
     model_ledger_settle(model, schedule, model_ledger_add(schedule, &firing));
 }
@@ -185,7 +206,7 @@ static uint64_t count_accounted(struct contract_model *model, struct contract_sc
         struct contract_firing *firing = &schedule->firings[i];
         bool is_inside = firing->planned_s >= tick->gap_first_s && firing->planned_s <= tick->gap_last_s;
         if (is_inside && firing->trigger == 0 && !firing->is_unplanned) {
-            adopt(model, tick, firing);
+            adopt(model, schedule, tick, firing);
             n++;
         }
     }
@@ -224,7 +245,10 @@ static bool record_gap(struct contract_model *model, struct contract_schedule *s
         model_ledger_planned(schedule, tick->gap_last_s, tick->n_instants > 0 ? tick->instants_s[0] : tick->next_s);
     gap.first_s = tick->gap_first_s;
     gap.count = tick->gap_count - accounted;
-    gap.reason = was_down ? "service_down" : "nobody_asked";
+    blame_pause(model, schedule, &gap);
+    if (was_down && has_no_reason_yet(&gap)) {
+        gap.reason = "service_down";
+    }
     model->counts.gaps++;
     return close_by_tick(model, schedule, model_ledger_add(schedule, &gap));
 }

@@ -142,12 +142,24 @@ static void note_outage(const struct tick_command *command, struct firing_image 
     }
 }
 
-/* A host that is off cannot learn of a pause, and would start the firing after its reboot. Participants have ledger/skips.h. */
+/* A firing that came due during a pause gets the reason that a refused request would give it, since its hosts may be
+ * off. A pause that has ended leaves no trace, so a tick that an outage has delayed may be too late for that. */
 static void note_pause(const struct lock_table *table, struct firing_image *record)
 {
+    const struct slice id = table->draft.image.id;
+    if (table->numbers.rules_version >= RULES_VERSION_PAUSED_FIRINGS &&
+        freeze_began_before(freezes_find_over(table, id), record->first_s * 1000) &&
+        !job_runs_only_on_participants(table, id)) {
+        (void)firing_offer_reason(record, SOURCE_NO_CANDIDATE, FIRING_REASON_FROZEN);
+    }
+}
+
+/* Older feature versions record the pause only for an ordinary job whose host is in a planned reboot. */
+static void note_pause_during_reboot(const struct lock_table *table, struct firing_image *record)
+{
     const struct schedule_image *image = &table->draft.image;
-    if (!schedule_has_job(image) && firing_awaits_reboot(table, record) &&
-        freezes_find_over(table, image->id) != NULL) {
+    if (table->numbers.rules_version < RULES_VERSION_PAUSED_FIRINGS && !schedule_has_job(image) &&
+        firing_awaits_reboot(table, record) && freezes_find_over(table, image->id) != NULL) {
         (void)firing_offer_reason(record, SOURCE_NO_CANDIDATE, FIRING_REASON_FROZEN);
     }
 }
@@ -156,6 +168,7 @@ static void note_pause(const struct lock_table *table, struct firing_image *reco
 static void mark_due(const struct ticking *ticking, struct firing_image *record)
 {
     if (ticking->table->numbers.rules_version >= RULES_VERSION_KEPT_REASONS && !firing_has_been_missed(record)) {
+        note_pause(ticking->table, record);
         note_outage(ticking->command, record);
     }
     record->is_unplanned = false;
@@ -182,6 +195,7 @@ static void open_instant(const struct ticking *ticking, const struct firing_fact
         firing_new(planned_s, firing_window_end_ms(&draft->image.timetable.definition, planned_s, facts->next_s));
     record.local_s = facts->local_s;
     note_pause(ticking->table, &record);
+    note_pause_during_reboot(ticking->table, &record);
     note_outage(ticking->command, &record);
     firing_settle(ticking->table, ledger_insert(draft, &record));
 }
@@ -227,8 +241,9 @@ static void record_gap(struct ticking *ticking)
                    firing_window_end_ms(&table->draft.image.timetable.definition, command->gap_last_s, next_s));
     range.first_s = command->gap_first_s;
     range.count = command->gap_count - n_recorded;
+    note_pause(table, &range);
     if (was_down(command, command->gap_last_s * 1000, command->gap_first_s * 1000)) {
-        range.reason = FIRING_REASON_SERVICE_DOWN;
+        (void)firing_offer_reason(&range, SOURCE_NO_CANDIDATE, FIRING_REASON_SERVICE_DOWN);
     }
     close_record(ticking, ledger_insert(&table->draft, &range));
 }

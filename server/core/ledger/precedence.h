@@ -19,7 +19,7 @@ enum reason_source {
     SOURCE_SKIPPED_PARENT,   /* an acquire was refused because a parent was skipped */
     SOURCE_DRAINED_IN_QUEUE, /* the window closed on a participant that was drained while it waited; since feature version 6 */
     SOURCE_AFTER_REBOOT, /* any refusal of a firing that has waited for a reboot; since feature version 7 */
-    SOURCE_NO_CANDIDATE, /* why no host tried to run it: an outage, a drain, or `skipped` in an acquire */
+    SOURCE_NO_CANDIDATE, /* why no host tried to run it: a pause, an outage, a drain, or `skipped` in an acquire */
 };
 
 enum reason_source reason_source_of_refusal(enum firing_reason reason, bool is_of_parent);

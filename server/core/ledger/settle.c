@@ -446,6 +446,9 @@ bool firing_note_refusal(struct lock_table *table, const struct firing_request *
     if (record != NULL && firing_is_waiting(record) && record->attempts == 0 &&
         !(keeps_reasons(table) && window_is_over(table, record))) {
         has_changed |= note_giving_up(table, record, request);
+        /* The tick may have set the reason already, but the request still shows that the timetable is in use. */
+        has_changed |=
+            table->numbers.rules_version >= RULES_VERSION_PAUSED_FIRINGS && draft->image.timetable.idle_since_s != 0;
         if (record->reason != reason ? firing_offer_reason(record, source, reason)
                                      : note_is_outdated(table, record, request)) {
             keep_note(table, record, request->message, request->cause);

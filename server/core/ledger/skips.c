@@ -16,11 +16,6 @@ struct skip {
     int64_t wait_ms;
 };
 
-static bool began_before(const struct table_freeze *freeze, int64_t wall_ms)
-{
-    return freeze != NULL && freeze_image_of(freeze).created_wall_ms < wall_ms;
-}
-
 bool skips_cover_round(const struct lock_table *table, uint64_t round)
 {
     return pool_first(table, (struct pool){POOL_SKIPPED, table->draft.image.rolling.constraints.job, round}, 0) != NULL;
@@ -37,7 +32,7 @@ static struct skip find_skip(const struct lock_table *table, int64_t planned_ms)
         return (struct skip){FIRING_REASON_FROZEN, 0};
     }
     const struct table_freeze *freeze = freezes_find_over(table, image->id);
-    if (began_before(freeze, planned_ms)) {
+    if (freeze_began_before(freeze, planned_ms)) {
         return (struct skip){FIRING_REASON_FROZEN, wait_ms};
     }
     const struct table_drain *drain = drains_find(table, participant_host(image->id, schedule_job(image)));
@@ -57,7 +52,7 @@ static bool apply_to_record(struct lock_table *table, size_t position)
         skip.reason != FIRING_REASON_NONE && record->trigger == 0 && record->attempts == 0 && skip_s < FIRING_NEVER_S;
     if (applies && table->numbers.wall_ms >= skip_s * 1000) {
         struct rolling_image *rolling = &table->draft.image.rolling;
-        if (began_before(freezes_find_over(table, rolling->constraints.job), record->planned_s * 1000)) {
+        if (freeze_began_before(freezes_find_over(table, rolling->constraints.job), record->planned_s * 1000)) {
             rolling->skipped_round_s = record->planned_s;
         }
         record->reason = skip.reason;

@@ -115,6 +115,8 @@
 #define RULES_VERSION_SHARED_BOOT_IDS    8u
 /* A reboot does not excuse a miss that a failed or absent host explains. */
 #define RULES_VERSION_FAULTS_FIRST       8u
+/* A tick records that a firing came due during a pause, whether or not a host asks for the firing. */
+#define RULES_VERSION_PAUSED_FIRINGS     9u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

@@ -169,6 +169,11 @@ bool freeze_image_is_of_restore(const struct freeze_image *image)
     return slice_equal(image->scope, slice_of("*")) && slice_equal(image->actor, slice_of(REVIVAL_ACTOR));
 }
 
+bool freeze_began_before(const struct table_freeze *freeze, int64_t wall_ms)
+{
+    return freeze != NULL && freeze->created_wall_ms < wall_ms;
+}
+
 uint64_t freeze_end_ms(const struct lock_table *table, const struct table_freeze *freeze)
 {
     return wall_end_limit_deadline(&table->numbers, freeze->deadline_ms, freeze->end_wall_ms);

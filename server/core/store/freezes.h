@@ -21,6 +21,7 @@ bool freezes_have_ended_by(const struct lock_table *table, int64_t wall_ms); /* 
 /* Gives the freezes of an older feature version the wall-clock end that they show now. */
 void freezes_fix_wall_ends(struct lock_table *table);
 uint64_t freeze_end_ms(const struct lock_table *table, const struct table_freeze *freeze); /* by the earlier clock */
+bool freeze_began_before(const struct table_freeze *freeze, int64_t wall_ms);              /* false for NULL */
 bool freeze_image_is_of_restore(const struct freeze_image *image);
 const char *freeze_image_bad_field(const struct freeze_image *image); /* the first one out of range; NULL: none */
 bool freeze_image_is_sound(const struct freeze_image *image, const struct table_image *numbers);

@@ -1,0 +1,152 @@
+/* A maintenance night: the operator pauses jobs, shuts the hosts down, starts them in the morning, and resumes. */
+#include "scenario.h"
+
+#define INVOICE(keys_) "jobs: [{job: invoice, " NIGHTLY ", " keys_ "shell: work 1m}]"
+#define PAUSED         "{'state': 'missed', 'reason': 'frozen'}"
+#define PAUSED_SO_FAR  "{'state': 'open', 'pending_reason': 'frozen'}"
+#define TIMETABLE      "'timetable': {'cron': '0 3 * * *', 'timezone': 'UTC'}"
+
+static const char every_kind[] = "jobs:\n"
+                                 "- {job: db.backup, " NIGHTLY ", shell: work 1m}\n"
+                                 "- {job: db.vacuum, " NIGHTLY ", after: db.backup, shell: work 1m}\n"
+                                 "- {job: db.report, " NIGHTLY ", window: 1h, shell: work 1m}\n"
+                                 "- {job: db.patch, " NIGHTLY ", hosts: each, shell: work 1m}\n"
+                                 "- {job: db.compact, " NIGHTLY ", hosts: each, window: 1h, shell: work 1m}\n";
+
+/* The caller has paused the jobs. */
+static void keep_hosts_off_until(const char *time, struct agent *first, struct agent *second)
+{
+    agent_stop(first);
+    agent_stop(second);
+    advance_to(time);
+    agent_launch(first);
+    agent_launch(second);
+    advance_by(10 * SECOND_MS);
+}
+
+static void expect_quiet_day_and_normal_night(void)
+{
+    advance_by(5 * MINUTE_MS);
+    baton_ok("status");
+    expect_no_runs();
+    advance_to("03:10+1d");
+    baton_ok("status");
+    expect_int(execution_count("work"), 7);
+    const char *schedules[] = {"db.backup", "db.vacuum", "db.report", "db.patch@a", "db.compact@b"};
+    for (size_t i = 0; i < sizeof schedules / sizeof *schedules; i++) {
+        expect_firing(schedules[i], "03:00", PAUSED);
+    }
+}
+
+SCENARIO(a_night_with_all_jobs_paused_and_all_hosts_off_raises_no_alert)
+{
+    struct agent *a = agent_start("a", every_kind);
+    struct agent *b = agent_start("b", every_kind);
+    baton_ok("pause '*' --for 8h --reason maintenance");
+    keep_hosts_off_until("05:00", a, b);
+    baton_ok("resume '*'");
+    expect_quiet_day_and_normal_night();
+}
+
+SCENARIO(a_planned_pause_of_a_prefix_may_end_before_the_hosts_are_back)
+{
+    struct agent *a = agent_start("a", every_kind);
+    struct agent *b = agent_start("b", every_kind);
+    baton_ok("pause 'db.*' --from 2027-03-01T03:00:00Z --until 2027-03-01T04:30:00Z");
+    keep_hosts_off_until("05:00", a, b);
+    expect_quiet_day_and_normal_night();
+}
+
+SCENARIO(the_cluster_may_be_off_too_while_the_pause_lasts)
+{
+    struct agent *agent = agent_start("a", "jobs:\n"
+                                           "- {job: invoice, " NIGHTLY ", shell: work 1m}\n"
+                                           "- {job: poll, cron: '* 3-4 * * *', shell: work 1s}\n");
+    baton_ok("pause '*' --for 8h");
+    agent_stop(agent);
+    node_kill(0);
+    advance_to("05:00");
+    node_start(0);
+    advance_to("05:01");
+    baton_ok("resume '*'");
+    agent_launch(agent);
+    advance_to("05:05");
+    baton_ok("status");
+    expect_no_runs();
+    expect_firing("invoice", "03:00", PAUSED_SO_FAR);
+    expect_lacks(baton_ok("firings poll"), "service_down");
+}
+
+SCENARIO(only_a_firing_that_agents_still_wait_for_starts_after_the_pause)
+{
+    struct agent *agent =
+        agent_start("a", "jobs:\n"
+                         "- {job: waits, " NIGHTLY ", window: 5h, shell: work 1m}\n"
+                         "- {job: follows, " NIGHTLY ", window: 5h, after: waits, shell: work 1m}\n"
+                         "- {job: waited, " NIGHTLY ", wait: 10m, shell: work 1m}\n"
+                         "- {job: skips, " NIGHTLY ", window: 5h, if_blocked: skip, shell: work 1m}\n");
+    baton_ok("pause '*' --for 8h");
+    agent_stop(agent);
+    advance_to("05:00");
+    agent_launch(agent);
+    advance_to("05:10");
+    baton_ok("resume '*'");
+    advance_to("08:05");
+    expect_runs("waits 03:00 on a at 05:10..05:11", "follows 03:00 on a at 05:11..05:13");
+    expect_firing("skips", "03:00", PAUSED);
+    baton_ok("status");
+}
+
+SCENARIO(a_host_that_returns_after_the_pause_catches_up_only_on_what_it_would_have_waited_for)
+{
+    struct agent *agent =
+        agent_start("a", "jobs:\n"
+                         "- {job: waits, " NIGHTLY ", window: 5h, shell: work 1m}\n"
+                         "- {job: skips, " NIGHTLY ", window: 5h, misfire: run, if_blocked: skip, shell: work 1m}\n");
+    baton_ok("pause '*' --for 1h");
+    agent_stop(agent);
+    advance_to("05:00");
+    agent_launch(agent);
+    advance_to("08:05");
+    expect_runs("waits 03:00 on a at 05:00");
+    baton_ok("status");
+}
+
+SCENARIO(a_pause_covers_the_firings_of_scripts_and_of_baton_run)
+{
+    advance_to("03:00:01");
+    peer_release("script", peer_acquire("script", "'occurrence': '@firing', " TIMETABLE), "succeeded");
+    baton_ok("run wrapped --cron '0 3 * * *' -- work 1s");
+    baton_ok("run rolled --cron '0 3 * * *' --each-host -- work 1s");
+    advance_to("02:00+1d");
+    baton_ok("pause script --for 3h");
+    baton_ok("pause wrapped --for 3h");
+    baton_ok("pause rolled --for 3h");
+    advance_to("03:00:30+2d");
+    expect_firing("script", "03:00+1d", PAUSED);
+    expect_firing("wrapped", "03:00+1d", PAUSED);
+    expect_firing("rolled@office", "03:00+1d", PAUSED);
+    baton_ok("status");
+}
+
+SCENARIO(a_pause_excuses_no_firing_that_was_due_before_it)
+{
+    struct agent *agent = agent_start("a", INVOICE(""));
+    agent_stop(agent);
+    advance_to("03:00:30");
+    pause_job("invoice");
+    advance_to("05:00");
+    agent_launch(agent);
+    resume_job("invoice");
+    expect_int(baton("status")->exit_code, 1);
+    expect_firing("invoice", "03:00", "{'pending_reason': 'nobody_asked'}");
+}
+
+SCENARIO_WITH_FEATURE_VERSION(an_older_cluster_records_a_pause_only_if_a_host_asks, 8)
+{
+    struct agent *agent = agent_start("a", INVOICE(""));
+    pause_job("invoice");
+    agent_stop(agent);
+    advance_to("03:05");
+    expect_firing("invoice", "03:00", "{'pending_reason': 'nobody_asked'}");
+}
