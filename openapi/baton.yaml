@@ -7299,7 +7299,9 @@ components:
             If the job has had only retries, the newest of those. Null if there is no round.
           oneOf: [{$ref: "#/components/schemas/Round"}, {type: "null"}]
         next_commands:
-          description: Only if there are any. The commands that end its problem, halt or pause, in order.
+          description: >-
+            The commands that end its problem or halt, in order, as in `next` of a problem. Absent if there is no advice,
+            and empty if there is only an `alternative`.
           type: array
           maxItems: 64
           items: {type: string, maxLength: 4096}
@@ -7600,7 +7602,8 @@ components:
         next:
           description: >-
             The commands to run, in order, once the fault is repaired. They are quoted for a shell, and are always safe to run. If
-            no safe command would end the problem, they only show where to look.
+            no safe command would end the problem, they only show where to look. They end a pause or a drain only if that is itself
+            the problem.
           type: array
           maxItems: 8192
           items: {type: string, maxLength: 4096}
@@ -7640,7 +7643,7 @@ components:
           type: string
           maxLength: 256
         job:
-          description: The job that it acts on, or the scope of a freeze.
+          description: The job that it acts on, or the scope of a freeze. For `freezes`, a prefix of scopes.
           type: string
           maxLength: 256
         host:

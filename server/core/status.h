@@ -20,6 +20,9 @@
 #define STATUS_NAMED      3u     /* hosts in a note */
 #define STATUS_RECENT     100u   /* recent firings of all hosts of a rolling job */
 
+/* The limit for a run without an expected duration. A long first backup fits, and a hang is reported the same day. */
+#define STATUS_FIRST_RUN_MS (11 * 3600000LL)
+
 /* In the order of precedence. */
 enum job_state { JOB_PAUSED, JOB_NO_HOST, JOB_STUCK, JOB_FAILING, JOB_NEW, JOB_OK };
 #define JOB_STATES         (JOB_OK + 1)
@@ -48,6 +51,15 @@ enum job_cause_kind {
     CAUSE_CANNOT_START, /* a warning in the states new and ok: every available agent says so */
 };
 
+/* What the limit of an overrun is derived from. */
+enum overrun_basis { OVERRUN_BY_ESTIMATE, OVERRUN_BY_SUCCESS, OVERRUN_BY_DEFAULT };
+
+/* In the structs below, a zeroed view stands for no pause or drain. */
+static inline bool freeze_is_in_force(const struct freeze_view *freeze)
+{
+    return slice_is_present(freeze->scope);
+}
+
 #define STATUS_ANCESTORS LIMIT_PARENTS
 
 /* Each job comes after those that it waits for. */
@@ -55,10 +67,11 @@ struct ancestors {
     struct ancestor {
         struct slice id;
         bool is_rolling;
-        bool has_round;   /* it is rolling, and its newest round is that of its last planned instant */
-        bool is_scripted; /* as in struct job_status */
-        bool is_pending;  /* it is running or may be waiting to run, so it gets no trigger */
-        bool lacks_host;  /* a host that has a stage is absent */
+        bool has_round;           /* it is rolling, and its newest round is that of its last planned instant */
+        bool is_scripted;         /* as in struct job_status */
+        bool is_pending;          /* it is running or may be waiting to run, so it gets no trigger */
+        bool lacks_host;          /* a host that has a stage is absent */
+        struct freeze_view pause; /* hidden if the permit does not cover the job */
     } list[STATUS_ANCESTORS];
     size_t count;
 };
@@ -91,8 +104,8 @@ struct retry_facts {
     struct slice host;
     bool has_agent; /* that takes a trigger of JOB@HOST while it is up */
     bool is_away;   /* that agent is down or has stopped, and the host is not rebooting */
-    bool is_drained;
-    struct slice freeze_scope;    /* absent: it is not paused */
+    struct freeze_view drain;
+    struct freeze_view pause;
     bool is_unfinished;           /* the host's last turn has failed, or still has its lock */
     bool is_unfinished_elsewhere; /* the same in another job, if the host is away */
     bool has_stage;
@@ -104,7 +117,7 @@ struct job_cause {
     enum job_cause_kind kind;
     struct slice holder;  /* absent: none */
     uint64_t expected_ms; /* OVERRUN: the estimate or the longest success. OVERDUE: expected_every_ms */
-    bool is_estimate;
+    enum overrun_basis basis;
     size_t n_others;               /* OVERDUE: hosts beside `holder` */
     int64_t certificate_expired_s; /* added by service, if an expired certificate may explain the absence */
     uint64_t token;                /* HOST_DOWN, OVERRUN: of the lock */
@@ -268,6 +281,7 @@ struct job_status {
     bool has_agent;              /* an agent would run a trigger */
     bool is_scripted;            /* it has no agent, and a trigger waits until somebody runs its script */
     struct job_host absent_host; /* for NO_HOST: one that is down, or else a drained one that is up */
+    struct freeze_view absent_host_drain;
     size_t n_planned_pauses;
     const struct planned_pause *planned_pauses[LIMIT_JOB_PLANNED_PAUSES]; /* earliest first */
     struct job_notes notes;
@@ -418,6 +432,7 @@ size_t status_job_hosts(struct lock_table *table, const struct job_summary *summ
                         struct job_host hosts[STATUS_DETAILS]);
 
 bool status_is_restored(const struct lock_table *table); /* the freeze after a restore is in force */
+bool freeze_is_of_restore(const struct freeze_view *freeze);
 
 /* ---- jobs that were removed from all hosts ---- */
 

@@ -10,7 +10,6 @@ static const struct {
 } verbs[] = {
     [ADVISE_TRIGGER] = {.name = "trigger"},
     [ADVISE_RESUME] = {.name = "resume"},
-    [ADVISE_UNFREEZE] = {.name = "unfreeze"},
     [ADVISE_REVOKE] = {.name = "revoke"},
     [ADVISE_DRAIN] = {.name = "drain"},
     [ADVISE_UNDRAIN] = {.name = "undrain"},
@@ -20,6 +19,7 @@ static const struct {
     [ADVISE_START_NODE] = {.name = "start node"},
     [ADVISE_CLUSTER] = {.name = "cluster", .only_reads = true},
     [ADVISE_FIRINGS] = {.name = "firings", .only_reads = true},
+    [ADVISE_FREEZES] = {.name = "freezes", .only_reads = true},
     [ADVISE_GROUP_GET] = {.name = "group get", .only_reads = true},
     [ADVISE_HISTORY] = {.name = "history", .only_reads = true},
     [ADVISE_HOSTS] = {.name = "hosts", .only_reads = true},
@@ -47,12 +47,6 @@ bool advice_verb_parse(struct slice name, enum advice_verb *verb)
 }
 
 /* ---- one action ---- */
-
-struct advised_action advised_end_of_freeze(struct slice scope)
-{
-    bool is_prefix = memchr(scope.base, '*', scope.len) != NULL;
-    return (struct advised_action){is_prefix ? ADVISE_UNFREEZE : ADVISE_RESUME, .job = scope};
-}
 
 void advised_action_visit_options(const struct advised_action *action,
                                   void (*visit)(void *arg, const char *name, struct slice value), void *arg)

@@ -1,7 +1,8 @@
 /* advice: the actions that end a problem, as data. Status prints each as a command line after "Next:".
  *
  * These actions are always safe. They never kill a run whose host may be alive, never run a job a second time that is waiting to run,
- * and never continue a round past a missing host. A command that does is the alternative, whose purpose says what it will cause. */
+ * and never continue a round past a missing host. A command that does is the alternative, whose purpose says what it will cause.
+ * The same goes for a command that ends or overrides a pause or a drain: see hold.h. */
 #ifndef BATON_PROBLEMS_ADVICE_H
 #define BATON_PROBLEMS_ADVICE_H
 
@@ -11,7 +12,6 @@
 enum advice_verb {
     ADVISE_TRIGGER,
     ADVISE_RESUME,
-    ADVISE_UNFREEZE,
     ADVISE_REVOKE,
     ADVISE_DRAIN,
     ADVISE_UNDRAIN,
@@ -21,6 +21,7 @@ enum advice_verb {
     ADVISE_START_NODE, /* the exception: a command for the node's machine */
     ADVISE_CLUSTER,
     ADVISE_FIRINGS,
+    ADVISE_FREEZES,
     ADVISE_GROUP_GET,
     ADVISE_HISTORY,
     ADVISE_HOSTS,
@@ -37,7 +38,7 @@ bool advice_verb_parse(struct slice name, enum advice_verb *verb); /* false: it 
 struct advised_action {
     enum advice_verb verb;
     /* What it acts on. With both a job and a host, that host's part of a rolling job. */
-    struct slice job; /* or the scope of a freeze */
+    struct slice job; /* or the scope of a freeze, or a prefix of such scopes */
     struct slice host;
     struct slice group;
     struct slice node;
@@ -49,9 +50,6 @@ struct advised_action {
     int64_t firing_s;
     bool all, remaining, halt, force, timetable, purge, wait;
 };
-
-/* The action that ends the freeze of this scope. */
-struct advised_action advised_end_of_freeze(struct slice scope);
 
 /* The purposes of the alternatives that give up on a host. Each says what the command will cause. */
 #define PURPOSE_OF_DRAIN   "If it stays away, so that the other hosts run its rolling jobs without it"

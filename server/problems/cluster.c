@@ -1,6 +1,7 @@
 #include "problems/cluster.h"
 
 #include "core/capacity.h"
+#include "problems/text.h"
 
 #define OLD_FREEZE_MS        (7 * 86400000LL)
 #define NEARLY_FULL_PERMILLE 800u /* BatonNearCapacity in deploy/prometheus/alerts.yaml has the same share */
@@ -63,7 +64,7 @@ void cluster_add_problems(const struct lock_table *table, struct problem_list *l
         problem->alert_after_ms = 0;
         buffer_printf(&problem->text, "No job starts, because the cluster was restored from a backup. End the pause "
                                       "once no job of the old cluster is running.");
-        advice_add(&problem->advice, advised_end_of_freeze(slice_of("*")));
+        advice_add(&problem->advice, (struct advised_action){ADVISE_RESUME, .job = slice_of("*")});
     }
     for (enum capacity capacity = 0; capacity < CAPACITIES; capacity++) {
         cluster_add_capacity(table, capacity, list);
@@ -113,14 +114,9 @@ void cluster_note_old_freeze(struct slice name, const struct freeze_view *freeze
         advice_add(&note->advice, (struct advised_action){ADVISE_UNDRAIN, .host = name});
     } else {
         note = problem_list_add_note(list, PROBLEM_OF_JOB, name, "old_pause");
-        advice_add(&note->advice, advised_end_of_freeze(name));
+        advice_add(&note->advice, (struct advised_action){ADVISE_RESUME, .job = name});
     }
     note->since_wall_ms = freeze->created_wall_ms;
-    const char *state = freeze->is_drain ? "drained" : "paused";
-    buffer_printf(&note->text, "It has been %s for more than a week, by %.*s", state, SLICE_PRINT(freeze->actor));
-    if (freeze->reason.len == 0 || slice_equal(freeze->reason, slice_of(state))) { /* none was given */
-        buffer_printf(&note->text, ".");
-    } else {
-        buffer_printf(&note->text, ": %.*s", SLICE_PRINT(freeze->reason));
-    }
+    buffer_printf(&note->text, "It has been %s for more than a week, ", freeze->is_drain ? "drained" : "paused");
+    append_actor_and_reason(&note->text, freeze);
 }

@@ -4,6 +4,7 @@
 #define BATON_PROBLEMS_JOB_H
 
 #include "core/status.h"
+#include "problems/hold.h"
 #include "problems/problem.h"
 
 void job_add_problem(const struct job_status *job, struct problem_list *list); /* nothing if it has none */
@@ -14,6 +15,7 @@ void job_add_notes(const struct job_status *job, struct problem_list *list);
 /* Returns the advised actions for a job, also for one that is paused or about to have a problem. The caller closes the
  * result. */
 struct advice job_advice(const struct job_status *job);
+struct hold job_find_hold(const struct job_status *job);
 
 /* For tests: the name of the rule that gives this advice (NULL: none applies), and of each rule in order (NULL after the last). */
 const char *job_advice_rule(const struct job_status *job);

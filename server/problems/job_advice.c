@@ -1,7 +1,9 @@
 /* The advice for a job comes from the first rule that applies. The table `rules` at the end of this file has their order.
  *
  * A rule's actions end the problem once its fault is repaired. They only show where to look if the repair alone ends the problem, or
- * if the command that ends it is not safe (see advice.h). That command is then the rule's alternative. */
+ * if the command that ends it is not safe (see advice.h). That command is then the rule's alternative.
+ *
+ * The rules ignore pauses and drains, which hold.c takes into account afterwards. */
 #include "problems/job.h"
 
 #define PURPOSE_OF_GOING_ON "To go on without that host, so that the other hosts run the job"
@@ -49,17 +51,6 @@ static void add_look(struct advice *advice, struct advised_action action)
 {
     advice_add(advice, action);
     advice->bars_triggers = true;
-}
-
-/* Ends the drain and the pause that would keep a host from running the job. */
-static void add_readmission(struct advice *advice, const struct retry_facts *retry)
-{
-    if (retry->is_drained) {
-        advice_add(advice, action_on_host(ADVISE_UNDRAIN, retry->host));
-    }
-    if (slice_is_present(retry->freeze_scope)) {
-        advice_add(advice, advised_end_of_freeze(retry->freeze_scope));
-    }
 }
 
 static bool run_is_pending(const struct retry_facts *retry)
@@ -147,34 +138,6 @@ static void advise_for_overdue(struct advice *advice, const struct job_status *j
     advice_add(advice, is_for_all ? action_on_job(ADVISE_TRIGGER, job) : action_on_culprit(ADVISE_TRIGGER, job));
 }
 
-/* ---- pauses and drains ---- */
-
-static bool is_paused(const struct job_status *job)
-{
-    return slice_is_present(job->freeze.scope);
-}
-
-/* A trigger of one host ignores the stages, so it must wait while a canary is missing. */
-static void advise_for_pause(struct advice *advice, const struct job_status *job)
-{
-    const struct retry_facts *retry = &job->cause.retry;
-    bool may_trigger = job->has_agent && !trigger_may_run_twice(retry) && !slice_is_present(retry->missing_canary);
-    advice_add(advice, advised_end_of_freeze(job->freeze.scope));
-    if (job->cause.kind == CAUSE_OVERDUE && may_trigger) {
-        advise_for_overdue(advice, job);
-    }
-}
-
-static bool has_only_drained_hosts(const struct job_status *job)
-{
-    return job->state == JOB_NO_HOST && job->absent_host.is_drained;
-}
-
-static void advise_undrain(struct advice *advice, const struct job_status *job)
-{
-    advice_add(advice, action_on_host(ADVISE_UNDRAIN, job->absent_host.name));
-}
-
 /* ---- the host that halts the job ---- */
 
 static bool is_halted(const struct job_status *job)
@@ -235,7 +198,7 @@ static bool cause_is_missing_host(const struct job_status *job)
     bool names_halt = job_missed_for(job, FIRING_REASON_HALTED) && slice_is_present(job->halt.host);
     bool outlives_agent = cause->kind == CAUSE_OVERRUN && cause->agent == AGENT_STOPPED;
     return cause->retry.is_away && !names_halt && !outlives_agent &&
-           (!cause->retry.is_drained || cause->kind == CAUSE_HALT);
+           (!freeze_is_in_force(&cause->retry.drain) || cause->kind == CAUSE_HALT);
 }
 
 /* The host of a rolling job that is away and has caused the problem, or NULL. */
@@ -272,7 +235,6 @@ static bool retry_awaits_dead_host(const struct job_status *job)
 static void advise_awaiting_dead_host(struct advice *advice, const struct job_status *job)
 {
     const struct retry_facts *missing = missing_host(job);
-    add_readmission(advice, missing);
     add_look(advice, action_on_host(ADVISE_HOSTS, missing->host));
     advice_set_alternative(advice, PURPOSE_OF_GOING_ON, going_on_without(missing));
 }
@@ -281,7 +243,6 @@ static void advise_awaiting_dead_host(struct advice *advice, const struct job_st
 static void advise_retry_of_dead_host(struct advice *advice, const struct job_status *job)
 {
     const struct retry_facts *missing = missing_host(job);
-    add_readmission(advice, missing);
     advice_add(advice, action_on_retry(ADVISE_TRIGGER, missing));
     advice_set_alternative(advice, PURPOSE_OF_GOING_ON, going_on_without(missing));
     add_rerun_after_halt(advice, job);
@@ -436,9 +397,6 @@ static bool retry_of_halt_is_pending(const struct job_status *job)
 static void advise_awaiting_retry_of_halt(struct advice *advice, const struct job_status *job)
 {
     const struct retry_facts *failed = halting_host(job);
-    if (failed->state != RETRY_RUNNING) {
-        add_readmission(advice, failed);
-    }
     add_look(advice, action_on_retry(ADVISE_HISTORY, failed));
     advice_set_alternative(advice, PURPOSE_OF_WAIVER, waiver_of(job->halt.job, failed));
 }
@@ -450,7 +408,6 @@ static bool retry_of_halt_is_late(const struct job_status *job)
 
 static void advise_for_late_retry_of_halt(struct advice *advice, const struct job_status *job)
 {
-    add_readmission(advice, halting_host(job));
     add_look_at_late_retry(advice, action_on_retry(ADVISE_TRIGGER, halting_host(job)));
 }
 
@@ -459,7 +416,6 @@ static void advise_retry_of_halt(struct advice *advice, const struct job_status 
 {
     const struct retry_facts *failed = halting_host(job);
     const struct advised_action waiver = waiver_of(job->halt.job, failed);
-    add_readmission(advice, failed);
     if (slice_equal(job->halt.job, job->id) && job->round->counts[ROUND_MISSED] > 0 && !round_is_under_way(job)) {
         advice_add(advice, trigger_of_remaining(job));
         advice_set_alternative(advice, "To let later rounds go on without a success there", waiver);
@@ -697,7 +653,7 @@ static void advise_without_agent(struct advice *advice, const struct job_status 
 
 enum scope {
     ANY_STATE,
-    FAILING, /* only in that state. The advice begins by ending a drain or pause of the host that has to run again */
+    FAILING, /* only in that state */
 };
 
 static const struct rule {
@@ -706,9 +662,6 @@ static const struct rule {
     bool (*applies)(const struct job_status *job);
     void (*advise)(struct advice *advice, const struct job_status *job);
 } rules[] = {
-    {"paused", ANY_STATE, is_paused, advise_for_pause},
-    {"all hosts drained", ANY_STATE, has_only_drained_hosts, advise_undrain},
-
     /* A round never goes on past a missing host. */
     {"canary is missing", ANY_STATE, canary_is_missing, advise_start_of_canary},
     {"retry waits for a dead host", ANY_STATE, retry_awaits_dead_host, advise_awaiting_dead_host},
@@ -764,17 +717,37 @@ static const struct rule *rule_find(const struct job_status *job)
     return NULL;
 }
 
+/* The job, or the host of a rolling job, whose next run would end the problem or the halt; NULL: no run would. */
+static const struct retry_facts *find_runner(const struct job_status *job)
+{
+    if (job->state == JOB_PAUSED || job->state == JOB_STUCK) {
+        return NULL;
+    }
+    if (host_is_missing(job)) {
+        return host_died_in_turn(job) ? missing_host(job) : NULL;
+    }
+    if (is_halted(job)) {
+        return halting_host_has_agent(job) && halting_host(job)->state != RETRY_RUNNING ? halting_host(job) : NULL;
+    }
+    const struct retry_facts *retry = &job->cause.retry;
+    bool can_run = !retry->is_away && (retry->has_agent || job->cause.kind != CAUSE_HALT);
+    return is_failing(job) && can_run ? retry : NULL;
+}
+
+struct hold job_find_hold(const struct job_status *job)
+{
+    return hold_find(job, find_runner(job));
+}
+
 struct advice job_advice(const struct job_status *job)
 {
     struct advice advice = {0};
     const struct rule *rule = rule_find(job);
-    if (rule == NULL) {
-        return advice;
+    if (rule != NULL) {
+        rule->advise(&advice, job);
     }
-    if (rule->scope == FAILING && (job->cause.retry.has_agent || job->cause.kind == CAUSE_LAST_PROBLEM)) {
-        add_readmission(&advice, &job->cause.retry);
-    }
-    rule->advise(&advice, job);
+    const struct hold hold = job_find_hold(job);
+    hold_restrict_advice(&hold, job, &advice);
     return advice;
 }
 

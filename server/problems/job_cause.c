@@ -164,6 +164,29 @@ static void describe_obstacle(const struct job_status *job, struct buffer *text)
     }
 }
 
+static void describe_overrun(const struct job_cause *cause, struct buffer *text)
+{
+    buffer_printf(text, "It is still running on %.*s", SLICE_PRINT(cause->holder));
+    switch (cause->basis) {
+    case OVERRUN_BY_ESTIMATE:
+        buffer_printf(text, ", far beyond its estimate of ");
+        append_duration(text, cause->expected_ms);
+        buffer_printf(text, ".");
+        break;
+    case OVERRUN_BY_SUCCESS:
+        buffer_printf(text, ", far beyond its longest recent success of ");
+        append_duration(text, cause->expected_ms);
+        buffer_printf(text, ". That limit is only a guess from past runs: set `estimate` if the job can take longer.");
+        break;
+    case OVERRUN_BY_DEFAULT:
+        buffer_printf(text, " after more than ");
+        append_duration(text, STATUS_FIRST_RUN_MS);
+        buffer_printf(text, ". That limit is only a guess, since no success shows how long a run takes there: set "
+                            "`estimate` if the job can take longer.");
+        break;
+    }
+}
+
 static void describe_overdue(const struct job_status *job, struct buffer *text)
 {
     const struct job_cause *cause = &job->cause;
@@ -176,7 +199,7 @@ static void describe_overdue(const struct job_status *job, struct buffer *text)
     }
     buffer_printf(text, "within ");
     append_duration(text, cause->expected_ms);
-    buffer_printf(text, slice_is_present(job->freeze.scope) ? ". It is paused." : ".");
+    buffer_printf(text, ".");
 }
 
 static const char *describe_cause(const struct job_status *job, struct buffer *text)
@@ -199,14 +222,7 @@ static const char *describe_cause(const struct job_status *job, struct buffer *t
                       job->constraints.halts && job->is_halted ? ", so the other hosts are halted" : "");
         return "host_down";
     case CAUSE_OVERRUN:
-        buffer_printf(text, "It is still running on %.*s, far beyond its %s of ", SLICE_PRINT(cause->holder),
-                      cause->is_estimate ? "estimate" : "longest recent success");
-        append_duration(text, cause->expected_ms);
-        buffer_printf(text, ".");
-        if (!cause->is_estimate) {
-            buffer_printf(text,
-                          " That limit is only a guess from past runs: set `estimate` if the job can take longer.");
-        }
+        describe_overrun(cause, text);
         return "overrun";
     case CAUSE_OVERDUE:
         if (cause->expected_ms == 0) {
@@ -258,7 +274,7 @@ static void describe_missing_host(const struct job_status *job, struct buffer *t
     }
     if (retry->is_away && cause_is_firing(job) && job->history.problem.is_unreturned) {
         buffer_printf(text, " Repair that host first.");
-    } else if (retry->is_away && !retry->is_drained) {
+    } else if (retry->is_away && !freeze_is_in_force(&retry->drain)) {
         buffer_printf(text, " Start that host and its agent first.");
     } else if (slice_is_present(retry->missing_canary)) {
         buffer_printf(text, " A host of an earlier stage is missing, so start it first.");
@@ -330,6 +346,8 @@ const char *job_describe_cause(const struct job_status *job, struct buffer *text
         buffer_printf(text, " The lock is revoked, and ends when that host releases it or at its deadline.");
     }
     append_certificate_lapse(text, job->cause.certificate_expired_s);
+    const struct hold hold = job_find_hold(job);
+    hold_describe(&hold, job, text);
     return code;
 }
 

@@ -28,3 +28,14 @@ void append_certificate_lapse(struct buffer *text, int64_t expired_s)
         buffer_printf(text, " A certificate of the service expired at %s, so hosts could not connect.", instant);
     }
 }
+
+void append_actor_and_reason(struct buffer *text, const struct freeze_view *freeze)
+{
+    const char *default_reason = freeze->is_drain ? "drained" : "paused";
+    buffer_printf(text, "by %.*s", SLICE_PRINT(freeze->actor));
+    if (freeze->reason.len == 0 || slice_equal(freeze->reason, slice_of(default_reason))) {
+        buffer_printf(text, ".");
+    } else {
+        buffer_printf(text, ": %.*s", SLICE_PRINT(freeze->reason));
+    }
+}

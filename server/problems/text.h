@@ -3,8 +3,12 @@
 #define BATON_PROBLEMS_TEXT_H
 
 #include "base/slice.h"
+#include "core/model/outcome.h"
 
 void append_duration(struct buffer *text, uint64_t ms);                /* in its two largest units, as in "1h30m" */
 void append_certificate_lapse(struct buffer *text, int64_t expired_s); /* a further sentence; nothing for 0 */
+
+/* Of a pause or drain: "by ann: change freeze", or "by ann." if no reason was given. */
+void append_actor_and_reason(struct buffer *text, const struct freeze_view *freeze);
 
 #endif

@@ -16,6 +16,15 @@ static void advise_look_at_halt(struct status_item *item, const json_t *halt)
     advice_set(item, "hosts", result_string(halt, "host"), "");
 }
 
+/* Somebody has set the pause on purpose, so ending it is only the alternative. */
+static void offer_end_of_pause(struct status_item *item, const json_t *freeze)
+{
+    advice_set(item, "resume", result_string(freeze, "scope"), "");
+    (void)snprintf(item->retry, sizeof item->retry,
+                   "To end the pause, so that every job that it covers can start: %.900s", item->command);
+    item->command[0] = 0;
+}
+
 void legacy_status_advise(struct status_item *item, const json_t *job)
 {
     const json_t *cause = json_object_get(job, "cause");
@@ -27,8 +36,7 @@ void legacy_status_advise(struct status_item *item, const json_t *job)
     char culprit[1024];
     (void)snprintf(culprit, sizeof culprit, "%s%s%s", item->name, is_rolling ? "@" : "", is_rolling ? host : "");
     if (result_has_string(job, "state", "paused")) {
-        const char *scope = result_string(json_object_get(job, "freeze"), "scope");
-        advice_set(item, strchr(scope, '*') == NULL ? "resume" : "unfreeze", scope, "");
+        offer_end_of_pause(item, json_object_get(job, "freeze"));
     } else if (result_has_string(job, "state", "stuck")) {
         advice_set(item, "show", culprit, "");
     } else if (result_has_string(job, "state", "no_host") || (!is_failing && json_is_object(cause))) {
@@ -75,7 +83,7 @@ void legacy_status_add_restore(json_t *problems, const json_t *page)
                           "cluster", "", "restored",
                           "No job starts, because the cluster was restored from a backup. End the pause once no job of "
                           "the old cluster is running.",
-                          "baton unfreeze '*'"});
+                          "baton resume '*'"});
     }
 }
 

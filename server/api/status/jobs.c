@@ -267,7 +267,7 @@ static void put_job_fields(struct json_writer *json, const struct job_status *jo
     put_halt(json, &job->halt);
     render_round(json, "round", job->whole_round);
     struct advice advice = job_advice(job);
-    if (advice_size(&advice) > 0) {
+    if (advice_size(&advice) > 0 || advice.purpose != NULL) {
         render_advice(json, "next_commands", &advice);
     }
     advice_close(&advice);

@@ -86,6 +86,9 @@ static bool parent_blocks(struct lock_table *table, const struct ancestor_query 
     job->is_rolling = job_is_rolling(table, job->id);
     job->is_scripted = !job->is_rolling && parent_is_scripted(table, job->id);
     job->has_round = job->is_rolling && newest_round_s(table, job->id) == instant_s;
+    if (permit_covers(query->permit, job->id)) {
+        job->pause = schedule_find_pause(table, job->id);
+    }
     job->lacks_host = slice_is_present(job_absent_host_before(table, job->id, STAGE_LAST));
     const struct pending_run pending =
         job_find_pending_run(&(struct derivation){.table = table, .now = query->now}, job);

@@ -20,6 +20,18 @@ bool job_is_scripted(const struct lock_table *table, const struct schedule_image
            !job_has_agent(table, image);
 }
 
+struct freeze_view schedule_find_pause(const struct lock_table *table, struct slice id)
+{
+    const struct table_freeze *freeze = freezes_find_over(table, id);
+    return freeze != NULL ? freeze_view_of(table, freeze) : (struct freeze_view){0};
+}
+
+struct freeze_view host_find_drain(const struct lock_table *table, struct slice host)
+{
+    const struct table_drain *drain = drains_find(table, host);
+    return drain != NULL ? drain_view_of(table, drain) : (struct freeze_view){0};
+}
+
 static void describe_definition(const struct lock_table *table, struct job_status *status)
 {
     const struct schedule_image *image = &table->draft.image;
@@ -330,6 +342,8 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
         status->cause.retry = find_retry(&derivation, summary, status);
     }
     status->absent_host = status->state == JOB_NO_HOST ? find_absent_host(table, summary) : (struct job_host){0};
+    status->absent_host_drain =
+        status->absent_host.is_drained ? host_find_drain(table, status->absent_host.name) : (struct freeze_view){0};
     status->n_planned_pauses = planned_pauses_list(table, status->id, summary->is_rolling, status->planned_pauses);
     status->ack = job_find_ack(&derivation, summary, status);
     return true;
@@ -338,6 +352,12 @@ bool status_of_job(struct lock_table *table, const struct job_summary *summary, 
 bool status_is_restored(const struct lock_table *table)
 {
     return freezes_find_of_restore(table) != NULL;
+}
+
+bool freeze_is_of_restore(const struct freeze_view *freeze)
+{
+    return !freeze->is_drain &&
+           freeze_image_is_of_restore(&(struct freeze_image){.scope = freeze->scope, .actor = freeze->actor});
 }
 
 /* ---- the detail ---- */

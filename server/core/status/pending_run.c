@@ -55,9 +55,9 @@ static struct pending_run draft_find_pending_run(struct derivation *derivation)
         } else if (!firing_is_waiting(record)) {
             pending.is_running |= !has_newer_result;
         } else if (!firing_is_expected(derivation, record)) {
-            bool is_lost = firing_lost_wall_ms(derivation, record) != 0;
-            has_newer_result |= is_lost;
-            pending.may_be_waiting |= !is_lost && firing_find_late_retry(derivation, record).since_wall_ms != 0;
+            has_newer_result |= firing_lost_wall_ms(derivation, record) != 0;
+            /* A retry can follow even if its firing counts as lost: a host may be at its limit, or may restart. */
+            pending.may_be_waiting |= firing_find_late_retry(derivation, record).since_wall_ms != 0;
         } else if (!pending.is_waiting) {
             pending.is_waiting = true;
             pending.firing = (struct waiting_firing){

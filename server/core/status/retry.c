@@ -1,7 +1,6 @@
 /* Whether a trigger can end a problem, and what has become of the last one. */
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
-#include "core/store/freezes.h"
 #include "core/store/pools.h"
 #include "core/store/slab.h"
 
@@ -99,11 +98,10 @@ struct retry_facts retry_find_facts(struct derivation *derivation, struct slice 
         return facts;
     }
     const struct job_host host = job_host_named(table, id, name);
-    const struct table_freeze *freeze = freezes_find_over(table, id);
     facts.is_away = host.has_agent && host.state != AGENT_UP && !host.is_rebooting;
     facts.has_agent = host.has_agent && (schedule_has_job(image) || !facts.is_away);
-    facts.is_drained = host.is_drained;
-    facts.freeze_scope = freeze != NULL ? freeze_view_of(table, freeze).scope : slice_of(NULL);
+    facts.drain = host_find_drain(table, name);
+    facts.pause = schedule_find_pause(table, id);
     facts.is_unfinished = last_turn_is_unfinished(image);
     facts.is_unfinished_elsewhere = facts.is_away && !facts.is_unfinished && host_has_unfinished_turn(table, name);
     if (schedule_has_job(image)) {

@@ -139,7 +139,23 @@ const struct run_image *job_started_run(const struct schedule_image *image, cons
     return run == NULL || run->is_unconfirmed ? NULL : run;
 }
 
-/* Goes by the table's time, which moves every second while a lock is held, and stands still while no holder can report. */
+/* Since when the run has been over its limit; 0: it is not. */
+static int64_t overrun_wall_ms(struct derivation *derivation, const struct grant_image *grant,
+                               const struct run_image *run, const struct job_cause *overrun)
+{
+    const struct lock_table *table = derivation->table;
+    if (overrun->basis == OVERRUN_BY_DEFAULT) {
+        /* A lock without a timetable, such as a leader's, may be held for ever. This limit bounds how long a hang can
+         * go unreported, so it counts by the wall clock, which an outage does not stop. */
+        int64_t due_wall_ms = run->acquired_wall_ms + STATUS_FIRST_RUN_MS;
+        return table->draft.image.has_timetable && return_is_overdue(derivation, due_wall_ms) ? due_wall_ms : 0;
+    }
+    /* The table's time moves every second while a lock is held, and stands still while no holder can report. */
+    uint64_t limit_ms = (overrun->basis == OVERRUN_BY_ESTIMATE ? 2 : 3) * overrun->expected_ms + STATUS_OVERRUN_MS;
+    bool is_over = derivation_has_reached(derivation, table->numbers.now_ms, grant->granted_ms + limit_ms + 1);
+    return is_over ? run->acquired_wall_ms + (int64_t)limit_ms : 0;
+}
+
 void job_visit_stuck(struct derivation *derivation, const struct job_history *history, cause_visit *visit, void *arg)
 {
     const struct lock_table *table = derivation->table;
@@ -167,17 +183,17 @@ void job_visit_stuck(struct derivation *derivation, const struct job_history *hi
                                     .holder = run->holder,
                                     .token = run->token,
                                     .is_revoked = grant->is_revoking,
+                                    .basis = OVERRUN_BY_ESTIMATE,
                                     .expected_ms = job_estimate_ms(table, grant)};
-        if (overrun.expected_ms == 0 && n_successes == 0) {
-            continue;
+        if (overrun.expected_ms == 0 && n_successes > 0) {
+            overrun.basis = OVERRUN_BY_SUCCESS;
+            overrun.expected_ms = successes[n_successes - 1];
+        } else if (overrun.expected_ms == 0) {
+            overrun.basis = OVERRUN_BY_DEFAULT;
         }
-        overrun.is_estimate = overrun.expected_ms != 0;
-        overrun.expected_ms = overrun.is_estimate ? overrun.expected_ms : successes[n_successes - 1];
-        uint64_t limit_ms = (overrun.is_estimate ? 2 : 3) * overrun.expected_ms + STATUS_OVERRUN_MS;
-        int64_t since_wall_ms = run->acquired_wall_ms + (int64_t)limit_ms;
+        int64_t since_wall_ms = overrun_wall_ms(derivation, grant, run, &overrun);
         bool was_down_first = down_wall_ms != 0 && down_wall_ms <= since_wall_ms; /* which explains the overrun */
-        if (derivation_has_reached(derivation, table->numbers.now_ms, grant->granted_ms + limit_ms + 1) &&
-            !was_down_first) {
+        if (since_wall_ms != 0 && !was_down_first) {
             visit(arg, since_wall_ms, overrun);
         }
     }

@@ -38,6 +38,7 @@ const schedulePath = (id) => `/schedules/${encodeURIComponent(id)}`;
 /** @param {Arguments} action */
 function trigger({ job, host, id, options }) {
     const remaining = "remaining" in options;
+    const force = "force" in options;
     const hosts = remaining ? "the remaining hosts" : host;
     const send = triggerOnce(id);
     return confirmed({
@@ -50,7 +51,8 @@ function trigger({ job, host, id, options }) {
             "firing" in options && `It repeats the firing of ${moment(options.firing)}.`,
             "wait" in options && "Wait until it has succeeded before you take the next step.",
         ],
-        send: ({ actor, reason }) => send({ actor: actor || null, reason: reason || null, rerun_of: options.firing, remaining }),
+        warning: force && "The job runs although it is paused. First check why it was paused.",
+        send: ({ actor, reason }) => send({ actor: actor || null, reason: reason || null, rerun_of: options.firing, remaining, force: force || undefined }),
     });
 }
 
@@ -157,9 +159,8 @@ const showDetails = ({ job }) => ({ label: `Show the details of ${job}`, href: j
  * @type {Record<string, [(action: Arguments) => Button | Link, ...string[]] | undefined>}
  */
 const VERBS = {
-    trigger: [trigger, "firing", "remaining", "wait"],
+    trigger: [trigger, "firing", "remaining", "force", "wait"],
     resume: [resume, "halt", "without"],
-    unfreeze: [unfreeze],
     revoke: [revoke, "token", "reason", "force"],
     drain: [onHost("Drain", askDrain)],
     undrain: [onHost("Undrain", askUndrain)],
@@ -167,6 +168,7 @@ const VERBS = {
     "schedule rm": [removeSchedule, "purge", "timetable"],
     "member rm": [removeNode, "node"],
     cluster: [() => ({ label: "Show the cluster", href: "#cluster" })],
+    freezes: [() => ({ label: "Show the pauses", href: "#cluster", part: "#freezes" })],
     hosts: [() => ({ label: "Show the hosts", href: "#hosts" }), "prefix"],
     firings: [showHistory],
     history: [showHistory],

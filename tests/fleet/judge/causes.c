@@ -145,7 +145,7 @@ unsigned turn_find_causes(const struct history *history, const struct firing *fi
     return causes | (firing->turns[turn].attempts > 0 ? misses & CAUSE_BIT(CAUSE_COULD_NOT_START) : misses);
 }
 
-/* Without an estimate, the limit depends on which successes the service retains. Excuse: no-estimate. */
+/* The most that the limit can be without an estimate. It depends on which successes the service retains. */
 static int64_t grant_find_longest_limit(const struct job *job, size_t index)
 {
     const struct grant *grant = job->grants[index];
@@ -160,7 +160,10 @@ static int64_t grant_find_longest_limit(const struct job *job, size_t index)
                            (!grant->spec->is_rolling || job->grants[i]->host == grant->host);
         }
     }
-    return is_retained && longest_ms < 100 * DAY_MS ? 3 * longest_ms + MINUTE_MS : NEVER;
+    if (longest_ms >= 100 * DAY_MS) {
+        return NEVER;
+    }
+    return time_max(3 * longest_ms + MINUTE_MS, is_retained ? 0 : 12 * HOUR_MS);
 }
 
 struct fact grant_find_overrun(const struct history *history, const struct job *job, size_t index)

@@ -143,18 +143,6 @@ SCENARIO(the_advice_is_for_the_dead_host_of_the_cause_while_another_halts_the_gr
     expect_json(http("GET /status/patch"), "{'halt': {'host': 'c'}, 'next_commands': ['baton trigger patch@a']}");
 }
 
-SCENARIO(a_failed_host_that_was_taken_out_for_its_repair_is_retried)
-{
-    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, shell: fail 1s}]";
-    agent_start("a", yaml);
-    advance_to("03:00:10");
-    agent_start("b", yaml);
-    baton_ok("drain a");
-    pause_job("patch@a");
-    expect_json(http("GET /status/patch"),
-                "{'next_commands': ['baton undrain a', 'baton resume patch@a', 'baton trigger patch@a']}");
-}
-
 SCENARIO(a_retry_that_was_skipped_is_not_advised_again)
 {
     program_install("a", "is-holiday", 100, 1);
@@ -260,4 +248,81 @@ SCENARIO(a_waiting_child_gets_the_parent_that_its_own_firing_needs)
     advance_to("04:07");
     expect_int(execution_count("copy"), 1);
     baton_ok("status");
+}
+
+/* The cluster does not see that the retry waits for the host's limit, and takes the firing for lost. */
+SCENARIO(a_late_retry_without_a_window_is_not_triggered)
+{
+    program_install("a", "dump", SECOND_MS, 3);
+    agent_start("a", "limits: {heavy: 1}\njobs:\n"
+                     "- {job: backup, " NIGHTLY ", attempts: 3, retry_delay: 1m, limit: heavy, shell: dump}\n"
+                     "- {job: reindex, " MANUAL ", limit: heavy, shell: work 20m}\n");
+    advance_to("03:00:30");
+    program_install("a", "dump", SECOND_MS, 0);
+    trigger_job("reindex");
+    advance_to("03:10");
+    const json_t *job = http("GET /status/backup");
+    expect_json(job, "{'state': 'failing', 'next_commands': ['baton history backup']}");
+    expect_contains(json_text(job, "alternative"), "at the risk of a second run: baton trigger backup");
+    advance_to("03:25");
+    expect_text(attempts_of("backup"), "a failed, a succeeded");
+    baton_ok("status");
+}
+
+/* ---- pauses and drains ---- */
+
+static void expect_held(const char *id, const char *text, const char *next, const char *alternative)
+{
+    const json_t *problem = json_find(json_object_get(http("GET /status"), "problems"), "name", id);
+    expect_contains(json_text(problem, "text"), text);
+    expect_json(json_object_get(problem, "next"), format("['%s']", next));
+    expect_contains(format("%s.", json_text(problem, "alternative")), format(": %s.", alternative));
+}
+
+SCENARIO(an_overdue_job_does_not_lift_a_change_freeze)
+{
+    agent_start("a", "jobs: [{job: sync, every: 1m, expected_every: 5m, shell: work 1s},"
+                     "       {job: patch, " NIGHTLY ", hosts: each, window: 5h, shell: fail 1s}]");
+    baton_ok("pause '*' --for 3d --actor ann --reason 'change freeze'");
+    advance_to("03:10:30");
+    expect_held("sync", "It is paused by ann: change freeze.", "baton freezes", "baton trigger sync --force");
+    expect_json(http("GET /status/patch"), "{'state': 'paused', 'next_commands': []}");
+    expect_contains(baton_ok("freezes"), "change freeze");
+    baton_ok("trigger sync --force --wait");
+    baton_ok("status");
+    expect_int(execution_count("fail"), 0);
+}
+
+SCENARIO(a_failed_host_that_was_taken_out_for_its_repair_stays_out)
+{
+    const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, shell: fail 1s}]";
+    agent_start("a", yaml);
+    advance_to("03:00:10");
+    agent_start("b", yaml);
+    baton_ok("drain a --actor bob --reason 'new disk'");
+    pause_job("patch@a");
+    expect_held("patch", "Host a is drained by bob: new disk.", "baton hosts a", "baton undrain a");
+    baton_ok("undrain a");
+    expect_held("patch", "patch@a is paused by ann: test.", "baton freezes patch@a", "baton trigger patch@a --force");
+    resume_job("patch@a");
+    expect_json(http("GET /status/patch"), RETRY);
+}
+
+SCENARIO(a_paused_parent_is_not_triggered_for_its_child)
+{
+    agent_start("a", "jobs: [{job: dump, " NIGHTLY ", shell: fail 1s},"
+                     "       {job: copy, after: dump, window: 5m, shell: work 1s}]");
+    advance_to("03:10");
+    pause_job("dump");
+    expect_held("copy", "dump is paused by ann: test.", "baton freezes dump", "baton trigger dump --force --wait");
+}
+
+SCENARIO(only_a_drain_without_an_end_is_ended_for_a_job_without_a_host)
+{
+    agent_start("a", "jobs: [{job: sync, " MANUAL ", shell: work 1s}]");
+    baton_ok("drain a --for 2h --actor bob --reason firmware");
+    advance_by(3 * MINUTE_MS);
+    expect_held("sync", "Host a is drained by bob: firmware.", "baton hosts a", "baton undrain a");
+    baton_ok("drain a");
+    expect_json(http("GET /status/sync"), "{'state': 'no_host', 'next_commands': ['baton undrain a']}");
 }

@@ -146,3 +146,36 @@ SCENARIO_WITH_FEATURE_VERSION(an_older_cluster_records_an_overlap_skip_as_a_miss
     expect_firing("poll", "03:05", "{'state': 'missed', 'reason': 'previous_running'}");
     expect_int(count_of(warnings_of(a), "counts as missed until all nodes"), 1);
 }
+
+#define HOURLY_POLL(keys) "jobs: [{job: poll, cron: '0 * * * *', overlap: skip, ttl: 1h, shell: poll, " keys "}]"
+
+static void expect_hang_reported(const char *holder)
+{
+    advance_to("13:55");
+    baton_ok("status");
+    advance_to("14:05");
+    expect_int(baton("status")->exit_code, 1);
+    const json_t *job = http("GET /status/poll");
+    expect_json(job, format("{'state': 'stuck', 'cause': {'code': 'overrun', 'holder': '%s'}}", holder));
+    expect_contains(json_text(json_object_get(job, "cause"), "text"), "That limit is only a guess");
+    baton_ok("stop poll");
+}
+
+SCENARIO(overlap_skip_does_not_hide_a_first_run_that_hangs)
+{
+    program_install("a", "poll", DAY_MS, 0);
+    agent_start("a", HOURLY_POLL(""));
+    peer_acquire("leader", "");
+    expect_hang_reported("a");
+    expect_status("leader", "new"); /* a lock without a timetable may be held for ever */
+}
+
+SCENARIO(overlap_skip_does_not_hide_a_hang_on_a_new_host_of_a_rolling_job)
+{
+    program_install("a", "poll", SECOND_MS, 0);
+    program_install("b", "poll", DAY_MS, 0);
+    agent_start("a", HOURLY_POLL("hosts: each, parallel: 2"));
+    baton_ok("trigger poll --wait");
+    agent_start("b", HOURLY_POLL("hosts: each, parallel: 2"));
+    expect_hang_reported("b");
+}

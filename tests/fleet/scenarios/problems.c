@@ -276,8 +276,8 @@ SCENARIO(no_pause_excuses_the_loss_of_an_only_firing)
     agent_start("a", "jobs: [{job: once, cron: '@at 2027-03-01 03:00', window: 5m, shell: work 1s}]");
     pause_job("once");
     advance_to("03:06");
-    expect_json(entry_of("problems", "once"),
-                "{'code': 'frozen', 'next': ['baton resume once', 'baton trigger once']}");
+    expect_json(entry_of("problems", "once"), "{'code': 'frozen', 'next': ['baton freezes once']}");
+    resume_job("once");
     follow_advice("once");
     baton_ok("status");
 }
@@ -325,7 +325,10 @@ SCENARIO(the_advice_clears_a_miss_while_all_hosts_are_drained)
                 "{'next': ['baton hosts b'], 'alternative_action': {'verb': 'host rm', 'host': 'b'}}");
     agent_launch(b);
     advance_to("03:07");
-    expect_json(entry_of("problems", "patch"), "{'next': ['baton undrain b', 'baton trigger patch --remaining']}");
+    expect_json(entry_of("problems", "patch"),
+                "{'next': ['baton hosts b'], 'alternative_action': {'verb': 'undrain'}}");
+    baton_ok("undrain b");
+    expect_json(entry_of("problems", "patch"), "{'next': ['baton trigger patch --remaining']}");
     follow_advice("patch");
     expect(entry_of("problems", "patch") == NULL);
 }

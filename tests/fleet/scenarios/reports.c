@@ -258,8 +258,8 @@ SCENARIO(expected_every_overrides_a_pause)
     advance_to("04:30");
     expect_json(http("GET /status"), "{'problems': [], 'counts': {'paused': 1}}");
     advance_to("04:32");
-    expect_json(http("GET /status"), "{'counts': {'failing': 1}, 'problems': [{'code': 'overdue', 'next': ['baton "
-                                     "resume sync', 'baton trigger sync']}]}");
+    expect_json(http("GET /status"),
+                "{'counts': {'failing': 1}, 'problems': [{'code': 'overdue', 'next': ['baton freezes sync']}]}");
     baton_ok("resume sync");
     baton_ok("trigger sync");
     advance_by(2 * MINUTE_MS);
@@ -291,8 +291,7 @@ SCENARIO(expected_every_spares_a_host_that_is_drained_or_skips_while_others_succ
     pause_job("patch@a");
     program_install("b", "is-idle", 0, 1);
     advance_to("08:40");
-    expect_json(entry("problems", "overdue"),
-                "{'hosts': ['a'], 'next': ['baton resume patch@a', 'baton trigger patch@a']}");
+    expect_json(entry("problems", "overdue"), "{'hosts': ['a'], 'next': ['baton freezes patch@a']}");
 }
 
 SCENARIO(baton_run_declares_expected_every)

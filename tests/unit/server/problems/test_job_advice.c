@@ -19,12 +19,14 @@
 #define LATE_RETRY   .cause.retry.pending.may_be_waiting = true
 
 #define FAILING(why) .state = JOB_FAILING, .cause.kind = CAUSE_LAST_PROBLEM, PROBLEM(why)
+#define OVERDUE      .state = JOB_FAILING, .cause.kind = CAUSE_OVERDUE, WITH_AGENT
 #define STUCK(why)   .state = JOB_STUCK, .cause.kind = CAUSE_##why, .cause.holder = S("a"), .cause.token = 7
 
 /* The job is rolling, and its host `a` has caused its state. */
 #define ON_HOST_A                                                                                                      \
     .constraints.job = S("j"), .cause.holder = S("a"), .cause.retry.job = S("j"), .cause.retry.host = S("a")
-#define A_HAS_AGENT .cause.retry.has_agent = true
+#define A_HAS_AGENT  .cause.retry.has_agent = true
+#define A_IS_DRAINED .cause.retry.drain = {.scope = S("*"), .is_drain = true}
 #define A_IS_DOWN                                                                                                      \
     ON_HOST_A, A_HAS_AGENT, .state = JOB_FAILING, .cause.kind = CAUSE_PARTICIPANT_DOWN, .cause.retry.is_away = true
 #define A_HAS_FAILED(why) ON_HOST_A, .state = JOB_FAILING, .cause.kind = CAUSE_HALT, PROBLEM(why)
@@ -43,28 +45,29 @@ struct row {
 
 static const struct row rows[] = {
     {NULL, "", NULL, {.state = JOB_OK, WITH_AGENT}},
-    {"paused", "baton resume j", NULL, {.state = JOB_PAUSED, .freeze.scope = S("j")}},
-    {"paused",
-     "baton resume j && baton trigger j",
-     NULL,
-     {.state = JOB_FAILING, .cause.kind = CAUSE_OVERDUE, .freeze.scope = S("j"), WITH_AGENT}},
-    {"paused",
+
+    /* Pauses and drains restrict the advice of every rule. */
+    {NULL, "", "baton resume j", {.state = JOB_PAUSED, .freeze.scope = S("j")}},
+    {NULL, "baton resume '*'", NULL, {.state = JOB_PAUSED, .freeze = {S("*"), S(REVIVAL_ACTOR)}}},
+    {"overdue", "baton resume '*'", NULL, {OVERDUE, .freeze = {S("*"), S(REVIVAL_ACTOR)}}},
+    {"overdue", "baton freezes", "baton trigger j --force", {OVERDUE, .freeze.scope = S("*")}},
+    {"run is pending", "baton freezes j", "baton trigger j --force", {OVERDUE, .freeze.scope = S("j*"), WAITING}},
+    {"canary is missing",
+     "baton freezes j",
      "baton resume j",
-     NULL,
-     {.state = JOB_FAILING, .cause.kind = CAUSE_OVERDUE, .freeze.scope = S("j"), WITH_AGENT, WAITING}},
-    {"paused",
-     "baton resume j",
-     NULL,
-     {.state = JOB_FAILING,
-      .cause.kind = CAUSE_OVERDUE,
-      .freeze.scope = S("j"),
-      WITH_AGENT,
-      .cause.retry.missing_canary = S("a")}},
-    {"paused",
-     "baton resume j",
-     NULL,
-     {.state = JOB_FAILING, .cause.kind = CAUSE_OVERDUE, .freeze.scope = S("j"), WITH_AGENT, LATE_RETRY}},
-    {"all hosts drained", "baton undrain a", NULL, {.state = JOB_NO_HOST, .absent_host = {S("a"), .is_drained = true}}},
+     {OVERDUE, .freeze.scope = S("j"), .cause.retry.missing_canary = S("a")}},
+    {"host died in its turn",
+     "baton hosts a",
+     "baton resume j --without a",
+     {A_HALTS(HOLDER_LOST), A_HAS_AGENT, A_IS_DRAINED, .cause.retry.is_away = true, .cause.retry.is_unfinished = true}},
+    {"halt with a pending retry",
+     "baton history j@a",
+     "baton resume j --halt",
+     {A_HALTS(EXIT_CODE), A_HAS_AGENT, A_IS_DRAINED, .cause.retry.state = RETRY_RUNNING}},
+    {"missed for a parent",
+     "baton freezes q",
+     "baton resume q",
+     {FAILING(DEPENDENCY), WITH_AGENT, .cause.ancestors = {{{.id = S("p")}, {S("q"), .pause.scope = S("q")}}, 2}}},
 
     {"canary is missing",
      "baton hosts c",
@@ -130,7 +133,7 @@ static const struct row rows[] = {
      {A_HALTS(EXIT_CODE), .has_timetable = true, .cause.retry.has_stage = true}},
 
     {"no host can start", "baton hosts --prefix j", NULL, {.state = JOB_NO_HOST}},
-    {"drained host is missing", "baton hosts a", "baton host rm a", {A_IS_DOWN, .cause.retry.is_drained = true}},
+    {"drained host is missing", "baton hosts a", "baton host rm a", {A_IS_DOWN, A_IS_DRAINED}},
 
     {"retry was skipped",
      "baton history j",
@@ -165,9 +168,9 @@ static const struct row rows[] = {
       .cause.ancestors = {{{S("p"), .is_pending = true}}, 1}}},
     {"run is pending", "baton history j", "baton trigger j", {FAILING(EXIT_CODE), WITH_AGENT, WAITING}},
     {"run is pending",
-     "baton undrain a && baton history j@a",
-     "baton trigger j@a",
-     {FAILING(EXIT_CODE), ON_HOST_A, WITH_AGENT, WAITING, .cause.retry.is_drained = true}},
+     "baton hosts a",
+     "baton undrain a",
+     {FAILING(EXIT_CODE), ON_HOST_A, WITH_AGENT, WAITING, A_IS_DRAINED}},
     {"retry is late", "baton history j", "baton trigger j", {FAILING(EXIT_CODE), WITH_AGENT, LATE_RETRY}},
     {"retry is late",
      "baton history j",
