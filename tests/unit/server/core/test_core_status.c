@@ -232,6 +232,22 @@ static void a_run_is_stuck_beyond_its_expected_duration(void **state)
     fixture_close(&f);
 }
 
+static void a_first_run_has_a_limit_only_with_a_timetable(void **state)
+{
+    (void)state;
+    const int64_t limit_s = STATUS_FIRST_RUN_MS / 1000;
+    struct fixture f;
+    firings_open(&f);
+    firings_at(&f, 0);
+    (void)fixture_grant(&f, (struct ask){.ttl_ms = 24 * HOUR_MS});
+    entry_at(&f, limit_s + 1);
+    expect_state(&f, "new");
+    declare(&f, "h1", 0);
+    expect_since(&f, "stuck", limit_s);
+    assert_int_equal(job.cause.basis, OVERRUN_BY_DEFAULT);
+    fixture_close(&f);
+}
+
 static void a_run_is_stuck_while_its_agent_is_down(void **state)
 {
     (void)state;
@@ -855,6 +871,7 @@ int main(void)
         cmocka_unit_test(a_returned_grant_is_no_failed_start),
         cmocka_unit_test(without_a_timetable_the_last_run_decides),
         cmocka_unit_test(a_run_is_stuck_beyond_its_expected_duration),
+        cmocka_unit_test(a_first_run_has_a_limit_only_with_a_timetable),
         cmocka_unit_test(a_run_is_stuck_while_its_agent_is_down),
         cmocka_unit_test(an_agent_that_does_not_list_the_job_does_not_make_it_stuck),
         cmocka_unit_test(a_job_has_no_host_two_minutes_after_the_last_one_left),

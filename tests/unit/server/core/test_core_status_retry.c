@@ -46,6 +46,31 @@ static void an_absent_host_takes_no_trigger_of_a_plain_job(void **state)
     fixture_close(&f);
 }
 
+static void a_job_without_a_host_has_the_drain_of_its_host(void **state)
+{
+    (void)state;
+    open_with_agents(&f);
+    assert_null(facts_of("job").drain.scope.base);
+    drain(&f, "h1");
+    drain(&f, "h2");
+    assert_true(facts_of("job").drain.is_drain);
+    entry_at(&f, STATUS_NO_HOST_MS / 1000);
+    expect_state(&f, "no_host");
+    assert_true(job.absent_host_drain.is_endless);
+    fixture_close(&f);
+}
+
+static void a_drain_is_never_the_pause_of_a_restore(void **state)
+{
+    (void)state;
+    struct freeze_view freeze = {.scope = slice_of("*"), .actor = slice_of("ann")};
+    assert_false(freeze_is_of_restore(&freeze));
+    freeze.actor = slice_of(REVIVAL_ACTOR);
+    assert_true(freeze_is_of_restore(&freeze));
+    freeze.is_drain = true;
+    assert_false(freeze_is_of_restore(&freeze));
+}
+
 static void a_run_goes_before_a_skipped_trigger(void **state)
 {
     (void)state;
@@ -84,6 +109,8 @@ int main(void)
     const struct CMUnitTest tests[] = {
         cmocka_unit_test(a_failed_host_that_reboots_is_not_away),
         cmocka_unit_test(an_absent_host_takes_no_trigger_of_a_plain_job),
+        cmocka_unit_test(a_job_without_a_host_has_the_drain_of_its_host),
+        cmocka_unit_test(a_drain_is_never_the_pause_of_a_restore),
         cmocka_unit_test(a_run_goes_before_a_skipped_trigger),
         cmocka_unit_test(the_search_for_an_unfinished_turn_is_bounded),
     };
