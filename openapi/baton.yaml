@@ -1334,7 +1334,7 @@ paths:
         | `declined`, `hosts_busy`, `rebooting` | Any reason but `could_not_start` |
         | A stop | Any reason but `skipped` |
         | A skip in a release | Any reason but `could_not_start`, `declined` and `service_down` |
-        | A skip in an acquire, a drained host's request, an outage | Only `nobody_asked` |
+        | A skip in an acquire, a drained host's request, an outage, a freeze at the planned time | Only `nobody_asked` |
 
         A declined or skipped firing stays open until its window ends, so another host may still run it. The exception is a
         trigger that a member of a rolling job skips.
