@@ -116,6 +116,23 @@ static void an_idle_schedule_is_not_deleted_while_it_is_locked(void **state)
     fixture_close(&f);
 }
 
+static void a_request_during_a_pause_shows_that_a_schedule_is_not_idle(void **state)
+{
+    (void)state;
+    struct fixture f;
+    const int64_t idle_s = (int64_t)(LIMIT_FORGET_MS / 1000);
+    firings_open_with(&f, MINUTELY);
+    firings_tick_at(&f, 62);
+    firings_at(&f, idle_s - 10);
+    fixture_put_freeze(&f, "job", MINUTE_MS);
+    firings_tick_at(&f, idle_s + 2);
+    assert_int_equal(firings_record(&f, 0).record.reason, FIRING_REASON_FROZEN);
+    expect_code(firings_acquire(&f, (struct firing_ask){.at_s = idle_s}), OUTCOME_FROZEN);
+    firings_tick_at(&f, idle_s + 122);
+    assert_int_equal(fixture_count(&f).timetables, 1);
+    fixture_close(&f);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -124,6 +141,7 @@ int main(void)
         cmocka_unit_test(of_too_many_records_ahead_the_first_granted_is_dropped),
         cmocka_unit_test(a_timetable_shows_only_the_newest_open_triggers),
         cmocka_unit_test(an_idle_schedule_is_not_deleted_while_it_is_locked),
+        cmocka_unit_test(a_request_during_a_pause_shows_that_a_schedule_is_not_idle),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
