@@ -240,8 +240,8 @@ static void apply_rules(struct lock_table *table, const struct rules_command *co
         table->numbers.rules_version = command->version;
     }
     if (before < RULES_VERSION_WALL_END && command->version >= RULES_VERSION_WALL_END) {
-        freezes_fix_wall_ends(table);
-        drains_fix_wall_ends(table);
+        freezes_fix_wall_ends(table, &table->numbers);
+        drains_fix_wall_ends(table, &table->numbers);
     }
 }
 

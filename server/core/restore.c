@@ -30,11 +30,28 @@ static uint64_t tokens_above(const struct table_image *saved, int64_t now_ms)
     return saved->next_token + (1ull << 40) + tokens_in(now_ms - saved->wall_ms);
 }
 
+/* The new cluster has the newest feature version, since every node that joins it knows that version.
+ *
+ * Pauses and drains of an older version have only a deadline in state time, so the age of the saved state would be
+ * added to them. They get the end that they showed when the state was saved, by the best clock that the state has. */
+static void raise_feature_version(struct lock_table *table)
+{
+    bool has_wall_ends = table->numbers.rules_version >= RULES_VERSION_WALL_END;
+    table->numbers.rules_version = rules_version_newest();
+    if (!has_wall_ends) {
+        struct table_image clocks = table->numbers;
+        clocks.wall_ms = table_estimated_wall_ms(&table->numbers);
+        clocks.wall_is_agreed = true;
+        freezes_fix_wall_ends(table, &clocks);
+        drains_fix_wall_ends(table, &clocks);
+    }
+}
+
 void lock_table_revive(struct lock_table *table, const struct revival *revival)
 {
     struct table_image *numbers = &table->numbers;
     CHECK(table_wall_is_sound(revival->wall_ms));
-    numbers->rules_version = rules_version_newest(); /* whoever joins knows them, too */
+    raise_feature_version(table);
     uint64_t above = tokens_above(numbers, revival->wall_ms);
     numbers->next_token = revival->next_token > above ? revival->next_token : above;
     /* When there aren't as many left, none is granted any more. */

@@ -187,12 +187,12 @@ void drains_end_due(struct lock_table *table)
     }
 }
 
-void drains_fix_wall_ends(struct lock_table *table)
+void drains_fix_wall_ends(struct lock_table *table, const struct table_image *clocks)
 {
     struct ordered_cursor at = ordered_first(&table->fleet.drains);
     for (const struct table_drain *drain; (drain = drains_next(&at)) != NULL;) {
         struct drain_image image = drain->image;
-        image.end_wall_ms = wall_end_of_deadline(&table->numbers, image.deadline_ms);
+        image.end_wall_ms = wall_end_of_deadline(clocks, image.deadline_ms);
         drain = drains_put(table, &image);
         at = ordered_seek(&table->fleet.drains, &drain->image.host); /* the replacement has invalidated the cursor */
         (void)drains_next(&at);

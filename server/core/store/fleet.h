@@ -120,8 +120,8 @@ void drains_end(struct lock_table *table, struct table_drain *drain);       /* w
 uint64_t drains_next_ms(const struct lock_table *table);                    /* SCHEDULE_NEVER_MS: none */
 bool drains_have_ended_by(const struct lock_table *table, int64_t wall_ms); /* whether that agreed time ends one */
 void drains_end_due(struct lock_table *table);
-/* Gives the drains of an older feature version the wall-clock end that they show now. */
-void drains_fix_wall_ends(struct lock_table *table);
+/* Gives the drains of an older feature version the wall-clock end that they show by `clocks`. */
+void drains_fix_wall_ends(struct lock_table *table, const struct table_image *clocks);
 
 /* ---- nodes.c ---- */
 

@@ -326,14 +326,14 @@ void freezes_end_due(struct lock_table *table)
     }
 }
 
-void freezes_fix_wall_ends(struct lock_table *table)
+void freezes_fix_wall_ends(struct lock_table *table, const struct table_image *clocks)
 {
     struct ordered_cursor at = ordered_first(&table->freezes.by_scope);
     for (struct freeze_image image; freezes_next(&at, &image);) {
         if (freeze_image_is_of_restore(&image)) {
             continue;
         }
-        image.end_wall_ms = wall_end_of_deadline(&table->numbers, image.deadline_ms);
+        image.end_wall_ms = wall_end_of_deadline(clocks, image.deadline_ms);
         const struct slice scope = scope_of(store(table, &image));
         at = ordered_seek(&table->freezes.by_scope, &scope); /* the replacement has invalidated the cursor */
         (void)freezes_next(&at, &image);

@@ -18,8 +18,8 @@ void freezes_force(struct lock_table *table, const struct freeze_image *image);
 void freezes_end_due(struct lock_table *table);                              /* those that are over by either clock */
 uint64_t freezes_next_ms(const struct lock_table *table);                    /* SCHEDULE_NEVER_MS: none ends */
 bool freezes_have_ended_by(const struct lock_table *table, int64_t wall_ms); /* whether that agreed time ends one */
-/* Gives the freezes of an older feature version the wall-clock end that they show now. */
-void freezes_fix_wall_ends(struct lock_table *table);
+/* Gives the freezes of an older feature version the wall-clock end that they show by `clocks`. */
+void freezes_fix_wall_ends(struct lock_table *table, const struct table_image *clocks);
 uint64_t freeze_end_ms(const struct lock_table *table, const struct table_freeze *freeze); /* by the earlier clock */
 bool freeze_began_before(const struct table_freeze *freeze, int64_t wall_ms);              /* false for NULL */
 bool freeze_image_is_of_restore(const struct freeze_image *image);

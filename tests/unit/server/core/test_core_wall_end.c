@@ -157,6 +157,67 @@ static void the_upgrade_fixes_the_end_that_is_shown_at_that_time(void **state)
     assert_int_equal(fixture_count(f).drains, 1);
 }
 
+/* Ends the restore's own pause too. */
+static void restore_after(struct fixture *f, uint64_t ms)
+{
+    f->wall_ahead_ms += (int64_t)ms;
+    f->context.wall_ms += (int64_t)ms;
+    restore(f);
+    f->wall_is_agreed = true;
+    expect_code(fixture_delete_freeze(f, "*"), OUTCOME_DONE);
+}
+
+static void a_restore_keeps_the_ends_that_a_backup_of_any_release_shows(void **state)
+{
+    struct fixture *f = *state;
+    for (uint32_t version = RULES_VERSION_GROUPS; version <= rules_version_newest(); version++) {
+        fixture_close(f);
+        open_with_version(f, version);
+        fixture_put_freeze(f, "over", HOUR_MS);
+        fixture_put_freeze(f, "job", 3 * HOUR_MS);
+        bool has_drains = version >= RULES_VERSION_FLEET;
+        if (has_drains) {
+            drain(f, "over", HOUR_MS);
+            drain(f, "h1", 4 * HOUR_MS);
+            drain(f, "without-end", 0);
+        }
+        restore_after(f, 2 * HOUR_MS);
+        assert_int_equal(fixture_count(f).freezes, 1);
+        expect_refusal_until(f, OUTCOME_FROZEN, 3 * HOUR_MS);
+        if (has_drains) {
+            assert_int_equal(fixture_count(f).drains, 2);
+            pass_outage(f, HOUR_MS);
+            expect_refusal_until(f, OUTCOME_DRAINED, 4 * HOUR_MS);
+        }
+    }
+}
+
+static void a_restore_dates_an_old_pause_by_the_last_agreed_time_if_the_clock_was_behind(void **state)
+{
+    struct fixture *f = *state;
+    fixture_close(f);
+    open_with_version(f, RULES_VERSION_PLANNED_PAUSES);
+    fixture_put_freeze(f, "job", 3 * HOUR_MS);
+    f->wall_is_agreed = false;
+    f->wall_ahead_ms -= (int64_t)(5 * HOUR_MS);
+    fixture_tick(f);
+    restore_after(f, 6 * HOUR_MS);
+    expect_refusal_until(f, OUTCOME_FROZEN, 3 * HOUR_MS);
+}
+
+static void a_restore_revives_no_acknowledgement_of_an_old_backup(void **state)
+{
+    struct fixture *f = *state;
+    fixture_close(f);
+    open_with_version(f, RULES_VERSION_ACTIONS);
+    const struct command put = {COMMAND_PUT_ACK, .put_ack = {slice_of("job"), slice_of("8 bytes."), HOUR_MS},
+                                .origin = {.actor = slice_of("ops"), .reason = slice_of("known")}};
+    expect_code(fixture_apply(f, &put), OUTCOME_DONE);
+    restore_after(f, 2 * HOUR_MS);
+    const struct command delete = {COMMAND_DELETE_ACK, .delete_ack = {slice_of("job")}};
+    expect_code(fixture_apply(f, &delete), OUTCOME_NOT_FOUND);
+}
+
 static void no_refusal_is_decided_without_the_entry_that_ends_a_pause(void **state)
 {
     struct fixture *f = *state;
@@ -213,6 +274,9 @@ int main(void)
         TEST(a_refusal_shows_the_pause_that_ends_last),
         TEST(the_pause_of_a_restore_and_its_replacement_ignore_the_wall_clock),
         TEST(the_upgrade_fixes_the_end_that_is_shown_at_that_time),
+        TEST(a_restore_keeps_the_ends_that_a_backup_of_any_release_shows),
+        TEST(a_restore_dates_an_old_pause_by_the_last_agreed_time_if_the_clock_was_behind),
+        TEST(a_restore_revives_no_acknowledgement_of_an_old_backup),
         TEST(no_refusal_is_decided_without_the_entry_that_ends_a_pause),
         TEST(the_end_is_saved_hashed_and_checked_on_loading),
     };
