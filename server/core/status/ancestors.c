@@ -1,6 +1,7 @@
 /* Which jobs keep a child from starting. A job's parents are judged for its waiting firing, or else for a new trigger. */
 #include "core/ledger/parents.h"
 #include "core/status/derive.h"
+#include "core/status/holds.h"
 #include "core/store/job.h"
 #include "core/store/job_halt.h"
 #include "core/store/slab.h"

@@ -72,10 +72,6 @@ const struct run_image *job_started_run(const struct schedule_image *image, cons
 /* The schedule has no agent, but its last client would take a trigger if somebody started that client again. */
 bool job_is_scripted(const struct lock_table *table, const struct schedule_image *image);
 
-/* Both return a zeroed view if there is none. */
-struct freeze_view schedule_find_pause(const struct lock_table *table, struct slice id);
-struct freeze_view host_find_drain(const struct lock_table *table, struct slice host);
-
 /* ---- history.c ---- */
 
 bool firing_is_excused(const struct firing_image *record, bool is_participant); /* such a miss is no problem */

@@ -2,6 +2,7 @@
 #include "core/store/job.h"
 #include "core/ledger/declarers.h"
 #include "core/status/derive.h"
+#include "core/status/holds.h"
 #include "core/store/draft.h"
 #include "core/store/fleet.h"
 #include "core/store/freezes.h"
@@ -18,18 +19,6 @@ bool job_is_scripted(const struct lock_table *table, const struct schedule_image
 {
     return image->has_timetable && image->n_runs > 0 && image->runs[image->n_runs - 1].takes_triggers &&
            !job_has_agent(table, image);
-}
-
-struct freeze_view schedule_find_pause(const struct lock_table *table, struct slice id)
-{
-    const struct table_freeze *freeze = freezes_find_over(table, id);
-    return freeze != NULL ? freeze_view_of(table, freeze) : (struct freeze_view){0};
-}
-
-struct freeze_view host_find_drain(const struct lock_table *table, struct slice host)
-{
-    const struct table_drain *drain = drains_find(table, host);
-    return drain != NULL ? drain_view_of(table, drain) : (struct freeze_view){0};
 }
 
 static void describe_definition(const struct lock_table *table, struct job_status *status)

@@ -1,6 +1,7 @@
 /* Whether a trigger can end a problem, and what has become of the last one. */
 #include "core/model/ledger.h"
 #include "core/status/derive.h"
+#include "core/status/holds.h"
 #include "core/store/pools.h"
 #include "core/store/slab.h"
 
