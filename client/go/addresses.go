@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"net"
+	"net/netip"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -17,17 +18,26 @@ type knownAddresses struct {
 	byName sync.Map // "host:port" to []string of "ip:port"
 }
 
-// acquireMark is a key in the context of an acquire.
-type acquireMark struct{}
+// lookupPlan connects an attempt with its dial. It is in the request's context, under the key lookupPlanKey{}.
+type lookupPlan struct {
+	mayDefer        bool // the call has endpoints that it has not asked yet, and they come before a last known address
+	patience        time.Duration
+	usedLastAddress atomic.Bool
+}
 
-// dial connects to a "host:port". Without a known address, it waits for the lookup however long that takes.
-// The address of a name that was removed may have passed to another machine, so an acquire does not use it.
-func (k *knownAddresses) dial(ctx context.Context, dialer net.Dialer, network, name string, isAcquire bool) (net.Conn, error) {
+type lookupPlanKey struct{}
+
+var errDeferred = errors.New("the lookup of the host name failed")
+
+// dial connects to a "host:port". If it may not defer and knows no address, it waits for the lookup however long that takes.
+func (k *knownAddresses) dial(ctx context.Context, dialer net.Dialer, network, name string, plan *lookupPlan) (net.Conn, error) {
 	known, isKnown := k.byName.Load(name)
+	_, notNumeric := netip.ParseAddrPort(name)
+	canGiveUp := notNumeric != nil && (isKnown || plan.mayDefer)
 	byName, cancel := context.WithCancel(ctx)
 	defer cancel()
-	patience := time.AfterFunc(lookupPatience, func() {
-		if isKnown {
+	patience := time.AfterFunc(plan.patience, func() {
+		if canGiveUp {
 			cancel()
 			k.refresh(name)
 		}
@@ -46,12 +56,14 @@ func (k *knownAddresses) dial(ctx context.Context, dialer net.Dialer, network, n
 	if err == nil {
 		k.byName.Store(name, []string{conn.RemoteAddr().String()})
 	}
-	var lookup *net.DNSError
-	isRemoved := errors.As(err, &lookup) && lookup.IsNotFound
-	if err == nil || !isKnown || isResolved.Load() || isRemoved && isAcquire {
+	if err == nil || !canGiveUp || isResolved.Load() {
 		return conn, err
 	}
 	patience.Stop()
+	if plan.mayDefer {
+		return nil, errDeferred
+	}
+	plan.usedLastAddress.Store(true)
 	return dialFirst(ctx, dialer, network, known.([]string))
 }
 

@@ -25,6 +25,7 @@ type target struct {
 type attempt struct {
 	target   *target
 	cancel   func()
+	lookup   lookupPlan
 	response *response
 	failure  *failure
 }
@@ -38,6 +39,7 @@ type call struct {
 	open       []*attempt // oldest first
 	finished   chan *attempt
 	continued  chan struct{}
+	started    int
 	failures   int
 	deadline   instant
 	patience   time.Duration
@@ -136,13 +138,19 @@ func (c *call) start(ctx context.Context, t *target) {
 		}
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	a := &attempt{target: t, cancel: cancel}
+	a := &attempt{target: t, cancel: cancel, lookup: lookupPlan{patience: lookupPatience}}
+	if c.started++; c.started < len(c.targets) {
+		a.lookup.mayDefer, a.lookup.patience = true, shortest(lookupPatience, c.patience/2)
+	}
 	c.open = append(c.open, a)
 	c.queueCheck, c.hedgeAt = 0, now()+c.patience
 	t.notBefore = now() + c.patience*time.Duration(len(c.targets))
 	c.preferred.Store(int32((t.index + 1) % len(c.targets)))
 	go func() {
-		a.response, a.failure = c.send(ctx, c.endpoints[t.index], req, onContinue)
+		a.response, a.failure = c.send(context.WithValue(ctx, lookupPlanKey{}, &a.lookup), c.endpoints[t.index], req, onContinue)
+		if a.lookup.usedLastAddress.Load() {
+			c.transport.CloseIdleConnections() // so that the next request looks the name up again
+		}
 		select {
 		case finished <- a:
 		case <-ctx.Done():
@@ -172,9 +180,15 @@ func (c *call) await(ctx context.Context, until instant) *response {
 		c.expectSilence(firstQueueCheck)
 	case a := <-c.finished:
 		if wasOpen := c.drop(a); a.response != nil {
-			c.preferred.Store(int32(a.target.index))
+			preferred := a.target.index
+			if a.lookup.usedLastAddress.Load() {
+				preferred = (preferred + 1) % len(c.targets)
+			}
+			c.preferred.Store(int32(preferred))
 			c.reached.Store(true)
 			return a.response
+		} else if wasOpen && a.failure.cause == deferred {
+			a.target.notBefore, c.hedgeAt = now(), 0
 		} else if wasOpen {
 			isOutage := a.failure.cause == outage || a.failure.cause == dropped
 			c.hasMetOutage = c.hasMetOutage || isOutage && (a.failure.status != 0 || c.queueCheck > 0)

@@ -102,6 +102,7 @@ const (
 	outage           cause = ""
 	dropped          cause = "dropped" // the connection ended without a response, as it may with the wrong scheme
 	wrongCredentials cause = "credentials"
+	deferred         cause = "deferred" // nothing was sent; see lookupPlan
 
 	// The values of Error.EndpointError.
 	badCertificate cause = "certificate"
@@ -135,7 +136,7 @@ func (c *Client) newSession() *session {
 		TLSHandshakeTimeout:   c.timeout,
 		ExpectContinueTimeout: hedgeAfter / 2,
 		DialContext: func(ctx context.Context, network, address string) (net.Conn, error) {
-			conn, err := c.addresses.dial(alive, net.Dialer{Timeout: c.timeout}, network, address, ctx.Value(acquireMark{}) != nil)
+			conn, err := c.addresses.dial(alive, net.Dialer{Timeout: c.timeout}, network, address, ctx.Value(lookupPlanKey{}).(*lookupPlan))
 			if err != nil {
 				return nil, err
 			}
@@ -169,9 +170,6 @@ func (s *session) send(ctx context.Context, endpoint string, req request, onCont
 	var body []byte
 	if req.body != nil {
 		body, _ = json.Marshal(req.body) // strings and numbers cannot fail
-	}
-	if req.key != "" {
-		ctx = context.WithValue(ctx, acquireMark{}, true)
 	}
 	ctx = httptrace.WithClientTrace(ctx, &httptrace.ClientTrace{Got100Continue: onContinue})
 	outgoing, err := http.NewRequestWithContext(ctx, req.method, endpoint+req.path, bytes.NewReader(body))
@@ -209,6 +207,8 @@ func failureOf(err error, outgoing *http.Request) *failure {
 	var lookup *net.DNSError
 	var network *net.OpError
 	switch {
+	case errors.Is(err, errDeferred):
+		return &failure{cause: deferred}
 	case errors.As(err, new(tls.RecordHeaderError)):
 		return &failure{why: "the server does not speak TLS: use http://", cause: wrongScheme}
 	case isUntrusted(err):

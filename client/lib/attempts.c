@@ -192,8 +192,7 @@ static void start(struct attempts *attempts)
                      .body = body,
                      .idempotency_key = call->idempotency_key,
                      .headers = plan->client->headers,
-                     .is_acquire = call->is_acquire,
-                     .is_for_held_lock = call->is_for_held_lock},
+                     .is_acquire = call->is_acquire},
         .sent_ns = deadline_now_ns(),
         .is_open = true,
     };

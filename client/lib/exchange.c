@@ -18,7 +18,6 @@
 enum {
     RETRY_DNS_CACHE_S = 5,    /* a retry doesn't rely on older addresses: the node may have moved */
     RETRY_AFTER_MOST_S = 600, /* a proxy's mistake must not stop an agent for days */
-    LOOKUP_PATIENCE_MS = 250,
 };
 
 /* The value when `line` is the header `name`, which includes its colon; else NULL. */
@@ -231,6 +230,17 @@ static void set_callbacks(struct exchange *exchange)
     (void)curl_easy_setopt(easy, CURLOPT_PRIVATE, &exchange->end);
 }
 
+/* 0: the lookup may take any time, because the host is an IP address or there is nothing else to try. */
+static uint64_t lookup_limit_ms(const struct exchange *exchange)
+{
+    const char *host = exchange->endpoint->address;
+    bool is_numeric = host[0] == '[' || host[strspn(host, "0123456789.")] == ':';
+    if (exchange->defer_after_ms != 0 && !is_numeric) {
+        return exchange->defer_after_ms;
+    }
+    return known_addresses_get(exchange->endpoint, &(struct known_addresses){0}) ? EXCHANGE_LOOKUP_MS : 0;
+}
+
 bool exchange_begin(struct baton *client, size_t i, struct exchange *exchange)
 {
     exchange->end = CURLE_FAILED_INIT;
@@ -256,9 +266,8 @@ bool exchange_begin(struct baton *client, size_t i, struct exchange *exchange)
         (void)snprintf(exchange->why, sizeof exchange->why, "no memory");
         return false;
     }
-    if (known_addresses_get(exchange->endpoint, &(struct known_addresses){0})) {
-        exchange->lookup_until_ns = exchange->began_ns + LOOKUP_PATIENCE_MS * NS_PER_MS;
-    }
+    uint64_t lookup_ms = lookup_limit_ms(exchange);
+    exchange->lookup_until_ns = lookup_ms != 0 ? exchange->began_ns + lookup_ms * NS_PER_MS : 0;
     exchange->end = EXCHANGE_RUNS;
     return true;
 }
@@ -287,7 +296,7 @@ uint64_t exchange_due_ns(const struct exchange *exchange)
     return is_looking_up ? exchange->lookup_until_ns : UINT64_MAX;
 }
 
-/* The addresses go into a DNS cache of this exchange alone, so that the next one looks the name up again. */
+/* Neither the DNS cache with these addresses nor the connection is kept, so the next exchange looks the name up. */
 static bool use_known_addresses(struct baton *client, struct exchange *exchange)
 {
     struct known_addresses known;
@@ -301,32 +310,25 @@ static bool use_known_addresses(struct baton *client, struct exchange *exchange)
            curl_share_setopt(exchange->own_names, CURLSHOPT_SHARE, CURL_LOCK_DATA_DNS) == CURLSHE_OK &&
            curl_multi_remove_handle(client->multi, exchange->easy) == CURLM_OK &&
            curl_easy_setopt(exchange->easy, CURLOPT_SHARE, exchange->own_names) == CURLE_OK &&
+           curl_easy_setopt(exchange->easy, CURLOPT_FORBID_REUSE, 1L) == CURLE_OK &&
            curl_easy_setopt(exchange->easy, CURLOPT_RESOLVE, exchange->resolved) == CURLE_OK &&
            curl_multi_add_handle(client->multi, exchange->easy) == CURLM_OK;
-}
-
-/* The address of a name that was removed may have passed to another machine, so only a running job still uses it. */
-static bool can_replace_failed_lookup(const struct exchange *exchange)
-{
-    if (exchange->end == CURLE_COULDNT_RESOLVE_HOST) {
-        return exchange->is_for_held_lock || endpoint_is_unknown(exchange->endpoint, LOOKUP_PATIENCE_MS) != PROBE_YES;
-    }
-    return exchange->end == CURLE_COULDNT_RESOLVE_PROXY;
 }
 
 static void tend_lookup(struct baton *client, struct exchange *exchange)
 {
     bool is_slow = deadline_now_ns() >= exchange_due_ns(exchange);
-    if (exchange->lookup_until_ns == 0 || (exchange->end == EXCHANGE_RUNS && !is_slow)) {
+    bool has_failed = exchange->end == CURLE_COULDNT_RESOLVE_HOST || exchange->end == CURLE_COULDNT_RESOLVE_PROXY;
+    if (exchange->lookup_until_ns == 0 || !(is_slow || has_failed)) {
         return;
     }
     exchange->lookup_until_ns = 0;
+    exchange->has_failed_lookup = true;
     if (is_slow) {
         known_addresses_refresh(exchange->endpoint);
     }
-    if (is_slow || can_replace_failed_lookup(exchange)) {
-        exchange->end = use_known_addresses(client, exchange) ? EXCHANGE_RUNS : CURLE_COULDNT_RESOLVE_HOST;
-    }
+    bool goes_on = exchange->defer_after_ms == 0 && use_known_addresses(client, exchange);
+    exchange->end = goes_on ? EXCHANGE_RUNS : CURLE_COULDNT_RESOLVE_HOST;
 }
 
 bool exchange_poll(struct baton *client, struct exchange *exchange)

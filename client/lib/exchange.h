@@ -16,6 +16,7 @@ enum {
     EXCHANGE_HEAD_MAX = 64 << 10,
     EXCHANGE_SILENCE_S = 25, /* of an answer without an end; the service says something each 15 s */
     EXCHANGE_WHY_BYTES = 384,
+    EXCHANGE_LOOKUP_MS = 250, /* a slower lookup of a name counts as failed */
 };
 
 /* What a failed exchange says about its endpoint. */
@@ -39,8 +40,8 @@ struct exchange {
     uint64_t total_ms;           /* 0: it may last, but not be silent */
     uint64_t head_ms;            /* exchange_run gives up when nothing has come by then; 0: no such bound */
     uint64_t continue_ms;        /* sends "Expect: 100-continue", and holds the body back at most so long; 0: no */
+    uint64_t defer_after_ms;     /* a lookup that fails or takes longer ends the exchange; 0: see exchange_poll */
     bool is_acquire;
-    bool is_for_held_lock; /* it may use the known addresses even of a name that no longer exists */
     bool needs_new_connection;
     bool closes_connection;
     const struct exchange *yields_to; /* exchange_run gives up when that one has ended; may be NULL */
@@ -52,6 +53,7 @@ struct exchange {
     bool may_have_arrived;
     bool was_continued;      /* "100 Continue" came */
     uint64_t heard_ns;       /* when bytes came last; 0: never */
+    bool has_failed_lookup;  /* then the exchange was deferred, or it went to the known addresses */
     bool was_stopped;        /* `take` said so */
     uint64_t retry_after_ms; /* 0: not said */
     bool has_other_type;     /* a Content-Type that isn't JSON */
@@ -68,7 +70,7 @@ struct exchange {
     CURLSH *own_names;           /* a DNS cache that holds only `resolved`; NULL until the known addresses are used */
     struct curl_slist *resolved; /* the known addresses */
     struct endpoint *endpoint;
-    uint64_t lookup_until_ns; /* when to give up the lookup for the known addresses; 0: never, or it is over */
+    uint64_t lookup_until_ns; /* when to give up the lookup; 0: never, or it is over */
     size_t head_len;
     uint64_t began_ns;
     bool reports_sending; /* libcurl calls before it sends the request */
@@ -84,7 +86,7 @@ bool exchange_begin(struct baton *client, size_t i, struct exchange *exchange);
 
 /* True while it runs. One without `total_ms` times out here after EXCHANGE_SILENCE_S.
  * When only suspect addresses are left to connect to, it starts over with those. When the lookup of the name is slow or
- * fails, it starts over with the endpoint's known addresses. */
+ * fails, it starts over with the endpoint's known addresses, unless it has `defer_after_ms`. */
 bool exchange_poll(struct baton *client, struct exchange *exchange);
 
 /* When exchange_poll has work to do even if no transfer has news; UINT64_MAX: never. */

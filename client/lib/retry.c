@@ -1,10 +1,14 @@
 /* Endpoints are asked in turn, beginning with the one that answered last; after a round of failures comes a backoff, which
  * grows. Whoever says Retry-After is left alone for so long. A second attempt at an endpoint uses a new connection, so that a
- * load balancer can choose another node. */
+ * load balancer can choose another node.
+ *
+ * The last known address of a name may have passed to another machine. So while some endpoint has not been asked yet, a
+ * failed lookup defers the attempt: nothing is sent, and the endpoint's turn comes again after the others. */
 #include "lib/retry.h"
 
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/deadline.h"
 #include "lib/random.h"
@@ -119,6 +123,9 @@ size_t retry_start(struct retry_plan *plan, struct exchange *exchange)
     plan->next = (at + 1) % n;
     exchange->needs_new_connection = plan->not_before_ns[at] != 0;
     plan->not_before_ns[at] = now + n * plan->patience_ms * NS_PER_MS; /* while it is silent, the others come first */
+    if (++plan->started < n) {
+        exchange->defer_after_ms = MIN(EXCHANGE_LOOKUP_MS, plan->patience_ms / 2 + 1);
+    }
     bound(plan, exchange, now);
     return at;
 }
@@ -164,9 +171,29 @@ static uint64_t retry_ns(const struct retry_plan *plan, const struct exchange *e
     return deadline_now_ns() + backoff_ms * NS_PER_MS;
 }
 
+/* The next call begins at the endpoint that has answered or at its leader, but never at a last known address. */
+static void prefer(struct baton *client, size_t at, const struct exchange *exchange)
+{
+    if (exchange->has_failed_lookup) {
+        client->current = (at + 1) % client->n_endpoints;
+        return;
+    }
+    client->endpoints[at].failed_ns = 0;
+    client->current = at;
+    endpoints_follow(client, exchange->leader);
+}
+
 bool retry_go_on(struct retry_plan *plan, size_t at, enum verdict verdict, const struct exchange *exchange)
 {
     struct baton *client = plan->client;
+    if (exchange->has_failed_lookup) {
+        client->endpoints[at].failed_ns = deadline_now_ns();
+    }
+    if (exchange->has_failed_lookup && exchange->defer_after_ms != 0) {
+        plan->not_before_ns[at] = deadline_now_ns();
+        retry_note_silence(plan, at, exchange, false);
+        return true;
+    }
     plan->is_answered = verdict == VERDICT_ANSWERED;
     plan->http_status = exchange->http_status != 0 ? exchange->http_status : plan->http_status;
     plan->retry_after_ns[at] = deadline_now_ns() + exchange->retry_after_ms * NS_PER_MS;
@@ -174,10 +201,8 @@ bool retry_go_on(struct retry_plan *plan, size_t at, enum verdict verdict, const
         for (size_t i = 0; i < client->n_endpoints; i++) { /* the service speaks for all of its nodes */
             plan->retry_after_ns[i] = plan->retry_after_ns[at];
         }
-        client->endpoints[at].failed_ns = 0;
-        client->current = at;
         client->has_reached_service = true;
-        endpoints_follow(client, exchange->leader);
+        prefer(client, at, exchange);
         return false;
     }
     plan->not_before_ns[at] = retry_ns(plan, exchange);

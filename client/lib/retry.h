@@ -28,6 +28,7 @@ struct retry_plan {
     bool has_met_outage;      /* a node or a proxy has taken a request and then failed: its outcome may be unknown */
     bool may_be_restarting;   /* as in an exchange, for any attempt; always for a call that waits */
     bool has_warned;
+    size_t started; /* attempts, including those that were deferred */
     size_t failures;
     size_t next;                                        /* where to look for the next endpoint */
     bool is_answered;                                   /* the last attempt decided */

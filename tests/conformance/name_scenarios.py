@@ -8,7 +8,7 @@ import marks
 from call import Call, Driver
 from client_setups import Balancer
 from fixtures import FaultyProxy, outcomes, shared_node
-from harness import equal, unique, wait_for
+from harness import check, equal, unique, wait_for
 from strangers import NameServer
 
 BATCH = 20
@@ -84,22 +84,67 @@ def test_name_service_and_connection_die_during_a_job(driver: Driver) -> None:
     check_reports(driver, cuts_connection=True)
 
 
-@marks.takes(2)
-def test_name_service_dies_between_firings(driver: Driver) -> None:
-    job = unique("job")
-    with NameServer() as names, FaultyProxy(shared_node()) as proxy:
+def check_last_address(driver: Driver, fault: str) -> None:
+    """After one firing, the lookup of the first endpoint fails, and the second endpoint is down.
+
+    Both recover as soon as the next acquire reaches the last address, so the report shows which one the client prefers."""
+    node, job = shared_node(), unique("job")
+    with NameServer() as names, FaultyProxy(node) as pod, FaultyProxy(node) as other:
+        was_other_asked: list[bool] = []
+
+        def recover(_request: bytes) -> None:
+            was_other_asked.append(b"POST " in other.discarded)
+            names.known.add("pod.invalid")
+            names.failing, names.delay_s, other.fault = set(), 0, None
+            names.resume()
+
         names.known.add("pod.invalid")
-        call = start(driver, names, ["pod.invalid"], proxy.port, job, batch=1)
+        other.fault = "reset"
+        endpoints = f"http://pod.invalid:{pod.port},{other.url}"
+        call = Driver([*names.prefix, *driver.command]).start(endpoints, job, {"no_proxy": "*"}, timeout_ms=20000, batch=1)
         equal(call.wait("batch")["ran"], 1, f"the jobs that ran in {call}")
-        names.silent.add("pod.invalid")
-        proxy.fault = "reset"  # a connection does not last from one firing to the next
+
+        names.known.clear()
+        names.failing = {"pod.invalid"} if fault == "failing" else set()
+        names.silent = {"pod.invalid"} if fault == "silent" else set()
+        names.delay_s = 0.5 if fault == "slowly removed" else 0
+        other.discarded.clear()
+        pod.intercept = recover
+        call.send(do="continue")
+        call.finish()
+        check(was_other_asked[0], f"the last address of a {fault} name was tried before the other endpoint")
+        check(b"DELETE " in other.requests, f"the last address of a {fault} name stayed the preferred endpoint")
+        equal(outcomes(node, job), ["succeeded"], f"the runs after {call}")
+
+
+@marks.takes(4)
+def test_the_last_address_comes_last_after_any_failed_lookup(driver: Driver) -> None:
+    for fault in ("removed", "slowly removed", "failing", "silent"):
+        check_last_address(driver, fault)
+
+
+@marks.takes(4)
+def test_name_service_dies_between_firings(driver: Driver) -> None:
+    """The client knows the address of only the first name, and the lookups of the others must not keep it from using that."""
+    hosts, job = [f"n{number}.invalid" for number in range(3)], unique("job")
+    with NameServer() as names:
+        names.known.add(hosts[0])
+        call = start(driver, names, hosts, shared_node().http_port, job, batch=1)
+        equal(call.wait("batch")["ran"], 1, f"the jobs that ran in {call}")
+        names.silent.update(hosts)
         call.send(do="continue")
         call.send(do="return")
-        wait_for(lambda: proxy.discarded, "the second firing's request", seconds=20)
-        proxy.fault = None
         check_success(call, job)
         names.resume()
         call.ends("ran")
+
+
+def test_the_first_address_of_a_name_refuses(driver: Driver) -> None:
+    """So does ::1, the first address of localhost, if a node listens on 127.0.0.1."""
+    with NameServer() as names, Balancer([shared_node().http_port], "127.0.0.2") as second:
+        names.known.add("pod.invalid")
+        names.addresses = ["127.0.0.1", "127.0.0.2"]
+        start(Driver(["env", "LIKE_NODE_18=1", *driver.command]), names, ["pod.invalid"], second.port, unique("job")).finish()
 
 
 @marks.long
@@ -111,7 +156,7 @@ def test_a_node_moves_while_the_name_service_is_slow(driver: Driver) -> None:
         names.known.add("pod.invalid")
         call = start(driver, names, ["pod.invalid"], old.port, job)
         call.wait("started")
-        names.answer, names.delay_s, old.fault = "127.0.0.2", 1.0, "reset"
+        names.addresses, names.delay_s, old.fault = ["127.0.0.2"], 1.0, "reset"
         call.send(do="return")
         check_success(call, job)
         call.ends("ran")

@@ -88,8 +88,9 @@ class NameHandler(socketserver.DatagramRequestHandler):
         if name in self.server.silent:
             self.server.resumed.wait()
         code = 2 if name in self.server.failing else 0 if name in self.server.known else 3  # SERVFAIL, NOERROR, NXDOMAIN
-        record = struct.pack("!HHHIH4s", 0xC00C, 1, 1, 0, 4, socket.inet_aton(self.server.answer)) if code == 0 and wants_ipv4 else b""
-        self.wfile.write(header[:2] + struct.pack("!5H", 0x8180 | code, 1, bool(record), 0, 0) + question + record)
+        addresses = self.server.addresses if code == 0 and wants_ipv4 else []
+        records = b"".join(struct.pack("!HHHIH4s", 0xC00C, 1, 1, 0, 4, socket.inet_aton(address)) for address in addresses)
+        self.wfile.write(header[:2] + struct.pack("!5H", 0x8180 | code, 1, len(addresses), 0, 0) + question + records)
         self.server.asked.add(name)
 
     def finish(self) -> None:
@@ -100,14 +101,14 @@ class NameHandler(socketserver.DatagramRequestHandler):
 class NameServer(socketserver.ThreadingUDPServer):
     """The only DNS server of a command that starts with `prefix`.
 
-    The `known` names are `answer`, the `failing` ones fail temporarily, and the `silent` ones get no answer until `resume`.
+    The `known` names have the `addresses`, the `failing` ones fail temporarily, and the `silent` ones get no answer until `resume`.
     The command's resolver waits longer for an answer than any test does."""
 
     def __init__(self) -> None:
         marks.require_root()
         address = "127.53.{}.{}".format(*divmod(harness.free_port(), 256))  # the port is fixed, so the address is unique
         super().__init__((address, 53), NameHandler)
-        self.answer = "127.0.0.1"
+        self.addresses = ["127.0.0.1"]
         self.delay_s = 0.0  # before each answer
         self.known: set[str] = set()
         self.failing: set[str] = set()

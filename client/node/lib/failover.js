@@ -5,6 +5,7 @@
 
 const { backoffMs, now } = require("./clock.js");
 const { DeniedError, InvalidError, UnavailableError } = require("./errors.js");
+const { Resolver } = require("./resolver.js");
 
 const HEDGE_AFTER_MS = 1000;
 const MAX_OPEN = 4;
@@ -24,6 +25,7 @@ class Call {
     open = new Set();
     /** @type {Response | undefined} */
     response;
+    started = 0;
     failures = 0;
     /** A node or a proxy took a request and then failed, so later failures belong to that outage. */
     hasMetOutage = false;
@@ -126,19 +128,23 @@ class Call {
         // A load balancer drops connections too, and a probe at each drop could always take its one live node's turn.
         const probesTls = target.drops === 1;
         const onContinue = waitMs > this.patienceMs ? () => this.expectSilence(FIRST_QUEUE_CHECK_MS) : undefined;
+        const resolver = new Resolver(++this.started < this.targets.length);
         this.open.add(attempt);
         this.queueCheckMs = 0;
         this.hedgeAt = now() + this.patienceMs;
         target.notBefore = now() + this.patienceMs * this.targets.length;
         this.connections.config.preferred = (target.index + 1) % this.targets.length;
-        void this.connections.send(target.endpoint, { ...request, probesTls }, attempt.signal, onContinue).then((result) => {
+        void this.connections.send(target.endpoint, { ...request, probesTls }, resolver, attempt.signal, onContinue).then((result) => {
             if (!this.open.delete(attempt)) {
                 return;
             }
             if ("body" in result) {
                 this.response ??= result;
-                this.connections.config.preferred = target.index;
+                this.connections.config.preferred = (target.index + (resolver.usedLastAddress ? 1 : 0)) % this.targets.length;
                 this.connections.config.hasReachedService = true;
+            } else if (resolver.wasDeferred) {
+                target.notBefore = now();
+                this.hedgeAt = 0;
             } else {
                 const rounds = Math.floor(this.failures++ / this.targets.length);
                 this.hasMetOutage ||= !result.wrong && (result.status !== undefined || this.queueCheckMs > 0);

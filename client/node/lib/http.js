@@ -9,7 +9,6 @@ const tls = require("node:tls");
 const { now } = require("./clock.js");
 const { messageOf } = require("./errors.js");
 const { TunnelAgent, through } = require("./proxy.js");
-const { Resolver } = require("./resolver.js");
 
 const MAX_RESPONSE_BYTES = 4 << 20;
 const CONTINUE_TIMEOUT_MS = 500;
@@ -136,7 +135,6 @@ function speaksTls(url, lookup, signal) {
 class Connections {
     #http = new http.Agent({ keepAlive: true });
     #https = new TunnelAgent({ keepAlive: true });
-    #resolver = new Resolver();
 
     /** @param {import("./config.js").Config} config */
     constructor(config) {
@@ -146,11 +144,12 @@ class Connections {
     /**
      * @param {{url: URL, proxy?: URL}} endpoint
      * @param {Request} request
+     * @param {import("./resolver.js").Resolver} resolver
      * @param {AbortSignal} signal
      * @param {() => void} [onContinue] sends `Expect: 100-continue`, and is called when a node confirms it
      * @returns {Promise<Response | Failure>} never rejects
      */
-    send(endpoint, request, signal, onContinue) {
+    send(endpoint, request, resolver, signal, onContinue) {
         const sentAt = now();
         const url = new URL(endpoint.url.href.replace(/\/+$/, "") + request.path);
         const body = request.body ? JSON.stringify(request.body) : "";
@@ -162,7 +161,7 @@ class Connections {
             ...(request.key && { "idempotency-key": request.key }),
             ...(onContinue && { expect: "100-continue" }),
         };
-        const { lookup } = this.#resolver;
+        const { lookup } = resolver;
         const options = { method: request.method, headers, lookup, ...(endpoint.proxy && through(url, endpoint.proxy, headers, signal)) };
         return new Promise((resolve, reject) => {
             const outgoing = url.protocol === "https:"
@@ -172,9 +171,16 @@ class Connections {
             const timer = onContinue ? setTimeout(finish, CONTINUE_TIMEOUT_MS).unref() : void finish();
             signal.addEventListener("abort", () => outgoing.destroy());
             outgoing.on("continue", finish).on("continue", () => onContinue?.());
-            outgoing.on("response", (message) => resolve(readResponse(message, request, sentAt)));
+            outgoing.on("response", (message) => {
+                const { socket } = message;
+                // A connection to a last known address is not kept, so that the next request looks the name up again.
+                resolve(readResponse(message, request, sentAt).finally(() => resolver.usedLastAddress && socket.destroy()));
+            });
             outgoing.on("error", reject).on("close", () => clearTimeout(timer));
         }).catch(async (error) => {
+            if (error.syscall === "connect" && !signal.aborted && resolver.skipAddress()) {
+                return this.send(endpoint, request, resolver, signal, onContinue);
+            }
             const failure = failureOf(error, endpoint);
             if (failure.dropped && request.probesTls && url.protocol === "http:" && !signal.aborted && (await speaksTls(url, lookup, signal))) {
                 return { why: "the server expects TLS: use https://", wrong: "wrong_scheme" };

@@ -16,7 +16,7 @@ const SLOW_MS = 250;
 
 /** @type {Map<string, Lookup>} */
 const pending = new Map();
-/** @type {Map<string, Addresses>} the last answer for each name that exists */
+/** @type {Map<string, Addresses>} the last answer for each name */
 const lastKnown = new Map();
 
 /**
@@ -40,6 +40,9 @@ function askGetent(host, onAnswer) {
 
 /** One dns.lookup(), which is in `pending` until it ends. */
 class Lookup {
+    /** @type {Addresses | undefined} */
+    addresses;
+
     /**
      * @param {string} host
      * @param {dns.LookupOptions} options
@@ -55,27 +58,39 @@ class Lookup {
         /** @type {Promise<Addresses>} */
         this.answer = new Promise((resolve, reject) => {
             const accept = (/** @type {Addresses} */ addresses) => {
+                this.addresses = addresses;
                 lastKnown.set(host, addresses);
                 resolve(addresses);
             };
-            void this.slow.then(() => (getent = lastKnown.has(host) ? undefined : askGetent(host, accept)));
+            void this.slow.then(() => (getent = askGetent(host, accept)));
             dns.lookup(host, { ...options, all: true }, (error, addresses) => {
                 pending.delete(host);
                 clearTimeout(timer);
                 getent?.kill();
-                if (error?.code === "ENOTFOUND") {
-                    lastKnown.delete(host); // The address may pass to another machine.
-                }
                 return error ? reject(error) : accept(addresses);
             });
         });
     }
 }
 
-/** The resolver of one guarded call. */
+/** The resolver of one attempt. */
 class Resolver {
-    /** @type {Map<string, Addresses>} Outlasts a name's removal, so that a running job can still renew and report. */
-    #used = new Map();
+    /** The lookup failed and nothing was sent. The call asks its other endpoints before it returns to this one. */
+    wasDeferred = false;
+    usedLastAddress = false;
+    #skipped = 0;
+    #hasMore = false;
+
+    /** @param {boolean} mayDefer */
+    constructor(mayDefer) {
+        this.mayDefer = mayDefer;
+    }
+
+    /** Node.js 18 asks for only one address of a name. Makes the next lookup return the following one, and tells whether there is one. */
+    skipAddress() {
+        this.#skipped++;
+        return this.#hasMore;
+    }
 
     /**
      * The option `lookup` of net.connect().
@@ -83,22 +98,32 @@ class Resolver {
      */
     lookup = (host, options, done) => {
         this.#resolve(host, options).then(
-            (addresses) => (options.all ? done(null, addresses) : done(null, addresses[0].address, addresses[0].family)),
+            (addresses) => {
+                const { address, family } = addresses[this.#skipped % addresses.length];
+                this.#hasMore = !options.all && this.#skipped + 1 < addresses.length;
+                return options.all ? done(null, addresses) : done(null, address, family);
+            },
             (error) => done(error, []),
         );
     };
 
     /**
-     * Prefers a new answer, because a node may have moved. If the lookup is slow or fails, an earlier answer will do.
+     * If it may not defer and knows no address, it waits for the lookup however long that takes.
      * @param {string} host
      * @param {dns.LookupOptions} options
      */
     async #resolve(host, options) {
         const lookup = pending.get(host) ?? new Lookup(host, options);
-        const earlier = () => lastKnown.get(host) ?? this.#used.get(host) ?? lookup.answer;
-        const addresses = await Promise.race([lookup.answer.catch(earlier), lookup.slow.then(earlier)]);
-        this.#used.set(host, addresses);
-        return addresses;
+        await Promise.race([lookup.answer.catch(() => {}), lookup.slow]);
+        if (lookup.addresses) {
+            return lookup.addresses;
+        }
+        if (this.mayDefer) {
+            this.wasDeferred = true;
+            throw new Error("the lookup of the host name failed");
+        }
+        this.usedLastAddress = lastKnown.has(host);
+        return lastKnown.get(host) ?? lookup.answer;
     }
 }
 

@@ -74,15 +74,15 @@ class Response:
 class Connection(http.client.HTTPConnection):
     """A connection that another thread can abort at any stage after name resolution."""
 
-    def __init__(self, config: Config, index: int, turn: int) -> None:
+    def __init__(self, config: Config, index: int, turn: int, may_defer: bool) -> None:
         self.config, self.index, self.endpoint = config, index, config.endpoints[index]
         super().__init__(self.endpoint.host, self.endpoint.port)
         self.default_port = 443 if self.endpoint.scheme == "https" else 80
         self.prefix = self.endpoint.path
         self.is_proxied = False
-        self.is_for_acquire = False
+        self.uses_last_address = False
         self.proxy_headers: dict[str, str] = {}
-        self._turn = turn
+        self._turn, self._may_defer = turn, may_defer
         self._handle: socket.socket | None = None  # a duplicate, because TLS takes over the original
         self._aborted = False
         self._mutex = threading.Lock()
@@ -139,7 +139,7 @@ class Connection(http.client.HTTPConnection):
 
     def _dial(self, host: str | None, port: int) -> None:
         """Each retry starts at another of the host's addresses, in case one is silent."""
-        addresses = resolve(host, port, self.is_for_acquire, lambda: self._aborted)
+        addresses, self.uses_last_address = resolve(host, port, self._may_defer, lambda: self._aborted)
         start = self._turn % len(addresses)
         for family, kind, protocol, _, address in (*addresses[start:], *addresses[:start]):
             try:
@@ -222,7 +222,6 @@ class Exchange(threading.Thread):
     def _send(self) -> None:
         connection, message = self.connection, self.message
         token = connection.config.token()
-        connection.is_for_acquire = message.key is not None
         if connection.sock is None:
             connection.connect()
         body = {**(message.body or {}), **({"wait_ms": round(self.wait * 1000)} if self.wait else {})}

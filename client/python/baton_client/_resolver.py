@@ -15,6 +15,7 @@ from collections.abc import Callable, Sequence
 from typing import Any
 
 from . import _green
+from ._errors import Unavailable
 
 Addresses = Sequence[tuple[Any, ...]]  # as socket.getaddrinfo returns them
 Name = tuple["str | None", int]
@@ -29,12 +30,17 @@ _known: dict[Name, Addresses] = {}
 _lookups: dict[Name, _Lookup] = {}  # the latest of each name
 
 
+class Deferred(Unavailable):
+    """The lookup failed, and the call asks its other endpoints before it returns to this one."""
+
+
 class _Lookup:
     def __init__(self, name: Name) -> None:
         self.name = name
         self.process = os.getpid()
         self.began = time.monotonic()
         self.is_over = False
+        self.addresses: Addresses = ()
         self.error: Exception = OSError("the lookup of the host name failed")
 
     @property
@@ -43,7 +49,7 @@ class _Lookup:
 
     def run(self) -> None:
         try:
-            _known[self.name] = socket.getaddrinfo(*self.name, 0, socket.SOCK_STREAM)
+            self.addresses = _known[self.name] = socket.getaddrinfo(*self.name, 0, socket.SOCK_STREAM)
         except (OSError, ValueError) as error:
             self.error = error
         finally:
@@ -59,24 +65,27 @@ def _is_numeric(host: str | None) -> bool:
     return True
 
 
-def resolve(host: str | None, port: int, is_acquire: bool, is_aborted: Callable[[], bool]) -> Addresses:
-    """Without known addresses, waits for the lookup however long that takes, and raises its error.
+def resolve(host: str | None, port: int, may_defer: bool, is_aborted: Callable[[], bool]) -> tuple[Addresses, bool]:
+    """Returns the addresses, and whether they are the last known ones because the lookup failed or is slow.
 
-    The address of a name that was removed may have passed to another machine, so an acquire does not use it."""
+    If it may not defer and knows no addresses, waits for the lookup however long that takes, and raises its error."""
     if _is_numeric(host):
-        return socket.getaddrinfo(host, port, 0, socket.SOCK_STREAM)
+        return socket.getaddrinfo(host, port, 0, socket.SOCK_STREAM), False
     name = (host, port)
     lookup = _lookups.get(name)
     if lookup is None or not lookup.can_be_joined:
         lookup = _lookups[name] = _Lookup(name)
         threading.Thread(target=lookup.run, name="baton-lookup", daemon=True).start()
     pause = FIRST_POLL
-    while not lookup.is_over and not (name in _known and time.monotonic() >= lookup.began + PATIENCE):
+    while not lookup.is_over and not ((may_defer or name in _known) and time.monotonic() >= lookup.began + PATIENCE):
         if is_aborted():
             raise ConnectionAbortedError
         time.sleep(pause)
         pause = min(2 * pause, LONGEST_POLL)
-    is_removed = isinstance(lookup.error, socket.gaierror) and lookup.error.errno in NO_SUCH_HOST
-    if name not in _known or (is_removed and is_acquire):
+    if lookup.addresses:
+        return lookup.addresses, False
+    if may_defer:
+        raise Deferred("the lookup of the host name failed")
+    if name not in _known:
         raise lookup.error
-    return _known[name]
+    return _known[name], True

@@ -10,6 +10,7 @@ from collections.abc import Callable
 from ._config import Config
 from ._errors import AccessDenied, BatonError, EndpointError, InvalidArgument, Unavailable, UntrustedCertificate
 from ._exchange import Connection, Exchange, Message, Response, now
+from ._resolver import Deferred
 
 log = logging.getLogger("baton")
 
@@ -107,7 +108,7 @@ class _Call:
         return not self.may_be_restarting
 
     def is_too_late(self, at: float) -> bool:
-        return self.started > 0 and at >= self.message.repeat_until
+        return (self.failed > 0 or bool(self.open)) and at >= self.message.repeat_until
 
     def tend_waiter(self, is_queued: Callable[[], bool]) -> float | None:
         """A waiting request that a server has accepted is not hedged while it is queued. Returns when to look again."""
@@ -135,7 +136,7 @@ class _Call:
         index = next(index for index in order if self.not_before[index] <= now())
         if self.session.idle is not None and self.session.idle.index != index:
             self.session.close()
-        connection = self.session.idle or Connection(self.config, index, self.started // self.count)
+        connection = self.session.idle or Connection(self.config, index, self.started // self.count, may_defer=self.started + 1 < self.count)
         self.session.idle = None
         if self.started:  # the next call should not begin at an endpoint that has failed
             self.config.preferred = index
@@ -154,12 +155,16 @@ class _Call:
         self.open.remove(exchange)
         connection, result = exchange.connection, exchange.result
         if isinstance(result, Response):
-            self.config.preferred, self.config.has_reached_service = connection.index, True
+            self.config.preferred = (connection.index + 1) % self.count if connection.uses_last_address else connection.index
+            self.config.has_reached_service = True
             self.session.idle = connection
-            if connection.sock is None:  # the server has closed it
+            if connection.sock is None or connection.uses_last_address:  # the server has closed it, or a new lookup is due
                 self.session.close()
             return result
         connection.abort()
+        if isinstance(result, Deferred):
+            self.not_before[connection.index] = self.hedge_at = 0
+            return None
         assert result is not None
         earlier = self.failures.get(connection.index, result)
         # A plain port rejects a handshake or just closes it, depending on its random bytes.

@@ -104,7 +104,7 @@ static enum baton_status acquire(struct baton *client, const json_t *call, struc
 }
 
 struct batch_job {
-    struct baton *client; /* A client belongs to one thread, so only the first job has the call's. */
+    struct baton *client; /* A client belongs to one thread, so each job has its own. */
     char schedule[BATON_NAME_MAX + 1];
     pthread_t thread;
     bool has_run;
@@ -120,16 +120,15 @@ static void *batch_job_run(void *argument)
     return NULL;
 }
 
-static void run_batch(struct baton *client, const struct baton_options *options, const char *name, size_t count)
+static void run_batch(const struct baton_options *options, const char *name, size_t count)
 {
     struct batch_job *jobs = calloc(count, sizeof *jobs);
     if (jobs == NULL) {
         abort();
     }
     for (size_t i = 0; i < count; i++) {
-        jobs[i].client = client;
         (void)snprintf(jobs[i].schedule, sizeof jobs[i].schedule, "%s.%zu", name, i);
-        if (i > 0 && baton_open(options, &jobs[i].client, NULL) != BATON_OK) {
+        if (baton_open(options, &jobs[i].client, NULL) != BATON_OK) {
             abort();
         }
         if (pthread_create(&jobs[i].thread, NULL, batch_job_run, &jobs[i]) != 0) {
@@ -140,9 +139,7 @@ static void run_batch(struct baton *client, const struct baton_options *options,
     for (size_t i = 0; i < count; i++) {
         (void)pthread_join(jobs[i].thread, NULL);
         ran += jobs[i].has_run;
-        if (i > 0) {
-            baton_close(jobs[i].client);
-        }
+        baton_close(jobs[i].client);
     }
     free(jobs);
     emit(json_pack("{ss si}", "event", "batch", "ran", ran));
@@ -163,7 +160,7 @@ int main(void)
     struct baton_result result;
     const bool is_open = baton_open(&options, &client, &result) == BATON_OK;
     if (is_open && number(call, "batch") > 0) {
-        run_batch(client, &options, text(call, "name"), number(call, "batch"));
+        run_batch(&options, text(call, "name"), number(call, "batch"));
     }
     if (is_open && acquire(client, call, &lock, &result) == BATON_OK) {
         run(lock);

@@ -1,6 +1,11 @@
 // The conformance driver of client/node. ../README.md describes the protocol.
+import net from "node:net";
 import { createInterface } from "node:readline";
 import { Baton, DeniedError, InvalidError, LockLostError, UnavailableError } from "../../../client/node/lib/index.js";
+
+if (process.env.LIKE_NODE_18) {
+    net.setDefaultAutoSelectFamily?.(false); // It connects only to the first address of a name.
+}
 
 const lines = createInterface({ input: process.stdin })[Symbol.asyncIterator]();
 const read = async () => JSON.parse((await lines.next()).value);
