@@ -2,16 +2,17 @@
 #include "scenario.h"
 
 #define INVOICE(keys_) "jobs: [{job: invoice, " NIGHTLY ", " keys_ "shell: work 1m}]"
+#define TWICE          "cron: '0 3,4 * * *'"
 #define PAUSED         "{'state': 'missed', 'reason': 'frozen'}"
 #define PAUSED_SO_FAR  "{'state': 'open', 'pending_reason': 'frozen'}"
-#define TIMETABLE      "'timetable': {'cron': '0 3 * * *', 'timezone': 'UTC'}"
+#define TIMETABLE      "'timetable': {'cron': '0 * * * *', 'timezone': 'UTC'}"
 
 static const char every_kind[] = "jobs:\n"
-                                 "- {job: db.backup, " NIGHTLY ", shell: work 1m}\n"
-                                 "- {job: db.vacuum, " NIGHTLY ", after: db.backup, shell: work 1m}\n"
-                                 "- {job: db.report, " NIGHTLY ", window: 1h, shell: work 1m}\n"
-                                 "- {job: db.patch, " NIGHTLY ", hosts: each, shell: work 1m}\n"
-                                 "- {job: db.compact, " NIGHTLY ", hosts: each, window: 1h, shell: work 1m}\n";
+                                 "- {job: db.backup, " TWICE ", shell: work 1m}\n"
+                                 "- {job: db.vacuum, " TWICE ", after: db.backup, shell: work 1m}\n"
+                                 "- {job: db.report, " TWICE ", window: 15m, shell: work 1m}\n"
+                                 "- {job: db.patch, " TWICE ", hosts: each, shell: work 1m}\n"
+                                 "- {job: db.compact, " TWICE ", hosts: each, window: 15m, shell: work 1m}\n";
 
 /* The caller has paused the jobs. */
 static void keep_hosts_off_until(const char *time, struct agent *first, struct agent *second)
@@ -24,12 +25,12 @@ static void keep_hosts_off_until(const char *time, struct agent *first, struct a
     advance_by(10 * SECOND_MS);
 }
 
-static void expect_quiet_day_and_normal_night(void)
+static void expect_no_alert_and_normal_runs_at_four(void)
 {
     advance_by(5 * MINUTE_MS);
     baton_ok("status");
     expect_no_runs();
-    advance_to("03:10+1d");
+    advance_to("04:10");
     baton_ok("status");
     expect_int(execution_count("work"), 7);
     const char *schedules[] = {"db.backup", "db.vacuum", "db.report", "db.patch@a", "db.compact@b"};
@@ -43,18 +44,18 @@ SCENARIO(a_night_with_all_jobs_paused_and_all_hosts_off_raises_no_alert)
     struct agent *a = agent_start("a", every_kind);
     struct agent *b = agent_start("b", every_kind);
     baton_ok("pause '*' --for 8h --reason maintenance");
-    keep_hosts_off_until("05:00", a, b);
+    keep_hosts_off_until("03:30", a, b);
     baton_ok("resume '*'");
-    expect_quiet_day_and_normal_night();
+    expect_no_alert_and_normal_runs_at_four();
 }
 
 SCENARIO(a_planned_pause_of_a_prefix_may_end_before_the_hosts_are_back)
 {
     struct agent *a = agent_start("a", every_kind);
     struct agent *b = agent_start("b", every_kind);
-    baton_ok("pause 'db.*' --from 2027-03-01T03:00:00Z --until 2027-03-01T04:30:00Z");
-    keep_hosts_off_until("05:00", a, b);
-    expect_quiet_day_and_normal_night();
+    baton_ok("pause 'db.*' --from 2027-03-01T03:00:00Z --until 2027-03-01T03:20:00Z");
+    keep_hosts_off_until("03:30", a, b);
+    expect_no_alert_and_normal_runs_at_four();
 }
 
 SCENARIO(the_cluster_may_be_off_too_while_the_pause_lasts)
@@ -81,18 +82,18 @@ SCENARIO(only_a_firing_that_agents_still_wait_for_starts_after_the_pause)
 {
     struct agent *agent =
         agent_start("a", "jobs:\n"
-                         "- {job: waits, " NIGHTLY ", window: 5h, shell: work 1m}\n"
-                         "- {job: follows, " NIGHTLY ", window: 5h, after: waits, shell: work 1m}\n"
+                         "- {job: waits, " NIGHTLY ", window: 1h, shell: work 1m}\n"
+                         "- {job: follows, " NIGHTLY ", window: 1h, after: waits, shell: work 1m}\n"
                          "- {job: waited, " NIGHTLY ", wait: 10m, shell: work 1m}\n"
-                         "- {job: skips, " NIGHTLY ", window: 5h, if_blocked: skip, shell: work 1m}\n");
+                         "- {job: skips, " NIGHTLY ", window: 1h, if_blocked: skip, shell: work 1m}\n");
     baton_ok("pause '*' --for 8h");
     agent_stop(agent);
-    advance_to("05:00");
+    advance_to("03:20");
     agent_launch(agent);
-    advance_to("05:10");
+    advance_to("03:30");
     baton_ok("resume '*'");
-    advance_to("08:05");
-    expect_runs("waits 03:00 on a at 05:10..05:11", "follows 03:00 on a at 05:11..05:13");
+    advance_to("04:05");
+    expect_runs("waits 03:00 on a at 03:30..03:31", "follows 03:00 on a at 03:31..03:33");
     expect_firing("skips", "03:00", PAUSED);
     baton_ok("status");
 }
@@ -101,14 +102,14 @@ SCENARIO(a_host_that_returns_after_the_pause_catches_up_only_on_what_it_would_ha
 {
     struct agent *agent =
         agent_start("a", "jobs:\n"
-                         "- {job: waits, " NIGHTLY ", window: 5h, shell: work 1m}\n"
-                         "- {job: skips, " NIGHTLY ", window: 5h, misfire: run, if_blocked: skip, shell: work 1m}\n");
-    baton_ok("pause '*' --for 1h");
+                         "- {job: waits, " NIGHTLY ", window: 1h, shell: work 1m}\n"
+                         "- {job: skips, " NIGHTLY ", window: 1h, misfire: run, if_blocked: skip, shell: work 1m}\n");
+    baton_ok("pause '*' --for 10m");
     agent_stop(agent);
-    advance_to("05:00");
+    advance_to("03:20");
     agent_launch(agent);
-    advance_to("08:05");
-    expect_runs("waits 03:00 on a at 05:00");
+    advance_to("04:05");
+    expect_runs("waits 03:00 on a at 03:20");
     baton_ok("status");
 }
 
@@ -116,16 +117,16 @@ SCENARIO(a_pause_covers_the_firings_of_scripts_and_of_baton_run)
 {
     advance_to("03:00:01");
     peer_release("script", peer_acquire("script", "'occurrence': '@firing', " TIMETABLE), "succeeded");
-    baton_ok("run wrapped --cron '0 3 * * *' -- work 1s");
-    baton_ok("run rolled --cron '0 3 * * *' --each-host -- work 1s");
-    advance_to("02:00+1d");
-    baton_ok("pause script --for 3h");
-    baton_ok("pause wrapped --for 3h");
-    baton_ok("pause rolled --for 3h");
-    advance_to("03:00:30+2d");
-    expect_firing("script", "03:00+1d", PAUSED);
-    expect_firing("wrapped", "03:00+1d", PAUSED);
-    expect_firing("rolled@office", "03:00+1d", PAUSED);
+    baton_ok("run wrapped --cron '0 * * * *' -- work 1s");
+    baton_ok("run rolled --cron '0 * * * *' --each-host -- work 1s");
+    advance_to("03:50");
+    baton_ok("pause script --for 20m");
+    baton_ok("pause wrapped --for 20m");
+    baton_ok("pause rolled --for 20m");
+    advance_to("05:00:30");
+    expect_firing("script", "04:00", PAUSED);
+    expect_firing("wrapped", "04:00", PAUSED);
+    expect_firing("rolled@office", "04:00", PAUSED);
     baton_ok("status");
 }
 
@@ -135,7 +136,7 @@ SCENARIO(a_pause_excuses_no_firing_that_was_due_before_it)
     agent_stop(agent);
     advance_to("03:00:30");
     pause_job("invoice");
-    advance_to("05:00");
+    advance_to("03:10");
     agent_launch(agent);
     resume_job("invoice");
     expect_int(baton("status")->exit_code, 1);
