@@ -78,7 +78,7 @@ static void inspect_process(void *context, int pid)
 void survivors_find(struct agent *agent)
 {
     if (agent->config->limit_count > 0) {
-        (void)tree_each_number("/proc", inspect_process, agent);
+        (void)tree_each_process(inspect_process, agent);
     }
 }
 

@@ -49,7 +49,7 @@ void job_heritage_get(struct job_heritage *heritage)
             (void)sigaddset(&heritage->ignored, number);
         }
     }
-    if (!tree_each_number("/proc/self/fd", note_file, heritage)) {
+    if (!tree_each_descriptor(note_file, heritage)) {
         memset(heritage->files, 0xff, sizeof heritage->files); /* better one too many than one too few */
     }
 }

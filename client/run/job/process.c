@@ -54,7 +54,7 @@ static void close_others_on_exec(const struct job_heritage *heritage)
         }
     }
     if (!is_done) {
-        (void)tree_each_number("/proc/self/fd", close_on_exec_unless_inherited, (void *)heritage);
+        (void)tree_each_descriptor(close_on_exec_unless_inherited, (void *)heritage);
     }
 }
 
@@ -136,7 +136,7 @@ static bool close_between_kept(const int *kept, size_t count)
 void process_close_but(const int *kept, size_t count)
 {
     if (!close_between_kept(kept, count)) {
-        (void)tree_each_number("/proc/self/fd", close_unless_kept, &(struct kept){kept, count});
+        (void)tree_each_descriptor(close_unless_kept, &(struct kept){kept, count});
     }
 }
 

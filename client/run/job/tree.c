@@ -86,10 +86,11 @@ static int number_of(const char *name)
     return name[0] == 0 ? -1 : number;
 }
 
-bool tree_each_number(const char *directory, void (*each)(void *context, int number), void *context)
+/* Calls `each` for every entry of the open directory `file` whose name is a number other than `except`, and closes the
+ * directory. */
+static bool each_number(int file, int except, void (*each)(void *context, int number), void *context)
 {
     _Alignas(struct directory_entry) char entries[16384];
-    int file = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC);
     if (file < 0) {
         return false;
     }
@@ -98,7 +99,7 @@ bool tree_each_number(const char *directory, void (*each)(void *context, int num
         for (long at = 0; at < got;) {
             const struct directory_entry *entry = (const struct directory_entry *)(entries + at);
             int number = number_of(entry->name);
-            if (number >= 0 && number != file) {
+            if (number >= 0 && number != except) {
                 each(context, number);
             }
             at += entry->length;
@@ -106,6 +107,17 @@ bool tree_each_number(const char *directory, void (*each)(void *context, int num
     }
     (void)close(file);
     return got == 0;
+}
+
+bool tree_each_process(void (*each)(void *context, int pid), void *context)
+{
+    return each_number(open("/proc", O_RDONLY | O_DIRECTORY | O_CLOEXEC), -1, each, context);
+}
+
+bool tree_each_descriptor(void (*each)(void *context, int fd), void *context)
+{
+    int file = open("/proc/self/fd", O_RDONLY | O_DIRECTORY | O_CLOEXEC);
+    return each_number(file, file, each, context);
 }
 
 /* Opens /proc/PID; snprintf isn't safe here. */
@@ -268,7 +280,7 @@ unsigned tree_count(struct tree *tree, pid_t root)
     tree->now = reused;
     struct tree_look *look = &tree->now;
     look->count = 0;
-    (void)tree_each_number("/proc", look_add, look);
+    (void)tree_each_process(look_add, look);
     unsigned below = 0;
     for (size_t i = 0; i < look->count; i++) {
         look_place(look, root, &look->processes[i]);

@@ -53,7 +53,10 @@ pid_t tree_parent_of(pid_t pid, char name[TREE_NAME_BYTES]);
 /* Kills all below `root`. Returns how many lived: call again until none does. */
 unsigned tree_kill(struct tree *tree, pid_t root);
 
-/* Calls `each` for every entry of a directory whose name is a number. False: it can't be read. */
-bool tree_each_number(const char *directory, void (*each)(void *context, int number), void *context);
+/* Calls `each` for every process in /proc. Returns false if /proc can't be read. */
+bool tree_each_process(void (*each)(void *context, int pid), void *context);
+
+/* Calls `each` for every file descriptor that the caller has open. Returns false if /proc can't be read. */
+bool tree_each_descriptor(void (*each)(void *context, int fd), void *context);
 
 #endif

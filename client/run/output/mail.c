@@ -116,7 +116,7 @@ bool mail_await_senders(void)
     (void)sigaddset(&stops, SIGINT);
     for (int waited_ms = 0;; waited_ms += RECHECK_MS) {
         int count = 0;
-        (void)tree_each_number("/proc", count_sender, &count);
+        (void)tree_each_process(count_sender, &count);
         if (count == 0 || waited_ms >= EXIT_PATIENCE_MS || sigtimedwait(&stops, NULL, &delay) > 0) {
             return count == 0;
         }

@@ -254,7 +254,7 @@ static bool has_survivor(pid_t group, const struct record_lock *lock)
     (void)snprintf(search.token, sizeof search.token, "BATON_TOKEN=%" PRIu64, lock->token);
     (void)snprintf(search.schedule, sizeof search.schedule, "BATON_SCHEDULE=%s", lock->schedule);
     (void)snprintf(search.cgroup, sizeof search.cgroup, "/" CGROUP_NAME_PREFIX, (long)group);
-    return !tree_each_number("/proc", inspect_process, &search) || search.is_found;
+    return !tree_each_process(inspect_process, &search) || search.is_found;
 }
 
 /* What the command has left running holds up neither a success nor a turn. */
@@ -310,5 +310,5 @@ static void inspect_arguments(void *context, int pid)
 bool record_may_have_process(const struct record_lock *lock)
 {
     struct run_search search = {.schedule = lock->schedule};
-    return !tree_each_number("/proc", inspect_arguments, &search) || search.is_found;
+    return !tree_each_process(inspect_arguments, &search) || search.is_found;
 }

@@ -71,7 +71,7 @@ REPLACED(process_start);
 REPLACED(raise);
 REPLACED(signal);
 REPLACED(sigprocmask);
-REPLACED(tree_each_number);
+REPLACED(tree_each_process);
 REPLACED(tree_group_of);
 REPLACED(tree_parent_of);
 REPLACED(waitpid);

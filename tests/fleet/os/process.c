@@ -373,9 +373,8 @@ int os_prctl(int option, ...)
     return 0;
 }
 
-bool os_tree_each_number(const char *directory, void (*each)(void *context, int number), void *context)
+bool os_tree_each_process(void (*each)(void *context, int pid), void *context)
 {
-    CHECK(strcmp(directory, "/proc") == 0);
     for (const struct os_process *process = os.process->machine->processes; process != NULL; process = process->next) {
         each(context, process->pid);
     }

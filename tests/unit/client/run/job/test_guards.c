@@ -12,6 +12,7 @@
 
 #include <cmocka.h>
 
+#include "run/job/tree.h"
 #include "scene.h"
 
 /* A command that ignores what can be ignored, with a grandchild in a session of its own. */
@@ -197,6 +198,24 @@ static void a_frozen_caller_and_guard_do_not_hold_it_up(void **state)
     }
 }
 
+static void find_first_process(void *is_found, int pid)
+{
+    *(bool *)is_found |= pid == 1;
+}
+
+/* In a container, the pids of a job are as small as file descriptors. Here /proc is opened as descriptor 1. */
+static void a_pid_that_equals_a_descriptor_is_seen(void **state)
+{
+    (void)state;
+    bool is_found = false;
+    int output = dup(STDOUT_FILENO);
+    (void)close(STDOUT_FILENO);
+    bool is_read = tree_each_process(find_first_process, &is_found);
+    assert_int_equal(dup2(output, STDOUT_FILENO), STDOUT_FILENO);
+    (void)close(output);
+    assert_true(is_read && is_found);
+}
+
 int main(void)
 {
     const struct CMUnitTest tests[] = {
@@ -207,6 +226,7 @@ int main(void)
         cmocka_unit_test(frozen_guards_do_not_hold_it_up),
         cmocka_unit_test(a_killed_caller_ends_it),
         cmocka_unit_test(a_frozen_caller_and_guard_do_not_hold_it_up),
+        cmocka_unit_test(a_pid_that_equals_a_descriptor_is_seen),
     };
     return cmocka_run_group_tests(tests, NULL, NULL);
 }
