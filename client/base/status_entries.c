@@ -87,8 +87,7 @@ static json_t *command_for_people(json_t *command)
     static const struct {
         const char *low_level;
         const char *everyday;
-    } forms[] = {
-        {"baton firings ", "baton history "}, {"baton runs ", "baton history "}, {"baton unfreeze ", "baton resume "}};
+    } forms[] = {{"baton firings ", "baton history "}, {"baton runs ", "baton history "}};
     const char *line = json_string_value(command);
     for (size_t i = 0; line != NULL && i < sizeof forms / sizeof forms[0]; i++) {
         size_t len = strlen(forms[i].low_level);

@@ -30,7 +30,7 @@ void status_entries_add_health(json_t *entries, const json_t *health, enum healt
 /* Whether `last_problem` of a job describes its present cause. A job can also fail for what is no firing or run. */
 bool status_cause_is_last_problem(const json_t *job);
 
-/* A new array of the advised commands, with `baton history` and `baton resume` instead of their low-level forms.
+/* A new array of the advised commands, with `baton history` instead of its low-level forms.
  * The service advises those because programs compare them. It works on the command lines, since a job's status and
  * older nodes have no `actions`. */
 json_t *status_commands_for_people(const json_t *commands);

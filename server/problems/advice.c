@@ -10,6 +10,7 @@ static const struct {
 } verbs[] = {
     [ADVISE_TRIGGER] = {.name = "trigger"},
     [ADVISE_RESUME] = {.name = "resume"},
+    [ADVISE_UNFREEZE] = {.name = "unfreeze"},
     [ADVISE_REVOKE] = {.name = "revoke"},
     [ADVISE_DRAIN] = {.name = "drain"},
     [ADVISE_UNDRAIN] = {.name = "undrain"},

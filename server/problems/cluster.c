@@ -64,7 +64,7 @@ void cluster_add_problems(const struct lock_table *table, struct problem_list *l
         problem->alert_after_ms = 0;
         buffer_printf(&problem->text, "No job starts, because the cluster was restored from a backup. End the pause "
                                       "once no job of the old cluster is running.");
-        advice_add(&problem->advice, (struct advised_action){ADVISE_RESUME, .job = slice_of("*")});
+        advice_add(&problem->advice, (struct advised_action){ADVISE_UNFREEZE, .job = slice_of("*")});
     }
     for (enum capacity capacity = 0; capacity < CAPACITIES; capacity++) {
         cluster_add_capacity(table, capacity, list);
@@ -114,7 +114,8 @@ void cluster_note_old_freeze(struct slice name, const struct freeze_view *freeze
         advice_add(&note->advice, (struct advised_action){ADVISE_UNDRAIN, .host = name});
     } else {
         note = problem_list_add_note(list, PROBLEM_OF_JOB, name, "old_pause");
-        advice_add(&note->advice, (struct advised_action){ADVISE_RESUME, .job = name});
+        bool is_prefix = memchr(name.base, '*', name.len) != NULL;
+        advice_add(&note->advice, (struct advised_action){is_prefix ? ADVISE_UNFREEZE : ADVISE_RESUME, .job = name});
     }
     note->since_wall_ms = freeze->created_wall_ms;
     buffer_printf(&note->text, "It has been %s for more than a week, ", freeze->is_drain ? "drained" : "paused");

@@ -45,7 +45,8 @@ static struct advised_action action_to_end(const struct hold *hold)
     if (hold->freeze->is_drain) {
         return (struct advised_action){ADVISE_UNDRAIN, .host = hold->host};
     }
-    return (struct advised_action){ADVISE_RESUME, .job = hold->freeze->scope};
+    enum advice_verb verb = freeze_is_of_restore(hold->freeze) ? ADVISE_UNFREEZE : ADVISE_RESUME;
+    return (struct advised_action){verb, .job = hold->freeze->scope};
 }
 
 static struct advised_action action_to_show(const struct hold *hold)

@@ -14,7 +14,7 @@ static void reason_write(struct new_cluster *tool, const char *what, int64_t wal
     printer_instant_text(wall_ms, at);
     buffer_printf(&tool->reason,
                   "%s: grants made after %s are unknown, and their jobs may still be running. When none is, end this "
-                  "pause with baton resume '*' (DELETE /freezes/*)",
+                  "pause with baton unfreeze '*' (DELETE /freezes/*)",
                   what, at);
 }
 

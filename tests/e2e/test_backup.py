@@ -64,7 +64,7 @@ def check_frozen_until_lifted(node, token):
     """Nothing is granted, and the refusal says how to change that; afterwards tokens are above `token`."""
     refused = problem(node.acquire(unique("late")), 409, "frozen")
     check(refused["scope"] == "*" and WEEK - 60000 < refused["remaining_ms"] <= WEEK, f"for a week: {refused}")
-    check("baton resume '*' (DELETE /freezes/*)" in refused["reason"], refused["reason"])
+    check("baton unfreeze '*' (DELETE /freezes/*)" in refused["reason"], refused["reason"])
     equal(node.request("DELETE", "/freezes/*").status, 200, "lifted")
     granted = node.acquire(unique("late")).json
     check(granted["token"] > token, f"{granted['token']} is above {token}")

@@ -66,6 +66,7 @@ const CASES = [
     ["resume", { job: "j", host: "h", halt: null }, "End the halt", "DELETE /schedules/j%40h/halt {}"],
     ["resume", { job: "j", without: "h" }, "Drain and resume", "PUT /hosts/h/drain {}", "DELETE /schedules/j/halt?holder=h {}"],
     ["resume", { job: "j*" }, "Resume", "DELETE /freezes/j* {}"],
+    ["unfreeze", { job: "*" }, "Resume", "DELETE /freezes/* {}"],
     ["revoke", { job: "j", token: "7", reason: "stuck" }, "Revoke", 'POST /locks/j/revoke {"token":7,"force":false}'],
     ["revoke", { job: "j", token: "7", force: null }, "Revoke", 'POST /locks/j/revoke {"token":7,"force":true}'],
     ["drain", { host: "h" }, "Drain", "PUT /hosts/h/drain {}"],

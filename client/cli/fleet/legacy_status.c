@@ -83,7 +83,7 @@ void legacy_status_add_restore(json_t *problems, const json_t *page)
                           "cluster", "", "restored",
                           "No job starts, because the cluster was restored from a backup. End the pause once no job of "
                           "the old cluster is running.",
-                          "baton resume '*'"});
+                          "baton unfreeze '*'"});
     }
 }
 

@@ -161,6 +161,7 @@ const showDetails = ({ job }) => ({ label: `Show the details of ${job}`, href: j
 const VERBS = {
     trigger: [trigger, "firing", "remaining", "force", "wait"],
     resume: [resume, "halt", "without"],
+    unfreeze: [unfreeze],
     revoke: [revoke, "token", "reason", "force"],
     drain: [onHost("Drain", askDrain)],
     undrain: [onHost("Undrain", askUndrain)],

@@ -48,8 +48,8 @@ static const struct row rows[] = {
 
     /* Pauses and drains restrict the advice of every rule. */
     {NULL, "", "baton resume j", {.state = JOB_PAUSED, .freeze.scope = S("j")}},
-    {NULL, "baton resume '*'", NULL, {.state = JOB_PAUSED, .freeze = {S("*"), S(REVIVAL_ACTOR)}}},
-    {"overdue", "baton resume '*'", NULL, {OVERDUE, .freeze = {S("*"), S(REVIVAL_ACTOR)}}},
+    {NULL, "baton unfreeze '*'", NULL, {.state = JOB_PAUSED, .freeze = {S("*"), S(REVIVAL_ACTOR)}}},
+    {"overdue", "baton unfreeze '*'", NULL, {OVERDUE, .freeze = {S("*"), S(REVIVAL_ACTOR)}}},
     {"overdue", "baton freezes", "baton trigger j --force", {OVERDUE, .freeze.scope = S("*")}},
     {"run is pending", "baton freezes j", "baton trigger j --force", {OVERDUE, .freeze.scope = S("j*"), WAITING}},
     {"canary is missing",
