@@ -19,6 +19,7 @@
 #define LATE_RETRY   .cause.retry.pending.may_be_waiting = true
 
 #define FAILING(why) .state = JOB_FAILING, .cause.kind = CAUSE_LAST_PROBLEM, PROBLEM(why)
+#define RESTORED     .freeze.scope = S("*"), .freeze.actor = S(REVIVAL_ACTOR)
 #define OVERDUE      .state = JOB_FAILING, .cause.kind = CAUSE_OVERDUE, WITH_AGENT
 #define STUCK(why)   .state = JOB_STUCK, .cause.kind = CAUSE_##why, .cause.holder = S("a"), .cause.token = 7
 
@@ -48,8 +49,8 @@ static const struct row rows[] = {
 
     /* Pauses and drains restrict the advice of every rule. */
     {NULL, "", "baton resume j", {.state = JOB_PAUSED, .freeze.scope = S("j")}},
-    {NULL, "baton unfreeze '*'", NULL, {.state = JOB_PAUSED, .freeze = {S("*"), S(REVIVAL_ACTOR)}}},
-    {"overdue", "baton unfreeze '*'", NULL, {OVERDUE, .freeze = {S("*"), S(REVIVAL_ACTOR)}}},
+    {NULL, "baton unfreeze '*'", NULL, {.state = JOB_PAUSED, RESTORED}},
+    {"overdue", "baton unfreeze '*'", NULL, {OVERDUE, RESTORED}},
     {"overdue", "baton freezes", "baton trigger j --force", {OVERDUE, .freeze.scope = S("*")}},
     {"run is pending", "baton freezes j", "baton trigger j --force", {OVERDUE, .freeze.scope = S("j*"), WAITING}},
     {"canary is missing",
