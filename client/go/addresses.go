@@ -11,8 +11,6 @@ import (
 	"time"
 )
 
-const lookupPatience = 250 * time.Millisecond
-
 // knownAddresses remembers where each name has led, for use when its lookup is slow or fails.
 type knownAddresses struct {
 	byName sync.Map // "host:port" to []string of "ip:port"

@@ -138,10 +138,8 @@ func (c *call) start(ctx context.Context, t *target) {
 		}
 	}
 	ctx, cancel := context.WithCancel(ctx)
-	a := &attempt{target: t, cancel: cancel, lookup: lookupPlan{patience: lookupPatience}}
-	if c.started++; c.started < len(c.targets) {
-		a.lookup.mayDefer, a.lookup.patience = true, shortest(lookupPatience, c.patience/2)
-	}
+	c.started++
+	a := &attempt{target: t, cancel: cancel, lookup: lookupPlan{mayDefer: c.started < len(c.targets), patience: c.patience / 4}}
 	c.open = append(c.open, a)
 	c.queueCheck, c.hedgeAt = 0, now()+c.patience
 	t.notBefore = now() + c.patience*time.Duration(len(c.targets))

@@ -235,10 +235,11 @@ static uint64_t lookup_limit_ms(const struct exchange *exchange)
 {
     const char *host = exchange->endpoint->address;
     bool is_numeric = host[0] == '[' || host[strspn(host, "0123456789.")] == ':';
-    if (exchange->defer_after_ms != 0 && !is_numeric) {
-        return exchange->defer_after_ms;
+    if ((!exchange->may_defer || is_numeric) &&
+        !known_addresses_get(exchange->endpoint, &(struct known_addresses){0})) {
+        return 0;
     }
-    return known_addresses_get(exchange->endpoint, &(struct known_addresses){0}) ? EXCHANGE_LOOKUP_MS : 0;
+    return exchange->lookup_ms != 0 ? exchange->lookup_ms : EXCHANGE_LOOKUP_MS;
 }
 
 bool exchange_begin(struct baton *client, size_t i, struct exchange *exchange)
@@ -327,7 +328,7 @@ static void tend_lookup(struct baton *client, struct exchange *exchange)
     if (is_slow) {
         known_addresses_refresh(exchange->endpoint);
     }
-    bool goes_on = exchange->defer_after_ms == 0 && use_known_addresses(client, exchange);
+    bool goes_on = !exchange->may_defer && use_known_addresses(client, exchange);
     exchange->end = goes_on ? EXCHANGE_RUNS : CURLE_COULDNT_RESOLVE_HOST;
 }
 

@@ -16,7 +16,7 @@ enum {
     EXCHANGE_HEAD_MAX = 64 << 10,
     EXCHANGE_SILENCE_S = 25, /* of an answer without an end; the service says something each 15 s */
     EXCHANGE_WHY_BYTES = 384,
-    EXCHANGE_LOOKUP_MS = 250, /* a slower lookup of a name counts as failed */
+    EXCHANGE_LOOKUP_MS = 250,
 };
 
 /* What a failed exchange says about its endpoint. */
@@ -40,7 +40,8 @@ struct exchange {
     uint64_t total_ms;           /* 0: it may last, but not be silent */
     uint64_t head_ms;            /* exchange_run gives up when nothing has come by then; 0: no such bound */
     uint64_t continue_ms;        /* sends "Expect: 100-continue", and holds the body back at most so long; 0: no */
-    uint64_t defer_after_ms;     /* a lookup that fails or takes longer ends the exchange; 0: see exchange_poll */
+    uint64_t lookup_ms;          /* a slower lookup of the name counts as failed; 0: EXCHANGE_LOOKUP_MS */
+    bool may_defer;              /* a failed lookup ends the exchange, since other endpoints come first */
     bool is_acquire;
     bool needs_new_connection;
     bool closes_connection;
@@ -86,7 +87,7 @@ bool exchange_begin(struct baton *client, size_t i, struct exchange *exchange);
 
 /* True while it runs. One without `total_ms` times out here after EXCHANGE_SILENCE_S.
  * When only suspect addresses are left to connect to, it starts over with those. When the lookup of the name is slow or
- * fails, it starts over with the endpoint's known addresses, unless it has `defer_after_ms`. */
+ * fails, it starts over with the endpoint's known addresses, unless it has `may_defer`. */
 bool exchange_poll(struct baton *client, struct exchange *exchange);
 
 /* When exchange_poll has work to do even if no transfer has news; UINT64_MAX: never. */

@@ -8,7 +8,6 @@
 
 #include <stdio.h>
 #include <string.h>
-#include <sys/param.h>
 
 #include "lib/deadline.h"
 #include "lib/random.h"
@@ -123,9 +122,8 @@ size_t retry_start(struct retry_plan *plan, struct exchange *exchange)
     plan->next = (at + 1) % n;
     exchange->needs_new_connection = plan->not_before_ns[at] != 0;
     plan->not_before_ns[at] = now + n * plan->patience_ms * NS_PER_MS; /* while it is silent, the others come first */
-    if (++plan->started < n) {
-        exchange->defer_after_ms = MIN(EXCHANGE_LOOKUP_MS, plan->patience_ms / 2 + 1);
-    }
+    exchange->may_defer = ++plan->started < n;
+    exchange->lookup_ms = (plan->patience_ms + 3) / 4; /* so that silent names leave time for a last known address */
     bound(plan, exchange, now);
     return at;
 }
@@ -189,7 +187,7 @@ bool retry_go_on(struct retry_plan *plan, size_t at, enum verdict verdict, const
     if (exchange->has_failed_lookup) {
         client->endpoints[at].failed_ns = deadline_now_ns();
     }
-    if (exchange->has_failed_lookup && exchange->defer_after_ms != 0) {
+    if (exchange->has_failed_lookup && exchange->may_defer) {
         plan->not_before_ns[at] = deadline_now_ns();
         retry_note_silence(plan, at, exchange, false);
         return true;

@@ -118,9 +118,7 @@ static void stream_open(struct revocation_watch *watch)
                                       .context = watch,
                                       .connect_ms = RETRY_FIRST_MS,
                                       .needs_new_connection = watch->failures > 0};
-    if (watch->failures + 1 < watch->client->n_endpoints) {
-        watch->stream.defer_after_ms = EXCHANGE_LOOKUP_MS;
-    }
+    watch->stream.may_defer = watch->failures + 1 < watch->client->n_endpoints;
     watch->is_open = true;
     watch->opened_ns = deadline_now_ns();
     watch->open_ns = NEVER;

@@ -128,7 +128,7 @@ class Call {
         // A load balancer drops connections too, and a probe at each drop could always take its one live node's turn.
         const probesTls = target.drops === 1;
         const onContinue = waitMs > this.patienceMs ? () => this.expectSilence(FIRST_QUEUE_CHECK_MS) : undefined;
-        const resolver = new Resolver(++this.started < this.targets.length);
+        const resolver = new Resolver(++this.started < this.targets.length, this.patienceMs / 4);
         this.open.add(attempt);
         this.queueCheckMs = 0;
         this.hedgeAt = now() + this.patienceMs;

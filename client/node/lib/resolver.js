@@ -9,8 +9,9 @@ const { execFile } = require("node:child_process");
 const dns = require("node:dns");
 const net = require("node:net");
 
-/** Shorter than the time after which failover.js tries the next endpoint. */
-const SLOW_MS = 250;
+const { now } = require("./clock.js");
+
+const GETENT_AFTER_MS = 250;
 
 /** @typedef {dns.LookupAddress[]} Addresses never empty */
 
@@ -49,12 +50,9 @@ class Lookup {
      */
     constructor(host, options) {
         pending.set(host, this);
-        /** @type {NodeJS.Timeout} */
-        let timer;
+        this.began = now();
         /** @type {import("node:child_process").ChildProcess | undefined} */
         let getent;
-        /** @type {Promise<void>} resolves after SLOW_MS, unless the lookup has ended by then */
-        this.slow = new Promise((resolve) => (timer = setTimeout(resolve, SLOW_MS)));
         /** @type {Promise<Addresses>} */
         this.answer = new Promise((resolve, reject) => {
             const accept = (/** @type {Addresses} */ addresses) => {
@@ -62,13 +60,24 @@ class Lookup {
                 lastKnown.set(host, addresses);
                 resolve(addresses);
             };
-            void this.slow.then(() => (getent = askGetent(host, accept)));
+            const timer = setTimeout(() => (getent = askGetent(host, accept)), GETENT_AFTER_MS);
             dns.lookup(host, { ...options, all: true }, (error, addresses) => {
                 pending.delete(host);
                 clearTimeout(timer);
                 getent?.kill();
                 return error ? reject(error) : accept(addresses);
             });
+        });
+    }
+
+    /**
+     * Resolves once the lookup has ended or has lasted this long.
+     * @param {number} ms
+     */
+    wait(ms) {
+        return new Promise((resolve) => {
+            const timer = setTimeout(resolve, Math.max(this.began + ms - now(), 1));
+            void this.answer.catch(() => {}).then(() => resolve(clearTimeout(timer)));
         });
     }
 }
@@ -81,9 +90,13 @@ class Resolver {
     #skipped = 0;
     #hasMore = false;
 
-    /** @param {boolean} mayDefer */
-    constructor(mayDefer) {
+    /**
+     * @param {boolean} mayDefer
+     * @param {number} patienceMs a slower lookup counts as failed
+     */
+    constructor(mayDefer, patienceMs) {
         this.mayDefer = mayDefer;
+        this.patienceMs = patienceMs;
     }
 
     /** Node.js 18 asks for only one address of a name. Makes the next lookup return the following one, and tells whether there is one. */
@@ -114,7 +127,7 @@ class Resolver {
      */
     async #resolve(host, options) {
         const lookup = pending.get(host) ?? new Lookup(host, options);
-        await Promise.race([lookup.answer.catch(() => {}), lookup.slow]);
+        await lookup.wait(this.patienceMs);
         if (lookup.addresses) {
             return lookup.addresses;
         }

@@ -74,7 +74,7 @@ class Response:
 class Connection(http.client.HTTPConnection):
     """A connection that another thread can abort at any stage after name resolution."""
 
-    def __init__(self, config: Config, index: int, turn: int, may_defer: bool) -> None:
+    def __init__(self, config: Config, index: int, turn: int, may_defer: bool, lookup_patience: float) -> None:
         self.config, self.index, self.endpoint = config, index, config.endpoints[index]
         super().__init__(self.endpoint.host, self.endpoint.port)
         self.default_port = 443 if self.endpoint.scheme == "https" else 80
@@ -82,7 +82,7 @@ class Connection(http.client.HTTPConnection):
         self.is_proxied = False
         self.uses_last_address = False
         self.proxy_headers: dict[str, str] = {}
-        self._turn, self._may_defer = turn, may_defer
+        self._turn, self._may_defer, self._lookup_patience = turn, may_defer, lookup_patience
         self._handle: socket.socket | None = None  # a duplicate, because TLS takes over the original
         self._aborted = False
         self._mutex = threading.Lock()
@@ -139,7 +139,7 @@ class Connection(http.client.HTTPConnection):
 
     def _dial(self, host: str | None, port: int) -> None:
         """Each retry starts at another of the host's addresses, in case one is silent."""
-        addresses, self.uses_last_address = resolve(host, port, self._may_defer, lambda: self._aborted)
+        addresses, self.uses_last_address = resolve(host, port, self._may_defer, self._lookup_patience, lambda: self._aborted)
         start = self._turn % len(addresses)
         for family, kind, protocol, _, address in (*addresses[start:], *addresses[:start]):
             try:

@@ -20,7 +20,6 @@ from ._errors import Unavailable
 Addresses = Sequence[tuple[Any, ...]]  # as socket.getaddrinfo returns them
 Name = tuple["str | None", int]
 
-PATIENCE = 0.25
 SHARED_FOR = 5.0  # an older lookup may have lost its query, so another one starts
 FIRST_POLL = 0.001
 LONGEST_POLL = 0.05
@@ -65,8 +64,8 @@ def _is_numeric(host: str | None) -> bool:
     return True
 
 
-def resolve(host: str | None, port: int, may_defer: bool, is_aborted: Callable[[], bool]) -> tuple[Addresses, bool]:
-    """Returns the addresses, and whether they are the last known ones because the lookup failed or is slow.
+def resolve(host: str | None, port: int, may_defer: bool, patience: float, is_aborted: Callable[[], bool]) -> tuple[Addresses, bool]:
+    """Returns the addresses, and whether they are the last known ones because the lookup failed or took over `patience`.
 
     If it may not defer and knows no addresses, waits for the lookup however long that takes, and raises its error."""
     if _is_numeric(host):
@@ -77,10 +76,13 @@ def resolve(host: str | None, port: int, may_defer: bool, is_aborted: Callable[[
         lookup = _lookups[name] = _Lookup(name)
         threading.Thread(target=lookup.run, name="baton-lookup", daemon=True).start()
     pause = FIRST_POLL
-    while not lookup.is_over and not ((may_defer or name in _known) and time.monotonic() >= lookup.began + PATIENCE):
+    while not lookup.is_over:
+        left = lookup.began + patience - time.monotonic() if may_defer or name in _known else pause
+        if left <= 0:
+            break
         if is_aborted():
             raise ConnectionAbortedError
-        time.sleep(pause)
+        time.sleep(min(pause, left))
         pause = min(2 * pause, LONGEST_POLL)
     if lookup.addresses:
         return lookup.addresses, False

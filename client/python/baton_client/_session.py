@@ -136,7 +136,8 @@ class _Call:
         index = next(index for index in order if self.not_before[index] <= now())
         if self.session.idle is not None and self.session.idle.index != index:
             self.session.close()
-        connection = self.session.idle or Connection(self.config, index, self.started // self.count, may_defer=self.started + 1 < self.count)
+        may_defer = self.started + 1 < self.count
+        connection = self.session.idle or Connection(self.config, index, self.started // self.count, may_defer, self.patience / 4)
         self.session.idle = None
         if self.started:  # the next call should not begin at an endpoint that has failed
             self.config.preferred = index
