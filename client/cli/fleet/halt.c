@@ -27,10 +27,21 @@ static int64_t halts_delete(struct request *request, const char *host)
 
 /* ---- live locks ---- */
 
-/* The response that lists those of the job's participants, or NULL. */
+/* The response that lists those of the job's participants, or NULL. For JOB@HOST, it also lists the locks of hosts
+ * whose names begin with HOST. */
 static json_t *locks_peek(const struct request *request)
 {
-    return request_peek(request->client, request_path("/locks?limit=1000&prefix=", request->arguments.list[0], "%40"));
+    const char *id = request->arguments.list[0];
+    const char *separator = strchr(id, '@') != NULL ? "" : "%40";
+    return request_peek(request->client, request_path("/locks?limit=1000&prefix=", id, separator));
+}
+
+/* Whether the lock is that of the participant `id`, or of a participant of the job `id`. */
+static bool lock_belongs_to(const json_t *lock, const char *id)
+{
+    const char *schedule_id = result_string(lock, "schedule_id");
+    size_t len = strlen(id);
+    return strncmp(schedule_id, id, len) == 0 && (schedule_id[len] == 0 || schedule_id[len] == '@');
 }
 
 /* "holds the lock of patch@db-2, which expires at …". */
@@ -47,9 +58,13 @@ static void lock_describe(const struct request *request, const json_t *lock, cha
 static void lock_warn_of_halt(const struct request *request, const json_t *lock)
 {
     char text[1024];
+    char job[PARTICIPANT_BYTES];
     struct status_item item = {0};
+    const char *id = result_string(lock, "schedule_id"); /* JOB@HOST */
+    const char *host = result_string(lock, "holder");
+    (void)snprintf(job, sizeof job, "%.*s", (int)strlen(id) - (int)strlen(host) - 1, id);
     lock_describe(request, lock, text, sizeof text);
-    advice_resume_without(&item, request->arguments.list[0], result_string(lock, "holder"));
+    advice_resume_without(&item, job, host);
     command_complain("%s. If that host is dead, this will halt the job, except after %s", text, item.command);
 }
 
@@ -74,7 +89,9 @@ int64_t halt_end_all(struct request *request)
     int64_t count = halts_delete(request, NULL);
     const json_t *locks = json_object_get(held, "locks");
     for (size_t i = 0; request->code == 0 && i < json_array_size(locks); i++) {
-        lock_warn_of_halt(request, json_array_get(locks, i));
+        if (lock_belongs_to(json_array_get(locks, i), request->arguments.list[0])) {
+            lock_warn_of_halt(request, json_array_get(locks, i));
+        }
     }
     json_decref(held);
     json_decref(job);

@@ -177,3 +177,18 @@ SCENARIO(the_advice_is_for_the_absent_host_that_the_cause_names)
     expect_contains(shown, "Its agent on b has stopped");
     expect_contains(shown, "baton resume patch --without b");
 }
+
+SCENARIO(ending_the_halt_of_one_host_names_the_lock_that_will_halt_the_job_again)
+{
+    program_install("a", "upgrade", SECOND_MS, 1);
+    agent_start("a", "jobs: [{job: patch, " NIGHTLY ", hosts: each, ttl: 1h, shell: upgrade}]");
+    advance_to("03:01");
+    program_install("a", "upgrade", 10 * MINUTE_MS, 0);
+    baton_ok("trigger patch@a");
+    advance_to("03:02");
+    machine_power_off(host("a"));
+    advance_to("03:04");
+    const char *warning = errors_of(baton("resume patch@a --halt"));
+    expect_contains(warning, "a still holds the lock of patch@a");
+    expect_contains(warning, "this will halt the job, except after baton resume patch --without a");
+}
