@@ -207,6 +207,13 @@ info:
     `baton_rules_version`) has risen. Each row says what a client sees until then. Rows marked "node" depend only on the release
     of the node that responds.
 
+    ### Feature version 9
+
+    | Addition | In an older cluster |
+    |---|---|
+    | A firing that comes due during a freeze gets the reason `frozen` without a request | The reason is `nobody_asked` or `service_down`. |
+    | A trigger waits for the earlier trigger of a parent that has had no planned firing | It waits for that parent's newest trigger. |
+
     ### Feature version 8 (release 0.8.0)
 
     | Addition | In an older cluster |

@@ -28,10 +28,15 @@ static bool precedes_child(const struct contract_firing *record, struct question
 }
 
 /* The parent's last firing; NULL: it has no record. */
-static const struct contract_firing *record_of(struct contract_schedule *schedule, struct question question)
+static const struct contract_firing *record_of(const struct contract_model *model, struct contract_schedule *schedule,
+                                               struct question question)
 {
+    bool takes_newest = question.instant_s == 0;
+    for (size_t i = 0; model->rules >= 9 && i < schedule->n_firings; i++) {
+        takes_newest &= !precedes_child(&schedule->firings[i], question);
+    }
     for (const struct contract_firing *at = schedule->firings; at < schedule->firings + schedule->n_firings; at++) {
-        if (question.instant_s == 0 ? at->trigger != 0 : precedes_child(at, question)) {
+        if (takes_newest ? at->trigger != 0 : precedes_child(at, question)) {
             return at;
         }
     }
@@ -100,7 +105,7 @@ static enum verdict judge_schedule(struct contract_model *model, struct contract
                                    struct question question, bool is_excused)
 {
     int64_t instant_s = question.instant_s;
-    const struct contract_firing *record = record_of(schedule, question);
+    const struct contract_firing *record = record_of(model, schedule, question);
     bool is_unrecorded =
         model->rules >= 6 && record == NULL && schedule->has_timetable && schedule->timetable.next_s > instant_s;
     enum verdict verdict = was_made_up_for(schedule, record, instant_s) ? SUCCEEDED : verdict_of(record);

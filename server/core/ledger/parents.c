@@ -105,8 +105,11 @@ enum outcome_code parents_judge(struct lock_table *table, const struct parent_qu
 {
     enum outcome_code code = OUTCOME_DONE;
     for (size_t i = 0; i < query->n_parents; i++) {
-        const struct verdict_query asked = {
-            .instant_s = child->facts->instants_s[i], .trigger = child->trigger, .is_rerun = child->is_rerun};
+        const struct verdict_query asked = {.instant_s = child->facts->instants_s[i],
+                                            .trigger = child->trigger,
+                                            .is_rerun = child->is_rerun,
+                                            .prefers_earlier_trigger =
+                                                table->numbers.rules_version >= RULES_VERSION_EARLIER_TRIGGERS};
         const struct judgement found = judge_parent(table, &query->plans[i], asked);
         if (found.verdict == PARENT_PENDING || found.verdict == PARENT_DRAINED ||
             (found.verdict == PARENT_FROZEN && !pause_excuses(table, child, asked.instant_s, found.schedule_id))) {

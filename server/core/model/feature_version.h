@@ -117,6 +117,8 @@
 #define RULES_VERSION_FAULTS_FIRST       8u
 /* A tick records that a firing came due during a pause, whether or not a host asks for the firing. */
 #define RULES_VERSION_PAUSED_FIRINGS     9u
+/* A triggered child does not wait for later triggers of a parent that has had no planned firing. */
+#define RULES_VERSION_EARLIER_TRIGGERS   9u
 
 /* The highest feature version that this build can apply. */
 uint32_t rules_version_newest(void);

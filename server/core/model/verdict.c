@@ -28,24 +28,46 @@ struct evidence {
     bool has_older_record;
 };
 
+static bool trigger_stands_in(const struct firing_image *record, int64_t instant_s)
+{
+    return record->trigger != 0 && (record->rerun_of_s == 0 || record->rerun_of_s == instant_s);
+}
+
+static bool trigger_precedes_child(const struct firing_image *record, const struct verdict_query *query)
+{
+    return trigger_stands_in(record, query->instant_s) && record->trigger < query->trigger &&
+           (!query->is_rerun || record->rerun_of_s != 0);
+}
+
+static bool newest_trigger_decides(struct schedule_draft *draft, const struct verdict_query *query)
+{
+    if (query->instant_s != 0) {
+        return false;
+    }
+    for (size_t i = 0; query->prefers_earlier_trigger && ledger_reach(draft, i); i++) {
+        if (trigger_precedes_child(&draft->firings[i], query)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static struct evidence collect_evidence(struct schedule_draft *draft, const struct verdict_query *query)
 {
     struct evidence found = {0};
     int64_t instant_s = query->instant_s;
+    bool takes_newest = newest_trigger_decides(draft, query);
     for (size_t i = 0; ledger_reach(draft, i); i++) {
         const struct firing_image *record = &draft->firings[i];
         if (record->planned_s < instant_s) {
             found.has_older_record = true;
             break;
         }
-        bool stands_in = record->trigger != 0 && (record->rerun_of_s == 0 || record->rerun_of_s == instant_s);
-        bool precedes_child =
-            stands_in && record->trigger < query->trigger && (!query->is_rerun || record->rerun_of_s != 0);
-        if (precedes_child || (instant_s == 0 && record->trigger != 0)) {
+        if (takes_newest ? record->trigger != 0 : trigger_precedes_child(record, query)) {
             found.record = record;
             break;
         }
-        found.is_made_up |= stands_in && record->state == FIRING_SUCCEEDED;
+        found.is_made_up |= trigger_stands_in(record, instant_s) && record->state == FIRING_SUCCEEDED;
         found.has_later_success |= record->trigger == 0 && record->state == FIRING_SUCCEEDED;
         /* The instant's own record overrides a range, which may stand before or behind it. */
         if (record->trigger == 0 && record->first_s <= instant_s &&

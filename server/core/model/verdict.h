@@ -13,6 +13,7 @@ struct verdict_query {
     bool is_excused;   /* the schedule is a drained or a former participant */
     uint64_t trigger;  /* of the child; 0: its firing is planned */
     bool is_rerun;     /* that trigger is */
+    bool prefers_earlier_trigger; /* without an instant, the last trigger before the child's decides, if there is one */
 };
 
 /* The firing has succeeded if its record has, or a rerun of it, or a plain trigger that was planned at or after it. Ignores the child's
