@@ -4,6 +4,8 @@
  * events are aimed at a firing or at a running command, and come in series that concern one job and its relatives. */
 #include "incidents.h"
 
+enum { NIGHT_RNG_STREAM = 102 };
+
 static struct {
     unsigned weights[EVENT_KINDS_MAX];
     unsigned total_weight;
@@ -28,7 +30,7 @@ static void incident_end(void *arg)
     }
 }
 
-static void incident_follow(const struct incident *incident);
+static void incident_follow(struct incident *incident);
 
 static void incident_begin(void *arg)
 {
@@ -49,6 +51,7 @@ static void incident_begin(void *arg)
         return;
     }
     event_counts[kind - event_kinds]++;
+    incident->end_ms = os_now_ms() + incident->duration_ms;
     incident_follow(incident);
     if (kind->end != NULL) {
         host->is_faulty = host->is_faulty || kind->needs_sound_host;
@@ -113,8 +116,31 @@ static void incident_cover_start(const struct incident *pause)
     after(delay_ms > 0 ? delay_ms : 0, incident_begin, outage);
 }
 
-static void incident_follow(const struct incident *incident)
+/* Shuts all hosts down until shortly before the night's end. This is repeated, since a host may be in a reboot or have
+ * a fault. A host with a node usually stops only its agent, so that most nights are no outage. */
+static void night_stop_hosts(void *arg)
 {
+    const struct incident *night = arg;
+    int64_t left_ms = night->end_ms - os_now_ms();
+    if (night->has_ended || left_ms < 10 * MINUTE_MS) {
+        return;
+    }
+    for (struct host *host = fleet.hosts; host < fleet.hosts + fleet.journal.machine_count; host++) {
+        if (!host->is_faulty && host->agent != 0) {
+            const char *name = host_has_node(host) && chance(80) ? "agent stopped" : "shutdown";
+            struct incident *stop = incident_draw(&event_kinds[event_kind_find(name)], host, night->job);
+            stop->duration_ms = left_ms - draw_span(10 * SECOND_MS, 8 * MINUTE_MS);
+            after(draw(0, 10 * SECOND_MS), incident_begin, stop);
+        }
+    }
+    after(MINUTE_MS, night_stop_hosts, arg);
+}
+
+static void incident_follow(struct incident *incident)
+{
+    if (incident->kind->stops_hosts) {
+        after(30 * SECOND_MS, night_stop_hosts, incident);
+    }
     if (incident->start_ms != 0 && chance(25)) {
         incident_cover_start(incident);
     }
@@ -224,12 +250,46 @@ static void events_calm(void *arg)
     record((struct journal_entry){.kind = ENTRY_CALM});
 }
 
+/* The night waits while the operator follows advice. Like any incident, it needs a job that is in the files. */
+static void night_await(void *arg)
+{
+    struct incident *night = arg;
+    night->job = (int)draw(0, fleet.journal.job_count - 1);
+    night->duration_ms = night->end_ms - os_now_ms();
+    if (night->duration_ms <= 0) {
+        return;
+    }
+    if (events.is_held || operator_is_typing() || !fleet.jobs[night->job].spec.is_listed) {
+        after(10 * SECOND_MS, night_await, night);
+    } else {
+        incident_begin(night);
+    }
+}
+
+/* The maintenance night takes up to a quarter of the time with faults, and ends shortly before the calm. It has its own
+ * random stream, so it changes nothing that a seed does earlier. */
+static void night_plan(void)
+{
+    const struct event_kind *kind = &event_kinds[event_kind_find("maintenance night")];
+    struct rng rng;
+    rng_seed(&rng, fleet.options.seed, NIGHT_RNG_STREAM);
+    int64_t most_ms = fleet.options.hours * HOUR_MS / 4;
+    most_ms = most_ms < kind->most_ms ? most_ms : kind->most_ms;
+    int64_t duration_ms = (int64_t)rng_between(&rng, (uint64_t)most_ms / 2, (uint64_t)most_ms);
+    const struct incident night = {.kind = kind,
+                                   .host = &fleet.hosts[0], /* it never leaves */
+                                   .end_ms = fleet.calm_ms - 5 * MINUTE_MS};
+    after(night.end_ms - duration_ms - os_now_ms(), night_await, copy_of(&night, sizeof night));
+}
+
 void events_begin(void)
 {
     CHECK(event_kind_count <= EVENT_KINDS_MAX);
     unsigned percent = (unsigned)draw(20, 70);
     if (fleet.options.event != NULL) {
         events.total_weight = events.weights[event_kind_find(fleet.options.event)] = 1;
+    } else {
+        night_plan();
     }
     while (events.total_weight == 0) {
         for (size_t i = 0; i < event_kinds_drawn(fleet.options.seed); i++) {

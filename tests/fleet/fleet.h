@@ -104,6 +104,7 @@ void job_file_render(struct buffer *text, const struct job_file *file);
 int host_add(const struct host *original); /* a clone of it, unless NULL. NONE: there are too many */
 int host_find(const char *name);
 int host_index(const struct host *host);
+bool host_has_node(const struct host *host);
 bool host_may_leave(const struct host *host); /* for good */
 void host_deploy(void *host);                 /* writes its file as planned, and reloads its agent */
 void host_boot(struct host *host);

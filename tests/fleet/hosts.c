@@ -25,15 +25,20 @@ int host_find(const char *name)
     return NONE;
 }
 
-/* The first host has every job, and the operator replaces no node. */
-bool host_may_leave(const struct host *host)
+bool host_has_node(const struct host *host)
 {
     for (int node = 0; node < fleet.journal.node_count; node++) {
         if (fleet.journal.node_machines[node] == host_index(host)) {
-            return false;
+            return true;
         }
     }
-    return host_index(host) != 0;
+    return false;
+}
+
+/* The first host has every job, and the operator replaces no node. */
+bool host_may_leave(const struct host *host)
+{
+    return host_index(host) != 0 && !host_has_node(host);
 }
 
 static void host_record(const struct host *host, enum entry_kind kind, bool is_on)

@@ -504,6 +504,14 @@ static void unfreeze_type(struct incident *incident)
     operator_type("baton unfreeze *");
 }
 
+/* All jobs are paused until the operator ends the night. events.c shuts the hosts down meanwhile. */
+static bool night_type(struct incident *incident)
+{
+    (void)incident;
+    operator_type("baton freeze * --reason maintenance --for 86400s");
+    return true;
+}
+
 /* It moves on to a job that is failing. */
 static bool ack_type(struct incident *incident)
 {
@@ -540,9 +548,10 @@ static void policy_rm_type(struct incident *incident)
     operator_type("baton schedule rm %s", job_name(incident));
 }
 
+/* Half of the drains have an end, which the operator's undrain precedes. */
 static bool drain_type(struct incident *incident)
 {
-    operator_type("baton drain %s", incident->host->machine.host);
+    operator_type("baton drain %s%s", incident->host->machine.host, incident->is_everywhere ? " --for 86400s" : "");
     return true;
 }
 
@@ -618,6 +627,8 @@ const struct event_kind event_kinds[] = {
     /* The fixed seeds draw only the kinds above. */
     {"planned pause", planned_pause_type, resume_type, .is_intended = true, .most_ms = 6 * HOUR_MS},
     {"policy", policy_type, policy_rm_type, .most_ms = 12 * HOUR_MS},
+    /* No seed draws this kind. events.c gives each seed one such night. */
+    {"maintenance night", night_type, unfreeze_type, .is_intended = true, .stops_hosts = true, .most_ms = 4 * HOUR_MS},
 };
 const size_t event_kind_count = sizeof event_kinds / sizeof event_kinds[0];
 
@@ -625,7 +636,7 @@ const size_t event_kind_count = sizeof event_kinds / sizeof event_kinds[0];
 size_t event_kinds_drawn(uint64_t seed)
 {
     enum { FIXED_SEEDS = 16 };
-    return seed <= FIXED_SEEDS ? (size_t)event_kind_find("planned pause") : event_kind_count;
+    return (size_t)event_kind_find(seed <= FIXED_SEEDS ? "planned pause" : "maintenance night");
 }
 
 int event_kind_find(const char *name)

@@ -16,6 +16,7 @@ struct event_kind {
     bool is_intended;      /* no repair ends it early */
     bool hits_checks;      /* it is also aimed at a turn that verifies or reboots */
     bool is_rare;          /* the fixed seeds may never draw it, so run.sh has a run with only this kind */
+    bool stops_hosts;      /* all hosts are shut down while it lasts */
     int64_t most_ms;       /* of its duration */
 };
 
@@ -28,6 +29,7 @@ struct incident {
     bool is_everywhere; /* on all hosts, all nodes, or for all of the job */
     int64_t duration_ms;
     int64_t start_ms; /* of a planned pause */
+    int64_t end_ms;   /* once it has begun, unless a repair ends it earlier */
     bool has_ended;
 };
 

@@ -23,6 +23,7 @@ enum {
     WORKERS_MAX = 256,
     CPU_LIMIT_S = 1800,  /* for one seed: a loop that never waits ends here */
     COVERING_SEEDS = 16, /* so many must show every kind of event */
+    NIGHT_SEEDS = 4,     /* so many must show a firing in a maintenance night */
 };
 
 static const char usage[] =
@@ -61,6 +62,7 @@ struct totals {
     _Atomic uint64_t failed_reboots;
     _Atomic uint64_t followed_advice;
     _Atomic uint64_t judged_advice;
+    _Atomic uint64_t night_firings;
     _Atomic uint64_t events[EVENT_KINDS_MAX];
     _Atomic uint64_t known_counts[KNOWN_MAX];
     _Atomic uint64_t known_seeds[KNOWN_MAX]; /* one that shows it */
@@ -127,6 +129,18 @@ static bool journal_obtain(const struct options *options)
     return fclose(file) == 0;
 }
 
+static void journal_print(const struct journal *journal)
+{
+    for (size_t i = 0; i < journal->entry_count; i++) {
+        struct buffer text = {0};
+        char time[TIME_BYTES];
+        if (account_describe(journal, i, &text)) {
+            printf("%s %.*s\n", journal_format_time(journal->entries[i].at_ms, time), SLICE_PRINT(buffer_slice(&text)));
+        }
+        buffer_close(&text);
+    }
+}
+
 /* The report is written in one piece, since other seeds print too. */
 static bool seed_simulate(const struct options *options, struct totals *totals)
 {
@@ -136,11 +150,15 @@ static bool seed_simulate(const struct options *options, struct totals *totals)
     if (!journal_obtain(options)) {
         return false;
     }
+    if (options->replays && options->fleet.is_verbose) {
+        journal_print(journal);
+    }
     struct verdict verdict = {options, totals, open_memstream(&report, &len), .unknown = 0};
     CHECK(verdict.report != NULL);
-    const struct advice_counts advice = judge_journal(journal, verdict_add, &verdict);
-    totals->followed_advice += advice.followed;
-    totals->judged_advice += advice.judged;
+    const struct judge_counts counts = judge_journal(journal, verdict_add, &verdict);
+    totals->followed_advice += counts.followed_advice;
+    totals->judged_advice += counts.judged_advice;
+    totals->night_firings += counts.night_firings;
     (void)fprintf(verdict.report,
                   "seed %" PRIu64 ": %" PRId64 " h, %d machines, %d jobs, %zu runs, trace %016" PRIx64
                   ": %u known breaches, %u others\n",
@@ -250,10 +268,15 @@ static bool totals_print(const struct totals *totals, const struct options *opti
         printf("FAILED: no reboot succeeded, or none failed\n");
         is_covered = false;
     }
+    if (seeds >= NIGHT_SEEDS && options->fleet.event == NULL && totals->night_firings == 0) {
+        printf("FAILED: no firing came due in a maintenance night\n");
+        is_covered = false;
+    }
     printf("note: %" PRIu64 " simulated days, %" PRIu64 " runs, %" PRIu64 " reboots, of which %" PRIu64 " failed\n",
            totals->simulated_ms / DAY_MS, totals->runs, totals->reboots, totals->failed_reboots);
     printf("note: the effect of %" PRIu64 " of %" PRIu64 " advised commands was judged\n", totals->judged_advice,
            totals->followed_advice);
+    printf("note: %" PRIu64 " firings came due in a pause while all their hosts were off\n", totals->night_firings);
     return is_covered;
 }
 

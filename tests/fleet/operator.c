@@ -308,16 +308,11 @@ static bool waiver_follow(const struct finding *finding)
 /* A retry that is still late minutes after the repair may have been dropped, so the operator triggers the job instead of looking. */
 static bool late_retry_follow(const struct finding *finding)
 {
-    const char *look = strstr(finding->next, "baton history");
-    if (look == NULL || strstr(finding->cause, "No retry started in time") == NULL) {
+    if (strstr(finding->next, "baton history") != finding->next ||
+        strstr(finding->cause, "No retry started in time") == NULL) {
         return false;
     }
-    for (char *rest = text_of(finding->next), *line; (line = strsep(&rest, "&")) != NULL && rest != NULL;) {
-        if (*line != 0) {
-            operator_type("%s", line);
-        }
-    }
-    operator_type("baton trigger %s", strrchr(look, ' ') + 1);
+    operator_type("baton trigger %s", strrchr(finding->next, ' ') + 1);
     return true;
 }
 

@@ -268,6 +268,29 @@ static bool finding_awaits_host(const struct history *history, const struct find
     return job != NONE;
 }
 
+/* Whether the advice shows a drain, or a pause on which the job depends, that is possibly in force. Ending that is up
+ * to whoever has set it. Excuse: shows-pause. */
+static bool finding_shows_hold(const struct history *history, const struct finding *finding, int64_t at_ms)
+{
+    const int job = history_find_job(history, finding->name);
+    if (job == NONE) {
+        return false;
+    }
+    if (strstr(finding->next, "baton hosts ") == finding->next) {
+        const int host = history_find_host(history, strrchr(finding->next, ' ') + 1);
+        return host != NONE && spans_contain(history->hosts[host].drained.possibly, at_ms);
+    }
+    struct reach reach = {0};
+    bool is_paused = false;
+    reach_add_job(&reach, history, job, (struct span){at_ms, at_ms});
+    for (int i = 0; i < history->journal->job_count; i++) {
+        for (int host = 0; reach.jobs[i] && host < history->journal->machine_count; host++) {
+            is_paused |= spans_contain(history->jobs[i].members[host].paused.possibly, at_ms);
+        }
+    }
+    return is_paused && strstr(finding->next, "baton freezes") == finding->next;
+}
+
 /* Another problem needs other advice, and has another cause or concerns another host. Excuse: another-problem. */
 static bool finding_is_another(const struct history *history, const struct finding *before, const struct finding *after)
 {
@@ -279,7 +302,8 @@ static bool finding_is_another(const struct history *history, const struct findi
     return differs && strcmp(before->next, after->next) != 0;
 }
 
-/* Whether other runs cost the job or an ancestor a turn that was open in this period. Excuse: crowded-out. */
+/* Whether other runs cost the job or an ancestor a turn that was open in this period. Before the period, that turn may
+ * have waited for the repair, such as a trigger of its parent. Excuse: crowded-out. */
 static bool job_is_crowded_out(const struct history *history, int index, struct span period)
 {
     const struct job *job = &history->jobs[index];
@@ -287,7 +311,8 @@ static bool job_is_crowded_out(const struct history *history, int index, struct 
         const struct firing *firing = &job->firings[i];
         for (int turn = 0; turn < MACHINES_MAX && firing->closes_ms >= period.from_ms; turn++) {
             if (firing->turns[turn].is_possible && firing->turns[turn].attempts == 0 &&
-                turn_is_crowded_out(history, firing, turn)) {
+                (turn_is_crowded_out(history, firing, turn) ||
+                 turn_is_crowded_out_since(history, firing, turn, period.from_ms))) {
                 return true;
             }
         }
@@ -334,6 +359,7 @@ static bool advice_judge_effect(const struct verdict *verdict, const struct jour
         has_changed |= strcmp(finding->next, shown->next) != 0;
     }
     if (finding_has_news(history, finding, entry, history->probes[last].at_ms) ||
+        finding_shows_hold(history, finding, probed_ms) ||
         (action->verb == VERB_READ && finding_awaits_host(history, finding, history->probes[last].at_ms))) {
         return false;
     }
@@ -381,7 +407,7 @@ static bool advice_is_outdated(const struct history *history, const struct journ
 }
 
 static void advice_judge_action(const struct verdict *verdict, const struct journal_entry *entry,
-                                struct advice_counts *counts)
+                                struct judge_counts *counts)
 {
     const struct history *history = verdict->history;
     const struct action *action = entry->action;
@@ -391,12 +417,12 @@ static void advice_judge_action(const struct verdict *verdict, const struct jour
     if (finding == NULL || next == history->probe_count || !advice_ends_with(finding, action->line)) {
         return; /* an earlier command may have changed the advice */
     }
-    counts->followed++;
+    counts->followed_advice++;
     if (action->exit_code == 0 || action->verb == VERB_READ) {
-        counts->judged += advice_judge_effect(verdict, entry, finding, history->probes[next - 1].at_ms);
+        counts->judged_advice += advice_judge_effect(verdict, entry, finding, history->probes[next - 1].at_ms);
     } else if (finding_equals(finding, probe_find_problem(&history->probes[next], finding->name)) &&
                !advice_is_outdated(history, entry, history->probes[next - 1].at_ms)) {
-        counts->judged++;
+        counts->judged_advice++;
         struct breach breach = breach_make_for_advice(history, "5.advice-fails", entry, finding);
         verdict_report(verdict, &breach, "\"%s\" exits with %d: %s", action->line, action->exit_code, action->output);
     }
@@ -466,19 +492,17 @@ static void calm_judge(const struct verdict *verdict)
     }
 }
 
-struct advice_counts advice_judge(const struct verdict *verdict)
+void advice_judge(const struct verdict *verdict, struct judge_counts *counts)
 {
-    struct advice_counts counts = {0};
     calm_judge(verdict);
     const struct journal *journal = verdict->history->journal;
     for (size_t i = 0; i < journal->entry_count; i++) {
         const struct journal_entry *entry = &journal->entries[i];
         if (entry->kind == ENTRY_ACTION && entry->action->is_advice) {
-            advice_judge_action(verdict, entry, &counts);
+            advice_judge_action(verdict, entry, counts);
         }
         if (entry_find_action(entry, VERB_RESUME_HALT) != NULL) {
             resume_judge_warning(verdict, entry);
         }
     }
-    return counts;
 }

@@ -79,7 +79,7 @@ static unsigned turn_find_run_causes(const struct history *history, const struct
     return causes;
 }
 
-/* Excuse: wrong-clock. */
+/* While a firing is paused, it doesn't matter whether a host can ask for it. Excuse: wrong-clock. */
 static unsigned turn_find_hold_causes(const struct history *history, const struct firing *firing, int turn,
                                       int64_t until_ms)
 {
@@ -103,11 +103,14 @@ static unsigned turn_find_hold_causes(const struct history *history, const struc
         [HOLD_REBOOT] = CAUSE_GROUP_FULL,
         [HOLD_STAGE] = CAUSE_STAGE,
     };
+    const int64_t due_ms = firing->due_ms - EDGE_MS;
+    const int64_t wanted_ms = time_max(due_ms, turn_find_pause_end(history, firing, turn));
     unsigned causes = 0;
     for (int machine = 0; machine < history->journal->machine_count; machine++) {
         const struct spans *holds = history->jobs[firing->job].holds[machine];
         for (int hold = 0; hold < HOLD_COUNT && turn_has_machine(history, firing, turn, machine); hold++) {
-            if (spans_touch(holds[hold], firing->due_ms - EDGE_MS, until_ms)) {
+            int64_t from_ms = (HOLDS_UNHEARD & HOLD_BIT(hold)) != 0 && hold != HOLD_CLOCK ? wanted_ms : due_ms;
+            if (from_ms <= until_ms && spans_touch(holds[hold], from_ms, until_ms)) {
                 causes |= hold == HOLD_CLOCK ? CAUSES_ALL & ~CAUSES_PRESENT : CAUSE_BIT(of_hold[hold]);
             }
         }
@@ -117,6 +120,9 @@ static unsigned turn_find_hold_causes(const struct history *history, const struc
 
 unsigned turn_find_miss_causes(const struct history *history, const struct firing *firing, int turn, int64_t until_ms)
 {
+    if (turn_is_skipped_by_pause(history, firing, turn)) { /* that is a problem only for an `@at` job */
+        return firing->spec->period_ms == 0 ? CAUSE_BIT(CAUSE_FROZEN) : 0;
+    }
     unsigned causes = turn_find_hold_causes(history, firing, turn, until_ms);
     if (firing->spec->parent_count > 0 &&
         !spans_cover(parents_find_success(history, firing), firing->due_ms, until_ms - 1)) {

@@ -65,6 +65,28 @@ static unsigned firing_find_final_holds(const struct firing *firing)
            HOLD_BIT(HOLD_GROUP);
 }
 
+/* Excuse: pause-in-outage. */
+int64_t turn_find_pause_end(const struct history *history, const struct firing *firing, int turn)
+{
+    struct arena *arena = history->arena;
+    const struct job *job = &history->jobs[firing->job];
+    const struct spans paused = firing->spec->is_rolling ? job->members[turn].paused.surely : job->paused.surely;
+    const int64_t end_ms = spans_find_end(paused, firing->due_ms);
+    if (firing->id.trigger != 0 || spans_advance(history->service, firing->due_ms, NOTICE_MS) >= end_ms) {
+        return 0;
+    }
+    struct spans known =
+        spans_latch(arena, spans_intersect(arena, paused, history->service), spans_invert(arena, paused));
+    return spans_contain(known, firing->due_ms) ? end_ms : 0;
+}
+
+bool turn_is_skipped_by_pause(const struct history *history, const struct firing *firing, int turn)
+{
+    const struct job_spec *spec = firing->spec;
+    int64_t awaited_ms = spec_waits_for_window(spec) ? firing->closes_ms : firing->due_ms + spec_find_on_time(spec);
+    return turn_find_pause_end(history, firing, turn) >= awaited_ms;
+}
+
 /* Whether some host surely asked for the firing when it came due. */
 static bool firing_was_requested(const struct history *history, const struct firing *firing)
 {
@@ -94,9 +116,10 @@ static bool firing_may_be_skipped(const struct history *history, const struct fi
 static int64_t firing_find_catch_up(const struct history *history, const struct firing *firing)
 {
     const struct job_spec *spec = firing->spec;
+    bool was_waiting =
+        firing_was_requested(history, firing) || (!spec->is_rolling && turn_find_pause_end(history, firing, 0) != 0);
     if (firing->id.trigger != 0 || spec->period_ms == 0 ||
-        (spec_waits_for_window(spec) && firing_was_requested(history, firing) &&
-         !firing_may_be_skipped(history, firing))) {
+        (spec_waits_for_window(spec) && was_waiting && !firing_may_be_skipped(history, firing))) {
         return NEVER;
     }
     return spec->is_rolling || spec->runs_misfire ? firing->due_ms + spec->period_ms : 0;
@@ -249,6 +272,13 @@ static struct spans job_find_busy(const struct history *history, int index, int 
 
 bool turn_is_crowded_out(const struct history *history, const struct firing *firing, int turn)
 {
+    return turn_is_crowded_out_since(history, firing, turn, firing->due_ms);
+}
+
+bool turn_is_crowded_out_since(const struct history *history, const struct firing *firing, int turn, int64_t from_ms)
+{
+    struct arena *arena = history->arena;
+    const struct span rest = {time_max(from_ms, firing->due_ms), firing->closes_ms};
     bool is_busy = false;
     for (int i = 0; i < history->journal->machine_count; i++) {
         if (!turn_has_machine(history, firing, turn, i) ||
@@ -256,14 +286,13 @@ bool turn_is_crowded_out(const struct history *history, const struct firing *fir
             continue;
         }
         int awaited = history->jobs[firing->job].has_stages ? NONE : i;
-        struct spans busy =
-            job_find_busy(history, firing->job, awaited, (struct span){firing->due_ms, firing->closes_ms});
-        struct spans idle =
-            spans_subtract(history->arena, machine_find_waiting(history, firing, i, HOLDS_UNHEARD), busy);
-        if (spans_delay(history->arena, idle, GRACE_MS + firing->spec->jitter_ms).count > 0) {
+        struct spans busy = job_find_busy(history, firing->job, awaited, rest);
+        struct spans waiting = spans_intersect(arena, spans_make(arena, rest.from_ms, rest.to_ms),
+                                               machine_find_waiting(history, firing, i, HOLDS_UNHEARD));
+        if (spans_delay(arena, spans_subtract(arena, waiting, busy), GRACE_MS + firing->spec->jitter_ms).count > 0) {
             return false;
         }
-        is_busy |= busy.count > 0;
+        is_busy |= busy.count > 0 && (from_ms <= firing->due_ms || waiting.count > 0);
     }
     return is_busy;
 }

@@ -30,6 +30,13 @@ bool turn_has_machine(const struct history *history, const struct firing *firing
 /* When the estimate fits, the parents have succeeded, and none of `holds` applies to the machine. */
 struct spans firing_find_free(const struct history *history, const struct firing *firing, int machine, unsigned holds);
 
+/* Until when the pause surely lasted in which this planned firing came due. 0: there was no such pause, or the service
+ * was not up during the pause both before and after the firing. */
+int64_t turn_find_pause_end(const struct history *history, const struct firing *firing, int turn);
+
+/* Whether that pause lasted for as long as hosts wait for the firing. */
+bool turn_is_skipped_by_pause(const struct history *history, const struct firing *firing, int turn);
+
 /* Until when the job's keys have the machine wait for the firing. */
 int64_t firing_find_patience(const struct history *history, const struct firing *firing, int machine);
 
@@ -52,5 +59,8 @@ bool turn_is_left_out(const struct history *history, const struct firing *firing
 
 /* Whether other runs, also those of its parents, left the turn no 2 minutes in which it could wait and start. */
 bool turn_is_crowded_out(const struct history *history, const struct firing *firing, int turn);
+
+/* Whether the turn could still wait at this instant, and other runs left it no such 2 minutes from then on. */
+bool turn_is_crowded_out_since(const struct history *history, const struct firing *firing, int turn, int64_t from_ms);
 
 #endif

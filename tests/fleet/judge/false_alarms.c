@@ -61,12 +61,12 @@ static void evidence_add_firing(const struct history *history, struct evidence *
 /* The judge doesn't know the firings of an unsettled job, or what a one-off means to the job. Any cause may then be true until
  * all hosts have succeeded. Excuse: unsettled. */
 static void evidence_add_unknown(const struct history *history, struct evidence *evidence, const struct job *job,
-                                 struct span span)
+                                 struct span span, unsigned causes)
 {
     for (int host = 0; host < history->journal->machine_count; host++) {
         if (spans_touch(job->members[host].listed.possibly, span.from_ms, span.to_ms)) {
             int64_t until_ms = span.to_ms == NEVER ? NEVER : job_find_recovery(job, host, span.to_ms, span.to_ms);
-            evidence_add(history->arena, evidence, CAUSES_ALL & ~CAUSES_PRESENT, span.from_ms, until_ms);
+            evidence_add(history->arena, evidence, causes & ~CAUSES_PRESENT, span.from_ms, until_ms);
         }
     }
 }
@@ -103,6 +103,26 @@ static void evidence_add_hosts(const struct history *history, struct evidence *e
     evidence->causes[CAUSE_NO_HOST] = spans_prolong(arena, spans_invert(arena, served), GRACE_MS);
 }
 
+/* Whether the job was triggered, or due by any of its definitions, up to this instant. */
+static bool job_may_have_fired(const struct history *history, int index, int64_t until_ms)
+{
+    const struct journal *journal = history->journal;
+    const struct job *job = &history->jobs[index];
+    for (const struct version *version = job->versions; version < job->versions + job->version_count; version++) {
+        int64_t claimed_ms = spans_find_next(version->claimed, 0);
+        if (claimed_ms < until_ms && spec_find_planned(version->spec, claimed_ms - ON_TIME_MS) <= until_ms) {
+            return true;
+        }
+    }
+    for (size_t i = 0; i < journal->entry_count; i++) {
+        const struct action *trigger = entry_find_action(&journal->entries[i], VERB_TRIGGER);
+        if (trigger != NULL && trigger->job == index && trigger->began_ms <= until_ms) {
+            return true;
+        }
+    }
+    return false;
+}
+
 static struct evidence job_find_evidence(const struct history *history, int index)
 {
     const struct job *job = &history->jobs[index];
@@ -112,7 +132,11 @@ static struct evidence job_find_evidence(const struct history *history, int inde
     }
     struct spans unsettled = spans_invert(history->arena, job->settled);
     for (size_t i = 0; i < unsettled.count; i++) {
-        evidence_add_unknown(history, &evidence, job, unsettled.items[i]);
+        /* Every job is unsettled at first. Unless it fired by the end of that, no firing went without a request. */
+        bool is_quiet = i == 0 && !job_may_have_fired(history, index, unsettled.items[i].to_ms);
+        unsigned unrequested = CAUSE_BIT(CAUSE_NOBODY_ASKED) | CAUSE_BIT(CAUSE_SERVICE_DOWN);
+        evidence_add_unknown(history, &evidence, job, unsettled.items[i],
+                             is_quiet ? CAUSES_ALL & ~unrequested : CAUSES_ALL);
     }
     for (size_t i = 0; i < job->grant_count; i++) {
         const struct run *run = job->grants[i]->run;
@@ -124,7 +148,7 @@ static struct evidence job_find_evidence(const struct history *history, int inde
         if (job->grants[i]->firing != NULL) {
             evidence_add_late_start(history, &evidence, job->grants[i]);
         } else if (run->recorded_success_ms > run->unlocked_ms) {
-            evidence_add_unknown(history, &evidence, job, (struct span){run->granted_ms, run->unlocked_ms});
+            evidence_add_unknown(history, &evidence, job, (struct span){run->granted_ms, run->unlocked_ms}, CAUSES_ALL);
         }
     }
     evidence_add_hosts(history, &evidence, index);
@@ -142,6 +166,19 @@ static bool finding_blames_drained_host(const struct history *history, const str
     return false;
 }
 
+/* Whether the firing came due in a pause while no host of its job had an agent. */
+static bool firing_is_in_night(const struct history *history, const struct firing *firing)
+{
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        int turn = firing_find_turn(firing, history->machines[i].host);
+        if (turn_has_machine(history, firing, turn, i) && (spans_contain(history->machines[i].active, firing->due_ms) ||
+                                                           turn_find_pause_end(history, firing, turn) == 0)) {
+            return false;
+        }
+    }
+    return true;
+}
+
 static void job_report_false_cause(const struct verdict *verdict, int index, const struct probe *probe)
 {
     const struct history *history = verdict->history;
@@ -156,6 +193,7 @@ static void job_report_false_cause(const struct verdict *verdict, int index, con
     if (due > 0) {
         const struct firing *firing = &job->firings[due - 1];
         breach_tag_spec(&breach, firing->spec);
+        breach_tag_if(&breach, firing_is_in_night(history, firing), "maintenance-night");
         breach_tag_if(&breach, parents_have_newcomer(history, firing, probe->at_ms), "parent-has-newcomer");
     }
     breach_tag_finding(&breach, finding);
@@ -214,12 +252,16 @@ static void host_judge_findings(const struct verdict *verdict, int index)
     }
 }
 
-void false_alarms_judge(const struct verdict *verdict)
+void false_alarms_judge(const struct verdict *verdict, struct judge_counts *counts)
 {
-    for (int job = 0; job < verdict->history->journal->job_count; job++) {
+    const struct history *history = verdict->history;
+    for (int job = 0; job < history->journal->job_count; job++) {
         job_judge_causes(verdict, job);
+        for (size_t i = 0; i < history->jobs[job].firing_count; i++) {
+            counts->night_firings += firing_is_in_night(history, &history->jobs[job].firings[i]);
+        }
     }
-    for (int host = 0; host < verdict->history->journal->machine_count; host++) {
+    for (int host = 0; host < history->journal->machine_count; host++) {
         host_judge_findings(verdict, host);
     }
 }

@@ -87,8 +87,7 @@ static void job_add_firing(struct history *history, struct firing firing)
     job->firings[job->firing_count++] = firing;
 }
 
-/* The first planned instant that is not before `at_ms`, or NEVER. */
-static int64_t spec_find_planned(const struct job_spec *spec, int64_t at_ms)
+int64_t spec_find_planned(const struct job_spec *spec, int64_t at_ms)
 {
     if (spec->period_ms == 0) {
         return spec->offset_ms >= at_ms ? spec->offset_ms : NEVER;

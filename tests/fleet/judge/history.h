@@ -258,6 +258,9 @@ bool run_is_attempt(const struct run *run);
 /* When the reboot that the turn awaited was ordered, possibly by another job. */
 int64_t grant_find_reboot(const struct history *history, const struct grant *grant);
 
+/* The first planned instant that is not before `at_ms`, or NEVER. */
+int64_t spec_find_planned(const struct job_spec *spec, int64_t at_ms);
+
 /* The window of a firing, with the defaults. */
 int64_t spec_find_window(const struct job_spec *spec, struct firing_id id);
 

@@ -2,8 +2,8 @@
 
 #include "verdict.h"
 
-struct advice_counts judge_journal(const struct journal *journal,
-                                   void (*report)(void *context, const struct breach *breach), void *context)
+struct judge_counts judge_journal(const struct journal *journal,
+                                  void (*report)(void *context, const struct breach *breach), void *context)
 {
     struct arena arena = {0};
     struct history *history = arena_allocate(&arena, 1, sizeof *history);
@@ -19,6 +19,7 @@ struct advice_counts judge_journal(const struct journal *journal,
     probes_derive(history);
 
     const struct verdict verdict = {history, report, context};
+    struct judge_counts counts = {0};
     once_judge(&verdict);
     late_starts_judge(&verdict);
     one_at_a_time_judge(&verdict);
@@ -28,11 +29,11 @@ struct advice_counts judge_journal(const struct journal *journal,
     stage_order_judge(&verdict);
     nothing_lost_judge(&verdict);
     green_means_done_judge(&verdict);
-    false_alarms_judge(&verdict);
+    false_alarms_judge(&verdict, &counts);
     reboot_alerts_judge(&verdict);
     named_hosts_judge(&verdict);
     safe_advice_judge(&verdict);
-    const struct advice_counts counts = advice_judge(&verdict);
+    advice_judge(&verdict, &counts);
     somebody_is_told_judge(&verdict);
     arena_free(&arena);
     return counts;

@@ -25,14 +25,15 @@ struct breach {
     char text[BREACH_TEXT_BYTES]; /* one or two sentences for a person */
 };
 
-/* How often the operator has followed "Next:" to its last command, and how often no excuse kept the judge from checking the effect. */
-struct advice_counts {
-    unsigned followed;
-    unsigned judged;
+/* How often the journal gave some rules something to check. */
+struct judge_counts {
+    unsigned followed_advice; /* the operator has followed "Next:" to its last command */
+    unsigned judged_advice;   /* and no excuse kept the judge from checking the effect */
+    unsigned night_firings;   /* they came due in a pause while no host of their job had an agent */
 };
 
 /* Calls `report` once for each breach. A lasting one is reported once. */
-struct advice_counts judge_journal(const struct journal *journal,
-                                   void (*report)(void *context, const struct breach *breach), void *context);
+struct judge_counts judge_journal(const struct journal *journal,
+                                  void (*report)(void *context, const struct breach *breach), void *context);
 
 #endif

@@ -1,5 +1,6 @@
 /* Promise 1, for firings that are over. A rolling job or one with a `window` starts only inside its window, by the true time. A round
- * that a pause has skipped starts on no host, and a restart starts nothing that the agent had given up. */
+ * that a pause has skipped starts on no host, and a restart starts nothing that the agent had given up or that a pause
+ * has skipped. */
 #include "chances.h"
 #include "verdict.h"
 
@@ -86,6 +87,28 @@ static void grant_judge_skipped_round(const struct verdict *verdict, const struc
     }
 }
 
+/* An agent that ran when the firing came due may not have heard of the pause, as when it was cut off. One that starts
+ * later has to ask the service. Excuse: wrong-clock. */
+static void grant_judge_skipped_firing(const struct verdict *verdict, const struct grant *grant)
+{
+    const struct history *history = verdict->history;
+    const struct firing *firing = grant->firing;
+    const struct run *run = grant->run;
+    const struct machine *machine = &history->machines[run->machine];
+    const int64_t from_ms = firing->due_ms - EDGE_MS;
+    if (!firing->spec->is_rolling && run->granted_ms == firing->turns[0].granted_ms &&
+        turn_is_skipped_by_pause(history, firing, 0) &&
+        !spans_touch(machine->alive, from_ms, firing->due_ms + spec_find_on_time(firing->spec) + EDGE_MS) &&
+        !spans_touch(machine->mistimed, time_min(from_ms, run->granted_ms), run->granted_ms)) {
+        struct breach breach = breach_make_for_grant("1.paused-firing-starts", grant, firing->due_ms);
+        breach_tag_firing(&breach, firing);
+        breach_tag_faults(&breach, history, breach.machine);
+        verdict_report(verdict, &breach,
+                       "%s started on %s for a firing that a pause had skipped while that host was off.",
+                       verdict_name_job(verdict, breach.job), verdict_name_host(verdict, breach.machine));
+    }
+}
+
 /* From when this attempt was allowed. */
 static int64_t grant_find_earliest(const struct job *job, const struct grant *grant)
 {
@@ -131,6 +154,7 @@ void late_starts_judge(const struct verdict *verdict)
         grant_judge_window(verdict, grant);
         if (grant->firing != NULL && grant->run->granted_ms < grant->firing->settled_until_ms) {
             grant_judge_skipped_round(verdict, grant);
+            grant_judge_skipped_firing(verdict, grant);
             grant_judge_restart(verdict, grant);
         }
     }

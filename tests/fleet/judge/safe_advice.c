@@ -1,6 +1,6 @@
-/* Promise 5, the safety of "Next:". No command there kills a run, runs a job a second time that is waiting to run, or continues a round
- * past a canary that is missing or a host that went down in or just after its turn. Every probe is judged, whether or not the operator
- * has followed its advice. */
+/* Promise 5, the safety of "Next:". No command there kills a run, runs a job a second time that is waiting to run or to
+ * be retried, ends or overrides a pause or drain, or continues a round past a canary that is missing or a host that
+ * went down in or just after its turn. Every probe is judged, whether or not the operator has followed its advice. */
 #include <string.h>
 
 #include "verdict.h"
@@ -70,11 +70,13 @@ static bool grant_was_awaited(const struct history *history, const struct grant 
 }
 
 /* `--remaining` leaves out the hosts that are going to run. */
+static bool command_adds_run(const struct command *command)
+{
+    return command_is(command, "trigger") && command->job != NONE && strstr(command->line, "--remaining") == NULL;
+}
+
 static bool command_repeats_waiting_run(const struct history *history, const struct command *command, int64_t at_ms)
 {
-    if (!command_is(command, "trigger") || command->job == NONE || strstr(command->line, "--remaining") != NULL) {
-        return false;
-    }
     const struct job *job = &history->jobs[command->job];
     for (size_t i = 0; i < job->grant_count; i++) {
         const struct grant *grant = job->grants[i];
@@ -84,6 +86,97 @@ static bool command_repeats_waiting_run(const struct history *history, const str
         }
     }
     return false;
+}
+
+/* Whether this attempt has failed, and its firing may still get the next one. Nobody can tell whether a host waits for
+ * that retry, so it doesn't matter whether one ever starts it. */
+static bool grant_awaits_retry(const struct history *history, const struct grant *grant, int64_t at_ms)
+{
+    const struct firing *firing = grant->firing;
+    const struct run *run = grant->run;
+    if (firing == NULL || !run_is_attempt(run) || run->revoked_ms != NEVER ||
+        time_add(run->unlocked_ms, EDGE_MS) > at_ms ||
+        at_ms + EDGE_MS >
+            time_min(firing->closes_ms - firing->spec->estimate_ms - MARGIN_MS, firing->settled_until_ms)) {
+        return false;
+    }
+    const struct job *job = &history->jobs[firing->job];
+    const int turn = firing_find_turn(firing, grant->host);
+    int attempts = 0;
+    for (size_t i = 0; i < job->grant_count && job->grants[i]->run->granted_ms < at_ms + EDGE_MS; i++) {
+        const struct grant *other = job->grants[i];
+        attempts +=
+            other->firing == firing && firing_find_turn(firing, other->host) == turn && run_is_attempt(other->run);
+    }
+    return attempts < firing->spec->attempts &&
+           time_min(firing->turns[turn].recorded_ms, firing->turns[turn].cancelled_ms) > at_ms + EDGE_MS &&
+           (!firing->spec->is_rolling || spans_cover(job->members[turn].listed.surely, run->granted_ms, at_ms));
+}
+
+static bool command_repeats_retry(const struct history *history, const struct command *command, int64_t at_ms)
+{
+    const struct job *job = &history->jobs[command->job];
+    for (size_t i = 0; i < job->grant_count; i++) {
+        if ((command->host == NONE || command->host == job->grants[i]->host) &&
+            grant_awaits_retry(history, job->grants[i], at_ms)) {
+            return true;
+        }
+    }
+    return false;
+}
+
+/* ---- pauses and drains ---- */
+
+/* `resume --halt` and `resume --without` end a halt, and no pause. */
+static bool command_defeats_pause(const struct command *command)
+{
+    bool ends_halt = strstr(command->line, "--halt") != NULL || strstr(command->line, "--without") != NULL;
+    return command_is(command, "unfreeze") || (command_is(command, "resume") && !ends_halt) ||
+           (command_is(command, "trigger") && strstr(command->line, "--force") != NULL);
+}
+
+/* Whether the host's newest drain was given an end. */
+static bool host_has_timed_drain(const struct history *history, int host, int64_t at_ms)
+{
+    const struct journal *journal = history->journal;
+    bool has_end = false;
+    for (size_t i = 0; i < journal->entry_count; i++) {
+        const struct journal_entry *entry = &journal->entries[i];
+        const struct action *action = entry->kind == ENTRY_ACTION ? entry->action : NULL;
+        if (action != NULL && action->exit_code == 0 && (action->verb == VERB_DRAIN || action->is_without) &&
+            action->began_ms < at_ms + EDGE_MS && action_covers_host(history, action, host)) {
+            has_end = action->until_ms != NEVER && entry->at_ms + EDGE_MS < at_ms;
+        }
+    }
+    return has_end;
+}
+
+/* Whether the job is on this host, and possibly has no host that is up and undrained. */
+static bool job_needs_host(const struct history *history, int index, int needed, int64_t at_ms)
+{
+    const struct member *members = history->jobs[index].members;
+    for (int i = 0; i < history->journal->machine_count; i++) {
+        const struct host *host = &history->hosts[i];
+        if (spans_contain(members[i].listed.surely, at_ms) && !spans_contain(host->away.possibly, at_ms) &&
+            !spans_contain(host->drained.possibly, at_ms)) {
+            return false;
+        }
+    }
+    return spans_contain(members[needed].listed.possibly, at_ms);
+}
+
+/* `subject` is the job that the advice is for, or NONE for a host. Excuse: endless-drain. */
+static bool command_defeats_drain(const struct history *history, const struct command *command, int subject,
+                                  int64_t at_ms)
+{
+    if (!command_is(command, "undrain") || command->host == NONE) {
+        return false;
+    }
+    bool is_needed = false;
+    for (int job = 0; job < history->journal->job_count; job++) {
+        is_needed |= (subject == NONE || subject == job) && job_needs_host(history, job, command->host, at_ms);
+    }
+    return !is_needed || host_has_timed_drain(history, command->host, at_ms);
 }
 
 /* ---- missing hosts ---- */
@@ -148,13 +241,23 @@ static bool command_passes_missing_host(const struct history *history, const str
 /* ---- the probes ---- */
 
 /* The rule that the command breaks, or NULL. */
-static const char *command_find_breach(const struct history *history, const struct command *command, int64_t at_ms)
+static const char *command_find_breach(const struct history *history, const struct command *command, int subject,
+                                       int64_t at_ms)
 {
     if (command_is(command, "revoke") || command_is(command, "stop")) {
         return "5.advice-kills-run";
     }
-    if (command_repeats_waiting_run(history, command, at_ms)) {
+    if (command_defeats_pause(command)) {
+        return "5.advice-defeats-pause";
+    }
+    if (command_defeats_drain(history, command, subject, at_ms)) {
+        return "5.advice-defeats-drain";
+    }
+    if (command_adds_run(command) && command_repeats_waiting_run(history, command, at_ms)) {
         return "5.advice-runs-job-twice";
+    }
+    if (command_adds_run(command) && command_repeats_retry(history, command, at_ms)) {
+        return "5.advice-repeats-retry";
     }
     return command_passes_missing_host(history, command, at_ms) ? "5.advice-passes-missing-host" : NULL;
 }
@@ -162,17 +265,15 @@ static const char *command_find_breach(const struct history *history, const stru
 /* Returns whether it has reported a breach. */
 static bool finding_judge(const struct verdict *verdict, const struct finding *finding, int64_t at_ms)
 {
+    const int subject = history_find_job(verdict->history, finding->name);
     char next[LINE_BYTES];
     (void)snprintf(next, sizeof next, "%s", finding->next);
     for (char *rest = next, *line; (line = strsep(&rest, "&")) != NULL;) {
         const struct command command = command_parse(verdict->history, line);
-        const char *rule = command_find_breach(verdict->history, &command, at_ms);
+        const char *rule = command_find_breach(verdict->history, &command, subject, at_ms);
         if (rule != NULL) {
-            struct breach breach = {.rule = rule,
-                                    .job = history_find_job(verdict->history, finding->name),
-                                    .machine = command.host,
-                                    .from_ms = at_ms - GRACE_MS,
-                                    .at_ms = at_ms};
+            struct breach breach = {
+                .rule = rule, .job = subject, .machine = command.host, .from_ms = at_ms - GRACE_MS, .at_ms = at_ms};
             breach_tag_value(&breach, "next-is", command.verb);
             breach_tag_finding(&breach, finding);
             verdict_report(verdict, &breach, "For %s, status advises \"%s\": %s", finding->name, finding->next,
@@ -183,6 +284,27 @@ static bool finding_judge(const struct verdict *verdict, const struct finding *f
     return false;
 }
 
+/* The problem of a paused job says who has set that pause, or a drain that is in the way too, and gets no trigger.
+ * Returns whether it has reported a breach. */
+static bool finding_judge_pause(const struct verdict *verdict, const struct finding *finding, int64_t at_ms)
+{
+    const int job = history_find_job(verdict->history, finding->name);
+    if (job == NONE || !finding_is_problem(finding) ||
+        !spans_cover(verdict->history->jobs[job].paused.surely, at_ms - NOTICE_MS, at_ms)) {
+        return false;
+    }
+    bool names_actor = strstr(finding->cause, "paused by ") != NULL || strstr(finding->cause, "drained by ") != NULL;
+    if (names_actor && strstr(finding->next, "baton trigger") == NULL) {
+        return false;
+    }
+    struct breach breach = {
+        .rule = "5.pause-not-shown", .job = job, .machine = NONE, .from_ms = at_ms - GRACE_MS, .at_ms = at_ms};
+    breach_tag_finding(&breach, finding);
+    verdict_report(verdict, &breach, "%s is paused, but status advises \"%s\": %s", finding->name, finding->next,
+                   finding->cause);
+    return true;
+}
+
 void safe_advice_judge(const struct verdict *verdict)
 {
     const struct history *history = verdict->history;
@@ -190,8 +312,8 @@ void safe_advice_judge(const struct verdict *verdict)
     for (const struct probe *probe = history->probes; probe < history->probes + history->probe_count; probe++) {
         const struct status *status = probe->status;
         for (size_t i = 0; i < status->finding_count && status != reported; i++) {
-            if (finding_is_problem(&status->findings[i]) &&
-                finding_judge(verdict, &status->findings[i], probe->at_ms)) {
+            if (finding_judge(verdict, &status->findings[i], probe->at_ms) ||
+                finding_judge_pause(verdict, &status->findings[i], probe->at_ms)) {
                 reported = status;
             }
         }

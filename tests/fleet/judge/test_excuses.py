@@ -6,7 +6,7 @@ import sys
 from pathlib import Path
 
 here = Path(__file__).resolve().parent
-PAGES = ("edge-cases.md", "guarantees.md")
+PAGES = ("edge-cases.md", "guarantees.md", "status.md")
 markdown = " ".join((here.parents[2] / "docs/reference" / page).read_text() for page in PAGES)
 manual = " ".join(re.sub(r"\]\([^)]*\)|[\[*]", "", markdown).split())  # without links and emphasis
 listed = dict(re.findall(r"^([a-z-]+) +(.+)$", (here / "excuses.txt").read_text(), re.MULTILINE))

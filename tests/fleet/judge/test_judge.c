@@ -959,6 +959,72 @@ static void advice_triggers_waiting_retry(struct builder *builder, bool is_broke
     advise(builder, 70, 75, is_broken ? "baton trigger job" : "baton history job");
 }
 
+/* The retry never starts, but nobody can know that while the firing is open. */
+static void advice_triggers_late_retry(struct builder *builder, bool is_broken)
+{
+    builder->job->window_ms = 0;
+    builder->job->attempts = is_broken ? 2 : 1;
+    add_run(builder, JOB, A, 60, 61, COMMAND_FAILED);
+    advise(builder, 70, 75, "baton trigger job");
+}
+
+static void advice_ends_freeze(struct builder *builder, bool is_broken)
+{
+    add_action(builder, 50, VERB_FREEZE, NONE, NONE);
+    advise(builder, 70, 75, is_broken ? "baton resume '*' && baton trigger job" : "baton freezes");
+}
+
+static void advice_forces_paused_job(struct builder *builder, bool is_broken)
+{
+    add_action(builder, 50, VERB_PAUSE, JOB, NONE);
+    advise(builder, 70, 75, is_broken ? "baton trigger job --force" : "baton resume job --halt");
+}
+
+static void advice_undrains_spare_host(struct builder *builder, bool is_broken)
+{
+    for (int machine = A; machine <= (is_broken ? B : C); machine++) {
+        add_action(builder, 50, VERB_DRAIN, NONE, machine);
+    }
+    advise(builder, 70, 75, "baton undrain a");
+}
+
+static void advice_ends_timed_drain(struct builder *builder, bool is_broken)
+{
+    add_action(builder, 50, VERB_DRAIN, NONE, A)->until_ms = is_broken ? minute(200) : NEVER;
+    add_action(builder, 50, VERB_DRAIN, NONE, B);
+    add_action(builder, 50, VERB_DRAIN, NONE, C);
+    advise(builder, 70, 75, "baton undrain a");
+}
+
+static void problem_omits_pause(struct builder *builder, bool is_broken)
+{
+    add_action(builder, 50, VERB_PAUSE, JOB, NONE);
+    struct finding *finding = add_probes(builder, 70, 75, "failing", "overdue")->findings;
+    finding->cause = builder_copy_text(builder, is_broken ? "It is paused." : "It is paused by ann: freeze.");
+    finding->next = builder_copy_text(builder, "baton freezes job");
+}
+
+static void advice_shows_absent_pause(struct builder *builder, bool is_broken)
+{
+    add_action(builder, 80, VERB_PAUSE, is_broken ? OTHER : JOB, NONE);
+    advise(builder, 90, END, "baton freezes");
+    add_advice(builder, 100, VERB_READ)->line = builder_copy_text(builder, "baton freezes");
+}
+
+/* The child has waited for its failed parent, whose trigger may then take the rest of the child's window. */
+static void advised_parent_fills_window(struct builder *builder, bool is_broken)
+{
+    make_child(builder);
+    add_run(builder, OTHER, A, 60, 61, COMMAND_FAILED);
+    advise(builder, 90, END, "baton trigger other");
+    struct action *trigger = add_advice(builder, 100, VERB_TRIGGER);
+    trigger->job = OTHER;
+    trigger->trigger = 1;
+    trigger->line = builder_copy_text(builder, "baton trigger other");
+    add_run(builder, OTHER, A, 100, is_broken ? 105 : 125, COMMAND_SUCCEEDED)->firing =
+        (struct firing_id){.trigger = 1};
+}
+
 static void advice_leaves_out_fallen_host(struct builder *builder, bool is_broken)
 {
     make_rolling(builder->job);
@@ -1003,6 +1069,55 @@ static void miss_blames_other_host(struct builder *builder, bool is_broken)
     add_run(builder, JOB, is_broken ? C : B, 60, 61, COMMAND_SUCCEEDED);
     add_probes(builder, 121, END, "failing", "nobody_asked")->findings->cause =
         builder_copy_text(builder, "The last firing on c was missed.");
+}
+
+/* The hosts are off from minute 55 to 200. A pause of all jobs lasts from minute 50 to `until`. */
+static void add_night(struct builder *builder, int until)
+{
+    builder->journal.machine_count = C + 1; /* without the clone, which is always off */
+    add_action(builder, 50, VERB_FREEZE, NONE, NONE)->until_ms = minute(until);
+    for (int machine = A; machine <= C; machine++) {
+        add_event(builder, 55, ENTRY_AGENT_EXITED, machine, false);
+        add_event(builder, 200, ENTRY_AGENT_STARTED, machine, true);
+    }
+}
+
+static void night_raises_alert(struct builder *builder, bool is_broken)
+{
+    builder->job->window_ms = 0;
+    add_night(builder, 70);
+    add_probes(builder, 210, END, is_broken ? "failing" : "ok", is_broken ? "nobody_asked" : "");
+}
+
+/* The hosts are to blame only if they are off while the firing could start. */
+static void night_ends_in_window(struct builder *builder, bool is_broken)
+{
+    builder->job->window_ms = 5 * HOUR_MS;
+    add_night(builder, is_broken ? 210 : 190);
+    add_probes(builder, 361, END, "failing", "nobody_asked");
+}
+
+static void night_is_caught_up(struct builder *builder, bool is_broken)
+{
+    builder->job->window_ms = 5 * HOUR_MS;
+    builder->job->runs_misfire = true;
+    builder->job->skips_if_blocked = is_broken;
+    add_night(builder, 190);
+    add_run(builder, JOB, A, 200, 201, COMMAND_SUCCEEDED);
+}
+
+static void night_costs_open_window(struct builder *builder, bool is_broken)
+{
+    builder->job->window_ms = (is_broken ? 5 : 2) * HOUR_MS;
+    add_night(builder, 210);
+}
+
+static void night_covers_outage(struct builder *builder, bool is_broken)
+{
+    add_night(builder, is_broken ? 210 : 150);
+    add_event(builder, 56, ENTRY_SERVICE, NONE, false);
+    add_event(builder, 190, ENTRY_SERVICE, NONE, true);
+    add_probes(builder, 211, END, "failing", "service_down");
 }
 
 static void drain_hides_loss(struct builder *builder, bool is_broken)
@@ -1215,12 +1330,25 @@ static const struct test_case cases[] = {
     CASE(advice_revokes, "5.advice-kills-run", "next-is-revoke"),
     CASE(advice_triggers_waiting_job, "5.advice-runs-job-twice", "next-is-trigger"),
     CASE(advice_triggers_waiting_retry, "5.advice-runs-job-twice", "next-is-trigger"),
+    CASE(advice_triggers_late_retry, "5.advice-repeats-retry", "next-is-trigger"),
+    CASE(advice_ends_freeze, "5.advice-defeats-pause", "next-is-resume"),
+    CASE(advice_forces_paused_job, "5.advice-defeats-pause", "next-is-trigger"),
+    CASE(advice_undrains_spare_host, "5.advice-defeats-drain", "next-is-undrain"),
+    CASE(advice_ends_timed_drain, "5.advice-defeats-drain", "next-is-undrain"),
+    CASE(problem_omits_pause, "5.pause-not-shown", "cause-overdue"),
+    CASE(advice_shows_absent_pause, "5.advice-does-not-clear", "next-is-freezes"),
+    CASE(advised_parent_fills_window, "5.advice-does-not-clear", "child"),
     CASE(advice_leaves_out_fallen_host, "5.advice-passes-missing-host", "next-is-resume"),
     CASE(advice_overtakes_canary, "5.advice-passes-missing-host", "next-is-trigger"),
     CASE(problem_outlasts_calm, "5.red-after-calm", "job"),
     CASE(failure_blames_other_host, "5.false-host", "cause-exit_code"),
     CASE(stop_follows_attempt, "5.false-host", "cause-stopped"),
     CASE(miss_blames_other_host, "5.false-host", "cause-nobody_asked"),
+    CASE(night_raises_alert, "5.false-cause", "maintenance-night"),
+    CASE(night_ends_in_window, "5.false-cause", "maintenance-night"),
+    CASE(night_is_caught_up, "1.paused-firing-starts", "single"),
+    CASE(night_costs_open_window, "4.firing-not-started", "waited-for-pause"),
+    CASE(night_covers_outage, "5.false-cause", "maintenance-night"),
     CASE(drain_hides_loss, "5.problem-not-shown", "lost"),
     CASE(success_is_overdue, "5.problem-not-shown", "overdue"),
     CASE(skipping_host_is_overdue, "5.problem-not-shown", "overdue"),

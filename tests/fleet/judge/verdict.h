@@ -57,10 +57,10 @@ void late_starts_judge(const struct verdict *verdict);
 void reboots_judge(const struct verdict *verdict);
 void reboot_waits_judge(const struct verdict *verdict);
 void stage_order_judge(const struct verdict *verdict);
-void false_alarms_judge(const struct verdict *verdict);
+void false_alarms_judge(const struct verdict *verdict, struct judge_counts *counts);
 void reboot_alerts_judge(const struct verdict *verdict);
 void named_hosts_judge(const struct verdict *verdict);
 void safe_advice_judge(const struct verdict *verdict);
-struct advice_counts advice_judge(const struct verdict *verdict);
+void advice_judge(const struct verdict *verdict, struct judge_counts *counts);
 
 #endif
