@@ -128,8 +128,8 @@ struct job_cause {
     struct retry_facts retry;
     bool is_unlisted;     /* that host has agents, and none lists the job */
     struct slice message; /* CANNOT_START: what that host reports */
-    /* service adds these after a miss with the reason `dependency`, and with `retry.awaits_parent`. The list may be
-     * empty. */
+    /* service adds these for an overdue job, after a miss with the reason `dependency`, and with `retry.awaits_parent`.
+     * The list may be empty. */
     struct ancestors ancestors;
 };
 
