@@ -71,12 +71,17 @@ static void plan_renewal(struct keeper *keeper)
     keeper->backoff_ms = BACKOFF_FIRST_MS;
 }
 
+/* When the callback is next due without a renewal: for BATON_NEAR, and after that for BATON_OVER. */
+static uint64_t next_event_ns(const struct keeper *keeper)
+{
+    uint64_t deadline = atomic_load(keeper->lock->deadline_ns);
+    return keeper->near_ns > deadline_now_ns() ? MIN(keeper->near_ns, deadline) : deadline;
+}
+
 /* No longer than until something is to be told. */
 static uint64_t time_for_calls_ms(const struct keeper *keeper)
 {
-    uint64_t now = deadline_now_ns();
-    uint64_t deadline = atomic_load(keeper->lock->deadline_ns);
-    uint64_t left_ms = deadline_left_ms(keeper->near_ns > now ? keeper->near_ns : deadline, now) + 1;
+    uint64_t left_ms = deadline_left_ms(next_event_ns(keeper), deadline_now_ns()) + 1;
     return left_ms < keeper->client->timeout_ms ? left_ms : keeper->client->timeout_ms;
 }
 
@@ -122,7 +127,7 @@ static void renew(struct keeper *keeper)
                    keeper->last.text);
         keeper->renew_ns = deadline_now_ns() + (keeper->backoff_ms / 2 + random_below(keeper->backoff_ms)) * NS_PER_MS;
         uint64_t after_ns = deadline_now_ns() + keeper->last.remaining_ms * NS_PER_MS;
-        if (after_ns < keeper->near_ns) { /* a longer Retry-After would cost the job its lock */
+        if (after_ns < next_event_ns(keeper)) { /* a longer Retry-After would cost the job its lock */
             keeper->renew_ns = MAX(keeper->renew_ns, after_ns);
         }
         keeper->backoff_ms = keeper->backoff_ms * 2 < BACKOFF_MOST_MS ? keeper->backoff_ms * 2 : BACKOFF_MOST_MS;

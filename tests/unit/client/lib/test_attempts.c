@@ -3,11 +3,13 @@
 #include <poll.h>
 #include <setjmp.h>
 #include <stdarg.h>
+#include <stdatomic.h>
 #include <stddef.h>
 #include <stdint.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/eventfd.h>
 #include <sys/socket.h>
 #include <sys/wait.h>
 #include <unistd.h>
@@ -432,6 +434,47 @@ static void test_streams_that_end_at_once_are_not_begun_for_ever(void **state)
     server_close(server);
 }
 
+static void signal_expiry(void *fd, struct baton_lock *lock, enum baton_event event, const struct baton_result *result)
+{
+    (void)lock;
+    (void)result;
+    if (event == BATON_OVER) {
+        (void)eventfd_write(*(const int *)fd, 1);
+    }
+}
+
+static void answer_until_outage(struct server *server, int connection, size_t n)
+{
+    if (atomic_load((atomic_bool *)server_context(server))) {
+        server_reply(connection, 503, "", PROBLEM("no_leader"));
+    } else {
+        server_reply(connection, n == 0 ? 201 : 200, "",
+                     "{\"schedule_id\":\"s\",\"holder\":\"a\",\"token\":7,\"ttl_ms\":2000,\"remaining_ms\":2000}");
+    }
+}
+
+/* The client's timeout is far longer than the lock, so only the deadline can end a renewal that is being retried. */
+static void test_a_renewal_in_an_outage_does_not_delay_the_expiry(void **state)
+{
+    (void)state;
+    atomic_bool is_down = false;
+    struct server *server = server_open(answer_until_outage, &is_down);
+    struct baton *client = NULL;
+    struct baton_lock *lock = NULL;
+    const struct baton_options options = {.endpoints = server_url(server), .holder = "a", .timeout_ms = 3600000};
+    assert_int_equal(baton_open(&options, &client, NULL), BATON_OK);
+    assert_int_equal(baton_acquire(client, &(struct baton_request){.schedule = "s", .ttl_ms = 2000}, &lock, NULL),
+                     BATON_OK);
+    atomic_store(&is_down, true);
+    struct pollfd expired = {.fd = eventfd(0, EFD_CLOEXEC), .events = POLLIN};
+    assert_int_equal(baton_keep(lock, signal_expiry, &expired.fd), BATON_OK);
+    int ready = poll(&expired, 1, 30000);
+    baton_close(client);
+    server_close(server);
+    (void)close(expired.fd);
+    assert_int_equal(ready, 1);
+}
+
 /* Connections of this process that a command would inherit. */
 static int count_inherited(void)
 {
@@ -558,6 +601,7 @@ int main(void)
         cmocka_unit_test(test_the_secret_is_read_at_each_request),
         cmocka_unit_test(test_no_proxy_stands_before_loopback),
         cmocka_unit_test(test_streams_that_end_at_once_are_not_begun_for_ever),
+        cmocka_unit_test(test_a_renewal_in_an_outage_does_not_delay_the_expiry),
         cmocka_unit_test(test_a_child_has_no_connection),
         cmocka_unit_test(test_a_child_sees_its_parents_renewal_and_release),
         cmocka_unit_test(test_a_lock_has_no_time_left_before_its_release_is_sent),
