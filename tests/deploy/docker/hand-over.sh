@@ -29,7 +29,7 @@ shell_has_baton() {
 }
 
 built_at() {
-    docker exec baton-quickstart find build/release/server build/release/bin/batond -name '*.o' -printf '%T@ %p\n' -o -name batond -printf '%T@\n'
+    docker exec baton-quickstart find build/release/server build/release/bin/batond -type f \( -name '*.o' -o -name batond \) -printf '%T@ %p\n'
 }
 
 tests_pass_without_recompiling() {
