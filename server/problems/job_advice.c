@@ -131,13 +131,6 @@ static void advise_rerun(struct advice *advice, const struct job_status *job)
     advice_add(advice, rerun);
 }
 
-/* In a round that is under way, a trigger for all hosts would run the waiting hosts twice. */
-static void advise_for_overdue(struct advice *advice, const struct job_status *job)
-{
-    bool is_for_all = job->cause.n_others > 0 && !round_is_under_way(job);
-    advice_add(advice, is_for_all ? action_on_job(ADVISE_TRIGGER, job) : action_on_culprit(ADVISE_TRIGGER, job));
-}
-
 /* ---- the host that halts the job ---- */
 
 static bool is_halted(const struct job_status *job)
@@ -625,6 +618,19 @@ static void advise_for_late_retry(struct advice *advice, const struct job_status
 static bool is_overdue(const struct job_status *job)
 {
     return job->cause.kind == CAUSE_OVERDUE && job->has_timetable && job->has_agent;
+}
+
+/* The trigger would wait in vain for an ancestor that has not succeeded. In a round that is under way, a trigger for
+ * all hosts would run the waiting hosts twice. */
+static void advise_for_overdue(struct advice *advice, const struct job_status *job)
+{
+    if (awaited_ancestor(job) != NULL) {
+        advise_awaiting_ancestor(advice, job);
+        return;
+    }
+    bool is_for_all = job->cause.n_others > 0 && !round_is_under_way(job);
+    add_ancestors(advice, job);
+    advice_add(advice, is_for_all ? action_on_job(ADVISE_TRIGGER, job) : action_on_culprit(ADVISE_TRIGGER, job));
 }
 
 static bool can_be_rerun(const struct job_status *job)

@@ -323,7 +323,7 @@ SCENARIO(an_overdue_child_shows_the_pause_of_its_parent)
                      "       {job: copy, after: dump, expected_every: 5m, shell: work 1s}]");
     pause_job("dump");
     advance_to("03:05");
-    expect_held("copy", "dump is paused by ann: test.", "baton freezes dump", "baton resume dump");
+    expect_held("copy", "dump is paused by ann: test.", "baton freezes dump", "baton trigger dump --force --wait");
 }
 
 SCENARIO(only_a_drain_without_an_end_is_ended_for_a_job_without_a_host)
