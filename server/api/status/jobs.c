@@ -15,6 +15,21 @@ static void put_agent_unless_up(struct json_writer *json, enum agent_state state
     }
 }
 
+/* Long names and the reason of a pause can make the text longer than the API allows here. The entry in `problems` has
+ * the whole text. */
+static void shorten_cause_text(struct buffer *text)
+{
+    enum { MAX_BYTES = 1024 };
+    if (text->len <= MAX_BYTES) {
+        return;
+    }
+    text->len = MAX_BYTES - strlen("…");
+    while ((text->base[text->len] & 0xc0) == 0x80) { /* cut before a UTF-8 sequence, not inside it */
+        text->len--;
+    }
+    buffer_printf(text, "…");
+}
+
 static void put_cause(struct json_writer *json, const struct job_status *job)
 {
     if (job->cause.kind == CAUSE_NONE) {
@@ -25,6 +40,7 @@ static void put_cause(struct json_writer *json, const struct job_status *job)
     json_begin(json, "cause", '{');
     json_put_word(json, "code", job_describe_cause(job, &text));
     json_put_text_or_null(json, "holder", job_cause_host(job));
+    shorten_cause_text(&text);
     json_put_text(json, "text", buffer_slice(&text));
     put_agent_unless_up(json, job_missed_for(job, FIRING_REASON_HALTED) ? AGENT_UP : job->cause.agent);
     if (job_missed_for(job, FIRING_REASON_DEPENDENCY) && job->cause.ancestors.count > 0) {

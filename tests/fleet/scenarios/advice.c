@@ -293,6 +293,17 @@ SCENARIO(an_overdue_job_does_not_lift_a_change_freeze)
     expect_int(execution_count("fail"), 0);
 }
 
+SCENARIO(a_long_reason_of_a_pause_is_cut_only_in_the_short_cause)
+{
+    agent_start("a", "jobs: [{job: sync, every: 1m, expected_every: 5m, shell: work 1s}]");
+    baton_ok("pause sync --for 3d --actor ann --reason %01000d-end", 0);
+    advance_by(10 * MINUTE_MS);
+    expect_held("sync", "00-end.", "baton freezes sync", "baton trigger sync --force");
+    const char *text = json_text(json_object_get(http("GET /status/sync"), "cause"), "text");
+    expect_int(strlen(text), 1024);
+    expect_contains(text, "00…");
+}
+
 SCENARIO(a_failed_host_that_was_taken_out_for_its_repair_stays_out)
 {
     const char *yaml = "jobs: [{job: patch, " NIGHTLY ", hosts: each, shell: fail 1s}]";
