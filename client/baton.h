@@ -1,4 +1,5 @@
-/* libbaton: ask baton for a lock before a job, keep it while the job runs, and say how it ended.
+/* libbaton: the C client of the baton lock service. Acquire a job's lock before the job starts, renew the lock while
+ * the job runs, and release it with the job's outcome:
  *
  *     struct baton *client;
  *     struct baton_lock *lock;
@@ -8,26 +9,45 @@
  *     if (baton_open(&options, &client, &result) != BATON_OK) …
  *     if (baton_acquire(client, &request, &lock, &result) == BATON_OK) {
  *         baton_keep(lock, NULL, NULL);                         // renews in the background
- *         … the job, which asks baton_lock_left_ms(lock) when it takes long …
+ *         … run the job; a long job checks baton_lock_left_ms(lock) between its steps …
  *         baton_release(lock, BATON_SUCCEEDED, &result);
  *     }
  *     baton_close(client);
  *
- * The library never prints; what it has to say goes to `log`. It never decides that a lock is held when it can't know: a
- * call that got no answer is BATON_UNAVAILABLE, and the job doesn't run.
+ * The library fails closed: if it can't know whether a lock was granted, the call returns BATON_UNAVAILABLE, and the
+ * job must not run. It never prints anything; its messages go to the callback `baton_options.log`.
  *
- * Threads: a client and its locks belong to one thread at a time; open one for each thread. The exceptions are named.
- * Nothing here blocks longer than the options and the request say, and nothing uses signals. Times are milliseconds; what is
- * left of a lock counts on CLOCK_BOOTTIME, so that it goes on while the machine sleeps.
+ * Terms:
+ * - The service is a cluster of `batond` servers, its nodes. An endpoint is a URL at which the service is reached.
+ * - A host is a machine that runs jobs. It holds locks under a name, its holder.
+ * - A schedule id is the name of a job and of its lock. It need not be created first.
+ * - A grant is one holder's possession of a lock. It expires after its TTL (time to live) unless it is renewed.
+ * - The deadline of a lock is the time until which the job may rely on it. The library sets it a little earlier than
+ *   the service can let the lock expire.
+ * - A timetable says when a job is due. Each such time is a firing, and an occurrence is the name of a firing. Each
+ *   start of a firing is an attempt.
+ * - A rolling job runs on every host instead of on one. A round is one firing of it, and a turn is one host's part of
+ *   a round. Each running host occupies one of the job's slots, so their number limits how many run at a time. After a
+ *   failure, a halt keeps the other hosts from starting.
  *
- * fork: the child may ask a lock for token and deadline, which follows the parent's renewals and release, and open a client
- * of its own. Other calls on what was opened before do nothing there: they are BATON_INVALID. A command that is started
- * inherits no connection.
+ * Structs: zero-initialize every struct that you pass in, and leave its `reserved` words zero.
  *
- * Endpoints are asked in turn, beginning with the one that answered last. The leader that the service names is asked first
- * when it is one of them. Redirects aren't followed. http_proxy, https_proxy and no_proxy of the environment count, but not
- * for loopback addresses. A request without a response after a second is sent again on a new connection, to the next endpoint
- * or address, and the first decisive response counts. */
+ * Time: durations are in milliseconds. Deadlines use CLOCK_BOOTTIME, which keeps counting while the machine is
+ * suspended. No call blocks for longer than its options and its request allow, except that before libcurl 7.87 an
+ * unresponsive DNS server can delay it.
+ *
+ * Threads: only one thread at a time may use a client and its locks, unless a function's comment says otherwise. So
+ * open one client for each thread. The library uses no signals.
+ *
+ * fork: a child process may call the baton_lock_* functions on an inherited lock, and the deadline that it sees follows
+ * the parent's renewals and release. It may also open a client of its own. Any other operation on an inherited client
+ * or lock does nothing, and returns BATON_INVALID if it returns a status. Connections are closed on exec.
+ *
+ * Failover: a call tries the endpoints in turn. It begins with the cluster's leader if an earlier response has named
+ * one of the endpoints as the leader, and otherwise with the endpoint that responded last. If a request gets no
+ * response within a second, it is also sent to the next endpoint or address over a new connection, and the first
+ * response that settles the request counts. Redirects are not followed. The environment variables http_proxy,
+ * https_proxy and no_proxy apply, except to loopback addresses. */
 #ifndef BATON_H
 #define BATON_H
 
@@ -39,6 +59,7 @@
 extern "C" {
 #endif
 
+/* Marks the functions that the shared library exports. */
 #if defined(__GNUC__)
 #define BATON_PUBLIC __attribute__((visibility("default")))
 #else
@@ -46,269 +67,421 @@ extern "C" {
 #endif
 
 #ifdef __cplusplus
-#define baton baton_client /* in C++ `baton` is a namespace (baton.hpp), so there it is struct baton_client */
+/* In C++, `baton` is a namespace (see baton.hpp), so the client's type is called `struct baton_client` there. */
+#define baton baton_client
 #endif
 
-#define BATON_NAME_MAX 256 /* bytes of a schedule id, a holder; without the zero at the end */
+/* The maximum length of a schedule id or a holder in bytes, without the terminating NUL. */
+#define BATON_NAME_MAX 256
 
-struct baton;      /* a client: endpoints, who asks, one connection */
-struct baton_lock; /* a lock that was granted */
+struct baton;      /* a client: its settings, its connections and the locks that it holds */
+struct baton_lock; /* a lock that was granted to a client */
 
-/* What became of a call. */
+/* The result of a call. `struct baton_result` has the details. */
 enum baton_status {
-    BATON_OK = 0,          /* granted, renewed, released, shown */
-    BATON_HELD = 1,        /* the lock is taken: by `holder` */
-    BATON_REFUSED = 2,     /* the service says no: `code` is one of its API's ("occurrence_done", "frozen") */
-    BATON_UNAVAILABLE = 3, /* no answer, or none that decides: `text` says why. Nothing may run. */
-    BATON_INVALID = 4,     /* the call is wrong, whatever the server; no lock was granted */
+    BATON_OK = 0,   /* the call succeeded */
+    BATON_HELD = 1, /* the lock is already held; `holder` in the result names the holder */
+    /* The service refused the request. `code` in the result is the reason, such as "occurrence_done" (this firing has
+     * already succeeded) or "frozen" (the job is paused or held back). */
+    BATON_REFUSED = 2,
+    /* No node responded in time, or no response settled the request; `text` in the result says why. If an acquire
+     * returns this, the job must not run. */
+    BATON_UNAVAILABLE = 3,
+    /* The call failed locally: an argument, an option or the token file is invalid, or memory ran out. The caller gets
+     * no lock. */
+    BATON_INVALID = 4,
 };
 
-/* Bits of baton_result.facts: what the response to an acquire said beyond its code. Ignore any others. */
+/* Bits of `baton_result.facts`: details from the response to an acquire. Ignore any bits that are not listed here. */
 enum baton_fact {
-    BATON_SAME_OCCURRENCE = 1 << 0, /* BATON_HELD: the holder runs the occurrence that was asked for */
-    BATON_RETRY_DELAY = 1 << 1,     /* "cooling_down": the next attempt is due in `remaining_ms` */
-    BATON_ATTEMPTS_KNOWN = 1 << 2,  /* `attempts_left` is set; 0.3.0 servers don't send it */
-    BATON_ENOUGH_STANDBYS = 1 << 3, /* the request didn't wait, because enough others stand by */
-    BATON_BELOW_FLOOR = 1 << 4,     /* "occurrence_done": too old to be remembered, so it may not have run */
-    BATON_AHEAD = 1 << 5,           /* the occurrence is more than an hour ahead of the service's clock */
-    BATON_UNPLANNED = 1 << 6,       /* the occurrence isn't a firing of the schedule's timetable */
-    BATON_DECLARED = 1 << 7,        /* the request's timetable is the one in force */
+    /* With BATON_HELD: the holder is running the same occurrence that the request named. */
+    BATON_SAME_OCCURRENCE = 1 << 0,
+    /* With the code "cooling_down": the cause is the timetable's `retry_delay_ms`. The next attempt may start in
+     * `remaining_ms`. */
+    BATON_RETRY_DELAY = 1 << 1,
+    /* `attempts_left` is valid. The service sends it only for a request with an occurrence, and 0.3.0 never does. */
+    BATON_ATTEMPTS_KNOWN = 1 << 2,
+    /* A request with BATON_STANDBY did not wait, because enough other hosts already wait as standbys. */
+    BATON_ENOUGH_STANDBYS = 1 << 3,
+    /* With the code "occurrence_done": the occurrence is older than the history that the service keeps. It is refused
+     * although it may never have run. */
+    BATON_BELOW_FLOOR = 1 << 4,
+    /* The occurrence is more than an hour ahead of the service's clock. */
+    BATON_AHEAD = 1 << 5,
+    /* The occurrence is an instant at which the schedule's timetable does not fire. */
+    BATON_UNPLANNED = 1 << 6,
+    /* The timetable that the request declared is in effect. */
+    BATON_DECLARED = 1 << 7,
 };
 
-/* Filled by every call that takes one; may be NULL. */
+/* The details of a call's result. A function with a `result` parameter fills it in, and accepts NULL for it. */
 struct baton_result {
-    enum baton_status status;
-    int http_status;                 /* 0: there was no answer */
-    char code[64];                   /* the contract's, or "" */
-    char holder[BATON_NAME_MAX + 1]; /* BATON_HELD: who has the lock */
-    char text[1024];                 /* a sentence for people, always there unless BATON_OK */
-    uint64_t minimum_ms;             /* "ttl_too_short": the smallest TTL that would do */
-    uint64_t remaining_ms;  /* of what refuses: the lock, the freeze, the cool-down, a Retry-After; 0: unknown */
-    uint64_t facts;         /* enum baton_fact */
-    uint64_t attempts_left; /* starts that remain for the occurrence if the current attempt fails */
-    uint64_t maximum_ms;    /* "ttl_too_long": the largest TTL that would do */
-    /* BATON_UNAVAILABLE: "" for a plain outage. If every endpoint is wrong, the cause at the first one: "certificate",
-     * "unknown_host", "wrong_scheme" or "not_baton". */
+    enum baton_status status;        /* the same as the call's return value */
+    int http_status;                 /* the response's HTTP status; 0 if there was no response */
+    char code[64];                   /* the HTTP API's error code, such as "lock_held", or "" */
+    char holder[BATON_NAME_MAX + 1]; /* with BATON_HELD: the holder of the lock */
+    char text[1024];                 /* an error message for people; always set unless the status is BATON_OK */
+    uint64_t minimum_ms;             /* with the code "ttl_too_short": the smallest TTL that is accepted */
+    /* How long the cause of the refusal still lasts: the other holder's lock, an operator's pause, a cool-down, or the
+     * delay in a Retry-After header. 0 if unknown. Ignore it if `code` is "frozen" and `blocked_by` is set. */
+    uint64_t remaining_ms;
+    uint64_t facts;         /* bits of `enum baton_fact` */
+    uint64_t attempts_left; /* with BATON_ATTEMPTS_KNOWN: the attempts that remain if the current one fails */
+    uint64_t maximum_ms;    /* with the code "ttl_too_long": the largest TTL that is accepted */
+    /* With BATON_UNAVAILABLE: "" for an ordinary outage. If every endpoint appears to be misconfigured, the fault of
+     * the first one:
+     * - "certificate": its TLS certificate was rejected.
+     * - "unknown_host": its host name does not exist.
+     * - "wrong_scheme": the URL has http:// for a TLS port, or https:// for a plain one.
+     * - "not_baton": some other server responded, or the URL's path is wrong. */
     char endpoint_error[16];
-    /* The constraint behind `code`, or "": "parallel", "pause", "halt", "host_down", "dependency", "parent_skipped",
-     * "parent_frozen", "declined", "rerun", "stage", "stage_report", "order" or "reboot". */
+    /* The constraint that caused the refusal (see `struct baton_constraints`), or "":
+     * - "parallel": as many hosts as allowed are running the rolling job.
+     * - "pause": `pause_ms` has not passed since the last run.
+     * - "halt", "host_down": the rolling job is halted, because a host has failed or is absent.
+     * - "dependency", "parent_skipped", "parent_frozen": a job in `after` has not succeeded, was skipped, or was
+     *   paused.
+     * - "declined": the request had `decline`.
+     * - "rerun": the firing is a rerun, and the request lacks BATON_RERUNS.
+     * - "stage": a host with a lower stage has not finished, or some host has yet to report its stage.
+     * - "stage_report": the service needs this host's current stage; see BATON_REPORTED_STAGE.
+     * - "order": the free slot is kept for a few seconds for a host whose last start is older.
+     * - "reboot": this host, or another host of the rolling job, is rebooting. */
     char blocked_by[16];
     uint64_t reserved[1];
 };
 
+/* The severity of a log line. */
 enum baton_level { BATON_DEBUG, BATON_INFO, BATON_WARNING, BATON_ERROR };
 
-/* One line without its end. Called on the caller's thread, or on that of baton_keep. */
+/* Receives one log line, without a newline. `context` is `baton_options.log_context`. The function is called on the
+ * thread that called the library, or on the background thread of baton_keep or baton_observe. */
 typedef void baton_log(void *context, enum baton_level level, const char *line);
 
-/* Zero, or NULL, is the default of each. All strings are copied. */
+/* The settings of a client. A field that is zero or NULL gets its default. baton_open copies all strings. */
 struct baton_options {
-    /* URLs, comma-separated, at most 32; default: "http://127.0.0.1:7420". A mere HOST or HOST:PORT is http, at 7420. */
+    /* The URLs of the service's nodes, separated by commas; at most 32. Default: "http://127.0.0.1:7420". An entry
+     * without a scheme (HOST or HOST:PORT) uses http, and port 7420 unless it names another. */
     const char *endpoints;
-    const char *holder;     /* who asks, unique among the nodes; default: the host's name */
-    const char *token_file; /* holds the secret for "Authorization: Bearer"; read at each request */
-    const char *ca_file;    /* PEM: the only CAs trusted for https; default: the system's */
-    /* Of a call in all, over every endpoint and retry; default: 10,000. A wait comes on top, and after it a renewal with a
-     * time of its own. */
+    /* The name under which this client holds locks: printable ASCII without spaces, and different on each host.
+     * Default: the host name. */
+    const char *holder;
+    /* The path of a file with the API token, which is sent as "Authorization: Bearer". The file is read again for each
+     * request. Default: no API token is sent. */
+    const char *token_file;
+    /* The path of a PEM file with the only CAs to trust for https. Default: the system's CAs. */
+    const char *ca_file;
+    /* The time limit for one call, including all endpoints and retries. Default: 10,000. baton_acquire can take longer:
+     * `wait_ms` is added to the limit, and the renewal that confirms the grant gets a limit of its own. */
     uint64_t timeout_ms;
-    baton_log *log;
-    void *log_context;
+    baton_log *log;    /* receives the log lines of all levels; default: they are discarded */
+    void *log_context; /* passed to `log` */
     uint64_t reserved[8];
 };
 
-/* BATON_OK: *client is to be closed. No connection is made yet. BATON_INVALID: what is wrong is in `result`. */
+/* Creates a client, without connecting to the service yet. `options` may be NULL for all defaults.
+ *
+ * On BATON_OK, the caller must free `*client` with baton_close. On BATON_INVALID, `*client` is NULL and `result` says
+ * what is wrong, for example a malformed URL or an unreadable token file. */
 BATON_PUBLIC enum baton_status baton_open(const struct baton_options *options, struct baton **client,
                                           struct baton_result *result);
 
-/* Locks of this client that were not released end: their keeping stops, the service lets them expire. NULL is allowed. */
+/* Frees the client, which may be NULL. Any lock that it still holds is freed as by baton_forget: its renewals stop, and
+ * it expires on the service. */
 BATON_PUBLIC void baton_close(struct baton *client);
 
-/* Writes the schedule ID for any job name, the same as in baton.hpp and the language packages: each byte outside
- * A-Z a-z 0-9 . _ : @ - becomes ~XX ("nightly backup" is "nightly~20backup"), and "x~~" is prepended unless the first byte is a
- * letter or digit. BATON_INVALID: the name is empty, or the ID would be too long. */
+/* Converts an arbitrary job name into a valid schedule id, and writes that to `id`. baton.hpp and the packages for
+ * other languages use the same encoding:
+ * - Each byte outside A-Z a-z 0-9 . _ : @ - becomes ~XX in hexadecimal, so "nightly backup" is "nightly~20backup".
+ * - "x~~" is prepended unless the name begins with a letter or digit.
+ *
+ * Returns BATON_INVALID if the name is empty, or if the id would be longer than BATON_NAME_MAX. */
 BATON_PUBLIC enum baton_status baton_escape_name(const char *name, char id[BATON_NAME_MAX + 1],
                                                  struct baton_result *result);
 
-/* When a schedule fires. The service keeps a ledger of the firings of a declared timetable. Zero is the default of each. */
+/* The times at which a job is due. Once a timetable is declared, the service records the result of each firing,
+ * including firings that no host started. Set either `cron` or `every_ms`. Any other field that is zero or NULL gets
+ * its default. */
 struct baton_timetable {
-    const char *cron;        /* either a cron expression */
-    const char *timezone;    /* of `cron`: an IANA name; default: UTC */
-    uint64_t every_ms;       /* or a period in whole seconds, aligned to the epoch */
-    uint64_t window_ms;      /* how long after its planned instant a firing may start; default: until the next one */
-    uint64_t max_attempts;   /* starts of one firing; default: 1 */
-    uint64_t retry_delay_ms; /* the least time between two attempts */
+    const char *cron;        /* a cron expression, such as "0 3 * * *" */
+    const char *timezone;    /* the IANA time zone in which `cron` is evaluated; default: UTC */
+    uint64_t every_ms;       /* a fixed period of whole seconds, counted from the Unix epoch */
+    uint64_t window_ms;      /* how long after its planned time a firing may start; default: until the next firing */
+    uint64_t max_attempts;   /* how often one firing may be started, if earlier attempts fail; default: 1 */
+    uint64_t retry_delay_ms; /* the minimum time from the end of one attempt to the start of the next */
     uint64_t reserved[8];
 };
 
+/* A value for `baton_constraints.parallel`: all hosts may run at the same time. */
 #define BATON_PARALLEL_ALL    UINT64_MAX
-#define BATON_PERCENT(number) (UINT64_C(1) << 32 | (number)) /* of the job's undrained hosts, rounded down */
+/* A value for `parallel` or `max_failures` in `struct baton_constraints`: `number` percent of the job's hosts, rounded
+ * down. Hosts that an operator has drained (taken out of service) don't count. `parallel` is never less than 1. */
+#define BATON_PERCENT(number) (UINT64_C(1) << 32 | (number))
+/* A value for `baton_constraints.stage`, with BATON_REPORTED_STAGE: the request reports no stage. */
 #define BATON_NO_STAGE        UINT64_MAX
 
-/* Bits of baton_constraints.flags. */
+/* Bits of `baton_constraints.flags`. They all need a rolling job. */
 enum baton_constraint_flag {
     BATON_FIXED_STAGE = 1 << 0, /* `stage` is this host's stage in every round */
-    /* `stage` is its stage at present, or BATON_NO_STAGE. Determine it before each call, and again before the job starts. A
-     * refusal with "stage_report" asks for a new one at once. */
+    /* This host's stage can change. `stage` is its current value, or BATON_NO_STAGE to report none. Determine the stage
+     * before each baton_acquire, and again before the job starts. If `blocked_by` in the result is "stage_report",
+     * determine it again and repeat the acquire at once. */
     BATON_REPORTED_STAGE = 1 << 1,
-    BATON_REBOOTS = 1 << 2, /* the host may reboot during its turn */
+    BATON_REBOOTS = 1 << 2, /* the job may reboot this host during its turn */
 };
 
-/* When a schedule may start. The service stores and enforces them; one that can't refuses the request. Zero, or NULL, is the
- * default of each. All zero withdraws the group and parents that this holder has stated before. */
+/* Conditions for starting a job that depend on other hosts or other jobs. The service stores them with the schedule and
+ * enforces them. If the service is too old for a constraint, the acquire fails; the constraint is never ignored.
+ *
+ * All fields except `group` and `after` need a rolling job (see BATON_EACH_HOST). A field that is zero or NULL gets its
+ * default. A struct that is all zero withdraws the `group` and `after` that this holder has declared before.
+ *
+ * `max_failures`, `stage`, `flags` and BATON_PERCENT need cluster feature version 6, which the service has once all its
+ * nodes run 0.6.0 or later. */
 struct baton_constraints {
-    const char *job;          /* makes the schedule JOB@HOLDER a host of this rolling job; BATON_EACH_HOST sets it */
-    uint64_t parallel;        /* hosts at a time: a number, BATON_PERCENT or BATON_PARALLEL_ALL; default: 1 */
-    uint64_t pause_ms;        /* before a host's slot goes to the next */
-    const char *on_error;     /* "stop" halts the other hosts; default, except "continue" with BATON_PARALLEL_ALL */
-    const char *group;        /* its jobs share slots, pause and halt; needs no rolling job */
-    const char *const *after; /* NULL-terminated: up to 8 jobs that must have succeeded; needs no rolling job */
-    /* These and BATON_PERCENT need cluster feature version 6. With one of these, on_error defaults to "stop". */
-    uint64_t
-        max_failures; /* hosts that may have failed or be absent before the others halt: a number or BATON_PERCENT */
-    uint64_t stage;   /* with a flag for it: the hosts of lower stages finish a round first. Needs a timetable. */
-    uint64_t flags;   /* enum baton_constraint_flag */
+    /* The rolling job that this host takes part in. The request's schedule id must then be JOB@HOLDER. BATON_EACH_HOST
+     * sets both, so most callers leave this NULL. */
+    const char *job;
+    /* How many hosts may run the job at a time: a number, BATON_PERCENT(n) or BATON_PARALLEL_ALL. Default: 1. */
+    uint64_t parallel;
+    /* How long a slot stays unused after one host's run, before the next host may start. */
+    uint64_t pause_ms;
+    /* What happens when a host's run fails, or a host is absent (its `baton agent` is down or stopped): "stop" halts
+     * the other hosts, and "continue" lets them run. Default: "stop". With BATON_PARALLEL_ALL the default is
+     * "continue", unless `max_failures` or `flags` is set. */
+    const char *on_error;
+    /* The name of a group of jobs. The jobs of a group share its slots and `pause_ms`, and a halt stops them all. */
+    const char *group;
+    /* A NULL-terminated array with the ids of up to 8 jobs that must have succeeded before this one may start. */
+    const char *const *after;
+    /* How many hosts may have failed or be absent without halting the others: a number or BATON_PERCENT(n). */
+    uint64_t max_failures;
+    /* This host's stage, a number that orders the hosts: in each round, a host starts only after all hosts with a lower
+     * stage have finished. Needs BATON_FIXED_STAGE or BATON_REPORTED_STAGE in `flags`, and a timetable. */
+    uint64_t stage;
+    uint64_t flags; /* bits of `enum baton_constraint_flag` */
     uint64_t reserved[5];
 };
 
-/* Bits of baton_request.flags. */
+/* Bits of `baton_request.flags`. */
 enum baton_flag {
-    BATON_STANDBY = 1 << 0,        /* with wait_ms: wait only if few others wait for this occurrence */
-    BATON_KEEP_TIMETABLE = 1 << 1, /* `timetable` doesn't replace a different one */
-    BATON_EACH_HOST = 1 << 2,      /* the job runs on every host in turn; this host's lock is SCHEDULE@HOLDER */
-    BATON_RERUNS = 1 << 3,         /* the caller reads baton_lock_planned_at, so it may be granted a rerun */
-    BATON_OVERLAP = 1 << 4,        /* may run beside other grants with this flag; an older service ignores it */
-    BATON_KEEP_ORDER =
-        1 << 5, /* without wait_ms: hosts with an older last start go first, since the caller will wait */
+    /* With `wait_ms`: wait as a standby, to take over if the host that runs this occurrence fails. The service lets at
+     * most 8 standbys wait for one firing, and refuses further ones at once (see BATON_ENOUGH_STANDBYS). */
+    BATON_STANDBY = 1 << 0,
+    /* If the schedule already has a different timetable, keep it instead of replacing it with the request's. */
+    BATON_KEEP_TIMETABLE = 1 << 1,
+    /* Make the job a rolling job, which runs on every host, by default on one at a time. The request's `schedule` names
+     * the job, and this host's lock gets the id SCHEDULE@HOLDER. */
+    BATON_EACH_HOST = 1 << 2,
+    /* The caller can repeat a past firing: it reads that firing's time from baton_lock_planned_at. The service grants a
+     * rerun, which an operator orders, only to a request with this flag. */
+    BATON_RERUNS = 1 << 3,
+    /* The lock may be granted while other grants with this flag are active, so runs may overlap. If the service is too
+     * old for that, the flag has no effect. */
+    BATON_OVERLAP = 1 << 4,
+    /* For a rolling job, in a request without `wait_ms`: the caller will wait for its turn if it is refused. The
+     * service then leaves a free slot to hosts whose last start is older, as it does for a request that waits. */
+    BATON_KEEP_ORDER = 1 << 5,
 };
 
-#define BATON_FIRING "@firing" /* as an occurrence: the service names the current firing of the timetable */
+/* A value for `baton_request.occurrence`: the current firing of the schedule's timetable, as the service determines
+ * it. */
+#define BATON_FIRING "@firing"
 
+/* The arguments of baton_acquire. Set `schedule`, and normally `ttl_ms`; the other fields are optional. */
 struct baton_request {
-    const char *schedule;           /* required */
-    uint64_t ttl_ms;                /* 0: the estimate and its margin decide */
-    uint64_t estimated_duration_ms; /* 0: the policy's */
-    const char *occurrence; /* which firing this is: its planned instant in RFC 3339, or BATON_FIRING; NULL: none */
-    uint64_t wait_ms;       /* 0: ask once. Else wait for the lock at most so long. */
-    const char *metadata;   /* a JSON object, at most 1 KiB, or NULL */
-    const char *idempotency_key; /* NULL: one is drawn for this call, and used for each of its attempts */
-    uint64_t grace_ms;           /* what stopping the job takes: the deadline is so much earlier */
-    uint64_t flags;              /* enum baton_flag */
-    /* Declared with the request, or NULL. A declaration that the service refuses is logged, and doesn't fail the call. */
+    /* Required: the schedule id, which names the job and its lock. It consists of A-Z a-z 0-9 . _ : @ ~ - and begins
+     * with a letter or digit. baton_escape_name makes one from any name. */
+    const char *schedule;
+    /* How long the lock lasts unless it is renewed. 0 selects the estimated duration plus the service's safety margin
+     * (30 s by default), and is refused if there is no estimate. */
+    uint64_t ttl_ms;
+    /* How long the job is expected to run, or 0. If the job's policy, which an admin sets on the service, has a larger
+     * estimate, that one applies. The TTL must cover the estimate plus the safety margin. */
+    uint64_t estimated_duration_ms;
+    /* The firing that this run is for: usually its planned time in RFC 3339 format, or BATON_FIRING. An occurrence that
+     * has succeeded is not granted again. NULL requests a plain lock, which only keeps runs from overlapping. But if an
+     * admin has enforced a timetable for the schedule, NULL acts like BATON_FIRING. */
+    const char *occurrence;
+    /* How long to wait for the lock if it is not available; at most an hour. 0: don't wait. */
+    uint64_t wait_ms;
+    /* The text of a JSON object of at most 1 KiB, which the service shows with the lock, or NULL. */
+    const char *metadata;
+    /* Identifies the request, so that a retry gets the same grant and not a second one. NULL: the library generates a
+     * random key, and uses it for its own retries within this call. */
+    const char *idempotency_key;
+    /* How long the job needs to stop. The lock's deadline is moved earlier by this much. */
+    uint64_t grace_ms;
+    uint64_t flags; /* bits of `enum baton_flag` */
+    /* The job's timetable, to declare to the service with this request, or NULL. If the service rejects the timetable,
+     * a warning is logged and the acquire goes on. */
     const struct baton_timetable *timetable;
-    uint64_t reserved[3]; /* first, so that no pointer lies in what a 32-bit caller of 0.4.0 left as padding */
-    const struct baton_constraints *constraints; /* NULL: the stored ones stay */
-    /* "declined", "skipped" or "hosts_busy": asks for no lock, and records why this host doesn't run the firing. */
+    /* This array precedes the pointers that were added after 0.4.0. Otherwise the first of them could lie in padding,
+     * which a 32-bit caller that was built for 0.4.0 need not have zeroed. */
+    uint64_t reserved[3];
+    /* The job's constraints. With NULL, the ones that the service has stored stay in effect. */
+    const struct baton_constraints *constraints;
+    /* If not NULL, the call requests no lock, and only records why this host does not run the firing: "declined" (a
+     * precondition is not met), "skipped" (the skip is intended) or "hosts_busy" (the host runs too many jobs). The
+     * call then normally returns BATON_REFUSED, with "declined" in `blocked_by`. */
     const char *decline;
-    const char *message; /* with `decline`; at most 1 KiB */
+    const char *message; /* with `decline`: a text of at most 1 KiB to show with the firing, or NULL */
 };
 
-/* BATON_OK: *lock is held, until baton_release or baton_forget. After a wait it was renewed before this returns, so that its
- * deadline counts from now. Else *lock is NULL. A skip (HTTP status 409) is logged at BATON_DEBUG: "schedule ID skipped —
- * lock held by peer HOLDER". Any other refusal, and a result with an `endpoint_error`, is logged at BATON_ERROR.
+/* Acquires the lock of `request->schedule`. Run the job only on BATON_OK. `*lock` is then the granted lock, which the
+ * caller passes to baton_release, baton_report or baton_forget when the job has ended. On any other status, `*lock` is
+ * NULL.
  *
- * The grant is provisional until this call confirms it, so one whose response was lost ends within seconds and uses no attempt.
- * A 0.3.0 server keeps such a grant for its TTL; a request with the same idempotency_key gets it. BATON_FIRING is refused with
- * "no_timetable" there. Likely mistakes, such as a wrong clock or conflicting timetables, are logged at BATON_WARNING. */
+ * A grant is provisional until this function confirms it with a renewal. So the deadline counts from that renewal, even
+ * after a long wait. If the response with the grant is lost, the grant ends within seconds and uses none of the
+ * firing's attempts.
+ *
+ * A 0.3.0 server has no provisional grants. It keeps a grant whose response was lost for the whole TTL, and a request
+ * with the same `idempotency_key` gets that grant. It also has no timetables, so BATON_FIRING is refused with the code
+ * "no_timetable".
+ *
+ * The function logs at these levels:
+ * - BATON_DEBUG: an ordinary skip (HTTP status 409), such as "schedule ID skipped — lock held by peer HOLDER".
+ * - BATON_WARNING: an outage, or a likely mistake such as a wrong clock or conflicting timetables.
+ * - BATON_ERROR: any other refusal, and a result with an `endpoint_error`. */
 BATON_PUBLIC enum baton_status baton_acquire(struct baton *client, const struct baton_request *request,
                                              struct baton_lock **lock, struct baton_result *result);
 
-/* Extends the lock. ttl_ms 0: by the TTL of the grant. BATON_REFUSED with "lock_lost": the job must stop now. No answer
- * leaves the deadline where it is, or earlier when a shorter TTL was asked for. */
+/* Renews the lock for `ttl_ms` from now. 0 means the TTL with which the lock was granted. If `ttl_ms` is less than the
+ * time that is left, the deadline moves earlier, although the service (since 0.4.0) keeps the later expiry.
+ * - BATON_REFUSED with the code "lock_lost": the job must stop at once, whatever baton_lock_left_ms returns.
+ * - BATON_UNAVAILABLE: the deadline is not extended. The renewal may still have reached the service, so a short
+ *   `ttl_ms` moves the deadline earlier in this case too.
+ * - BATON_INVALID: for example, baton_keep or baton_observe was called for this lock. */
 BATON_PUBLIC enum baton_status baton_renew(struct baton_lock *lock, uint64_t ttl_ms, struct baton_result *result);
 
+/* How a job ended. */
 enum baton_outcome {
-    BATON_SUCCEEDED,
-    BATON_FAILED,
-    BATON_ABANDONED, /* never started; doesn't count as an attempt */
-    BATON_ENDED,     /* it ran, and the result is unknown: closes the occurrence as a success does */
+    BATON_SUCCEEDED, /* the job succeeded; the occurrence is not granted again */
+    BATON_FAILED,    /* the job failed; the occurrence is granted again only if it has attempts left */
+    BATON_ABANDONED, /* the job never started; this does not count as an attempt */
+    BATON_ENDED,     /* the job ran, but its result is unknown; the occurrence is not granted again */
 };
 
-/* Tells how the job ended, and frees the slot and the memory of `lock` whatever is returned. BATON_REFUSED with "lock_lost":
- * it had ended before, and a success is recorded all the same; BATON_UNAVAILABLE: it ends at its deadline. */
+/* Releases the lock, and reports how the job ended. `lock` is freed whatever the status, and must not be used again.
+ * - BATON_REFUSED with the code "lock_lost": the lock had already ended. A reported success still counts.
+ * - BATON_UNAVAILABLE: the release may not have arrived, in which case the lock expires at the end of its TTL. */
 BATON_PUBLIC enum baton_status baton_release(struct baton_lock *lock, enum baton_outcome outcome,
                                              struct baton_result *result);
 
-/* How a job ended. Zero, or NULL, leaves a detail out. 0.3.0 servers get the outcome only, and BATON_ENDED as a success. */
+/* How a job ended, for baton_report. A detail that is zero or NULL is not sent. A 0.3.0 server gets only the outcome,
+ * and gets BATON_ENDED as a success. */
 struct baton_ending {
     enum baton_outcome outcome;
-    bool has_exit_code;
-    int exit_code;
-    /* Of BATON_FAILED: "exit_code", "interrupted", "max_runtime", "unverified" or "holder_lost". Of BATON_ABANDONED: "declined",
-     * "skipped", or "returned" by a caller that asks again. */
+    bool has_exit_code; /* whether to send `exit_code` */
+    int exit_code;      /* the job's exit code, which is shown with the run; may be 0 */
+    /* Why the job failed or did not start. A reason that doesn't fit the outcome is not sent.
+     * - With BATON_FAILED: "exit_code", "interrupted" (it was told to stop), "max_runtime" (it ran too long),
+     *   "unverified" (a check after the job did not pass) or "holder_lost" (its process or host died).
+     * - With BATON_ABANDONED: "declined" or "skipped", as in `baton_request.decline`, or "returned" if the caller gives
+     *   the lock back and will request it again. */
     const char *reason;
-    const char *message; /* shown with the run; cut to 1 KiB */
-    /* How long to go on trying after the lock's deadline: a late success still prevents another attempt. */
+    const char *message; /* a text that is shown with the run; truncated to 1 KiB */
+    /* How long to keep retrying the report after the lock has expired. That is useful because even a late success keeps
+     * other hosts from running the firing again. */
     uint64_t overtime_ms;
-    /* Asked on the caller's thread after each timeout of the client. True ends the report with BATON_UNAVAILABLE. */
+    /* Lets the caller stop the retries; may be NULL. It is called on the caller's thread between retries, so up to the
+     * client's `timeout_ms` can pass between two calls. If it returns true, baton_report returns BATON_UNAVAILABLE. */
     bool (*gives_up)(const void *context);
-    const void *context;
+    const void *context; /* passed to `gives_up` */
     uint64_t reserved[8];
 };
 
-/* As baton_release, with details. While the service is unavailable it blocks until the lock's deadline plus `overtime_ms`, and
- * at least for the client's timeout. */
+/* Like baton_release, but sends the details in `ending`, and retries for longer. While the service is unavailable, the
+ * call blocks until the lock expires (its deadline plus the request's `grace_ms`) and then for `overtime_ms`. It always
+ * retries for at least the client's timeout. */
 BATON_PUBLIC enum baton_status baton_report(struct baton_lock *lock, const struct baton_ending *ending,
                                             struct baton_result *result);
 
-/* Frees the memory only; the service lets the lock expire. */
+/* Stops the lock's background thread, if any, and frees `lock`, which may be NULL. The service is not contacted, so the
+ * lock stays held until it expires. */
 BATON_PUBLIC void baton_forget(struct baton_lock *lock);
 
+/* What baton_keep and baton_observe report about a lock. */
 enum baton_event {
-    BATON_LOST,    /* not ours any more: stop the job at once. The last event. */
-    BATON_REVOKED, /* an operator wants the job to stop, by the deadline, which is 0 when the slot was freed by force */
-    BATON_NEAR,    /* less than a quarter of the time is left, and no renewal got through: the job should stop */
-    BATON_OVER,    /* the deadline has passed. The last event. */
-    BATON_RENEWED, /* the deadline is later than it was */
+    /* The lock is no longer held: stop the job at once. No event follows. */
+    BATON_LOST,
+    /* An operator has revoked the lock: stop the job by the deadline, which is not extended any more. BATON_OVER
+     * follows if the deadline is reached. After a revocation by force, the deadline is 0 and no event follows;
+     * baton_observe reports that case as BATON_LOST. */
+    BATON_REVOKED,
+    /* The deadline is near, so the job should stop: three quarters of the time until the deadline have passed without a
+     * successful renewal. That time counts from the last successful renewal, or else from baton_keep or
+     * baton_observe. */
+    BATON_NEAR,
+    /* The deadline has passed: stop the job at once. No event follows. */
+    BATON_OVER,
+    /* A renewal has succeeded, and has extended the deadline. */
+    BATON_RENEWED,
 };
 
-/* On a thread of the library, which must come back soon: renewals wait for it. It may ask for what is left, the deadline and
- * the token; and it may release or forget the lock when no other thread uses the lock's client meanwhile. `result` is the last
- * renewal's. */
+/* Receives the events of a lock, on the library's background thread. `result` is the result of the last renewal.
+ *
+ * The callback must return quickly, because no renewal is sent while it runs. It may call the baton_lock_* functions.
+ * It may also release or forget the lock, provided that no other thread is using the lock's client at that time. */
 typedef void baton_watch(void *context, struct baton_lock *lock, enum baton_event event,
                          const struct baton_result *result);
 
-/* Renews in the background until the lock is released: at a third of the TTL, with jitter, over connections of its own, and
- * soon again when that fails. Revocation is noticed within a second. `watch` may be NULL. Meanwhile baton_renew is
- * BATON_INVALID, as is this: no memory, thread or file, or called twice. */
+/* Starts a background thread that renews the lock until it is released or forgotten. The thread has its own
+ * connections. It renews after about a third of the TTL, with jitter, and retries soon after a failure. It notices a
+ * revocation within a second. `watch` receives the lock's events together with `context`, and may be NULL.
+ *
+ * While the thread exists, baton_renew returns BATON_INVALID. baton_keep itself returns BATON_INVALID if the lock
+ * already has such a thread, or if the process has run out of memory, threads or file descriptors. */
 BATON_PUBLIC enum baton_status baton_keep(struct baton_lock *lock, baton_watch *watch, void *context);
 
-/* Likewise, but never renews: the lock ends when its TTL is over, or earlier when it is revoked. */
+/* Like baton_keep, but only reports events and never renews. The lock ends with its TTL, or earlier if it is
+ * revoked. */
 BATON_PUBLIC enum baton_status baton_observe(struct baton_lock *lock, baton_watch *watch, void *context);
 
-/* These may be called on any thread while the lock lives. */
+/* Any thread may call the baton_lock_* functions, as long as the lock has not been freed. */
 
-/* Until the job must have stopped, or must begin to stop when the request had a grace; 0: over. */
+/* Returns the time until the lock's deadline, or 0 if that has passed. By then the job must have stopped, or, if the
+ * request had `grace_ms`, must begin to stop. */
 BATON_PUBLIC uint64_t baton_lock_left_ms(const struct baton_lock *lock);
-/* The same as an instant of CLOCK_BOOTTIME. */
+/* Returns the lock's deadline as a time on CLOCK_BOOTTIME, in nanoseconds. */
 BATON_PUBLIC uint64_t baton_lock_deadline_ns(const struct baton_lock *lock);
-/* The fencing token: hand it to what the job writes to. */
+/* Returns the fencing token, a number that grows with every grant. Pass it to the storage that the job writes to, so
+ * that the storage can reject late writes of an earlier holder. */
 BATON_PUBLIC uint64_t baton_lock_token(const struct baton_lock *lock);
-/* The occurrence as the service named it, or NULL. Lives as long as the lock. */
+/* Returns the occurrence that the service granted, or NULL if there is none. For BATON_FIRING, that is the firing which
+ * the service chose. The string is valid as long as the lock. */
 BATON_PUBLIC const char *baton_lock_occurrence(const struct baton_lock *lock);
-/* For a trigger: its instant in RFC 3339, or that of the firing which it reruns. Else NULL. Lives as long as the lock. */
+/* If the lock is for a trigger (an extra firing that an operator ordered), returns a time in RFC 3339 format: the
+ * planned time of the firing that the trigger reruns, or else the time of the trigger. Otherwise returns NULL. The
+ * string is valid as long as the lock. */
 BATON_PUBLIC const char *baton_lock_planned_at(const struct baton_lock *lock);
 
-/* One held slot, as the service shows it. Strings live until the callback returns; occurrence may be NULL. */
+/* One holder of a lock, as baton_show and baton_list report it. The strings are valid until the callback returns. */
 struct baton_held {
-    const char *schedule;
+    const char *schedule; /* the schedule id */
     const char *holder;
-    const char *occurrence;
-    uint64_t token;
-    uint64_t ttl_ms;
-    uint64_t remaining_ms;
+    const char *occurrence; /* NULL if the grant has none */
+    uint64_t token;         /* the fencing token */
+    uint64_t ttl_ms;        /* 0 for a lock that never expires */
+    uint64_t remaining_ms;  /* the time until the lock expires; 0 if it never does */
 };
 
+/* The callback of baton_show and baton_list. It runs on the calling thread, and gets the `context` of that call. */
 typedef void baton_each(void *context, const struct baton_held *held);
 
-/* Calls `each` for every holder of a schedule; for none when it is free. */
+/* Calls `each` for every current holder of the schedule's lock. If the lock is free, `each` is not called. */
 BATON_PUBLIC enum baton_status baton_show(struct baton *client, const char *schedule, baton_each *each, void *context,
                                           struct baton_result *result);
 
-/* Likewise for all held locks whose ids begin with `prefix` (NULL: all), in order of id, in as many pages as it takes. */
+/* Like baton_show, but for all held locks whose schedule id begins with `prefix` (NULL: all locks), in order of id. A
+ * long list takes several requests, so the call can fail after `each` has received part of it. */
 BATON_PUBLIC enum baton_status baton_list(struct baton *client, const char *prefix, baton_each *each, void *context,
                                           struct baton_result *result);
 
+/* Returns the client's holder: `baton_options.holder`, or the host name. The string is valid as long as the client. */
 BATON_PUBLIC const char *baton_holder(const struct baton *client);
+/* Returns the version of the library as a static string, such as "0.8.0". */
 BATON_PUBLIC const char *baton_version(void);
 
 #ifdef __cplusplus
